@@ -22,6 +22,7 @@ import {
   accountCurrencies,
   allows,
   balances,
+  blindedKeyHashOf,
   gtinLots,
   gtinUnits,
   KEYSPACE_DEFINITIONS,
@@ -44,7 +45,6 @@ import {
   verifyEntryProof,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { blindedKeyHashOf } from "../../packages/state/src/merkle/digest.ts";
 import { GTIN, GtinFixture } from "../../packages/state/test/modules/gtins/gtin-fixture.ts";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
 import { load } from "../../packages/state/test/stories/files.ts";

@@ -91,6 +91,7 @@ export {
   verifyChunk,
 } from "./merkle/chunk.ts";
 export {
+  blindedKeyHashOf,
   EMPTY_ROOT,
   KEYSPACE_NUMBER_BYTES,
   type KeyHash,

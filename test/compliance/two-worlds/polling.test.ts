@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { Amount, bytesToHex, ID_BYTES, Prng, toId } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import {
   balances,
   budgetUsage,
@@ -11,7 +12,6 @@ import {
   storeKey,
 } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
-import { BlockExecutor } from "../../../packages/node/src/execution/block-executor.ts";
 import { ChainBuilder, genesisOf } from "../../../packages/node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../packages/node/test/execution/threads.ts";
 import { SECRET } from "../../../packages/state/test/support/genesis.ts";

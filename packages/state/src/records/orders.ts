@@ -148,8 +148,14 @@ const amendment = tuple({
 });
 export type Amendment = ValueOf<typeof amendment>;
 
+/** RC-6: the number that acknowledges the warnings of each unit that has any. */
+export const acknowledgedUnits = trailing(
+  list(tuple({ unit: idSchema("unit"), marks: countSchema }), 1, ORDER_UNITS_MAX),
+);
+export type AcknowledgedUnits = ValueOf<typeof acknowledgedUnits>;
+
 export const orderProposal = variant({
-  settle: [1, { ruling }],
+  settle: [1, { ruling, acknowledged: acknowledgedUnits }],
   cancel: [2, {}],
   amend: [3, { terms: amendment }],
 });

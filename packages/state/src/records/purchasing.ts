@@ -1,7 +1,6 @@
 /** Purchase orders and shipments between companies that need no escrow. */
 import {
   Amount,
-  DAY,
   digestSchema,
   type Id,
   idSchema,
@@ -38,8 +37,6 @@ export const SHIPMENT_ITEMS_MAX = 256;
 export const SHIPMENT_PALLETS_MAX = 256;
 export const SHIPMENT_CARRIERS_MAX = 8;
 export const SHIPMENT_LIMITS_MAX = 4;
-/** SH-5: how long after a shipment's end a breach can be reported, so that ending it early hides none. */
-export const BREACH_REPORT_PERIOD = 7n * DAY;
 export const TRADE_REFERENCE_BYTES_MAX = 64;
 
 /** A company's own number for a purchase order or a shipment. */

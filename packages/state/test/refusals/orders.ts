@@ -331,6 +331,7 @@ const AGREEMENTS = casesOf(setUp, {
     WRONG_STATUS: (it) => it.code("Cy", { kind: "order.propose", order: it.accepted(), proposal: SETTLE }),
   },
   "order.approve": {
+    WARNING_UNACKNOWLEDGED: (it) => agree(it, it.ready({ releaseInspection: false }, ["FAIL"]), SETTLE),
     ok: (it) => agree(it, it.delivered(), SETTLE),
     NOT_FOUND: (it) => it.code("Cy", { kind: "order.approve", order: NO_ORDER, proposal: SETTLE }),
     NOT_YOURS: (it) => {

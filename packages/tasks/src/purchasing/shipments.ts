@@ -12,7 +12,6 @@ import {
   tuple,
 } from "@touchmark/core";
 import {
-  BREACH_REPORT_PERIOD,
   isSscc,
   lineAmount,
   loggerReadingFields,
@@ -43,14 +42,11 @@ import {
 } from "./shipment-page.ts";
 import { parseSscc, ssccIn } from "./sscc.ts";
 
-function shipmentField(
-  where: (shipment: Shipment, viewer: Viewer) => boolean,
-  { mayHaveEnded = false } = {},
-) {
+function shipmentField(where: (shipment: Shipment, viewer: Viewer) => boolean) {
   return field
     .record(shipments, {
       hint: "The shipment's reference or id, or the SSCC of one of its pallets",
-      where: (it, viewer) => (mayHaveEnded || isUnderway(it)) && where(it, viewer),
+      where: (it, viewer) => isUnderway(it) && where(it, viewer),
       find: (text, { client }, fits) =>
         isSscc(ssccIn(text) ?? "")
           ? findShipmentByScan(client, text)
@@ -104,13 +100,7 @@ export const reportBreach = task({
   examples: ["DN-2 reading.json --as mia"],
   input: {
     shipment: shipmentField(
-      (it, { isMe, now }) =>
-        it.logger !== undefined &&
-        it.breach === undefined &&
-        (it.endedAt === undefined
-          ? shipmentParties(it).some(isMe)
-          : isMe(it.receiver) && now - it.endedAt <= BREACH_REPORT_PERIOD),
-      { mayHaveEnded: true },
+      (it, { isMe }) => it.logger !== undefined && it.breach === undefined && shipmentParties(it).some(isMe),
     ),
     reading: field.textFile("Reading", "The JSON file from the logger", parseReading).positional(),
   },

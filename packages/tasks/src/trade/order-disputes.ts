@@ -5,6 +5,8 @@ import type { FileInput } from "@touchmark/client/files";
 import { durationInWords } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, ZERO_DIGEST } from "@touchmark/core";
 import {
+  type AcknowledgedUnits,
+  acknowledgementOfUnit,
   BPS,
   bpsOf,
   escrowTotal,
@@ -25,6 +27,7 @@ import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
 import { type HashedFile, hashFile, storeDocuments, textFile } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
+import { warningLines } from "../records/warnings.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Field, Values } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
@@ -399,7 +402,7 @@ export const proposeOrderChange = task({
         by: ["buyer", "maker"],
         in: ORDER_PROPOSAL_STATUSES[kindOfChange(change)],
       });
-      const proposal = proposalOf(client, order, change);
+      const proposal = await withWarnings(client, order, proposalOf(client, order, change));
       await client.confirm(await proposalSummary(client, "Propose", order, proposal));
       return op("order.propose", { order: change.order, proposal });
     }),
@@ -408,6 +411,22 @@ export const proposeOrderChange = task({
     next: [{ ...suggest("order.approve", idToText("ordr", input.order)), by: "the other side" }],
   }),
 });
+
+/** A-6: a settlement states the warnings of the units, so that neither side agrees to one that arrives later. */
+async function withWarnings(
+  client: TaskClient,
+  order: Order,
+  proposal: OrderProposal,
+): Promise<OrderProposal> {
+  if (proposal.kind !== "settle") return proposal;
+  const entries = new Map<string, Uint8Array | undefined>();
+  const acknowledged: NonNullable<AcknowledgedUnits>[number][] = [];
+  for (const unit of order.units) {
+    const marks = await withProvenState(client, (state) => acknowledgementOfUnit(state, unit), { entries });
+    if (marks !== undefined) acknowledged.push({ unit, marks });
+  }
+  return acknowledged.length === 0 ? proposal : { ...proposal, acknowledged };
+}
 
 /** An absent term of an amendment keeps its value. */
 function proposalOf(client: TaskClient, { terms, ruling }: Order, change: OrderChange): OrderProposal {
@@ -446,7 +465,13 @@ export async function describeProposal(
   order: Order,
   proposal: OrderProposal,
 ): Promise<Omit<Summary, "title">> {
-  if (proposal.kind === "settle") return await describeSettlement(client, order, proposal.ruling);
+  if (proposal.kind === "settle") {
+    const { lines, notes = [] } = await describeSettlement(client, order, proposal.ruling);
+    const warned = (proposal.acknowledged ?? []).map((it) => idToText("unit", it.unit));
+    if (warned.length === 0) return { lines, notes };
+    const count = `Units with a warning, which this settlement acknowledges: ${warned.length}.`;
+    return { lines, notes: [count, ...(await warningLines(client.api, warned)), ...notes] };
+  }
   const { terms } = order;
   const { currency } = terms;
   if (proposal.kind === "cancel") {

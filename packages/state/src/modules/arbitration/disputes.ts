@@ -40,6 +40,8 @@ export interface Dispute extends Omit<Selection, "id"> {
   readonly arbiter: Id<"acct"> | undefined;
   /** Whether a named backup takes over from `arbiter`, which then needs no successor. */
   readonly hasBackup?: boolean;
+  /** The arbiter must also be independent of these, but they are not notified. */
+  readonly related?: readonly Id<"acct">[];
   readonly documents?: DrawTerms["documents"];
   /** Records the successor of `arbiter`. */
   appoint?(successor: Id<"acct">): void;
@@ -75,7 +77,7 @@ export function extendDispute<F extends Fields>(
   dispute: Dispute | undefined,
 ): boolean {
   if (dispute === undefined) return false;
-  const { arbiter, sides, documents = [] } = dispute;
+  const { arbiter, sides, related = [], documents = [] } = dispute;
   const { id } = dispute.case;
   const extended = ctx.get(disputeExtensions, id) ?? 0n;
   if (extended >= EXTENSION_TOTAL_MAX) return false;
@@ -83,7 +85,7 @@ export function extendDispute<F extends Fields>(
     const canRule = dismissalOf(ctx, arbiter) === undefined && !includesId(sides, arbiter);
     if (canRule || dispute.hasBackup) return false;
   }
-  const [successor] = eligibleArbiters(ctx, { ...dispute, id });
+  const [successor] = eligibleArbiters(ctx, { ...dispute, id, sides: [...sides, ...related] });
   if (successor !== undefined) {
     if (arbiter === undefined) return false;
     dispute.appoint?.(successor);

@@ -69,7 +69,7 @@ export function recordProduction(ctx: Context, id: Id<"job">, job: Job, output: 
   if (quantity > open) refuse("QUANTITY_EXCEEDED", { open, count: quantity });
   const { requiredSteps, part } = ctx.require(designVersions, job.version);
   if (part !== undefined && job.licence === undefined) requireConsent(ctx, job);
-  if (job.order === undefined && job.licence !== undefined) requireBindingLicence(ctx, job.licence);
+  if (job.licence !== undefined) requireBindingLicence(ctx, job, job.licence);
   for (const name of requiredSteps) check(job.stepsDone.includes(name), "STEPS_MISSING");
   checkMass(ctx, job.version, consumed, total);
   recordOutput(ctx, id, job, output);
@@ -85,9 +85,10 @@ function requireConsent(ctx: Context, { order, version, maker }: Job): void {
 }
 
 /** D-10: a design's seller could otherwise reserve any quantity before the sale, which its buyer could never stop. */
-function requireBindingLicence(ctx: Context, id: Id<"licn">): void {
+function requireBindingLicence(ctx: Context, { order }: Job, id: Id<"licn">): void {
   const { status, grantor, version } = ctx.require(licences, id);
-  check(status === "ACTIVE" || isSameId(ownerOfVersion(ctx, version), grantor), "NOT_YOURS", {
+  const hasEnded = order === undefined ? status !== "ACTIVE" : status === "REVOKED";
+  check(!hasEnded || isSameId(ownerOfVersion(ctx, version), grantor), "NOT_YOURS", {
     reason: "the licence has ended, and the design has a new owner",
   });
 }

@@ -46,7 +46,7 @@ import { addCustomerStorage } from "./customer-limits.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import { linkVerifiedStaff } from "./employment.ts";
 import {
-  isIndependent,
+  isImpartial,
   isRegistrar,
   requireIndependent,
   requireNotClosed,
@@ -343,7 +343,7 @@ export const affiliate = operation({
       check(!includesId(affiliates, other), "DUPLICATE");
       addAffiliate(ctx, participant, other);
       addAffiliate(ctx, other, participant);
-    } else check(hasConsent || isIndependent(ctx, first, ctx.acting, ctx.now), "DUPLICATE");
+    } else check(hasConsent || isImpartial(ctx, first, ctx.acting, ctx.now), "DUPLICATE");
     const isConfirmed = hasConsent || first !== undefined;
     setSoleRegistrar(ctx, "unconfirmedAffiliates", participant, other, isConfirmed ? undefined : ctx.acting);
     ctx.emit(affiliated, { participant, other, by: ctx.acting });
@@ -369,13 +369,10 @@ function requireConsent(ctx: Context, consenter: Id<"acct">, consent: Consent | 
 /** I-4: one registrar could otherwise make a side's affiliate eligible as its arbiter. */
 function completesSeparation(ctx: Context, a: Id<"acct">, b: Id<"acct">): boolean {
   const recorder = soleRegistrar(ctx, "unconfirmedAffiliates", a, b);
-  if (
-    recorder !== undefined &&
-    (equalBytes(recorder, ctx.acting) || !hasRole(ctx.require(participants, recorder), "registrar", ctx.now))
-  )
+  if (recorder !== undefined && (equalBytes(recorder, ctx.acting) || !isRegistrar(ctx, recorder)))
     return true;
   const first = soleRegistrar(ctx, "endingAffiliates", a, b);
-  return first !== undefined && isRegistrar(ctx, first) && isIndependent(ctx, first, ctx.acting, ctx.now);
+  return first !== undefined && isRegistrar(ctx, first) && isImpartial(ctx, first, ctx.acting, ctx.now);
 }
 
 export const separate = operation({

@@ -33,6 +33,7 @@ import { requireOwnKey, requireVerified } from "../identity/guards.ts";
 import { requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { releaseQuota, reserveQuota } from "../licences/module.ts";
 import { addToHold, HOLDING_CODES, moveHold, releaseHold } from "../payments/money.ts";
+import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
 import { dropAdvanceRequest, requireConsent } from "./financing.ts";
 import { updateProductionStatus } from "./hooks.ts";
 import {
@@ -56,6 +57,7 @@ import { raisePartQuota } from "./part-licences.ts";
 import { checkTerms, requireBuyer } from "./placement.ts";
 import { checkVoidUnits, settle, settlementOf } from "./settlement.ts";
 import { deferredTotal, escrowTotal, finalDeadline } from "./terms.ts";
+import { requireUnitsAcknowledged } from "./warnings.ts";
 
 const AMENDMENT_CODES: readonly RefusalCode[] = [
   "ALREADY_PAID",
@@ -183,8 +185,14 @@ export const approve = operation({
   who: "The buyer or maker that did not make the proposal. Either one can approve a ruling",
   description:
     "Approve the pending proposal or the arbiter's ruling by repeating it in `proposal`. It takes effect at once. An amendment is validated like a new order, and the escrow is adjusted to the new total. With a funded advance, its financier must have consented, except to a ruling or to a settlement that repays it in full.",
-  codes: ["TERMS_CHANGED", "INVALID_VOID_UNITS", "CONSENT_MISSING", ...AMENDMENT_CODES],
-  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, amended],
+  codes: [
+    "TERMS_CHANGED",
+    "INVALID_VOID_UNITS",
+    "CONSENT_MISSING",
+    "WARNING_UNACKNOWLEDGED",
+    ...AMENDMENT_CODES,
+  ],
+  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, amended, recallAcknowledged],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id, proposal }) {
@@ -203,6 +211,12 @@ function requireApprovable(ctx: Context, id: Id<"ordr">, order: Order, proposal:
   if (isRuling) return;
   if (pending === undefined || !equalBytes(pending.digest, digest)) refuse("TERMS_CHANGED");
   check(!equalBytes(pending.by, ctx.acting), "NOT_YOURS");
+  if (proposal.kind === "settle")
+    requireUnitsAcknowledged(
+      ctx,
+      settlementOf(order, proposal.ruling, ctx.now).payable,
+      proposal.acknowledged,
+    );
   if (order.advance !== undefined) requireConsent(ctx, order, earnedUnder(order, proposal, ctx.now));
 }
 

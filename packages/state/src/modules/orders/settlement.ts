@@ -33,6 +33,7 @@ import {
   firstRequests,
 } from "../../records/files.ts";
 import { participants } from "../../records/identity.ts";
+import { licences } from "../../records/licences.ts";
 import { lots } from "../../records/materials.ts";
 import {
   currentArbiter,
@@ -409,12 +410,17 @@ function mayBeDeniedKey(ctx: Context, { status, terms }: Order): boolean {
   return file?.isDirect === true && isImpartial(ctx, terms.maker, fileOwner(ctx, file), ctx.now);
 }
 
-/** PT-3: a withdrawal stops another buyer's order even during production, which must not cost the maker its bond. */
+/** PT-3, D-10: an owner can stop another buyer's order even during production, which must not cost the maker its bond. */
 function hasLostConsent(ctx: Context, order: Order): boolean {
   const { version, maker, buyer } = order.terms;
+  const owner = ownerOfVersion(ctx, version);
+  if (order.status === "READY" || !isImpartial(ctx, maker, owner, ctx.now)) return false;
+  if (order.licence !== undefined) {
+    const { status, grantor } = ctx.require(licences, order.licence);
+    return status === "REVOKED" && !isSameId(owner, grantor);
+  }
   const withdrawnAt = ctx.get(partShares, { version, with: maker })?.withdrawnAt;
-  if (withdrawnAt === undefined || withdrawnAt < commitTime(order)) return false;
-  return !isSameId(ownerOfVersion(ctx, version), buyer);
+  return withdrawnAt !== undefined && withdrawnAt >= commitTime(order) && !isSameId(owner, buyer);
 }
 
 function designFileOf(ctx: Context, id: Id<"vers">): Id<"file"> | undefined {

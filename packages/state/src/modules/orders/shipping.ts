@@ -3,33 +3,21 @@
  * meaning handed or offered to the buyer. An order's `lines` are payments to third parties, such as freight.
  */
 
-import {
-  addNanos,
-  bytesToKey,
-  DAY,
-  Duration,
-  type Id,
-  list,
-  type Nanos,
-  trailing,
-  tuple,
-} from "@touchmark/core";
+import { addNanos, bytesToKey, DAY, Duration, type Id, list, type Nanos } from "@touchmark/core";
 import { fromNow, includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { countSchema } from "../../records/fields.ts";
 import {
-  ORDER_UNITS_MAX,
+  acknowledgedUnits,
   type Order,
   orderId,
   orders,
   type Purchase,
   type Terms,
 } from "../../records/orders.ts";
-import { unitId, units } from "../../records/units.ts";
+import { units } from "../../records/units.ts";
 import { CUSTODY_EVENTS } from "../unit-lifecycle/events.ts";
 import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
-import { requireAcknowledged } from "../unit-lifecycle/recalls.ts";
 import { isHeldBy, offerCustody } from "../unit-lifecycle/transitions.ts";
 import {
   CANCELLATION_EVENTS,
@@ -45,7 +33,7 @@ import {
   TIMERS,
 } from "./lifecycle.ts";
 import { isEvidenceComplete, openDispute, PAY_IN_FULL, settle, shippingObstacles } from "./settlement.ts";
-import { hasWarnings } from "./warnings.ts";
+import { hasWarnings, requireUnitsAcknowledged } from "./warnings.ts";
 
 /** A-20: the maker writes the terms, so it could otherwise be paid before the buyer has missed the parcel. */
 const REPORTING_PERIOD_MIN = Duration.of(14n * DAY);
@@ -150,7 +138,7 @@ export const confirm = operation({
   number: 616,
   fields: {
     order: orderId,
-    acknowledged: trailing(list(tuple({ unit: unitId, marks: countSchema }), 1, ORDER_UNITS_MAX)),
+    acknowledged: acknowledgedUnits,
   },
   who: "The order's buyer",
   description:
@@ -159,11 +147,10 @@ export const confirm = operation({
   events: [...SETTLEMENT_EVENTS, recallAcknowledged],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
-  run(ctx, { order: id, acknowledged = [] }) {
+  run(ctx, { order: id, acknowledged }) {
     const { terms, units: made } = requireOwnOrder(ctx, id, "DELIVERED");
     requireActing(ctx, terms.buyer);
-    const marks = new Map(acknowledged.map((it) => [bytesToKey(it.unit), it.marks]));
-    for (const unit of made) requireAcknowledged(ctx, unit, marks.get(bytesToKey(unit)));
+    requireUnitsAcknowledged(ctx, made, acknowledged);
     settle(ctx, id, PAY_IN_FULL);
   },
 });

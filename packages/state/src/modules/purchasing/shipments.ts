@@ -23,7 +23,6 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { acct, keys } from "../../records/identity.ts";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
 import {
-  BREACH_REPORT_PERIOD,
   itemIndex,
   lineIndex,
   loggerReadingFields,
@@ -283,19 +282,15 @@ export const reportBreach = operation({
   fields: { ...readingFields, signature: binary(SIGNATURE_BYTES) },
   who: "The sender, the receiver or a carrier",
   description:
-    "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The goods get a permanent warning, and the receiver decides whether to accept them. The receiver can still report it for 7 days after the shipment ends.",
+    "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The goods get a permanent warning, and the receiver decides whether to accept them.",
   codes: ["READING_UNSIGNED", "NOT_A_BREACH"],
   events: [breached, markAdded],
   alwaysAllowed: true,
   objects,
   run(ctx, reading) {
     const { shipment: id, measure, value, at, signature } = reading;
-    const shipment = ctx.require(shipments, id);
-    const { despatchedAt, endedAt, status } = shipment;
-    requireActing(ctx, ...shipmentParties(shipment));
-    // The sender chooses the logger and the carriers, and must not be able to mark goods that it has sold.
-    if (endedAt !== undefined) requireActing(ctx, shipment.receiver);
-    check(endedAt === undefined || ctx.now - endedAt <= BREACH_REPORT_PERIOD, "DEADLINE_PASSED");
+    // The parties can hold the logger's key. After the end, they could mark goods that they have sold.
+    const shipment = requireShipment(ctx, id);
     check(shipment.breach === undefined, "WRONG_STATUS", { reason: "a breach is already on record" });
     const { key, limits } =
       shipment.logger ?? refuse("NOT_A_BREACH", { reason: "the shipment has no logger" });
@@ -305,10 +300,10 @@ export const reportBreach = operation({
       "READING_UNSIGNED",
     );
     const isOutside = limits.some((it) => it.measure === measure && (value < it.min || value > it.max));
-    check(isOutside && at >= despatchedAt && at <= (endedAt ?? at), "NOT_A_BREACH");
+    check(isOutside && at >= shipment.despatchedAt, "NOT_A_BREACH");
     requireWithin(ctx, at, "skew");
     const breach = { measure, value, at };
-    ctx.put(shipments, id, { ...shipment, breach, status: endedAt === undefined ? "QUARANTINED" : status });
+    ctx.put(shipments, id, { ...shipment, breach, status: "QUARANTINED" });
     ctx.emit(breached, { ...eventOf(id, shipment), ...breach });
     openQualityNotice(
       ctx,

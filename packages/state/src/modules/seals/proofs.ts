@@ -400,13 +400,15 @@ function bondRecipient(ctx: Context, id: Id<"seal">, by: Id<"acct">): Id<"acct">
 }
 
 function disputeOf(ctx: Context, id: Id<"seal">): Dispute | undefined {
-  const { unit, status } = ctx.require(seals, id);
+  const { unit, status, issuer, boundBy } = ctx.require(seals, id);
   if (status !== "SUSPECT" || unit === undefined) return undefined;
-  const { owner } = holdersOf(ctx, ctx.require(units, unit));
+  const record = ctx.require(units, unit);
+  const { owner } = holdersOf(ctx, record);
+  const related = [record.maker, issuer, boundBy].filter((it) => it !== undefined);
   const { by } = ctx.require(sealCases, id);
   // A report needs no arbiter, so it could otherwise block a unit for months on a chain that has none.
   if (!hasOutsideArbiter(ctx, { filer: by, respondent: owner })) return undefined;
-  return { case: { kind: "seal", id }, sides: [owner, by], arbiter: undefined };
+  return { case: { kind: "seal", id }, sides: [owner, by], related, arbiter: undefined };
 }
 
 export const caseEnds = timer({

@@ -72,3 +72,22 @@ test.each(["sale", "withdrawal"])("D-3 attack: a remix approval ends with a %s",
   it.send(end === "sale" ? "Cy" : "Ben", approve);
   expect(it.code("Ada", remix)).toBe("ok");
 });
+
+test("D-10 attack: an order makes nothing after the new owner has revoked its licence, and goes to the arbiter", () => {
+  const it = new BillFixture();
+  const version = it.part({ policy: "licensed" });
+  const grant = { ...grantOp(it, version), until: it.after(100n * DAY) };
+  const licence = idIn(it.send("Ben", grant), "licence.granted", "licn", "licence");
+  const order = idIn(
+    it.send("Cy", it.placeOp("Mia", it.agreement(version, 1))),
+    "order.placed",
+    "ordr",
+    "order",
+  );
+  it.send("Mia", { kind: "order.accept", order, licence });
+  sell(it, version);
+  it.send("Cy", { kind: "licence.revoke", licence });
+  expect(() => it.make(order)).toThrow("NOT_YOURS");
+  it.ledger.wait(12n * DAY);
+  expect(it.order(order).status).toBe("DISPUTED");
+});

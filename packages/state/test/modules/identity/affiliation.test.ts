@@ -4,6 +4,7 @@ import { isIndependent } from "../../../src/modules/identity/guards.ts";
 import { consentDigest } from "../../../src/modules/identity/participants.ts";
 import { Ledger } from "../../support/ledger.ts";
 import { signerOf } from "../../support/parties.ts";
+import { plantRole } from "../certification/world.ts";
 import { code, codeAt, expectInvariants, later, participantOf, registration, sendOk } from "./world.ts";
 
 function affiliation(ledger: Ledger, requester: string, consenter: string, until: Nanos, signer = consenter) {
@@ -116,4 +117,12 @@ test("I-4 a suspended participant cannot consent, and a closed one cannot become
   expect(code(ledger, "Mia", op)).toBe("NOT_VERIFIED");
   sendOk(ledger, "Pia", { kind: "participant.close" });
   expect(code(ledger, "Reg", byRegistrar(ledger, "Mia", "Pia"))).toBe("CLOSED");
+});
+
+test("I-4 attack: a registrar cannot keep two others from ending its affiliations by linking them", () => {
+  const ledger = new Ledger();
+  plantRole(ledger, "Max", "registrar");
+  sendOk(ledger, "Max", byRegistrar(ledger, "Reg", "Reg2"), byRegistrar(ledger, "Mia", "Ivo"));
+  for (const name of ["Reg", "Reg2"]) sendOk(ledger, name, separation(ledger, "Mia", "Ivo"));
+  expect(areIndependent(ledger, "Mia", "Ivo")).toBe(true);
 });

@@ -1,6 +1,8 @@
 import { DAY, type Id, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { PAY_IN_FULL } from "../../../src/modules/orders/settlement.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
+import { BillFixture } from "../bills/bill-fixture.ts";
 import { OrderFixture } from "./order-fixture.ts";
 import { PurchaseFixture } from "./purchase-fixture.ts";
 
@@ -53,7 +55,7 @@ test("A-20 attack: a silent buyer does not pay for a recalled unit", () => {
 });
 
 test.each([
-  ["Ben", "before", 2],
+  ["Ben", "before", 3],
   ["Mia", "after", 2],
   ["Cy", "before", 3],
   ["Ben", "after", 3],
@@ -68,4 +70,30 @@ test.each([
   expect(it.order(order).dispute).toBeDefined();
   expect(it.ledger.view.get(orderOutcomes, order)).toMatchObject({ units });
   it.expectInvariants();
+});
+
+test("A-8 attack: a settlement that the buyer proposed does not cover a later recall", () => {
+  const it = new OrderFixture();
+  const order = it.shipped();
+  const before = { kind: "settle", ruling: PAY_IN_FULL };
+  it.mustSend("Cy", { kind: "order.propose", order, proposal: before });
+  recall(it, order, "Mia");
+  expect(it.code("Mia", { kind: "order.approve", order, proposal: before })).toBe("WARNING_UNACKNOWLEDGED");
+  const proposal = { ...before, acknowledged: [{ unit: it.order(order).units[0], marks: 1 }] };
+  it.mustSend("Cy", { kind: "order.propose", order, proposal });
+  expect(it.code("Mia", { kind: "order.approve", order, proposal })).toBe("ok");
+});
+
+test("A-7 if no arbiter rules, the buyer does not pay for a unit whose part was recalled before its job", () => {
+  const it = new BillFixture();
+  const part = it.stock(it.hub);
+  const source = { kind: "units", ids: [part] } as const;
+  it.send("Ben", { kind: "recall.open", source, reason: "May crack", notice: undefined, certificates: [] });
+  const order = it.accepted();
+  const unit = it.make(order);
+  it.fit(unit, it.clip, it.clip);
+  it.send("Mia", { ...it.installOp(part, unit), acknowledged: 1 }, { kind: "order.ship", order });
+  it.send("Cy", { kind: "unit.accept", unit, what: "custody", price: undefined });
+  it.ledger.wait(100n * DAY);
+  expect(it.ledger.view.get(orderOutcomes, order)).toMatchObject({ units: 0 });
 });

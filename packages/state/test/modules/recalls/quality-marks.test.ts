@@ -92,16 +92,11 @@ test("RC-6 a unit that fails its inspection while it is on offer needs an acknow
   expect([accept(), accept(1)]).toEqual(["WARNING_UNACKNOWLEDGED", "ok"]);
 });
 
-test("SH-5 ending a shipment does not prevent the report of a breach for 7 days", () => {
-  const [shipment, other] = [it.despatched(10, LOGGED), it.despatched(10, LOGGED)];
-  const [report, lateReport] = [it.breachOp(shipment), it.breachOp(other)];
-  it.mustSend("Cy", it.receiveOp(shipment, difference({ rejected: 10 })), it.receiveOp(other));
-  const resale = it.despatched(it.portion(4, it.lotsOf(shipment).id));
-  expect([it.trySend("Cy", it.breachOp(shipment)), it.trySend("Cy", report)]).toEqual(["NOT_A_BREACH", "ok"]);
-  expect(receive(resale)).toBe("WARNING_UNACKNOWLEDGED");
-  expect(it.trySend("Mia", lateReport)).toBe("NOT_YOURS");
-  it.ledger.wait(7n * DAY);
-  expect(it.trySend("Cy", lateReport)).toBe("DEADLINE_PASSED");
+test("SH-5 the parties to a shipment that has ended cannot mark its goods", () => {
+  const shipment = it.despatched(10, LOGGED);
+  const report = it.breachOp(shipment);
+  it.mustSend("Cy", it.receiveOp(shipment));
+  expect(["Mia", "Cy"].map((by) => it.trySend(by, report))).toEqual(["WRONG_STATUS", "WRONG_STATUS"]);
 });
 
 test("U-4 neither a rework nor an assembly hides a failure, until the unit passes", () => {

@@ -1,6 +1,7 @@
 import { DAY, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { attestations, sealSlots } from "../../../src/records/seals.ts";
+import { arbiterRoster } from "../../../src/records/governance.ts";
+import { attestations, sealSlots, seals } from "../../../src/records/seals.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -286,3 +287,13 @@ test.each(["Mia", "SealIss"])(
     expect(fixture.code("Arb", clearOp(seal, true))).toBe("NOT_INDEPENDENT");
   },
 );
+
+test("AR-5 a seal's case does not end by default while every arbiter belongs to the maker", () => {
+  const { fixture, seal } = soldSeal();
+  const { ledger } = fixture;
+  fixture.mustSend("Cy", reportOp(seal));
+  ledger.plant(arbiterRoster, 0, [ledger.id("Arb")]);
+  plantSameLegalEntity(ledger, "Arb", "Mia");
+  ledger.wait(100n * DAY);
+  expect(ledger.view.get(seals, seal)?.status).toBe("SUSPECT");
+});

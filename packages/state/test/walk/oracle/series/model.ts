@@ -35,8 +35,6 @@ export interface ModelShipment extends Pick<Shipment, "until" | "logger" | "stat
   readonly carriers: readonly string[];
   readonly order: string | undefined;
   readonly despatchedAt: bigint;
-  readonly endedAt?: bigint;
-  readonly isBreached?: boolean;
   readonly items: readonly ModelItem[];
 }
 

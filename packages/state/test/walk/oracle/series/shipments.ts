@@ -1,5 +1,4 @@
 /** SH-1 to SH-5: the oracle's model of shipments. The invariant checks cover units in transit. */
-import { DAY } from "@touchmark/core";
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
 import {
@@ -58,15 +57,15 @@ export function despatch(ctx: OracleContext, op: OpOf<"shipment.despatch">): voi
   ctx.model.series.shipments.set(id, { ...terms, carriers: [], despatchedAt: now, status: "IN_TRANSIT" });
 }
 
-function readShipment(ctx: OracleContext, id: Uint8Array, mayHaveEnded = false): ModelShipment | undefined {
+function readShipment(ctx: OracleContext, id: Uint8Array): ModelShipment | undefined {
   const shipment = ctx.model.series.shipments.get(show(id));
   ctx.check(shipment !== undefined, "NOT_FOUND");
   if (shipment === undefined) return undefined;
   const { sender, receiver, carriers, status } = shipment;
-  const isAllowed = mayHaveEnded || status === "IN_TRANSIT" || status === "QUARANTINED";
+  const isUnderWay = status === "IN_TRANSIT" || status === "QUARANTINED";
   ctx.check([sender, receiver, ...carriers].includes(ctx.acting ?? ""), "NOT_YOURS");
-  ctx.check(isAllowed, "WRONG_STATUS");
-  return isAllowed ? shipment : undefined;
+  ctx.check(isUnderWay, "WRONG_STATUS");
+  return isUnderWay ? shipment : undefined;
 }
 
 export function handOver(ctx: OracleContext, op: OpOf<"shipment.handOver">): void {
@@ -83,22 +82,15 @@ export function handOver(ctx: OracleContext, op: OpOf<"shipment.handOver">): voi
 }
 
 export function reportBreach(ctx: OracleContext, op: OpOf<"shipment.reportBreach">): void {
-  const shipment = readShipment(ctx, op.shipment, true);
+  const shipment = readShipment(ctx, op.shipment);
   if (shipment === undefined) return;
   const limit = shipment.logger?.limits.find((it) => it.measure === op.measure);
-  const { endedAt, isBreached } = shipment;
-  ctx.check(endedAt === undefined || ctx.acting === shipment.receiver, "NOT_YOURS");
-  ctx.check(!isBreached, "WRONG_STATUS");
-  ctx.check(ctx.now - (endedAt ?? ctx.now) <= 7n * DAY, "DEADLINE_PASSED");
+  ctx.check(shipment.status === "IN_TRANSIT", "WRONG_STATUS");
   ctx.check(limit !== undefined && (op.value < limit.min || op.value > limit.max), "NOT_A_BREACH");
-  ctx.check(op.at >= shipment.despatchedAt && op.at <= (endedAt ?? op.at), "NOT_A_BREACH");
+  ctx.check(op.at >= shipment.despatchedAt, "NOT_A_BREACH");
   ctx.check(op.at <= ctx.now + ctx.parameter("skew"), "DEADLINE_OUT_OF_BOUNDS");
   ctx.newId("rcll");
-  ctx.model.series.shipments.set(show(op.shipment), {
-    ...shipment,
-    isBreached: true,
-    status: endedAt === undefined ? "QUARANTINED" : shipment.status,
-  });
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "QUARANTINED" });
 }
 
 function statusOnArrival({ status }: ModelShipment) {
@@ -114,7 +106,7 @@ export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): voi
     if (item.lot !== undefined) setStatus(ctx.model, item.lot, statusOnArrival(shipment));
     if (shipment.order !== undefined) deliver(ctx, shipment.order, item, { inTransit: -item.quantity });
   }
-  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, endedAt: ctx.now, status: "TAKEN_BACK" });
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "TAKEN_BACK" });
 }
 
 type Difference = OpOf<"shipment.receive">["differences"][number];
@@ -156,5 +148,5 @@ export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void 
     if (order !== undefined) amount += deliver(ctx, order, item, { inTransit: -item.quantity, received });
   }
   if (order !== undefined) pay(ctx, order, amount);
-  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, endedAt: ctx.now, status: "RECEIVED" });
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "RECEIVED" });
 }

@@ -1,14 +1,19 @@
 import { defaultParams, SET_CHANGES_PER_MESSAGE, snapshotOf } from "@touchmark/consensus";
 import { Epoch, Height, must } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
+import { FallbackPeers } from "@touchmark/node/consensus/followers";
+import { ConsensusLoop } from "@touchmark/node/consensus/loop";
+import { VerifierPool } from "@touchmark/node/verify/verifier-pool";
 import { expect, onTestFinished, test } from "vitest";
-import * as world from "../../../consensus/test/wire/signed-world.ts";
-import { FallbackPeers } from "../../src/consensus/followers.ts";
-import { ConsensusLoop } from "../../src/consensus/loop.ts";
-import { VerifierPool } from "../../src/verify/verifier-pool.ts";
-import { FakeMempool, HashExecutor, MemoryWal, processClock } from "../consensus/fakes.ts";
-import { makeNode } from "../p2p/libp2p-nodes.ts";
-import { signerOf, until } from "../p2p/nodes.ts";
+import * as world from "../../../packages/consensus/test/wire/signed-world.ts";
+import {
+  FakeMempool,
+  HashExecutor,
+  MemoryWal,
+  processClock,
+} from "../../../packages/node/test/consensus/fakes.ts";
+import { makeNode } from "../../../packages/node/test/p2p/libp2p-nodes.ts";
+import { signerOf, until } from "../../../packages/node/test/p2p/nodes.ts";
 
 const { CHAIN, KEYS } = world;
 const ROOT = world.digestOf("genesis");

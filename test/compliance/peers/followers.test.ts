@@ -1,9 +1,9 @@
 import { message } from "@touchmark/consensus";
 import { encode, equalBytes, Height } from "@touchmark/core";
 import { afterEach, expect, test } from "vitest";
-import { batch } from "../../../consensus/test/wire/signed-world.ts";
-import { type Libp2pNode, makeNode, portOf } from "./libp2p-nodes.ts";
-import { keyOf, until } from "./nodes.ts";
+import { batch } from "../../../packages/consensus/test/wire/signed-world.ts";
+import { type Libp2pNode, makeNode, portOf } from "../../../packages/node/test/p2p/libp2p-nodes.ts";
+import { keyOf, until } from "../../../packages/node/test/p2p/nodes.ts";
 
 let nodes: Libp2pNode[] = [];
 
