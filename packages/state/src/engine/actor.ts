@@ -1,6 +1,6 @@
 /**
  * Resolves a transaction's signing key to the participant it acts for (L-7), and checks whether that key may
- * run an operation (L-8).
+ * run an operation (L-8). Such a signature is the participant's consent (CN-1).
  *
  * A closed participant cannot act. A suspended participant can only run operations marked `alwaysAllowed`, or
  * sign with its recovery key.

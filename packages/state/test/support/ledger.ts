@@ -52,6 +52,8 @@ export interface LedgerOptions {
 export interface Sent {
   /** The name of a test participant, or of any other key. */
   readonly by: string;
+  /** Replaces the key that `by` names. */
+  readonly sender?: Uint8Array;
   readonly ops: readonly Named[];
   readonly time: Nanos;
   readonly for?: Id<"acct"> | undefined;
@@ -192,6 +194,7 @@ export class Ledger {
 
   transaction({
     by,
+    sender = keyOf(by),
     ops,
     time,
     for: actsFor,
@@ -204,7 +207,7 @@ export class Ledger {
     return {
       txid: toTxid(digestOf(`transaction ${this.sent}`)),
       chainId: chainId ?? this.chain.chainId,
-      sender: keyOf(by),
+      sender,
       for: actsFor,
       at,
       validUntil: validUntil ?? addNanos(at, VALID_FOR),

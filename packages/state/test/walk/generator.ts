@@ -42,7 +42,7 @@ import { type ActionTable, type Focus, isSame, type WalkAction, type World } fro
 export const SERIES_ACTIONS = { ...partActions, ...batchActions, ...purchasingActions };
 
 /** The type requires an entry for every operation of every module. */
-const ALL_ACTIONS: ActionTable<Op["kind"]> = {
+export const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...identityActions,
   ...certificationActions,
   ...materialActions,
@@ -279,7 +279,7 @@ function advanceWorkflow(world: World): WalkAction | undefined {
  * Draws an action of the given kind, if possible. Retries with random kinds until one applies to the current
  * state.
  */
-function drawAction(world: World, kind?: Op["kind"]): WalkAction {
+export function drawAction(world: World, kind?: Op["kind"]): WalkAction {
   const next = world.focus === undefined ? advanceWorkflow(world) : undefined;
   const wanted = kind === undefined ? next : ALL_ACTIONS[kind][1](world);
   for (let action = wanted; ; action = pickAction(world)[1](world)) if (action !== undefined) return action;
@@ -317,7 +317,7 @@ const MUTATION_CHANCE = 0.1;
 const WRONG_ROUTE_CHANCE = 0.06;
 const DELEGATED_ROUTE_CHANCE = 0.35;
 
-function drawRoute(world: World, registry: Registry, { sender, op }: WalkAction): Route {
+export function drawRoute(world: World, registry: Registry, { sender, op }: WalkAction): Route {
   const direct = { sender, for: undefined };
   if (world.chance(WRONG_ROUTE_CHANCE)) return wrongRoute(world, direct);
   if (!world.chance(DELEGATED_ROUTE_CHANCE)) return direct;

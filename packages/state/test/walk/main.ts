@@ -48,12 +48,12 @@ function report(summary: Summary, seconds: number, { json, coverage }: Options):
 }
 
 async function run(options: Options): Promise<number> {
-  const { ops, faultName, seed, walks, jobs } = options;
+  const { ops, isHostile, faultName, seed, walks, jobs } = options;
   const summary = new Summary();
   const progress = new Progress(walks);
   const failuresMax = faultName === undefined ? FAILURES_MAX : 1;
   await walkOnAllCores({
-    spec: { ops, faultName },
+    spec: { ops, isHostile, faultName },
     seed,
     walks,
     jobs,

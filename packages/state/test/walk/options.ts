@@ -1,12 +1,14 @@
 import { parseArgs } from "node:util";
 import { closestMatch } from "@touchmark/core";
-import { PLANTED_FAULTS } from "./planted-faults/faults.ts";
+import { HOSTILE_FAULTS } from "./hostile/faults.ts";
+import { PLANTED_FAULTS, type PlantedFault } from "./planted-faults/faults.ts";
 
 export const HELP = `Usage: pnpm walk [flags]
 
 Sends random valid and invalid transactions to all ledger modules. After every block, checks the
 invariants and compares the results with an independent oracle. A seed always gives the same walk.
 
+  --hostile             let participants attack each other, and check docs/spec/consent.md
   --walks N             number of walks (default 20)
   --ops N               operations per walk (default 2000)
   --seed N              seed of the first walk; later walks count up from it (default 1)
@@ -19,11 +21,14 @@ invariants and compares the results with an independent oracle. A seed always gi
 
 Planted faults: ${[...PLANTED_FAULTS.keys()].join(", ")}.
 
+Planted faults with --hostile: ${[...HOSTILE_FAULTS.keys()].join(", ")}.
+
 Exit status: 0 on success, 1 if a walk found a violation, 2 for invalid arguments.
 `;
 
 export interface Options {
   readonly help: boolean;
+  readonly isHostile: boolean;
   readonly json: boolean;
   readonly coverage: boolean;
   readonly walks: number;
@@ -41,7 +46,7 @@ export interface InvalidUsage {
 class UsageError extends Error {}
 
 const VALUE_FLAGS = ["walks", "ops", "seed", "replay", "planted-fault", "jobs"] as const;
-const SWITCHES = ["coverage", "json", "help"] as const;
+const SWITCHES = ["hostile", "coverage", "json", "help"] as const;
 const FLAGS: readonly string[] = [...VALUE_FLAGS, ...SWITCHES];
 
 const SEED_MAX = Number.MAX_SAFE_INTEGER;
@@ -90,10 +95,15 @@ function integerFlag(values: Values, flag: string, min: number, max: number): nu
   throw new UsageError(`--${flag} must be an integer from ${min} to ${max}.`);
 }
 
+export function faultsOf(isHostile: boolean): ReadonlyMap<string, PlantedFault> {
+  return isHostile ? HOSTILE_FAULTS : PLANTED_FAULTS;
+}
+
 function plantedFaultFlag(values: Values): string | undefined {
+  const faults = faultsOf(values.has("hostile"));
   const name = values.get("planted-fault");
-  if (name === undefined || (name !== true && PLANTED_FAULTS.has(name))) return name;
-  throw new UsageError(`--planted-fault must be one of: ${[...PLANTED_FAULTS.keys()].join(", ")}.`);
+  if (name === undefined || (name !== true && faults.has(name))) return name;
+  throw new UsageError(`--planted-fault must be one of: ${[...faults.keys()].join(", ")}.`);
 }
 
 function parse(args: readonly string[]): Options {
@@ -104,6 +114,7 @@ function parse(args: readonly string[]): Options {
   const walks = integerFlag(values, "walks", 1, WALKS_MAX) ?? DEFAULT_WALKS;
   return {
     help: values.has("help"),
+    isHostile: values.has("hostile"),
     json: values.has("json"),
     coverage: values.has("coverage"),
     walks: replay === undefined ? walks : 1,

@@ -5,6 +5,7 @@ import type { WalkResult } from "./walk.ts";
 /** Settings passed to every worker. */
 export interface WalkSpec {
   readonly ops: number;
+  readonly isHostile: boolean;
   /** The name of a planted fault. */
   readonly faultName: string | undefined;
 }

@@ -125,10 +125,10 @@ export const SMALL_QUOTAS = [
 ] as const;
 
 /** Lowered so that participants can afford to report a seal. */
-const REPORT_BOND = { number: 122, value: { kind: "number", value: 3 } } as const;
+export const REPORT_BOND = { number: 122, value: { kind: "number", value: 3 } } as const;
 
 /** Lowered so that makers can afford to answer a claim. */
-const WARRANTY_FEE = { number: 244, value: { kind: "number", value: 3 } } as const;
+export const WARRANTY_FEE = { number: 244, value: { kind: "number", value: 3 } } as const;
 
 /** Roles added to the standard test genesis so that every module can be exercised. */
 const EXTRA_ROLES: Readonly<Record<string, readonly Role[]>> = {
@@ -172,7 +172,7 @@ export function settingsOf(seed: number, { registry, createEngine }: PlantedFaul
 }
 
 /** Reports a failed engine assertion, which would halt a node, as a violation. */
-function catchAssertion(run: () => readonly Violation[]): readonly Violation[] {
+export function catchAssertion(run: () => readonly Violation[]): readonly Violation[] {
   try {
     return run();
   } catch (error) {

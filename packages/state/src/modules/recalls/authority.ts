@@ -1,4 +1,4 @@
-/** RC-1: who may recall what. */
+/** RC-1, CN-2: who may recall what. */
 
 import { equalBytes, type Id } from "@touchmark/core";
 import { includesId, isSameId, requireActing } from "../../engine/checks.ts";

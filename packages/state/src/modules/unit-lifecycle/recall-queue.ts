@@ -1,4 +1,4 @@
-/** RC-12: the work that waits for the spreading timer. Each participant has a queue, and the queues take turns. */
+/** RC-12, CN-3: the work that waits for the spreading timer. Each participant has a queue, and the queues take turns. */
 import { addNanos, Duration, type Id, MILLISECOND } from "@touchmark/core";
 import { chargeTimerBytes } from "../../engine/limits/budgets.ts";
 import type { Context, TimerName } from "../../engine/module.ts";

@@ -76,7 +76,7 @@ export const NO_PLANTED_FAULT: PlantedFault = {
 const MAX = Number.MAX_SAFE_INTEGER;
 
 /** Wraps the context, replacing some of its members. */
-function withOverrides(ctx: Context, members: Readonly<Record<string, unknown>>): Context {
+export function withOverrides(ctx: Context, members: Readonly<Record<string, unknown>>): Context {
   return new Proxy(ctx, {
     get(target, name) {
       if (typeof name === "string" && Object.hasOwn(members, name)) return members[name];
@@ -87,7 +87,7 @@ function withOverrides(ctx: Context, members: Readonly<Record<string, unknown>>)
 }
 
 /** Wraps the context so that reads from one keyspace pass through `transform`. */
-function withAlteredReads<K, V>(
+export function withAlteredReads<K, V>(
   ctx: Context,
   space: Keyspace<K, V>,
   cleared: (value: V) => NoInfer<V> | undefined,

@@ -1,0 +1,161 @@
+/** Planted faults that each remove one defence against a hostile participant. Hostile walks must detect them all. */
+import { DAY, Duration, type Id } from "@touchmark/core";
+import type { Context, Module, Operation } from "../../../src/engine/module.ts";
+import { refuse } from "../../../src/engine/refusal.ts";
+import { createRegistry } from "../../../src/engine/registry.ts";
+import { MODULES } from "../../../src/modules/all.ts";
+import * as records from "../../../src/records/all.ts";
+import type { Keyspace } from "../../../src/store/keyspace.ts";
+import {
+  NO_PLANTED_FAULT,
+  type PlantedFault,
+  withAlteredReads,
+  withOverrides,
+} from "../planted-faults/faults.ts";
+import { isSame } from "../world.ts";
+import type { Area } from "./attackers.ts";
+import { names } from "./step.ts";
+
+interface HostileFault extends PlantedFault {
+  /** Tests search only the seeds of this area, to save time. */
+  readonly area: Area;
+  /** A part of the violation that the oracle must report. */
+  readonly finding: string;
+}
+
+type Wrap = (ctx: Context) => Context;
+
+/** Runs the operations and timers that match `handlers` with a wrapped context. */
+function fault(area: Area, finding: string, handlers: RegExp, wrap: Wrap): HostileFault {
+  const wrapped = <T extends Pick<Operation, "name" | "run">>(it: T): T => {
+    const run: Operation["run"] = (ctx, fields) => it.run(wrap(ctx), fields);
+    return handlers.test(it.name) ? { ...it, run } : it;
+  };
+  const modules = MODULES.map(({ name, operations, timers }: Module) => ({
+    name,
+    operations: Object.fromEntries(Object.values(operations).map((it) => [it.name, wrapped(it)])),
+    timers: timers.map(wrapped),
+  }));
+  return { ...NO_PLANTED_FAULT, registry: createRegistry(modules), area, finding };
+}
+
+/** Every entry of the keyspace reads as `value`, even an absent one. */
+function reading<K, V>(space: Keyspace<K, V>, value: NoInfer<V> | undefined): Wrap {
+  return (ctx) => {
+    const get = (other: Keyspace<K, V>, key: K) =>
+      other.number === space.number ? value : ctx.get(other, key);
+    return withOverrides(ctx, {
+      get,
+      require: (other: Keyspace<K, V>, key: K) => get(other, key) ?? ctx.require(other, key),
+    });
+  };
+}
+
+/** Each participant that has merged the lot counts as the maker of its batch. */
+function withMergerAsMaker(ctx: Context): Context {
+  let isMerger = false;
+  const altered = withAlteredReads(ctx, records.batches, (it) =>
+    isMerger ? { ...it, maker: ctx.acting } : it,
+  );
+  const require = (space: Keyspace<Id<"lot">, unknown>, key: Id<"lot">) => {
+    if (space.number === records.lots.number)
+      isMerger = names(ctx.get(records.lotProducers, key), ctx.acting);
+    return altered.require(space, key);
+  };
+  return withOverrides(ctx, { require });
+}
+
+/** A registrar can suspend an arbiter, and no dispute waits for one. */
+function withSuspendableArbiters(ctx: Context): Context {
+  if (ctx.via === "timer") return reading(records.disputeExtensions, Duration.of(1_000n * DAY))(ctx);
+  const registrar = ctx.require(records.participants, ctx.acting);
+  let reads = 0;
+  // The first read is for the check. Later ones are written back, so they must keep the roles.
+  return withAlteredReads(ctx, records.participants, (it) =>
+    !isSame(it.key, registrar.key) && reads++ === 0 ? { ...it, roles: [] } : it,
+  );
+}
+
+/** The notice never opens, so it marks nothing. */
+function withoutMarks(ctx: Context): Context {
+  return withAlteredReads(ctx, records.recalls, (it): records.Recall => ({ ...it, status: "WITHDRAWN" }));
+}
+
+export const HOSTILE_FAULTS: ReadonlyMap<string, HostileFault> = new Map(
+  Object.entries({
+    // B-3
+    "stolen-lot": fault("stock", "changed without", /^lot\.accept$/, (ctx) =>
+      withAlteredReads(ctx, records.lots, (it) => ({
+        ...it,
+        offer: it.offer && { ...it.offer, to: ctx.acting },
+      })),
+    ),
+    // RC-1
+    "recall-by-merging": fault("stock", "no right to recall", /^recall\.open$/, withMergerAsMaker),
+    // RC-17
+    "unaccepted-certificate": fault(
+      "certification",
+      "no right to recall",
+      /^recall\./,
+      reading(records.recallConsents, { until: undefined }),
+    ),
+    // Q-5
+    "unappointed-assessor": fault(
+      "certification",
+      "failed by an assessor",
+      /^certificate\.issue$/,
+      reading(records.assessors, { dismissedAt: undefined }),
+    ),
+    // PT-3
+    "output-after-consent": fault(
+      "production",
+      "was made without",
+      /^job\.produce/,
+      reading(records.partShares, { mayMake: true, withdrawnAt: undefined }),
+    ),
+    // AR-4, AR-5
+    "default-without-arbiter": fault(
+      "service",
+      "ended by default",
+      /^(?:core\.deposit|warranty\.claim)Ends$|^participant\.suspend$/,
+      withSuspendableArbiters,
+    ),
+    // RC-9
+    "refund-by-merging": fault(
+      "stock",
+      "EUR without consent",
+      /^recall\.acceptRemedy$/,
+      reading(records.initialPositions, [{ first: 0, last: records.PIECES_MAX - 1 }]),
+    ),
+    // BA-6
+    "failure-of-empty-lot": fault("batches", "can no longer fail", /^batch\.inspect$/, (ctx) =>
+      withAlteredReads(ctx, records.lots, (it) => (it.status === "EXHAUSTED" ? refuse("WRONG_STATUS") : it)),
+    ),
+    // RC-19
+    "unmarked-failure": fault("shipping", "but no warning", /^batch\.inspect$/, withoutMarks),
+    "unmarked-breach": fault("shipping", "but no warning", /^shipment\.reportBreach$/, withoutMarks),
+    // RC-6
+    "unacknowledged-receipt": fault(
+      "shipping",
+      "without an acknowledgement",
+      /^(?:lot\.accept|shipment\.receive)$/,
+      (ctx) => withAlteredReads(ctx, records.recallCounts, (it) => ({ ...it, open: 0 })),
+    ),
+    // PC-7
+    "repeated-serials": fault(
+      "batches",
+      "second passport",
+      /^lot\.import$/,
+      reading(records.usedSerials, undefined),
+    ),
+    // BA-4
+    "repeated-batch-number": fault(
+      "batches",
+      "earlier batch",
+      /^lot\.import$/,
+      reading(records.batchNumbers, undefined),
+    ),
+    // RC-18
+    "unlimited-marks": fault("batches", "marks of one issuer", /./, reading(records.issuerMarks, undefined)),
+  }),
+);

@@ -1,0 +1,31 @@
+import { must } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { sampleSize } from "../../../../../test/support/sample-size.ts";
+import { violationLines } from "../report.ts";
+import { AREA_NAMES } from "./attackers.ts";
+import { HOSTILE_FAULTS } from "./faults.ts";
+import { hostileWalk } from "./walk.ts";
+
+const SEEDS = Array.from({ length: AREA_NAMES.length * sampleSize({ quick: 1, full: 16 }) }, (_, at) => at);
+const OPS = sampleSize({ quick: 250, full: 1_000 });
+
+test.each(SEEDS)("CN-1 CN-2 CN-3 no attack succeeds in hostile walk %i", (seed) => {
+  expect(violationLines(hostileWalk(seed, { ops: OPS }))).toEqual([]);
+});
+
+/** Most walks detect the quick one. */
+const FAULTS = sampleSize({ quick: ["unmarked-failure"], full: [...HOSTILE_FAULTS.keys()] });
+const SEARCH = { walks: 300, ops: 600 } as const;
+
+test.each(FAULTS)("hostile walks detect the planted fault %s", (name) => {
+  const plantedFault = must(HOSTILE_FAULTS.get(name), name);
+  const { area, finding } = plantedFault;
+  // Any change to an operation changes what one seed covers.
+  const seeds = Array.from(
+    { length: SEARCH.walks },
+    (_, at) => at * AREA_NAMES.length + AREA_NAMES.indexOf(area),
+  );
+  const detects = (seed: number) =>
+    hostileWalk(seed, { ops: SEARCH.ops, plantedFault }).violations.some((it) => it.detail.includes(finding));
+  expect(seeds.some(detects)).toBe(true);
+});
