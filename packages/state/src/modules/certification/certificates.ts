@@ -32,6 +32,7 @@ import { readersOf } from "../../store/visibility.ts";
 import { isImpartial, requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
+import { makersOfLot } from "../unit-lifecycle/lot-makers.ts";
 import { MARK_EVENTS, markAdded, recallWithdrawn } from "../unit-lifecycle/recall-events.ts";
 import { countOpening, endRecall, openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
 import { holdersOf } from "../unit-lifecycle/transitions.ts";
@@ -157,7 +158,7 @@ function requireConsent(ctx: Context, subject: CertificateSubject, result: Certi
     requireAppointed(ctx, [unit.maker, holdersOf(ctx, unit).owner], result, unit.madeOn);
   } else if (subject.kind === "lot") {
     const { owner, transferred, registeredAt } = ctx.require(lots, subject.id);
-    const producers = ctx.require(lotProducers, subject.id);
+    const producers = makersOfLot(ctx, subject.id);
     // The buyer of a lot's remainder could otherwise mark all that the seller took from the lot before.
     const reachesOthers = result === "FAIL" && transferred && ctx.get(linkCounts, subject) !== undefined;
     requireAppointed(ctx, reachesOthers ? producers : [owner, ...producers], result, registeredAt);

@@ -8,12 +8,13 @@ import { certificates } from "../../records/certificates.ts";
 import { certificateId, programmes } from "../../records/certification.ts";
 import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { acct, hasRole, machines, participants } from "../../records/identity.ts";
-import { batches, lotProducers, lots } from "../../records/materials.ts";
+import { acct, machines } from "../../records/identity.ts";
+import { lots } from "../../records/materials.ts";
 import { type Recall, type RecallSubject, recallConsents } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
 import { requireAccredited } from "../identity/guards.ts";
+import { makersOfLot } from "../unit-lifecycle/lot-makers.ts";
 
 interface Origin {
   readonly producers: readonly Id<"acct">[];
@@ -25,16 +26,10 @@ function designOwnerOf(ctx: Context, version: Id<"vers">): Id<"acct"> {
   return ctx.require(designs, ctx.require(designVersions, version).design).owner;
 }
 
-/** `lotProducers` includes every holder that has merged the goods, and merging alone gives no authority. */
 function originOfLot(ctx: Context, id: Id<"lot">): Origin {
-  const { batch, parents } = ctx.require(lots, id);
-  if (batch !== undefined) {
-    const { maker, version } = ctx.require(batches, batch);
-    return { producers: [maker, designOwnerOf(ctx, version)], version };
-  }
-  const producers = ctx.require(lotProducers, id);
-  if (parents.length === 0) return { producers };
-  return { producers: producers.filter((it) => hasRole(ctx.require(participants, it), "supplier", ctx.now)) };
+  const [{ version }, producers] = [ctx.require(lots, id), makersOfLot(ctx, id)];
+  if (version === undefined) return { producers };
+  return { producers: [...producers, designOwnerOf(ctx, version)], version };
 }
 
 function originOf(ctx: Context, subject: RecallSubject): Origin {

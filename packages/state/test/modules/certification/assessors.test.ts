@@ -5,7 +5,7 @@ import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
 import type { CertificateSubject } from "../../../src/records/certification.ts";
 import { enact } from "../governance/support.ts";
 import { RecallFixture } from "../recalls/recall-fixture.ts";
-import { REASON } from "./world.ts";
+import { idIn, REASON } from "./world.ts";
 
 let it: RecallFixture;
 beforeEach(() => {
@@ -100,4 +100,12 @@ test("RC-19 revoking a certificate does not withdraw its notice again after a vo
   enact(it.ledger, { kind: "recall.withdraw", recall });
   const { events } = it.mustSend("Otto", { kind: "certificate.revoke", certificate, reason: REASON });
   expect(events.map(({ kind }) => kind)).toEqual(["certificate.revoked"]);
+});
+
+test("Q-5 a customer that has merged and resold goods cannot have them failed", () => {
+  const lots = [it.giveLot("Cy", 5), it.giveLot("Cy", 5)];
+  const receipt = it.mustSend("Cy", { kind: "lot.merge", lots, digest: REASON });
+  const resold = it.pass(idIn(receipt, "lot.merged", "lot", "lot"), "Cy", "Max");
+  it.mustSend("Cy", it.assessorOp("appoint", "Moe"));
+  expect(issue("Moe", ofLot(resold), "FAIL")).toBe("NOT_APPOINTED");
 });
