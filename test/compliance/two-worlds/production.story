@@ -42,6 +42,8 @@ when | who     | action | result
 =    | Sue     | lot.offer lot=faulty to=<Mia~Moe> until=@9 d
 =    | Mia     | lot.accept lot=powder quantity=<1000~2000> price={currency=EUR amount=<310~320>}
 =    | <Mia~Moe> | lot.accept lot=faulty quantity=500
+# RC-16: anyone sees whether a recall spreads at all, so this lot is used in both worlds.
+     | and     | lot.split lot=faulty quantities=[1]
 =    | Mia     | lot.split lot=powder quantities=[<100~150>] -> lot spare
 +1 s | Mia     | gtin.assignLot lot=spare gtin="09521234000020" batch=<B-1~B-2>
      | and     | assessor.appoint assessor=Otto

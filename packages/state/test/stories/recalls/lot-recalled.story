@@ -15,8 +15,8 @@ when | who    | action                                                          
                 ... settingsDigest=digest(settings) dueBy=due acknowledged=1 -> job second | ok; recall.marked
 +1 s | Mia    | job.acknowledgeRecalls job=second marks=1                                    | ok
 =    | Mia    | unit.offer unit=b1 what=both to=Cy until=end                                 | ok
-+1 s | Cy     | unit.accept unit=b1 what=both                                                | WARNING_UNACKNOWLEDGED marks=1
-+1 s | Cy     | unit.accept unit=b1 what=both acknowledged=1                                 | ok
++1 s | Cy     | unit.accept unit=b1 what=both                                                | WARNING_UNACKNOWLEDGED marks=2
++1 s | Cy     | unit.accept unit=b1 what=both acknowledged=2                                 | ok
 =    | Sue    | recall.fund recall=damp currency=EUR perUnit=120 units=2 until=end includesProducts=yes | ok
 +1 s | Sue    | recall.offerRemedy recall=damp unit=b2 remedy={repair report=digest(r)} until=end | ok
 +1 s | Cy     | recall.acceptRemedy recall=damp unit=b2 remedy={repair report=digest(r)}     | ok; recall.cleared owner=Cy
