@@ -139,7 +139,7 @@ function attest(world: World): WalkAction | undefined {
     salt,
     purpose,
     by,
-    counter: record.counter + 1,
+    counter: Math.min(record.counter + 1, Number.MAX_SAFE_INTEGER),
     tampered: false,
   } as const;
   return world.by(world.pick(found[1].chip.verifiers), op);
