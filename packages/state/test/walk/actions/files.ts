@@ -178,7 +178,8 @@ export function advanceChallenge(world: World): WalkAction | undefined {
   const [order, { terms }] = found;
   const subject = { kind: "version", id: terms.version } as const;
   const version = must(world.find(designVersions, subject.id), "a version");
-  const owner = must(subjectOwner(viewOf(world), subject), "an owner");
+  const owner = subjectOwner(viewOf(world), subject);
+  if (owner === undefined) return undefined;
   const file = world.find(attachments, subject)?.find((it) => it.role === "content")?.file;
   const record = file && world.find(files, file);
   if (file === undefined || record?.plainDigest === undefined) {
