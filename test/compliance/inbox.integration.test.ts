@@ -117,7 +117,13 @@ const CASES: readonly Case[] = [
   [
     "purchase-order",
     "shipment.takeBack",
-    ["Sue shipment.takeBack second", "Sue shipment.short first", "Cy shipment.receive second"],
+    [
+      "Sue shipment.takeBack second",
+      "Sue shipment.short first",
+      "Sue recall.readWarning rcll",
+      "Cy shipment.receive second",
+      "Cy recall.readWarning rcll",
+    ],
   ],
   ["chosen-bid", "bid=maxs2 ", ["Mia order.make ordr due", "Cy rfq.choose one choice"]],
   ["unit-sold", "amount=200", ["Cy unit.accept b1 last"]],

@@ -18,6 +18,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import {
+  audienceOf,
   chainDigest,
   KEYSPACE_DEFINITIONS,
   numberOfKey,
@@ -50,7 +51,9 @@ async function checkAtOnce(
 ): Promise<string> {
   const { engine, now } = it.ledger;
   const read: LightClient["read"] = (space, key) => {
-    expect(["public", "label"]).toContain(space.visibility);
+    expect(["public", "label"]).toContain(
+      audienceOf(space.visibility, it.view, { key, value: it.view.get(space, key) }),
+    );
     return Promise.resolve({ value: it.view.get(space, key), height: engine.height, time: now });
   };
   const { result, reasons } = await verifyAuthenticity({ read }, { unit }, options);

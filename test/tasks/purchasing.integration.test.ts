@@ -114,6 +114,9 @@ taskStories("purchasing", {
     const file = scratchFile("reading.json", JSON.stringify({ ...reading, at: `${reading.at}`, signature }));
     await story.example(purchasing.reportBreach, { "reading.json": file });
     expect(await story.failure("shipment receive DN-2 --as mia")).toContain("outside their transport limits");
+    const [notice] = /rcll1\w{8}/.exec(await story.run("inbox --as max")) ?? [];
+    expect(await story.run(`service recall show ${notice} --as max`)).toContain("transport limits");
+    expect(await story.failure(`service recall show ${notice} --as ben`)).toContain("NOT_FOUND");
     await story.run("service recall create --lot B200 --reason Brittle --as max");
     expect(await story.run("shipment show DN-2 --as mia")).toContain("Recalled: Brittle");
     expect(await story.json("shipment show DN-2 --as mia")).toMatchObject({

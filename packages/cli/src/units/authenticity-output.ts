@@ -196,6 +196,13 @@ export function requireGenuine(authenticity: Authenticity): void {
       "the unit is recalled, or contains a recalled part",
       "Follow the recall's instructions. The owner gets a remedy with `touchmark service recall accept UNIT`.",
     );
+  if (result === "quality warning")
+    throw new CliError(
+      "NOT_GENUINE",
+      EXIT.notGenuine,
+      "the item has a quality warning",
+      "Ask the seller or the maker whether it is fit for use.",
+    );
   if (isOnlyUnavailable(authenticity))
     throw new CliError(
       "NOT_GENUINE",

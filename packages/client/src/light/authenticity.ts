@@ -340,7 +340,7 @@ class AuthenticityCheck {
       ...(sealsWithoutCounter > 0
         ? [`Cloning and tampering of seals without a counter: ${sealsWithoutCounter}`]
         : []),
-      "Quality: inspection results and certificates",
+      "Quality: whether the inspections and certificates meet your needs",
     ];
   }
 

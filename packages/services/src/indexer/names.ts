@@ -16,6 +16,7 @@ import {
 import type { Viewer } from "../access/viewer.ts";
 import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "./database.ts";
 import { accountText, type IndexedEntity, storedId } from "./ids.ts";
+import { scopeOf } from "./production/trading-partners.ts";
 import { hasParty, NEWEST_FIRST, reachesLimit, recordRanges } from "./records.ts";
 import { nameKey } from "./terms.ts";
 
@@ -100,6 +101,19 @@ function currentVersions(rows: readonly Row[]): readonly Row[] {
   );
 }
 
+/** RC-19: a quality notice is in no list, but the holders of its goods can name it by a short id. */
+async function heldNotices(sql: Sql, viewer: Viewer, prefix: string): Promise<readonly string[]> {
+  const found: string[] = [];
+  for (const party of scopeOf(viewer, lots) ?? []) {
+    const [row] = await sql.query(
+      "SELECT recall FROM recall_marks WHERE party = ? AND recall >= ? ORDER BY recall LIMIT 1",
+      [party, prefix],
+    );
+    if (row !== undefined) found.push(textIn(row, "recall"));
+  }
+  return found;
+}
+
 export async function findNames(
   sql: Sql,
   state: StateView,
@@ -136,7 +150,9 @@ export async function findNames(
       seesAll ? NAMES_MAX : CANDIDATES_MAX,
     ],
   );
+  const held = kind === "rcll" && isPrefix ? await heldNotices(sql, viewer, text) : [];
   const isVisible = (row: Row) => {
+    if (held.includes(textIn(row, "id"))) return true;
     const id = storedId(kind, textIn(row, "id"));
     // U-23: a serial number is guessable, so only a party may exchange it for the id on the label.
     if (kind === "unit" && viewer.isPartyTo(unitDetails, toId("unit", id), undefined)) return true;

@@ -70,6 +70,8 @@ const licence = tuple({
   status: choice(["ACTIVE", "REVOKED", "EXPIRED"]),
   /** Set on a licence to remanufacture, whose `quota` of new units is zero. */
   remanufacture: trailing(remanufactureTerms),
+  /** D-10: a later owner of the design has revoked the licence, so not even its reserved units can be made. */
+  isStopped: trailing(boolean),
 });
 export type Licence = ValueOf<typeof licence>;
 export const licences = entity(

@@ -1,6 +1,9 @@
 /** Purchase orders and shipments between companies that need no escrow. */
 import {
   Amount,
+  addNanos,
+  DAY,
+  Duration,
   digestSchema,
   type Id,
   idSchema,
@@ -247,6 +250,14 @@ const shipment = tuple({
   packingKey: packingKeySchema,
 });
 export type Shipment = ValueOf<typeof shipment>;
+
+/** The sender sets the deadline, and could otherwise end a shipment before anyone has read its logger. */
+const LOGGER_READING_PERIOD = Duration.of(14n * DAY);
+
+/** SH-4: the sender can take the shipment back after this time. */
+export function takeBackTime({ until, logger, breach }: Shipment): Nanos {
+  return logger !== undefined && breach === undefined ? addNanos(until, LOGGER_READING_PERIOD) : until;
+}
 
 export function shipmentParties({ sender, receiver, handovers }: Shipment): readonly Id<"acct">[] {
   return [sender, receiver, ...handovers.map((it) => it.carrier)];

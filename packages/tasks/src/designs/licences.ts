@@ -205,9 +205,13 @@ async function requireLicensedPolicy(client: TaskClient, version: Id<"vers">, qu
   );
 }
 
-async function mayRevoke({ status, subject, grantee }: Licence, { client, isMe }: Viewer): Promise<boolean> {
-  if (status !== "ACTIVE") return false;
-  if (isMe(grantee)) return true;
+async function mayRevoke(
+  { status, subject, grantor, grantee, reserved, isStopped }: Licence,
+  { client, isMe }: Viewer,
+): Promise<boolean> {
+  // D-10: a design's new owner can stop the reserved units of a licence that has ended.
+  if (status !== "ACTIVE" && (reserved === 0 || isStopped || isMe(grantor))) return false;
+  if (status === "ACTIVE" && isMe(grantee)) return true;
   return isMe(
     subject.kind === "kit"
       ? (await client.require(kits, subject.id)).author
@@ -224,7 +228,8 @@ export const revokeLicence = task({
   name: "design.licence.revoke",
   title: "Revoke the licence",
   summary: "End a licence for your design or kit, or one that you hold",
-  details: "Units that are already reserved for an order or a job can still be made.",
+  details:
+    "Units that are already reserved for an order or a job can still be made, unless you have bought the design since.",
   examples: ['"Wheel hub" --holder mia --as ada'],
   input: {
     licence: field

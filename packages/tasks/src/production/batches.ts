@@ -322,7 +322,7 @@ export const inspectBatch = task({
   title: "Inspect a sample",
   summary: "Give a batch a verdict from a sample",
   details:
-    "A failure is final, and puts the batch's first lot in quarantine. To warn customers, recall the batch.",
+    "A failure is final, and puts the batch's first lot in quarantine. Every holder of the goods gets a warning.",
   examples: ["LOT-2031 --sample 50 --defective 1 --accept 2 --as mia"],
   input: {
     batch: batchField().positional(),
@@ -384,7 +384,9 @@ export const inspectBatch = task({
   },
   report: ({ result }) => ({
     message:
-      result.verdict === "PASS" ? "The batch passed." : "The batch failed. Its first lot is in quarantine.",
+      result.verdict === "PASS"
+        ? "The batch passed."
+        : "The batch failed. Its first lot is in quarantine, and all its holders get a warning.",
     fields: { verdict: result.verdict, ...fileOutput(result) },
   }),
 });

@@ -1,5 +1,5 @@
 /** What recalls and blocks mean for a job's material and for received lots. All of it is proven. */
-import { InputError } from "@touchmark/client";
+import { InputError, type Suggestion } from "@touchmark/client";
 import { openRecallsOn } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
@@ -105,6 +105,7 @@ export async function acknowledgeReceivedLots(
   client: Pick<TaskClient, "get" | "getMany">,
   accepted: readonly Id<"lot">[],
   isAcknowledged: boolean,
+  retry: Suggestion,
 ): Promise<readonly (number | undefined)[]> {
   const counts = await client.getMany(
     recallCounts,
@@ -118,6 +119,7 @@ export async function acknowledgeReceivedLots(
       await describe(client, { lot, code }),
       "Reject these goods, or repeat the request and acknowledge the warnings.",
       "WARNING_UNACKNOWLEDGED",
+      { fix: { ...retry, values: { acknowledgeWarnings: "true" } } },
     );
   }
   return counts.map(acknowledgementOfLot);

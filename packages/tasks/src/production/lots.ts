@@ -329,7 +329,12 @@ export const acceptLot = task({
   execute: (client, { lot, acknowledgeWarnings }, run) =>
     run.submitOnly(async () => {
       const { offer, owner, left } = await client.require(lots, lot);
-      const [acknowledged] = await acknowledgeReceivedLots(client, [lot], acknowledgeWarnings);
+      const [acknowledged] = await acknowledgeReceivedLots(
+        client,
+        [lot],
+        acknowledgeWarnings,
+        suggest("production.lot.accept", idToText("lot", lot)),
+      );
       for (const it of await checkedWarningLines(client, [idToText("lot", lot)])) client.warn(it);
       const acceptance = op("lot.accept", { lot, quantity: left, price: offer?.price, acknowledged });
       return await confirmPurchase(client, await describeLot(client, lot), owner, acceptance);

@@ -20,6 +20,7 @@ import {
   type Shipment,
   shipmentParties,
   shipments,
+  takeBackTime,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { ITEM_QUANTITY } from "../fields/structures.ts";
@@ -76,7 +77,7 @@ export const takeBackShipment = task({
   title: "Take the shipment back",
   summary: "End a shipment that was not received by its deadline",
   examples: ["DN-2 --as max"],
-  input: { shipment: shipmentField((it, { isMe, now }) => isMe(it.sender) && now > it.until) },
+  input: { shipment: shipmentField((it, { isMe, now }) => isMe(it.sender) && now > takeBackTime(it)) },
   inbox: ["shipment.takeBack"],
   execute: (_, input, run) => run.submitOnly(() => op("shipment.takeBack", input)),
   report: ({ shown }) => `Took back ${shown.shipment}. Its goods are in your stock again.`,
@@ -184,7 +185,7 @@ async function acknowledgeItems(
   const lots = items.flatMap(({ goods }, at) =>
     goods.kind === "lot" && accepted[at] !== 0 ? [goods.id] : [],
   );
-  const ofLots = await acknowledgeReceivedLots(client, lots, acknowledgeWarnings);
+  const ofLots = await acknowledgeReceivedLots(client, lots, acknowledgeWarnings, retry);
   const marks: (number | undefined)[] = [];
   for (const [at, { goods }] of items.entries()) {
     if (accepted[at] === 0) marks.push(undefined);
@@ -223,7 +224,13 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
   await client.confirm({
     title: `Receive ${shipment.reference} from ${await participantName(client, shipment.sender)}`,
     lines,
-    notes: [...(await shipmentWarnings(client, shipment)), "A shipment is received only once."],
+    notes: [
+      ...(await shipmentWarnings(client, shipment)),
+      ...(marks.some((it) => it !== undefined)
+        ? ["After a breach or a batch's failure, lots stay in quarantine until you release them."]
+        : []),
+      "A shipment is received only once.",
+    ],
     // An acknowledgement must not cover a warning that arrived after the caller looked.
     ...(marks.some((it) => it !== undefined) && { terms: termsDigest(input.shipment, marks.join()) }),
   });

@@ -403,7 +403,12 @@ export const proposeOrderChange = task({
         in: ORDER_PROPOSAL_STATUSES[kindOfChange(change)],
       });
       const proposal = await withWarnings(client, order, proposalOf(client, order, change));
-      await client.confirm(await proposalSummary(client, "Propose", order, proposal));
+      const summary = await proposalSummary(client, "Propose", order, proposal);
+      const hasWarnings = proposal.kind === "settle" && proposal.acknowledged !== undefined;
+      await client.confirm({
+        ...summary,
+        ...(hasWarnings && { terms: termsDigest(change.order, proposal) }),
+      });
       return op("order.propose", { order: change.order, proposal });
     }),
   report: ({ input }) => ({

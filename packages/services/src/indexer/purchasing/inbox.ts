@@ -1,6 +1,6 @@
 /** Inbox rules for purchase orders and shipments. No entry has a deadline, because none ends by itself. */
 import { DAY } from "@touchmark/core";
-import { lots, type PurchaseOrder, type Shipment } from "@touchmark/state";
+import { lots, type PurchaseOrder, type Shipment, takeBackTime } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.ts";
 
 export function* purchaseEntries(
@@ -35,10 +35,8 @@ export function* shortReceiptEntries(ctx: InboxContext, { items, endedAt }: Ship
     yield entry("shipment.short", undefined, "The goods that were not accepted are still yours.");
 }
 
-export function* shipmentEntries(
-  ctx: InboxContext,
-  { sender, receiver, until, breach, endedAt }: Shipment,
-): Iterable<InboxEntry> {
+export function* shipmentEntries(ctx: InboxContext, shipment: Shipment): Iterable<InboxEntry> {
+  const { sender, receiver, breach, endedAt } = shipment;
   if (endedAt !== undefined) return;
   if (isMe(ctx, receiver))
     yield entry(
@@ -46,6 +44,6 @@ export function* shipmentEntries(
       undefined,
       breach ? "The goods stay in quarantine, because a limit was breached." : "The goods stay the sender's.",
     );
-  if (isMe(ctx, sender) && ctx.now > until)
+  if (isMe(ctx, sender) && ctx.now > takeBackTime(shipment))
     yield entry("shipment.takeBack", undefined, "The goods cannot be used.");
 }

@@ -82,6 +82,7 @@ import {
   PRODUCTION_CODES,
   recordProduction,
   requireActiveJob,
+  requireBindingLicence,
 } from "./output.ts";
 import {
   holdRoyalties,
@@ -379,7 +380,10 @@ const declare = operation({
     const plan = orderPlan(ctx, order);
     const { version, licence } = plan;
     reserveLicence(ctx, plan, { maker, version, order, test: false }, id, qty);
-    if (licence !== undefined) useQuota(ctx, licence, { made: qty, scrapped: 0, test: false });
+    if (licence !== undefined) {
+      requireBindingLicence(ctx, plan, licence);
+      useQuota(ctx, licence, { made: qty, scrapped: 0, test: false });
+    }
     reserveLots(ctx, version, consumed);
     checkDeclaredMass(ctx, version, consumed, qty);
     for (const it of consumed) consumeLot(ctx, id, it);

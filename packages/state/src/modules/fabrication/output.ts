@@ -85,9 +85,9 @@ function requireConsent(ctx: Context, { order, version, maker }: Job): void {
 }
 
 /** D-10: a design's seller could otherwise reserve any quantity before the sale, which its buyer could never stop. */
-function requireBindingLicence(ctx: Context, { order }: Job, id: Id<"licn">): void {
-  const { status, grantor, version } = ctx.require(licences, id);
-  const hasEnded = order === undefined ? status !== "ACTIVE" : status === "REVOKED";
+export function requireBindingLicence(ctx: Context, { order }: Pick<Job, "order">, id: Id<"licn">): void {
+  const { status, isStopped, grantor, version } = ctx.require(licences, id);
+  const hasEnded = order === undefined ? status !== "ACTIVE" : isStopped;
   check(!hasEnded || isSameId(ownerOfVersion(ctx, version), grantor), "NOT_YOURS", {
     reason: "the licence has ended, and the design has a new owner",
   });

@@ -188,14 +188,18 @@ const revoke = operation({
   fields: { licence: licenceId },
   who: "The design's owner, the kit's author or the grantee",
   description:
-    "End an active licence. Units that are already reserved can still be made, except for stock under a former owner's licence.",
+    "End an active licence. Units that are already reserved can still be made. A design's new owner stops those too, and can do so after the licence has ended.",
   events: [licenceEnded],
   objects: (fields) => [fields.licence],
   run(ctx, { licence: id }) {
     const licence = ctx.require(licences, id);
-    requireActing(ctx, licensorOf(ctx, licence), licence.grantee);
-    check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
-    revokeLicence(ctx, id, licence, ctx.acting);
+    const licensor = licensorOf(ctx, licence);
+    requireActing(ctx, licensor, licence.grantee);
+    const isNewOwner = equalBytes(licensor, ctx.acting) && !equalBytes(licensor, licence.grantor);
+    const stops = isNewOwner && licence.reserved > 0 && !licence.isStopped;
+    check(licence.status === "ACTIVE" || stops, "WRONG_STATUS", { expected: "ACTIVE" });
+    if (licence.status === "ACTIVE") revokeLicence(ctx, id, licence, ctx.acting);
+    if (stops) ctx.put(licences, id, { ...ctx.require(licences, id), isStopped: true });
   },
 });
 

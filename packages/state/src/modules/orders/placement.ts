@@ -23,7 +23,7 @@ import { designVersions, type Version } from "../../records/designs.ts";
 import { arbiterRoster } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { kitId, kits } from "../../records/kits.ts";
-import { licenceId } from "../../records/licences.ts";
+import { licenceId, licences } from "../../records/licences.ts";
 import {
   agreementSchema,
   type CancellationReason,
@@ -382,7 +382,7 @@ export const useLicence = operation({
   fields: { order: orderId, licence: licenceId },
   who: "The order's maker",
   description:
-    "Attach a licence to an accepted order and reserve quota for the units that no job has planned yet. The order must have no quota left from an earlier licence.",
+    "Attach a licence to an accepted order and reserve quota for the units that no job has planned yet. The order must have no usable quota left from an earlier licence.",
   codes: RESERVE_QUOTA_CODES,
   objects: (fields) => [fields.order],
   run(ctx, { order: id, licence }) {
@@ -390,7 +390,12 @@ export const useLicence = operation({
     const { maker, version } = order.terms;
     requireActing(ctx, maker);
     // Switching licences lets the maker replace a scrapped unit after the old licence is used up or ends.
-    check(order.quota === 0, "WRONG_STATUS", { reason: "the order has already reserved licence quota" });
+    if (order.licence !== undefined && order.quota > 0) {
+      check(ctx.require(licences, order.licence).isStopped === true, "WRONG_STATUS", {
+        reason: "the order has already reserved licence quota",
+      });
+      releaseQuota(ctx, order.licence, { units: order.quota, test: false });
+    }
     const quota = unplannedUnits(ctx, order);
     reserveQuota(ctx, licence, { maker, version, order: id, test: false }, quota);
     changeOrder(ctx, id, { licence, quota });

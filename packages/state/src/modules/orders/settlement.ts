@@ -414,11 +414,9 @@ function mayBeDeniedKey(ctx: Context, { status, terms }: Order): boolean {
 function hasLostConsent(ctx: Context, order: Order): boolean {
   const { version, maker, buyer } = order.terms;
   const owner = ownerOfVersion(ctx, version);
-  if (order.status === "READY" || !isImpartial(ctx, maker, owner, ctx.now)) return false;
-  if (order.licence !== undefined) {
-    const { status, grantor } = ctx.require(licences, order.licence);
-    return status === "REVOKED" && !isSameId(owner, grantor);
-  }
+  if (order.status === "READY" || owner === undefined || !isImpartial(ctx, maker, owner, ctx.now))
+    return false;
+  if (order.licence !== undefined) return ctx.require(licences, order.licence).isStopped === true;
   const withdrawnAt = ctx.get(partShares, { version, with: maker })?.withdrawnAt;
   return withdrawnAt !== undefined && withdrawnAt >= commitTime(order) && !isSameId(owner, buyer);
 }

@@ -1,10 +1,10 @@
 /** how the warnings of an order's units affect its payment. */
 
-import { bytesToKey, equalBytes, type Id } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { type AcknowledgedUnits, type Order } from "../../records/orders.ts";
-import { recalls, subjectsOfUnit } from "../../records/recalls.ts";
+import { jobPeriods, recalls, subjectsOfUnit } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { isImpartial } from "../identity/guards.ts";
 import { isMarked, isRepaired, marksOf } from "../unit-lifecycle/recall-marks.ts";
@@ -25,6 +25,10 @@ export function requireUnitsAcknowledged(
   for (const unit of paid) requireAcknowledged(ctx, unit, marks.get(bytesToKey(unit)));
 }
 
+function madeAt(ctx: Context, job: Id<"job">): Nanos {
+  return ctx.get(jobPeriods, job)?.to ?? ctx.require(jobs, job).openedAt;
+}
+
 /**
  * Whether a mark voids the unit when no arbiter rules. The buyer or its accomplice can own the design or supply the
  * material, so another party's mark counts only if the maker used material or a part that already had it.
@@ -37,8 +41,7 @@ export function isVoidedByMark(ctx: Context, { terms }: Order, unit: Id<"unit">)
     const originator = originatorOf(ctx, recall);
     if (equalBytes(originator, terms.maker)) return true;
     const isFromInput = isInPart || isMarked(ctx, recall, { kind: "job", id: record.job });
-    const wasKnown =
-      isFromInput && ctx.require(recalls, recall).openedAt < ctx.require(jobs, record.job).openedAt;
+    const wasKnown = isFromInput && ctx.require(recalls, recall).openedAt < madeAt(ctx, record.job);
     return wasKnown && isImpartial(ctx, terms.buyer, originator, ctx.now);
   });
 }

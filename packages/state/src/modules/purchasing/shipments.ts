@@ -43,6 +43,7 @@ import {
   shipmentTermsFields,
   ssccBlocksSchema,
   ssccOf,
+  takeBackTime,
   toSsccBlocks,
   tradeReference,
   usedSsccs,
@@ -325,13 +326,14 @@ export const takeBack = operation({
   fields: { shipment: shipmentId },
   who: "The sender",
   description:
-    "End a shipment that was not received by its deadline. The goods can be used again. After a breach, its lots are in quarantine.",
+    "End a shipment that was not received by its deadline, or 14 days later if its logger has reported no breach. The goods can be used again. After a breach, its lots are in quarantine.",
   events: [takenBack],
   alwaysAllowed: true,
   objects,
   run(ctx, { shipment: id }) {
     const shipment = requireShipment(ctx, id);
-    const { sender, until, items, breach } = shipment;
+    const { sender, items, breach } = shipment;
+    const until = takeBackTime(shipment);
     requireActing(ctx, sender);
     check(ctx.now > until, "WRONG_STATUS", { reason: "the shipment's deadline has not passed", until });
     for (const { goods } of items) unlockGoods(ctx, goods, breach !== undefined);

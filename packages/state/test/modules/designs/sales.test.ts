@@ -73,7 +73,8 @@ test.each(["sale", "withdrawal"])("D-3 attack: a remix approval ends with a %s",
   expect(it.code("Ada", remix)).toBe("ok");
 });
 
-test("D-10 attack: an order makes nothing after the new owner has revoked its licence, and goes to the arbiter", () => {
+/** An order under the licence of a former owner. The maker has ended that licence itself. */
+function orderAfterSale() {
   const it = new BillFixture();
   const version = it.part({ policy: "licensed" });
   const grant = { ...grantOp(it, version), until: it.after(100n * DAY) };
@@ -86,8 +87,28 @@ test("D-10 attack: an order makes nothing after the new owner has revoked its li
   );
   it.send("Mia", { kind: "order.accept", order, licence });
   sell(it, version);
+  it.send("Mia", { kind: "licence.revoke", licence });
+  return { it, order, licence, grant };
+}
+
+test("D-10 attack: the new owner can stop an order whose licence has ended, and license it again", () => {
+  const { it, order, licence, grant } = orderAfterSale();
   it.send("Cy", { kind: "licence.revoke", licence });
-  expect(() => it.make(order)).toThrow("NOT_YOURS");
+  const renewed = idIn(it.send("Cy", grant), "licence.granted", "licn", "licence");
+  it.send("Mia", { kind: "order.useLicence", order, licence: renewed });
+  it.make(order);
+  expect(it.order(order).status).toBe("READY");
+});
+
+test.each([
+  [true, "DISPUTED"],
+  [false, "CANCELLED"],
+])("D-10 attack: a late order (stopped by the new owner: %s) is %s", (isStopped, status) => {
+  const { it, order, licence } = orderAfterSale();
+  if (isStopped) {
+    it.send("Cy", { kind: "licence.revoke", licence });
+    expect(() => it.make(order)).toThrow("NOT_YOURS");
+  } else it.openJob({ kind: "order", order }, 1);
   it.ledger.wait(12n * DAY);
-  expect(it.order(order).status).toBe("DISPUTED");
+  expect(it.order(order).status).toBe(status);
 });

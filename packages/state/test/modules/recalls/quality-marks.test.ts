@@ -107,3 +107,11 @@ test("U-4 neither a rework nor an assembly hides a failure, until the unit passe
   it.mustSend("Mia", { kind: "unit.rescind", unit: into }, { kind: "unit.remove", unit }, it.inspectOp(unit));
   for (const id of [unit, into]) expect(receive(it.despatched(id))).toBe("ok");
 });
+
+test("SH-4 a short deadline does not let the sender end a shipment before its logger is read", () => {
+  const takeBack = { kind: "shipment.takeBack", shipment: it.despatched(10, LOGGED) };
+  it.ledger.wait(14n * DAY);
+  expect(it.trySend("Mia", takeBack)).toBe("WRONG_STATUS");
+  it.ledger.wait(DAY);
+  expect(it.trySend("Mia", takeBack)).toBe("ok");
+});

@@ -1,4 +1,5 @@
 /** SH-1 to SH-5: the oracle's model of shipments. The invariant checks cover units in transit. */
+import { DAY } from "@touchmark/core";
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
 import {
@@ -101,7 +102,8 @@ export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): voi
   const shipment = readShipment(ctx, op.shipment);
   if (shipment === undefined) return;
   ctx.check(ctx.acting === shipment.sender, "NOT_YOURS");
-  ctx.check(ctx.now > shipment.until, "WRONG_STATUS");
+  const delay = shipment.logger !== undefined && shipment.status === "IN_TRANSIT" ? 14n * DAY : 0n;
+  ctx.check(ctx.now > shipment.until + delay, "WRONG_STATUS");
   for (const item of shipment.items) {
     if (item.lot !== undefined) setStatus(ctx.model, item.lot, statusOnArrival(shipment));
     if (shipment.order !== undefined) deliver(ctx, shipment.order, item, { inTransit: -item.quantity });
