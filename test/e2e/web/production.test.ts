@@ -136,7 +136,7 @@ test("a supplier registers a lot and offers a part of it, which the maker accept
   await submitForm(page, "Register a lot", { Material: material, Quantity: "25 kg" });
   await submitForm(row, "Transfer", { Recipient: "max", Quantity: "1.5kg" });
   await actAs(page, "max");
-  await submitForm(row, "Accept the lot", {});
+  await submitForm(row, "Accept the lot");
   expect(await row.filter({ hasText: "In stock" }).innerText()).toMatch(/1\.5\skg/);
   await page.getByLabel("Search this list").fill("unobtainium");
   await page.getByText("Nothing matches these filters").waitFor();

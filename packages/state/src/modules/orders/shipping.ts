@@ -3,7 +3,7 @@
  * meaning handed or offered to the buyer. An order's `lines` are payments to third parties, such as freight.
  */
 
-import { addNanos, bytesToKey, DAY, Duration, type Id, list, type Nanos } from "@touchmark/core";
+import { addNanos, bytesToKey, DAY, Duration, type Id, type Nanos } from "@touchmark/core";
 import { fromNow, includesId, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";

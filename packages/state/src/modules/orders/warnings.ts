@@ -3,7 +3,7 @@
 import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { type AcknowledgedUnits, type Order } from "../../records/orders.ts";
+import type { AcknowledgedUnits, Order } from "../../records/orders.ts";
 import { jobPeriods, recalls, subjectsOfUnit } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { isImpartial } from "../identity/guards.ts";
