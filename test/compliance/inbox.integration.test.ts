@@ -118,11 +118,11 @@ const CASES: readonly Case[] = [
     "purchase-order",
     "shipment.takeBack",
     [
+      "Sue recall.readWarning rcll",
       "Sue shipment.takeBack second",
       "Sue shipment.short first",
-      "Sue recall.readWarning rcll",
-      "Cy shipment.receive second",
       "Cy recall.readWarning rcll",
+      "Cy shipment.receive second",
     ],
   ],
   ["chosen-bid", "bid=maxs2 ", ["Mia order.make ordr due", "Cy rfq.choose one choice"]],
