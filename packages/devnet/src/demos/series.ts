@@ -1,10 +1,11 @@
 /** The series demo. Adhesive passes through three tiers of suppliers, and its raw material is recalled. */
+import { op } from "@touchmark/client";
 import { newKey } from "@touchmark/client/keys";
 import { nativeSignerOf } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
 import { type Id, idToText, must, toId } from "@touchmark/core";
 import { LOGGER_DECIMALS, loggerReadingDigest, purchaseOrders, shipments } from "@touchmark/state";
-import { acceptLot, releaseLot, transferLot } from "@touchmark/tasks/production";
+import { releaseLot, transferLot } from "@touchmark/tasks/production";
 import { handOverShipment, receiveShipment, reportBreach } from "@touchmark/tasks/purchasing";
 import { CURRENCY } from "../devnet-home.ts";
 import { PREFIXES } from "../gtins.ts";
@@ -18,7 +19,7 @@ import {
   receiveLot,
   type Supply,
 } from "../series.ts";
-import { type Demo, expectEqual, expectRefusal } from "./demo.ts";
+import { type Demo, expectEqual, expectRefusal, sendUnchecked } from "./demo.ts";
 
 const [ORDERED, MADE, PER_PALLET] = [1_000, 600, 200];
 const DEGREE = 10 ** LOGGER_DECIMALS;
@@ -39,13 +40,18 @@ async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): P
   await reportBreach(carl, { shipment, reading: { ...reading, signature } });
   out.note("Max makes the adhesive, which must stay at 2 to 8 °C. In Carl's lorry, the logger signs 14 °C.");
   await receiveShipment(mia, { shipment, rejected: ["1=all"] });
-  const { goods } = must((await max.require(shipments, shipment)).items[0], "the shipped item");
+  const { goods, quantity } = must((await max.require(shipments, shipment)).items[0], "the shipped item");
   const lot = toId("lot", goods.id);
   await releaseLot(max, { lot });
   await transferLot(max, { lot, to: actors.account("cy") });
   out.note("Mia rejects it. Max releases it from quarantine, and offers it to Cy.");
-  const attempt = acceptLot(await actors.as("cy"), { lot });
-  await expectRefusal(demo, "WARNING_UNACKNOWLEDGED", "Cy tries to accept it as usual", attempt);
+  const attempt = sendUnchecked(await actors.as("cy"), op("lot.accept", { lot, quantity, price: undefined }));
+  await expectRefusal(
+    demo,
+    "WARNING_UNACKNOWLEDGED",
+    "Cy tries to accept it without reading its warning",
+    attempt,
+  );
 }
 
 /** Returns Cy's lot. */
