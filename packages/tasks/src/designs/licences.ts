@@ -206,11 +206,11 @@ async function requireLicensedPolicy(client: TaskClient, version: Id<"vers">, qu
 }
 
 async function mayRevoke(
-  { status, subject, grantor, grantee, reserved, isStopped }: Licence,
+  { status, subject, grantor, grantee, isStopped }: Licence,
   { client, isMe }: Viewer,
 ): Promise<boolean> {
-  // D-10: a design's new owner can stop the reserved units of a licence that has ended.
-  if (status !== "ACTIVE" && (reserved === 0 || isStopped || isMe(grantor))) return false;
+  // D-10: a design's new owner can stop the orders and bids under a licence that has ended.
+  if (status !== "ACTIVE" && (isStopped || isMe(grantor))) return false;
   if (status === "ACTIVE" && isMe(grantee)) return true;
   return isMe(
     subject.kind === "kit"

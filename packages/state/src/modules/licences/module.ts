@@ -196,7 +196,8 @@ const revoke = operation({
     const licensor = licensorOf(ctx, licence);
     requireActing(ctx, licensor, licence.grantee);
     const isNewOwner = equalBytes(licensor, ctx.acting) && !equalBytes(licensor, licence.grantor);
-    const stops = isNewOwner && licence.reserved > 0 && !licence.isStopped;
+    // even if nothing is reserved now, a bid can reserve units after the licence has ended.
+    const stops = isNewOwner && !licence.isStopped;
     check(licence.status === "ACTIVE" || stops, "WRONG_STATUS", { expected: "ACTIVE" });
     if (licence.status === "ACTIVE") revokeLicence(ctx, id, licence, ctx.acting);
     if (stops) ctx.put(licences, id, { ...ctx.require(licences, id), isStopped: true });

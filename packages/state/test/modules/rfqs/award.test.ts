@@ -1,5 +1,6 @@
 import { DAY, HOUR, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { licences } from "../../../src/records/licences.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { eventsOf } from "../../support/ledger.ts";
@@ -130,6 +131,8 @@ describe("awarding", () => {
         licence,
         quota: 3,
       });
+      // D-10: a bid reserves nothing, and must not let a former owner's licence outlast its revocation.
+      expect(fixture.ledger.view.get(licences, licence)?.isStopped === true).toBe(owner !== "Ben");
       fixture.expectInvariants();
     }
   });
