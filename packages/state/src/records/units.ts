@@ -164,6 +164,8 @@ const unit = tuple({
   isInTransit: trailing(boolean),
   ...reworkField,
   ...partChangesField,
+  /** when this part was installed, if it had a warning then. */
+  acknowledgedAt: trailing(Nanos.schema),
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

@@ -170,7 +170,7 @@ export function releasePart(ctx: Context, from: Id<"unit">, id: Id<"unit">): voi
   const holders = holdersOf(ctx, part);
   endAccrual(ctx, id, from);
   const noAssembly = { parent: undefined, slot: undefined, flagHandle: undefined, counterHandle: undefined };
-  changeUnit(ctx, id, { ...noAssembly, status: "LIVE", ...holders });
+  changeUnit(ctx, id, { ...noAssembly, acknowledgedAt: undefined, status: "LIVE", ...holders });
   emitUnitEvent(ctx, removed, { unit: id, from, slot, ...holders });
   emitUnitEvent(ctx, partRemoved, { unit: from, part: id, slot, owner: holders.owner });
 }

@@ -80,7 +80,12 @@ import { depositHeld, warrantyStarted } from "../unit-lifecycle/later-life-event
 import { inspectionRequired } from "../unit-lifecycle/meter-events.ts";
 import { handlesOf, problemsOf, showsPart } from "../unit-lifecycle/passports.ts";
 import { MARK_EVENTS, recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
-import { markAssembly, recheckAssembly, requireAcknowledged } from "../unit-lifecycle/recalls.ts";
+import {
+  acknowledgementOfUnit,
+  markAssembly,
+  recheckAssembly,
+  requireAcknowledged,
+} from "../unit-lifecycle/recalls.ts";
 import {
   endOffer,
   heightOf,
@@ -325,6 +330,7 @@ export function installUnit(
     parent: into,
     slot,
     status: "INSTALLED",
+    acknowledgedAt: acknowledgementOfUnit(ctx, id) === undefined ? undefined : ctx.now,
     ...noHolders,
     ...handlesOf(ctx.chain, into),
   });

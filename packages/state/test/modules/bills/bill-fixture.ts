@@ -22,7 +22,8 @@ import { machineRegistration } from "../identity/world.ts";
 
 type Agreement = Extract<Op, { kind: "order.place" }>["agreement"];
 
-type Purpose = Extract<Op, { kind: "job.open" }>["purpose"];
+type JobOpen = Extract<Op, { kind: "job.open" }>;
+type Purpose = JobOpen["purpose"];
 
 export const BOND = 100;
 
@@ -169,8 +170,8 @@ export class BillFixture extends DesignFixture {
     this.ledger.plant(subOrders, parent, new Array<typeof entry>(SUB_ORDERS_MAX).fill(entry));
   }
 
-  openJob(purpose: Purpose, qty: number): Id<"job"> {
-    const settings = { lots: [], qty, settingsDigest: digestOf("settings"), dueBy: this.after(30n * DAY) };
+  openJob(purpose: Purpose, qty: number, lots: JobOpen["lots"] = []): Id<"job"> {
+    const settings = { lots, qty, settingsDigest: digestOf("settings"), dueBy: this.after(30n * DAY) };
     const opened = this.send("Mia", { kind: "job.open", purpose, machine: this.printer, ...settings });
     return idIn(opened, "job.opened", "job", "job");
   }

@@ -1,8 +1,10 @@
-import { DAY, type Id, ZERO_DIGEST } from "@touchmark/core";
+import { DAY, HOUR, type Id, Quantity, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../../src/modules/orders/settlement.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
+import type { RecallSource } from "../../../src/records/recalls.ts";
 import { BillFixture } from "../bills/bill-fixture.ts";
+import { idIn } from "../certification/world.ts";
 import { OrderFixture } from "./order-fixture.ts";
 import { PurchaseFixture } from "./purchase-fixture.ts";
 
@@ -84,16 +86,83 @@ test("A-8 attack: a settlement that the buyer proposed does not cover a later re
   expect(it.code("Mia", { kind: "order.approve", order, proposal })).toBe("ok");
 });
 
-test("A-7 if no arbiter rules, the buyer does not pay for a unit whose part was recalled before its job", () => {
+function recallInput(it: BillFixture, by: string, source: RecallSource): void {
+  it.send(by, { kind: "recall.open", source, reason: "May crack", notice: undefined, certificates: [] });
+  it.ledger.wait(HOUR);
+}
+
+/** Starts one job for an order of two units. `produce` makes one of them. */
+function startOrder(it: BillFixture, lots: Parameters<BillFixture["openJob"]>[2] = []) {
+  const order = it.accepted(it.clip, 2);
+  const job = it.openJob({ kind: "order", order }, 2, lots);
+  it.send("printer", { kind: "job.start", job, content: it.version(it.clip).contentDigest });
+  const produce = (serial: string, consumed: typeof lots = []) => {
+    const units = [{ serial, fingerprints: [], bestBefore: undefined }];
+    const receipt = it.send("Mia", { kind: "job.produce", job, units, scrap: 0, consumed });
+    return idIn(receipt, "unit.made", "unit", "unit");
+  };
+  return { order, job, produce };
+}
+
+function outcomeWithoutRuling(it: BillFixture, order: Id<"ordr">) {
+  it.send("Mia", { kind: "order.ship", order });
+  for (const unit of it.order(order).units)
+    it.send("Cy", { kind: "unit.accept", unit, what: "custody", price: undefined });
+  it.ledger.wait(100n * DAY);
+  expect(it.order(order).dispute).toBeDefined();
+  return it.ledger.view.get(orderOutcomes, order);
+}
+
+test.each([
+  ["recall, install, finish", 1],
+  ["finish, recall, install", 1],
+  ["install, recall, finish", 2],
+  ["recall, install, remove, finish", 2],
+])("A-7 attack: after the steps %s for a part, and no ruling, the buyer pays for %i", (steps, units) => {
   const it = new BillFixture();
   const part = it.stock(it.hub);
-  const source = { kind: "units", ids: [part] } as const;
-  it.send("Ben", { kind: "recall.open", source, reason: "May crack", notice: undefined, certificates: [] });
-  const order = it.accepted();
-  const unit = it.make(order);
-  it.fit(unit, it.clip, it.clip);
-  it.send("Mia", { ...it.installOp(part, unit), acknowledged: 1 }, { kind: "order.ship", order });
-  it.send("Cy", { kind: "unit.accept", unit, what: "custody", price: undefined });
-  it.ledger.wait(100n * DAY);
-  expect(it.ledger.view.get(orderOutcomes, order)).toMatchObject({ units: 0 });
+  const { order, produce } = startOrder(it);
+  const unit = produce("1");
+  for (const step of steps.split(", ")) {
+    if (step === "recall") recallInput(it, "Ben", { kind: "units", ids: [part] });
+    else if (step === "install") it.send("Mia", { ...it.installOp(part, unit), acknowledged: 1 });
+    else if (step === "remove") it.send("Mia", { kind: "unit.remove", unit: part });
+    else produce("2");
+  }
+  recallInput(it, "Ben", { kind: "units", ids: [unit, part] });
+  expect(outcomeWithoutRuling(it, order)).toMatchObject({ units });
 });
+
+test.each([
+  ["stops using", 2],
+  ["acknowledges", 1],
+])(
+  "A-7 attack: if the maker %s a lot that is recalled during the job, the buyer pays for %i",
+  (choice, units) => {
+    const it = new BillFixture();
+    const quantity = Quantity.of(2);
+    const goods = { class: "PA12", unit: "mg", quantity, programme: undefined, digest: ZERO_DIGEST };
+    const dates = { producedAt: it.ledger.now, bestBefore: undefined };
+    const lot = idIn(
+      it.send("Sue", { kind: "lot.register", ...goods, ...dates }),
+      "lot.registered",
+      "lot",
+      "lot",
+    );
+    it.send("Sue", {
+      kind: "lot.offer",
+      lot,
+      to: it.ledger.id("Mia"),
+      price: undefined,
+      until: it.after(DAY),
+    });
+    it.send("Mia", { kind: "lot.accept", lot, quantity, price: undefined });
+    const { order, job, produce } = startOrder(it, [{ lot, quantity }]);
+    const consumed = [{ lot, quantity: Quantity.of(1) }];
+    produce("1", consumed);
+    recallInput(it, "Sue", { kind: "lot", id: lot });
+    if (choice === "acknowledges") it.send("Mia", { kind: "job.acknowledgeRecalls", job, marks: 1 });
+    produce("2", choice === "acknowledges" ? consumed : []);
+    expect(outcomeWithoutRuling(it, order)).toMatchObject({ units });
+  },
+);
