@@ -7,14 +7,16 @@ import {
   fileGrants,
   VERSION_IMAGES_MAX,
 } from "../../src/records/files.ts";
+import { arbiterRoster } from "../../src/records/governance.ts";
 import { customerStorageUsage } from "../../src/records/identity.ts";
 import { balances, currencies } from "../../src/records/payments.ts";
+import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { FEE, FileFixture } from "../modules/files/file-fixture.ts";
 import { admission, machineRegistration } from "../modules/identity/world.ts";
 import { endDrawPeriod } from "../support/draws.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { type Case, casesOf, change, exhaustOpenObjects, mergeLegalEntities, unverify } from "./cases.ts";
+import { type Case, casesOf, change, exhaustOpenObjects, unverify } from "./cases.ts";
 
 const digest = digestOf("document");
 const SMALL_ORDER_KEY = new Uint8Array(32);
@@ -195,7 +197,7 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
     ok: (it) => it.challenge(),
     NOT_YOURS: (it) => it.code("Max", { kind: "file.challenge", request: it.request(), digest }),
     NOT_INDEPENDENT: (it) => {
-      for (const name of ["Arb", "Backup"]) mergeLegalEntities(it.ledger, name, "Ada");
+      it.ledger.plant(arbiterRoster, SINGLETON_KEY, [it.ledger.id("Ada")]);
       it.code("Mia", { kind: "file.challenge", request: it.request(), digest });
     },
   },

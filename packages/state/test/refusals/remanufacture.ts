@@ -1,12 +1,14 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import type { Named } from "../../src/engine/registry.ts";
+import { arbiterRoster } from "../../src/records/governance.ts";
 import { NO_UNIT_USAGE, unitUsage } from "../../src/records/meters.ts";
 import { coreDeposits } from "../../src/records/remanufacture.ts";
 import { type Unit, units } from "../../src/records/units.ts";
+import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { NO_UNIT } from "../modules/fabrication/fabrication-fixture.ts";
 import { digest, euro, LaterLifeFixture } from "../modules/remanufacture/later-life-fixture.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
-import { type Case, casesOf, dropRoles, mergeLegalEntities } from "./cases.ts";
+import { type Case, casesOf, dropRoles } from "./cases.ts";
 import { freeze, pause } from "./orders.ts";
 
 const setUp = (options: LedgerOptions) => new LaterLifeFixture(options);
@@ -137,7 +139,7 @@ const CORES = casesOf(setUp, {
     NOT_YOURS: (it) => it.trySend("Cy", { kind: "core.dispute", deposit: it.returned(), digest }),
     WRONG_STATUS: (it) => it.trySend("Mia", { kind: "core.dispute", deposit: it.deposit(), digest }),
     NOT_INDEPENDENT: (it) => {
-      for (const arbiter of ["Arb", "Backup"]) mergeLegalEntities(it.ledger, arbiter, "Cy");
+      it.ledger.plant(arbiterRoster, SINGLETON_KEY, [it.ledger.id("Cy")]);
       it.trySend("Mia", { kind: "core.dispute", deposit: it.returned(), digest });
     },
   },

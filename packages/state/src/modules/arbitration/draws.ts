@@ -8,7 +8,7 @@
  */
 
 import { compareBytes, concatBytes, type Digest, type Duration, type Id, Nanos } from "@touchmark/core";
-import { fromNow, isSameId } from "../../engine/checks.ts";
+import { fromNow, includesId, isSameId } from "../../engine/checks.ts";
 import { type Context, chainDigest, event } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
@@ -24,7 +24,7 @@ import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
 import { addGrant, granted } from "../file-lifecycle/grants.ts";
 import { canArbitrate } from "../identity/arbiters.ts";
-import { isImpartial, verifiedLegalDigest } from "../identity/guards.ts";
+import { isImpartial } from "../identity/guards.ts";
 
 export const drawFields = { case: arbitrationCase, filer: acct, respondent: acct } as const;
 export const bothSides = named("filer", "respondent");
@@ -105,16 +105,13 @@ export function hasEligibleArbiter(ctx: Context, terms: DrawTerms, replaced?: Id
 
 /**
  * AR-1: for a filing with a deadline. It ignores affiliations, because they may end only after the
- * deadline has passed.
+ * deadline has passed. It ignores legal digests, because one registrar can give a side that of an arbiter.
  */
 export function hasOutsideArbiter(
   ctx: Context,
   { filer, respondent }: Pick<DrawTerms, "filer" | "respondent">,
 ): boolean {
-  const sides = [filer, respondent].map((it) => verifiedLegalDigest(ctx, it));
-  return (ctx.get(arbiterRoster, SINGLETON_KEY) ?? []).some(
-    (id) => !sides.some((it) => isSameId(it, verifiedLegalDigest(ctx, id))),
-  );
+  return (ctx.get(arbiterRoster, SINGLETON_KEY) ?? []).some((id) => !includesId([filer, respondent], id));
 }
 
 export function requireAnyArbiter(hasArbiter: boolean): void {

@@ -222,3 +222,16 @@ test("AR-1 attack: a side's affiliate with a copy of an arbiter's legal digest d
   for (const side of ["Cy", "Mia"]) plantAccount(ledger, ledger.id(side), { affiliates: [ledger.id("Max")] });
   expect(send(ledger, "Arb", clearOp(seal, false))).toBe("ok");
 });
+
+test("AR-1 attack: a side with a copy of the only arbiter's legal digest cannot prevent a dispute", () => {
+  const it = new LaterLifeFixture();
+  const [{ ledger }, deposit] = [it, it.returned()];
+  ledger.plant(arbiterRoster, SINGLETON_KEY, [ledger.id("Arb")]);
+  plantSameLegalEntity(ledger, "Cy", "Arb");
+  expect(send(ledger, "Mia", { kind: "core.dispute", deposit, digest })).toBe("ok");
+  for (let period = 0; period < 3; period++) ledger.wait(RULING_TERM);
+  expect(it.coreDeposit(deposit)).toMatchObject({ status: "DISPUTED", dispute: { arbiter: undefined } });
+  ledger.plant(arbiterRoster, SINGLETON_KEY, [ledger.id("Arb"), ledger.id("Backup")]);
+  ledger.wait(RULING_TERM + DAY);
+  expect(send(ledger, "Backup", { kind: "core.rule", deposit, upheld: true, digest })).toBe("ok");
+});
