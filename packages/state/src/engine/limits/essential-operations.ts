@@ -10,12 +10,12 @@ const ROUTINE_OPERATIONS: ReadonlySet<string> = new Set([
   "meter.submit",
   "channel.anchor",
   "file.reportMissing",
+  "contract.fund",
 ]);
 
 /** The essential operations that are not always allowed, by purpose. */
 export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   // Settlement and refunds.
-  "order.ship",
   "order.propose",
   "rfq.choose",
   "rfq.cancel",
@@ -27,7 +27,6 @@ export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
   // Disputes.
   "design.contest",
   "seal.report",
-  "warranty.claim",
   "evidence.deposit",
   "evidence.submit",
   // The documents of disputes and recalls.

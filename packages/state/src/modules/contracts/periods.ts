@@ -187,6 +187,7 @@ export const fund = operation({
     "Add funds to a running contract. They extend the right of use, and end a suspension once they cover the arrears and the current period. Unused funds return when the contract is closed.",
   codes: DEBIT_CODES,
   events: [funded, statusChanged],
+  alwaysAllowed: true,
   objects: contractObject,
   run(ctx, { contract: id, amount }) {
     const contract = requireContract(ctx, id, "ACTIVE", "SUSPENDED");
@@ -213,6 +214,7 @@ export const reportOutage = operation({
   description:
     "Report that the unit of an ACTIVE contract cannot be used. The availability credit accrues until either party reports that it is restored.",
   events: [outageReported],
+  alwaysAllowed: true,
   objects: contractObject,
   run(ctx, { contract: id }) {
     const contract = requireContract(ctx, id, "ACTIVE");
@@ -232,6 +234,7 @@ export const restore = operation({
   description: "Report that an outage is over.",
   codes: ["PROVIDER_HAS_CUSTODY"],
   events: [restored],
+  alwaysAllowed: true,
   objects: contractObject,
   run(ctx, { contract: id }) {
     const contract = requireContract(ctx, id, "ACTIVE", "SUSPENDED");

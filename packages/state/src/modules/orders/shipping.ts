@@ -61,6 +61,7 @@ export const ship = operation({
     "Ship a READY order by offering custody of its units to the carrier or, without one, the buyer. Required inspections, certificates and seals must be in place, and each unit's parts must match the bill of materials. Third-party payments due on shipping are made.",
   codes: ["RELEASE_UNMET"],
   events: [...SETTLEMENT_EVENTS, ...CUSTODY_EVENTS],
+  alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id }) {
     const order = requireOwnOrder(ctx, id, "READY");

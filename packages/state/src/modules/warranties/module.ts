@@ -220,6 +220,7 @@ const claim = operation({
     "Claim under the unit's warranty with the number `warranty`, before it ends. The unit may be installed in an assembly. You can have one open claim per unit. The warrantor has the `claimAnswerTerm` parameter to answer.",
   codes: ["NO_WARRANTY", "SAME_PARTY"],
   events: [claimOpened],
+  alwaysAllowed: true,
   objects: (fields) => [fields.unit],
   run(ctx, { unit, warranty: number, digest }) {
     const claimant = ctx.acting;
