@@ -173,3 +173,15 @@ test("Q-4 a withdrawn lot cannot be certified, but an exhausted one can", () => 
   ).toHaveLength(20);
   world.expectInvariants();
 });
+
+test("Q-4 attack: a dismissal and a revocation by the standards body free a list that a laboratory has filled", () => {
+  const world = new CertificationWorld();
+  const lot = world.register(100);
+  const certificate = world.issue(lot);
+  for (let i = 1; i < 16; i++) world.issue(lot);
+  expect(world.code("Cert", world.certificateOp(lot))).toBe("LIST_FULL");
+  world.dismiss("Sue", "Otto");
+  expect(world.code("Std", { kind: "certificate.revoke", certificate, reason: REASON })).toBe("ok");
+  expect(world.code("Otto", world.certificateOp(lot))).toBe("NOT_APPOINTED");
+  expect(world.code("Cert", world.certificateOp(lot))).toBe("ok");
+});
