@@ -153,6 +153,8 @@ export const manifest = tuple({
   lanes: list(tuple({ ...laneEndFields, chunks: list(digestSchema, 0, LANE_CHUNKS_MAX) }), 1, LANES_MAX),
   past: list(laneEnd, 0, PAST_LANES_MAX),
   remembered: list(digestSchema, 0, REMEMBERED_CHUNKS_MAX),
+  /** The hash chain of all validator set changes before this epoch. Absent until the first change. */
+  setHistory: trailing(digestSchema),
 });
 export type Manifest = ValueOf<typeof manifest>;
 

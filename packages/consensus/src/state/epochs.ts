@@ -8,6 +8,7 @@ import {
   SET_CHANGES_MAX,
   type SetChange,
 } from "../protocol/messages.ts";
+import { extendSetHistory } from "../protocol/signing.ts";
 import type { ReplicaContext } from "./replica-state.ts";
 
 interface EpochEnd extends SetChange {
@@ -78,7 +79,9 @@ export class Epochs {
     // Y-1: after starting from a checkpoint, the execution result may still be pending.
     if (executed === undefined) return false;
     const keys = executed.nextValidators ?? committee.keys;
-    this.record([{ finality, validators: keys, changesSet: !isSameSet(committee.keys, keys) }]);
+    const end = { finality, validators: keys, changesSet: !isSameSet(committee.keys, keys) };
+    this.record([end]);
+    if (end.changesSet) state.setHistory = extendSetHistory(state.chain, state.setHistory, [end]);
     for (const key of keys) lanes.admit(key, Lane.genesisPosition(state.config.genesis.time));
     // S-5: only on-chain evidence stops a lane from counting. Local evidence differs between replicas.
     for (const key of executed.suspended) {

@@ -101,9 +101,12 @@ export class Checkpoints {
     if (draft === undefined) return;
     this.drafts.delete(height);
     const { state } = this.context;
-    const { epochEnd, committee } = state;
+    const { epochEnd, committee, setHistory } = state;
     const joiners = state.joinersAfter(height);
-    this.pending.set(height, this.maker.make({ ...draft, validators: committee.keys, epochEnd, joiners }));
+    this.pending.set(
+      height,
+      this.maker.make({ ...draft, validators: committee.keys, epochEnd, joiners, setHistory }),
+    );
   }
 
   digestAt(height: number): Digest | undefined {

@@ -7,6 +7,7 @@ import {
   type SetChange,
 } from "../protocol/messages.ts";
 import { PackedChunk } from "../protocol/packed-chunk.ts";
+import { completesSetHistory } from "../protocol/signing.ts";
 import { chunkDigests, type FinalSnapshot, snapshotOf } from "../protocol/snapshot.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 import { isSameSet } from "../state/epochs.ts";
@@ -21,6 +22,8 @@ const RESPONSE_TIMEOUT = 1_000_000_000n;
 const OFFER_TIMEOUT = 2n * RESPONSE_TIMEOUT;
 /** After this many consecutive failures, assume that no peer serves the snapshot any more. */
 const FAILURES_MAX = 4;
+/** Pages are discarded after this many requests that lead to neither another page nor a complete snapshot. */
+const PAGE_REQUESTS_MAX = 8;
 
 /** A fetched snapshot and the validator set changes that prove it. */
 export interface FetchedSnapshot {
@@ -33,6 +36,14 @@ interface Offers {
   readonly since: bigint;
   readonly peers: Map<string, PeerKey>;
   newest: { readonly from: PeerKey; readonly message: MessageOf<"snapshot"> };
+}
+
+/** Only the manifest reveals an omitted change. All pages come from one peer, so that the faulty peer is known. */
+interface Pages {
+  readonly peer: PeerKey;
+  readonly changes: readonly SetChange[];
+  /** The number of requests since the last page. */
+  requests: number;
 }
 
 interface Download {
@@ -71,7 +82,10 @@ export class SnapshotFetch {
   private claimed = 0;
   private turn = 0;
   /** The pages of validator set changes received so far. */
-  private changes: readonly SetChange[] = [];
+  private pages: Pages | undefined;
+  /** The peers whose pages were discarded. They may start again if no other peer has by `excludedUntil`. */
+  private readonly excluded = new Set<string>();
+  private excludedUntil = 0n;
   private offers: Offers | undefined;
   private download: Download | undefined;
   /** Chunks from an abandoned download. The next snapshot usually shares most of them. */
@@ -98,6 +112,10 @@ export class SnapshotFetch {
       return;
     }
     if (!this.isBehind || state.now < this.nextRequestAt) return;
+    if (this.pages !== undefined) {
+      this.requestPage(this.pages);
+      return;
+    }
     if (this.peersLeft === 0) this.beginRound();
     const peer = this.nextPeer();
     this.peersLeft--;
@@ -107,7 +125,23 @@ export class SnapshotFetch {
 
   private requestOffers({ peers }: Offers): void {
     this.requestedAt = this.context.state.now;
+    // Repeated offers of an old snapshot must not suspend paging.
+    if (this.pages !== undefined) this.requestPage(this.pages);
     for (const peer of this.others) if (!peers.has(bytesToKey(peer))) this.request(peer);
+  }
+
+  private requestPage(pages: Pages): void {
+    const { now } = this.context.state;
+    this.requestedAt = now;
+    if (pages.requests++ < PAGE_REQUESTS_MAX) {
+      this.request(pages.peer);
+      return;
+    }
+    this.pages = undefined;
+    this.offers = undefined;
+    this.peersLeft = this.others.length;
+    this.excluded.add(bytesToKey(pages.peer));
+    this.excludedUntil = now + BigInt(this.peersLeft + 1) * RESPONSE_TIMEOUT;
   }
 
   private request(peer: PeerKey): void {
@@ -175,21 +209,30 @@ export class SnapshotFetch {
     return others[this.turn++ % Math.max(others.length, 1)];
   }
 
+  /** The changes in the pages, without those that block sync has passed in the meantime. */
+  private get changes(): readonly SetChange[] {
+    const { epoch } = this.context.state.committee;
+    return this.pages?.changes.filter((it) => it.finality.epoch >= epoch) ?? [];
+  }
+
   /** The latest epoch whose validators this replica has verified. */
   private get knownEpoch(): Epoch {
-    const lastEnded = this.changes.at(-1)?.finality.epoch ?? -1;
+    const lastEnded = this.pages?.changes.at(-1)?.finality.epoch ?? -1;
     return Epoch.of(Math.max(this.context.state.committee.epoch, lastEnded + 1));
   }
 
-  onSetChanges({ knownEpoch, changes }: MessageOf<"setChanges">): void {
+  onSetChanges(from: PeerKey, { knownEpoch, changes }: MessageOf<"setChanges">): void {
     if (this.requestedAt === undefined || this.download !== undefined || knownEpoch !== this.knownEpoch)
       return;
+    if (this.pages !== undefined && !equalBytes(from, this.pages.peer)) return;
+    if (this.pages === undefined && this.context.state.now >= this.excludedUntil) this.excluded.clear();
+    if (this.excluded.has(bytesToKey(from))) return;
     // Only a full page counts, because each page makes the other peers' responses obsolete.
     const last = changes[SET_CHANGES_PER_MESSAGE - 1];
     if (last === undefined) return;
     // Every epoch's end verifies. Such filler could evict real changes, or lead past the epoch of every snapshot.
     if (changes.some((it, i) => isSameSet(changes[i - 1]?.validators ?? [], it.validators))) return;
-    this.changes = [...this.changes, ...changes].slice(-SET_CHANGES_MAX);
+    this.pages = { peer: from, changes: [...this.changes, ...changes].slice(-SET_CHANGES_MAX), requests: 0 };
     this.offers = undefined;
     this.peersLeft = this.others.length;
     this.context.state.out.push({ kind: "trust", epoch: this.knownEpoch, validators: last.validators });
@@ -204,6 +247,17 @@ export class SnapshotFetch {
     if (message.knownEpoch !== this.knownEpoch) return;
     // Prefer block sync while it is making progress.
     if (!this.isTooFar(height) && state.now < this.progressAt + STALL_TIMEOUT) return;
+    if (
+      !completesSetHistory(
+        state.chain,
+        state.setHistory,
+        [...this.changes, ...message.changes],
+        message.manifest,
+      )
+    ) {
+      state.out.observe({ kind: "ignored", message: "snapshot", reason: "Y-1 SET_HISTORY" });
+      return;
+    }
     const isFirst = this.offers === undefined;
     const offers: Offers = this.offers ?? { since: state.now, peers: new Map(), newest: { from, message } };
     this.offers = offers;

@@ -39,6 +39,7 @@ describe("forged snapshots", () => {
     ["horizon", { horizon: core.Nanos.of(manifest.horizon - 1n) }],
     ["validator set", { validators: KEYS.slice(1) }],
     ["epoch end", { epochEnd: core.Height.of(9_999) }],
+    ["set history", { setHistory: OTHER }],
     ["joiners", { joiners: [] }],
     ["former lanes", { past: [] }],
     ["height", { height: core.Height.of(11) }],

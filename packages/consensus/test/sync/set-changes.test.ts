@@ -27,21 +27,29 @@ function createContext(index: number): ReplicaContext {
 
 const changes = world.rotations(260);
 
-function createServer(context: ReplicaContext): SyncServer {
+type Changes = readonly consensus.SetChange[];
+
+/** A peer with the snapshot that follows `history`. It claims that the changes were `served`. */
+function createPeer(index: number, history: Changes, served = history) {
+  const context = createContext(index);
   const [epochs, checkpoints] = [new Epochs(context), new Checkpoints(context)];
   const lanes = world.snapshot().manifest.lanes.map((it) => ({ ...it, chunks: [] }));
+  const setHistory = consensus.extendSetHistory(CHAIN, undefined, history);
   const { manifest, finality } = world.snapshot(
-    { epoch: core.Epoch.of(changes.length), lanes, remembered: [] },
+    { epoch: core.Epoch.of(history.length + 1), lanes, remembered: [], setHistory },
     [0, 1, 2],
   );
-  epochs.restore(changes);
+  epochs.restore(served);
   checkpoints.serveRestored({ ...consensus.snapshotOf(CHAIN, manifest, []), finality });
-  return new SyncServer({ ...context, epochs, checkpoints, archive: new Archive(context) });
+  const server = new SyncServer({ ...context, epochs, checkpoints, archive: new Archive(context) });
+  return { state: context.state, server };
 }
 
-test("Y-1 attack: a new replica verifies a snapshot after one validator has rotated its key 260 times", () => {
-  const [fresh, source] = [createContext(0), createContext(1)];
-  const server = createServer(source);
+/** Returns the changes that `fresh` fetches. Every peer sees every request, and they respond in order. */
+function sync(
+  peersAt: (second: number) => readonly ReturnType<typeof createPeer>[],
+  fresh = createContext(0),
+): Changes | undefined {
   const done: FetchedSnapshot[] = [];
   const fetch = new SnapshotFetch(fresh, (it) => done.push(it));
   const committees = [fresh.state.committee];
@@ -50,28 +58,71 @@ test("Y-1 attack: a new replica verifies a snapshot after one validator has rota
     (epoch) => committees.find((it) => it.epoch === epoch),
     nativeVerifier,
   );
-  const performRequest = (effect: consensus.Effect) => {
-    if (effect.kind === "trust") committees.push(new consensus.Committee(effect.epoch, effect.validators));
-    if (effect.kind === "send" && effect.message.kind === "getSnapshot")
-      server.onGetSnapshot(fresh.state.ownKey, effect.message);
-  };
-  const performResponse = (effect: consensus.Effect) => {
+  const performResponse = (from: consensus.ValidatorKey, effect: consensus.Effect) => {
     if (effect.kind !== "send") return;
     const { message } = effect;
     expect(core.isRejection(core.validate(consensus.message, message))).toBe(false);
     expect(verifier.verify(message)).toBe(message);
-    if (message.kind === "snapshot") fetch.onSnapshot(source.state.ownKey, message);
+    if (message.kind === "snapshot") fetch.onSnapshot(from, message);
     // A repeated page must have no effect.
-    if (message.kind === "setChanges") for (const page of [message, message]) fetch.onSetChanges(page);
+    if (message.kind === "setChanges") for (const page of [message, message]) fetch.onSetChanges(from, page);
+  };
+  const performRequest = (second: number, effect: consensus.Effect) => {
+    if (effect.kind === "trust") committees.push(new consensus.Committee(effect.epoch, effect.validators));
+    if (effect.kind !== "send" || effect.message.kind !== "getSnapshot") return;
+    for (const { state, server } of peersAt(second)) {
+      state.now = fresh.state.now;
+      server.onGetSnapshot(fresh.state.ownKey, effect.message);
+      for (const response of state.out.take()) performResponse(state.ownKey, response);
+    }
   };
   fetch.onPeerHeight(10);
-  for (let second = 0; second < 15 && done.length === 0; second++) {
-    for (const { state } of [fresh, source]) state.now = core.addNanos(state.now, core.SECOND);
+  for (let second = 0; second < 60 && done.length === 0; second++) {
+    fresh.state.now = core.addNanos(fresh.state.now, core.SECOND);
     fetch.tick();
-    fresh.state.out.take().forEach(performRequest);
-    source.state.out.take().forEach(performResponse);
+    for (const effect of fresh.state.out.take()) performRequest(second, effect);
   }
-  expect(done.map((it) => it.changes)).toEqual([changes]);
+  return done[0]?.changes;
+}
+
+test("Y-1 attack: a new replica verifies a snapshot after one validator has rotated its key 260 times", () => {
+  const peer = createPeer(1, changes);
+  expect(sync(() => [peer])).toEqual(changes);
+});
+
+const [few, paged] = [changes.slice(0, 3), changes.slice(0, consensus.SET_CHANGES_PER_MESSAGE + 2)];
+const laterEnd = world.changeTo(core.must(few[2], "change").validators, core.Epoch.of(3), [0, 1, 2]);
+
+test.each<readonly [string, Changes, Changes]>([
+  ["omits the last change", few, few.slice(0, -1)],
+  ["omits a middle change", few, few.toSpliced(1, 1)],
+  ["omits every change", few, []],
+  ["replaces a change with the end of a later epoch", few, few.with(2, laterEnd)],
+  ["omits a change from a page", paged, paged.toSpliced(1, 1)],
+])("Y-1 attack: a new replica gets all changes although the fastest peer %s", (_, history, served) => {
+  const peers = [createPeer(1, history, served), createPeer(2, history)];
+  expect(sync(() => peers)?.map((it) => it.finality.epoch)).toEqual([...history.keys()]);
+});
+
+test("Y-1 the only peer is used again after an outage between two pages", () => {
+  const peer = createPeer(1, paged);
+  expect(sync((second) => (second <= 5 || second > 20 ? [peer] : []))).toEqual(paged);
+});
+
+test("Y-1 a replica that restarts from a checkpoint needs only the later changes", () => {
+  const [peer, restarted] = [createPeer(1, few), createContext(0)];
+  const { manifest, finality } = world.snapshot({
+    epoch: core.Epoch.of(1),
+    height: world.height(1),
+    remembered: [],
+    lanes: world.manifest().lanes.map((it) => ({ ...it, chunks: [] })),
+    setHistory: consensus.extendSetHistory(CHAIN, undefined, few.slice(0, 1)),
+  });
+  restarted.state.startFrom({
+    data: consensus.snapshotOf(CHAIN, manifest, []).data,
+    finality: { ...finality, height: manifest.height },
+  });
+  expect(sync(() => [peer], restarted)).toEqual(few.slice(1));
 });
 
 test("Y-1 attack: a page that is filled with the ends of epochs without a change is ignored", () => {
@@ -84,7 +135,11 @@ test("Y-1 attack: a page that is filled with the ends of epochs without a change
     fetch.tick();
   }
   const effectsOf = (page: readonly consensus.SetChange[]) => {
-    fetch.onSetChanges({ kind: "setChanges", knownEpoch: core.Epoch.of(0), changes: page });
+    fetch.onSetChanges(core.must(KEYS[1], "key"), {
+      kind: "setChanges",
+      knownEpoch: core.Epoch.of(0),
+      changes: page,
+    });
     return state.out.take().map((it) => it.kind);
   };
   const honest = changes.slice(0, consensus.SET_CHANGES_PER_MESSAGE);

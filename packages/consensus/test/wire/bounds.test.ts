@@ -44,7 +44,7 @@ function maxBytesByKind(): Readonly<Record<string, number>> {
   const joiners = header + 17 * (header + number + header + 10 * key);
   const lanes = header + 41 * (end + header + 16 * digest);
   const lists = header + 31 * key + joiners + lanes + header + 4_096 * end + header + 65_536 * digest;
-  const manifest = header + 5 * number + 2 * digest + lists;
+  const manifest = header + 5 * number + 3 * digest + lists;
   const setChanges = header + 128 * (header + finality + header + 31 * key);
   const vote = 3 * number + digest + small + signature;
   return {

@@ -143,7 +143,16 @@ export class RandomMessages {
     const lanes = this.some(1, 41, () => ({ ...end(), chunks: this.some(0, 16, digest) }));
     const [past, remembered] = [this.some(0, 4_096, end), this.some(0, 65_536, digest)];
     const batchIds = { epoch, height, digest: digest(), blockHash: digest() };
-    return { ...batchIds, ...times, validators: this.keys(), joiners, lanes, past, remembered };
+    return {
+      ...batchIds,
+      ...times,
+      validators: this.keys(),
+      joiners,
+      lanes,
+      past,
+      remembered,
+      setHistory: digest(),
+    };
   }
 
   private readonly batchIds = () =>

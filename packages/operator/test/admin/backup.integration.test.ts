@@ -6,6 +6,7 @@ import { newEncryptionKeyPair, recipientToText } from "@touchmark/client/files";
 import { addEncryptionKey, readEncryptionKeys, writeKeyFile } from "@touchmark/client/native";
 import {
   type Checkpoint,
+  extendSetHistory,
   type FinalBody,
   finalDigest,
   isValidatorIndex,
@@ -132,14 +133,15 @@ test("N-113 a snapshot file proves more validator set changes than a peer can, a
     };
     return { finality: certify({ ...body, ...end }), validators: next };
   });
-  const manifest = { ...state.checkpoint.manifest, epoch: Epoch.of(changes.length) };
+  const setHistory = extendSetHistory(chain, undefined, changes);
+  const manifest = { ...state.checkpoint.manifest, epoch: Epoch.of(changes.length), setHistory };
   const finality = certify({ ...body, epoch: manifest.epoch, liveHash: manifestDigest(chain, manifest) });
   const [home, file] = [emptyHome(genesis), join(temporaryDirectory(), "snapshot")];
-  await writeSnapshotFile(start, file, {
-    checkpoint: { ...state.checkpoint, manifest, finality },
-    changes,
-    state,
-  });
+  const checkpoint = { ...state.checkpoint, manifest, finality };
+  await expect(
+    writeSnapshotFile(start, file, { checkpoint, changes: changes.slice(2), state }),
+  ).rejects.toThrow("validator set changes do not match");
+  await writeSnapshotFile(start, file, { checkpoint, changes, state });
   state.close();
   await importSnapshot(home, file);
   expect(await readWalRecords(homePaths(home).wal, chain)).toHaveLength(1);

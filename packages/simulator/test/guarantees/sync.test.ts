@@ -27,3 +27,12 @@ test("Y-1, E-2 a joiner that starts several epochs late adopts a snapshot, enter
   expect(seen.delivered.at(-1)).toBe(seen.highest);
   expect(seen.prepared).toBeGreaterThan(0);
 });
+
+test("Y-1 a joiner adopts a snapshot from after a validator set change, and agrees on later checkpoints", () => {
+  const plan = lateJoinerPlan(4 * SECONDS, SMALL);
+  const removal = { height: 10, joiner: undefined, leaver: LAST, suspends: false };
+  const seen = recordHost({ ...plan, setChanges: [...plan.setChanges, removal], encodes: true }, JOINER);
+  expect(must(seen.adopted[0], "a snapshot")).toBeGreaterThan(30);
+  expect(seen.delivered.at(-1)).toBe(seen.highest);
+  expect(seen.prepared).toBeGreaterThan(0);
+});
