@@ -25,8 +25,9 @@ interface Prospect {
  */
 const CHECKS_PER_TIMEOUT = 16n;
 
-/** With at most this many undelivered batches per lane, a `Prospect` is computed on every input. */
+/** With at most this many undelivered batches and sightings per lane, a `Prospect` is computed on every input. */
 const CHEAP_BATCHES = 8;
+const CHEAP_SIGHTINGS = 32;
 
 /** P-5: a backlog extends the view timer by this many base timeouts. */
 const BACKLOG_TIMEOUTS = 4n;
@@ -192,12 +193,15 @@ export class Pacemaker {
 
   private get isCheckExpensive(): boolean {
     const { state, lanes } = this.context;
-    let batches = 0;
+    let [batches, sightings] = [0, 0];
     for (const key of state.roster) {
       const lane = lanes.get(key);
-      if (lane !== undefined) batches += lane.newestSeq - lane.settled.seq;
+      if (lane === undefined) continue;
+      batches += lane.newestSeq - lane.settled.seq;
+      if (batches > CHEAP_BATCHES * state.roster.length) return true;
+      for (const { records } of lane.beyond(lane.settled)) sightings += records.length;
     }
-    return batches > CHEAP_BATCHES * state.roster.length;
+    return sightings > CHEAP_SIGHTINGS * state.roster.length;
   }
 
   private get versions(): Versions {

@@ -21,6 +21,8 @@ const STALE_AFTER = 4_000n * MILLISECOND;
 /** N-69: the reserve admits one transaction per interval. It is a rate, so no client can keep it occupied. */
 const RESERVE_INTERVAL = 20n * MILLISECOND;
 const RESERVE_BURST = 16n;
+/** An empty reserve collects turns for this long. A single turn would cost every validator a packet and a step. */
+const RESERVE_PAUSE = 80n * MILLISECOND;
 /** More than the reserve admits within `STALE_AFTER`, so only a backlog of unexecuted blocks closes it. */
 const RESERVE_MAX = 256;
 
@@ -41,7 +43,9 @@ export class InFlightLimit<T> {
   private divisor = 1;
   /** The last execution, if transactions have been in flight ever since. */
   private executedAt: bigint | undefined;
-  /** N-69: the time from which the reserve has a turn. */
+  /** N-69: when the reserve gains its next turn. It is in the past while the reserve has unused turns. */
+  private nextTurnAt = 0n;
+  /** N-69: the time from which the reserve is open. */
   reserveAt = 0n;
 
   /** How many more transactions may be admitted. */
@@ -70,7 +74,8 @@ export class InFlightLimit<T> {
 
   useReserve(now: bigint): void {
     const interval = RESERVE_INTERVAL * BigInt(this.divisor);
-    this.reserveAt = maxTime(this.reserveAt, now - (RESERVE_BURST - 1n) * RESERVE_INTERVAL) + interval;
+    this.nextTurnAt = maxTime(this.nextTurnAt, now - (RESERVE_BURST - 1n) * RESERVE_INTERVAL) + interval;
+    if (this.nextTurnAt > now) this.reserveAt = this.nextTurnAt + RESERVE_PAUSE;
   }
 
   add(transaction: T, now: bigint): void {

@@ -13,7 +13,7 @@ export interface Carrier {
 
 /**
  * A transaction's reference-counted record. Components share it and keep their state on it, which avoids
- * lookups. An ordered transaction loses its record two windows after it is final (Y-1).
+ * lookups. An ordered transaction loses its record at most two windows after it is final (Y-1).
  */
 export class TransactionRecord {
   readonly txid: Txid;

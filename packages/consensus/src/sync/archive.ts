@@ -34,6 +34,8 @@ interface RetainedHeight {
 
 /** Final heights stay in memory for this many windows, which covers peers that are only slightly behind. */
 const WINDOWS_IN_MEMORY = 2;
+/** While the replica holds more transactions than this, it keeps only the last final height. */
+const RECORDS_IN_MEMORY = 512;
 /** The number of recent heights whose sizes are known, for the quota of peers that request them. */
 const SIZES_MAX = 4_096;
 
@@ -96,7 +98,8 @@ export class Archive {
     const { finalHeight, params, table } = this.context.state;
     // Heights are inserted in ascending order.
     for (const [height, { batches, records }] of this.byHeight) {
-      if (height > finalHeight - WINDOWS_IN_MEMORY * params.window) return;
+      const keptHeights = table.size > RECORDS_IN_MEMORY ? 1 : WINDOWS_IN_MEMORY * params.window;
+      if (height > finalHeight - keptHeights) return;
       for (const key of batches.keys()) this.batchByKey.delete(key);
       for (const record of records) table.release(record);
       this.byHeight.delete(height);

@@ -220,3 +220,15 @@ test("N-69 the reserve closes at 256 transactions beyond the limit while blocks 
   rig.run(20_000);
   expect(rig.timestamped).toHaveLength(IN_FLIGHT_MIN + 256);
 });
+
+test("N-69 an empty reserve admits five transactions together", () => {
+  const rig = new Rig();
+  rig.submit(rig.createMany(2 * IN_FLIGHT_MIN, (index) => index));
+  rig.run(450);
+  const admitted = Array.from({ length: 50 }, () => {
+    const before = rig.timestamped.length;
+    rig.run(10);
+    return rig.timestamped.length - before;
+  });
+  expect(admitted.filter((it) => it > 0)).toEqual([5, 5, 5, 5, 5]);
+});

@@ -62,6 +62,16 @@ test("Y-1, O-2 a body is released two windows after it is final, and is declined
   expect(orderOf(node).filter((it) => it === bytesToHex(txid))).toHaveLength(1);
 });
 
+test("Y-1 the bodies of a large block are released when the next block is final", () => {
+  const cluster = new SmallCluster(4);
+  load(cluster, 1);
+  const txids = Array.from({ length: 520 }, (_, i) => cluster.submit(cluster.now + MS, `large ${i}`));
+  cluster.run(cluster.now + 100n * MS);
+  load(cluster, 1);
+  expect(cluster.at(1).finalAt.size).toBeLessThan(8);
+  expect(cluster.at(1).released).toContain(txids.at(-1));
+});
+
 test("P-7, Y-1 after every node loses executed heights whose bodies it released, the WAL restores them", () => {
   const cluster = new SmallCluster(4, { params: { snapshotEvery: 10 } });
   load(cluster, 32);

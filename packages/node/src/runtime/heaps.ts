@@ -16,7 +16,7 @@ export function limitHeapGrowth(): void {
 }
 
 /** Semi-space sizes in MiB. V8's default is 16. A thread whose objects die at once gains nothing from a large one. */
-const SEMI_SPACE_MIB = { executor: 4, maintenance: 4, api: 2, index: 2, verifier: 1, database: 1, signer: 1 };
+const SEMI_SPACE_MIB = { executor: 8, maintenance: 4, api: 2, index: 2, verifier: 1, database: 1, signer: 1 };
 /** V8 divides the young generation into two semi-spaces and a space of the same size for large objects. */
 const SPACES_PER_YOUNG_GENERATION = 3;
 
@@ -36,14 +36,19 @@ export function heapLimitsOf(name: WorkerName): ResourceLimits {
 }
 
 /** Semi-space size of the main thread, in MiB. V8's default of 64 lets its two semi-spaces take 128 MiB. */
-const MAIN_SEMI_SPACE_MIB = 16;
+const MAIN_SEMI_SPACE_MIB = 8;
 /**
  * V8's threads for compilation and garbage collection. Node starts this many on any host. On a small host, a
  * burst of their work would leave consensus almost no CPU time, so the pool leaves one core free.
  */
 const V8_THREADS_MAX = 4;
-/** glibc gives each thread its own arena, up to eight per core, and one arena cannot reuse the free memory of another. */
-const MALLOC_DEFAULTS = { MALLOC_ARENA_MAX: "2" };
+const MALLOC_DEFAULTS = {
+  // glibc gives each thread its own arena, up to eight per core. One arena cannot reuse the free memory of another.
+  MALLOC_ARENA_MAX: "2",
+  // Unless these thresholds are set, glibc raises them as it runs, and then keeps large buffers after they are freed.
+  MALLOC_MMAP_THRESHOLD_: "131072",
+  MALLOC_TRIM_THRESHOLD_: "1048576",
+};
 const SEMI_SPACE_FLAG = /--max[-_]semi[-_]space[-_]size/;
 const DESCRIPTOR_PATH = /\/(dev|proc\/self)\/fd\//;
 
@@ -58,7 +63,12 @@ export function limitMainHeap(): void {
   const needsDescriptor = argv.some((it) => DESCRIPTOR_PATH.test(it));
   if (isLimited || needsDescriptor || platform === "win32") return;
   const threads = Math.max(1, Math.min(V8_THREADS_MAX, availableParallelism() - 1));
-  const flags = [`--max-semi-space-size=${MAIN_SEMI_SPACE_MIB}`, `--v8-pool-size=${threads}`];
+  const flags = [
+    `--max-semi-space-size=${MAIN_SEMI_SPACE_MIB}`,
+    `--v8-pool-size=${threads}`,
+    // A minor collection is short, and would have to wait for a helper thread that the kernel has preempted.
+    "--no-parallel-scavenge",
+  ];
   process.execve?.(execPath, [execPath, ...flags, ...execArgv, ...argv.slice(1)], {
     ...MALLOC_DEFAULTS,
     ...env,

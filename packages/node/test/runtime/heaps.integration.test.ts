@@ -12,12 +12,12 @@ test("a worker with medium-lived objects uses less than half the memory that it 
   expect(bytesTaken("small")).toBeLessThan(bytesTaken() / 2);
 });
 
-test("the main thread gets a semi-space of 16 MiB, unless the operator sets another size", () => {
+test("the main thread gets a semi-space of 8 MiB, unless the operator sets another size", () => {
   const program = fileURLToPath(new URL("./main-heap.ts", import.meta.url));
   const limitWith = (...flags: readonly string[]) =>
     Number(execFileSync(process.execPath, [...flags, program], { encoding: "utf8" }));
   const limit = limitWith();
-  expect(limit).toBe(limitWith("--max-semi-space-size=16"));
+  expect(limit).toBe(limitWith("--max-semi-space-size=8"));
   expect(limit).toBeLessThan(limitWith("--max-semi-space-size=32"));
 });
 
