@@ -228,6 +228,8 @@ const order = tuple({
   parent: trailing(orderId),
   /** Set if the order was placed on a rate card. */
   purchase: trailing(purchase),
+  /** D-10: set if a job ended unfinished under an earlier licence that the design's new owner had stopped. */
+  hadStoppedJob: trailing(boolean),
 });
 export type Order = ValueOf<typeof order>;
 export const orders = entity(

@@ -9,6 +9,7 @@ import { includesId, isSameId, requireActing, withoutId } from "../../engine/che
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
+import { licences } from "../../records/licences.ts";
 import { ORDER_JOBS_MAX, orders } from "../../records/orders.ts";
 import { units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
@@ -56,6 +57,8 @@ export function jobEnded(ctx: Context, id: OptionalOrderId, job: Id<"job">): num
   const { licence: used, qty, made } = ctx.require(jobs, job);
   const returned = isSameId(licence, used) ? Math.min(qty - made, terms.qty - quota) : 0;
   changeOrder(ctx, id, { jobs: withoutId(open, job), quota: quota + returned });
+  if (used !== undefined && !isSameId(licence, used) && made < qty && ctx.require(licences, used).isStopped)
+    changeOrder(ctx, id, { hadStoppedJob: true });
   return returned;
 }
 

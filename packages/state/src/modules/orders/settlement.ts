@@ -416,7 +416,11 @@ function hasLostConsent(ctx: Context, order: Order): boolean {
   const owner = ownerOfVersion(ctx, version);
   if (order.status === "READY" || owner === undefined || !isImpartial(ctx, maker, owner, ctx.now))
     return false;
-  if (order.licence !== undefined) return ctx.require(licences, order.licence).isStopped === true;
+  if (order.licence !== undefined) {
+    const unfinished = order.jobs.map((it) => ctx.require(jobs, it)).filter((it) => it.made < it.qty);
+    const used = [order, ...unfinished].map((it) => it.licence && ctx.require(licences, it.licence));
+    return order.hadStoppedJob === true || used.some((it) => it?.isStopped === true);
+  }
   const withdrawnAt = ctx.get(partShares, { version, with: maker })?.withdrawnAt;
   return withdrawnAt !== undefined && withdrawnAt >= commitTime(order) && !isSameId(owner, buyer);
 }

@@ -112,3 +112,14 @@ test.each([
   it.ledger.wait(12n * DAY);
   expect(it.order(order).status).toBe(status);
 });
+
+test.each(["open", "aborted"])("D-10 attack: an earlier licence is stopped, and its job is %s", (state) => {
+  const { it, order, licence, grant } = orderAfterSale();
+  const job = it.openJob({ kind: "order", order }, 1);
+  const current = idIn(it.send("Cy", grant), "licence.granted", "licn", "licence");
+  it.send("Mia", { kind: "order.useLicence", order, licence: current });
+  it.send("Cy", { kind: "licence.revoke", licence }, { kind: "licence.revoke", licence: current });
+  if (state === "aborted") it.send("Mia", { kind: "job.abort", job });
+  it.ledger.wait(12n * DAY);
+  expect(it.order(order).status).toBe("DISPUTED");
+});
