@@ -155,7 +155,8 @@ export const acknowledgedUnits = trailing(
 export type AcknowledgedUnits = ValueOf<typeof acknowledgedUnits>;
 
 export const orderProposal = variant({
-  settle: [1, { ruling, acknowledged: acknowledgedUnits }],
+  /** A-8: `partChanges` is the sum over the order's units. */
+  settle: [1, { ruling, acknowledged: acknowledgedUnits, partChanges: trailing(countSchema) }],
   cancel: [2, {}],
   amend: [3, { terms: amendment }],
 });

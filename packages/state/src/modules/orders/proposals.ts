@@ -29,6 +29,7 @@ import {
   orders,
   type Terms,
 } from "../../records/orders.ts";
+import { units } from "../../records/units.ts";
 import { requireOwnKey, requireVerified } from "../identity/guards.ts";
 import { requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { releaseQuota, reserveQuota } from "../licences/module.ts";
@@ -163,7 +164,7 @@ export const propose = operation({
   fields: { order: orderId, proposal: orderProposal },
   who: "The order's buyer or maker",
   description:
-    "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the order's status changes. If the buyer proposes a larger escrow, the difference is held meanwhile. A larger invoice needs its own key.",
+    "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the order's status changes. A settlement states the sum of the units' `partChanges`. If the buyer proposes a larger escrow, the difference is held meanwhile. A larger invoice needs its own key.",
   codes: HOLDING_CODES,
   events: [proposed],
   objects: (fields) => [fields.order],
@@ -211,12 +212,18 @@ function requireApprovable(ctx: Context, id: Id<"ordr">, order: Order, proposal:
   if (isRuling) return;
   if (pending === undefined || !equalBytes(pending.digest, digest)) refuse("TERMS_CHANGED");
   check(!equalBytes(pending.by, ctx.acting), "NOT_YOURS");
-  if (proposal.kind === "settle")
+  if (proposal.kind === "settle") {
+    // The maker can change a unit's parts until it ships, while the order stays READY.
+    const changes = order.units.reduce((sum, it) => sum + (ctx.require(units, it).partChanges ?? 0), 0);
+    check(changes === (proposal.partChanges ?? 0), "TERMS_CHANGED", {
+      reason: `the units' parts have changed, so check them and propose again with partChanges ${changes}`,
+    });
     requireUnitsAcknowledged(
       ctx,
       settlementOf(order, proposal.ruling, ctx.now).payable,
       proposal.acknowledged,
     );
+  }
   if (order.advance !== undefined) requireConsent(ctx, order, earnedUnder(order, proposal, ctx.now));
 }
 

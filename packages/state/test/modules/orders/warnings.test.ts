@@ -166,3 +166,20 @@ test.each([
     expect(outcomeWithoutRuling(it, order)).toMatchObject({ units });
   },
 );
+
+test.each(["removes", "installs"])("A-8 attack: a settlement fails if the maker %s a part", (change) => {
+  const it = new BillFixture();
+  const part = it.stock(it.hub);
+  const { order, produce } = startOrder(it);
+  const install = it.installOp(part, produce("1"));
+  produce("2");
+  if (change === "removes") it.send("Mia", install);
+  const partChanges = change === "removes" ? 1 : undefined;
+  const proposal = { kind: "settle", ruling: PAY_IN_FULL, partChanges } as const;
+  it.send("Cy", { kind: "order.propose", order, proposal });
+  it.send("Mia", change === "removes" ? { kind: "unit.remove", unit: part } : install);
+  expect(it.code("Mia", { kind: "order.approve", order, proposal })).toBe("TERMS_CHANGED");
+  const renewed = { ...proposal, partChanges: (partChanges ?? 0) + 1 };
+  it.send("Cy", { kind: "order.propose", order, proposal: renewed });
+  expect(it.code("Mia", { kind: "order.approve", order, proposal: renewed })).toBe("ok");
+});
