@@ -20,6 +20,31 @@ async function enact(story: Story, task: AnyTask, action: string, replacements =
 }
 
 taskStories("governance", {
+  async "N-167 suspended parties ship, dispute and reveal, but read nothing through a role"(story) {
+    const suspend = (name: string) =>
+      enact(story, governance.proposeSuspension, `Suspend ${name}`, { moe: name });
+    await story.run("design create hub.stl --title Hub --price 1.00 --policy open --as ada");
+    await story.run("participant staff invite mia --role approver --as cy");
+    await story.run("participant staff accept cy --as mia");
+    await story.run("order create Hub --maker mia --qty 1 --price 12.00 --as cy");
+    for (const step of ["order accept", "production job start", "production job finish"])
+      await story.run(`${step} Hub --as mia`);
+    const { rfq } = await story.json("trade rfq create Hub --max-price 20 --sealed --closes 1d --as cy");
+    const { rfq: other } = await story.json("trade rfq create Hub --max-price 21 --as cy");
+    await story.run(`trade bid create ${rfq} --price 12 --as mia`);
+    await story.run(`trade rfq show ${other} --as mia`);
+    await suspend("mia");
+    expect(await story.failure(`trade rfq show ${other} --as mia`)).toMatch(/NOT_FOUND|ACCESS_DENIED/);
+    expect(await story.failure("governance proposal list --as mia")).toContain("ACCESS_DENIED");
+    await story.run("order ship Hub --as mia");
+    await story.run("order receive Hub --custody-only --as cy");
+    await suspend("cy");
+    const disputed = await story.json("order dispute Hub --reason Cracked --evidence photo.png --as cy");
+    expect(disputed).toMatchObject({ status: "DISPUTED" });
+    await story.advance("1d");
+    await story.run(`trade bid reveal ${rfq} --as mia`);
+  },
+
   async "an operator changes parameters, currencies and operations, and pays from the fund"(story) {
     await story.example(governance.proposeParameter);
     await story.run("governance proposal vote holdMax no --as operator-0");

@@ -77,6 +77,9 @@ taskStories("service", {
     await story.example(service.answerWarrantyClaim);
     await story.example(service.closeWarrantyClaim);
     expect(await changes()).toEqual({ mia: -500, cy: 500 });
+    // I-5: a suspended owner can still claim and dispute.
+    const { proposal } = await story.json("governance proposal create suspend cy --as operator-0");
+    await story.run(`governance proposal show ${proposal} --wait --as operator-0`);
     await story.example(service.createWarrantyClaim);
     await story.run('service warranty answer WHEEL-HUB-1 --reject --note "Overloaded" --as mia');
     await story.example(service.disputeWarrantyAnswer);

@@ -58,7 +58,7 @@ const API_PROBLEMS = {
   SIGN_IN_DENIED: [
     403,
     "This key cannot sign in",
-    "Sign in with the current key of a participant that is not suspended, or with a session key that has the read scope.",
+    "Sign in with the current key of a participant, or with a session key that has the read scope.",
   ],
   SIGN_IN_REQUIRED: [
     401,

@@ -151,7 +151,7 @@ const API_ADVICE: ReadonlyMap<string, string> = new Map([
   ],
   [
     "SIGN_IN_DENIED",
-    "Pass --as with the current key of a participant that is not suspended, or a session key granted with --read true.",
+    "Pass --as with the current key of a participant, or a session key granted with --read true.",
   ],
   [
     "SIGN_IN_SIGNATURE",

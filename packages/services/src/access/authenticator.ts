@@ -70,7 +70,7 @@ const DENIALS = {
   UNKNOWN_SENDER: "The key is not registered on this chain, or has been replaced.",
   NOT_DELEGATED: "The key's account no longer works for its company.",
   NOT_PERMITTED: "It is a validator, recovery, previous or community fund key.",
-  SUSPENDED: "The participant is suspended.",
+  SUSPENDED: "The participant is suspended. Use its current key.",
   CLOSED: "The participant's account is closed.",
   SESSION_OVER: "The session or device key has expired or was revoked.",
   OUT_OF_SCOPE: "The session was granted without the read scope.",

@@ -29,6 +29,7 @@ export function resolveChannelKey(state: StateView, now: Nanos, key: Uint8Array)
   const memberOf = (it: Id<"acct"> | undefined) => it && members.find((m) => equalBytes(m.participant, it));
   // A member that is a registrar could otherwise register a second key before its removal, and keep reading.
   if ((memberOf(id) ?? memberOf(participant.registrar))?.isRemoved === true) return reject("REMOVED");
-  // I-5: the recovery key of a suspended participant must still be able to submit.
-  return actor.isSuspended && actor.via !== "recovery" ? reject("SUSPENDED") : (actor.delegate ?? id);
+  // I-5: a suspended participant must still be able to submit with these keys.
+  const isOwnKey = actor.via === "key" || actor.via === "recovery";
+  return actor.isSuspended && !isOwnKey ? reject("SUSPENDED") : (actor.delegate ?? id);
 }

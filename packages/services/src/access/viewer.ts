@@ -22,6 +22,7 @@ import {
   type Named,
   notifiers,
   numberOfKey,
+  participants,
   type RoleRights,
   registry,
   rightsOf,
@@ -86,6 +87,12 @@ export class Viewer {
     this.present = present;
   }
 
+  /** N-167: a suspended participant reads only as a party. */
+  isSuspended(): boolean {
+    const { participant, present } = this;
+    return participant !== undefined && present.state.get(participants, participant)?.status === "SUSPENDED";
+  }
+
   /** For a request that names the key. With an undefined `value`: whether the viewer may learn that the entry is absent. */
   canSeeEntry<K, V>(space: Keyspace<K, V>, key: K, value: V | undefined): boolean {
     if (this.machine !== undefined && machineCanRead(this.machine, space, key, value)) return true;
@@ -148,7 +155,8 @@ export class Viewer {
     const staff = participant && staffOf(present.state, company, participant, present.now());
     const rights = staff && rightsOf(staff.roles);
     const grant = participant && auditorGrantOf(present.state, company, participant, present.now());
-    return grant?.accepted === true ? auditRights(grant.areas, rights) : rights;
+    const all = grant?.accepted === true ? auditRights(grant.areas, rights) : rights;
+    return all === undefined || this.isSuspended() ? undefined : all;
   }
 
   /** The companies in which the viewer may have rights. `rightsIn` decides. */
@@ -175,7 +183,8 @@ export class Viewer {
   requireNotifier(participant: Id<"acct">, registrar: Id<"acct">): void {
     this.requireSelf(registrar);
     const granted = this.present.state.get(notifiers, participant);
-    if (granted === undefined || !equalBytes(granted, registrar)) throw new Problem("ACCESS_DENIED");
+    if (granted === undefined || !equalBytes(granted, registrar) || this.isSuspended())
+      throw new Problem("ACCESS_DENIED");
   }
 
   /** N-557: whether the viewer is a machine that may call a route that otherwise needs a participant. */

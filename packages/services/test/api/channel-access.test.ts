@@ -86,6 +86,16 @@ test("N-491 a key without read access gets public data only", async () => {
   await expect(api.balances(node.loop.builder.idOf("Ada"))).rejects.toMatchObject({ code: "ACCESS_DENIED" });
 });
 
+test("N-491 a suspended participant reads its own records, but not those for members", async () => {
+  const node = await startChannelNode();
+  await execute(node, "Reg", registration(node, "Nia", node.loop.builder.idOf("Reg")));
+  const { participant } = await new Api({ url: node.url }).signIn(signerOf("Nia"));
+  await execute(node, "Reg", { kind: "participant.suspend", participant });
+  const token = await tokenOf(node, "Nia");
+  expect(await readWith(node, token, "/v1/orders")).toBe(OK);
+  expect(await readWith(node, token, "/v1/machines")).toBe("403 ACCESS_DENIED");
+});
+
 test("N-491 a key rotation ends the old key's event stream, although that key can still sign in", async () => {
   const node = await startChannelNode();
   const { builder } = node.loop;

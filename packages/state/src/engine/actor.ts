@@ -350,7 +350,8 @@ export function resolveReader(
   if (isRejection(actor)) return actor;
   const { participant, via, session } = actor;
   if (participant === undefined) return reject("UNKNOWN_SENDER");
-  if (actor.isSuspended) return reject("SUSPENDED");
+  // I-5: a suspended participant needs its own records to meet its deadlines.
+  if (actor.isSuspended && via !== "key") return reject("SUSPENDED");
   if (actor.delegate !== undefined) return actor.delegate;
   if (session !== undefined)
     return state.get(sessions, session)?.read === true ? participant : reject("OUT_OF_SCOPE");

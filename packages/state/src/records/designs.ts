@@ -330,7 +330,7 @@ export const contentDigests = keyspace(
     includes(member, { value }) {
       if (value !== undefined) return isVersionParty(member, value);
       const self = member.state.get(participants, member.id);
-      return self !== undefined && hasRole(self, "designer", member.now);
+      return self !== undefined && self.status !== "SUSPENDED" && hasRole(self, "designer", member.now);
     },
     shared: {
       when: { public: IF_LISTED },

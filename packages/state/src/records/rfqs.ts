@@ -171,12 +171,15 @@ export const bids = entity(
 );
 
 /** Criteria on machines and standards do not restrict reading, because they depend on what a bid names. */
-function canReadRfq(member: Member, { buyer, agreement, eligibility }: Rfq): boolean {
+function canReadRfq(member: Member, { buyer, agreement, eligibility, bids: placed }: Rfq): boolean {
   const { inspector, carrier, arbiter, backupArbiter } = agreement;
   if (isAmong(member, [buyer, inspector, carrier, arbiter, backupArbiter])) return true;
   const { invited, role = "maker" } = eligibility;
   const { id, state, now } = member;
   const self = state.get(participants, id);
+  // N-167: its roles give no access, but it must be able to reveal a sealed bid.
+  if (self?.status === "SUSPENDED")
+    return placed.some((it) => isAmong(member, [state.get(bids, it)?.bidder]));
   const isInvited = invited.length === 0 || isAmong(member, invited);
   return self !== undefined && isInvited && hasRole(self, "maker", now) && hasRole(self, role, now);
 }

@@ -99,7 +99,9 @@ export function staffOf(
 export function isBusiness(state: StateView, id: Id<"acct">, now: Nanos): boolean {
   const isVerified = (it: Id<"acct">) => state.get(participants, it)?.status === "VERIFIED";
   const isEmployer = (it: Id<"acct">) => isVerified(it) && staffOf(state, it, id, now) !== undefined;
-  return isVerified(id) || (state.get(employers, id) ?? []).some((it) => isEmployer(it.company));
+  const status = state.get(participants, id)?.status;
+  if (status === "SUSPENDED") return false;
+  return status === "VERIFIED" || (state.get(employers, id) ?? []).some((it) => isEmployer(it.company));
 }
 
 /** I-21: how much of the limit is in use at `now`. */

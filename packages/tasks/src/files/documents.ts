@@ -2,7 +2,7 @@
 
 import { bytesSource, digestOfSource, type FileInput } from "@touchmark/client/files";
 import { bytesToHex, type Digest, type Id, portableHasher, toId } from "@touchmark/core";
-import type { Op } from "@touchmark/state";
+import { type Op, participants } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import type { Run } from "../runtime/run.ts";
@@ -38,6 +38,14 @@ export interface DocumentPlan {
   readonly ops: Op | readonly Op[];
 }
 
+/** I-5: a suspended participant cannot store files, which must not keep it from meeting a deadline. */
+export async function isSuspended(client: TaskClient): Promise<boolean> {
+  return (await client.get(participants, await client.me()))?.status === "SUSPENDED";
+}
+
+export const NOT_STORED =
+  "Your account is suspended, so your text and files were not stored. Send them to the other parties yourself.";
+
 /** Stores a run's document once. Later calls return the same file. */
 export async function storeDocument(
   client: TaskClient,
@@ -63,16 +71,18 @@ export async function submitWithDocument(
 ): Promise<DocumentResult & { readonly receipt: StepReceipt }> {
   const digest = await documentDigest(document);
   const notes = new Map(document?.text === undefined ? [] : [[bytesToHex(digest), document.text]]);
+  const stored = document === undefined || (await isSuspended(client)) ? undefined : document;
   const receipt = await run.submit(
     "with document",
     async () => {
       const { readers, ops } = await plan(digest);
       if (document !== undefined)
         await client.checkBeforeUpload([ops].flat(), () => run.isSigned("with document"), notes);
-      await storeDocument(client, run, document, readers);
+      await storeDocument(client, run, stored, readers);
       return ops;
     },
     { isLast: true },
   );
-  return { receipt, file: await storeDocument(client, run, document, []) };
+  if (stored !== document) client.warn(NOT_STORED);
+  return { receipt, file: await storeDocument(client, run, stored, []) };
 }

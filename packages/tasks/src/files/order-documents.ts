@@ -5,6 +5,7 @@ import { bytesSource, digestOfSource, type FileInput } from "@touchmark/client/f
 import { bytesToHex, type Digest, type Id } from "@touchmark/core";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
+import { isSuspended, NOT_STORED } from "./documents.ts";
 import { storeFile } from "./store-file.ts";
 
 export interface HashedFile extends FileInput {
@@ -40,6 +41,10 @@ export async function storeDocuments(
   documents: readonly (HashedFile | undefined)[],
   readers: "public" | readonly Id<"acct">[],
 ): Promise<readonly Id<"file">[]> {
+  if (documents.some((it) => it !== undefined) && (await isSuspended(client))) {
+    client.warn(NOT_STORED);
+    return [];
+  }
   const access = readers === "public" ? { isPublic: true } : { readers };
   const ids: Id<"file">[] = [];
   for (const it of documents)

@@ -25,6 +25,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
+import { isSuspended } from "../files/documents.ts";
 import { type HashedFile, hashFile, storeDocuments, textFile } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
 import { warningLines } from "../records/warnings.ts";
@@ -91,7 +92,8 @@ async function submitStatement(
   await run.submitOnly(
     async () => [
       await buildFirst(first.digest),
-      ...others.map(({ digest }) => op("order.note", { order, digest })),
+      // I-5: a refused note would also undo the dispute.
+      ...((await isSuspended(client)) ? [] : others).map(({ digest }) => op("order.note", { order, digest })),
     ],
     { isLast: false },
   );

@@ -62,7 +62,7 @@ function readsFor(viewer: Viewer, party: Id<"acct">, keyspace: string): boolean 
 function audiencesOf({ viewer, state, now }: Context): readonly string[] {
   const makers = [viewer.participant, ...viewer.companies()]
     .flatMap((id) => (id && readsFor(viewer, id, rfqs.name) ? (state.get(participants, id) ?? []) : []))
-    .filter((it) => hasRole(it, "maker", now));
+    .filter((it) => it.status !== "SUSPENDED" && hasRole(it, "maker", now));
   const roles = ROLES.filter((role) => viewer.seesEverything || makers.some((it) => hasRole(it, role, now)));
   return ["public", ...(viewer.canSeeAll("members") ? ["members"] : []), ...roles];
 }
