@@ -155,7 +155,8 @@ export const acknowledgedUnits = trailing(
 export type AcknowledgedUnits = ValueOf<typeof acknowledgedUnits>;
 
 export const orderProposal = variant({
-  settle: [1, { ruling, acknowledged: acknowledgedUnits }],
+  /** A-8: `partChanges` is the sum over the order's units. */
+  settle: [1, { ruling, acknowledged: acknowledgedUnits, partChanges: trailing(countSchema) }],
   cancel: [2, {}],
   amend: [3, { terms: amendment }],
 });
@@ -228,6 +229,8 @@ const order = tuple({
   parent: trailing(orderId),
   /** Set if the order was placed on a rate card. */
   purchase: trailing(purchase),
+  /** D-10: set if a job ended unfinished under an earlier licence that the design's new owner had stopped. */
+  hadStoppedJob: trailing(boolean),
 });
 export type Order = ValueOf<typeof order>;
 export const orders = entity(
