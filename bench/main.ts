@@ -7,7 +7,7 @@ import { drawFlame } from "./flame.ts";
 import { hostInfo } from "./host.ts";
 import { htmlReport } from "./html-report.ts";
 import { HELP, type Options, parseOptions, type Selection } from "./options.ts";
-import { compareWithPeer } from "./peer.ts";
+import { compareWithPeer } from "./peer/main.ts";
 import { jsonReport, type RunInfo, tableReport } from "./report.ts";
 import { runBench } from "./run-bench.ts";
 import { PARTS, plotPart } from "./scale-plots.ts";
@@ -113,7 +113,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (options.protocol !== undefined) process.env["TOUCHMARK_CONSENSUS_PROTOCOL"] = resolve(options.protocol);
   const { command } = options;
   if (command.kind === "suites") return await runAll(options, command);
-  if (command.kind === "peer") return await printComparison(compareWithPeer(options));
+  if (command.kind === "peer") return await printComparison(compareWithPeer(options, command.hash));
   if (command.kind === "compare") return await printComparison(compareWithCommit(command));
   if (command.kind === "help") console.log(HELP);
   else for (const part of command.parts) console.log(`${await plotPart(part, command.out, options)}\n`);

@@ -11,7 +11,7 @@ import { SMALL_STATE } from "./state/state.ts";
 
 export const HELP = `Usage: pnpm bench [suite ...] [flags]
        pnpm bench factory [--tiny] [--keep DIRECTORY]
-       pnpm bench peer [flags]
+       pnpm bench peer [--with COMMIT] [flags]
        pnpm bench plot [part ...] [flags]
        pnpm bench compare --with COMMIT [--separate] [--runs N] [--scale N] [--tiny]
        pnpm bench compare BEFORE AFTER
@@ -38,8 +38,8 @@ for times, and higher is better for rates.
 factory imports 50,000 parts, and then makes, ships and receives a million pieces. --keep saves the
 network in a new directory.
 
-peer alternates runs of CometBFT and of net --quick, and prints the medians and their ratios. It needs Go
-and Linux.
+peer measures Touchmark and CometBFT in turn with the same method, and prints the medians, their ranges
+and their ratios. --with adds a commit as a third system. It needs Go and Linux.
 
 plot writes JSON and SVG files that show how Touchmark scales. Its parts are:
   validators      net --quick with 4, 7 and 10 validator processes
@@ -59,7 +59,7 @@ Flags:
   --protocol FILE run the nodes of a network suite with this consensus fork
   --validators N  validator processes of net, manufacturing, flood and soak, 4 to 31 (default: 4)
   --entries N     state entries of state (default: 1000000) and sync (default: 5000000)
-  --with COMMIT   the commit, branch or tag that compare builds
+  --with COMMIT   the commit, branch or tag that compare or peer builds
   --separate      compare gives each build its own network, even if they could share one
   --scale N       compare warms up and measures N times as long (default: 1)
   --out DIRECTORY where plot writes its files (default: out/scale)
@@ -85,7 +85,7 @@ export interface Selection {
 type Command =
   | { readonly kind: "help" }
   | ({ readonly kind: "suites" } & Selection)
-  | { readonly kind: "peer" }
+  | { readonly kind: "peer"; readonly hash: string | undefined }
   | ({ readonly kind: "compare" } & Comparison)
   | { readonly kind: "plot"; readonly parts: readonly Part[]; readonly out: string };
 
@@ -141,7 +141,7 @@ type Values = Readonly<Partial<Record<keyof typeof FLAGS, string | boolean>>>;
 const COMMON_FLAGS = ["protocol", "seed", "runs", "tiny", "help"];
 const COMPARE_FLAGS = ["with", "separate", "scale"];
 const COMMAND_FLAGS: ReadonlyMap<string | undefined, readonly string[]> = new Map([
-  ["peer", COMMON_FLAGS],
+  ["peer", [...COMMON_FLAGS, "with"]],
   ["compare", [...COMPARE_FLAGS, "runs", "tiny", "help"]],
   ["plot", [...COMMON_FLAGS, "out", "entries"]],
 ]);
@@ -227,21 +227,25 @@ function toFilter(pattern: string, benches: readonly Bench[]): (name: string) =>
   throw new UsageError(`No figure name contains ${pattern}. Did you mean ${suggestion}?`);
 }
 
-function peerCommand(rest: readonly string[]): Command {
-  if (rest.length === 0) return { kind: "peer" };
-  throw new UsageError("Usage: pnpm bench peer [flags]");
+function toCommit(name: string): string {
+  const hash = hashOf(`${name}^{commit}`);
+  if (hash !== undefined) return hash;
+  throw new UsageError(`This checkout has no commit ${name}. Check the name, or run git fetch.`);
+}
+
+function peerCommand({ with: commit }: Values, rest: readonly string[]): Command {
+  if (typeof commit === "boolean" || rest.length > 0)
+    throw new UsageError("Usage: pnpm bench peer [--with COMMIT] [flags]");
+  return { kind: "peer", hash: commit === undefined ? undefined : toCommit(commit) };
 }
 
 function compareCommand(values: Values, rest: readonly string[]): Command {
   if (typeof values.with !== "string" || rest.length > 0)
     throw new UsageError("Usage: pnpm bench compare --with COMMIT [flags]");
-  const hash = hashOf(`${values.with}^{commit}`);
-  if (hash === undefined)
-    throw new UsageError(`This checkout has no commit ${values.with}. Check the name, or run git fetch.`);
   const isTiny = values.tiny === true;
   return {
     kind: "compare",
-    hash,
+    hash: toCommit(values.with),
     layout: values.separate === true ? "separate" : "mixed",
     runs: toInteger("runs", values.runs, isTiny ? 1 : COMPARE_RUNS, RUNS_MAX),
     scale: toInteger("scale", values.scale, 1, SCALE_MAX),
@@ -266,7 +270,7 @@ function commandOf(
 ): Command {
   const [first, ...rest] = positionals;
   if (values.help === true) return { kind: "help" };
-  if (first === "peer") return peerCommand(rest);
+  if (first === "peer") return peerCommand(values, rest);
   if (first === "compare") return compareCommand(values, rest);
   if (first === "plot") return plotCommand(values, rest, parts);
   const all = pickBenches(suites, positionals);

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { currentBundles, importBundle } from "../../scripts/bundle-cache.ts";
 import type { Load, LoadOptions } from "../net/load.ts";
 
+export const SHORT_HASH_LENGTH = 8;
 const ROOT = join(import.meta.dirname, "../..");
 /** Not in node_modules, where Node refuses to run TypeScript. */
 const CACHE = join(ROOT, "out/bench-builds");

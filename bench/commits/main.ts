@@ -4,7 +4,7 @@ import { mean } from "../harness.ts";
 import { cellOf, markdownTable } from "../markdown.ts";
 import { type Load, NODES } from "../net/load.ts";
 import { makeDirectory } from "../temporary.ts";
-import { type Build, buildCommit, buildTree } from "./build.ts";
+import { type Build, buildCommit, buildTree, SHORT_HASH_LENGTH } from "./build.ts";
 import {
   assessmentOf,
   CONFIDENCE_PERCENT,
@@ -16,7 +16,6 @@ import {
 import type { Usage } from "./usage.ts";
 import { measure, type Workload, workloadsOf } from "./workloads.ts";
 
-const SHORT_HASH_LENGTH = 8;
 /** A stalled validator might never finish a normal shutdown. */
 const SHUTDOWN_MS = 10_000;
 const LAYOUTS: Readonly<Record<Layout, string>> = {

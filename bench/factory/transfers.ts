@@ -5,7 +5,7 @@ import { nativeSigner } from "@touchmark/core/native";
 import { type Actors, CURRENCY, giveMoney, listedParticipants } from "@touchmark/devnet";
 import { atTurn } from "../figure.ts";
 import { sendAll } from "../net/load.ts";
-import { FULL_SIZES, Method } from "../net/method.ts";
+import { FULL_SIZES, preparePeak } from "../net/method.ts";
 
 /** Transfers are signed in rounds, so that none expires on a slow host. */
 const ROUND_MAX = 25_000;
@@ -34,19 +34,16 @@ export async function timeTransfers(actors: Actors, count: number): Promise<numb
     atTurn(senders, number).builder.build(
       op("pay.transfer", { to: atTurn(senders, number + 1).id, currency: CURRENCY, amount: Amount.of(1) }),
     );
+  const prepareBatch = (numbers: readonly number[], turn: number) => {
+    const signed = numbers.map(transfer);
+    return () => sendAll(atTurn(apis, turn), signed);
+  };
   let seconds = 0;
   for (let left = count; left > 0; left -= ROUND_MAX) {
     actors.signal.throwIfAborted();
     const transfers = Math.min(left, ROUND_MAX);
-    const method = new Method(
-      {
-        transfer,
-        submitAll: (all, turn) => sendAll(atTurn(apis, turn), all),
-        submitOne: (one, turn) => sendAll(atTurn(apis, turn), [one]),
-      },
-      { ...FULL_SIZES, transfers, outstanding: [OUTSTANDING] },
-    );
-    seconds += transfers / (await method.peak());
+    const peak = preparePeak({ prepareBatch }, { ...FULL_SIZES, transfers, outstanding: OUTSTANDING });
+    seconds += transfers / (await peak());
   }
   return seconds;
 }

@@ -3,10 +3,10 @@ import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
-import type { SignedTransaction } from "@touchmark/client";
 import type { Context, Measured } from "../figure.ts";
 import { median } from "../harness.ts";
 import type { BaselineRequest, BaselineResponse } from "./baseline-process.ts";
+import { driverOf } from "./driver.ts";
 import { Load, type LoadOptions, NODES } from "./load.ts";
 import { FULL_SIZES, Method, type Sizes, TINY_SIZES } from "./method.ts";
 import { RECORD, SyncedFile } from "./synced-file.ts";
@@ -30,7 +30,7 @@ export interface Setup {
 }
 
 export interface MethodSetup extends Setup {
-  readonly method: Method<SignedTransaction>;
+  readonly method: Method;
   readonly sizes: Sizes;
 }
 
@@ -56,7 +56,7 @@ export async function withNetwork(
     await load.addSenders(sizes.senders);
     return await withViewChanges(
       () => metricsOf(load),
-      () => measure({ load, baselines, method: new Method(load, sizes), sizes }),
+      () => measure({ load, baselines, method: new Method(driverOf(load), sizes), sizes }),
     );
   } finally {
     baselines.close();

@@ -16,13 +16,13 @@ const LOCAL = "127.0.0.1";
 /** The number of consecutive messages needed for finality. */
 const MESSAGES = 6;
 
-class DelayProxy implements NetworkProxy {
+export class DelayProxy implements NetworkProxy {
   /** A port offset that nodes do not use. */
   readonly port = 5;
   delayMs = 0;
   private readonly servers: Server[] = [];
 
-  async open(network: TestNetwork, nodes: number): Promise<void> {
+  async open(network: Pick<TestNetwork, "portOf">, nodes: number): Promise<void> {
     for (let i = 0; i < nodes; i++) {
       const server = createServer((incoming) => {
         const outgoing = createConnection(network.portOf(i) + P2P_PORT_OFFSET, LOCAL);

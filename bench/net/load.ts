@@ -21,8 +21,8 @@ import { FACTORY_PARTICIPANTS } from "./factory-participants.ts";
 export const NODES = 4;
 /** The senders in the genesis. They are enough that none reaches its quota (L-9). */
 export const PARTIES = 64;
-/** Sender n pays sender 7n + 1, as in the CometBFT benchmark. */
-const PAYEE_STRIDE = 7;
+/** Sender n pays sender 7n + 1. */
+export const PAYEE_STRIDE = 7;
 const MINTED = 1_000_000;
 const RESERVES = Amount.of(1_000_000 * MINTED);
 /** The number of batches in flight. */
@@ -40,7 +40,7 @@ const DEPTHS = [IN_FLIGHT / 4, IN_FLIGHT] as const;
 /**
  * The retry delay after a busy response: short enough to keep the queue full, long enough not to waste CPU.
  */
-const BUSY_MS = 200;
+export const BUSY_MS = 200;
 const HOUR = 3_600n;
 /** Longer than any benchmark. */
 const HOLD_HOURS = 24n;
@@ -82,7 +82,7 @@ export interface LoadOptions {
 
 /**
  * A network of validators and a load generator that sends pre-signed transactions to all of them in batches.
- * `bench/commits` also loads this class from earlier commits, so renaming a member that it calls excludes them.
+ * `--with` also loads this class from earlier commits, so renaming a member that it calls excludes them.
  */
 export class Load {
   readonly network: TestNetwork;

@@ -19,16 +19,15 @@ const NS_PER_SECOND = 1e9;
 const SCRAPE_MS = 500;
 const [IDLE_MS, IDLE_MS_TINY] = [8_000, 100];
 
-async function measurePeak({ load, baselines, method }: MethodSetup): Promise<readonly Measured[]> {
-  const signed = method.signForPeak();
-  const count = signed.flat().length;
+async function measurePeak({ load, baselines, method, sizes }: MethodSetup): Promise<readonly Measured[]> {
+  const peak = method.preparePeak();
   const rates = [await baselines.verified()];
   await baselines.delay();
   const first = await scrape(load);
   const before = await readNodes(load);
   const pids = before.map((_, i) => load.network.pidOf(i));
   const [threadsBefore, clientBefore] = [pids.map(threadSecondsOf), process.cpuUsage()];
-  const rate = await method.peak(signed);
+  const rate = await peak();
   const [threadsAfter, client] = [pids.map(threadSecondsOf), process.cpuUsage(clientBefore)];
   const after = await readNodes(load);
   const idleDelay = await baselines.delay();
@@ -36,7 +35,7 @@ async function measurePeak({ load, baselines, method }: MethodSetup): Promise<re
   rates.push(await baselines.verified());
   const signature = await baselines.signatureNanos();
   const perTransfer = (seconds: number) => ({
-    value: (seconds * NS_PER_SECOND) / count,
+    value: (seconds * NS_PER_SECOND) / sizes.transfers,
     baseline: signature,
   });
   return [
@@ -64,12 +63,12 @@ async function latenciesAt100({ load, method, sizes }: MethodSetup): Promise<rea
   };
   const [latencies, before] = await Promise.all([method.latenciesAt100(), scrapeAfterPause()]);
   process.stderr.write(`\n${breakdown("At 100 per second", before, await scrape(load))}\n\n`);
-  return latencies;
+  return latencies.ms;
 }
 
 async function measureLatency(setup: MethodSetup): Promise<readonly Measured[]> {
   const { baselines, method } = setup;
-  const samples = [await latenciesAt100(setup), await method.latenciesAtRest()];
+  const samples = [await latenciesAt100(setup), (await method.latenciesAtRest()).ms];
   const baseline = await baselines.medianFinality();
   return samples.flatMap((it) => [0.5, 0.99].map((share) => ({ value: quantile(it, share), baseline })));
 }

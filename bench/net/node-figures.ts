@@ -3,6 +3,7 @@ import { must } from "@touchmark/core";
 import type { Load } from "./load.ts";
 
 const BYTES_PER_MB = 1e6;
+const BYTES_PER_KIB = 1_024;
 const MS_PER_SECOND = 1e3;
 
 /** Values from a node's metrics. */
@@ -28,17 +29,27 @@ const BY_THREAD: Readonly<Record<string, WorkerName>> = {
 /** The kernel's clock tick rate (USER_HZ). */
 const TICKS_PER_SECOND = 100;
 
+function readStat(path: string): { readonly name: string; readonly cpuSeconds: number } {
+  const [, name = "", rest = ""] = /^\d+ \((.*)\) (.*)$/s.exec(readFileSync(path, "utf8")) ?? [];
+  const fields = rest.split(" ");
+  return { name, cpuSeconds: (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND };
+}
+
+/** The CPU time and resident memory of any process. Needs Linux. */
+export function processUsageOf(pid: number): Pick<NodeFigures, "cpuSeconds" | "megabytes"> {
+  const kib = Number(/^VmRSS:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1]);
+  const { cpuSeconds } = readStat(`/proc/${pid}/stat`);
+  return { cpuSeconds, megabytes: (kib * BYTES_PER_KIB) / BYTES_PER_MB };
+}
+
 /** A node's CPU seconds per thread group. All values are 0 on systems other than Linux. */
 export function threadSecondsOf(pid: number): ReadonlyMap<WorkerName, number> {
   const seconds = new Map<WorkerName, number>(WORKERS.map((name) => [name, 0]));
   if (process.platform !== "linux") return seconds;
   for (const thread of readdirSync(`/proc/${pid}/task`)) {
-    const [, name = "", rest = ""] =
-      /^\d+ \((.*)\) (.*)$/s.exec(readFileSync(`/proc/${pid}/task/${thread}/stat`, "utf8")) ?? [];
-    const fields = rest.split(" ");
-    const ticks = Number(fields[11]) + Number(fields[12]);
+    const { name, cpuSeconds } = readStat(`/proc/${pid}/task/${thread}/stat`);
     const group = BY_THREAD[name] ?? "files";
-    seconds.set(group, (seconds.get(group) ?? 0) + ticks / TICKS_PER_SECOND);
+    seconds.set(group, (seconds.get(group) ?? 0) + cpuSeconds);
   }
   return seconds;
 }

@@ -21,12 +21,16 @@ export function metricsOf({ network }: Load): Promise<readonly string[]> {
   return Promise.all(network.validators.map((it) => network.metricsOf(it)));
 }
 
+export function viewChangesIn(metrics: string): number {
+  return Number(VIEW_CHANGES.exec(metrics)?.[1] ?? 0);
+}
+
 /** Appends the largest number of views that one validator left during `measure`. */
 export async function withViewChanges(
   readMetrics: () => Promise<readonly string[]>,
   measure: () => Promise<readonly Measured[]>,
 ): Promise<readonly Measured[]> {
-  const read = async () => (await readMetrics()).map((it) => Number(VIEW_CHANGES.exec(it)?.[1] ?? 0));
+  const read = async () => (await readMetrics()).map(viewChangesIn);
   const before = await read();
   const measured = await measure();
   const value = Math.max(0, ...(await read()).map((count, node) => count - (before[node] ?? 0)));

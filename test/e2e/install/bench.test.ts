@@ -1,6 +1,6 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, readFileSync } from "node:fs";
-import { delimiter, dirname, join } from "node:path";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { scratchDirectory, scratchFile } from "../../support/devnet.ts";
 import { bench, runBench } from "./support/bench.ts";
@@ -29,15 +29,9 @@ test("bench state builds a state, restarts a node on it and validates blocks", a
     expect(values.get(`state.${name}`), name).toBeGreaterThan(0);
 });
 
-test("bench peer prints the figures of both programs, and the cost of a block", async () => {
-  const line = { at100P50Ms: 1, at100P99Ms: 2, restP50Ms: 3, txPerS: 4_000, residentMb: 5 };
-  const program = scratchFile("go", `#!/bin/sh\necho '${JSON.stringify(line)}'\n`);
-  chmodSync(program, 0o700);
-  const env = { PATH: dirname(program) + delimiter + process.env["PATH"] };
-  const { stdout, stderr } = await runBench(["peer", "--tiny", "--runs", "1"], env);
-  expect(stdout).toMatch(/^\| Sustained signed transfers per second \| [\d.,]+ \| 4,000 \| [\d.]+ \| ≥ 1 /m);
-  expect(stdout).toMatch(/^\| Memory .* ≤ 1.45 × baseline: MISSED \|$/m);
-  expect(stdout).toMatch(/^View changes in Touchmark's runs: \d+$/m);
+test("bench net --quick prints the headline figures, and the cost of a block", async () => {
+  const { stdout, stderr } = await runBench(["net", "--quick", "--tiny"]);
+  expect(stdout).toMatch(/^net\.four-validators +\d/m);
   expect(stderr).toMatch(/^At peak load: \d+ blocks/m);
   for (const row of ["agree", "signature made", "signature verified", "synced write", "prepare"])
     expect(stderr).toMatch(new RegExp(`^  ${row} +\\d`, "m"));

@@ -1,0 +1,63 @@
+import { isMet, type Target } from "../figure.ts";
+import { median } from "../harness.ts";
+import { cellOf, markdownTable } from "../markdown.ts";
+import { metToText, targetToText } from "../report.ts";
+
+const MEASURES = [
+  ["rate", "Sustained signed transfers per second"],
+  ["p50", "Median time to finality at 100 per second, ms"],
+  ["p99", "99th percentile at 100 per second, ms"],
+  ["delayed", "Median with 20 ms between validators, ms"],
+  ["proof", "Median time until the client has a proof, ms"],
+  ["sdk", "Median time to finality through the SDK, ms"],
+  ["rest", "Median time to finality at rest, ms"],
+  ["memory", "Memory per validator under load, MB"],
+  ["cpu", "CPU time per transfer and validator at peak, µs"],
+  ["clientAtPeak", "Client at peak, % of a core"],
+  ["clientAt100", "Client at 100 per second, % of a core"],
+  ["clientWithProxy", "Client and delay proxy, % of a core"],
+  ["clientWithSdk", "Client with the SDK, % of a core"],
+  ["viewChanges", "View changes"],
+] as const;
+type Measure = (typeof MEASURES)[number][0];
+
+const TARGETS: Readonly<Partial<Record<Measure, Target>>> = {
+  rate: { of: "ratio", min: 1 },
+  p50: { of: "ratio", max: 1.2 },
+  p99: { of: "ratio", max: 1.5 },
+  memory: { of: "ratio", max: 1.45 },
+};
+
+export type Run = Readonly<Partial<Record<Measure, number>>>;
+
+export interface Column {
+  readonly name: string;
+  readonly runs: readonly Run[];
+}
+
+function withRange(values: readonly number[]): string {
+  if (values.length === 0) return "";
+  return `${cellOf(median(values))} (${cellOf(Math.min(...values))} to ${cellOf(Math.max(...values))})`;
+}
+
+/** Divides the first column's medians by each other column's. The targets apply to the second column. */
+export function reportOf(columns: readonly Column[]): string {
+  const rows = MEASURES.map(([measure, title]) => {
+    const values = columns.map(({ runs }) => runs.flatMap((it) => it[measure] ?? []));
+    const [value = Number.NaN, ...others] = values.map((it) => (it.length > 0 ? median(it) : Number.NaN));
+    const ratios = others.map((it) => value / it);
+    const [ratio = Number.NaN] = ratios;
+    const target = TARGETS[measure];
+    return [
+      title,
+      ...values.map(withRange),
+      ...ratios.map((it) => (Number.isFinite(it) ? it.toFixed(2) : "")),
+      target ? `${targetToText(target, "")}: ${metToText(isMet({ target, value, ratio }))}` : "",
+    ];
+  });
+  const names = columns.map((it) => it.name);
+  return markdownTable(
+    ["Measure", ...names, ...names.slice(1).map((it) => `Ratio to ${it}`), "Target"],
+    rows,
+  );
+}

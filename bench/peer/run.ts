@@ -1,0 +1,77 @@
+/** One run of one system. Every system goes through the same phases, and is observed in the same way. */
+import { mean } from "../harness.ts";
+import { DelayProxy } from "../net/delay.ts";
+import { type Driver, Method, type Send, type Sizes, startCpuMeter } from "../net/method.ts";
+import { processUsageOf, quantile } from "../net/node-figures.ts";
+import type { Run } from "./report.ts";
+
+/** In each direction. */
+const DELAY_MS = 20;
+const US_PER_SECOND = 1e6;
+
+export interface Network {
+  readonly driver: Driver;
+  readonly pids: readonly number[];
+  readonly prepareWithSdk?: (number: number) => Send;
+  readonly viewChanges?: () => Promise<number>;
+}
+
+export interface System {
+  readonly name: string;
+  /** Starts four validators, measures them and stops them. */
+  withNetwork(proxy: DelayProxy | undefined, measure: (network: Network) => Promise<Run>): Promise<Run>;
+}
+
+async function measurePeak({ pids }: Network, method: Method, { transfers }: Sizes): Promise<Run> {
+  const cpuSeconds = () => mean(pids.map((it) => processUsageOf(it).cpuSeconds));
+  const peak = method.preparePeak();
+  const [before, readCpu] = [cpuSeconds(), startCpuMeter()];
+  const rate = await peak();
+  return {
+    rate,
+    clientAtPeak: readCpu(),
+    cpu: ((cpuSeconds() - before) * US_PER_SECOND) / transfers,
+    memory: mean(pids.map((it) => processUsageOf(it).megabytes)),
+  };
+}
+
+async function measureDirect(network: Network, sizes: Sizes): Promise<Run> {
+  const { driver, prepareWithSdk, viewChanges } = network;
+  const method = new Method(driver, sizes);
+  await method.warmUp();
+  const peak = await measurePeak(network, method, sizes);
+  const busy = await method.latenciesAt100();
+  const rest = await method.latenciesAtRest();
+  const proof = await method.sampleAt100((it) => driver.prepareOne(it, "proof"));
+  // Last, because only Touchmark has this phase.
+  const sdk = prepareWithSdk && (await method.sampleAt100(prepareWithSdk));
+  return {
+    ...peak,
+    p50: quantile(busy.ms, 0.5),
+    p99: quantile(busy.ms, 0.99),
+    clientAt100: busy.clientPercent,
+    rest: quantile(rest.ms, 0.5),
+    proof: quantile(proof.ms, 0.5),
+    ...(sdk && { sdk: quantile(sdk.ms, 0.5), clientWithSdk: sdk.clientPercent }),
+    ...(viewChanges && { viewChanges: await viewChanges() }),
+  };
+}
+
+async function measureDelayed({ driver }: Network, sizes: Sizes, proxy: DelayProxy): Promise<Run> {
+  const method = new Method(driver, sizes);
+  await method.warmUp(sizes.outstanding);
+  proxy.delayMs = DELAY_MS;
+  const { ms, clientPercent } = await method.sampleAt100((it) => driver.prepareOne(it, "final"));
+  return { delayed: quantile(ms, 0.5), clientWithProxy: clientPercent };
+}
+
+/** The proxy costs CPU time even without a delay, so it gets a network of its own. */
+export async function runSystem(system: System, sizes: Sizes): Promise<Run> {
+  const direct = await system.withNetwork(undefined, (it) => measureDirect(it, sizes));
+  const proxy = new DelayProxy();
+  try {
+    return { ...direct, ...(await system.withNetwork(proxy, (it) => measureDelayed(it, sizes, proxy))) };
+  } finally {
+    proxy.close();
+  }
+}
