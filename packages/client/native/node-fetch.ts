@@ -2,12 +2,26 @@ import type { IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import type { Fetch, FetchResponse } from "@touchmark/client";
 
-function responseOf(message: IncomingMessage): FetchResponse {
-  return {
-    status: message.statusCode ?? 0,
-    headers: { get: (name) => message.headersDistinct[name]?.join(", ") ?? null },
-    body: Readable.toWeb(message),
-  };
+class NodeResponse implements FetchResponse {
+  readonly status: number;
+  readonly headers: FetchResponse["headers"];
+  private readonly message: IncomingMessage;
+  private stream: FetchResponse["body"] = null;
+
+  constructor(message: IncomingMessage) {
+    this.message = message;
+    this.status = message.statusCode ?? 0;
+    this.headers = { get: (name) => message.headersDistinct[name]?.join(", ") ?? null };
+  }
+
+  get body(): FetchResponse["body"] {
+    this.stream ??= Readable.toWeb(this.message);
+    return this.stream;
+  }
+
+  chunks(): AsyncIterable<Uint8Array> {
+    return this.message;
+  }
 }
 
 /**
@@ -33,7 +47,7 @@ export const nodeFetch: Fetch = (url, options) =>
     const outgoing = request(url, { method, headers }, (message) => {
       incoming = message;
       if (message.headers.location === undefined || (message.statusCode ?? 0) < 300)
-        resolve(responseOf(message));
+        resolve(new NodeResponse(message));
       else fail(new Error("unexpected redirect"));
     });
     signal.addEventListener("abort", abort);

@@ -346,7 +346,7 @@ export class Api extends LightApi {
     const parser = new SseParser();
     let length = 0;
     try {
-      for await (const chunk of chunksOf(response.body)) {
+      for await (const chunk of response.chunks?.() ?? chunksOf(response.body)) {
         length += chunk.length;
         if (length > COMBINED_RESPONSE_BYTES_MAX) throw new SseError("the event stream is too long");
         yield parser.push(chunk).map(({ data = "" }) => {

@@ -15,6 +15,8 @@ export interface FetchResponse {
   readonly status: number;
   readonly headers: Pick<Headers, "get">;
   readonly body: ReadableStream<Uint8Array> | null;
+  /** Reads the body without a web stream, which is slow in Node. Leaving the loop must cancel the transfer. */
+  chunks?(): AsyncIterable<Uint8Array>;
 }
 
 type Attempt<T> = (token: string | undefined) => Promise<T>;

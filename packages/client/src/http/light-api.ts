@@ -102,6 +102,12 @@ const NO_SIGNAL = new AbortController().signal;
 
 const PROBLEM_TYPE = "application/problem+json";
 
+/** Combining signals is slow in Node, so a timeout alone is not combined. */
+export function withTimeout(signal: AbortSignal | undefined, timeoutMs: number): AbortSignal {
+  const timeout = AbortSignal.timeout(timeoutMs);
+  return signal === undefined ? timeout : AbortSignal.any([signal, timeout]);
+}
+
 /** Validates a node URL, which must have no path, query or credentials. */
 function parseOrigin(url: string): string {
   const parsed = URL.canParse(url) ? new URL(url) : undefined;
@@ -205,7 +211,7 @@ export class LightApi {
     const caller = request.signal ?? NO_SIGNAL;
     // The event feed or a download has no overall timeout. Its reader applies an idle timeout instead.
     const hasTimeout = accepts === JSON_TYPE || request.timeoutMs !== undefined;
-    const signal = hasTimeout ? AbortSignal.any([caller, AbortSignal.timeout(timeoutMs)]) : caller;
+    const signal = hasTimeout ? withTimeout(request.signal, timeoutMs) : caller;
     const networkError = (cause: unknown) => {
       const fault = certificateFaultOf(cause);
       if (fault !== undefined) return new ClientError("TLS_CERTIFICATE", this.url, fault, { cause });
@@ -252,7 +258,7 @@ export class LightApi {
     const chunks: Uint8Array[] = [];
     let length = 0;
     try {
-      for await (const chunk of chunksOf(response.body)) {
+      for await (const chunk of response.chunks?.() ?? chunksOf(response.body)) {
         length += chunk.length;
         // Leaving the loop cancels the transfer.
         if (length > bytesMax) throw new ClientError("RESPONSE_TOO_LARGE", this.url);

@@ -12,6 +12,7 @@ import { envelopeSchema, REFUSALS, registry } from "@touchmark/state";
 import { ApiError, ClientError, isTrustError } from "../errors.ts";
 import type { Api, Wait } from "../http/api.ts";
 import { backoffMs, type RetryTimer, systemTimer } from "../http/backoff.ts";
+import { withTimeout } from "../http/light-api.ts";
 import { LightClient, type LightOptions } from "../light/light-client.ts";
 import { proveOutcome } from "../light/outcomes.ts";
 import { type TrustPoint, withSharedStore } from "../light/trust-point.ts";
@@ -103,8 +104,7 @@ export class Submitter {
       const title = `The transaction is for chain ${transaction.chainId}, expected ${chainId}`;
       return rejected(transaction, { code: "WRONG_CHAIN", title });
     }
-    const timeout = AbortSignal.timeout(timeoutMs);
-    const submission = { transaction, wait, signal: AbortSignal.any(signal ? [timeout, signal] : [timeout]) };
+    const submission = { transaction, wait, signal: withTimeout(signal, timeoutMs) };
     const width = Math.min(Math.max(1, spread), nodes.length);
     /** Consecutive failed rounds, and consecutive claims that the bytes can never execute. */
     let [failures, denials] = [0, 0];
@@ -181,12 +181,13 @@ function rejected({ txid }: SignedTransaction, defect: Defect): Outcome {
 
 /** Sends to all given nodes in parallel, and stops once one delivers the awaited outcome. */
 function sendToAll(nodes: readonly Node[], submission: Submission): Promise<readonly Attempt[]> {
-  const finished = new AbortController();
-  const signal = AbortSignal.any([submission.signal, finished.signal]);
+  // A single request has no others to cancel, and signals are slow in Node.
+  const finished = nodes.length > 1 ? new AbortController() : undefined;
+  const signal = finished ? AbortSignal.any([submission.signal, finished.signal]) : submission.signal;
   return Promise.all(
     nodes.map(async (node) => {
       const attempt = await sendTo(node, { ...submission, signal }).catch(expectedError);
-      if (isSufficient(attempt, submission.wait)) finished.abort();
+      if (isSufficient(attempt, submission.wait)) finished?.abort();
       return attempt;
     }),
   );
