@@ -24,8 +24,8 @@ taskStories("governance", {
     const suspend = (name: string) =>
       enact(story, governance.proposeSuspension, `Suspend ${name}`, { moe: name });
     await story.run("design create hub.stl --title Hub --price 1.00 --policy open --as ada");
-    await story.run("participant staff invite mia --role approver --as cy");
-    await story.run("participant staff accept cy --as mia");
+    await story.run("participant staff invite mia --role approver --as moe");
+    await story.run("participant staff accept moe --as mia");
     await story.run("order create Hub --maker mia --qty 1 --price 12.00 --as cy");
     for (const step of ["order accept", "production job start", "production job finish"])
       await story.run(`${step} Hub --as mia`);
