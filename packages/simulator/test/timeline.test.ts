@@ -79,7 +79,7 @@ describe("the timeline page", () => {
   });
 
   test("has a filter for each message kind and a width for each zoom level", () => {
-    for (const kind of ["preprepare", "prepare", "commit", "final", "batch"]) {
+    for (const kind of ["preprepare", "prepare", "final", "batch"]) {
       expect(quiet).toContain(`id="show-${kind}"`);
       expect(quiet).toContain(`#show-${kind}:not(:checked) ~ .scroll line.${kind} { display: none }`);
     }

@@ -8,6 +8,7 @@ import type { FinalVoting } from "./final-voting.ts";
 import type { Inclusion } from "./inclusion.ts";
 import type { Instances } from "./instance.ts";
 import type { OpenChain } from "./open-chain.ts";
+import type { PostponedCommits } from "./postponed-commits.ts";
 import type { ViewChanger } from "./view-change.ts";
 import type { Voting } from "./voting.ts";
 
@@ -20,6 +21,7 @@ export interface AgreementContext extends ReplicaContext {
   readonly views: ViewChanger;
   readonly voting: Voting;
   readonly finalVoting: FinalVoting;
+  readonly postponedCommits: PostponedCommits;
   readonly sightings: Sightings;
   readonly requests: Requests;
   readonly archive: Archive;

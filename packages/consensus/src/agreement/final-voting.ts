@@ -4,10 +4,11 @@ import type { FinalBody } from "../protocol/messages.ts";
 import { finalVoteDigest } from "../protocol/signing.ts";
 import type { AgreementContext } from "./context.ts";
 import type { Instance } from "./instance.ts";
+import type { OpenCut } from "./open-chain.ts";
 
 /**
  * P-11: decides when the replica signs FINAL. The host executes a proposed block speculatively, so that a FINAL
- * can travel with the COMMIT. Such a vote names its view, and counts only with others of that view. If the
+ * can be signed with the COMMIT. Such a vote names its view, and counts only with others of that view. If the
  * validators' views differ, each also sends a plain FINAL, which has no view, once the block is committed.
  */
 export class FinalVoting {
@@ -29,18 +30,23 @@ export class FinalVoting {
   }
 
   private speculate(instance: Instance): void {
-    const { state, open, delivery, checkpoints } = this.context;
-    const { height, speculation } = instance;
+    const { state, open, delivery } = this.context;
+    const { speculation } = instance;
     if (instance.preparedIn !== state.view || instance.decided !== undefined) return;
     const digest = instance.proposalOf(state.committee.leaderOf(state.view), state.view)?.digest;
     if (digest === undefined || (speculation && equalBytes(speculation.block.digest, digest))) return;
     const cut = open.find(digest);
     if (cut?.point === undefined || !equalBytes(cut.cut.parent, state.delivered.digest)) return;
-    // At these heights, FINAL also signs data that exists only after delivery.
-    if (height === state.epochEnd || checkpoints.isDue(cut.cut, cut.bytes)) return;
+    if (!this.allowsEarlyFinal(cut)) return;
     const block = delivery.nextBlock(cut, cut.point);
     instance.speculation = { block, body: undefined };
     state.out.push({ kind: "speculate", block });
+  }
+
+  /** At an epoch's end and at a checkpoint, FINAL also signs data that exists only after delivery. */
+  allowsEarlyFinal({ cut, bytes }: OpenCut): boolean {
+    const { state, checkpoints } = this.context;
+    return cut.height !== state.epochEnd && !checkpoints.isDue(cut, bytes);
   }
 
   /** Ignores the result of a speculation that a later one has replaced. */

@@ -134,6 +134,10 @@ export class Ballot {
   /** Vote counts by view and digest. They avoid scanning all votes until a quorum exists. */
   private readonly counts = new Map<View, Map<string, number>>();
 
+  get isEmpty(): boolean {
+    return this.byValidator.size === 0;
+  }
+
   /** Returns false if the validator has already voted in this view or a later one. */
   add(vote: Vote): boolean {
     const known = this.byValidator.get(vote.validator);

@@ -58,6 +58,8 @@ export class Voting {
 
   /** Returns true if the vote completes a quorum. */
   onVote(vote: Vote): boolean {
+    // P-13: a validator that sends its COMMIT needs those of the others.
+    if (vote.kind === "commit") this.context.postponedCommits.release(vote.height);
     if (!this.isBuffered(vote.height)) return false;
     const instance = this.context.instances.at(vote.height);
     const ballot = vote.kind === "prepare" ? instance.prepares : instance.commits;
@@ -252,7 +254,10 @@ export class Voting {
     if (self === undefined) return;
     const at = { epoch: state.committee.epoch, view: state.view, height: instance.height, digest };
     const signature = state.signer.sign(voteDigest(state.chain, kind, at));
-    state.out.persistAndBroadcast({ kind, ...at, validator: self, signature });
+    const message: Vote = { kind, ...at, validator: self, signature };
+    state.out.persist({ kind: "sent", message });
+    if (kind === "commit") this.context.postponedCommits.add(message);
+    else state.out.broadcast(message);
   }
 
   /** P-4: for VIEW-CHANGE, each non-final height's highest prepare certificate of an earlier view. */

@@ -7,6 +7,7 @@ import { Inclusion } from "../agreement/inclusion.ts";
 import { Instances } from "../agreement/instance.ts";
 import { OpenChain } from "../agreement/open-chain.ts";
 import { Pacemaker } from "../agreement/pacemaker.ts";
+import { PostponedCommits } from "../agreement/postponed-commits.ts";
 import { Proposer } from "../agreement/proposer.ts";
 import { Resend, Stragglers } from "../agreement/retransmit.ts";
 import { ViewChanger } from "../agreement/view-change.ts";
@@ -125,6 +126,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
   readonly views: ViewChanger;
   readonly voting: Voting;
   readonly finalVoting: FinalVoting;
+  readonly postponedCommits: PostponedCommits;
   readonly clocks: PeerClocks;
   readonly proposer: Proposer;
   private readonly pacemaker: Pacemaker;
@@ -176,6 +178,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     });
     this.voting = new Voting(this);
     this.finalVoting = new FinalVoting(this, () => this.sendBatchBeforeFinal());
+    this.postponedCommits = new PostponedCommits(this);
     this.proposer = new Proposer(this);
     this.resend = new Resend(this);
     this.stragglers = new Stragglers(this);
@@ -440,6 +443,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     // Y-1: an archive node needs every block, so it never fetches a snapshot.
     if (this.state.config.archives !== true) this.snapshotFetch.tick();
     this.complaints.tick();
+    this.postponedCommits.tick();
     this.stragglers.tick();
     this.reviewView();
     const complaint = this.complaints.own;
@@ -461,6 +465,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
       this.sightings.nextBatch(this.heartbeatMode),
       this.sendsOffers ? this.inclusion.nextOffer : undefined,
       this.resend.nextPing,
+      this.postponedCommits.nextAt,
       this.stragglers.nextAt,
     ].reduce<Nanos>((min, time) => minTime(min, time ?? min), this.resend.nextAt);
     // Overdue work that was not done is blocked on something else. Check again shortly instead of spinning.

@@ -3,7 +3,8 @@ import { isSameState } from "../agreement/state-split.ts";
 import type { Message } from "../protocol/messages.ts";
 
 /** M-4: removes the votes and certificates that cannot change anything, so that the host need not verify them. */
-export function screenMessage({ state, instances }: AgreementContext, message: Message): Message | undefined {
+export function screenMessage(context: AgreementContext, message: Message): Message | undefined {
+  const { state, instances, postponedCommits } = context;
   if (!("epoch" in message) || message.epoch !== state.committee.epoch) return message;
   const finalityAt = (height: number) =>
     height === state.finalHeight ? state.finality : instances.find(height)?.finality;
@@ -15,6 +16,7 @@ export function screenMessage({ state, instances }: AgreementContext, message: M
         : undefined;
     case "commit":
     case "committed":
+      if (message.kind === "commit" && postponedCommits.has(message.height)) return message;
       return (instances.find(message.height)?.committed ?? finalityAt(message.height)) ? undefined : message;
     case "final": {
       const finality = finalityAt(message.height);

@@ -219,12 +219,6 @@ describe("loopback and proposal timing", () => {
     cluster.run(T0 + 20n * MS);
     const node = cluster.at(0);
     expect(node.finalAt.size).toBe(1);
-    expect(node.sent.map((it) => it.message.kind)).toEqual([
-      "batch",
-      "preprepare",
-      "prepare",
-      "commit",
-      "final",
-    ]);
+    expect(node.sent.map((it) => it.message.kind)).toEqual(["batch", "preprepare", "prepare", "final"]);
   });
 });

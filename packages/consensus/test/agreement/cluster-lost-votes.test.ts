@@ -27,7 +27,7 @@ describe("lost votes", () => {
       cluster.drops = (from, to, message) =>
         message.kind === "commit" && message.view === 0 && to.index !== ahead && from !== to;
       submitMany(cluster, 3, T0 + 10n * MS, MS);
-      cluster.run(T0 + 60n * MS);
+      cluster.run(T0 + 80n * MS);
       expect(cluster.nodes.map((node) => node.blocks.size > 0)).toEqual([0, 1, 2, 3].map((i) => i === ahead));
       // COMMITs of view 0 are always dropped, including retransmissions.
       cluster.crash(leader);

@@ -151,18 +151,21 @@ describe("early FINAL votes", () => {
     }
   });
 
-  test.each([1, 2, 4])("P-11 with %i hosts that do not speculate, finality takes at most 6 md", (count) => {
-    const cluster = oneTransaction((it) => {
-      it.speculates = ({ index }) => index >= count;
-    });
-    expect(cluster.at(3).finalAt.get(1)).toBe(SENT_AT + (count > 1 ? 6n : 5n) * MD);
-  });
+  test.each([1, 2, 4])(
+    "P-11 finality waits for COMMITs only if more than f hosts do not speculate (%i)",
+    (count) => {
+      const cluster = oneTransaction((it) => {
+        it.speculates = ({ index }) => index >= count;
+      });
+      expect(cluster.at(3).finalAt.get(1)).toBe(SENT_AT + (count > 1 ? 6n * MD + 50n * MS : 5n * MD));
+    },
+  );
 
   test("P-11 validators fall back to plain FINALs if one that the quorum needs sends only a plain FINAL", () => {
     const cluster = oneTransaction((it) => {
       it.drops = (from, to, { kind }) =>
-        kind === "final" && from.index > 1 && from !== to && it.now < SENT_AT + 5n * MD;
-    }, 5n * MD);
+        (kind === "final" || kind === "finality") && from.index > 1 && from !== to;
+    }, 11n * MD);
     cluster.crash(cluster.at(2));
     cluster.crash(cluster.at(3));
     const vote = { ...core.must(finalsOf(cluster.at(3))[0], "FINAL"), view: undefined };

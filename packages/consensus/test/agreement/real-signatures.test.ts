@@ -16,6 +16,8 @@ import { CHAIN, SmallCluster, T0 } from "../support/small-cluster.ts";
 /** Runs a few heights, crashes the leader, changes view, restarts the leader and runs another height. */
 function runCluster(): SmallCluster {
   const cluster = new SmallCluster(4, { hasRealSignatures: true });
+  // P-13: while the leader is down, the quorum then needs COMMITs.
+  cluster.speculates = ({ index }) => index !== 3;
   submitMany(cluster, 6, T0 + 10n * MS, 30n * MS);
   cluster.run(T0 + 100n * MS);
   cluster.crash(cluster.at(0));

@@ -1,4 +1,4 @@
-import { must, toDigest, View } from "@touchmark/core";
+import { Duration, must, toDigest, View } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Message, MessageOf } from "../../src/protocol/messages.ts";
 import { MS, submitMany } from "../support/cluster-checks.ts";
@@ -9,7 +9,8 @@ const MD = 10n * MS;
 
 /** Runs one transaction for this many message delays. */
 function after(delays: bigint): SmallCluster {
-  const cluster = new SmallCluster(4, { delay: MD });
+  // P-13: without a batching delay, every COMMIT is sent.
+  const cluster = new SmallCluster(4, { delay: MD, params: { batchingDelay: Duration.of(0n) } });
   cluster.submit(SENT_AT, "one", 1);
   cluster.run(SENT_AT + delays * MD + MS);
   return cluster;

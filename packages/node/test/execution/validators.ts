@@ -111,6 +111,7 @@ export class TestValidator {
     const loop = this.createLoop(config, thread);
     this.loop = loop;
     thread.onExecuted = (report) => loop.executed(report);
+    thread.onSpeculated = (result) => loop.step({ kind: "speculated", ...result });
     thread.onFailure = (error) => {
       loop.stop();
       this.failures.push(error);

@@ -42,6 +42,7 @@ function isBinding(message: Message): message is Binding {
  * - P-4: a vote follows the NEW-VIEW of its view, and a VIEW-CHANGE reports every cut that its signer committed.
  * - P-7: a replica signs nothing twice and never returns to a view that it has left, even after a restart.
  * - P-11: a FINAL with a view follows a COMMIT or a commit certificate of that view, and a plain one a delivery.
+ * - P-13: a COMMIT that is never sent binds its signer once the FINAL that follows it is sent.
  * - No replica prepares a cut against its lock: a different cut that an earlier view may have committed.
  */
 export class Voting implements Property {
@@ -130,6 +131,8 @@ class Voter {
   private readonly choices = new Map<string, readonly Choice[]>();
   /** The COMMITs that the host has signed. One that was not sent before a crash may still be in the WAL. */
   private readonly commits = new Set<string>();
+  /** The COMMIT that precedes each early FINAL in the WAL. */
+  private readonly commitBefore = new Map<Binding, Binding>();
   private readonly delivered = new Set<string>();
   private lastReceived: Message | undefined;
   private finalHeight = 0;
@@ -180,6 +183,17 @@ class Voter {
 
   private record(message: Binding, isSent: boolean): void {
     this.signed.set(this.slotOf(message), { message, isSent });
+    const commit = this.commitBefore.get(message);
+    if (isSent && commit !== undefined) this.record(commit, true);
+  }
+
+  private signFinal(final: MessageOf<"final">): void {
+    this.knowledge.addFinalView(final);
+    const { view } = final;
+    if (view === undefined) return;
+    const { slot } = voteStatement("commit", { ...final, view }, bytesToKey(final.digest));
+    const commit = this.signed.get(slot);
+    if (commit !== undefined) this.commitBefore.set(final, commit.message);
   }
 
   private voteOf(message: Binding): Vote | undefined {
@@ -211,7 +225,7 @@ class Voter {
       (message.kind === "viewChange" ? this.omission(message) : undefined);
     this.record(message, false);
     if (vote?.kind === "commit") this.commits.add(textOf(voteStatement("commit", vote, vote.digest)));
-    if (message.kind === "final") this.knowledge.addFinalView(message);
+    if (message.kind === "final") this.signFinal(message);
     // O-5: a leader votes for its own proposal without waiting for it to return.
     if (message.kind === "preprepare") this.knowledge.learn(message);
     if (reason === undefined) return undefined;

@@ -266,6 +266,9 @@ export class Host implements Endpoint {
     switch (effect.kind) {
       case "persist":
         disk.append(effect.record);
+        // P-13: a COMMIT may be sent later, or never.
+        if (effect.record.kind === "sent" && effect.record.message.kind === "commit")
+          this.reportSignature(effect.record.message);
         if (effect.record.kind === "checkpoint") this.checkpoint(effect.record.checkpoint);
         break;
       case "trust":

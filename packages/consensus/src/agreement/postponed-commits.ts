@@ -1,0 +1,75 @@
+import { Nanos } from "@touchmark/core";
+import type { Vote } from "../protocol/messages.ts";
+import type { AgreementContext } from "./context.ts";
+
+/** A COMMIT waits for half of `batchingDelay`, the time for which the next proposal waits (P-10). */
+const DELAY_DIVISOR = 2n;
+
+/**
+ * P-13: a quorum of early FINALs also decides a height, so COMMITs are sent only if a validator needs them.
+ * Each is signed and in the WAL as usual. To every other rule, it is a message that the network delays or loses.
+ */
+export class PostponedCommits {
+  private readonly context: AgreementContext;
+  /** By height. They outlive finality, because a Byzantine validator can give its FINAL to this replica alone. */
+  private readonly unsent = new Map<number, Vote>();
+  /** The one unsent COMMIT whose height has no finality certificate. */
+  private waiting: { readonly height: number; readonly until: Nanos } | undefined;
+
+  constructor(context: AgreementContext) {
+    this.context = context;
+  }
+
+  /** Sends or postpones a COMMIT that is in the WAL. */
+  add(commit: Vote): void {
+    const { now, out, params } = this.context.state;
+    this.endWait();
+    for (const height of this.unsent.keys())
+      if (height < commit.height - params.window) this.unsent.delete(height);
+    if (this.mayPostpone(commit)) {
+      this.unsent.set(commit.height, commit);
+      this.waiting = { height: commit.height, until: Nanos.of(now + params.batchingDelay / DELAY_DIVISOR) };
+    } else out.broadcast(commit);
+  }
+
+  private mayPostpone({ height, digest }: Vote): boolean {
+    const { state, instances, open, finalVoting } = this.context;
+    if (state.params.batchingDelay === 0n || height !== state.highestFinalHeight + 1) return false;
+    const { commits, decided } = instances.at(height);
+    if (!commits.isEmpty || decided !== undefined) return false;
+    const cut = open.find(digest);
+    // The block after a full one is proposed at once, and cannot be executed until this one is delivered.
+    return cut !== undefined && cut.point?.full !== true && finalVoting.allowsEarlyFinal(cut);
+  }
+
+  has(height: number): boolean {
+    return this.unsent.has(height);
+  }
+
+  /** Sends this height's COMMIT, if it is still postponed. */
+  release(height: number): void {
+    const commit = this.unsent.get(height);
+    if (commit === undefined) return;
+    this.unsent.delete(height);
+    if (this.waiting?.height === height) this.waiting = undefined;
+    this.context.state.out.broadcast(commit);
+  }
+
+  tick(): void {
+    const { now, highestFinalHeight } = this.context.state;
+    const { waiting } = this;
+    if (waiting !== undefined && (now >= waiting.until || waiting.height <= highestFinalHeight))
+      this.endWait();
+  }
+
+  private endWait(): void {
+    const { waiting } = this;
+    if (waiting !== undefined && waiting.height > this.context.state.highestFinalHeight)
+      this.release(waiting.height);
+    this.waiting = undefined;
+  }
+
+  get nextAt(): Nanos | undefined {
+    return this.waiting?.until;
+  }
+}
