@@ -2,7 +2,7 @@ import { Nanos } from "@touchmark/core";
 import type { Vote } from "../protocol/messages.ts";
 import type { AgreementContext } from "./context.ts";
 
-/** A COMMIT waits for half of `batchingDelay`, the time for which the next proposal waits (P-10). */
+/** A COMMIT waits for half of `batchingDelay`, which is at most an eighth of a slow height's time (P-8). */
 const DELAY_DIVISOR = 2n;
 
 /**
@@ -13,8 +13,10 @@ export class PostponedCommits {
   private readonly context: AgreementContext;
   /** By height. They outlive finality, because a Byzantine validator can give its FINAL to this replica alone. */
   private readonly unsent = new Map<number, Vote>();
-  /** The one unsent COMMIT whose height has no finality certificate. */
+  /** The latest COMMIT, sent or not, while it waits for a finality certificate. */
   private waiting: { readonly height: number; readonly until: Nanos } | undefined;
+  /** With slow links or large blocks every wait would expire, and cost an extra packet and disk write. */
+  private wasLate = false;
 
   constructor(context: AgreementContext) {
     this.context = context;
@@ -26,15 +28,15 @@ export class PostponedCommits {
     this.endWait();
     for (const height of this.unsent.keys())
       if (height < commit.height - params.window) this.unsent.delete(height);
-    if (this.mayPostpone(commit)) {
-      this.unsent.set(commit.height, commit);
-      this.waiting = { height: commit.height, until: Nanos.of(now + params.batchingDelay / DELAY_DIVISOR) };
-    } else out.broadcast(commit);
+    const delay = params.batchingDelay / DELAY_DIVISOR;
+    if (delay > 0n) this.waiting = { height: commit.height, until: Nanos.of(now + delay) };
+    if (delay > 0n && this.mayPostpone(commit)) this.unsent.set(commit.height, commit);
+    else out.broadcast(commit);
   }
 
   private mayPostpone({ height, digest }: Vote): boolean {
     const { state, instances, open, finalVoting } = this.context;
-    if (state.params.batchingDelay === 0n || height !== state.highestFinalHeight + 1) return false;
+    if (this.wasLate || height !== state.highestFinalHeight + 1) return false;
     const { commits, decided } = instances.at(height);
     if (!commits.isEmpty || decided !== undefined) return false;
     const cut = open.find(digest);
@@ -51,7 +53,6 @@ export class PostponedCommits {
     const commit = this.unsent.get(height);
     if (commit === undefined) return;
     this.unsent.delete(height);
-    if (this.waiting?.height === height) this.waiting = undefined;
     this.context.state.out.broadcast(commit);
   }
 
@@ -63,13 +64,15 @@ export class PostponedCommits {
   }
 
   private endWait(): void {
-    const { waiting } = this;
-    if (waiting !== undefined && waiting.height > this.context.state.highestFinalHeight)
-      this.release(waiting.height);
+    if (this.waiting === undefined) return;
+    const { now, highestFinalHeight } = this.context.state;
+    const { height, until } = this.waiting;
     this.waiting = undefined;
+    this.wasLate = height > highestFinalHeight || now > until;
+    if (height > highestFinalHeight) this.release(height);
   }
 
   get nextAt(): Nanos | undefined {
-    return this.waiting?.until;
+    return this.waiting !== undefined && this.has(this.waiting.height) ? this.waiting.until : undefined;
   }
 }

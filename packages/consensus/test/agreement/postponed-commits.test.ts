@@ -122,6 +122,16 @@ describe("postponed COMMITs", () => {
     expect(cluster.nodes.flatMap((it) => commitTimes(it))).toEqual([]);
   });
 
+  test("P-13 after a slow height, COMMITs are sent at once until a height is fast again", () => {
+    const cluster = withTransaction();
+    cluster.execution = (_node, height) => (height <= 2 ? 80n * MS : 0n);
+    const gap = 400n * MS;
+    for (const i of [1n, 2n, 3n]) cluster.submit(SENT_AT + i * gap, `later ${i}`);
+    finish(cluster);
+    const times = [1, 2, 3, 4].map((height) => commitTimes(cluster.at(1), height)[0]);
+    expect(times).toEqual([DUE_AT, PREPARED_AT + gap, PREPARED_AT + 2n * gap, undefined]);
+  });
+
   test.each([
     ["a checkpoint height", { snapshotEvery: 1 }],
     ["an epoch's last height", { epochHeights: 1 }],
