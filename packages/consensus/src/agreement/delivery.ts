@@ -277,6 +277,7 @@ export class Delivery {
   /** P-5: a higher certificate shows that the chain is making progress, so the view timer restarts. */
   private setHighestFinality(finality: FinalityCertificate): void {
     this.context.state.highestFinality = finality;
+    this.context.state.batching.onCertified();
     this.context.instances.forgetBetween(this.maxStoredHeight, finality.height);
     this.listener.progressed();
   }

@@ -116,7 +116,8 @@ export class Proposer {
   /** P-10: the next proposal waits for the block in flight, unless that block is full. */
   private earliestAt(height: number): bigint {
     if (this.lastAt === undefined || this.wasFull) return 0n;
-    return this.context.state.batching.proposalAt(this.lastAt, height);
+    const { state, lanes } = this.context;
+    return state.batching.proposalAt(this.lastAt, height, (key) => lanes.get(key)?.newest.head ?? 0n);
   }
 
   get nextAt(): Nanos | undefined {

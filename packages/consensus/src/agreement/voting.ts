@@ -151,7 +151,10 @@ export class Voting {
     if (!this.checkProposal(open, proposal, chosen !== undefined)) return;
     this.persistCut(cut, open.digest);
     instance.preparedIn = state.view;
-    state.batching.onPrepare(instance.height);
+    state.batching.onPrepare(instance.height, {
+      transactions: open.point?.transactions.length ?? 0,
+      span: cut.horizon - (open.point?.parentHorizon ?? cut.horizon),
+    });
     this.sign("prepare", instance, proposal.digest);
   }
 

@@ -290,6 +290,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     // S-3: a batch must be in the WAL before any vote that depends on it. Own batches already are.
     if (!this.recovery.isReplaying && !this.state.isSelf(lane.key))
       out.persist({ kind: "batch", batch: held.batch });
+    this.state.batching.onBatchHeld(lane.key, held.batch.head);
     this.complaints.trackDue(this.sightings.onBatchHeld(lane, held));
     // S-2 (d): request missing bodies, from the lane's owner first.
     for (const record of held.records) this.requests.sightedBody(record, lane.key);
@@ -398,7 +399,8 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
 
   /** P-10: the batch precedes the FINAL vote, so that the leader holds it when the height becomes final. */
   private sendBatchBeforeFinal(): void {
-    if (!this.state.isFarBehind && this.state.params.batchingDelay > 0n) this.sendBatch(true);
+    const { isFarBehind, params, batching } = this.state;
+    if (!isFarBehind && params.batchingDelay > 0n && !batching.isLate) this.sendBatch(true);
   }
 
   private sendBatch(isWithFinal: boolean): void {

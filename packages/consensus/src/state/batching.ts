@@ -1,11 +1,15 @@
-import type { Nanos } from "@touchmark/core";
+import type { Nanos, View } from "@touchmark/core";
+import type { Committee, ValidatorKey } from "../protocol/committee.ts";
 import type { Params } from "../protocol/params.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 import type { LagMonitor } from "./lag-monitor.ts";
+import { type BlockSize, LateBatches } from "./late-batches.ts";
 
 interface Progress {
   readonly params: Params;
   readonly lag: LagMonitor;
+  readonly committee: Committee;
+  readonly view: View;
   readonly now: Nanos;
   readonly finalHeight: number;
   readonly highestFinalHeight: number;
@@ -30,21 +34,44 @@ export class Batching {
   private overdueAt = 0n;
   /** P-9: a copy of the current value, so that the next wake does not move with every input. */
   private blockTime = 0n;
+  private readonly lateBatches = new LateBatches();
+  /** P-14: whether the next batch follows finality instead of the FINAL vote. */
+  isLate = false;
+  /** When the latest block with late batches got its finality certificate. */
+  private certifiedAt = 0n;
 
   constructor(state: Progress) {
     this.state = state;
   }
 
-  onPrepare(height: number): void {
-    const { lag, now } = this.state;
+  onPrepare(height: number, size: BlockSize): void {
+    const { lag, now, params, committee, view } = this.state;
     this.preparedHeight = height;
     lag.onBlockStarted(now);
     this.refresh();
+    if (params.batchingDelay > 0n)
+      this.isLate = this.lateBatches.decide(size, committee, committee.leaderOf(view), this.timing);
+  }
+
+  onBatchHeld(lane: ValidatorKey, head: Nanos): void {
+    const owner = this.state.committee.indexOf(lane);
+    if (owner !== undefined) this.lateBatches.onBatch(owner, head, this.timing);
+  }
+
+  private get timing() {
+    const { now, params } = this.state;
+    return { now, blockTime: this.blockTime, batchInterval: params.batchInterval };
+  }
+
+  onCertified(): void {
+    if (this.isLate) this.certifiedAt = this.state.now;
   }
 
   onFinal(): void {
     const { lag, now, finalHeight } = this.state;
     this.finalAt = now;
+    // A replica that is catching up would otherwise send a batch for every height.
+    if (finalHeight > this.preparedHeight) this.isLate = false;
     lag.onBlockFinal(now);
     if (this.preparedHeight > finalHeight) lag.onBlockStarted(now);
     this.refresh();
@@ -75,16 +102,27 @@ export class Batching {
    * a proposal probably follows the latest final block, and gets one batch interval to arrive.
    */
   batchAt(last: bigint, isUncovered: boolean): bigint {
-    const { finalHeight, params } = this.state;
+    const { finalHeight, now, params } = this.state;
+    if (this.isLate && now === this.finalAt && last < now) return now;
     const held = last + maxTime(this.delay, params.batchInterval);
     if (this.preparedHeight > finalHeight) return held;
-    const interval = maxTime(params.batchInterval, this.blockTime / BATCHES_PER_BLOCK_TIME);
+    // P-14: the proposal that covers a late batch first waits for the other lanes.
+    const awaitsProposal = this.isLate && isUncovered && last <= this.finalAt;
+    const pause = awaitsProposal ? this.blockTime : this.blockTime / BATCHES_PER_BLOCK_TIME;
+    const interval = maxTime(params.batchInterval, pause);
     const at = (isUncovered ? maxTime(last, this.finalAt) : last) + interval;
     return minTime(at, held);
   }
 
   /** The earliest time for a proposal at this height, after one made at `last`. */
-  proposalAt(last: bigint, height: number): bigint {
-    return height > this.state.highestFinalHeight + 1 ? last + this.delay : last;
+  proposalAt(last: bigint, height: number, headOf: (lane: ValidatorKey) => bigint): bigint {
+    const { committee, highestFinalHeight } = this.state;
+    if (height > highestFinalHeight + 1) return last + this.delay;
+    if (!this.isLate) return last;
+    // P-14: a batch from the first half of the previous block's time followed the block before that one.
+    const halfway = (last + this.certifiedAt) / 2n;
+    const recent = committee.keys.filter((key) => headOf(key) > halfway);
+    if (recent.length >= committee.quorum) return last;
+    return minTime(this.certifiedAt + this.blockTime, last + this.delay);
   }
 }

@@ -74,3 +74,39 @@ test("P-10, S-4 under load, nearly every batch is sent just before a FINAL vote"
   const shared = batches.filter(({ at, next }) => next?.message.kind === "final" && next.at === at);
   expect(shared.length / batches.length).toBeGreaterThan(0.85);
 });
+
+/** Steady load on lagging hosts, which take 12 ms to execute a block and as long to store it. */
+function runBusy(delay: bigint, prepare: (cluster: SmallCluster) => void = () => undefined) {
+  const cluster = new SmallCluster(4, { delay, execution: 12n * MS });
+  prepare(cluster);
+  submitMany(cluster, 130, T0 + 100n * MS, 7n * MS);
+  // P-9: the block time counts only on a host that has lagged.
+  cluster.run(T0 + 103n * MS);
+  for (const it of cluster.nodes) it.busyUntil = T0 + 260n * MS;
+  cluster.run(T0 + 1_500n * MS);
+  assertOneChain(cluster);
+  const node = cluster.at(1);
+  expect([...node.blocks.values()].flatMap((it) => it.transactions)).toHaveLength(130);
+  expect(eventsOf(node, "complained")).toEqual([]);
+  const batches = sendTimes(node, "batch");
+  const late = [...node.finalAt.values()].filter((at) => batches.includes(at));
+  return { leader: cluster.at(0), lateShare: late.length / node.finalAt.size };
+}
+
+test.each([false, true])(
+  "P-14 on busy hosts with short links, batches follow finality and proposals follow them (one silent: %s)",
+  (isSilent) => {
+    const { leader, lateShare } = runBusy(MS, (cluster) => {
+      cluster.drops = (from) => isSilent && from.index === 3;
+    });
+    expect(lateShare).toBeGreaterThan(0.7);
+    const proposals = eventsOf(leader, "proposed").slice(6, -3);
+    expect(proposals.length).toBeGreaterThan(10);
+    for (const { at, event } of proposals)
+      expect(at - must(leader.finalAt.get(event.height - 1), "finality")).toBeOneOf([0n, MS, 2n * MS]);
+  },
+);
+
+test("P-14 on busy hosts with long links, batches do not follow finality", () => {
+  expect(runBusy(20n * MS).lateShare).toBeLessThan(0.2);
+});

@@ -160,7 +160,7 @@ describe("batch timing", () => {
     const rig = new Rig().to(MS);
     rig.arrive("a");
     rig.to(2n * MS).arrive("b");
-    rig.context.state.batching.onPrepare(1);
+    rig.context.state.batching.onPrepare(1, { transactions: 1, span: 0n });
     rig.to(MS + rig.params.batchingDelay - 1n);
     expect(rig.batches.length).toBe(1);
     rig.to(MS + rig.params.batchingDelay);
