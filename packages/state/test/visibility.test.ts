@@ -18,7 +18,7 @@ function hasAmount(shape: Shape): boolean {
 
 const subjects = [
   ...KEYSPACE_DEFINITIONS.map(({ name, visibility, value }) => ({ name, visibility, shape: value.shape })),
-  ...registry.events.map(({ name, visibility, schema }) => ({ name, visibility, shape: schema.shape })),
+  ...registry.events.map(({ name, visibility, schema }) => ({ name, visibility, shape: schema().shape })),
 ];
 
 test("L-37 every keyspace number has a definition with a visibility", () => {

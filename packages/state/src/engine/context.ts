@@ -254,7 +254,7 @@ export class RunContext implements Context {
     this.work.charge(WORK.event);
     const value = { kind: event.name, ...fields };
     if (this.isBeforeLatestVersion) {
-      const format = versionOf(event.schema, value);
+      const format = versionOf(event.schema(), value);
       this.assertActive(event.name, "handler", event.number, format);
     }
     if (this.validatesOutput) encode(this.registry.eventSchema, value);

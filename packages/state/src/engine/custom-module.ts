@@ -92,7 +92,7 @@ function checkBehaviour(module: CustomModule, builtInEvents: ReadonlySet<EventDe
     );
   for (const { name, fields, schema } of events) {
     assert(
-      schema.maxBytes <= CUSTOM_EVENT_BYTES_MAX,
+      schema().maxBytes <= CUSTOM_EVENT_BYTES_MAX,
       `event ${name} must fit in ${CUSTOM_EVENT_BYTES_MAX} bytes`,
     );
     // U-1: the node would serve the event in the unit's digital thread, which then fails verification.

@@ -64,7 +64,7 @@ export function extendThread(
   { name: kind, schema }: EventDefinition,
   fields: object,
 ): Thread {
-  const digest = withEncoded(schema, { kind, ...fields }, (bytes) =>
+  const digest = withEncoded(schema(), { kind, ...fields }, (bytes) =>
     eventDigest(chain, eventSalt(salts, cause, bytes), bytes),
   );
   return appendToThread(chain, thread, { kind, height, time, cause, digest });

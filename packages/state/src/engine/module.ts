@@ -178,8 +178,8 @@ export interface EventDefinition<F extends Fields = Fields, Name extends string 
   readonly name: Name;
   readonly number: number;
   readonly fields: F;
-  /** The encoding of the event in a receipt. */
-  readonly schema: Schema<Named>;
+  /** The encoding of the event in a receipt. Built on first use, because most threads need only the registry's. */
+  schema(): Schema<Named>;
   readonly visibility: Visibility<TupleOf<F>>;
   /** N-160: every reader of a unit's digital thread gets this event's fields there. */
   readonly onPassports?: "all" | "open";
@@ -191,7 +191,12 @@ export function event<const F extends Fields, Name extends string = string>(
   fields: F,
   visibility: NoInfer<Visibility<TupleOf<F>>>,
 ): EventDefinition<F, Name> {
-  return { name, number, fields, schema: schemaOf([{ name, number, fields }]), visibility };
+  let built: Schema<Named> | undefined;
+  const schema = () => {
+    built ??= schemaOf([{ name, number, fields }]);
+    return built;
+  };
+  return { name, number, fields, schema, visibility };
 }
 
 interface Handler<F extends Fields, E extends EventDefinition> {

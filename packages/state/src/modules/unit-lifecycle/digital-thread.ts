@@ -26,7 +26,7 @@ export function emitUnitEvent<const F extends Fields>(
   ctx.emit(event, fields);
   const unit = ctx.require(units, fields.unit);
   const { height, now: time, cause } = ctx;
-  const bytes = encode(event.schema, { kind: event.name, ...fields });
+  const bytes = encode(event.schema(), { kind: event.name, ...fields });
   ctx.put(unitEvents, { unit: fields.unit, seq: unit.seq }, { height, time, cause, event: bytes });
   const { head, seq } = extendThread(ctx, unit, event, fields);
   ctx.put(units, fields.unit, { ...unit, head, seq });
