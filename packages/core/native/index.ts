@@ -4,3 +4,4 @@ export { nativeHasher } from "./hasher.ts";
 export { assertNativeCrypto, type CryptoUnderTest } from "./self-test.ts";
 export { nativeSigner } from "./signer.ts";
 export { nativeIsRegistrableKey, nativeVerifier, nodeEd25519Verifier } from "./verifier.ts";
+export { x25519KeyPair, x25519SharedKey } from "./x25519.ts";

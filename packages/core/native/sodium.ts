@@ -34,6 +34,8 @@ export interface Sodium {
   crypto_aead_chacha20poly1305_ietf_decrypt: typeof native.crypto_aead_chacha20poly1305_ietf_decrypt;
   crypto_core_ed25519_is_valid_point(point: Uint8Array): unknown;
   crypto_hash_sha256(output: Uint8Array, input: Uint8Array): void;
+  crypto_scalarmult(shared: Uint8Array, secretKey: Uint8Array, publicKey: Uint8Array): void;
+  crypto_scalarmult_base(publicKey: Uint8Array, secretKey: Uint8Array): void;
   crypto_sign_detached(signature: Uint8Array, message: Uint8Array, secretKey: Uint8Array): void;
   crypto_sign_seed_keypair(publicKey: Uint8Array, secretKey: Uint8Array, seed: Uint8Array): void;
   crypto_sign_verify_detached(signature: Uint8Array, message: Uint8Array, publicKey: Uint8Array): unknown;

@@ -4,13 +4,20 @@
  */
 import { type ICryptoInterface, noise, pureJsCrypto } from "@chainsafe/libp2p-noise";
 import { yamux } from "@chainsafe/libp2p-yamux";
-import { generateKeyPairFromSeed } from "@libp2p/crypto/keys";
+import { privateKeyFromRaw } from "@libp2p/crypto/keys";
 import type { GossipSubComponents } from "@libp2p/gossipsub";
 import { identify } from "@libp2p/identify";
 import type { Libp2p } from "@libp2p/interface";
 import { ping } from "@libp2p/ping";
 import { tcp } from "@libp2p/tcp";
-import { chaChaDecrypt, chaChaEncrypt } from "@touchmark/core/native";
+import { concatBytes, toSecretKey } from "@touchmark/core";
+import {
+  chaChaDecrypt,
+  chaChaEncrypt,
+  nativeSigner,
+  x25519KeyPair,
+  x25519SharedKey,
+} from "@touchmark/core/native";
 import { createLibp2p } from "libp2p";
 import { joinWrites, withMuxerPatches } from "./libp2p-patches.ts";
 import type { TransportLimits } from "./transport.ts";
@@ -43,6 +50,9 @@ const PINGS_MAX = Math.ceil(PING_TIMEOUT_MS / PING_INTERVAL_MS) + 1;
 
 const NOISE_CRYPTO: ICryptoInterface = {
   ...pureJsCrypto,
+  generateX25519KeyPair: x25519KeyPair,
+  generateX25519SharedKey: (privateKey, publicKey) =>
+    x25519SharedKey(privateKey.subarray(), publicKey.subarray()),
   chaCha20Poly1305Encrypt: (plaintext, nonce, associatedData, key) =>
     chaChaEncrypt(plaintext.subarray(), { key, nonce, associatedData }),
   chaCha20Poly1305Decrypt: (sealed, nonce, associatedData, key) =>
@@ -51,11 +61,13 @@ const NOISE_CRYPTO: ICryptoInterface = {
 
 /** Creates a stopped libp2p node with TCP (no delay), noise, yamux, identify and ping. */
 export async function createNode(options: Libp2pNodeOptions): Promise<Libp2pNode> {
-  const { limits } = options;
+  const { limits, nodeSeed } = options;
+  // libp2p would derive this key in JavaScript, and first build a large table.
+  const { publicKey } = nativeSigner(toSecretKey("ed25519", nodeSeed));
   const streamsMax = OTHER_STREAMS_MAX + 2 * limits.requestsMax;
-  return createLibp2p({
+  return await createLibp2p({
     start: false,
-    privateKey: await generateKeyPairFromSeed("Ed25519", options.nodeSeed),
+    privateKey: privateKeyFromRaw(concatBytes(nodeSeed, publicKey)),
     addresses: { listen: [...options.listen] },
     transports: [
       tcp({
