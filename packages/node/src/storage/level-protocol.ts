@@ -90,10 +90,12 @@ export function pack(writes: readonly Write[], addsChecksums: boolean): Uint8Arr
   return packed;
 }
 
-/** The inverse of `pack`. The writes are views of the buffer, so keeping one retains all. */
-export function unpack(packed: Uint8Array): readonly Write[] {
+/**
+ * The inverse of `pack`. The writes are views of the buffer, so keeping one retains all. They are created one at a
+ * time, because an array for a large batch would survive into the old generation.
+ */
+export function* unpack(packed: Uint8Array): Iterable<Write> {
   const header = new DataView(packed.buffer, packed.byteOffset, packed.byteLength);
-  const writes: Write[] = [];
   let at = 0;
   while (at < packed.length) {
     const keyEnd = at + HEADER_BYTES + header.getUint32(at);
@@ -101,8 +103,7 @@ export function unpack(packed: Uint8Array): readonly Write[] {
     const end = length === REMOVED ? keyEnd : keyEnd + length;
     assert(end <= packed.length, "a packed write must end within its buffer");
     const value = length === REMOVED ? undefined : packed.subarray(keyEnd, end);
-    writes.push({ key: packed.subarray(at + HEADER_BYTES, keyEnd), value });
+    yield { key: packed.subarray(at + HEADER_BYTES, keyEnd), value };
     at = end;
   }
-  return writes;
 }

@@ -188,7 +188,7 @@ export class LevelStore implements SnapshotStore {
     if (reply.kind === "damaged") throw new NodeError("STORE_CORRUPT", reply);
     assert(reply.kind === "page", "a page request must return a page");
     // Copied, so that keeping one entry does not retain the whole page.
-    const entries = unpack(reply.packed).map(({ key, value }) => {
+    const entries = Array.from(unpack(reply.packed), ({ key, value }) => {
       return { key: new Uint8Array(key), value: new Uint8Array(must(value, "the value of a stored entry")) };
     });
     return { entries, next: reply.next };

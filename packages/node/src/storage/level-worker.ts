@@ -37,19 +37,18 @@ function isRawBatch(batch: object): batch is RawBatch {
 }
 
 /**
- * The public `put` allocates objects that double the cost of a write, so all but the last write bypass it.
- * The last one must use it, because the library skips a batch that it believes to be empty.
+ * The public `put` allocates objects that double the cost of a write, so all but the first write bypass it.
+ * The first one must use it, because the library skips a batch that it believes to be empty.
  */
-async function writeAll(db: Database, writes: readonly Write[], sync: boolean): Promise<void> {
+async function writeAll(db: Database, writes: Iterable<Write>, sync: boolean): Promise<void> {
   const batch = db.batch();
   assert(isRawBatch(batch), "a classic-level batch must have _put and _del");
-  for (const { key, value } of writes.slice(0, -1)) {
-    if (value === undefined) batch._del(key);
+  for (const { key, value } of writes) {
+    if (batch.length === 0) {
+      if (value === undefined) batch.del(key);
+      else batch.put(key, value);
+    } else if (value === undefined) batch._del(key);
     else batch._put(key, value);
-  }
-  for (const { key, value } of writes.slice(-1)) {
-    if (value === undefined) batch.del(key);
-    else batch.put(key, value);
   }
   if (sync) countWork("synced_write");
   await batch.write({ sync });

@@ -80,7 +80,7 @@ export async function plant(
   // An unflushed write to the same key would hide the planted one.
   loop.executor.store.flush();
   const db = await attachLevel(path);
-  const writes = unpack(pack([...entries, ...linkWrites(receipts)], true));
+  const writes = [...unpack(pack([...entries, ...linkWrites(receipts)], true))];
   await db.batch(writes.map(({ key, value }) => ({ type: "put", key, value: must(value, "a value") })));
   await db.close();
 }
