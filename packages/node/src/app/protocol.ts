@@ -11,7 +11,7 @@ import { NodeMempool } from "../mempool/node-mempool.ts";
 import type { HashedTransaction, StageTracker } from "../mempool/ports.ts";
 import { PeerRateLimiter } from "../p2p/peer-rate-limit.ts";
 import type { TransportHandlers } from "../p2p/transport.ts";
-import { countingSigner, countingVerifier } from "../runtime/work-counters.ts";
+import { countingSigner, countingVerifier } from "../runtime/work-signatures.ts";
 import { unlessDamaged } from "../storage/damage-reports.ts";
 import type { Wal } from "../storage/wal/wal.ts";
 import { STATE_REQUEST, snapshotRequest } from "../sync/snapshot-protocol.ts";

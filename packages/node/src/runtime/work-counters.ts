@@ -1,7 +1,5 @@
 /** Counts the costly operations of all threads in shared memory, so that a scrape needs no thread message. */
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
-import type { SignatureVerifier, Signer } from "@touchmark/core";
-import { nativeVerifier } from "@touchmark/core/native";
 
 const INDEXES = {
   signature_made: 0,
@@ -27,26 +25,4 @@ export function countWork(kind: keyof typeof INDEXES, count = 1n): void {
 /** The totals since the process started. */
 export function workTotals(): readonly (readonly [kind: string, total: number])[] {
   return Object.entries(INDEXES).map(([kind, at]) => [kind, Number(Atomics.load(counters, at))]);
-}
-
-export const countingVerifier: SignatureVerifier = {
-  verify(item) {
-    countWork("signature_verified");
-    return nativeVerifier.verify(item);
-  },
-  verifyBatch(items) {
-    countWork("signature_verified", BigInt(items.length));
-    return nativeVerifier.verifyBatch(items);
-  },
-};
-
-export function countingSigner(signer: Signer): Signer {
-  return {
-    algorithm: signer.algorithm,
-    publicKey: signer.publicKey,
-    sign(message) {
-      countWork("signature_made");
-      return signer.sign(message);
-    },
-  };
 }

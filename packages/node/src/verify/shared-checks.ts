@@ -19,7 +19,7 @@ import {
   tuple,
 } from "@touchmark/core";
 import { choice } from "@touchmark/state";
-import { countingVerifier } from "../runtime/work-counters.ts";
+import { countingVerifier } from "../runtime/work-signatures.ts";
 import { decodeTrusted } from "../runtime/worker-rpc.ts";
 
 /** The most signatures that the engine can announce at once, one per upcoming operation. */

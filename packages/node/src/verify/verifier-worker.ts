@@ -8,7 +8,7 @@ import {
 } from "@touchmark/consensus";
 import { Epoch, isRejection, must, unpackList } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { countingVerifier } from "../runtime/work-counters.ts";
+import { countingVerifier } from "../runtime/work-signatures.ts";
 import { decodeTrusted, type NoMethods, WorkerRpc, workerPort } from "../runtime/worker-rpc.ts";
 import { serveSharedChecks } from "./shared-checks.ts";
 import { packVerified, type VerifiedBatch } from "./verified-batch.ts";

@@ -8,7 +8,7 @@ import {
   signedItemOf,
   type Transaction,
 } from "@touchmark/state";
-import { countingVerifier } from "../runtime/work-counters.ts";
+import { countingVerifier } from "../runtime/work-signatures.ts";
 
 const envelope = envelopeSchema(registry);
 
