@@ -3,6 +3,7 @@
  * starts several times faster and needs 100 MB less memory than one that runs from source files.
  */
 import { globSync } from "node:fs";
+import { isBuiltin } from "node:module";
 import { basename, dirname, join, relative, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { build, type Plugin } from "rolldown";
@@ -22,6 +23,20 @@ export const NATIVE_PACKAGES = [
   "occt-import-js",
 ];
 const SOURCE_URL = /new URL\("\.\/([\w-]+)\.ts", import\.meta\.url\)/g;
+/** Captures the default binding, the named bindings and the module. */
+const IMPORT_STATEMENT = /^import (?:([\w$]+),? )?(?:(\{.*\}) )?(?:from )?"([\w:/]+)";$/gm;
+
+/** Fastify requires these only for JSON Schema routes and for `inject`. A node uses neither. */
+const UNUSED_BY_NODE = ["@fastify/ajv-compiler", "@fastify/fast-json-stringify-compiler", "light-my-request"];
+/** The node's replacements for library files that load much more than it uses, by the end of their path. */
+const SMALLER_FILES = {
+  // The original also loads OpenTelemetry, and the support for clusters and push gateways.
+  "prom-client/index.js": ["Counter", "Gauge", "Histogram", "Registry"]
+    .map((name) => `export { default as ${name} } from "./lib/${name.toLowerCase()}.js";`)
+    .join("\n"),
+  // The original instantiates two WebAssembly modules, although the node supplies its own cryptography.
+  "libp2p-noise/dist/src/crypto/index.js": 'export * from "./index.browser.js";',
+};
 
 /** Each chunk holds a module with everything that it imports. Loading a hundred small files is slower. */
 const CLI_CHUNKS = [
@@ -46,6 +61,35 @@ const resolveNativePackages: Plugin = {
       const resolved = await this.resolve(id, importer);
       return resolved && { id: pathToFileURL(resolved.id).href, external: true };
     },
+  },
+};
+
+const loadSmallerFiles = Object.entries(SMALLER_FILES).map(
+  ([path, code]): Plugin => ({
+    name: `replace-${path}`,
+    load: { filter: { id: new RegExp(`/${path}$`) }, handler: () => code },
+  }),
+);
+
+/**
+ * An `import` of a built-in module reads all of its exports, including those that Node loads on first use. For
+ * `node:http`, that loads the whole `fetch` client.
+ */
+const readUsedBuiltinExports: Plugin = {
+  name: "read-used-builtin-exports",
+  renderChunk(source) {
+    const code = source.replaceAll(
+      IMPORT_STATEMENT,
+      (statement, whole: string | undefined, named: string | undefined, id: string) => {
+        if (!isBuiltin(id)) return statement;
+        return [whole, named?.replaceAll(" as ", ": ")]
+          .filter((it) => it !== undefined)
+          .map((it) => `const ${it} = globalThis.process.getBuiltinModule("${id}");`)
+          .join(" ");
+      },
+    );
+    // No line moves, so the source map stays valid.
+    return { code, map: null };
   },
 };
 
@@ -74,7 +118,8 @@ function rewriteSourceUrls(location: string): Plugin {
 
 export async function bundle({ programs, directory, publishedAs }: BundleOptions): Promise<void> {
   const isCliOnly = Object.keys(programs).join() === "touchmark";
-  const patterns = [...("touchmark" in programs ? [CLI_WORKERS] : []), ...(isCliOnly ? [] : [NODE_WORKERS])];
+  const isNodeOnly = !("touchmark" in programs);
+  const patterns = [...(isNodeOnly ? [] : [CLI_WORKERS]), ...(isCliOnly ? [] : [NODE_WORKERS])];
   const workers = globSync(patterns, { cwd: ROOT })
     .sort((a, b) => a.localeCompare(b, "en"))
     .map((it) => [basename(it, ".ts"), it]);
@@ -83,8 +128,12 @@ export async function bundle({ programs, directory, publishedAs }: BundleOptions
     cwd: ROOT,
     input: { ...programs, ...Object.fromEntries(workers) },
     platform: "node",
-    external: isPublished ? NATIVE_PACKAGES : [],
-    plugins: [rewriteSourceUrls(publishedAs ?? directory), isPublished ? [] : resolveNativePackages],
+    external: [...(isPublished ? NATIVE_PACKAGES : []), ...(isNodeOnly ? UNUSED_BY_NODE : [])],
+    plugins: [
+      rewriteSourceUrls(publishedAs ?? directory),
+      isPublished ? [] : resolveNativePackages,
+      isNodeOnly ? [loadSmallerFiles, readUsedBuiltinExports] : [],
+    ],
     logLevel: "silent",
     output: {
       dir: directory,
