@@ -168,6 +168,7 @@ export class BenchChain {
       commitment: {
         root: commitment.root,
         update: (changes) => this.timed("tree", () => commitment.update(changes)),
+        deferChecks: (execute) => commitment.deferChecks(execute),
         undo: () => commitment.undo(),
         resalt: (keying) => commitment.resalt(keying, reader),
       },

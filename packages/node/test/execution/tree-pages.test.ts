@@ -1,8 +1,8 @@
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { bytesToHex, isRejection, must, Prng } from "@touchmark/core";
+import { Amount, bytesToHex, encode, isRejection, must, Prng } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { balances, verifyProof, type Write } from "@touchmark/state";
+import { balances, decodeStored, verifyProof, type Write } from "@touchmark/state";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import { BlockExecutor } from "../../src/execution/block-executor.ts";
@@ -85,12 +85,19 @@ test("T-16 a pinned state keeps its page files until it is released", async () =
   expect(readdirSync(treeDirectory(path)).filter((it) => files.includes(it))).toEqual([]);
 });
 
+function withMoreMoney({ key, value }: Write): Write {
+  const balance = decodeStored(balances.value, must(value, "a balance"), balances.name);
+  return { key, value: encode(balances.value, { ...balance, free: Amount.of(balance.free + 1) }) };
+}
+
 test.each<[string, (entry: Write) => Write]>([
   ["lost", ({ key }) => ({ key, value: undefined })],
   ["changed", ({ key }) => ({ key, value: Uint8Array.of(1) })],
+  // The block then runs to its end, and only the update of the tree finds the damage.
+  ["replaced by a valid record", withMoreMoney],
   ["added", ({ key, value }) => ({ key: Uint8Array.of(...key, 0), value })],
 ])(
-  "T-17 an entry that was %s is neither executed on nor proved, and the scrubber finds it",
+  "T-17 an entry that was %s gives no speculative root, result or proof, and the scrubber finds it",
   async (kind, alter) => {
     const first = executeTo(await open(), 5);
     const { path, state } = first.store;
@@ -98,7 +105,14 @@ test.each<[string, (entry: Write) => Write]>([
     state.store.write(writes);
     await first.store.close();
     const executor = await open(path);
-    if (kind !== "added") expect(() => executeTo(executor, 6)).toThrow(CORRUPT);
+    if (kind !== "added") {
+      const { block, bodies } = must(blocks[5], "a block");
+      expect(executor.speculate(block, bodies)).toBeUndefined();
+      expect(executor.speculate(block, bodies)).toBeUndefined();
+      expect(() => executor.execute(block, bodies)).toThrow(CORRUPT);
+      expect(executor.store.height).toBe(5);
+      expect(bytesToHex(executor.store.state.commitment.root)).toBe(roots[4]);
+    }
     expect(() => executor.prove(must(writes[0], "a write").key)).toThrow(CORRUPT);
     scrubOnce(executor);
     expect(() => requireUndamaged(path)).toThrow(CORRUPT);

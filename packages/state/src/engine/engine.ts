@@ -201,17 +201,17 @@ export class Engine {
     if (repeated !== undefined) return repeated.applied.stateRoot;
     // L-59: the commitment could not return to the old salts.
     if (this.execution.startsSecret(block.height)) return undefined;
-    let output: BlockOutput;
     try {
-      output = this.run(block, true);
+      const output = this.run(block, true);
+      const stateRoot = this.options.commitment.update(output.writes);
+      this.speculation = { block, applied: { ...output, stateRoot }, isInCommitment: true };
+      return stateRoot;
     } catch {
-      // Only a decided block may stop the node. The undo log does not cover an unfinished block.
+      // Only a decided block may stop the node. The undo log covers neither an unfinished block, nor a damaged
+      // entry in the cache (T-17).
       this.execution = new Execution(this.options);
       return undefined;
     }
-    const stateRoot = this.options.commitment.update(output.writes);
-    this.speculation = { block, applied: { ...output, stateRoot }, isInCommitment: true };
-    return stateRoot;
   }
 
   /** Returns the commitment to the last executed height. The speculative result can still be reused. */
@@ -234,10 +234,12 @@ export class Engine {
     return this.speculation;
   }
 
+  /** T-17: the output may depend on a damaged entry, until the commitment has accepted its writes. */
   private run(block: BlockInput, isSpeculative: boolean): BlockOutput {
     const attempt = (validatesOutput: boolean): BlockOutput => {
       if (isSpeculative) this.execution.undo.start();
-      return this.execution.applyBlock(block, validatesOutput);
+      const execute = () => this.execution.applyBlock(block, validatesOutput);
+      return this.options.commitment.deferChecks?.(execute) ?? execute();
     };
     try {
       return attempt(false);

@@ -109,7 +109,27 @@ export function sortedIndexes({ rows, length }: ChangeList): Uint32Array {
   return indexes;
 }
 
-function keyAt(rows: Uint8Array, index: number): Uint8Array {
+/** The index of the change that has the key hash of change `index` of `other`. `sorted` is from `sortedIndexes`. */
+export function findSameKey(
+  { rows }: ChangeList,
+  sorted: Uint32Array,
+  other: ChangeList,
+  index: number,
+): number | undefined {
+  for (let from = 0, end = sorted.length; from < end; ) {
+    const middle = (from + end) >>> 1;
+    const candidate = sorted[middle] ?? 0;
+    let order = 0;
+    for (let i = 0; order === 0 && i < DIGEST_BYTES; i++)
+      order = byteAt(rows, candidate * LEAF_BYTES + i) - byteAt(other.rows, index * LEAF_BYTES + i);
+    if (order === 0) return candidate;
+    if (order < 0) from = middle + 1;
+    else end = middle;
+  }
+  return undefined;
+}
+
+export function keyAt(rows: Uint8Array, index: number): Uint8Array {
   return rows.subarray(index * LEAF_BYTES, index * LEAF_BYTES + DIGEST_BYTES);
 }
 

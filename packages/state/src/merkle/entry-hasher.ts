@@ -70,16 +70,23 @@ export class EntryHasher {
 
   /** Replaces the contents of `changes` with the leaf changes of these entries, in the same order. */
   changesOf(entries: Iterable<EntryChange>, changes: ChangeList = new ChangeList()): ChangeList {
-    const { hasher } = this.#keying;
     changes.clear();
-    let hasValues = false;
-    for (const { key, value } of entries) {
-      hasValues ||= value !== undefined;
-      if (value === undefined) changes.remove(positionOf(this.#keying, key), key);
-      else changes.put(positionOf(this.#keying, key), toValueHash(hasher.sha256(value)), key);
-    }
-    for (let first = 0; hasValues && first < changes.length; first += BATCH_ENTRIES)
-      this.#salt(changes.words, first, Math.min(BATCH_ENTRIES, changes.length - first));
+    for (const entry of entries) this.addUnsalted(entry, changes);
+    return this.salt(changes);
+  }
+
+  /** Adds a change that has d in place of its value hash. Call `salt` once, after the last one. */
+  addUnsalted({ key, value }: EntryChange, changes: ChangeList): void {
+    const position = positionOf(this.#keying, key);
+    if (value === undefined) changes.remove(position, key);
+    else changes.put(position, toValueHash(this.#keying.hasher.sha256(value)), key);
+  }
+
+  salt(changes: ChangeList): ChangeList {
+    let first = 0;
+    while (first < changes.length && changes.removals[first] === 1) first++;
+    for (; first < changes.length; first += BATCH_ENTRIES)
+      this.#saltRows(changes.words, first, Math.min(BATCH_ENTRIES, changes.length - first));
     return changes;
   }
 
@@ -93,7 +100,7 @@ export class EntryHasher {
   }
 
   /** Replaces d with the value hash in `count` rows. The result in the row of a removal is never read. */
-  #salt(rows: Uint32Array, first: number, count: number): void {
+  #saltRows(rows: Uint32Array, first: number, count: number): void {
     const [saltInputs, valueInputs, digests] = [this.#saltInputs, this.#valueInputs, this.#digests];
     const valueAt = (i: number) => (first + i) * WORDS_PER_ROW + WORDS_PER_DIGEST;
     this.#hashRows(rows, first, count);
@@ -111,7 +118,7 @@ export class EntryHasher {
   /** Writes the digest of each row to `#digests`. */
   #hashRows(rows: Uint32Array, first: number, count: number): void {
     const inputs = new Uint8Array(rows.buffer, first * LEAF_BYTES, count * LEAF_BYTES);
-    // T-17 checks one entry at a time, and on some processors a bulk call takes twice as long as one hash.
+    // A proof checks a single entry (T-17), and on some processors a bulk call takes twice as long as one hash.
     if (count === 1) this.#digestBytes.set(this.#keying.hasher.sha256(inputs));
     else this.#keying.hasher.sha256Pairs(inputs, this.#digestBytes.subarray(0, count * DIGEST_BYTES));
   }

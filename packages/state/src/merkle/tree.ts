@@ -14,7 +14,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { type ChangeList, sortedIndexes } from "./changes.ts";
+import { type ChangeList, findSameKey, keyAt, sortedIndexes } from "./changes.ts";
 import { chunkEnd, FIRST_KEY_HASH } from "./chunk.ts";
 import {
   bitAt,
@@ -53,10 +53,16 @@ export interface Subtree {
 }
 
 /** `at` is the word at which the hashes of the leaf on the key's path start. It is negative if there is none. */
-function isUnchangedBy({ words, removals }: ChangeList, leaves: Uint32Array, at: number): boolean {
-  const isPresent = at >= 0 && equalDigests(leaves, at, words, 0);
-  if (removals[0] === 1) return !isPresent;
-  return isPresent && equalDigests(leaves, at + WORDS_PER_DIGEST, words, WORDS_PER_DIGEST);
+function isUnchangedBy(
+  { words, removals }: ChangeList,
+  index: number,
+  leaves: Uint32Array,
+  at: number,
+): boolean {
+  const row = index * WORDS_PER_ROW;
+  const isPresent = at >= 0 && equalDigests(leaves, at, words, row);
+  if (removals[index] === 1) return !isPresent;
+  return isPresent && equalDigests(leaves, at + WORDS_PER_DIGEST, words, row + WORDS_PER_DIGEST);
 }
 
 export class StateTree {
@@ -146,16 +152,37 @@ export class StateTree {
     return leaf && equalBytes(leaf.keyHash, keyHash) ? leaf.valueHash : undefined;
   }
 
-  /** Whether the first change would have no effect. This is much faster than `get` for a page that is on disk. */
-  includes(change: ChangeList): boolean {
+  /** Whether this change would have no effect. This is much faster than `get` for a page that is on disk. */
+  includes(changes: ChangeList, index = 0): boolean {
+    const keyHash = keyAt(changes.rows, index);
     this.#modify(this.#trim);
     for (let slot = ROOT_SLOT, depth = 0; ; depth++) {
-      const found = this.#pager?.search(slot, depth, change.rows);
-      if (found !== undefined) return isUnchangedBy(change, found.words, found.at);
+      const found = this.#pager?.search(slot, depth, keyHash);
+      if (found !== undefined) return isUnchangedBy(changes, index, found.words, found.at);
       const ref = this.#refAt(slot);
-      if (ref <= 0) return isUnchangedBy(change, this.#leaves.words, toLeafRow(ref) * WORDS_PER_ROW);
-      slot = 2 * ref + bitAt(change.rows, depth);
+      if (ref <= 0) return isUnchangedBy(changes, index, this.#leaves.words, toLeafRow(ref) * WORDS_PER_ROW);
+      slot = 2 * ref + bitAt(keyHash, depth);
     }
+  }
+
+  /**
+   * T-17: the key of the first read that the tree did not include before the last update. The inverse of that
+   * update has the old leaf of each changed key, so those keys need no page.
+   */
+  mismatchBeforeUpdate(reads: ChangeList): Uint8Array | undefined {
+    if (reads.length === 0) return undefined;
+    const old = must(this.#inverse, "the inverse of the last update");
+    const sorted = sortedIndexes(old);
+    return reads.keys.find((_, read) => {
+      const changed = findSameKey(old, sorted, reads, read);
+      if (changed === undefined) return !this.includes(reads, read);
+      return !isUnchangedBy(
+        reads,
+        read,
+        old.words,
+        old.removals[changed] === 1 ? -1 : changed * WORDS_PER_ROW,
+      );
+    });
   }
 
   /**

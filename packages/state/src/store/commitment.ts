@@ -27,6 +27,11 @@ export interface Commitment {
   readonly root: Digest;
   /** Applies the writes and returns the new root. */
   update(writes: readonly Write[]): Digest;
+  /**
+   * T-17: leaves the checks of the reads in `execute` to the next `update`, which throws if one fails. Until that
+   * update returns, nothing that `execute` computed or cached may be used.
+   */
+  deferChecks?<T>(execute: () => T): T;
   /** T-6: reverses the last update. */
   undo(): void;
   /** L-59: salts the current entries, which `reader` has, with another secret. This cannot be undone. */
@@ -63,6 +68,9 @@ export class TreeCommitment implements Commitment {
   private entries: EntryHasher;
   private readonly paging: Paging | undefined;
   private readonly changes = new ChangeList();
+  private isDeferring = false;
+  /** Hashed, but not yet salted. Keeping the values for a whole block would slow garbage collection. */
+  private readonly deferredReads = new ChangeList();
   private next: NextTree | undefined;
   /** The root before the last update, if that update can be undone. */
   private previousRoot: Digest | undefined;
@@ -104,7 +112,30 @@ export class TreeCommitment implements Commitment {
   update(writes: readonly Write[]): Digest {
     this.previousRoot = this.root;
     this.next?.commitment.update(writes);
-    return this.tree.update(this.entries.changesOf(writes, this.changes));
+    const root = this.tree.update(this.entries.changesOf(writes, this.changes));
+    try {
+      const damaged = this.tree.mismatchBeforeUpdate(this.entries.salt(this.deferredReads));
+      if (damaged !== undefined) throw this.mismatch(damaged);
+    } catch (error) {
+      this.undo();
+      throw error;
+    } finally {
+      this.deferredReads.clear();
+    }
+    return root;
+  }
+
+  deferChecks<T>(execute: () => T): T {
+    this.isDeferring = true;
+    try {
+      return execute();
+    } catch (error) {
+      // A damaged entry can cause any error, and the operator needs to know the cause.
+      this.checkDeferredReads();
+      throw error;
+    } finally {
+      this.isDeferring = false;
+    }
   }
 
   undo(): void {
@@ -127,7 +158,8 @@ export class TreeCommitment implements Commitment {
 
   /** T-17: throws unless the tree has this entry. An undefined value must be absent from the tree. */
   check(entry: Write): void {
-    if (!this.tree.includes(this.entries.changesOf([entry], this.changes))) throw this.mismatch(entry.key);
+    if (this.isDeferring) this.entries.addUnsalted(entry, this.deferredReads);
+    else this.requireIncluded(this.entries.changesOf([entry], this.changes));
   }
 
   /** T-17: reads the entries of these leaves. Throws if one does not match its leaf. */
@@ -164,6 +196,7 @@ export class TreeCommitment implements Commitment {
   }
 
   resalt(keying: TreeKeying, reader: Pick<Reader, "get">): void {
+    this.checkDeferredReads();
     // A node can hold two secrets that are not yet in force, and has prepared only the later one.
     const later =
       this.next && !equalBytes(this.next.commitment.keying.secret, keying.secret) ? this.next : undefined;
@@ -182,6 +215,19 @@ export class TreeCommitment implements Commitment {
     // T-19: the path to an absent key would show where to watch for it.
     if (proof.kind !== "present") return { kind: "unproven" };
     return { ...proof, kind: "blinded", blinding: blindingOf(keying, key) };
+  }
+
+  private checkDeferredReads(): void {
+    try {
+      this.requireIncluded(this.entries.salt(this.deferredReads));
+    } finally {
+      this.deferredReads.clear();
+    }
+  }
+
+  private requireIncluded(reads: ChangeList): void {
+    const damaged = reads.keys.find((_, read) => !this.tree.includes(reads, read));
+    if (damaged !== undefined) throw this.mismatch(damaged);
   }
 
   private mismatch(key: Uint8Array): Error {

@@ -146,6 +146,58 @@ test("T-17 a changed page with a valid checksum gives no wrong proof, and a fail
   expect(() => opened.prove(highest, SALT)).toThrow("damaged page");
 });
 
+test.each([0, 1e9])(
+  "T-17 an update gives a root only if every deferred read was right (cache %i)",
+  (cacheBytes) => {
+    const prng = new Prng(9);
+    const entries = drawEntries(prng, 200);
+    const commitment = new TreeCommitment(OLD, { pages: new MemoryPages(), cacheBytes });
+    const before = commitment.update(entries);
+    const others = entries.slice(1, 30);
+    const otherWrites = others.slice(10).map(({ key }) => ({ key, value: prng.bytes(8) }));
+    const present = must(entries[0], "an entry");
+    const values = [undefined, present.value, Uint8Array.of(1)];
+    for (const { key, value: stored } of [present, { key: Uint8Array.of(0, 1, 2), value: undefined }]) {
+      for (const writes of [otherWrites, ...values.map((value) => [...otherWrites, { key, value }])]) {
+        const after = commitment.update(writes);
+        commitment.undo();
+        for (const value of values) {
+          commitment.deferChecks(() => {
+            for (const read of [...others, { key, value }, { key, value: stored }]) commitment.check(read);
+          });
+          if (value === stored) {
+            expect(commitment.update(writes)).toEqual(after);
+            commitment.undo();
+          } else expect(() => commitment.update(writes)).toThrow(`damaged entry: entry ${toHex(key)}`);
+          expect(commitment.root).toEqual(before);
+        }
+      }
+    }
+  },
+);
+
+test("T-17 a failed execution and a new secret both check the deferred reads, and later checks are not deferred", () => {
+  const commitment = new TreeCommitment(OLD);
+  const entry = { key: Uint8Array.of(0, 1, 2), value: Uint8Array.of(1) };
+  const lost = { ...entry, value: undefined };
+  commitment.update([entry]);
+  const failAfter = (read: Write) => () =>
+    commitment.deferChecks(() => {
+      commitment.check(read);
+      throw new Error("a bug");
+    });
+  expect(failAfter(lost)).toThrow("does not match the state root");
+  expect(failAfter(entry)).toThrow("a bug");
+  expect(() => commitment.check(lost)).toThrow("does not match the state root");
+  const store = new MemoryStore();
+  store.write([entry]);
+  commitment.deferChecks(() => commitment.check(lost));
+  expect(() => commitment.resalt(NEW, store)).toThrow("does not match the state root");
+  commitment.deferChecks(() => commitment.check(entry));
+  commitment.resalt(NEW, store);
+  expect(commitment.update([])).toEqual(new TreeCommitment(NEW).update([entry]));
+});
+
 test("T-5 a build through temporary pages gives the same tree, and needs none of them afterwards", () => {
   // All keys fall into two buckets, so that a small state overflows their buffers.
   const sha256 = (bytes: Uint8Array) =>
