@@ -1,5 +1,5 @@
 /** ChaCha20-Poly1305 (RFC 8439) from libsodium. node:crypto creates a native object for every message. */
-import { offHeapCopier } from "./off-heap.ts";
+import { offHeapCopier } from "@touchmark/core";
 import { sodium } from "./sodium.ts";
 
 const TAG_BYTES = 16;

@@ -4,11 +4,11 @@ import {
   DIGEST_BYTES,
   equalBytes,
   type Hasher,
+  offHeapCopier,
   pairOutputBuffer,
   type StreamHasher,
   toDigest,
 } from "@touchmark/core";
-import { offHeapCopier } from "./off-heap.ts";
 import { sodium } from "./sodium.ts";
 
 /**
@@ -84,8 +84,7 @@ function sodiumInto(digest: Uint8Array, bytes: Uint8Array): void {
 }
 
 export const nativeHasher: StreamHasher = {
-  sha256(bytes) {
-    const digest = new Uint8Array(DIGEST_BYTES);
+  sha256(bytes, digest = new Uint8Array(DIGEST_BYTES)) {
     if (bytes.length > SODIUM_BYTES_MAX) opensslInto(digest, offHeap(bytes));
     else sodiumInto(digest, offHeap(bytes));
     return toDigest(digest);

@@ -3,12 +3,12 @@ import {
   createVerifier,
   isRegistrableKey,
   type KeyCheck,
+  offHeapCopier,
   PUBLIC_KEY_BYTES,
   p256SignatureToDer,
   type SignatureAlgorithm,
   type SignatureEquation,
 } from "@touchmark/core";
-import { offHeapCopier } from "./off-heap.ts";
 import { sodium } from "./sodium.ts";
 
 /**

@@ -15,8 +15,11 @@ export const DIGEST_BYTES = 32;
 export type Digest = Brand<Uint8Array, "Digest">;
 
 export interface Hasher {
-  /** The caller may reuse `bytes` afterwards, so an implementation that retains them must copy them. */
-  sha256(bytes: Uint8Array): Digest;
+  /**
+   * The caller may reuse `bytes` afterwards, so an implementation that retains them must copy them. It may
+   * overwrite and return `spare`, which has the size of a digest, to avoid an allocation.
+   */
+  sha256(bytes: Uint8Array, spare?: Uint8Array): Digest;
   /**
    * Hashes each 64-byte pair of a Merkle tree level and returns the concatenated digests. Pass `digests`,
    * half as long as the level, to avoid an allocation.

@@ -10,4 +10,5 @@ export * from "./util/brand.ts";
 export * from "./util/bytes.ts";
 export { closestMatch } from "./util/closest-match.ts";
 export * from "./util/errors.ts";
+export { offHeapCopier } from "./util/off-heap.ts";
 export * from "./util/prng.ts";

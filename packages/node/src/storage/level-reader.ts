@@ -1,8 +1,11 @@
+import { offHeapCopier } from "@touchmark/core";
 import type { StoredEntry } from "@touchmark/state";
 import { checkedValue } from "./level-checksum.ts";
 import { RangeChecker } from "./level-files/range-checker.ts";
 import { toStoreError } from "./level-protocol.ts";
 import { attachLevel, type Database, FIRST_DATA_KEY, toPlainBytes } from "./open-level.ts";
+
+const offHeap = offHeapCopier();
 
 export type LevelSnapshot = ReturnType<Database["snapshot"]>;
 
@@ -49,8 +52,9 @@ export class LevelReader {
   get(key: Uint8Array, snapshot?: LevelSnapshot): Uint8Array | undefined {
     try {
       this.tables?.check(key, key);
-      const stored = snapshot === undefined ? this.db.getSync(key) : this.db.getSync(key, { snapshot });
-      return stored && checkedValue(key, stored, this.path);
+      const copy = offHeap(key);
+      const stored = snapshot === undefined ? this.db.getSync(copy) : this.db.getSync(copy, { snapshot });
+      return stored && checkedValue(copy, stored, this.path);
     } catch (error) {
       throw toStoreError(this.path, error);
     }

@@ -6,7 +6,7 @@ import { dirname, join } from "node:path";
 import type { PageStore } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
 import type { Disk, DiskFile } from "./disk.ts";
-import { FRAME_HEADER_BYTES, frameBytes, readFrame, sealFrame } from "./record-frame.ts";
+import { FRAME_HEADER_BYTES, frameBytes, isFrameIntact, sealFrame } from "./record-frame.ts";
 
 const MIB = 1024 * 1024;
 export const DEFAULT_TREE_CACHE_BYTES: number = 128 * MIB;
@@ -55,6 +55,7 @@ export class PageFiles implements PageStore {
   private firstNeeded = 0;
   private readonly removals = new Set<Promise<unknown>>();
   private readonly readBuffer = new Uint8Array(BUFFER_BYTES);
+  private readonly readWords = new Uint32Array(this.readBuffer.buffer, FRAME_HEADER_BYTES);
   private readonly writeBuffer = new Uint8Array(BUFFER_BYTES);
   private readonly writeWords = new Uint32Array(this.writeBuffer.buffer);
   /** The address of the first page in the write buffer. */
@@ -108,8 +109,9 @@ export class PageFiles implements PageStore {
       const size = frameBytes(buffer, 0);
       return size <= length || (size <= BUFFER_BYTES && file.readInto(buffer, offset, size) === size);
     });
-    const page = isComplete ? readFrame(buffer, 0, address) : undefined;
-    return page && new Uint32Array(page.buffer, page.byteOffset, page.length / Uint32Array.BYTES_PER_ELEMENT);
+    if (!isComplete || !isFrameIntact(buffer, 0, address)) return undefined;
+    const pageBytes = frameBytes(buffer, 0) - FRAME_HEADER_BYTES;
+    return this.readWords.subarray(0, pageBytes / Uint32Array.BYTES_PER_ELEMENT);
   }
 
   releaseBefore(address: number): void {

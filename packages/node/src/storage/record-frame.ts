@@ -23,15 +23,18 @@ export function frameBytes(buffer: Uint8Array, at: number): number {
   return FRAME_HEADER_BYTES + readUint32(buffer, at + CHECKSUM_BYTES);
 }
 
-/** Returns a view of the payload of the frame at `at`, or undefined if the frame is incomplete or damaged. */
-export function readFrame(buffer: Uint8Array, at: number, seed: number): Uint8Array | undefined {
-  const start = at + FRAME_HEADER_BYTES;
+/** Whether the frame at `at` is complete and undamaged. */
+export function isFrameIntact(buffer: Uint8Array, at: number, seed: number): boolean {
   const end = at + frameBytes(buffer, at);
   // Frames are never empty, so that zeroed space cannot pass as a frame.
-  if (end === start || end > buffer.length) return undefined;
-  return checksumOf(buffer, at, end, seed) === readUint32(buffer, at)
-    ? buffer.subarray(start, end)
-    : undefined;
+  if (end === at + FRAME_HEADER_BYTES || end > buffer.length) return false;
+  return checksumOf(buffer, at, end, seed) === readUint32(buffer, at);
+}
+
+/** Returns a view of the payload of the frame at `at`, or undefined unless the frame is intact. */
+export function readFrame(buffer: Uint8Array, at: number, seed: number): Uint8Array | undefined {
+  if (!isFrameIntact(buffer, at, seed)) return undefined;
+  return buffer.subarray(at + FRAME_HEADER_BYTES, at + frameBytes(buffer, at));
 }
 
 function checksumOf(buffer: Uint8Array, at: number, end: number, seed: number): number {

@@ -10,6 +10,7 @@ import {
   type Hasher,
   isDigest,
   type Schema,
+  Writer,
   ZERO_DIGEST,
 } from "@touchmark/core";
 
@@ -85,8 +86,8 @@ function placeIn({ mask, prefix }: Region, digest: Digest): KeyHash {
 }
 
 /** T-1: hashes the whole store key, including its keyspace number. */
-export function keyHashOf(hasher: Hasher, key: Uint8Array): KeyHash {
-  return placeIn(REGIONS.shared, hasher.sha256(key));
+export function keyHashOf(hasher: Hasher, key: Uint8Array, spare?: Uint8Array): KeyHash {
+  return placeIn(REGIONS.shared, hasher.sha256(key, spare));
 }
 
 /** T-19: follows the keyspace number in the store key of a blinded entry. No encoded value starts with it. */
@@ -100,9 +101,23 @@ export function isBlindedKey(key: Uint8Array): boolean {
 /** No keyspace has the number 0, so a prover cannot choose a blinding that leads to the leaf of a plain key. */
 const BLINDED_DOMAIN = new Uint8Array(KEYSPACE_NUMBER_BYTES);
 
+const PREIMAGE = new Writer();
+
+/** Concatenates the parts in a buffer that the next call overwrites. An allocation would cost as much as the hash. */
+export function preimageOf(...parts: readonly Uint8Array[]): Uint8Array {
+  PREIMAGE.reset();
+  for (const part of parts) PREIMAGE.append(part);
+  return PREIMAGE.view();
+}
+
 /** T-19: needs no secret, so a client that receives the blinding can verify a presence proof. */
-export function blindedKeyHashOf(hasher: Hasher, blinding: Digest, key: Uint8Array): KeyHash {
-  return placeIn(regionOfBlinded(key), hasher.sha256(concatBytes(BLINDED_DOMAIN, blinding, key)));
+export function blindedKeyHashOf(
+  hasher: Hasher,
+  blinding: Digest,
+  key: Uint8Array,
+  spare?: Uint8Array,
+): KeyHash {
+  return placeIn(regionOfBlinded(key), hasher.sha256(preimageOf(BLINDED_DOMAIN, blinding, key), spare));
 }
 
 /** T-13: needs no secret, so a client that receives the salt can verify a proof. */

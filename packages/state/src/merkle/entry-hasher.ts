@@ -15,10 +15,12 @@ import {
   keyHashOf,
   LEAF_BYTES,
   type Leaf,
+  preimageOf,
   toKeyHash,
   toValueHash,
 } from "./digest.ts";
 import type { LedgerSecret } from "./ledger-secret.ts";
+import { PositionCache } from "./position-cache.ts";
 import { copyDigest, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 
 export interface TreeKeying {
@@ -36,14 +38,15 @@ export interface EntryChange {
 const BATCH_ENTRIES = 256;
 
 /** T-19: it depends on the whole key, so it helps to find no other entry. */
-export function blindingOf({ hasher, secret }: TreeKeying, key: Uint8Array): Digest {
-  return hasher.sha256(concatBytes(key, secret));
+export function blindingOf({ hasher, secret }: TreeKeying, key: Uint8Array, spare?: Uint8Array): Digest {
+  return hasher.sha256(preimageOf(key, secret), spare);
 }
 
 /** The key hash of a plain or blinded entry. */
-export function positionOf(keying: TreeKeying, key: Uint8Array): KeyHash {
+export function positionOf(keying: TreeKeying, key: Uint8Array, spare?: Uint8Array): KeyHash {
   const { hasher } = keying;
-  return isBlindedKey(key) ? blindedKeyHashOf(hasher, blindingOf(keying, key), key) : keyHashOf(hasher, key);
+  if (!isBlindedKey(key)) return keyHashOf(hasher, key, spare);
+  return blindedKeyHashOf(hasher, blindingOf(keying, key, spare), key, spare);
 }
 
 /** The salt of one entry, for its presence proof. */
@@ -55,6 +58,9 @@ export function entrySalt(keying: TreeKeying, key: Uint8Array, value: Uint8Array
 
 export class EntryHasher {
   readonly #keying: TreeKeying;
+  readonly #blinded = new PositionCache((key, spare) => positionOf(this.#keying, key, spare));
+  readonly #spareKeyHash = new Uint8Array(DIGEST_BYTES);
+  readonly #spare = new Uint8Array(DIGEST_BYTES);
   /** Rows of (secret, entry digest). The left half never changes. */
   readonly #saltInputs = new Uint32Array(BATCH_ENTRIES * WORDS_PER_ROW);
   /** Rows of (salt, unsalted value digest). */
@@ -77,9 +83,10 @@ export class EntryHasher {
 
   /** Adds a change that has d in place of its value hash. Call `salt` once, after the last one. */
   addUnsalted({ key, value }: EntryChange, changes: ChangeList): void {
-    const position = positionOf(this.#keying, key);
+    const { hasher } = this.#keying;
+    const position = isBlindedKey(key) ? this.#blinded.get(key) : keyHashOf(hasher, key, this.#spareKeyHash);
     if (value === undefined) changes.remove(position, key);
-    else changes.put(position, toValueHash(this.#keying.hasher.sha256(value)), key);
+    else changes.put(position, toValueHash(hasher.sha256(value, this.#spare)), key);
   }
 
   salt(changes: ChangeList): ChangeList {
@@ -119,7 +126,7 @@ export class EntryHasher {
   #hashRows(rows: Uint32Array, first: number, count: number): void {
     const inputs = new Uint8Array(rows.buffer, first * LEAF_BYTES, count * LEAF_BYTES);
     // A proof checks a single entry (T-17), and on some processors a bulk call takes twice as long as one hash.
-    if (count === 1) this.#digestBytes.set(this.#keying.hasher.sha256(inputs));
+    if (count === 1) this.#digestBytes.set(this.#keying.hasher.sha256(inputs, this.#spare));
     else this.#keying.hasher.sha256Pairs(inputs, this.#digestBytes.subarray(0, count * DIGEST_BYTES));
   }
 }

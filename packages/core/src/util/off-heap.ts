@@ -1,4 +1,4 @@
-import { must } from "@touchmark/core";
+import { must } from "./errors.ts";
 
 /**
  * V8 stores typed arrays of up to this size on its heap. When native code first needs the address of one, V8
