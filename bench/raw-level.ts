@@ -18,6 +18,7 @@ export class RawLevel {
     const db = new ClassicLevel<Uint8Array, Uint8Array>(join(directory, "raw"), {
       keyEncoding: "view",
       valueEncoding: "view",
+      compression: false,
     });
     await db.open();
     return new RawLevel(directory, db);

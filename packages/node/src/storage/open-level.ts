@@ -18,7 +18,19 @@ export interface OpenLevelOptions {
   readonly cacheBytes: number;
 }
 
-export const LEVEL_OPTIONS = { keyEncoding: "view", valueEncoding: "view", multithreading: true } as const;
+export const LEVEL_OPTIONS = {
+  keyEncoding: "view",
+  valueEncoding: "view",
+  multithreading: true,
+  // LevelDB reads an uncompressed block in place. It would otherwise decompress 4 KiB for each entry.
+  compression: false,
+} as const;
+
+const MIB = 1024 * 1024;
+/** LevelDB can hold two memtables at once, and replays one at each start. */
+const MEMTABLE_BYTES = { min: 4 * MIB, max: 16 * MIB };
+/** A table has about 2 MiB. */
+const MEMTABLE_BYTES_PER_TABLE = MIB / 2;
 
 /** Sorts before all other keys, so no iteration reaches it. */
 const FORMAT_KEY = Uint8Array.of(0);
@@ -58,6 +70,15 @@ async function checkFormat(db: Database, { path, format }: OpenLevelOptions): Pr
   } else if (!equalBytes(found, format)) throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
 }
 
+/**
+ * Each full memtable causes compactions, whose cost grows with the database. A small database gains little from a
+ * larger memtable. LevelDB cannot change the size while it is open.
+ */
+export function memtableBytesOf(path: string): number {
+  const tables = existsSync(path) ? readdirSync(path).filter((it) => it.endsWith(".ldb")).length : 0;
+  return Math.min(MEMTABLE_BYTES.max, Math.max(MEMTABLE_BYTES.min, tables * MEMTABLE_BYTES_PER_TABLE));
+}
+
 /** Opens the database, or creates it if the directory is empty or missing. */
 export async function openLevel(options: OpenLevelOptions): Promise<Database> {
   const { path, cacheBytes } = options;
@@ -71,6 +92,7 @@ export async function openLevel(options: OpenLevelOptions): Promise<Database> {
     ...LEVEL_OPTIONS,
     createIfMissing: isNew,
     cacheSize: cacheBytes,
+    writeBufferSize: memtableBytesOf(path),
   });
   try {
     await db.open();

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { checkBeforeOpening } from "../../src/storage/level-files/check-files.ts";
 import { maskedCrc32c } from "../../src/storage/level-files/encoding.ts";
 import { Manifest } from "../../src/storage/level-files/manifest.ts";
+import { memtableBytesOf } from "../../src/storage/open-level.ts";
 import { temporaryDirectory } from "../execution/threads.ts";
 import { flipBit } from "./bit-flips.ts";
 
@@ -87,4 +88,15 @@ test("N-733 a start does not read a table that has moved above level 1, but noti
   checkBeforeOpening(directory);
   append([addition(2, 6, 10, 19)]);
   expect(() => checkBeforeOpening(directory)).toThrow("the file is missing");
+});
+
+test.each([
+  [0, 4],
+  [8, 4],
+  [20, 10],
+  [50, 16],
+])("a database with %i tables gets a memtable of %i MiB", (tables, mib) => {
+  const { directory } = emptyManifest();
+  for (let table = 0; table < tables; table++) writeFileSync(join(directory, `${table}.ldb`), "");
+  expect(memtableBytesOf(directory)).toBe(mib * 1024 * 1024);
 });

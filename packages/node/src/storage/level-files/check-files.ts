@@ -31,7 +31,7 @@ function readUnlessDeleted(path: string): Uint8Array | undefined {
 
 /**
  * N-402: LevelDB turns the log into a table of level 0 as it opens, and may at once merge levels 0 and 1. That
- * is before the scrubber runs (N-403). Together these levels hold a few tens of megabytes.
+ * is before the scrubber runs (N-403). Together these levels usually hold less than 100 MB.
  */
 export function checkBeforeOpening(directory: string): void {
   for (const table of tablesToCheck(directory, 1)) Array.from(checkTable(table));
