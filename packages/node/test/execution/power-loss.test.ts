@@ -257,26 +257,29 @@ test.each(["file", "directory"])("T-15 a missing fsync of a %s of the tree is ca
   await expect(recoverAll()).rejects.toThrow("state tree");
 });
 
-test("T-15 most flushes of a cached tree write no pages, and a power loss after any of them keeps the tree", async () => {
-  const { database, disk } = emptyStorage();
-  disk.createDirectory(PATH);
-  await disk.syncDirectory("/");
-  const executor = await open({ database, disk }, WHOLE_TREE_BYTES);
-  const isSaved = () =>
-    bytesToHex(must(readSavedTree(database), "a tree").tree.root) ===
-    bytesToHex(executor.store.state.head.root);
-  for (const { block, bodies } of history(GENESIS, FLUSHES_PER_TREE_SAVE + 2, 4)) {
-    const { height, stateRoot } = executor.execute(block, bodies).outcome;
-    executor.store.flush();
-    expect(isSaved()).toBe(height === FLUSHES_PER_TREE_SAVE);
-    const left = disk.afterPowerLoss(new Prng(height));
-    const { store } = await open({ database: database.copyTo(left), disk: left });
-    expect(store.state.commitment.root).toEqual(stateRoot);
-    await store.close();
-  }
-  await executor.store.close();
-  expect(isSaved()).toBe(true);
-});
+test.each([0, WHOLE_TREE_BYTES])(
+  "T-15 most flushes do not save the tree, and a power loss after any of them keeps it (cache %i)",
+  async (cacheBytes) => {
+    const { database, disk } = emptyStorage();
+    disk.createDirectory(PATH);
+    await disk.syncDirectory("/");
+    const executor = await open({ database, disk }, cacheBytes);
+    const isSaved = () =>
+      bytesToHex(must(readSavedTree(database), "a tree").tree.root) ===
+      bytesToHex(executor.store.state.head.root);
+    for (const { block, bodies } of history(GENESIS, FLUSHES_PER_TREE_SAVE + 2, 4)) {
+      const { height, stateRoot } = executor.execute(block, bodies).outcome;
+      executor.store.flush();
+      expect(isSaved()).toBe(height === FLUSHES_PER_TREE_SAVE);
+      const left = disk.afterPowerLoss(new Prng(height));
+      const { store } = await open({ database: database.copyTo(left), disk: left });
+      expect(store.state.commitment.root).toEqual(stateRoot);
+      await store.close();
+    }
+    await executor.store.close();
+    expect(isSaved()).toBe(true);
+  },
+);
 
 test("T-17 a restart rejects an entry that was damaged after the tree was saved", async () => {
   const storage = emptyStorage();

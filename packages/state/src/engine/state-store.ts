@@ -148,7 +148,6 @@ const PINNED_CACHE_BYTES = 2 * 1024 * 1024;
 interface TreeSave {
   readonly height: Height;
   readonly keying: TreeKeying;
-  readonly pagesEnd: number;
   laterFlushes: number;
 }
 
@@ -260,14 +259,13 @@ export class StateStore {
 
   /**
    * T-15: returns the writes to add to this batch. Most flushes only list the changed keys, because a page is about
-   * 30 times as large as a key and consecutive flushes change the same pages. That saves nothing once a full cache
-   * writes pages anyway, and a list cannot express new salts.
+   * 30 times as large as a key and consecutive flushes change the same pages. A list cannot express new salts.
    */
   prepareFlush(batch: readonly Write[]): readonly Write[] {
     const written = batch.findLast((it) => equalBytes(it.key, HEAD_KEY))?.value;
     if (written === undefined) return [];
-    const { lastSave, commitment, paging } = this;
-    const mayDefer = lastSave?.keying === commitment.keying && lastSave.pagesEnd === paging?.pages.end;
+    const { lastSave, commitment } = this;
+    const mayDefer = lastSave?.keying === commitment.keying;
     const record = mayDefer ? CHANGED_KEYS[lastSave.laterFlushes++] : undefined;
     if (record !== undefined) return [{ key: record, value: packList(entryKeysOf(batch)) }];
     const removals = CHANGED_KEYS.map((key) => ({ key, value: undefined }));
@@ -282,7 +280,7 @@ export class StateStore {
     const { pages } = must(this.paging, "a page store");
     const { oldestPage, keying } = this.commitment;
     const saved = this.commitment.save(root);
-    this.lastSave = saved && { height, keying, pagesEnd: pages.end, laterFlushes: 0 };
+    this.lastSave = saved && { height, keying, laterFlushes: 0 };
     if (saved === undefined) return { key: TREE_KEY, value: undefined };
     this.flushed.push(pages.retainFrom(oldestPage));
     return savedTreeWrite(saved);

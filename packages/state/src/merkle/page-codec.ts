@@ -143,6 +143,13 @@ export class PageCodec {
     this.#nodes.isUsed[slot] = 1;
   }
 
+  /** Writes and unloads a changed page of leaves, unless it has split or collapsed. */
+  writeBack(slot: number): void {
+    if ((this.#nodes.refs[slot] ?? 0) <= 0 || !this.#isSmall(slot)) return;
+    this.store(slot, 0, 0, true);
+    this.unload(slot);
+  }
+
   /** Returns the height of the slot. */
   #decode(slot: number, page: Uint32Array): number {
     const nodes = this.#nodes;

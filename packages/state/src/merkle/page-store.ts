@@ -1,4 +1,7 @@
-/** T-15: where a tree keeps its pages. Pages are only appended, so addresses increase. No address is zero. */
+/**
+ * T-15: where a tree keeps its pages. Pages are only appended, so addresses increase, by about the bytes written.
+ * No address is zero.
+ */
 export interface PageStore {
   /** A lower bound for the address of the next page. */
   readonly end: number;

@@ -16,6 +16,10 @@ const [EVICTED_SHARE, EVICTED_BYTES_MAX] = [1 / 8, 8 * 1024 * 1024];
 const EVICTION_LAPS_MAX = 3;
 /** Compaction visits this many pages for each page that an update replaces. A higher rate needs less disk. */
 const COMPACTION_RATE = 0.5;
+/** Only a save compacts. One is forced when a visit is due for every this many bytes of the cache. */
+const CACHE_BYTES_PER_DUE_VISIT = 4_096;
+/** A page is cold once the store has grown by this share of the cache's size since the page was written. */
+const COLD_AFTER_SHARE = 1 / 8;
 
 const address = integer(1, Number.MAX_SAFE_INTEGER);
 
@@ -41,6 +45,8 @@ export class Pager {
   #compactionDue = 0;
   #evictionCursor = 0;
   #hasBeenFull = false;
+  /** The slots of the cold pages of leaves that `modify` has loaded. */
+  readonly #cold: number[] = [];
 
   constructor(hasher: Hasher, nodes: Nodes, leaves: Leaves, paging: Paging) {
     this.#nodes = nodes;
@@ -85,7 +91,10 @@ export class Pager {
     const nodes = this.#nodes;
     for (let at = from; at < end; at++) {
       const slot = slots[at] ?? 0;
-      if (nodes.refs[slot] === ON_DISK) this.#codec.load(slot, this.#read(slot));
+      if (nodes.refs[slot] !== ON_DISK) continue;
+      const page = this.#read(slot);
+      if (this.#hasBeenFull && !hasLinks(page) && this.#isCold(slot)) this.#cold.push(slot);
+      this.#codec.load(slot, page);
     }
     this.#verify();
     for (let at = from; at < end; at++) {
@@ -93,6 +102,14 @@ export class Pager {
       if (nodes.addresses[slot] !== 0) this.#compactionDue += COMPACTION_RATE;
       nodes.addresses[slot] = 0;
     }
+  }
+
+  /**
+   * Writes and unloads the cold pages, which would displace pages that are needed more often. Call it when their
+   * digests are up to date, and before any row is allocated again.
+   */
+  releaseCold(): void {
+    for (const slot of this.#cold.splice(0)) this.#codec.writeBack(slot);
   }
 
   /** Writes every changed page. */
@@ -111,10 +128,23 @@ export class Pager {
   /** Evicts pages if the cache is full. Call it only between operations, because it frees rows. */
   trim(): void {
     const { cacheBytes } = this.#paging;
+    if (this.#compactionDue * CACHE_BYTES_PER_DUE_VISIT > cacheBytes) this.save();
     if (this.#usedBytes <= cacheBytes) return;
     this.#hasBeenFull = true;
-    this.save();
     const target = cacheBytes - Math.min(cacheBytes * EVICTED_SHARE, EVICTED_BYTES_MAX);
+    // Unchanged pages go first, because a changed page can be evicted only after all of them are written.
+    this.#evictDownTo(target);
+    if (this.#usedBytes <= target) return;
+    this.save();
+    this.#evictDownTo(target);
+  }
+
+  #isCold(slot: number): boolean {
+    const { pages, cacheBytes } = this.#paging;
+    return pages.end - (this.#nodes.addresses[slot] ?? 0) > cacheBytes * COLD_AFTER_SHARE;
+  }
+
+  #evictDownTo(target: number): void {
     for (let lap = 0; lap < EVICTION_LAPS_MAX && this.#usedBytes > target; lap++) {
       this.#evict(ROOT_SLOT, 0, CURSOR_RANGE, target);
       this.#evictionCursor %= CURSOR_RANGE;

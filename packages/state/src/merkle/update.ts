@@ -59,6 +59,7 @@ export class Updater {
     for (let from = 0; from < indexes.length; from += RUN_LENGTH) {
       this.#pager?.trim();
       this.#run(changes, indexes.subarray(from, from + RUN_LENGTH));
+      this.#pager?.releaseCold();
     }
     return this.#inverse;
   }

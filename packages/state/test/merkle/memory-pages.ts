@@ -9,8 +9,10 @@ export class MemoryPages implements PageStore {
   private readonly retained = new Set<readonly [from: number, end: number]>();
 
   append(page: Uint32Array): number {
-    this.stored.set(this.end, page.slice());
-    return this.end++;
+    const address = this.end;
+    this.stored.set(address, page.slice());
+    this.end += page.byteLength;
+    return address;
   }
 
   read(address: number): Uint32Array | undefined {

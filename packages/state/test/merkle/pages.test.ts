@@ -130,6 +130,34 @@ test.each([0, 1e9])(
   },
 );
 
+test("T-15 a full cache keeps a page of leaves only if it changes again soon", () => {
+  const prng = new Prng(10);
+  const hashes = Array.from({ length: 4_000 }, () => drawHash(prng));
+  const { pages, tree } = pagedTree(hashes, 200_000);
+  const hash = must(hashes.toSorted()[100], "a hash");
+  const readsPages = () => {
+    pages.reads = 0;
+    tree.update(listOf([[hash, drawHash(prng)]]));
+    return pages.reads > 0;
+  };
+  expect([readsPages(), readsPages(), readsPages()]).toEqual([true, true, false]);
+});
+
+test("T-16 cold pages are reclaimed although the caller never saves the tree", () => {
+  const prng = new Prng(11);
+  const hashes = Array.from({ length: 4_000 }, () => drawHash(prng));
+  const { pages, tree } = pagedTree(hashes, 500_000);
+  const live = pages.stored.size;
+  // Blocks alternate between two ranges of evicted pages, so no page is kept and the cache never fills again.
+  const spread = hashes.toSorted().filter((_, i) => i % 16 === 0);
+  for (let block = 0; block < 80; block++) {
+    const range = block % 2 === 0 ? spread.slice(0, 60) : spread.slice(60, 120);
+    tree.update(listOf(range.map((it) => [it, drawHash(prng)])));
+    pages.releaseBefore(tree.oldestPage);
+  }
+  expect(pages.stored.size).toBeLessThan(7 * live);
+});
+
 test("T-17 a changed page with a valid checksum gives no wrong proof, and a failed update is never saved", () => {
   const prng = new Prng(5);
   const hashes = Array.from({ length: 400 }, () => drawHash(prng));
