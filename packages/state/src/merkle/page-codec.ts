@@ -53,21 +53,12 @@ export interface LeafLocation {
   readonly at: number;
 }
 
-/** Follows a key's path from the page at this depth, without loading any page. */
-export function searchPages(
-  read: (address: number) => Uint32Array,
-  address: number,
-  firstDepth: number,
-  keyHash: Uint8Array,
-): LeafLocation {
-  let words = read(address);
-  for (let at = 1, depth = firstDepth; ; ) {
+/** Follows a key's path through a page without links, which starts at this depth. */
+export function searchPage(words: Uint32Array, firstDepth: number, keyHash: Uint8Array): LeafLocation {
+  for (let at = 1, depth = firstDepth; ; depth++) {
     const tag = words[at] ?? EMPTY;
-    if (tag === LINK) {
-      words = read(linkAt(words, at));
-      at = 1;
-    } else if (tag === NODE) at = bitAt(keyHash, depth++) === 0 ? at + 1 : subtreeEnd(words, at + 1);
-    else return { words, at: tag < NODE ? at + HASHES_AT : -1 };
+    if (tag !== NODE) return { words, at: tag < NODE ? at + HASHES_AT : -1 };
+    at = bitAt(keyHash, depth) === 0 ? at + 1 : subtreeEnd(words, at + 1);
   }
 }
 

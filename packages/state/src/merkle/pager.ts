@@ -4,7 +4,7 @@
  */
 import { type Hasher, integer, tuple, type ValueOf } from "@touchmark/core";
 import type { Leaves } from "./leaves.ts";
-import { hasLinks, type LeafLocation, PageCodec, searchPages } from "./page-codec.ts";
+import { hasLinks, type LeafLocation, PageCodec, searchPage } from "./page-codec.ts";
 import type { Paging } from "./page-store.ts";
 import { type Nodes, ON_DISK, ROOT_SLOT } from "./rows.ts";
 
@@ -78,12 +78,16 @@ export class Pager {
   }
 
   /**
-   * Finds the end of a key's path below a slot that is on disk. Returns undefined until the cache has been full,
-   * because loading is then better. Only checksums are verified, which is enough to confirm an entry.
+   * Finds the end of a key's path in a page of leaves, without loading it. Only its checksum is verified, which is
+   * enough to confirm an entry. Returns undefined if loading is better: until the cache has been full, and for a
+   * page with links, which many more keys need.
    */
   search(slot: number, depth: number, keyHash: Uint8Array): LeafLocation | undefined {
     if (!this.#hasBeenFull || this.#nodes.refs[slot] !== ON_DISK) return undefined;
-    return searchPages(this.#readAt, this.#nodes.addresses[slot] ?? 0, depth, keyHash);
+    const page = this.#read(slot);
+    if (!hasLinks(page)) return searchPage(page, depth, keyHash);
+    this.#load(slot, page);
+    return undefined;
   }
 
   /** Like `use`, for the slots in this range of `slots`, which are about to change. */
@@ -156,15 +160,12 @@ export class Pager {
   }
 
   #read(slot: number): Uint32Array {
-    return this.#readAt(this.#nodes.addresses[slot] ?? 0);
-  }
-
-  readonly #readAt = (at: number): Uint32Array => {
+    const at = this.#nodes.addresses[slot] ?? 0;
     const { pages } = this.#paging;
     const page = pages.read(at);
     if (page === undefined) throw pages.damaged("page", `tree page ${at} is missing or fails its checksum`);
     return page;
-  };
+  }
 
   #load(slot: number, page: Uint32Array): void {
     this.#codec.load(slot, page);

@@ -143,6 +143,20 @@ test("T-15 a full cache keeps a page of leaves only if it changes again soon", (
   expect([readsPages(), readsPages(), readsPages()]).toEqual([true, true, false]);
 });
 
+test("T-15 a check loads the pages above its leaves into a full cache, so the next one reads one page", () => {
+  const prng = new Prng(12);
+  const hashes = Array.from({ length: 4_000 }, () => drawHash(prng));
+  const { pages, tree } = pagedTree(hashes, 200_000);
+  const hash = must(hashes.toSorted()[100], "a hash");
+  const readsOfCheck = () => {
+    pages.reads = 0;
+    expect(tree.includes(listOf([[hash, hash]]))).toBe(true);
+    return pages.reads;
+  };
+  expect(readsOfCheck()).toBeGreaterThan(1);
+  expect(readsOfCheck()).toBe(1);
+});
+
 test("T-16 cold pages are reclaimed although the caller never saves the tree", () => {
   const prng = new Prng(11);
   const hashes = Array.from({ length: 4_000 }, () => drawHash(prng));
