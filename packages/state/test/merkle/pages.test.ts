@@ -130,6 +130,48 @@ test.each([0, 1e9])(
   },
 );
 
+test("T-15 a full cache keeps a page of leaves only if it changes again soon", () => {
+  const prng = new Prng(10);
+  const hashes = Array.from({ length: 4_000 }, () => drawHash(prng));
+  const { pages, tree } = pagedTree(hashes, 200_000);
+  const hash = must(hashes.toSorted()[100], "a hash");
+  const readsPages = () => {
+    pages.reads = 0;
+    tree.update(listOf([[hash, drawHash(prng)]]));
+    return pages.reads > 0;
+  };
+  expect([readsPages(), readsPages(), readsPages()]).toEqual([true, true, false]);
+});
+
+test("T-15 a check loads the pages above its leaves into a full cache, so the next one reads one page", () => {
+  const prng = new Prng(12);
+  const hashes = Array.from({ length: 4_000 }, () => drawHash(prng));
+  const { pages, tree } = pagedTree(hashes, 200_000);
+  const hash = must(hashes.toSorted()[100], "a hash");
+  const readsOfCheck = () => {
+    pages.reads = 0;
+    expect(tree.includes(listOf([[hash, hash]]))).toBe(true);
+    return pages.reads;
+  };
+  expect(readsOfCheck()).toBeGreaterThan(1);
+  expect(readsOfCheck()).toBe(1);
+});
+
+test("T-16 cold pages are reclaimed although the caller never saves the tree", () => {
+  const prng = new Prng(11);
+  const hashes = Array.from({ length: 4_000 }, () => drawHash(prng));
+  const { pages, tree } = pagedTree(hashes, 500_000);
+  const live = pages.stored.size;
+  // Blocks alternate between two ranges of evicted pages, so no page is kept and the cache never fills again.
+  const spread = hashes.toSorted().filter((_, i) => i % 16 === 0);
+  for (let block = 0; block < 80; block++) {
+    const range = block % 2 === 0 ? spread.slice(0, 60) : spread.slice(60, 120);
+    tree.update(listOf(range.map((it) => [it, drawHash(prng)])));
+    pages.releaseBefore(tree.oldestPage);
+  }
+  expect(pages.stored.size).toBeLessThan(7 * live);
+});
+
 test("T-17 a changed page with a valid checksum gives no wrong proof, and a failed update is never saved", () => {
   const prng = new Prng(5);
   const hashes = Array.from({ length: 400 }, () => drawHash(prng));
@@ -144,6 +186,58 @@ test("T-17 a changed page with a valid checksum gives no wrong proof, and a fail
   expect(() => opened.update(listOf(hashes.map((it) => [it, undefined])))).toThrow("damaged page");
   expect(() => opened.save()).toThrow("damaged page");
   expect(() => opened.prove(highest, SALT)).toThrow("damaged page");
+});
+
+test.each([0, 1e9])(
+  "T-17 an update gives a root only if every deferred read was right (cache %i)",
+  (cacheBytes) => {
+    const prng = new Prng(9);
+    const entries = drawEntries(prng, 200);
+    const commitment = new TreeCommitment(OLD, { pages: new MemoryPages(), cacheBytes });
+    const before = commitment.update(entries);
+    const others = entries.slice(1, 30);
+    const otherWrites = others.slice(10).map(({ key }) => ({ key, value: prng.bytes(8) }));
+    const present = must(entries[0], "an entry");
+    const values = [undefined, present.value, Uint8Array.of(1)];
+    for (const { key, value: stored } of [present, { key: Uint8Array.of(0, 1, 2), value: undefined }]) {
+      for (const writes of [otherWrites, ...values.map((value) => [...otherWrites, { key, value }])]) {
+        const after = commitment.update(writes);
+        commitment.undo();
+        for (const value of values) {
+          commitment.deferChecks(() => {
+            for (const read of [...others, { key, value }, { key, value: stored }]) commitment.check(read);
+          });
+          if (value === stored) {
+            expect(commitment.update(writes)).toEqual(after);
+            commitment.undo();
+          } else expect(() => commitment.update(writes)).toThrow(`damaged entry: entry ${toHex(key)}`);
+          expect(commitment.root).toEqual(before);
+        }
+      }
+    }
+  },
+);
+
+test("T-17 a failed execution and a new secret both check the deferred reads, and later checks are not deferred", () => {
+  const commitment = new TreeCommitment(OLD);
+  const entry = { key: Uint8Array.of(0, 1, 2), value: Uint8Array.of(1) };
+  const lost = { ...entry, value: undefined };
+  commitment.update([entry]);
+  const failAfter = (read: Write) => () =>
+    commitment.deferChecks(() => {
+      commitment.check(read);
+      throw new Error("a bug");
+    });
+  expect(failAfter(lost)).toThrow("does not match the state root");
+  expect(failAfter(entry)).toThrow("a bug");
+  expect(() => commitment.check(lost)).toThrow("does not match the state root");
+  const store = new MemoryStore();
+  store.write([entry]);
+  commitment.deferChecks(() => commitment.check(lost));
+  expect(() => commitment.resalt(NEW, store)).toThrow("does not match the state root");
+  commitment.deferChecks(() => commitment.check(entry));
+  commitment.resalt(NEW, store);
+  expect(commitment.update([])).toEqual(new TreeCommitment(NEW).update([entry]));
 });
 
 test("T-5 a build through temporary pages gives the same tree, and needs none of them afterwards", () => {
