@@ -1,5 +1,5 @@
 import { bytesToHex, integer, tuple } from "@touchmark/core";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { publicJobs, publicLots, publicSeals, unitDetails } from "../src/records/all.ts";
 import { keyspace, withProjection } from "../src/store/keyspace.ts";
 import { Overlay } from "../src/store/overlay.ts";
@@ -35,6 +35,27 @@ test("L-36 a projection follows its record, in key order, and is written only if
   expect(endBlock()).toEqual(["000107=02", "000207=920206"]);
   overlay.remove(records, 7);
   expect(endBlock()).toEqual(["000107=removed", "000207=removed"]);
+});
+
+test("L-56 a value and its projection are encoded once, and a restart does not change their growth", () => {
+  const schema = tuple({ size: small, price: integer(0, 1_000) });
+  const [write, project] = [vi.spyOn(schema, "write"), vi.fn((it: { readonly size: number }) => it.size)];
+  const space = withProjection(keyspace("records", 2, small, schema, "operator"), shown, (it) => project(it));
+  const store = new MemoryStore();
+  const growthOfBlock = (overlay: Overlay, price: number) => {
+    overlay.put(space, 7, { size: 1, price });
+    const growth = overlay.growthSince(0, () => true);
+    overlay.commit();
+    store.write(overlay.takeChanges());
+    return growth;
+  };
+  const overlay = new Overlay(store);
+  // Two entries with three-byte keys, and values of three bytes and one byte.
+  expect([5, 1_000].map((it) => growthOfBlock(overlay, it))).toEqual([2 * (64 + 3) + 3 + 1, 2]);
+  expect(project).toHaveBeenCalledTimes(2);
+  expect([overlay, new Overlay(store)].map((it) => it.sizeOf(space, 7))).toEqual([5, 5]);
+  expect(growthOfBlock(new Overlay(store), 5)).toBe(-2);
+  expect(write).toHaveBeenCalledTimes(3);
 });
 
 test("L-36 a module that reads a projection fails, because it would see a stale value", () => {

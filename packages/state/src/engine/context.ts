@@ -34,10 +34,11 @@ import {
 import type { ApprovalRequest, Outflow } from "../records/staff.ts";
 import type { Keyspace } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
+import { encodePooled } from "../store/pooled-encoding.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
-import { meteredChain, STEPS_PER_POINT, WORK, WorkMeter } from "./limits/work-meter.ts";
+import { isPricedBySize, meteredChain, STEPS_PER_POINT, WORK, WorkMeter } from "./limits/work-meter.ts";
 import {
   type Chain,
   type Context,
@@ -207,7 +208,7 @@ export class RunContext implements Context {
 
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {
     const value = this.overlay.get(keyspace, key);
-    this.work.chargeRecord("read", keyspace.value, value);
+    this.work.chargeRecord("read", isPricedBySize(keyspace.value) ? this.overlay.sizeOf(keyspace, key) : 0);
     return value;
   }
 
@@ -217,7 +218,8 @@ export class RunContext implements Context {
   }
 
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {
-    this.work.chargeRecord("write", keyspace.value, value);
+    const bytes = isPricedBySize(keyspace.value) ? encodePooled(keyspace.value, value) : undefined;
+    this.work.chargeRecord("write", bytes?.length ?? 0);
     if (keyspace.projections !== undefined) this.work.charge(WORK.projection);
     if (this.isBeforeLatestVersion) {
       const format = Math.max(versionOf(keyspace.key, key), versionOf(keyspace.value, value));
@@ -227,7 +229,7 @@ export class RunContext implements Context {
       encode(keyspace.value, value);
       for (const projection of keyspace.projections ?? []) projection.encode(value);
     }
-    this.overlay.put(keyspace, key, value);
+    this.overlay.put(keyspace, key, value, bytes);
   }
 
   remove<K>(keyspace: Keyspace<K, unknown>, key: K): void {

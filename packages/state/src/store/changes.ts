@@ -1,24 +1,23 @@
 /** Turns the entries that a block changed into the block's writes. */
 import { byteAt, compareBytes, encodeEach, equalBytes, must } from "@touchmark/core";
+import type { CachedRecord, RecordFormat } from "./cached-record.ts";
 import type { KeyTable } from "./key-table.ts";
-import { type Keyspace, numberOfKey, projectedKey } from "./keyspace.ts";
+import { numberOfKey, projectedKey } from "./keyspace.ts";
 import type { Reader, Write } from "./store.ts";
 
 export interface Change {
-  readonly space: Pick<Keyspace<unknown, unknown>, "value" | "projections">;
+  readonly space: RecordFormat;
   /** The entry's store key is at `index` in `keys`. */
   readonly keys: KeyTable;
   readonly index: number;
   /** Undefined if the entry was removed. */
-  readonly value: unknown;
+  readonly record: CachedRecord | undefined;
 }
 
 /** The writes in ascending key order, including those to projections (L-36). `reader` is the old state. */
 export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "get">): readonly Write[] {
   const keys = encodeEach(changes, (writer, it) => it.keys.write(writer, it.index));
-  const values = encodeEach(changes, (writer, { space, value }) => {
-    if (value !== undefined) space.value.write(writer, value);
-  });
+  const values = encodeEach(changes, (writer, { space, record }) => record?.write(writer, space));
   const byKeyspace = new Map<number, Write[]>();
   const add = (write: Write): void => {
     const number = numberOfKey(write.key);
@@ -26,15 +25,18 @@ export function encodeChanges(changes: readonly Change[], reader: Pick<Reader, "
     if (writes === undefined) byKeyspace.set(number, [write]);
     else writes.push(write);
   };
-  changes.forEach(({ space: { projections }, value }, i) => {
-    const key = must(keys[i], "an encoded key");
-    add({ key, value: value === undefined ? undefined : values[i] });
-    if (projections === undefined) return;
-    for (const projection of projections) {
-      const projected = value === undefined ? undefined : projection.encode(value);
-      const write = { key: projectedKey(projection, key), value: projected };
+  const addProjections = ({ space, record }: Change, key: Uint8Array): void => {
+    for (const [at, projection] of space.projections?.entries() ?? []) {
+      const write = { key: projectedKey(projection, key), value: record?.projectionsIn(space)?.[at] };
       if (!isStored(reader, write)) add(write);
     }
+  };
+  changes.forEach((change, i) => {
+    const { space, record } = change;
+    const key = must(keys[i], "an encoded key");
+    add({ key, value: record && values[i] });
+    if (space.projections !== undefined) addProjections(change, key);
+    record?.release();
   });
   const sorted: Write[] = [];
   // The keyspace number is also the key prefix.

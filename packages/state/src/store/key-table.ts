@@ -127,6 +127,11 @@ export class KeyTable {
     return index;
   }
 
+  /** The length in bytes of the key at this index. */
+  lengthAt(index: number): number {
+    return this.#rows[(this.#rowOf[index] ?? 0) + 1] ?? 0;
+  }
+
   /** Writes the bytes of the key at this index. */
   write(writer: Writer, index: number): void {
     const row = this.#rowOf[index] ?? 0;

@@ -14,6 +14,7 @@ import {
   type Schema,
 } from "@touchmark/core";
 import { BLINDED_MARKER, isBlindedKey, KEYSPACE_NUMBER_BYTES } from "../merkle/digest.ts";
+import { encodePooled } from "./pooled-encoding.ts";
 
 const NUMBER_MAX = 0xffff;
 
@@ -99,7 +100,10 @@ export function withProjection<K, V, P>(
 ): Keyspace<K, V> {
   assert(target.position !== "blinded", `the projection ${target.name} must not be blinded`);
   assert(space.key === target.key, `${target.name} must have the key schema of ${space.name}`);
-  const projection = { number: target.number, encode: (value: V) => encode(target.value, project(value)) };
+  const projection = {
+    number: target.number,
+    encode: (value: V) => encodePooled(target.value, project(value)),
+  };
   return { ...space, projections: [...(space.projections ?? []), projection] };
 }
 

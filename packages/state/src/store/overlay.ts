@@ -1,4 +1,5 @@
-import { assert, must, Writer } from "@touchmark/core";
+import { assert, must } from "@touchmark/core";
+import { CachedRecord } from "./cached-record.ts";
 import { type Change, encodeChanges } from "./changes.ts";
 import { type HashSecret, KeyBytes, KeyCache, NO_SECRET } from "./key-table.ts";
 import { decodeStored, type Keyspace, type StateView } from "./keyspace.ts";
@@ -9,8 +10,8 @@ import { UndoLog } from "./undo-log.ts";
  * A write-back cache of decoded state entries on top of a store, with an undo journal for rolling back
  * transactions.
  *
- * An entry is decoded on first read and encoded once, at the end of the block. Values are immutable, so the
- * journal only has to remember the previous object.
+ * An entry is decoded on first read and encoded when its size is needed or the block ends. Values are
+ * immutable, so the journal only has to remember the previous object.
  *
  * L-12: the cache never affects results. Every write loads the entry first, so a block produces the same
  * writes regardless of what was cached.
@@ -18,21 +19,20 @@ import { UndoLog } from "./undo-log.ts";
 interface UndoRecord {
   readonly table: Table;
   readonly index: number;
-  readonly value: unknown;
-  /** The value that replaced `value`. */
-  readonly written: unknown;
+  readonly before: CachedRecord | undefined;
+  readonly written: CachedRecord | undefined;
   readonly wasChanged: boolean;
   /** The journal is a linked list, because emptying an array after each transaction would reallocate it. */
   readonly previous: UndoRecord | undefined;
 }
 
 /** Marks an entry whose decoded value was evicted and must be reloaded from the store. */
-const EVICTED = Symbol("evicted");
+const EVICTED = new CachedRecord(undefined, 0);
 
 /** The cached entries of one keyspace. */
 class Table {
   readonly space: Pick<Keyspace<unknown, unknown>, "number" | "value" | "projections">;
-  readonly entries = new KeyCache<unknown>();
+  readonly entries = new KeyCache<CachedRecord | undefined>();
   /** The last key looked up, compared by identity. A `put` usually follows a `get` of the same key. */
   lastKey: unknown;
   lastIndex = -1;
@@ -61,16 +61,11 @@ class Table {
 /** L-56: what an entry takes in the Merkle tree and the database, apart from its key and value. */
 const ENTRY_OVERHEAD_BYTES = 64;
 
-const sizeWriter = new Writer();
-
-function entryBytes({ space, entries }: Table, index: number, value: unknown): number {
-  if (value === undefined) return 0;
-  sizeWriter.reset();
-  entries.keys.write(sizeWriter, index);
-  const base = ENTRY_OVERHEAD_BYTES + sizeWriter.offset;
-  const projected = space.projections?.reduce((sum, it) => sum + base + it.encode(value).length, 0) ?? 0;
-  space.value.write(sizeWriter, value);
-  return ENTRY_OVERHEAD_BYTES + sizeWriter.offset + projected;
+function entryBytes({ space, entries }: Table, index: number, record: CachedRecord | undefined): number {
+  if (record === undefined) return 0;
+  const entryCount = 1 + (space.projections?.length ?? 0);
+  const overhead = entryCount * (ENTRY_OVERHEAD_BYTES + entries.keys.lengthAt(index));
+  return overhead + record.sizeIn(space) + record.projectedSizeIn(space);
 }
 
 /** The number of decoded entries to keep. Each takes up to about 1 kB of the JavaScript heap. */
@@ -101,15 +96,18 @@ export class Overlay implements StateView {
   }
 
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {
-    const table = this.tableOf(keyspace);
-    const index = this.indexOf(table, keyspace, key);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: a table of a keyspace holds what its schema read, or what was put
-    return table.entries.values[index] as V | undefined;
+    return this.recordAt(keyspace, key)?.value as V | undefined;
   }
 
-  /** The caller must not modify the value afterwards. */
-  put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {
-    this.set(keyspace, key, value);
+  /** The encoded size of the entry's value, or 0 if it is absent. */
+  sizeOf<K, V>(keyspace: Keyspace<K, V>, key: K): number {
+    return this.recordAt(keyspace, key)?.sizeIn(keyspace) ?? 0;
+  }
+
+  /** The caller must not modify the value afterwards. `bytes` is its encoding, if the caller has that. */
+  put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V, bytes?: Uint8Array): void {
+    this.set(keyspace, key, value === undefined ? undefined : new CachedRecord(value, bytes?.length, bytes));
   }
 
   remove<K>(keyspace: Keyspace<K, unknown>, key: K): void {
@@ -135,9 +133,9 @@ export class Overlay implements StateView {
   revert(mark: number): void {
     assert(mark >= 0 && mark <= this.journalLength, "the savepoint must be within the journal");
     for (; this.journalLength > mark; this.journalLength--) {
-      const { table, index, value, wasChanged, previous } = must(this.journal, "a journal entry");
+      const { table, index, before, wasChanged, previous } = must(this.journal, "a journal entry");
       this.journal = previous;
-      table.entries.values[index] = value;
+      table.entries.values[index] = before;
       table.revision++;
       if (!wasChanged) table.changed.delete(index);
     }
@@ -148,9 +146,11 @@ export class Overlay implements StateView {
     let growth = 0;
     let record = this.journal;
     for (let length = this.journalLength; length > mark; length--) {
-      const { table, index, value, written, previous } = must(record, "a journal entry");
-      if (isCounted(table.space.number))
-        growth += entryBytes(table, index, written) - entryBytes(table, index, value);
+      const { table, index, before, written, previous } = must(record, "a journal entry");
+      if (isCounted(table.space.number)) {
+        growth += entryBytes(table, index, written) - entryBytes(table, index, before);
+        before?.release();
+      }
       record = previous;
     }
     return growth;
@@ -178,8 +178,8 @@ export class Overlay implements StateView {
       const isProjectionUsed = space.projections?.some((it) => this.tableByNumber[it.number] !== undefined);
       assert(isProjectionUsed !== true, "a module must not access a projection");
       changed.forEach((wasStored, index) => {
-        const value = entries.values[index];
-        if (wasStored || value !== undefined) changes.push({ space, keys: entries.keys, index, value });
+        const record = entries.values[index];
+        if (wasStored || record !== undefined) changes.push({ space, keys: entries.keys, index, record });
       });
       changed.clear();
     }
@@ -206,17 +206,24 @@ export class Overlay implements StateView {
     }
   }
 
-  private set<K>(keyspace: Keyspace<K, unknown>, key: K, value: unknown): void {
+  private recordAt<K>(keyspace: Keyspace<K, unknown>, key: K): CachedRecord | undefined {
+    const table = this.tableOf(keyspace);
+    const index = this.indexOf(table, keyspace, key);
+    return table.entries.values[index];
+  }
+
+  private set<K>(keyspace: Keyspace<K, unknown>, key: K, written: CachedRecord | undefined): void {
     const table = this.tableOf(keyspace);
     const index = this.indexOf(table, keyspace, key);
     const { values } = table.entries;
     const before = values[index];
     const wasChanged = table.changed.has(index);
-    this.journal = { table, index, value: before, written: value, wasChanged, previous: this.journal };
+    this.journal = { table, index, before, written, wasChanged, previous: this.journal };
     this.journalLength++;
     // Before its first write in this block, the cached value is the stored value.
     if (!wasChanged) table.changed.set(index, before !== undefined);
-    values[index] = value;
+    before?.release();
+    values[index] = written;
     table.revision++;
   }
 
@@ -244,10 +251,10 @@ export class Overlay implements StateView {
     return index;
   }
 
-  private load(keyspace: Pick<Keyspace<unknown, unknown>, "name" | "value">): unknown {
+  private load(keyspace: Pick<Keyspace<unknown, unknown>, "name" | "value">): CachedRecord | undefined {
     return this.read(() => {
       const bytes = this.reader.get(this.lookupKey.copy());
-      return bytes === undefined ? undefined : decodeStored(keyspace.value, bytes, keyspace.name);
+      return bytes && new CachedRecord(decodeStored(keyspace.value, bytes, keyspace.name), bytes.length);
     });
   }
 

@@ -1,5 +1,5 @@
 /** L-9: counts the work of a transaction or timer in the ports that handlers use, so no module can omit it. */
-import { type Hasher, type Schema, withEncoded } from "@touchmark/core";
+import type { Hasher, Schema } from "@touchmark/core";
 import type { Chain } from "../module.ts";
 import { Refusal } from "../refusal.ts";
 
@@ -34,6 +34,10 @@ const POINTS_PER_UNIT = 64;
 /** A record that cannot exceed this size has a flat price, so a transfer measures no record. */
 const SMALL_RECORD_BYTES_MAX = 4_096;
 
+export function isPricedBySize({ maxBytes }: Schema<unknown>): boolean {
+  return maxBytes > SMALL_RECORD_BYTES_MAX;
+}
+
 /** The quota units for decoding a transaction, which is done even if it never runs. */
 export function costOfBytes(bytes: number): number {
   return Math.ceil(bytes / (BYTES_PER_POINT.transaction * POINTS_PER_UNIT));
@@ -42,8 +46,6 @@ export function costOfBytes(bytes: number): number {
 export class WorkMeter {
   private points = 0;
   private allowance = Number.POSITIVE_INFINITY;
-  /** Records are immutable, so each is measured once. The charge is the same with and without an entry here. */
-  private readonly sizes = new WeakMap<object, { readonly schema: object; readonly bytes: number }>();
 
   /** Starts a transaction of this size, which may use `allowance` quota units. */
   start(allowance = Number.POSITIVE_INFINITY, bytes = 0): void {
@@ -68,18 +70,9 @@ export class WorkMeter {
     if (refusal !== undefined) throw refusal;
   }
 
-  chargeRecord<V>(step: "read" | "write", schema: Schema<V>, value: V | undefined): void {
-    const isSmall = schema.maxBytes <= SMALL_RECORD_BYTES_MAX || value === undefined;
-    this.charge(WORK[step] + (isSmall ? 0 : Math.floor(this.sizeOf(schema, value) / BYTES_PER_POINT[step])));
-  }
-
-  private sizeOf<V>(schema: Schema<V>, value: V): number {
-    const isObject = typeof value === "object" && value !== null;
-    const known = isObject ? this.sizes.get(value) : undefined;
-    if (known?.schema === schema) return known.bytes;
-    const bytes = withEncoded(schema, value, (it) => it.length);
-    if (isObject) this.sizes.set(value, { schema, bytes });
-    return bytes;
+  /** `bytes` is 0 for a record with a flat price. */
+  chargeRecord(step: "read" | "write", bytes: number): void {
+    this.charge(WORK[step] + Math.floor(bytes / BYTES_PER_POINT[step]));
   }
 }
 
