@@ -43,7 +43,9 @@ const ID_TAG = lengthPrefixed("touchmark/v1-id");
  */
 export function idSeed(cause: Digest, secret: Uint8Array): Digest {
   const start = secret.length - DIGEST_BYTES;
-  return toDigest(Uint8Array.from(cause, (byte, at) => byte ^ byteAt(secret, start + at)));
+  const seed = new Uint8Array(DIGEST_BYTES);
+  for (let at = 0; at < DIGEST_BYTES; at++) seed[at] = byteAt(cause, at) ^ byteAt(secret, start + at);
+  return toDigest(seed);
 }
 
 /**

@@ -146,6 +146,8 @@ export function list<T>(item: Schema<T>, min: number, max: number): Schema<reado
       if (length < min || length > max) fail("CODEC_LENGTH");
       const items: T[] = [];
       try {
+        // Many lists have one item, and V8 reserves 17 slots at the first `push`.
+        if (length === 1) return [item.read(reader)];
         for (let i = 0; i < length; i++) items.push(item.read(reader));
       } catch (thrown) {
         failAt(thrown, `[${items.length}]`);

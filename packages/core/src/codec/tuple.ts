@@ -1,5 +1,5 @@
 /** Object schemas. A *tuple* has fixed fields. A *variant* has several *kinds*, each with its fields. */
-import { assert } from "../util/errors.ts";
+import { assert, must } from "../util/errors.ts";
 import { fail, failAt } from "./failure.ts";
 import type { Reader } from "./reader.ts";
 import {
@@ -89,10 +89,9 @@ class FieldList {
   read(reader: Reader, target: RawObject, length: number): void {
     if (length < this.minLength || length > this.fields.length) fail("CODEC_LENGTH");
     let currentField = "";
-    let remaining = length;
     try {
-      for (const { name, schema } of this.fields) {
-        if (remaining-- === 0) break;
+      for (let i = 0; i < length; i++) {
+        const { name, schema } = must(this.fields[i], "a field");
         currentField = name;
         target[name] = schema.read(reader);
       }
@@ -105,19 +104,19 @@ class FieldList {
 
   /** The number of fields to write. `validate` decodes its output, so a getter cannot make it inconsistent. */
   lengthOf(writer: Writer, value: RawObject): number {
-    if (this.minLength === this.fields.length) return this.minLength;
-    const last = this.fields.findLastIndex(
-      ({ name }, index) => index < this.minLength || fieldOf(writer, value, name) !== undefined,
-    );
-    return last + 1;
+    // No callback: V8 would allocate the variables that it captures for every object that is written.
+    for (let length = this.fields.length; length > this.minLength; length--) {
+      const { name } = must(this.fields[length - 1], "a trailing field");
+      if (fieldOf(writer, value, name) !== undefined) return length;
+    }
+    return this.minLength;
   }
 
   write(writer: Writer, value: RawObject, length: number): void {
     let currentField = "";
-    let remaining = length;
     try {
-      for (const { name, schema } of this.fields) {
-        if (remaining-- === 0) break;
+      for (let i = 0; i < length; i++) {
+        const { name, schema } = must(this.fields[i], "a field");
         currentField = name;
         schema.write(writer, fieldOf(writer, value, name));
       }
@@ -126,8 +125,9 @@ class FieldList {
     }
   }
 
-  has(name: string): boolean {
-    return this.fields.some((field) => field.name === name);
+  /** `discriminator` names the one property that is allowed besides the fields. */
+  rejectUnknown(value: RawObject, discriminator?: string): void {
+    rejectUnknownFields(value, (name) => name === discriminator || Object.hasOwn(this.shapes, name));
   }
 }
 
@@ -146,7 +146,7 @@ export function tuple<const F extends Fields>(fields: F): Schema<TupleOf<F>> {
     },
     write(writer, value) {
       const object = requireObject(writer, value);
-      if (writer.isUntrusted) rejectUnknownFields(object, (name) => list.has(name));
+      if (writer.isUntrusted) list.rejectUnknown(object);
       const length = list.lengthOf(writer, object);
       writer.listLength(length);
       list.write(writer, object, length);
@@ -203,8 +203,7 @@ export function variant<const K extends Kinds>(kinds: K): Schema<VariantOf<K>> {
       const name = fieldOf(writer, object, "kind");
       const kind = typeof name === "string" ? byName.get(name) : undefined;
       if (kind === undefined) return fail("CODEC_UNKNOWN_KIND");
-      if (writer.isUntrusted)
-        rejectUnknownFields(object, (other) => other === "kind" || kind.list.has(other));
+      if (writer.isUntrusted) kind.list.rejectUnknown(object, "kind");
       const length = kind.list.lengthOf(writer, object);
       writer.listLength(length + 1);
       writer.integer(kind.number);
