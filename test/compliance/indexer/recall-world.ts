@@ -1,6 +1,6 @@
 /** A random supply chain on the real ledger, and a brute-force account of what each unit contains. */
 import { Amount, bytesToHex, type Id, must, Prng } from "@touchmark/core";
-import { lots, type Named, OPS_MAX, raisedLimits, STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
+import { lots, type Named, OPS_MAX, STORAGE_LIMIT_MIB_MAX } from "@touchmark/state";
 import { idIn, quantity } from "../../../packages/state/test/modules/certification/world.ts";
 import { RecallFixture } from "../../../packages/state/test/modules/recalls/recall-fixture.ts";
 
@@ -40,7 +40,7 @@ export class RecallWorld {
       quotaOps: 0,
       openObjectsMax: 0,
     };
-    fixture.ledger.plant(raisedLimits, fixture.ledger.id("Mia"), limits);
+    fixture.ledger.plantLimits("Mia", limits);
     fixture.plantVersion({
       price: Amount.of(0),
       table: [{ version: fixture.version, amount: Amount.of(0) }],

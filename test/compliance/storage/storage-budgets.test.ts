@@ -1,14 +1,7 @@
 import { defaultParams } from "@touchmark/consensus";
 import { DAY, encode, HOUR, MINUTE, must, Nanos, SECOND, SIGNATURE_BYTES } from "@touchmark/core";
 import { SenderBudgets } from "@touchmark/node";
-import {
-  allowanceOfSender,
-  budgetLevel,
-  envelopeSchema,
-  type Named,
-  raisedLimits,
-  registry,
-} from "@touchmark/state";
+import { allowanceOfSender, budgetLevel, envelopeSchema, type Named, registry } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { Company } from "../../../packages/state/test/modules/identity/staff-world.ts";
 import {
@@ -132,7 +125,7 @@ test("N-650 a raised budget applies at once, and still counts the bytes that wer
   // Six hours' share of the default budget.
   ledger.sendAny({ by: "Cy", ops: [ORDINARY], bytes: 48 * MIB });
   expect(flood(validator, body())).toBe(0);
-  ledger.plant(raisedLimits, ledger.id("Cy"), {
+  ledger.plantLimits("Cy", {
     dailyBudgetMiB: 8 * 192,
     stateQuotaMiB: 0,
     quotaOps: 0,

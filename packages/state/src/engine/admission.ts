@@ -58,13 +58,14 @@ const FINGERPRINTS: ReadonlyMap<number, (value: Uint8Array) => string> = new Map
   fingerprintOf(validatorSet, ({ current }) => [current.length]),
   fingerprintOf(
     participants,
-    ({ status, key, recoveryKey, previousKey, sessionGeneration, staffGeneration }) => [
+    ({ status, key, recoveryKey, previousKey, sessionGeneration, staffGeneration, hasRaisedLimits }) => [
       status,
       key,
       recoveryKey,
       previousKey,
       sessionGeneration,
       staffGeneration,
+      hasRaisedLimits,
     ],
   ),
   fingerprintOf(delegations, ({ id, staff }) => [id, staff?.administers?.term]),

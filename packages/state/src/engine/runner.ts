@@ -12,7 +12,7 @@ import {
   subtractNanos,
 } from "@touchmark/core";
 import type { RefusalCode } from "../records/all.ts";
-import { keys, participants } from "../records/identity.ts";
+import { keys, type Participant, participants } from "../records/identity.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
 import { RunContext } from "./context.ts";
@@ -229,7 +229,7 @@ export class Runner {
     if (isRejection(actor)) return new Refusal(actor.code, {});
     const participant = this.participantOf(charged);
     const group = groupOf(participant);
-    const usage = this.usageOf(charged, group, sender);
+    const usage = this.usageOf(charged, participant, group, sender);
     // L-9: an essential operation must complete at any size, however small the quota is.
     const isEssential = isSingleEssential(registry, ops);
     const minCost = this.minCostOf(transaction);
@@ -248,13 +248,18 @@ export class Runner {
   }
 
   /** L-9: the quota that limits the sender most. */
-  private usageOf(charged: Charged, group: Group | undefined, sender: Uint8Array): Usage {
+  private usageOf(
+    charged: Charged,
+    participant: Participant | undefined,
+    group: Group | undefined,
+    sender: Uint8Array,
+  ): Usage {
     const { context, overlay, recent } = this.deps;
     const usageOf = (payer: Charged, max: number) =>
       recent.quotas.usageOf(payer, sender, payer === undefined ? context.parameter("unregisteredOps") : max);
     const own = usageOf(
       charged,
-      withRaise(overlay, charged?.account, "quotaOps", context.parameter("quotaOps")),
+      withRaise(overlay, charged?.account, participant, "quotaOps", context.parameter("quotaOps")),
     );
     if (group === undefined) return own;
     const used = recent.quotas.usedBy(charged, sender);

@@ -121,6 +121,8 @@ const participantSchema = tuple({
   endingAffiliates: trailing(registrarSteps),
   /** A-10: when a registrar last suspended the participant or withdrew its role as a maker. */
   restrictedAt: trailing(Nanos.schema),
+  /** L-9: set while the participant has an entry in `raisedLimits`, so that other senders need not look for one. */
+  hasRaisedLimits: trailing(boolean),
 });
 export type Participant = ValueOf<typeof participantSchema>;
 export const participants = entity(keyspace("participants", 21, acct, participantSchema, "public"), {

@@ -108,7 +108,7 @@ describe("daily budgets", () => {
     "L-55 a %s account has only a small budget, even a raised one",
     (status) => {
       const ledger = new Ledger();
-      ledger.plant(raisedLimits, ledger.id("Cy"), {
+      ledger.plantLimits("Cy", {
         dailyBudgetMiB: 10_000,
         stateQuotaMiB: 0,
         quotaOps: 0,
@@ -139,7 +139,7 @@ describe("daily budgets", () => {
   test("L-55 a raise applies to the next transaction, and ending it blocks nobody for earlier use", () => {
     const ledger = new Ledger();
     const set = (dailyBudgetMiB: number) =>
-      ledger.plant(raisedLimits, ledger.id("Cy"), {
+      ledger.plantLimits("Cy", {
         dailyBudgetMiB,
         stateQuotaMiB: 0,
         quotaOps: 0,

@@ -25,7 +25,9 @@ import type { Named, Registry } from "../../src/engine/registry.ts";
 import type { Transaction } from "../../src/engine/transaction.ts";
 import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
 import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
-import { keys } from "../../src/records/identity.ts";
+import { keys, participants } from "../../src/records/identity.ts";
+import type { LimitName } from "../../src/records/parameters.ts";
+import { raisedLimits } from "../../src/engine/limits/budgets.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
 import { viewOf, type Write } from "../../src/store/store.ts";
 import { referenceCertificates } from "./certificates.ts";
@@ -173,6 +175,13 @@ export class Ledger {
     this.store.write(writes);
     this.commitment.update(writes);
     this.restart();
+  }
+
+  /** Raises a participant's limits without a proposal. */
+  plantLimits(name: string, limits: Readonly<Record<LimitName, number>>): void {
+    const id = this.id(name);
+    this.plant(participants, id, { ...must(this.view.get(participants, id), name), hasRaisedLimits: true });
+    this.plant(raisedLimits, id, limits);
   }
 
   /** The id of the participant or managed account that owns the named key. */

@@ -12,7 +12,6 @@ import {
   tuple,
 } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
-import { raisedLimits } from "../../src/engine/limits/budgets.ts";
 import { operation, timer } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import { check } from "../../src/engine/refusal.ts";
@@ -130,7 +129,7 @@ function slotLedger(options: LedgerOptions): Ledger {
     { number: outageGap.number, value: { kind: "duration", value: outageGap.defaultValue } },
   ] as const;
   const ledger = new Ledger({ registry, genesis: { parameters }, ...options });
-  ledger.plant(raisedLimits, ledger.id("Cy"), {
+  ledger.plantLimits("Cy", {
     dailyBudgetMiB: 10_000,
     stateQuotaMiB: 0,
     quotaOps: 0,

@@ -2,7 +2,6 @@ import { must, Nanos } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { BLOCK_TIMERS_MAX } from "../../src/engine/engine.ts";
-import { raisedLimits } from "../../src/engine/limits/budgets.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { type LedgerSecret, ZERO_SECRET } from "../../src/merkle/ledger-secret.ts";
@@ -167,7 +166,7 @@ test("L-10 timers survive a restart", () => {
 
 test("L-11 a block runs at most 10,000 timers and the next block runs the rest", () => {
   const ledger = new Ledger({ registry: toyRegistry });
-  ledger.plant(raisedLimits, ledger.id("Cy"), {
+  ledger.plantLimits("Cy", {
     dailyBudgetMiB: 10_000,
     stateQuotaMiB: 0,
     quotaOps: 0,

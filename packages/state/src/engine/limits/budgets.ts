@@ -132,8 +132,9 @@ export function limitOf(
 ): number {
   const { number, defaultValue } = PARAMETERS[name];
   const value = Number(state.get(parameters, number)?.value ?? defaultValue);
-  if (name !== "quotaOps") return withRaise(state, account, name, limitFor(participant, name, value));
-  const quota = withRaise(state, account, name, value);
+  if (name !== "quotaOps")
+    return withRaise(state, account, participant, name, limitFor(participant, name, value));
+  const quota = withRaise(state, account, participant, name, value);
   return groupOf(participant) === undefined ? quota : Math.min(quota, CUSTOMER_QUOTA.full);
 }
 
@@ -141,11 +142,12 @@ export function limitOf(
 export function withRaise(
   state: Pick<StateView, "get">,
   account: Id<"acct"> | undefined,
+  participant: Participant | undefined,
   name: LimitName,
   general: number,
 ): number {
-  const raised = account === undefined ? undefined : state.get(raisedLimits, account);
-  return Math.max(general, raised?.[name] ?? 0);
+  if (account === undefined || participant?.hasRaisedLimits !== true) return general;
+  return Math.max(general, state.get(raisedLimits, account)?.[name] ?? 0);
 }
 
 /** A participant's daily budget or state quota, in bytes. */

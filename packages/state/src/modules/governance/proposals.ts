@@ -54,7 +54,7 @@ import {
   type StoredParameter,
 } from "../../records/parameters.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
-import { closeObject, ESSENTIAL_OBJECTS, openObject } from "../identity/guards.ts";
+import { closeObject, ESSENTIAL_OBJECTS, openObject, updateParticipant } from "../identity/guards.ts";
 import { recoveryStopped, stopRecovery } from "../identity/participant-keys.ts";
 import {
   confirmSuspension,
@@ -188,10 +188,11 @@ function setLimits(
     openObjectsMax,
   }: Extract<Action, { kind: "limits.set" }>,
 ): void {
-  ctx.require(participants, participant);
   const limits = { dailyBudgetMiB, stateQuotaMiB, quotaOps, openObjectsMax };
-  if (Object.values(limits).every((it) => it === 0)) ctx.remove(raisedLimits, participant);
-  else ctx.put(raisedLimits, participant, limits);
+  const isRaised = Object.values(limits).some((it) => it > 0);
+  updateParticipant(ctx, participant, { hasRaisedLimits: isRaised ? true : undefined });
+  if (isRaised) ctx.put(raisedLimits, participant, limits);
+  else ctx.remove(raisedLimits, participant);
   ctx.emit(limitsSet, { participant, ...limits });
 }
 

@@ -69,10 +69,11 @@ export const ESSENTIAL_OBJECTS = 10;
 
 /** Counts one more unfinished record, such as a lot or a hold, against the `openObjectsMax` limit. */
 export function openObject(ctx: Context, id: Id<"acct">, headroom = 0): void {
-  const general = limitFor(requireNotClosed(ctx, id), "openObjectsMax", ctx.parameter("openObjectsMax"));
+  const participant = requireNotClosed(ctx, id);
+  const general = limitFor(participant, "openObjectsMax", ctx.parameter("openObjectsMax"));
   const { openObjects } = usageOf(ctx, id);
   // Most participants never reach the general limit, and need not pay for another read.
-  const max = openObjects < general ? general : withRaise(ctx, id, "openObjectsMax", general);
+  const max = openObjects < general ? general : withRaise(ctx, id, participant, "openObjectsMax", general);
   check(openObjects < max + headroom, "TOO_MANY_OPEN", { parameter: "openObjectsMax", max });
   changeUsage(ctx, id, "openObjects", 1);
 }

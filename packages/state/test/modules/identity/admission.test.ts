@@ -2,15 +2,16 @@ import { bytesToKey, encode } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import { acceptsSender, admissionChanges, allowanceOfSender } from "../../../src/engine/admission.ts";
-import type { Allowance } from "../../../src/engine/limits/budgets.ts";
+import { type Allowance, raisedLimits } from "../../../src/engine/limits/budgets.ts";
 import { keys, participants } from "../../../src/records/identity.ts";
 import { parameterOf, parameters } from "../../../src/records/parameters.ts";
 import { numberOfKey, type StateView, storeKey } from "../../../src/store/keyspace.ts";
 import { MemoryStore, viewOf } from "../../../src/store/store.ts";
 import { DecodedStore } from "../../support/decoded-store.ts";
-import { cachedInitialState } from "../../support/ledger.ts";
+import { cachedInitialState, Ledger } from "../../support/ledger.ts";
 import { keyOf } from "../../support/parties.ts";
 import { type Recorder, record, SELF_REGISTRATION } from "../../walk/walk.ts";
+import { enact } from "../governance/support.ts";
 
 const BLOCKS = 200;
 const UNKNOWN_KEY = keyOf("unregistered key");
@@ -65,6 +66,21 @@ test.each(sampleSize({ quick: [1], full: [1, 2, 3] }))(
     expect(irrelevantWrites).toBeGreaterThan(10);
   },
 );
+
+test("S-2, L-9 raised limits are read only while they exist, and each change invalidates a cached result", () => {
+  const ledger = new Ledger();
+  const participant = ledger.id("Cy");
+  const others = { stateQuotaMiB: 0, quotaOps: 0, openObjectsMax: 0 };
+  const entriesRead = () => admissionOf(ledger.view, keyOf("Cy")).entriesRead;
+  for (const dailyBudgetMiB of [1_000, 2_000, 0]) {
+    const [cached, before, start] = [entriesRead(), new MemoryStore(), ledger.blocks.length];
+    before.write([...ledger.genesisWrites, ...ledger.blocks.flatMap((it) => it.writes)]);
+    enact(ledger, { kind: "limits.set", participant, dailyBudgetMiB, ...others });
+    const writes = ledger.blocks.slice(start).flatMap((it) => it.writes);
+    expect(admissionChanges(before, writes).some((it) => cached.has(bytesToKey(it)))).toBe(true);
+    expect(entriesRead().has(bytesToKey(storeKey(raisedLimits, participant)))).toBe(dailyBudgetMiB > 0);
+  }
+});
 
 test("S-2 (b) the selfRegistration parameter decides whether unknown senders are admitted", () => {
   const { number } = parameterOf("selfRegistration");
