@@ -15,7 +15,13 @@ import { encode, type Height, must, packList, toDigest, unpackList } from "@touc
 import type { BuildListener, ImportCode } from "@touchmark/state";
 import type { SpeculatedReport } from "../consensus/ports.ts";
 import { NodeError } from "../runtime/errors.ts";
-import { TimeBudgets } from "../runtime/time-budgets.ts";
+import {
+  type Elapsed,
+  readCostMs,
+  rotationRestMs,
+  startStopwatch,
+  TimeBudgets,
+} from "../runtime/time-budgets.ts";
 import {
   buffersOf,
   decodeTrusted,
@@ -99,8 +105,8 @@ const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
  */
 const FLUSH_AFTER_MS = { min: 700, max: 1_300 };
 
-/** After a step, background work rests for this many times the step's duration. */
-const REST_FACTORS = { rotation: 2, scrubbing: 99 };
+/** After a step, the scrubber rests for this many times the step's duration. */
+const SCRUB_REST_FACTOR = 99;
 /** The scrubber first lets a restarted node catch up, and later pauses between passes. */
 const [SCRUB_DELAY_MS, SCRUB_PAUSE_MS] = [60_000, 600_000];
 const PROGRESS_INTERVAL_MS = 5_000;
@@ -115,7 +121,7 @@ let sendTreeProgress: BuildListener = (...treeProgress) =>
 class ExecutorService implements RpcHandlers<ExecutorApi> {
   private readonly executor: BlockExecutor;
   private readonly rpc = new WorkerRpc<ExecutorEvents, ExecutorApi>(port, { handlers: this, origin: ORIGIN });
-  private readonly peerBudgets = new TimeBudgets();
+  private readonly peerBudgets = new TimeBudgets(readCostMs);
   private flushTimer: NodeJS.Timeout | undefined;
   private pruneTimer: NodeJS.Timeout | undefined;
   private isStopped = false;
@@ -193,7 +199,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
 
   startBackgroundWork(): void {
     let reported: number | undefined;
-    this.repeat(REST_FACTORS.rotation, () => {
+    this.repeat(rotationRestMs, () => {
       const share = this.executor.prepareRotation();
       if (share === undefined) return undefined;
       const percent = Math.floor(100 * share);
@@ -202,16 +208,17 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
       return share < 1 ? 0 : undefined;
     });
     const scrub = () => (this.executor.scrub() ? SCRUB_PAUSE_MS : 0);
-    setTimeout(() => this.repeat(REST_FACTORS.scrubbing, scrub), SCRUB_DELAY_MS).unref();
+    const scrubRestMs = ({ wallMs }: Elapsed) => SCRUB_REST_FACTOR * wallMs;
+    setTimeout(() => this.repeat(scrubRestMs, scrub), SCRUB_DELAY_MS).unref();
   }
 
   /** Runs steps between blocks. A step returns an extra pause in milliseconds, or undefined to stop. */
-  private repeat(restFactor: number, step: () => number | undefined): void {
+  private repeat(restMs: (elapsed: Elapsed) => number, step: () => number | undefined): void {
     this.updateChain(() => {
-      const startedAt = performance.now();
+      const elapsed = startStopwatch();
       const pauseMs = step();
-      const restMs = restFactor * (performance.now() - startedAt);
-      if (pauseMs !== undefined) setTimeout(() => this.repeat(restFactor, step), restMs + pauseMs).unref();
+      if (pauseMs !== undefined)
+        setTimeout(() => this.repeat(restMs, step), restMs(elapsed()) + pauseMs).unref();
     });
   }
 

@@ -1,22 +1,37 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
-import { TimeBudgets } from "../../src/runtime/time-budgets.ts";
+import { readCostMs, rotationRestMs, TimeBudgets } from "../../src/runtime/time-budgets.ts";
 
-test("N-57 attack: sixteen peers together get little more than a quarter of a thread's time", () => {
-  vi.useFakeTimers({ toFake: ["performance"] });
-  onTestFinished(() => void vi.useRealTimers());
-  const peers = toValidatorKeys(Array.from({ length: 16 }, (_, at) => new Uint8Array(32).fill(at)));
-  const budgets = new TimeBudgets();
-  let served = 0;
-  for (let round = 0; round < 500; round++) {
-    for (const peer of peers) {
-      const tenMs = () => vi.advanceTimersByTime(10);
-      if (budgets.isExhausted(peer)) tenMs();
-      else {
-        budgets.charge(peer, tenMs);
-        served += 1;
+test.each([
+  { work: "compute", cpuShare: 1, expected: 0.27 },
+  { work: "wait for a core a third of the time", cpuShare: 2 / 3, expected: 0.41 },
+  { work: "wait for the disk", cpuShare: 0, expected: 0.54 },
+])(
+  "N-57 attack: sixteen peers whose requests $work occupy $expected of a thread",
+  ({ cpuShare, expected }) => {
+    vi.useFakeTimers({ toFake: ["performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const cpu = vi.spyOn(process, "threadCpuUsage");
+    cpu.mockImplementation(() => ({ user: 1_000 * cpuShare * performance.now(), system: 0 }));
+    onTestFinished(() => cpu.mockRestore());
+    const peers = toValidatorKeys(Array.from({ length: 16 }, (_, at) => new Uint8Array(32).fill(at)));
+    const budgets = new TimeBudgets(readCostMs);
+    let served = 0;
+    for (let round = 0; round < 500; round++) {
+      for (const peer of peers) {
+        const tenMs = () => vi.advanceTimersByTime(10);
+        if (budgets.isExhausted(peer)) tenMs();
+        else {
+          budgets.charge(peer, tenMs);
+          served += 1;
+        }
       }
     }
-  }
-  expect(served / (500 * peers.length)).toBeCloseTo(0.27, 1);
+    expect(served / (500 * peers.length)).toBeCloseTo(expected, 1);
+  },
+);
+
+test("T-18 a short wait counts towards the pause after a step, and a long wait lengthens the pause", () => {
+  const pauses = [10, 25, 50, 1_000].map((wallMs) => Math.round(rotationRestMs({ cpuMs: 10, wallMs })));
+  expect(pauses).toEqual([20, 5, 0, 1_850]);
 });
