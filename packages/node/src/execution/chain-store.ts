@@ -309,6 +309,15 @@ export class ChainStore implements ArchiveStore {
     this.store.startFlush();
   }
 
+  /** N-392: calls `run` once every earlier change is durable. Call `pollFlush` until it returns false. */
+  whenDurable(run: () => void): void {
+    this.store.whenDurable(run);
+  }
+
+  pollFlush(): boolean {
+    return this.store.pollFlush();
+  }
+
   block(height: Height): ArchivedBlock | undefined {
     const found = this.lanes.archived(height);
     if (found === undefined) return undefined;

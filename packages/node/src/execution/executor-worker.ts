@@ -104,6 +104,8 @@ const ORIGIN = { code: "EXECUTOR_FAILED", at: "executor" } as const;
  * varies. Otherwise all validators would slow down after the same block.
  */
 const FLUSH_AFTER_MS = { min: 700, max: 1_300 };
+/** How often to check a flush for which the main thread waits. The database thread sends no event. */
+const FLUSH_POLL_MS = 4;
 
 /** After a step, the scrubber rests for this many times the step's duration. */
 const SCRUB_REST_FACTOR = 99;
@@ -123,6 +125,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
   private readonly rpc = new WorkerRpc<ExecutorEvents, ExecutorApi>(port, { handlers: this, origin: ORIGIN });
   private readonly peerBudgets = new TimeBudgets(readCostMs);
   private flushTimer: NodeJS.Timeout | undefined;
+  private pollTimer: NodeJS.Timeout | undefined;
   private pruneTimer: NodeJS.Timeout | undefined;
   private isStopped = false;
   private stateImport: StateImport | undefined;
@@ -222,8 +225,18 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
     });
   }
 
-  flush(): void {
-    this.respond(() => this.executor.store.flush());
+  /** Blocks are executed meanwhile. */
+  flush(): Promise<void> {
+    return new Promise((done) => {
+      this.respond(() => this.executor.store.whenDurable(done));
+      this.pollFlush();
+    });
+  }
+
+  private pollFlush(): void {
+    clearTimeout(this.pollTimer);
+    if (this.attempt(() => this.executor.store.pollFlush())?.result === true)
+      this.pollTimer = setTimeout(() => this.pollFlush(), FLUSH_POLL_MS);
   }
 
   readArchive(request: ArchiveRequest, peer?: PeerKey) {
@@ -257,6 +270,7 @@ class ExecutorService implements RpcHandlers<ExecutorApi> {
 
   async close(): Promise<void> {
     clearTimeout(this.flushTimer);
+    clearTimeout(this.pollTimer);
     clearTimeout(this.pruneTimer);
     this.isStopped = true;
     await this.stateImport?.close().catch(this.fail);

@@ -1,3 +1,4 @@
+import { must } from "@touchmark/core";
 import type { PinnedReader, SnapshotStore, StoredEntry, Write } from "@touchmark/state";
 import type { BufferView, WriteBuffer } from "./write-buffer.ts";
 
@@ -43,6 +44,9 @@ export class BufferedStore implements SnapshotStore {
   private failure: { readonly error: unknown } | undefined;
   /** The part of the buffer that the database is writing. It stays in the buffer until it is durable. */
   private flushing: BufferView | undefined;
+  /** The callbacks of `whenDurable` that wait for the running flush, and for the next one. */
+  private readonly flushingCallbacks: (() => void)[] = [];
+  private readonly nextCallbacks: (() => void)[] = [];
 
   constructor(database: DurableStore, buffer: WriteBuffer, files: readonly ReferencedFiles[]) {
     this.path = database.path;
@@ -73,9 +77,32 @@ export class BufferedStore implements SnapshotStore {
     return this.database.entries(number, from);
   }
 
+  /** Starts a flush, and pins the database before the next one starts. Only an earlier read waits for the disk. */
   pin(): PinnedReader {
-    this.flush();
-    return this.database.pin();
+    let pinned: PinnedReader | undefined;
+    this.finishCommit();
+    this.whenDurable(() => {
+      pinned = this.database.pin();
+    });
+    this.startFlush();
+    const reader = (): PinnedReader => {
+      if (pinned === undefined) this.finishCommit();
+      return must(pinned, "the pin of a completed flush");
+    };
+    return { get: (key) => reader().get(key), release: () => reader().release() };
+  }
+
+  /** Calls `run` once every earlier write is durable. It starts no flush, and `run` must not write. */
+  whenDurable(run: () => void): void {
+    if (this.buffer.isEmpty) run();
+    else this.nextCallbacks.push(run);
+  }
+
+  /** Completes or starts a flush for the callbacks of `whenDurable`, without blocking. True while any still wait. */
+  pollFlush(): boolean {
+    if (!this.database.isWriting) this.finishCommit();
+    if (this.nextCallbacks.length > 0) this.startFlush();
+    return this.flushingCallbacks.length + this.nextCallbacks.length > 0;
   }
 
   /** The batch is visible to all threads when this returns, and durable after the next flush. */
@@ -111,6 +138,7 @@ export class BufferedStore implements SnapshotStore {
       this.database.startWrite(batch.concat(prepared.flatMap((it) => it.writes)), paths);
     });
     this.flushing = this.buffer.view();
+    this.flushingCallbacks.push(...this.nextCallbacks.splice(0));
   }
 
   private finishCommit(): void {
@@ -120,6 +148,8 @@ export class BufferedStore implements SnapshotStore {
     this.flushing = undefined;
     this.buffer.startGeneration(flushing);
     for (const it of this.files) it.completeFlush();
+    for (const run of this.flushingCallbacks.splice(0)) run();
+    if (this.buffer.isEmpty) for (const run of this.nextCallbacks.splice(0)) run();
   }
 
   private attempt(action: () => void): void {

@@ -338,3 +338,35 @@ test("N-392 a failed background flush fails the next block, and is not repeated"
   await executor.store.close();
   expect(headOf(storage.database)?.height).toBe(0);
 });
+
+test("N-46 N-392 a pin does not wait for its flush, and never shows a later block", async () => {
+  const storage = emptyStorage();
+  const executor = await open(storage);
+  const pins = [1, 2].map((height) => {
+    executeAt(executor, height);
+    const { reader } = executor.store.state.pin();
+    expect(headOf(storage.database)?.height).toBe(height - 1);
+    return { ...reader, entries: () => [] };
+  });
+  executeAt(executor, 3);
+  expect(pins.map((it) => headOf(it)?.height)).toEqual([1, 2]);
+  await executor.store.close();
+});
+
+test.each([1, 2])(
+  "N-392 a callback after block %i runs once that block is durable, and not before",
+  async (height) => {
+    const storage = emptyStorage();
+    const executor = await open(storage);
+    const { store } = executor;
+    executeAt(executor, 1);
+    store.startFlush();
+    executeAt(executor, height);
+    const seen: unknown[] = [];
+    store.whenDurable(() => seen.push(headOf(storage.database)?.height));
+    expect(store.pollFlush()).toBe(true);
+    while (store.pollFlush()) storage.database.advance(1);
+    expect(seen).toEqual([height]);
+    await store.close();
+  },
+);
