@@ -1,6 +1,6 @@
 /**
  * N-385: stores the chunks of checkpoints (Y-1). Consecutive checkpoints share most of their chunks, which can
- * total tens of megabytes. Each chunk is therefore written once, to a file that outlives the checkpoint's segment.
+ * total tens of megabytes. They are therefore written to files that outlive the checkpoint's segment.
  * Most are written early, because the WAL stalls while a checkpoint waits for its chunks.
  */
 import type { WalChunk } from "@touchmark/consensus";
@@ -35,6 +35,10 @@ function* encodeChunks(buffer: Uint8Array, chunks: readonly WalChunk[], seed: nu
     end = sealFrame(buffer, end, DIGEST_BYTES + bytes.length, seed);
   }
   yield buffer.subarray(0, end);
+}
+
+function sizeOf(chunks: readonly WalChunk[]): number {
+  return chunks.reduce((sum, it) => sum + it.bytes().length, 0);
 }
 
 export class ChunkFiles {
@@ -77,10 +81,18 @@ export class ChunkFiles {
     return file !== undefined;
   }
 
-  /** Keeps the chunks of the checkpoint at this position. The new ones are stored by the next `write`. */
-  add(all: readonly WalChunk[], position: number): void {
+  /**
+   * Keeps the chunks of the checkpoint at this position. If the new ones are within `inlineBytesMax`, returns them
+   * for the checkpoint's own commit. Otherwise the next `write` stores them.
+   */
+  add(all: readonly WalChunk[], position: number, inlineBytesMax: number): readonly WalChunk[] {
     const chunks = all.filter(({ digest }) => !this.retain(digest, position));
-    if (chunks.length === 0) return;
+    if (sizeOf(chunks) <= inlineBytesMax) return chunks;
+    this.queueFile(chunks, position);
+    return [];
+  }
+
+  private queueFile(chunks: readonly WalChunk[], position: number): void {
     const file = this.addFile(this.lastNumber + 1);
     file.lastUsedAt = position;
     for (const { digest } of chunks) this.fileByDigest.set(bytesToKey(digest), file);
@@ -94,8 +106,8 @@ export class ChunkFiles {
       if (this.fileByDigest.has(bytesToKey(chunk.digest))) break;
       chunks.push(chunk);
     }
-    if (chunks.reduce((sum, it) => sum + it.bytes().length, 0) < EARLY_FILE_BYTES_MIN) return false;
-    this.add(chunks, position);
+    if (sizeOf(chunks) < EARLY_FILE_BYTES_MIN) return false;
+    this.queueFile(chunks, position);
     return true;
   }
 

@@ -96,20 +96,23 @@ export interface CommitHeader {
 /** The offsets of the header's fields. Items follow the header: a kind byte, a length and the bytes. */
 const [POSITION_AT, HEAD_POSITION_AT, HEAD_SEGMENT_AT, LENGTH_AT, ENDS_AT, ITEMS_AT] = [0, 8, 16, 20, 24, 25];
 const ITEM_HEADER_BYTES = 5;
-export const [RECORD_ITEM, BODY_ITEM] = [1, 2];
+export const [RECORD_ITEM, BODY_ITEM, CHUNK_ITEM] = [1, 2, 3];
 
 export interface Commit extends CommitHeader {
   readonly records: readonly Uint8Array[];
   readonly bodies: readonly Uint8Array[];
+  /** N-385: each is a digest and its chunk. */
+  readonly chunks: readonly Uint8Array[];
 }
 
 /** `data` comes from sectors with valid checksums. The results are views of it. */
 export function decodeCommit(data: Uint8Array): Commit {
   const view = new DataView(data.buffer, data.byteOffset, data.length);
-  const [records, bodies]: [Uint8Array[], Uint8Array[]] = [[], []];
+  const [records, bodies, chunks]: [Uint8Array[], Uint8Array[], Uint8Array[]] = [[], [], []];
   for (let at = ITEMS_AT, length = view.getUint32(LENGTH_AT); at < length; ) {
     const end = at + ITEM_HEADER_BYTES + readUint32(data, at + 1);
-    (data[at] === BODY_ITEM ? bodies : records).push(data.subarray(at + ITEM_HEADER_BYTES, end));
+    const items = data[at] === RECORD_ITEM ? records : data[at] === BODY_ITEM ? bodies : chunks;
+    items.push(data.subarray(at + ITEM_HEADER_BYTES, end));
     at = end;
   }
   return {
@@ -118,6 +121,7 @@ export function decodeCommit(data: Uint8Array): Commit {
     endsSegment: data[ENDS_AT] === 1,
     records,
     bodies,
+    chunks,
   };
 }
 

@@ -3,7 +3,7 @@
  * starts, and whether it continues in another segment, so a missing segment is detected at either end (N-383).
  */
 import { type Chain, WalCodec, type WalRecord } from "@touchmark/consensus";
-import { bytesToKey, isRejection } from "@touchmark/core";
+import { bytesToKey, DIGEST_BYTES, isRejection } from "@touchmark/core";
 import { NodeError } from "../../runtime/errors.ts";
 import type { Disk } from "../disk.ts";
 import { ChunkFiles } from "./chunk-files.ts";
@@ -48,6 +48,7 @@ export class WalRecovery {
   private readonly numbers: readonly number[];
   private readonly records: Uint8Array[] = [];
   private readonly bodies = new Map<string, Uint8Array>();
+  private readonly inlineChunks = new Map<string, Uint8Array>();
   private readonly starts: Head[] = [];
   private nextPosition: number | undefined;
 
@@ -95,7 +96,7 @@ export class WalRecovery {
 
   private collect({ number, file, commits }: Segment, head: Head): void {
     this.starts.push({ segment: number, position: commits[0]?.position ?? this.nextPosition ?? 0 });
-    for (const { position, records, bodies } of commits) {
+    for (const { position, records, bodies, chunks } of commits) {
       const expected = this.nextPosition ?? Math.min(position, head.position);
       if (position !== expected) {
         const detail = `a commit starts at record ${position}, expected ${expected}`;
@@ -106,6 +107,8 @@ export class WalRecovery {
       for (const record of records.slice(Math.max(0, head.position - position))) this.records.push(record);
       // A copy, so that one pending body does not keep its whole commit in memory.
       for (const body of bodies) this.bodies.set(bytesToKey(this.chain.hasher.sha256(body)), body.slice());
+      for (const it of chunks)
+        this.inlineChunks.set(bytesToKey(it.subarray(0, DIGEST_BYTES)), it.slice(DIGEST_BYTES));
     }
   }
 
@@ -120,7 +123,7 @@ export class WalRecovery {
     };
     // The codec asks for a checkpoint's chunks before it reads the next record.
     const records = new WalCodec(this.chain).decode(counted(this.records), (digest) =>
-      files.retain(digest, position) ? chunks.get(bytesToKey(digest)) : undefined,
+      (files.retain(digest, position) ? chunks : this.inlineChunks).get(bytesToKey(digest)),
     );
     if (!isRejection(records)) return records;
     const at = `${this.location.path}, record ${position}`;

@@ -8,7 +8,7 @@
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type Chain, type WalChunk, WalCodec, type WalRecord } from "@touchmark/consensus";
-import { assert } from "@touchmark/core";
+import { assert, concatBytes } from "@touchmark/core";
 import type { WalPort } from "../../consensus/ports.ts";
 import { NodeError } from "../../runtime/errors.ts";
 import type { Log } from "../../telemetry/log.ts";
@@ -17,6 +17,7 @@ import type { ChunkFiles } from "./chunk-files.ts";
 import { createSegment, SegmentWriter } from "./segment-writer.ts";
 import {
   BODY_ITEM,
+  CHUNK_ITEM,
   CommitBuffer,
   type Head,
   RECORD_ITEM,
@@ -41,9 +42,12 @@ export interface WalOptions {
   readonly disk?: Disk;
   /** A multiple of the sector size. */
   readonly segmentBytes?: number;
+  readonly inlineChunkBytesMax?: number;
 }
 
 const SEGMENT_BYTES = 4 * 1024 * 1024;
+/** N-385: a new chunk file takes two more syncs than the checkpoint's commit, and every vote would wait for them. */
+const INLINE_CHUNK_BYTES_MAX = 1024 * 1024;
 /** Data that no callback waits for is written with the next commit, or after this delay. */
 const FLUSH_DELAY_MS = 20;
 
@@ -61,6 +65,7 @@ export class Wal implements WalPort {
   private readonly onFailure: (error: NodeError) => void;
   private readonly segments: SegmentWriter;
   private readonly chunks: ChunkFiles;
+  private readonly inlineChunkBytesMax: number;
   private recovered: RecoveredWal | undefined;
   /** The head on disk, or being written. */
   private head: Head;
@@ -92,6 +97,7 @@ export class Wal implements WalPort {
     this.onFailure = options.onFailure;
     this.segments = segments;
     this.chunks = recovery.chunks;
+    this.inlineChunkBytesMax = options.inlineChunkBytesMax ?? INLINE_CHUNK_BYTES_MAX;
     this.recovered = recovery.recovered;
     this.head = recovery.head;
     this.openPosition = recovery.nextPosition;
@@ -133,7 +139,8 @@ export class Wal implements WalPort {
       const { records, chunks } = this.codec.encode(record);
       for (const bytes of records) this.addRecord(bytes);
       this.nextPosition = position + records.length;
-      this.chunks.add(chunks, position);
+      for (const it of this.chunks.add(chunks, position, this.inlineChunkBytesMax))
+        this.open.add(CHUNK_ITEM, concatBytes(it.digest, it.bytes()));
       this.hasOpenCheckpoint = true;
     } else this.codec.withEncodedEntry(record, this.addRecord);
     this.schedule();

@@ -13,7 +13,8 @@ function rethrow(error: Error): never {
 
 export function openWal(disk: SimulatedDisk, options: Partial<WalOptions> = {}): Promise<Wal> {
   const defaults = { path: WAL_PATH, chain: CHAIN, onFailure: rethrow, segmentBytes: SEGMENT_BYTES };
-  return Wal.open({ ...defaults, disk, ...options });
+  // The chunks of most tests are tiny, and would never get a file.
+  return Wal.open({ ...defaults, inlineChunkBytesMax: 0, disk, ...options });
 }
 
 /** What a node would recover from the disk. Changes nothing. */

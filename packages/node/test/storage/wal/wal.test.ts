@@ -138,6 +138,23 @@ test("N-385 a chunk is stored once and deleted with the last checkpoint that ref
   expect(readWal(disk).records.map(numberOf)).toEqual([4, 4, 1, 2]);
 });
 
+test("N-385 a checkpoint with few new chunks takes one write, and survives the truncation of earlier ones", async () => {
+  const disk = new SimulatedDisk();
+  // The limit fits one of a checkpoint's two chunks, so files and inline chunks alternate.
+  const wal = await openWal(disk, { segmentBytes: 64 * 1024, inlineChunkBytesMax: 60 });
+  for (const number of [1, 2, 3, 4]) {
+    const operations: string[] = [];
+    disk.onBoundary = (operation) => void operations.push(operation);
+    const position = wal.append(checkpointOf(number));
+    await durable(wal);
+    expect(operations.filter((it) => it.startsWith("write")).length).toBe(number % 2 === 0 ? 1 : 2);
+    wal.truncateBefore(position);
+    await durable(wal);
+    expect(readWal(disk.afterPowerLoss(new Prng(number))).records).toEqual([checkpointOf(number)]);
+  }
+  await wal.close();
+});
+
 function storeEarly(wal: Wal, chunks: readonly PackedChunk[]): void {
   wal.storeChunks(chunks.map((it) => ({ digest: it.digest(CHAIN), bytes: () => it.bytes })).reverse());
 }
