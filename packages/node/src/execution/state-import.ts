@@ -9,12 +9,13 @@ import {
   SINGLETON_KEY,
   SnapshotImport,
   type StateHead,
-  type Store,
   toStateRoot,
   viewOf,
   type Write,
 } from "@touchmark/state";
 import { syncDirectoryOf } from "../runtime/durable-file.ts";
+import { BufferedStore } from "../storage/buffered-store.ts";
+import { WriteBuffer } from "../storage/write-buffer.ts";
 import { localDisk } from "../storage/disk.ts";
 import { LevelStore, requireState } from "../storage/level-store.ts";
 import { PageFiles } from "../storage/page-files.ts";
@@ -32,6 +33,9 @@ const LISTS_MAX = 32;
 /** Chunks arrive in the order of the tree, so few pages are needed twice. */
 const TREE_CACHE_BYTES = 8 * 1024 * 1024;
 
+/** A background flush starts after this many chunks or lists. After a crash, the unflushed ones are fetched again. */
+const PARTS_PER_FLUSH = 16;
+
 /** Directory suffixes of an import in progress and of a complete one. */
 const [IN_PROGRESS, COMPLETE] = [".import", ".next"];
 
@@ -42,20 +46,25 @@ interface ImportTarget {
   readonly finality: FinalityCertificate;
 }
 
+interface ImportStorage {
+  readonly database: LevelStore;
+  readonly store: BufferedStore;
+  readonly pages: PageFiles;
+}
+
 /**
  * N-47: imports a snapshot into a separate directory. The chain database stays intact until the import is
  * complete, because the WAL depends on it. The next start swaps the directories.
  */
 export class StateImport {
   private readonly target: ImportTarget;
-  private readonly store: LevelStore;
-  private readonly pages: PageFiles;
+  private readonly storage: ImportStorage;
   private readonly chunks: SnapshotImport;
+  private parts = 0;
 
-  private constructor(target: ImportTarget, store: LevelStore, pages: PageFiles, chunks: SnapshotImport) {
+  private constructor(target: ImportTarget, storage: ImportStorage, chunks: SnapshotImport) {
     this.target = target;
-    this.store = store;
-    this.pages = pages;
+    this.storage = storage;
     this.chunks = chunks;
   }
 
@@ -65,14 +74,11 @@ export class StateImport {
     const { height, stateRoot } = finality;
     const head: StateHead = { height, root: toStateRoot(stateRoot) };
     for (;;) {
-      const store = await LevelStore.open({ path: directory });
-      const pages = await PageFiles.open(store.path, { disk: localDisk, sync: true });
-      const chunks = SnapshotImport.begin(start.chain, syncingPages(store, pages), head, {
-        pages,
-        cacheBytes: TREE_CACHE_BYTES,
-      });
-      if (!isRejection(chunks)) return new StateImport({ path, start, finality }, store, pages, chunks);
-      await store.close();
+      const storage = await openStorage(directory);
+      const { database, store, pages } = storage;
+      const chunks = SnapshotImport.begin(start.chain, store, head, { pages, cacheBytes: TREE_CACHE_BYTES });
+      if (!isRejection(chunks)) return new StateImport({ path, start, finality }, storage, chunks);
+      await database.close();
       rmSync(directory, { recursive: true });
     }
   }
@@ -91,11 +97,19 @@ export class StateImport {
       chunk.kind === "chunk"
         ? this.chunks.acceptChunk(chunk.bytes)
         : this.chunks.acceptList(chunk.of, chunk.bytes);
+    if (++this.parts % PARTS_PER_FLUSH === 0) this.startFlush();
     if (!isRejection<ImportCode>(result)) return undefined;
     if (result.code !== "CHUNK_KEYSPACE") return result.code;
     // N-372: a quorum has certified this entry, so its sender is not to blame.
     const need = `the snapshot of height ${this.target.finality.height} has records of a later version`;
     throw upgradeRequired(this.target.path, need);
+  }
+
+  private startFlush(): void {
+    const { store, pages } = this.storage;
+    const { oldestPage } = this.chunks;
+    store.whenDurable(() => pages.releaseBefore(oldestPage));
+    store.startFlush();
   }
 
   /** Stores the outcome of the snapshot's height and any `records`, and marks the directory as complete. */
@@ -109,7 +123,9 @@ export class StateImport {
   }
 
   private storeOutcome(records: readonly Write[]): void {
-    const { store, pages } = this;
+    const { store, pages } = this.storage;
+    // Opening the state releases pages that the last flush may still need.
+    store.flush();
     const { start, finality } = this.target;
     const { height, epoch, blockHash, stateRoot } = finality;
     requireSupportedVersion(store, height, this.target.path);
@@ -129,21 +145,24 @@ export class StateImport {
   }
 
   async close(): Promise<void> {
-    await this.pages.close();
-    await this.store.close();
+    const { database, store, pages } = this.storage;
+    try {
+      if (store.hasUnflushedWrites) store.flush();
+    } finally {
+      await pages.close();
+      await database.close();
+    }
   }
 }
 
-/** T-15: makes the new pages durable before each write. */
-function syncingPages(store: LevelStore, pages: PageFiles): Store {
-  return {
-    get: (key) => store.get(key),
-    entries: (...range) => store.entries(...range),
-    write(batch) {
-      store.startWrite(batch, pages.takeUnsynced());
-      store.finishWrite();
-    },
-  };
+/** T-15: each flush first makes the new pages durable. */
+async function openStorage(path: string): Promise<ImportStorage> {
+  const database = await LevelStore.open({ path });
+  const pages = await PageFiles.open(database.path, { disk: localDisk, sync: true });
+  const store = new BufferedStore(database, WriteBuffer.create(), [
+    { prepareFlush: () => ({ paths: pages.takeUnsynced(), writes: [] }), completeFlush: () => undefined },
+  ]);
+  return { database, store, pages };
 }
 
 /** Call after modifying the chain database, which invalidates an import in progress. */

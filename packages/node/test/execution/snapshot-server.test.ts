@@ -7,6 +7,7 @@ import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { laneHeaderOf } from "../../src/execution/lane-history.ts";
 import { LEASE_MS, SnapshotServer } from "../../src/execution/snapshot-server.ts";
 import { installImport, StateImport } from "../../src/execution/state-import.ts";
+import { LevelStore } from "../../src/storage/level-store.ts";
 import { LEASE_AGE_MAX_MS } from "../../src/sync/snapshot-protocol.ts";
 import { archivedOf, finalityOf, genesisOf, history } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
@@ -115,6 +116,21 @@ test("T-11 T-12 an import from a pin survives a restart after every part, and ne
   const target = await open(path, () => expect.unreachable("the entries were scanned"));
   executeTo(target, 12);
   expect(target.store.state.head).toEqual(store.state.head);
+});
+
+test("T-12 an import writes many chunks in one batch, and syncs their pages first", async () => {
+  const { start, store } = await open();
+  const snapshot = new Snapshot(start.chain, store.state.pin(), { leaves: 1, bytes: 100_000 });
+  const path = join(temporaryDirectory(), "chain");
+  const state = await StateImport.begin(path, start, finalityOf(blockAt(1), snapshot.head.root));
+  onTestFinished(() => state.close());
+  const write = vi.spyOn(LevelStore.prototype, "startWrite");
+  onTestFinished(() => write.mockRestore());
+  for (let i = 0; i < 20; i++)
+    state.accept({ kind: "chunk", bytes: snapshot.chunk(must(state.needs.chunk, "the next chunk")) });
+  expect(write.mock.calls).toEqual([
+    [expect.anything(), expect.arrayContaining([expect.stringMatching(/pages$/)])],
+  ]);
 });
 
 test("N-702 a body that is in no block is served until the lanes of its height are pruned", async () => {

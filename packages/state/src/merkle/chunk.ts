@@ -4,7 +4,9 @@ import {
   byteAt,
   compareBytes,
   copyBytes,
+  DIGEST_BYTES,
   type Digest,
+  toDigest,
   equalBytes,
   type Hasher,
   integer,
@@ -20,10 +22,12 @@ import {
   EMPTY,
   isLeafDigest,
   type Leaf,
-  leafDigest,
-  nodeDigest,
+  KIND_BIT,
+  NOT_KIND_BIT,
   type StateRoot,
 } from "./digest.ts";
+import { PairBatch } from "./pair-batch.ts";
+import { BYTES_PER_ROW, Nodes, ROOT_SLOT, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 import { computeRoot, lastSibling, pathFields, validatePath } from "./proof.ts";
 
 /**
@@ -91,23 +95,39 @@ function isPrefix(prefix: Prefix): boolean {
  * T-3: the digest of the subtree that holds these leaves. The recursion is shallow, because key hashes are
  * random. Even crafted key hashes would cost at most 256 digests per leaf.
  */
-function subtreeDigest(
-  hasher: Hasher,
-  leaves: readonly Leaf[],
-  from: number,
-  end: number,
-  depth: number,
-): Digest {
-  const first = leaves[from];
-  if (first === undefined || from === end) return EMPTY;
-  if (end - from === 1) return leafDigest(hasher, first);
-  let middle = from;
-  while (middle < end && bitAt(leaves[middle]?.keyHash ?? EMPTY, depth) === 0) middle++;
-  return nodeDigest(
-    hasher,
-    subtreeDigest(hasher, leaves, from, middle, depth + 1),
-    subtreeDigest(hasher, leaves, middle, end, depth + 1),
-  );
+function subtreeDigest(hasher: Hasher, leaves: readonly Leaf[], rootDepth: number): Digest {
+  const rows = new Nodes();
+  /** The slots of one height are hashed in bulk. Leaves have height 0. */
+  const slotsByHeight: number[][] = [];
+  const place = (slot: number, from: number, end: number, depth: number): number => {
+    const first = leaves[from];
+    if (first === undefined || from === end) return 0;
+    const row = rows.allocate();
+    rows.refs[slot] = row;
+    let height = 0;
+    if (end - from === 1) {
+      rows.bytes.set(first.keyHash, row * BYTES_PER_ROW);
+      rows.bytes.set(first.valueHash, row * BYTES_PER_ROW + DIGEST_BYTES);
+    } else {
+      let middle = from;
+      while (middle < end && bitAt(leaves[middle]?.keyHash ?? EMPTY, depth) === 0) middle++;
+      height =
+        1 + Math.max(place(2 * row, from, middle, depth + 1), place(2 * row + 1, middle, end, depth + 1));
+    }
+    if (height === slotsByHeight.length) slotsByHeight.push([]);
+    slotsByHeight[height]?.push(slot);
+    return height;
+  };
+  place(ROOT_SLOT, 0, leaves.length, rootDepth);
+  const { refs, words, bytes } = rows;
+  const batch = new PairBatch(hasher);
+  for (const [height, slots] of slotsByHeight.entries()) {
+    const flush = () => batch.flush(words, bytes, NOT_KIND_BIT, height === 0 ? KIND_BIT : 0);
+    for (const slot of slots)
+      if (batch.add(words, (refs[slot] ?? 0) * WORDS_PER_ROW, slot * WORDS_PER_DIGEST)) flush();
+    flush();
+  }
+  return toDigest(copyBytes(bytes, 0, DIGEST_BYTES));
 }
 
 function validateLeaves(prefix: Prefix, leaves: readonly Leaf[]): Result<true, ChunkCode> {
@@ -139,7 +159,7 @@ export function verifyChunk(hasher: Hasher, root: StateRoot, chunk: Chunk): Resu
   if (isRejection(result)) return result;
   if (isCollapsed(proof, siblingDepth, leaves.length))
     return reject("CHUNK_COLLAPSED", { depth: proof.depth });
-  const digest = subtreeDigest(hasher, leaves, 0, leaves.length, proof.depth);
+  const digest = subtreeDigest(hasher, leaves, proof.depth);
   const matchesRoot = equalBytes(computeRoot(hasher, proof.bits, proof.depth, digest, proof), root);
   if (!matchesRoot) return reject("CHUNK_ROOT", { leaves: leaves.length });
   // biome-ignore lint/nursery/noUnsafeTypeAssertion: the checks above establish the brand

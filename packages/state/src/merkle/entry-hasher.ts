@@ -83,8 +83,12 @@ export class EntryHasher {
     return changes;
   }
 
-  leavesOf(entries: Iterable<EntryChange & { readonly value: Uint8Array }>): readonly Leaf[] {
-    const { rows, length } = this.changesOf(entries);
+  /** Also fills `changes`, as `changesOf` does. */
+  leavesOf(
+    entries: Iterable<EntryChange & { readonly value: Uint8Array }>,
+    changes?: ChangeList,
+  ): readonly Leaf[] {
+    const { rows, length } = this.changesOf(entries, changes);
     const digestAt = (at: number) => copyBytes(rows, at, at + DIGEST_BYTES);
     return Array.from({ length }, (_, row) => ({
       keyHash: toKeyHash(digestAt(row * LEAF_BYTES)),

@@ -33,6 +33,7 @@ import {
   type StateHead,
   savedTreeWrite,
 } from "../engine/state-store.ts";
+import { ChangeList } from "../merkle/changes.ts";
 import { type ChunkCode, ChunkSequence, FIRST_KEY_HASH } from "../merkle/chunk.ts";
 import { EntryHasher } from "../merkle/entry-hasher.ts";
 import type { Paging } from "../merkle/page-store.ts";
@@ -69,7 +70,8 @@ export class SnapshotImport {
   /** The digests of the missing lists, by height. Empty until all chunks have arrived. */
   private lists: Map<Height, Digest> = new Map();
   private isDone: boolean;
-  private readonly paging: Paging | undefined;
+  /** The leaves of the chunk that was verified last. */
+  private readonly changes = new ChangeList();
   /** The tree of the imported entries. Without it, `StateStore.open` has to scan them. */
   private readonly tree: StateTree | undefined;
 
@@ -80,7 +82,6 @@ export class SnapshotImport {
     this.store = store;
     this.head = head;
     this.sequence = ChunkSequence.from(chain.hasher, head.root, progress?.next);
-    this.paging = paging;
     this.tree =
       paging &&
       (saved ? StateTree.open(chain.hasher, paging, saved.tree) : new StateTree(chain.hasher, paging));
@@ -90,7 +91,7 @@ export class SnapshotImport {
 
   /**
    * Starts an import in an empty store, or resumes the store's import of the same state. With `paging`, it also
-   * builds the tree. Each write of the store must then first make the new pages durable (T-15).
+   * builds the tree. The new pages must then be durable before a write of the store is (T-15).
    */
   static begin(
     chain: SecretHolder,
@@ -121,6 +122,11 @@ export class SnapshotImport {
     return heights;
   }
 
+  /** Earlier pages can be released once the writes so far are durable. */
+  get oldestPage(): number {
+    return this.tree?.oldestPage ?? 0;
+  }
+
   get isComplete(): boolean {
     return this.isDone;
   }
@@ -134,14 +140,12 @@ export class SnapshotImport {
     if (chunk.leaves.some(({ key }) => numberOfKey(key) === 0)) return reject("CHUNK_MALFORMED");
     const salts = saltSourceOf(this.chain, chunk.secret);
     if (salts === undefined) return reject("CHUNK_SECRET");
-    const hasher = new EntryHasher(salts);
-    const rejection = this.verify(chunk, hasher);
+    const rejection = this.verify(chunk, new EntryHasher(salts));
     if (rejection !== undefined) return rejection;
     const { tree } = this;
-    tree?.update(hasher.changesOf(chunk.leaves));
+    tree?.update(this.changes);
     const treeWrites = tree === undefined ? [] : [savedTreeWrite({ tree: tree.save(), next: undefined })];
     this.store.write([...chunk.leaves, ...treeWrites, progressWrite(this.head, this.sequence.next)]);
-    if (tree !== undefined) this.paging?.pages.releaseBefore(tree.oldestPage);
     this.finishIfComplete();
     return true;
   }
@@ -165,7 +169,7 @@ export class SnapshotImport {
       unknown === undefined
         ? this.sequence
         : ChunkSequence.from(this.chain.hasher, this.head.root, this.sequence.next);
-    const result = sequence.accept({ proof, leaves: hasher.leavesOf(leaves) });
+    const result = sequence.accept({ proof, leaves: hasher.leavesOf(leaves, this.changes) });
     if (isRejection<ChunkCode>(result)) return result;
     return unknown && reject("CHUNK_KEYSPACE", { key: bytesToHex(unknown.key) });
   }
