@@ -71,6 +71,17 @@ test("T-16 nested and separate ranges retain exactly their own files", () => {
   ]);
 });
 
+test("T-11 only the pin that was read last keeps its tree in memory", async () => {
+  const executor = await open();
+  const first = executeTo(executor, 1).store.state.pin();
+  const second = executeTo(executor, 2).store.state.pin();
+  const { commitment } = first;
+  expect(first.commitment === commitment).toBe(true);
+  expect(bytesToHex(second.commitment.root)).toBe(roots[1]);
+  expect(first.commitment === commitment).toBe(false);
+  await executor.store.close();
+});
+
 test("T-16 a pinned state keeps its page files until it is released", async () => {
   const executor = executeTo(await open(), 3);
   const { state, path } = executor.store;

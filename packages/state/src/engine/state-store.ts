@@ -136,7 +136,7 @@ export interface OpenOptions {
 export interface PinnedState {
   readonly head: StateHead;
   readonly reader: Pick<Reader, "get">;
-  /** Each access opens the tree again, so that a pin keeps no pages in memory. */
+  /** Only the pin that was read last keeps its tree in memory, because peers can lease thousands. */
   readonly commitment: TreeCommitment;
   release(): void;
 }
@@ -164,6 +164,7 @@ export class StateStore {
   private readonly flushed: (() => void)[] = [];
   /** Undefined if the next flush must save the tree. */
   private lastSave: TreeSave | undefined;
+  private openPin: { readonly saved: SavedCommitment; readonly commitment: TreeCommitment } | undefined;
 
   private constructor(store: SnapshotStore, commitment: TreeCommitment, head: StateHead, paging?: Paging) {
     this.store = store;
@@ -310,15 +311,21 @@ export class StateStore {
     const release = () => {
       reader.release();
       releasePages();
+      if (this.openPin?.saved === saved) this.openPin = undefined;
+    };
+    const open = (): TreeCommitment => {
+      if (this.openPin?.saved === saved) return this.openPin.commitment;
+      const commitment = TreeCommitment.open(keying, { pages, cacheBytes: PINNED_CACHE_BYTES }, saved);
+      if (commitment === undefined) throw pages.damaged("page", "the root page is damaged");
+      this.openPin = { saved, commitment };
+      return commitment;
     };
     return {
       head,
       reader,
       release,
       get commitment() {
-        const commitment = TreeCommitment.open(keying, { pages, cacheBytes: PINNED_CACHE_BYTES }, saved);
-        if (commitment === undefined) throw pages.damaged("page", "the root page is damaged");
-        return commitment;
+        return open();
       },
     };
   }

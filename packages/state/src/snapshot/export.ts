@@ -5,8 +5,26 @@ import { rotationAt } from "../engine/secret-rotation.ts";
 import { listKey, type PinnedState, type StateHead } from "../engine/state-store.ts";
 import { toPrefix } from "../merkle/chunk.ts";
 import { toPath } from "../merkle/proof.ts";
-import { viewOf } from "../store/store.ts";
-import { type ChunkLimits, SNAPSHOT_LIMITS, snapshotChunk, snapshotEntry } from "./format.ts";
+import { type StoredEntry, viewOf } from "../store/store.ts";
+import {
+  type ChunkLimits,
+  ENTRY_KEY_BYTES_MAX,
+  ENTRY_VALUE_BYTES_MAX,
+  SNAPSHOT_LIMITS,
+  snapshotChunk,
+  snapshotEntry,
+} from "./format.ts";
+
+const ENTRY_FRAMING_BYTES_MAX = snapshotEntry.maxBytes - ENTRY_KEY_BYTES_MAX - ENTRY_VALUE_BYTES_MAX;
+
+/** Most chunks are far below the limit, and an upper bound shows that without encoding them. */
+function fitIn(entries: readonly StoredEntry[], bytes: number): boolean {
+  const bound = entries.reduce(
+    (sum, it) => sum + it.key.length + it.value.length + ENTRY_FRAMING_BYTES_MAX,
+    0,
+  );
+  return bound <= bytes || entries.reduce((sum, it) => sum + encode(snapshotEntry, it).length, 0) <= bytes;
+}
 
 /** T-11: serves a pinned state in chunks. A read throws if an entry does not match its leaf. */
 export class Snapshot {
@@ -29,9 +47,8 @@ export class Snapshot {
     for (let leavesMax = this.limits.leaves; ; ) {
       const { depth, siblings, leaves } = commitment.tree.subtreeAt(keyHash, leavesMax);
       const entries = commitment.entriesOf(leaves, reader);
-      const bytes = entries.reduce((sum, it) => sum + encode(snapshotEntry, it).length, 0);
       const proof = { ...toPrefix(keyHash, depth), ...toPath(siblings) };
-      if (bytes <= this.limits.bytes || leaves.length === 1)
+      if (fitIn(entries, this.limits.bytes) || leaves.length === 1)
         return encode(snapshotChunk, { proof, leaves: entries, secret });
       leavesMax = leaves.length - 1;
     }
