@@ -106,6 +106,20 @@ test("T-18 a node that reaches the switch without its second tree logs progress,
   expect(restart).toHaveBeenCalledOnce();
 });
 
+test("T-18 a flush during the build of the next tree need not save it, and the flush after the last step does", async () => {
+  const executor = await open(join(temporaryDirectory(), "chain"), NEXT);
+  const { store } = executor;
+  onTestFinished(() => store.close());
+  vi.spyOn(store.state.commitment, "prepareResalt").mockReturnValueOnce(0.5);
+  const save = vi.spyOn(store.state.commitment, "save");
+  for (const saves of [0, 1]) {
+    executor.prepareRotation();
+    expect(store.hasUnflushedWrites).toBe(true);
+    store.flush();
+    expect(save).toHaveBeenCalledTimes(saves);
+  }
+});
+
 test("T-18 neither a crash before the switch nor a failed write at the switch loses the trees", async () => {
   const [path, crashed] = [join(temporaryDirectory(), "chain"), join(temporaryDirectory(), "chain")];
   const executor = await open(path, NEXT);

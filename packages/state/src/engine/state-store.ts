@@ -337,8 +337,12 @@ export class StateStore {
   prepareRotation(chain: SecretHolder): number | undefined {
     const salts = nextSaltSource(chain, viewOf(this.store), this.current.height);
     if (salts === undefined) return undefined;
-    this.requestSave();
-    return this.commitment.prepareResalt(salts, this.store);
+    const share = this.commitment.prepareResalt(salts, this.store);
+    // Blinded entries (T-19) move to random pages, so saving at every flush would write a page for each of them.
+    // The write of the head causes flushes on an idle chain, some of which save the progress.
+    if (share < 1) this.store.write([headWrite(this.current)]);
+    else this.requestSave();
+    return share;
   }
 }
 
