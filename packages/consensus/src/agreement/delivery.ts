@@ -141,7 +141,12 @@ export class Delivery {
     this.context.open.settle(open, point);
     state.delivered = { height, digest: open.digest, blockHash: block.blockHash, horizon };
     if (open.cut.recovery !== undefined) state.epochEnd = height;
-    this.context.checkpoints.delivered(open.cut, this.context.open.engine, open.bytes);
+    this.context.checkpoints.delivered(
+      open.cut,
+      this.context.open.engine,
+      open.bytes,
+      block.transactions.length,
+    );
     this.blocks.set(height, block);
     state.out.push({ kind: "deliver", block });
     state.out.observe({

@@ -57,6 +57,8 @@ export interface Params {
   readonly snapshotEvery: number;
   /** S-8: they also sign one as soon as cuts have covered this many bytes of batches since the last. */
   readonly snapshotBytes: number;
+  /** S-8: and one height after blocks have ordered this many transactions, which a restart would order again. */
+  readonly snapshotTransactions: number;
   /** Y-1: how many recent heights a host keeps on disk for peers that are behind. It affects validity (S-8). */
   readonly retainedHeights: number;
 }
@@ -120,6 +122,7 @@ export function defaultParams(n: number): Params {
     epochHeights: 10_000,
     snapshotEvery: 1_000,
     snapshotBytes: 64 * 1024 * 1024,
+    snapshotTransactions: 20_000,
     retainedHeights: 2_000,
   };
   checkParams(params);

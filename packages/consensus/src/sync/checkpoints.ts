@@ -45,6 +45,8 @@ export class Checkpoints {
    * a height or at genesis, so all replicas have the same count although no snapshot contains it.
    */
   private coveredBytes = 0;
+  /** S-8: the transactions in the blocks of the same heights. */
+  private transactions = 0;
   /** The horizon of the last checkpoint height, or of the genesis. */
   private horizon: Nanos;
 
@@ -56,23 +58,28 @@ export class Checkpoints {
 
   /** S-8: whether the next height to deliver is a checkpoint height, if its cut covers `bytes` of batches. */
   isDue({ height, horizon, recovery }: Cut, bytes: number): boolean {
-    const { snapshotEvery, snapshotBytes, retainedHeights, idleInterval } = this.context.state.params;
+    const { snapshotEvery, snapshotBytes, snapshotTransactions, retainedHeights, idleInterval } =
+      this.context.state.params;
     if (height % snapshotEvery === 0 || this.coveredBytes + bytes >= snapshotBytes) return true;
+    if (recovery !== undefined) return false;
+    if (this.transactions >= snapshotTransactions) return true;
     // A host that has restarted can serve no earlier state than its latest, and a quiet chain needs hours to
     // reach the next multiple. No replica needs a snapshot while every host still has all blocks.
-    return height > retainedHeights && recovery === undefined && horizon - this.horizon >= idleInterval;
+    return height > retainedHeights && horizon - this.horizon >= idleInterval;
   }
 
   /** Captures the order state at a checkpoint height. `bytes` is the size of the batches that the cut covers. */
-  delivered(cut: Cut, order: OrderEngine, bytes: number): void {
+  delivered(cut: Cut, order: OrderEngine, bytes: number, transactions: number): void {
     const { state, lanes } = this.context;
     const { height, digest, blockHash } = state.delivered;
     this.maker.prepare(order.completeChunks);
     if (!this.isDue(cut, bytes)) {
       this.coveredBytes += bytes;
+      this.transactions += transactions;
       return;
     }
     this.coveredBytes = 0;
+    this.transactions = 0;
     this.horizon = cut.horizon;
     const isDead = (key: ValidatorKey): boolean => lanes.get(key)?.dead === true;
     const orderState = order.exportState({ epoch: state.committee.epoch, digest, blockHash, isDead });

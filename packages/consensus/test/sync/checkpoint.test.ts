@@ -47,6 +47,28 @@ describe("restart from a checkpoint", () => {
     expect(retained.length).toBeLessThan(before / 2);
   });
 
+  test("S-8 a restart orders fewer than snapshotTransactions again, besides its last block, and keeps the checkpoint heights", () => {
+    const snapshotTransactions = 6;
+    const cluster = new SmallCluster(4, { params: { snapshotTransactions } });
+    const [node, other] = [cluster.at(1), cluster.at(0)];
+    const replayed: number[] = [];
+    for (let round = 0; round < 12; round++) {
+      for (const name of ["a", "b"]) cluster.submit(cluster.now + MS, `${name} ${round}`, 0);
+      cluster.run(cluster.now + 300n * MS);
+      cluster.restart(node);
+      cluster.run(cluster.now + 100n * MS);
+      replayed.push([...node.blocks.values()].slice(0, -1).flatMap((it) => it.transactions).length);
+    }
+    expect(orderOf(other).length).toBe(24);
+    expect(Math.max(...replayed)).toBeGreaterThan(0);
+    expect(Math.max(...replayed)).toBeLessThan(snapshotTransactions);
+    const checkpoints = [...other.blocks.values()].filter((it) => it.isCheckpoint).map((it) => it.height);
+    expect(checkpoints.length).toBe(3);
+    expect(
+      node.records.flatMap((it) => (it.kind === "checkpoint" ? it.checkpoint.finality.height : [])),
+    ).toEqual(checkpoints);
+  });
+
   // Validator 0 is the leader, which writes every kind of record.
   test.each(sampleSize({ quick: [0], full: [0, 1] }))(
     "P-7, S-3 validator %i recovers the same chain without equivocating after a crash between any two records",

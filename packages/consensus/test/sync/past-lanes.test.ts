@@ -40,7 +40,7 @@ test("Y-1, E-1 a snapshot retains the last 4,096 former lanes, and a restart res
   // An empty lane is omitted, because unknown lanes start empty anyway.
   lanes.admit(keyOf(-1), { seq: core.Seq.of(0), digest, key: "", head: genesis.time });
   state.delivered = { ...state.delivered, height: core.Height.of(1) };
-  checkpoints.delivered({ ...state.delivered, parent: digest, tips: [] }, engine, 0);
+  checkpoints.delivered({ ...state.delivered, parent: digest, tips: [] }, engine, 0, 0);
   checkpoints.executed(1);
   const finality = { ...world.finality(1), height: core.Height.of(1) };
   const [finalSnapshot] = checkpoints.markFinal(1, finality);
