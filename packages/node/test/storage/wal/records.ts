@@ -77,7 +77,14 @@ export function checkpointWith(
     lanes: [{ key: KEY, tip: { seq: Seq.of(0), digest }, head: Nanos.of(0n), dead: false, live: [] }],
     remembered,
   };
-  const memory = { order, validators: [KEY], epochEnd: Height.of(number), joiners: [], past: [] };
+  const memory = {
+    order,
+    validators: [KEY],
+    epochEnd: Height.of(number),
+    joiners: [],
+    past: [],
+    setHistory: undefined,
+  };
   const finality = {
     ...names,
     stateRoot: digest,
