@@ -5,10 +5,15 @@
  * N-700: a request leases the pin and the later blocks. A lease belongs to the checkpoint and not to a peer, so
  * there are no slots that a hostile peer could occupy. The oldest lease alone determines the disk space.
  */
-import { Height, isRejection } from "@touchmark/core";
+import { Height, isRejection, must } from "@touchmark/core";
 import { type SecretHolder, Snapshot } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
-import { LEASE_AGE_MAX_MS, type SnapshotRequest, type SnapshotResponse } from "../sync/snapshot-protocol.ts";
+import {
+  LEASE_AGE_MAX_MS,
+  LISTS_BYTES_MAX,
+  type SnapshotRequest,
+  type SnapshotResponse,
+} from "../sync/snapshot-protocol.ts";
 import type { ChainStore } from "./chain-store.ts";
 
 /** Y-1: consensus offers peers its latest two checkpoints, and each needs its snapshot. */
@@ -60,7 +65,7 @@ export class SnapshotServer {
 
   serve(request: SnapshotRequest): SnapshotResponse {
     const { height } = request;
-    const { firstLanes = Height.max, height: latest, path } = this.store;
+    const { firstLanes = Height.max, height: latest } = this.store;
     const checkpoint = this.checkpoints.findLast((it) => it.height <= height);
     const until = performance.now() + LEASE_MS;
     if (checkpoint !== undefined) checkpoint.blocksLeasedUntil = until;
@@ -72,9 +77,22 @@ export class SnapshotServer {
     checkpoint.stateLeasedUntil = until;
     if (request.kind === "lease") return { kind: "leased", latest };
     const { snapshot } = checkpoint;
-    const bytes = request.kind === "chunk" ? snapshot.chunk(request.at) : snapshot.list(request.of);
-    if (isRejection(bytes)) throw new NodeError("STORE_CORRUPT", { at: path, detail: `${bytes}` });
-    return bytes === undefined ? { kind: "unknown" } : { kind: "chunk", bytes };
+    if (request.kind === "lists") return this.serveLists(snapshot, request.of);
+    return { kind: "chunk", bytes: snapshot.chunk(request.at) };
+  }
+
+  private serveLists(snapshot: Snapshot, heights: readonly Height[]): SnapshotResponse {
+    const lists: Uint8Array[] = [];
+    let bytes = 0;
+    for (const height of heights) {
+      const list = snapshot.list(height);
+      if (isRejection(list)) throw new NodeError("STORE_CORRUPT", { at: this.store.path, detail: `${list}` });
+      if (list === undefined) return { kind: "unknown" };
+      bytes += list.length;
+      if (lists.length > 0 && bytes > LISTS_BYTES_MAX) break;
+      lists.push(list);
+    }
+    return { kind: "lists", first: must(lists[0], "the first list"), others: lists.slice(1) };
   }
 
   private endLeases(now: number, spareBytes: number): void {

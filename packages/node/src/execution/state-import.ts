@@ -19,16 +19,11 @@ import { WriteBuffer } from "../storage/write-buffer.ts";
 import { localDisk } from "../storage/disk.ts";
 import { LevelStore, requireState } from "../storage/level-store.ts";
 import { PageFiles } from "../storage/page-files.ts";
-import type { ImportChunk, ImportNeeds } from "../sync/snapshot-protocol.ts";
+import { type ImportChunk, type ImportNeeds, LISTS_PER_REQUEST_MAX } from "../sync/snapshot-protocol.ts";
 import { consensusFieldsOf } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
 import { requireSupportedVersion, upgradeRequired } from "./supported-version.ts";
 import { recordWrite, tables } from "./tables.ts";
-
-/**
- * A snapshot includes one list of transactions per recent height. At most this many are requested at once.
- */
-const LISTS_MAX = 32;
 
 /** Chunks arrive in the order of the tree, so few pages are needed twice. */
 const TREE_CACHE_BYTES = 8 * 1024 * 1024;
@@ -84,7 +79,7 @@ export class StateImport {
   }
 
   get needs(): ImportNeeds {
-    return { chunk: this.chunks.nextChunk, lists: this.chunks.nextLists(LISTS_MAX) };
+    return { chunk: this.chunks.nextChunk, lists: this.chunks.nextLists(LISTS_PER_REQUEST_MAX) };
   }
 
   get isComplete(): boolean {

@@ -9,6 +9,7 @@ import {
   type ImportChunk,
   type ImportNeeds,
   type SnapshotRequest,
+  type SnapshotResponse,
   snapshotRequest,
 } from "./snapshot-protocol.ts";
 import { type SyncNetwork, type SyncPeer, SyncPeers, TICK_MS } from "./sync-peers.ts";
@@ -31,7 +32,7 @@ export type ChunkImporter = (chunk: ImportChunk) => Promise<{
 
 interface Received {
   readonly from: SyncPeer;
-  readonly bytes: Uint8Array;
+  readonly parts: readonly ImportChunk[];
   /** The depth in the tree that a chunk claims, which determines where it ends. */
   readonly depth: number;
 }
@@ -40,6 +41,17 @@ interface Transfer {
   readonly request: SnapshotRequest;
   readonly result: PromiseWithResolvers<Received | undefined>;
   depth?: number;
+}
+
+/** Empty unless the response has the kind of data that was requested. */
+function partsOf(request: SnapshotRequest, response: SnapshotResponse | undefined): readonly ImportChunk[] {
+  if (request.kind === "chunk" && response?.kind === "chunk") return [response];
+  if (request.kind !== "lists" || response?.kind !== "lists") return [];
+  const lists = [response.first, ...response.others];
+  return request.of.flatMap((of, i): readonly ImportChunk[] => {
+    const bytes = lists[i];
+    return bytes === undefined ? [] : [{ kind: "list", of, bytes }];
+  });
 }
 
 export class SnapshotDownload {
@@ -70,18 +82,21 @@ export class SnapshotDownload {
     while (needs !== undefined && !this.isStopped) {
       this.recordProgress(needs);
       this.prefetch(needs);
-      const [name, { request, result }] = must([...this.transfers][0], "the next part of the snapshot");
+      const [name, { result }] = must([...this.transfers][0], "the next part of the snapshot");
       const received = await result.promise;
       if (received === undefined || this.isStopped) break;
       this.transfers.delete(name);
-      const { from, bytes, depth } = received;
-      const outcome = await importChunk(
-        request.kind === "list" ? { kind: "list", of: request.of, bytes } : { kind: "chunk", bytes },
-      );
-      if (outcome.rejection !== undefined) this.peers.exclude(from, outcome.rejection);
-      else if (request.kind === "list") this.peers.progressed();
-      else this.depths = [...this.depths, depth].slice(-DEPTHS_KEPT);
-      needs = outcome.needs;
+      const { from, parts, depth } = received;
+      for (const part of parts) {
+        const outcome = await importChunk(part);
+        needs = outcome.needs;
+        if (outcome.rejection !== undefined) {
+          this.peers.exclude(from, outcome.rejection);
+          break;
+        }
+        if (part.kind === "list") this.peers.progressed();
+        else this.depths = [...this.depths, depth].slice(-DEPTHS_KEPT);
+      }
     }
     this.stop();
     return needs === undefined;
@@ -119,7 +134,7 @@ export class SnapshotDownload {
       if (!earlier.has(name)) transfer.result.resolve(this.fetch(name, transfer));
       return transfer;
     };
-    for (const of of lists.slice(0, PREFETCH)) want({ kind: "list", height, of });
+    if (lists.length > 0) want({ kind: "lists", height, of: lists });
     // Gaps do not count towards the limit at first, so that they do not displace downloads that have started.
     for (let at = chunk, count = 0; at !== undefined && count < PREFETCH; ) {
       const { depth = this.expectedDepth } = want({ kind: "chunk", height, at });
@@ -153,11 +168,13 @@ export class SnapshotDownload {
     from.pending++;
     const response = await this.peers.request(from, request);
     from.pending--;
-    const bytes = response?.kind === "chunk" ? response.bytes : undefined;
-    const chunk = request.kind === "chunk" ? bytes && decode(snapshotChunk, bytes) : undefined;
+    const parts = partsOf(request, response);
+    const [first] = parts;
+    const chunk = first?.kind === "chunk" ? decode(snapshotChunk, first.bytes) : undefined;
     const depth = chunk === undefined || isRejection(chunk) ? this.expectedDepth : chunk.proof.depth;
-    // Late responses and tiny chunks both raise the cost. A few good responses do not make up for a bad one.
-    from.cost = Math.max(from.cost / 2, (this.network.now() - startedAt + 1) * 2 ** depth);
-    return bytes && { from, bytes, depth };
+    const shortfall = request.kind === "lists" ? request.of.length / Math.max(1, parts.length) : 1;
+    // Late responses and small ones both raise the cost. A few good responses do not make up for a bad one.
+    from.cost = Math.max(from.cost / 2, (this.network.now() - startedAt + 1) * 2 ** depth * shortfall);
+    return first && { from, parts, depth };
   }
 }

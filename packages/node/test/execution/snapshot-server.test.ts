@@ -8,7 +8,7 @@ import { laneHeaderOf } from "../../src/execution/lane-history.ts";
 import { LEASE_MS, SnapshotServer } from "../../src/execution/snapshot-server.ts";
 import { installImport, StateImport } from "../../src/execution/state-import.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
-import { LEASE_AGE_MAX_MS } from "../../src/sync/snapshot-protocol.ts";
+import { LEASE_AGE_MAX_MS, LISTS_BYTES_MAX } from "../../src/sync/snapshot-protocol.ts";
 import { archivedOf, finalityOf, genesisOf, history } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
@@ -79,6 +79,19 @@ test("N-700 overlapping leases together hold at most half of the spare disk spac
     held.push(latest - server.firstNeeded);
   }
   expect(held).toEqual([0, 1, 2, 3, 0, 1, 2, 3, 0, 1, 2]);
+});
+
+test("N-46 a response has the requested lists that fit in its size limit, and at least one", async () => {
+  const { server } = await createServer();
+  const list = vi.spyOn(Snapshot.prototype, "list");
+  onTestFinished(() => list.mockRestore());
+  const height = Height.of(1);
+  const counts = [0.1, 0.4, 2].map((share) => {
+    list.mockReturnValue(new Uint8Array(Math.floor(share * LISTS_BYTES_MAX)));
+    const response = server.serve({ kind: "lists", height, of: [height, height, height] });
+    return response.kind === "lists" && 1 + response.others.length;
+  });
+  expect(counts).toEqual([3, 2, 1]);
 });
 
 test("N-46 a node that restarts at a checkpoint serves its state", async () => {

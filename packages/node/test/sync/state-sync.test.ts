@@ -6,6 +6,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { decodeTrusted } from "../../src/runtime/worker-rpc.ts";
 import { SnapshotDownload } from "../../src/sync/snapshot-download.ts";
 import {
+  LISTS_PER_REQUEST_MAX,
   type SnapshotRequest,
   type SnapshotResponse,
   snapshotRequest,
@@ -120,6 +121,33 @@ test.each<[string, Responder]>([
   const { isComplete, asked } = await download([honest, hostile]);
   expect(isComplete).toBe(true);
   expect(asked.filter((it) => it === 1).length).toBeLessThan(10);
+});
+
+test("N-47 many lists share a request, although one peer sends a single list and another an invalid one", async () => {
+  const missing = Array.from({ length: 200 }, (_, i) => Height.of(i + 1));
+  let requests = 0;
+  const sending =
+    (alter: (heights: readonly number[]) => readonly number[]): Responder =>
+    (request) => {
+      if (request.kind !== "lists") return honest(request);
+      requests++;
+      const [first, ...others] = alter(request.of).map((it) => Uint8Array.of(it));
+      return { kind: "lists", first: must(first, "a list"), others };
+    };
+  const { network, rejected } = networkOf([
+    sending((it) => it.slice(0, 1)),
+    sending((it) => it.with(3, 0)),
+    sending((it) => it),
+  ]);
+  const needs = () =>
+    missing.length === 0 ? undefined : { chunk: undefined, lists: missing.slice(0, LISTS_PER_REQUEST_MAX) };
+  const done = new SnapshotDownload(LATEST, network).run(needs(), (part) => {
+    const isValid = part.kind === "list" && part.of === missing[0] && part.bytes[0] === part.of;
+    if (isValid) missing.shift();
+    return Promise.resolve({ rejection: isValid ? undefined : "LIST_DIGEST", needs: needs() });
+  });
+  await vi.runAllTimersAsync();
+  expect([await done, rejected, requests]).toEqual([true, [1], 6]);
 });
 
 test("N-47 a peer that is behind, busy or unreachable is asked again", async () => {

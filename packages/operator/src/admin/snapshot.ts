@@ -101,6 +101,7 @@ export async function exportSnapshot(
     const fetchChunk = async (request: SnapshotRequest): Promise<Uint8Array> => {
       const response = await serve(request);
       if (response.kind === "chunk") return response.bytes;
+      if (response.kind === "lists") return response.first;
       throw invalidSnapshot(
         to,
         `the state at height ${height} is no longer available; retry after the next checkpoint`,
@@ -109,7 +110,7 @@ export async function exportSnapshot(
     const state = {
       head: { height, root: toStateRoot(stateRoot) },
       chunk: (at: Uint8Array) => fetchChunk({ kind: "chunk", height, at }),
-      list: (of: Height) => fetchChunk({ kind: "list", height, of }),
+      list: (of: Height) => fetchChunk({ kind: "lists", height, of: [of] }),
     };
     const changes = (await setChangesOf(reader, to)).filter(({ finality }) => finality.height < height);
     await writeSnapshotFile(start, to, { checkpoint, changes, state });
