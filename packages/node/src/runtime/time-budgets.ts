@@ -7,7 +7,7 @@ const BURST_MS = 2_000;
 /** Reads that mostly wait, as on a slow disk, can occupy the thread for at most twice `THREAD_SHARE`. */
 const WALL_TIME_WEIGHT = 0.5;
 /** T-18: the share of the thread's time in which the tree of the next secret is built. */
-const ROTATION_SHARE = 1 / 3;
+const ROTATION_SHARE = 0.5;
 /** A block runs between any two steps, so a short wait within a step delays it only that long. */
 const FREE_WAIT_MS = 50;
 const MICROSECONDS_PER_MS = 1_000;

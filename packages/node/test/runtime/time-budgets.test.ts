@@ -32,6 +32,6 @@ test.each([
 );
 
 test("T-18 a short wait counts towards the pause after a step, and a long wait lengthens the pause", () => {
-  const pauses = [10, 25, 50, 1_000].map((wallMs) => Math.round(rotationRestMs({ cpuMs: 10, wallMs })));
-  expect(pauses).toEqual([20, 5, 0, 1_850]);
+  const pauses = [10, 15, 50, 1_000].map((wallMs) => Math.round(rotationRestMs({ cpuMs: 10, wallMs })));
+  expect(pauses).toEqual([10, 5, 0, 900]);
 });
