@@ -75,3 +75,16 @@ test.each(range(sampleSize({ quick: 1, full: 50 })))(
     expect(runSeed(seed, options).violations).toEqual([]);
   },
 );
+
+test.each(range(sampleSize({ quick: 1, full: 50 })))(
+  "S-8 seed %i stays safe and live with a checkpoint after every few transactions",
+  (seed) => {
+    const options = {
+      protocol: touchmark,
+      adversaries,
+      validators: 4,
+      settings: "set snapshotTransactions 3",
+    };
+    expect(runSeed(seed, options).violations).toEqual([]);
+  },
+);
