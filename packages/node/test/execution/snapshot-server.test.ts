@@ -7,7 +7,8 @@ import { ChainReader } from "../../src/execution/chain-reader.ts";
 import { laneHeaderOf } from "../../src/execution/lane-history.ts";
 import { LEASE_MS, SnapshotServer } from "../../src/execution/snapshot-server.ts";
 import { installImport, StateImport } from "../../src/execution/state-import.ts";
-import { LEASE_AGE_MAX_MS } from "../../src/sync/snapshot-protocol.ts";
+import { LevelStore } from "../../src/storage/level-store.ts";
+import { LEASE_AGE_MAX_MS, LISTS_BYTES_MAX } from "../../src/sync/snapshot-protocol.ts";
 import { archivedOf, finalityOf, genesisOf, history } from "./test-chain.ts";
 import { temporaryDirectory } from "./threads.ts";
 
@@ -80,6 +81,19 @@ test("N-700 overlapping leases together hold at most half of the spare disk spac
   expect(held).toEqual([0, 1, 2, 3, 0, 1, 2, 3, 0, 1, 2]);
 });
 
+test("N-46 a response has the requested lists that fit in its size limit, and at least one", async () => {
+  const { server } = await createServer();
+  const list = vi.spyOn(Snapshot.prototype, "list");
+  onTestFinished(() => list.mockRestore());
+  const height = Height.of(1);
+  const counts = [0.1, 0.4, 2].map((share) => {
+    list.mockReturnValue(new Uint8Array(Math.floor(share * LISTS_BYTES_MAX)));
+    const response = server.serve({ kind: "lists", height, of: [height, height, height] });
+    return response.kind === "lists" && 1 + response.others.length;
+  });
+  expect(counts).toEqual([3, 2, 1]);
+});
+
 test("N-46 a node that restarts at a checkpoint serves its state", async () => {
   const before = await open();
   executeTo(before, 2);
@@ -115,6 +129,21 @@ test("T-11 T-12 an import from a pin survives a restart after every part, and ne
   const target = await open(path, () => expect.unreachable("the entries were scanned"));
   executeTo(target, 12);
   expect(target.store.state.head).toEqual(store.state.head);
+});
+
+test("T-12 an import writes many chunks in one batch, and syncs their pages first", async () => {
+  const { start, store } = await open();
+  const snapshot = new Snapshot(start.chain, store.state.pin(), { leaves: 1, bytes: 100_000 });
+  const path = join(temporaryDirectory(), "chain");
+  const state = await StateImport.begin(path, start, finalityOf(blockAt(1), snapshot.head.root));
+  onTestFinished(() => state.close());
+  const write = vi.spyOn(LevelStore.prototype, "startWrite");
+  onTestFinished(() => write.mockRestore());
+  for (let i = 0; i < 20; i++)
+    state.accept({ kind: "chunk", bytes: snapshot.chunk(must(state.needs.chunk, "the next chunk")) });
+  expect(write.mock.calls).toEqual([
+    [expect.anything(), expect.arrayContaining([expect.stringMatching(/pages$/)])],
+  ]);
 });
 
 test("N-702 a body that is in no block is served until the lanes of its height are pruned", async () => {

@@ -136,7 +136,7 @@ export interface OpenOptions {
 export interface PinnedState {
   readonly head: StateHead;
   readonly reader: Pick<Reader, "get">;
-  /** Each access opens the tree again, so that a pin keeps no pages in memory. */
+  /** Only the pin that was read last keeps its tree in memory, because peers can lease thousands. */
   readonly commitment: TreeCommitment;
   release(): void;
 }
@@ -163,6 +163,7 @@ export class StateStore {
   private readonly flushed: (() => void)[] = [];
   /** Undefined if the next flush must save the tree. */
   private lastSave: TreeSave | undefined;
+  private openPin: { readonly saved: SavedCommitment; readonly commitment: TreeCommitment } | undefined;
 
   private constructor(store: SnapshotStore, commitment: TreeCommitment, head: StateHead, paging?: Paging) {
     this.store = store;
@@ -308,15 +309,21 @@ export class StateStore {
     const release = () => {
       reader.release();
       releasePages();
+      if (this.openPin?.saved === saved) this.openPin = undefined;
+    };
+    const open = (): TreeCommitment => {
+      if (this.openPin?.saved === saved) return this.openPin.commitment;
+      const commitment = TreeCommitment.open(keying, { pages, cacheBytes: PINNED_CACHE_BYTES }, saved);
+      if (commitment === undefined) throw pages.damaged("page", "the root page is damaged");
+      this.openPin = { saved, commitment };
+      return commitment;
     };
     return {
       head,
       reader,
       release,
       get commitment() {
-        const commitment = TreeCommitment.open(keying, { pages, cacheBytes: PINNED_CACHE_BYTES }, saved);
-        if (commitment === undefined) throw pages.damaged("page", "the root page is damaged");
-        return commitment;
+        return open();
       },
     };
   }
@@ -328,8 +335,12 @@ export class StateStore {
   prepareRotation(chain: SecretHolder): number | undefined {
     const salts = nextSaltSource(chain, viewOf(this.store), this.current.height);
     if (salts === undefined) return undefined;
-    this.requestSave();
-    return this.commitment.prepareResalt(salts, this.store);
+    const share = this.commitment.prepareResalt(salts, this.store);
+    // Blinded entries (T-19) move to random pages, so saving at every flush would write a page for each of them.
+    // The write of the head causes flushes on an idle chain, some of which save the progress.
+    if (share < 1) this.store.write([headWrite(this.current)]);
+    else this.requestSave();
+    return share;
   }
 }
 
