@@ -5,7 +5,7 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, sep } from "node:path";
 import { pathToFileURL } from "node:url";
 
 const SOURCE_DIRECTORIES = ["src", "native"];
@@ -20,26 +20,31 @@ const OTHER_INPUTS = [
 const KEEP_UNUSED_MS = 10 * 60_000;
 const USER_PREFIX = "pid-";
 
+/** `join`, which a recursive `readdirSync` also calls, would cost more than the system calls do. */
+function filesUnder(directory: string): string[] {
+  return readdirSync(directory, { withFileTypes: true }).flatMap((entry) => {
+    const path = directory + sep + entry.name;
+    return entry.isDirectory() ? filesUnder(path) : path;
+  });
+}
+
 function inputsOf(root: string): string[] {
   const packages = readdirSync(join(root, "packages")).filter((name) => name !== "web");
   const sources = packages
     .flatMap((name) => SOURCE_DIRECTORIES.map((it) => join(root, "packages", name, it)))
     .filter((directory) => existsSync(directory))
-    .flatMap((directory) => readdirSync(directory, { recursive: true, withFileTypes: true }))
-    .filter((entry) => entry.isFile())
-    .map((entry) => join(entry.parentPath, entry.name));
+    .flatMap(filesUnder);
   const manifests = packages.map((name) => join(root, "packages", name, "package.json"));
   return [...sources, ...manifests, ...OTHER_INPUTS.map((it) => join(root, it))];
 }
 
 /** Uses the change time of each file, which tools cannot set back as they can the modification time. */
 function versionOf(root: string): string {
-  const hash = createHash("sha256");
-  for (const file of inputsOf(root)) {
+  const lines = inputsOf(root).map((file) => {
     const stats = statSync(file, { throwIfNoEntry: false });
-    hash.update(`${file} ${stats?.size} ${stats?.ctimeMs}\n`);
-  }
-  return hash.digest("hex").slice(0, 16);
+    return `${file} ${stats?.size} ${stats?.ctimeMs}`;
+  });
+  return createHash("sha256").update(lines.join("\n")).digest("hex").slice(0, 16);
 }
 
 function isRunning(pid: number): boolean {

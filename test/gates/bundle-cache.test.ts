@@ -15,7 +15,7 @@ import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
 
-const SOURCE = "packages/node/src/main.ts";
+const SOURCE = "packages/node/src/app/main.ts";
 /** If the file `rival` names a directory, another build finishes there first. */
 const BUNDLER = `
   const { cpSync, existsSync, readFileSync, writeFileSync } = require("node:fs");
