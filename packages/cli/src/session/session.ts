@@ -59,6 +59,15 @@ const NODES_MAX = 32;
 const DEFAULT_TIMEOUT = "30s";
 const TIMEOUT_MAX = HOUR;
 
+let lastVerified: { readonly text: string; readonly point: TrustPoint } | undefined;
+
+/** A genesis has a signature for each participant, so consecutive sessions of one process share the result. */
+function trustPointOf(genesis: unknown): TrustPoint {
+  const text = JSON.stringify(genesis);
+  if (lastVerified?.text !== text) lastVerified = { text, point: trustGenesis(genesis, NATIVE_CRYPTO) };
+  return lastVerified.point;
+}
+
 /**
  * The settings and services of one command. Flags override environment variables, which override
  * defaults.
@@ -211,14 +220,14 @@ export class Session {
     await this.requireOwnMainChain();
     const genesis = await this.readGenesis();
     if (genesis === undefined) return undefined;
-    const point = trustGenesis(genesis, NATIVE_CRYPTO);
+    const point = trustPointOf(genesis);
     const saved = this.network?.genesis;
     // The witnesses and the anchor apply only to the saved chain.
     const isSaved =
       saved === genesis ||
       (saved !== undefined &&
         genesisFormatMismatch(saved) === undefined &&
-        trustGenesis(saved, NATIVE_CRYPTO).chainId === point.chainId);
+        trustPointOf(saved).chainId === point.chainId);
     const store = homeTrustStore(this.home, point.chainId);
     if (!isSaved) return { ...point, store };
     return { ...point, store, witnesses: this.network?.witnesses, readCheckpoint: () => this.readAnchor() };

@@ -103,7 +103,7 @@ const addCommand = command("network add <name>", {
   }
   const nodes = node.map((url) => new Api({ url }).url);
   const genesis = trust === undefined ? undefined : await readJson(session.io, trust);
-  const chainId = genesis === undefined ? undefined : trustGenesis(genesis).chainId;
+  const chainId = genesis === undefined ? undefined : trustGenesis(genesis, NATIVE_CRYPTO).chainId;
   session.networks.put(name, {
     nodes,
     genesis: isObject(genesis) ? genesis : undefined,
@@ -124,7 +124,9 @@ const trustCommand = command("network trust [fingerprint]", {
 
 /** A network that another version saved must not hide the others. */
 function listedChainId(genesis: unknown): string {
-  return genesisFormatMismatch(genesis) === undefined ? trustGenesis(genesis).chainId : "unsupported format";
+  return genesisFormatMismatch(genesis) === undefined
+    ? trustGenesis(genesis, NATIVE_CRYPTO).chainId
+    : "unsupported format";
 }
 
 const listCommand = command("network list", {

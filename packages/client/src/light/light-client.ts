@@ -5,7 +5,6 @@ import {
   type Digest,
   decode,
   Epoch,
-  encode,
   equalBytes,
   fromJson,
   type Hasher,
@@ -18,7 +17,7 @@ import {
 } from "@touchmark/core";
 import {
   genesisSchema,
-  initialStateOf,
+  verifyGenesis,
   type Keyspace,
   type LedgerHead,
   ledgerHead,
@@ -73,7 +72,7 @@ export function trustGenesis(json: unknown, crypto: LightCrypto = PORTABLE_CRYPT
   requireGenesisFormat(json);
   const genesis = fromJson(genesisSchema, json);
   if (isRejection(genesis)) throw new ClientError("GENESIS_INVALID", "genesis", `${genesis}`);
-  const start = initialStateOf({ isRegistrableKey, ...crypto }, encode(genesisSchema, genesis));
+  const start = verifyGenesis({ isRegistrableKey, ...crypto }, genesis);
   if (isRejection(start)) throw new ClientError("GENESIS_INVALID", "genesis", `${start}`);
   const { chainId, validators, time: confirmedAt, trustPeriod: period } = start;
   const expiry = { confirmedAt, period };

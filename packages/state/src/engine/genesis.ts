@@ -204,8 +204,8 @@ export function chainIdOf(name: string, digest: Digest): string {
   return `${name}-${bytesToHex(copyBytes(digest, 0, 8))}`;
 }
 
-/** The state at height 0. */
-export interface InitialState extends Pick<GenesisBody, "name" | "secretDigest" | "channel"> {
+/** The identity and the first validators of a chain. */
+export interface VerifiedGenesis extends Pick<GenesisBody, "name" | "secretDigest" | "channel"> {
   readonly chainId: string;
   readonly digest: Digest;
   readonly time: Nanos;
@@ -213,6 +213,10 @@ export interface InitialState extends Pick<GenesisBody, "name" | "secretDigest" 
   readonly isPrivate: boolean;
   /** In ascending key order. */
   readonly validators: readonly Uint8Array[];
+}
+
+/** The state at height 0. */
+export interface InitialState extends VerifiedGenesis {
   readonly writes: readonly Write[];
 }
 
@@ -222,13 +226,20 @@ type GenesisPorts = Omit<Chain, "chainId" | "secret" | "certificates">;
 export function initialStateOf(ports: GenesisPorts, bytes: Uint8Array): Result<InitialState, GenesisCode> {
   const genesis = decode(genesisSchema, bytes);
   if (isRejection(genesis)) return reject("GENESIS_MALFORMED", { code: genesis.code });
+  const verified = verifyGenesis(ports, genesis);
+  if (isRejection(verified)) return verified;
+  const overlay = new Overlay(new MemoryStore());
+  writeState(ports, genesis.body, verified.digest, overlay);
+  overlay.commit();
+  return { ...verified, writes: overlay.takeChanges() };
+}
+
+/** Validates a genesis without building its state, which a light client does not need. */
+export function verifyGenesis(ports: GenesisPorts, genesis: Genesis): Result<VerifiedGenesis, GenesisCode> {
   const code = validateGenesis(ports, genesis);
   if (code !== undefined) return reject(code);
   const { body } = genesis;
   const digest = genesisDigest(ports, body);
-  const overlay = new Overlay(new MemoryStore());
-  writeState(ports, body, digest, overlay);
-  overlay.commit();
   return {
     chainId: chainIdOf(body.name, digest),
     name: body.name,
@@ -239,7 +250,6 @@ export function initialStateOf(ports: GenesisPorts, bytes: Uint8Array): Result<I
     trustPeriod: trustPeriodOf(body),
     isPrivate: isPrivateChain(body),
     validators: body.validators.map((it) => it.key).sort(compareBytes),
-    writes: overlay.takeChanges(),
   };
 }
 
