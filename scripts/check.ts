@@ -1,4 +1,5 @@
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { join } from "node:path";
 
 const HELP = `Usage: pnpm check
@@ -31,26 +32,31 @@ const GATES: readonly Gate[] = [
 /** The compiler is a Go program. These settings trade memory for fewer garbage collections. */
 const ENV = { GOGC: "400", GOMEMLIMIT: "4GiB", ...process.env };
 
-function passes({ name, command, args }: Gate): boolean {
-  console.log(`=== ${name}`);
+/** Prints the tool's output when it ends, because the tools run at the same time. */
+async function passes({ name, command, args }: Gate): Promise<boolean> {
   const startedAt = performance.now();
-  // Send each tool's stderr to stdout, so that all findings appear in one stream.
-  const run = spawnSync(command, args, { cwd: ROOT, env: ENV, stdio: ["ignore", 1, 1] });
-  if (run.error !== undefined) throw run.error;
+  const child = spawn(command, args, { cwd: ROOT, env: ENV, stdio: ["ignore", "pipe", "pipe"] });
+  const output: Buffer[] = [];
+  for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk: Buffer) => output.push(chunk));
+  await once(child, "close");
+  const hasPassed = child.exitCode === 0;
   const seconds = (performance.now() - startedAt) / 1_000;
-  console.log(`=== ${name}: ${run.status === 0 ? "ok" : "FAILED"}, ${seconds.toFixed(1)} s\n`);
-  return run.status === 0;
+  process.stdout.write(Buffer.concat(output));
+  console.log(`=== ${name}: ${hasPassed ? "ok" : "FAILED"}, ${seconds.toFixed(1)} s\n`);
+  return hasPassed;
 }
 
-function main(args: readonly string[]): number {
+async function main(args: readonly string[]): Promise<number> {
   if (args.includes("--help")) {
     console.log(HELP);
     return 0;
   }
-  const failed = GATES.filter((gate) => !passes(gate)).map((gate) => gate.name);
+  // Most of the tools use only one core.
+  const results = await Promise.all(GATES.map(passes));
+  const failed = GATES.filter((_, index) => !results[index]).map((gate) => gate.name);
   const failures = failed.length === 0 ? "" : `: ${failed.join(", ")}`;
   console.log(`check: ${GATES.length - failed.length} gates ok, ${failed.length} failed${failures}`);
   return failed.length === 0 ? 0 : 1;
 }
 
-process.exitCode = main(process.argv.slice(2));
+process.exitCode = await main(process.argv.slice(2));
