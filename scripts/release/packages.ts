@@ -1,5 +1,14 @@
 /** Builds the npm packages. */
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  cpSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { bundle, NATIVE_PACKAGES } from "../bundle.ts";
 import { bundleClient } from "../bundle-client.ts";
@@ -44,19 +53,35 @@ function withEmittedNames(text: string): string {
     .replaceAll(/((?:from|import\()\s*"\.{1,2}\/[\w./-]+)\.ts"/g, '$1.js"');
 }
 
+/** Where `tsc -b` has written the declarations of this part of a package. It does not build test helpers. */
+function declarationsOf(name: Package, part: string): string | undefined {
+  return part === "test" ? undefined : join(ROOT, ".tsbuild", part === "src" ? name : `${name}-${part}`);
+}
+
+/** Follows the emitted files, because `tsc -b` keeps the declarations of deleted sources. */
+function copyDeclarations(from: string, to: string): void {
+  for (const file of globSync("**/*.js", { cwd: to }).map((it) => it.replace(/\.js$/, ".d.ts")))
+    copyFileSync(join(from, file), join(to, file));
+}
+
 async function emit(name: Package, part: string): Promise<void> {
   const [from, to] = [join(ROOT, "packages", name), join(PACKAGES_DIRECTORY, name)];
+  const declarations = declarationsOf(name, part);
   const flags = [
     "--composite",
     "false",
     "--emitDeclarationOnly",
     "false",
+    // Writing the declarations again would infer every exported type again.
+    "--declaration",
+    `${declarations === undefined}`,
     "--rewriteRelativeImportExtensions",
     // `pnpm check` checks the types.
     "--noCheck",
   ];
   const paths = ["-p", join(from, part), "--rootDir", from, "--outDir", to];
   await run(TSC, [...paths, ...flags]);
+  if (declarations !== undefined) copyDeclarations(declarations, join(to, part));
   for (const entry of readdirSync(to, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile() || !/\.(?:js|d\.ts)$/.test(entry.name)) continue;
     const file = join(entry.parentPath, entry.name);
