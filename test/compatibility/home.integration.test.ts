@@ -19,7 +19,7 @@ test.each(recordedReleases())(
     const genesis = join(path("home"), "config/genesis.json");
     const user = new TestUser(inject("runDirectory"));
     const interrupt = new AbortController();
-    const env = { TOUCHMARK_PASSPHRASE: "a test passphrase", TOUCHMARK_NODE: undefined };
+    const env = { TOUCHMARK_PASSPHRASE: "insecure test passphrase", TOUCHMARK_NODE: undefined };
     const touchmark = async (...args: readonly string[]): Promise<string> => {
       const options = { env, hasRealNodes: true, interrupted: interrupt.signal };
       const { code, out, err } = await user.runIn(options, ...args);

@@ -40,6 +40,17 @@ function linesOf(json: unknown, path: string): readonly string[] {
   return Object.entries(json).flatMap(([name, it]) => linesOf(it, `${path}.${name}`));
 }
 
+/** Most answers are errors, and their stack traces are slow to capture. */
+async function withoutStackTraces<T>(work: () => Promise<T>): Promise<T> {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  try {
+    return await work();
+  } finally {
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+}
+
 export interface Comparison {
   /** The lines that one world has more often than the other. */
   readonly differences: readonly string[];
@@ -52,7 +63,7 @@ export async function compare(worlds: readonly World[], reader: Reader, only = /
   const known = new Set<string>();
   const transcripts: ReadonlyMap<string, string>[] = [];
   for (const world of worlds) {
-    const { answers, ids } = await new Outsider(world, reader).explore(only);
+    const { answers, ids } = await withoutStackTraces(() => new Outsider(world, reader).explore(only));
     const aliases = new Map(
       [...world.aliases].flatMap(([id, name]) => [
         [id, name],

@@ -39,8 +39,6 @@ test.each([
 ] as const)(
   "N-870 a %s gets the same answers in both worlds, and no id beyond its labels",
   async (reader, ids) => {
-    // Most answers are errors, and their stack traces are slow to capture.
-    plant(Error, "stackTraceLimit", 0);
     const { differences, known } = await compare(worlds, reader);
     expect.soft(differences).toEqual([]);
     const isConfidential = (name: string) =>

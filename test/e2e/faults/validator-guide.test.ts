@@ -32,9 +32,9 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   each: FOUNDERS,
   voters: ["acme", "bolt", "dome"],
 };
-/** Each use of a passphrase takes a second of CPU time, so only this organisation encrypts its keys. */
+/** Each use of a passphrase runs scrypt, so only this organisation encrypts its keys. */
 const ENCRYPTING = "dome";
-const PASSPHRASE = "the passphrase of dome";
+const PASSPHRASE = "insecure test passphrase of dome";
 const CREATES_KEY = /(?:setup|participant) request|(?:machine|session) create|sign-up/g;
 const PORTS = { api: 2, server: 4, smtp: 6 };
 const PATIENTLY = { timeout: 240_000, interval: 200 };

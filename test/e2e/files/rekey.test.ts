@@ -129,7 +129,9 @@ test("F-11 a file that must keep its bytes is reported, and does not stop the ot
 });
 
 test("F-10 an owner that cannot open its replaced key gets the file keys from the custodians", async () => {
-  const withPassphrase = { env: { ...successor.env, TOUCHMARK_PASSPHRASE: "soon forgotten" } };
+  const withPassphrase = {
+    env: { ...successor.env, TOUCHMARK_PASSPHRASE: "insecure test passphrase, soon forgotten" },
+  };
   for (const command of [
     "participant rotate",
     "file rekey --all",

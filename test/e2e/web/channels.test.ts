@@ -15,7 +15,7 @@ import { Screen } from "../../../packages/web/test/forms/screen.ts";
 import { checkGeneratedForm, hasGeneratedForm } from "../../../packages/web/test/forms/variants.ts";
 import { browserDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
-import { silentIo } from "../channels/support/channel-network.ts";
+import { realNodeHost } from "../../../packages/cli/test/support/test-io.ts";
 import { checkLayout, VIEWS } from "./support/accessibility.ts";
 import { alterResponses, goTo, openBrowser, recordRequests, settled } from "./support/browser.ts";
 import { button, card, fill, press, submitForm } from "./support/controls.ts";
@@ -27,8 +27,7 @@ const TITLE = "Confidential winch";
 const SERIAL = "WINCH-1";
 
 const devnet = await browserDevnet();
-// A node rejects the TOUCHMARK_ variables of the test run.
-const supply = new DevnetChannel({ ...silentIo(devnet.home), env: {} }, devnet.actors, { size: 1 });
+const supply = new DevnetChannel(realNodeHost(), devnet.actors, { size: 1 });
 afterAll(() => supply.stop().finally(() => devnet.stop()));
 const actors = await supply.start();
 const [main, mia] = await Promise.all([devnet.actors.as("mia"), actors.as("mia")]);
