@@ -136,19 +136,16 @@ export async function findNames(
   const own = isCrowded ? await recordRanges(sql, kind, { party, limit: RANGE_ROWS_MAX }) : [];
   const [ids, ...parameters] = unionOf([...ranges, ...own]);
   const [matches, ...testParameters] = test;
+  // Not a parameter, because SQLite compiles a statement again when its limit is bound.
+  const limit = seesAll ? NAMES_MAX : CANDIDATES_MAX;
   const rows = await sql.query(
     `SELECT r.id, r.name, m.title, r.first_height, r.first_position, v.design, v.seq, v.is_available
      FROM records r
      LEFT JOIN versions v ON v.id = r.version LEFT JOIN metadata m ON m.digest = v.meta_digest
      LEFT JOIN parts p ON p.id = r.version
      WHERE r.id IN (${ids}) AND ${matches}
-     ORDER BY ${hasParty("r.id")} DESC, ${NEWEST_FIRST} LIMIT ?`,
-    [
-      ...parameters,
-      ...testParameters,
-      party === undefined ? "" : accountText(party),
-      seesAll ? NAMES_MAX : CANDIDATES_MAX,
-    ],
+     ORDER BY ${hasParty("r.id")} DESC, ${NEWEST_FIRST} LIMIT ${limit}`,
+    [...parameters, ...testParameters, party === undefined ? "" : accountText(party)],
   );
   const held = kind === "rcll" && isPrefix ? await heldNotices(sql, viewer, text) : [];
   const isVisible = (row: Row) => {
