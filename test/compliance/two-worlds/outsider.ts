@@ -92,14 +92,14 @@ export class Outsider {
   private readonly world: World;
   private readonly client: ReturnType<typeof clientOf>;
   private readonly accounts: readonly string[];
-  private readonly pieces: number;
+  private readonly tokens: readonly string[];
   /** The keys that the pieces' labels have led to. */
   private readonly pages = new Set<string>();
 
   constructor(world: World, reader: Reader) {
     const { name, labels, pieces } = READERS[reader];
-    this.pieces = pieces;
     this.world = world;
+    this.tokens = this.guessTokens(pieces);
     this.client = clientOf(name ? world.caller(name) : ANONYMOUS);
     this.accounts = [...SUSPECTS, ...(name ? [name] : [])].map((it) => world.id(it));
     for (const it of [...this.accounts, ...labels.map((label) => world.id(label))]) this.ids.add(it);
@@ -172,7 +172,7 @@ export class Outsider {
       party: this.accounts.slice(0, 1),
       status: ["LIVE", "RUNNING", "SETTLED"],
       policy: ["private"],
-      token: this.tokens(),
+      token: this.tokens,
       key: ["01".repeat(32)],
       signature: ["01".repeat(64)],
       // Every page then ends with a cursor.
@@ -190,14 +190,14 @@ export class Outsider {
     return ID_KINDS.map((it) => toBech32m(it, new Uint8Array(ID_BYTES))).filter(isValid);
   }
 
-  private tokens(): readonly string[] {
+  private guessTokens(pieces: number): readonly string[] {
     const batch = toId("lot", bytesOf(this.world.hexOf(this.world.id("boards"))));
     const { seed } = must(this.world.node.chain.view.get(pieceSeeds, batch), "the seed");
     const guessed = PIECE_GUESSES.map((position) => ({
       position,
       secret: new Uint8Array(PIECE_SECRET_BYTES),
     }));
-    const known = Array.from({ length: this.pieces }, (_, position) => ({
+    const known = Array.from({ length: pieces }, (_, position) => ({
       position,
       secret: pieceSecret(nativeHasher, seed, position),
     }));
