@@ -10,12 +10,12 @@ import { createMachine, finishJob, startJob } from "@touchmark/tasks/production"
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
+import { realNodeHost } from "../../../packages/cli/test/support/test-io.ts";
 import { answersFor } from "../../../packages/web/test/forms/answers.ts";
 import { Screen } from "../../../packages/web/test/forms/screen.ts";
 import { checkGeneratedForm, hasGeneratedForm } from "../../../packages/web/test/forms/variants.ts";
 import { browserDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
-import { realNodeHost } from "../../../packages/cli/test/support/test-io.ts";
 import { checkLayout, VIEWS } from "./support/accessibility.ts";
 import { alterResponses, goTo, openBrowser, recordRequests, settled } from "./support/browser.ts";
 import { button, card, fill, press, submitForm } from "./support/controls.ts";

@@ -17,12 +17,12 @@ import {
 } from "@touchmark/core";
 import {
   genesisSchema,
-  verifyGenesis,
   type Keyspace,
   type LedgerHead,
   ledgerHead,
   SINGLETON_KEY,
   storeKey,
+  verifyGenesis,
 } from "@touchmark/state";
 import { ApiError, ClientError } from "../errors.ts";
 import { requireGenesisFormat } from "../genesis-format.ts";
