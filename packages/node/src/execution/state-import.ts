@@ -15,10 +15,10 @@ import {
 } from "@touchmark/state";
 import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { BufferedStore } from "../storage/buffered-store.ts";
-import { WriteBuffer } from "../storage/write-buffer.ts";
 import { localDisk } from "../storage/disk.ts";
 import { LevelStore, requireState } from "../storage/level-store.ts";
 import { PageFiles } from "../storage/page-files.ts";
+import { WriteBuffer } from "../storage/write-buffer.ts";
 import { type ImportChunk, type ImportNeeds, LISTS_PER_REQUEST_MAX } from "../sync/snapshot-protocol.ts";
 import { consensusFieldsOf } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";

@@ -6,13 +6,13 @@ import {
   copyBytes,
   DIGEST_BYTES,
   type Digest,
-  toDigest,
   equalBytes,
   type Hasher,
   integer,
   isRejection,
   type Result,
   reject,
+  toDigest,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
@@ -21,14 +21,14 @@ import {
   DEPTH_MAX,
   EMPTY,
   isLeafDigest,
-  type Leaf,
   KIND_BIT,
+  type Leaf,
   NOT_KIND_BIT,
   type StateRoot,
 } from "./digest.ts";
 import { PairBatch } from "./pair-batch.ts";
-import { BYTES_PER_ROW, Nodes, ROOT_SLOT, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 import { computeRoot, lastSibling, pathFields, validatePath } from "./proof.ts";
+import { BYTES_PER_ROW, Nodes, ROOT_SLOT, WORDS_PER_DIGEST, WORDS_PER_ROW } from "./rows.ts";
 
 /**
  * T-9: a chunk is a part of a snapshot that can be verified on its own. It holds all leaves whose key hashes

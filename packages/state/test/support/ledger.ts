@@ -18,6 +18,7 @@ import {
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { type AppliedBlock, type BlockInput, Engine } from "../../src/engine/engine.ts";
 import { type GenesisBody, type InitialState, initialStateOf } from "../../src/engine/genesis.ts";
+import { raisedLimits } from "../../src/engine/limits/budgets.ts";
 import type { Chain } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
 import { recentList as recentListSchema } from "../../src/engine/recent-transactions.ts";
@@ -27,7 +28,6 @@ import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
 import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
 import { keys, participants } from "../../src/records/identity.ts";
 import type { LimitName } from "../../src/records/parameters.ts";
-import { raisedLimits } from "../../src/engine/limits/budgets.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
 import { viewOf, type Write } from "../../src/store/store.ts";
 import { referenceCertificates } from "./certificates.ts";
