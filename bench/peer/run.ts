@@ -9,7 +9,7 @@ import type { Run } from "./report.ts";
 const DELAY_MS = 20;
 const US_PER_SECOND = 1e6;
 
-export interface Network {
+interface Network {
   readonly driver: Driver;
   readonly pids: readonly number[];
   readonly prepareWithSdk?: (number: number) => Send;

@@ -42,11 +42,11 @@ test("L-56 a value and its projection are encoded once, and a restart does not c
   const [write, project] = [vi.spyOn(schema, "write"), vi.fn((it: { readonly size: number }) => it.size)];
   const space = withProjection(keyspace("records", 2, small, schema, "operator"), shown, (it) => project(it));
   const store = new MemoryStore();
-  const growthOfBlock = (overlay: Overlay, price: number) => {
-    overlay.put(space, 7, { size: 1, price });
-    const growth = overlay.growthSince(0, () => true);
-    overlay.commit();
-    store.write(overlay.takeChanges());
+  const growthOfBlock = (block: Overlay, price: number) => {
+    block.put(space, 7, { size: 1, price });
+    const growth = block.growthSince(0, () => true);
+    block.commit();
+    store.write(block.takeChanges());
     return growth;
   };
   const overlay = new Overlay(store);
