@@ -50,6 +50,8 @@ interface Bucket {
 /** The ledger's level is read again after charges of this size. It also counts receipts and new state. */
 const LEDGER_READ_INTERVAL = MINUTE;
 const EVICTION_INTERVAL = MINUTE;
+/** Up to this many buckets are kept even if they are empty, because creating one costs a database read. */
+const BUCKETS_KEPT = 16_384;
 /** An unknown sender's transaction is only written to the WAL, together with a record of this size. */
 const WAL_RECORD_BYTES = 256;
 const UNKNOWN_SENDERS = { bytesPerDay: SMALL_BUDGET_BYTES };
@@ -148,7 +150,7 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
   }
 
   private evictEmpty(now: bigint): void {
-    if (now - this.evictedAt < EVICTION_INTERVAL) return;
+    if (this.buckets.size <= BUCKETS_KEPT || now - this.evictedAt < EVICTION_INTERVAL) return;
     this.evictedAt = now;
     for (const [name, { emptyAt }] of this.buckets) if (emptyAt < now) this.buckets.delete(name);
   }

@@ -1,3 +1,4 @@
+import { randomInt } from "node:crypto";
 import { type ErrorOrigin, startWorker } from "@touchmark/node/runtime/worker-rpc";
 import { currentCharge } from "../scheduling/scheduler.ts";
 import { SupervisedThread } from "../supervision/supervised-thread.ts";
@@ -25,9 +26,10 @@ export interface IndexThreadData extends IndexSettings {
 const ORIGIN = { code: "API_FAILED", at: "index" } as const;
 /**
  * Blocks are collected for this long, so that a record that changes in several of them is written once. A query
- * ends the group at once.
+ * ends the group at once. The delay is random, because all validators see a block at the same time. If they also
+ * indexed at the same time, no quorum would have its CPU free for the next block.
  */
-const GROUP_DELAY_MS = 5_000;
+const GROUP_DELAY_MS = { min: 1_000, max: 4_000 };
 const CALL_TIMEOUT_MS = 15_000;
 /** A database that does not respond must not delay the node's shutdown. */
 const CLOSE_TIMEOUT_MS = 2_000;
@@ -60,10 +62,13 @@ export class IndexThread implements Index {
 
   final(height: number): void {
     this.finalHeight = height;
-    this.groupTimer ??= setTimeout(() => {
-      this.groupTimer = undefined;
-      this.thread.rpc.notify("final", [this.finalHeight]);
-    }, GROUP_DELAY_MS).unref();
+    this.groupTimer ??= setTimeout(
+      () => {
+        this.groupTimer = undefined;
+        this.thread.rpc.notify("final", [this.finalHeight]);
+      },
+      randomInt(GROUP_DELAY_MS.min, GROUP_DELAY_MS.max),
+    ).unref();
   }
 
   reach(height: number, ms: number): Promise<Readiness> {
