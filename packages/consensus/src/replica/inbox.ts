@@ -157,7 +157,7 @@ export class Inbox {
         snapshotFetch.onSnapshot(from, message);
         break;
       case "setChanges":
-        snapshotFetch.onSetChanges(from, message);
+        snapshotFetch.onSetChanges(message);
         break;
       case "getChunks":
         server.onGetChunks(from, message);

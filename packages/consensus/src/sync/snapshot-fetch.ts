@@ -1,18 +1,12 @@
-import { bytesToKey, type Digest, Epoch, equalBytes, must } from "@touchmark/core";
-import {
-  CHUNKS_PER_REQUEST_MAX,
-  type MessageOf,
-  SET_CHANGES_MAX,
-  SET_CHANGES_PER_MESSAGE,
-  type SetChange,
-} from "../protocol/messages.ts";
+import { bytesToKey, type Digest, type Epoch, equalBytes, must } from "@touchmark/core";
+import { CHUNKS_PER_REQUEST_MAX, type MessageOf, type SetChange } from "../protocol/messages.ts";
 import { PackedChunk } from "../protocol/packed-chunk.ts";
 import { completesSetHistory } from "../protocol/signing.ts";
 import { chunkDigests, type FinalSnapshot, snapshotOf } from "../protocol/snapshot.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
-import { isSameSet } from "../state/epochs.ts";
 import type { PeerKey } from "../state/io.ts";
 import type { ReplicaContext } from "../state/replica-state.ts";
+import { SetChangePages } from "./set-change-pages.ts";
 
 /** A lagging replica requests a snapshot after stalling this long. Doubles once all peers are tried. */
 const STALL_TIMEOUT = 5_000_000_000n;
@@ -22,8 +16,6 @@ const RESPONSE_TIMEOUT = 1_000_000_000n;
 const OFFER_TIMEOUT = 2n * RESPONSE_TIMEOUT;
 /** After this many consecutive failures, assume that no peer serves the snapshot any more. */
 const FAILURES_MAX = 4;
-/** Pages are discarded after this many requests that lead to neither another page nor a complete snapshot. */
-const PAGE_REQUESTS_MAX = 8;
 
 /** A fetched snapshot and the validator set changes that prove it. */
 export interface FetchedSnapshot {
@@ -31,23 +23,23 @@ export interface FetchedSnapshot {
   readonly changes: readonly SetChange[];
 }
 
-/** A Byzantine peer can be the first to respond, with an old snapshot whose state no other peer still has. */
-interface Offers {
-  readonly since: bigint;
-  readonly peers: Map<string, PeerKey>;
-  newest: { readonly from: PeerKey; readonly message: MessageOf<"snapshot"> };
+interface Offer {
+  readonly from: PeerKey;
+  readonly message: MessageOf<"snapshot">;
+  /** The changes in the message, after those in the earlier pages. */
+  readonly changes: readonly SetChange[];
 }
 
-/** Only the manifest reveals an omitted change. All pages come from one peer, so that the faulty peer is known. */
-interface Pages {
-  readonly peer: PeerKey;
-  readonly changes: readonly SetChange[];
-  /** The number of requests since the last page. */
-  requests: number;
+/** A Byzantine peer can be the first to respond, with an old snapshot whose state no other peer still has. */
+interface Offers {
+  since: bigint;
+  readonly peers: Map<string, PeerKey>;
+  newest: Offer;
 }
 
 interface Download {
   readonly response: MessageOf<"snapshot">;
+  readonly changes: readonly SetChange[];
   readonly digests: readonly Digest[];
   /** Received chunks by digest, including those reused from an abandoned download. */
   readonly chunks: Map<string, PackedChunk>;
@@ -76,16 +68,12 @@ export class SnapshotFetch {
   private requestedAt: bigint | undefined;
   private reportedAt = 0n;
   private stallTimeout = STALL_TIMEOUT;
-  /** The number of peers left to try in this round. */
-  private peersLeft = 0;
+  /** The number of requests left in this round. */
+  private requestsLeft = 0;
   /** The highest final height that any peer has reported. It is unverified, and only triggers requests. */
   private claimed = 0;
   private turn = 0;
-  /** The pages of validator set changes received so far. */
-  private pages: Pages | undefined;
-  /** The peers whose pages were discarded. They may start again if no other peer has by `excludedUntil`. */
-  private readonly excluded = new Set<string>();
-  private excludedUntil = 0n;
+  private readonly pages: SetChangePages;
   private offers: Offers | undefined;
   private download: Download | undefined;
   /** Chunks from an abandoned download. The next snapshot usually shares most of them. */
@@ -94,6 +82,7 @@ export class SnapshotFetch {
   constructor(context: ReplicaContext, done: (fetched: FetchedSnapshot) => void) {
     this.context = context;
     this.done = done;
+    this.pages = new SetChangePages(context.state);
     this.height = context.state.delivered.height;
     this.progressAt = 0n;
   }
@@ -107,50 +96,48 @@ export class SnapshotFetch {
       return;
     }
     if (this.offers !== undefined) {
-      if (state.now >= this.offers.since + OFFER_TIMEOUT) this.startDownload(this.offers);
-      else if (state.now >= (this.requestedAt ?? 0n) + RESPONSE_TIMEOUT) this.requestOffers(this.offers);
+      this.awaitOffers(this.offers);
       return;
     }
     if (!this.isBehind || state.now < this.nextRequestAt) return;
-    if (this.pages !== undefined) {
-      this.requestPage(this.pages);
-      return;
-    }
-    if (this.peersLeft === 0) this.beginRound();
-    const peer = this.nextPeer();
-    this.peersLeft--;
+    if (this.requestsLeft === 0) this.beginRound();
+    this.requestsLeft--;
     this.requestedAt = state.now;
-    if (peer !== undefined) this.request(peer);
-  }
-
-  private requestOffers({ peers }: Offers): void {
-    this.requestedAt = this.context.state.now;
-    // Repeated offers of an old snapshot must not suspend paging.
-    if (this.pages !== undefined) this.requestPage(this.pages);
-    for (const peer of this.others) if (!peers.has(bytesToKey(peer))) this.request(peer);
-  }
-
-  private requestPage(pages: Pages): void {
-    const { now } = this.context.state;
-    this.requestedAt = now;
-    if (pages.requests++ < PAGE_REQUESTS_MAX) {
-      this.request(pages.peer);
-      return;
+    const epoch = this.pages.nextRequest();
+    // A pass requests each page only once, so that request must reach a correct peer.
+    const count = this.pages.knownEpoch > state.committee.epoch ? state.committee.f + 1 : 1;
+    for (let i = 0; i < count; i++) {
+      const peer = this.nextPeer();
+      if (peer !== undefined) this.request(peer, epoch);
     }
-    this.pages = undefined;
-    this.offers = undefined;
-    this.peersLeft = this.others.length;
-    this.excluded.add(bytesToKey(pages.peer));
-    this.excludedUntil = now + BigInt(this.peersLeft + 1) * RESPONSE_TIMEOUT;
   }
 
-  private request(peer: PeerKey): void {
+  private awaitOffers(offers: Offers): void {
+    const { now } = this.context.state;
+    if (now < offers.since + OFFER_TIMEOUT) {
+      if (now >= (this.requestedAt ?? 0n) + RESPONSE_TIMEOUT) this.requestOffers(offers);
+    } else if (this.isObsolete(offers)) this.offers = undefined;
+    else this.startDownload(offers);
+  }
+
+  private isObsolete({ newest }: Offers): boolean {
+    return this.pages.exceed(newest.changes);
+  }
+
+  private requestOffers(offers: Offers): void {
+    this.requestedAt = this.context.state.now;
+    // Repeated offers of an obsolete snapshot must not suspend paging. Any other offer confirms the pages.
+    const epoch = this.isObsolete(offers) ? this.pages.nextRequest() : this.pages.knownEpoch;
+    for (const peer of this.others) if (!offers.peers.has(bytesToKey(peer))) this.request(peer, epoch);
+  }
+
+  private request(peer: PeerKey, epoch: Epoch): void {
     const { state } = this.context;
-    state.out.send(peer, { kind: "getSnapshot", epoch: this.knownEpoch, height: state.delivered.height });
+    state.out.send(peer, { kind: "getSnapshot", epoch, height: state.delivered.height });
   }
 
   private beginRound(): void {
-    this.peersLeft = Math.max(this.others.length, 1);
+    this.requestsLeft = Math.max(this.others.length, 1);
     if (this.requestedAt === undefined || this.requestedAt < this.progressAt) return;
     this.stallTimeout = minTime(this.stallTimeout * 2n, STALL_TIMEOUT_MAX);
     const { now, out, delivered } = this.context.state;
@@ -165,7 +152,7 @@ export class SnapshotFetch {
 
   private progressed(): void {
     const { state } = this.context;
-    this.peersLeft = 0;
+    this.requestsLeft = 0;
     this.height = state.delivered.height;
     this.progressAt = state.now;
     this.stallTimeout = STALL_TIMEOUT;
@@ -188,7 +175,7 @@ export class SnapshotFetch {
   /** When to request a snapshot next. */
   private get nextRequestAt(): bigint {
     const since = this.requestedAt ?? 0n;
-    if (this.isTooFar(this.context.state.highestFinalHeight) || this.peersLeft > 0)
+    if (this.isTooFar(this.context.state.highestFinalHeight) || this.requestsLeft > 0)
       return since + RESPONSE_TIMEOUT;
     return maxTime(since, this.progressAt) + this.stallTimeout;
   }
@@ -209,33 +196,10 @@ export class SnapshotFetch {
     return others[this.turn++ % Math.max(others.length, 1)];
   }
 
-  /** The changes in the pages, without those that block sync has passed in the meantime. */
-  private get changes(): readonly SetChange[] {
-    const { epoch } = this.context.state.committee;
-    return this.pages?.changes.filter((it) => it.finality.epoch >= epoch) ?? [];
-  }
-
-  /** The latest epoch whose validators this replica has verified. */
-  private get knownEpoch(): Epoch {
-    const lastEnded = this.pages?.changes.at(-1)?.finality.epoch ?? -1;
-    return Epoch.of(Math.max(this.context.state.committee.epoch, lastEnded + 1));
-  }
-
-  onSetChanges(from: PeerKey, { knownEpoch, changes }: MessageOf<"setChanges">): void {
-    if (this.requestedAt === undefined || this.download !== undefined || knownEpoch !== this.knownEpoch)
-      return;
-    if (this.pages !== undefined && !equalBytes(from, this.pages.peer)) return;
-    if (this.pages === undefined && this.context.state.now >= this.excludedUntil) this.excluded.clear();
-    if (this.excluded.has(bytesToKey(from))) return;
-    // Only a full page counts, because each page makes the other peers' responses obsolete.
-    const last = changes[SET_CHANGES_PER_MESSAGE - 1];
-    if (last === undefined) return;
-    // Every epoch's end verifies. Such filler could evict real changes, or lead past the epoch of every snapshot.
-    if (changes.some((it, i) => isSameSet(changes[i - 1]?.validators ?? [], it.validators))) return;
-    this.pages = { peer: from, changes: [...this.changes, ...changes].slice(-SET_CHANGES_MAX), requests: 0 };
-    this.offers = undefined;
-    this.peersLeft = this.others.length;
-    this.context.state.out.push({ kind: "trust", epoch: this.knownEpoch, validators: last.validators });
+  onSetChanges({ knownEpoch, changes }: MessageOf<"setChanges">): void {
+    if (this.requestedAt === undefined || this.download !== undefined) return;
+    if (this.pages.add(knownEpoch, changes))
+      this.requestsLeft = this.others.length + this.pages.requestsPerPass;
   }
 
   onSnapshot(from: PeerKey, message: MessageOf<"snapshot">): void {
@@ -243,33 +207,34 @@ export class SnapshotFetch {
     const { height } = message.manifest;
     if (this.requestedAt === undefined || this.download !== undefined || height <= state.delivered.height)
       return;
-    // Y-1: the proof must start from the latest known committee. Earlier keys may have been compromised.
-    if (message.knownEpoch !== this.knownEpoch) return;
+    const earlier = this.pages.before(message.knownEpoch);
+    if (earlier === undefined) return;
     // Prefer block sync while it is making progress.
     if (!this.isTooFar(height) && state.now < this.progressAt + STALL_TIMEOUT) return;
-    if (
-      !completesSetHistory(
-        state.chain,
-        state.setHistory,
-        [...this.changes, ...message.changes],
-        message.manifest,
-      )
-    ) {
+    const changes = [...earlier, ...message.changes];
+    if (!completesSetHistory(state.chain, state.setHistory, changes, message.manifest)) {
       state.out.observe({ kind: "ignored", message: "snapshot", reason: "Y-1 SET_HISTORY" });
       return;
     }
+    // If the changes fill a page, a newer snapshot can only be requested from its end.
+    this.pages.add(message.knownEpoch, message.changes);
+    const offer = { from, message, changes };
     const isFirst = this.offers === undefined;
-    const offers: Offers = this.offers ?? { since: state.now, peers: new Map(), newest: { from, message } };
+    const offers: Offers = this.offers ?? { since: state.now, peers: new Map(), newest: offer };
     this.offers = offers;
     offers.peers.set(bytesToKey(from), from);
-    if (height > offers.newest.message.manifest.height) offers.newest = { from, message };
+    if (height > offers.newest.message.manifest.height) {
+      // The other peers need time to respond from the last page.
+      if (this.isObsolete(offers) && !this.pages.exceed(changes)) offers.since = state.now;
+      offers.newest = offer;
+    }
     // The newest offer of f + 1 validators is at least as new as that of a correct one.
     const { keys, f } = state.committee;
     if (keys.filter((key) => offers.peers.has(bytesToKey(key))).length > f) this.startDownload(offers);
-    else if (isFirst) this.requestOffers(offers);
+    else if (isFirst && !this.isObsolete(offers)) this.requestOffers(offers);
   }
 
-  private startDownload({ peers, newest: { from, message } }: Offers): void {
+  private startDownload({ peers, newest: { from, message, changes } }: Offers): void {
     const { state } = this.context;
     this.offers = undefined;
     const fallbacks = [...peers.values()].filter((it) => !equalBytes(it, from));
@@ -284,7 +249,7 @@ export class SnapshotFetch {
     });
     this.leftover = new Map();
     const requested = new Set<number>();
-    const initial = { response: message, digests, chunks, missing, requested };
+    const initial = { response: message, changes, digests, chunks, missing, requested };
     this.download = { ...initial, peer: from, fallbacks, requestedAt: state.now, failures: 0 };
     this.requestChunks(this.download);
   }
@@ -340,11 +305,11 @@ export class SnapshotFetch {
     download.failures = 0;
   }
 
-  private complete({ response, digests, chunks }: Download): void {
+  private complete({ response, changes, digests, chunks }: Download): void {
     this.download = undefined;
-    const { finality, manifest, changes } = response;
+    const { finality, manifest } = response;
     const inOrder = digests.map((digest) => must(chunks.get(bytesToKey(digest)), "chunk"));
     const snapshot = snapshotOf(this.context.state.chain, manifest, inOrder);
-    this.done({ snapshot: { ...snapshot, finality }, changes: [...this.changes, ...changes] });
+    this.done({ snapshot: { ...snapshot, finality }, changes });
   }
 }

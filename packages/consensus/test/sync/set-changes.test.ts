@@ -29,16 +29,20 @@ const changes = world.rotations(260);
 
 type Changes = readonly consensus.SetChange[];
 
+function snapshotAfter(history: Changes) {
+  const lanes = world.snapshot().manifest.lanes.map((it) => ({ ...it, chunks: [] }));
+  const setHistory = consensus.extendSetHistory(CHAIN, undefined, history);
+  return world.snapshot(
+    { epoch: core.Epoch.of(history.length + 1), lanes, remembered: [], setHistory },
+    [0, 1, 2],
+  );
+}
+
 /** A peer with the snapshot that follows `history`. It claims that the changes were `served`. */
 function createPeer(index: number, history: Changes, served = history) {
   const context = createContext(index);
   const [epochs, checkpoints] = [new Epochs(context), new Checkpoints(context)];
-  const lanes = world.snapshot().manifest.lanes.map((it) => ({ ...it, chunks: [] }));
-  const setHistory = consensus.extendSetHistory(CHAIN, undefined, history);
-  const { manifest, finality } = world.snapshot(
-    { epoch: core.Epoch.of(history.length + 1), lanes, remembered: [], setHistory },
-    [0, 1, 2],
-  );
+  const { manifest, finality } = snapshotAfter(history);
   epochs.restore(served);
   checkpoints.serveRestored({ ...consensus.snapshotOf(CHAIN, manifest, []), finality });
   const server = new SyncServer({ ...context, epochs, checkpoints, archive: new Archive(context) });
@@ -49,6 +53,7 @@ function createPeer(index: number, history: Changes, served = history) {
 function sync(
   peersAt: (second: number) => readonly ReturnType<typeof createPeer>[],
   fresh = createContext(0),
+  unsolicited: readonly consensus.Message[] = [],
 ): Changes | undefined {
   const done: FetchedSnapshot[] = [];
   const fetch = new SnapshotFetch(fresh, (it) => done.push(it));
@@ -62,10 +67,14 @@ function sync(
     if (effect.kind !== "send") return;
     const { message } = effect;
     expect(core.isRejection(core.validate(consensus.message, message))).toBe(false);
-    expect(verifier.verify(message)).toBe(message);
-    if (message.kind === "snapshot") fetch.onSnapshot(from, message);
+    if (!unsolicited.includes(message)) expect(verifier.verify(message)).toBe(message);
+    if (message.kind === "snapshot") {
+      // All signed samples have the same height, but a later epoch must have a later one.
+      const height = world.height(message.manifest.height + message.manifest.epoch);
+      fetch.onSnapshot(from, { ...message, manifest: { ...message.manifest, height } });
+    }
     // A repeated page must have no effect.
-    if (message.kind === "setChanges") for (const page of [message, message]) fetch.onSetChanges(from, page);
+    if (message.kind === "setChanges") for (const page of [message, message]) fetch.onSetChanges(page);
   };
   const performRequest = (second: number, effect: consensus.Effect) => {
     if (effect.kind === "trust") committees.push(new consensus.Committee(effect.epoch, effect.validators));
@@ -80,6 +89,10 @@ function sync(
   for (let second = 0; second < 60 && done.length === 0; second++) {
     fresh.state.now = core.addNanos(fresh.state.now, core.SECOND);
     fetch.tick();
+    // The attacker is faster than every peer, and has a new key each time.
+    const from = core.must(changes[second]?.validators[3], "key");
+    for (const message of unsolicited)
+      performResponse(from, { kind: "send", to: fresh.state.ownKey, message });
     for (const effect of fresh.state.out.take()) performRequest(second, effect);
   }
   return done[0]?.changes;
@@ -102,6 +115,32 @@ test.each<readonly [string, Changes, Changes]>([
 ])("Y-1 attack: a new replica gets all changes although the fastest peer %s", (_, history, served) => {
   const peers = [createPeer(1, history, served), createPeer(2, history)];
   expect(sync(() => peers)?.map((it) => it.finality.epoch)).toEqual([...history.keys()]);
+});
+
+const PAGE = consensus.SET_CHANGES_PER_MESSAGE;
+
+function pageOf(served: Changes, from = 0): consensus.Message {
+  return { kind: "setChanges", knownEpoch: core.Epoch.of(from), changes: served.slice(from, from + PAGE) };
+}
+
+/** The snapshot after `count` changes, with a proof from the end of the first page. */
+function offerAfter(count: number): consensus.Message {
+  const history = changes.slice(0, count);
+  return { ...snapshotAfter(history), knownEpoch: core.Epoch.of(PAGE), changes: history.slice(PAGE) };
+}
+
+test.each<readonly [string, readonly consensus.Message[]]>([
+  ["the first page", [pageOf(changes)]],
+  ["a page that omits a change", [pageOf(changes.toSpliced(1, 1))]],
+  ["an obsolete snapshot", [pageOf(changes), offerAfter(PAGE + 2)]],
+  ["an obsolete snapshot whose changes fill a page", [pageOf(changes), offerAfter(2 * PAGE)]],
+  [
+    "an obsolete snapshot and a faulty second page",
+    [pageOf(changes), pageOf(changes.toSpliced(PAGE + 1, 1), PAGE), offerAfter(PAGE + 2)],
+  ],
+])("Y-1 attack: a new replica gets the newest snapshot although unknown peers keep sending %s", (_, sent) => {
+  const peer = createPeer(1, changes);
+  expect(sync(() => [peer], createContext(0), sent)?.length).toBe(changes.length);
 });
 
 test("Y-1 the only peer is used again after an outage between two pages", () => {
@@ -135,7 +174,7 @@ test("Y-1 attack: a page that is filled with the ends of epochs without a change
     fetch.tick();
   }
   const effectsOf = (page: readonly consensus.SetChange[]) => {
-    fetch.onSetChanges(core.must(KEYS[1], "key"), {
+    fetch.onSetChanges({
       kind: "setChanges",
       knownEpoch: core.Epoch.of(0),
       changes: page,
@@ -144,5 +183,6 @@ test("Y-1 attack: a page that is filled with the ends of epochs without a change
   };
   const honest = changes.slice(0, consensus.SET_CHANGES_PER_MESSAGE);
   expect(effectsOf(honest.map((it) => world.changeTo(KEYS, it.finality.epoch)))).toEqual([]);
+  expect(effectsOf(honest.with(0, world.changeTo(KEYS, core.Epoch.of(0))))).toEqual([]);
   expect(effectsOf(honest)).toEqual(["trust"]);
 });
