@@ -10,6 +10,8 @@ const WALL_TIME_WEIGHT = 0.5;
 const ROTATION_SHARE = 0.5;
 /** A block runs between any two steps, so a short wait within a step delays it only that long. */
 const FREE_WAIT_MS = 50;
+/** The shortest pause, relative to the wall time of a step. Steps that wait for a slow disk also occupy the thread. */
+const REST_RATIO_MIN = 0.25;
 const MICROSECONDS_PER_MS = 1_000;
 
 export interface Elapsed {
@@ -40,7 +42,7 @@ export function readCostMs({ cpuMs, wallMs }: Elapsed): number {
 
 /** T-18: the pause after one step of a rotation. */
 export function rotationRestMs({ cpuMs, wallMs }: Elapsed): number {
-  return Math.max(0, Math.max(cpuMs, wallMs - FREE_WAIT_MS) / ROTATION_SHARE - wallMs);
+  return Math.max(REST_RATIO_MIN * wallMs, Math.max(cpuMs, wallMs - FREE_WAIT_MS) / ROTATION_SHARE - wallMs);
 }
 
 /** A small request can cost hundreds of database reads, so the limit counts time instead of requests or bytes. */

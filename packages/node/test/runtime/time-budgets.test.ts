@@ -31,7 +31,7 @@ test.each([
   },
 );
 
-test("T-18 a short wait counts towards the pause after a step, and a long wait lengthens the pause", () => {
+test("T-18 a short wait shortens the pause to no less than a quarter of the step, and a long wait lengthens the pause", () => {
   const pauses = [10, 15, 50, 1_000].map((wallMs) => Math.round(rotationRestMs({ cpuMs: 10, wallMs })));
-  expect(pauses).toEqual([10, 5, 0, 900]);
+  expect(pauses).toEqual([10, 5, 13, 900]);
 });
