@@ -72,6 +72,8 @@ export class SnapshotImport {
   private isDone: boolean;
   /** The leaves of the chunk that was verified last. */
   private readonly changes = new ChangeList();
+  /** By the digest of their secret. Each allocates a large cache, so the chunks share them. */
+  private readonly hashers = new Map<string | undefined, EntryHasher>();
   /** The tree of the imported entries. Without it, `StateStore.open` has to scan them. */
   private readonly tree: StateTree | undefined;
 
@@ -140,7 +142,10 @@ export class SnapshotImport {
     if (chunk.leaves.some(({ key }) => numberOfKey(key) === 0)) return reject("CHUNK_MALFORMED");
     const salts = saltSourceOf(this.chain, chunk.secret);
     if (salts === undefined) return reject("CHUNK_SECRET");
-    const rejection = this.verify(chunk, new EntryHasher(salts));
+    const name = chunk.secret && bytesToHex(chunk.secret);
+    const hasher = this.hashers.get(name) ?? new EntryHasher(salts);
+    this.hashers.set(name, hasher);
+    const rejection = this.verify(chunk, hasher);
     if (rejection !== undefined) return rejection;
     const { tree } = this;
     tree?.update(this.changes);
