@@ -1,6 +1,6 @@
 /** Draws the settings of a random scenario: its hosts, adversaries, timing and protocol parameters. */
 import { defaultParams } from "@touchmark/consensus";
-import type { Prng } from "@touchmark/core";
+import { Prng } from "@touchmark/core";
 import { ADVERSARIES, CORRUPTED_MESSAGES, LANE_POISON, TWINS } from "../adversaries/registry.ts";
 import { drawSetChanges, maxFaulty } from "./set-changes.ts";
 
@@ -131,6 +131,9 @@ export function* drawSettings(
     [...adversaries.values()].includes(LANE_POISON) && prng.chance(0.7),
     limits.prunes !== false,
   );
+  // S-8: a separate generator, so that this setting does not shift the other draws of a seed.
+  const checkpoints = new Prng(seed).fork("checkpoints");
+  if (checkpoints.chance(0.2)) yield `set snapshotTransactions ${checkpoints.between(1, 8)}`;
   // E-2: a joiner waits for one TTL. O-2: expiry and replay protection matter only after one.
   if (hasJoiner || prng.chance(0.15)) yield SHORT_TTL;
   else if (prng.chance(0.2)) yield `set ttl ${prng.between(20, 60)} s`;
