@@ -229,7 +229,7 @@ export interface QuotaRequest {
   readonly order?: Id<"ordr"> | undefined;
   /** Test jobs use the licence's `testLeft` allowance instead of its quota. */
   readonly test: boolean;
-  /** R-4: true for an RFQ's winning bid. The bid's licence is usable even if it ended after bidding. */
+  /** R-4: true for an RFQ's winning bid. Its licence may have ended after bidding, unless it was stopped. */
   readonly isAward?: true | undefined;
 }
 
@@ -239,6 +239,13 @@ export function isLicenceFree({ policy }: Pick<Version, "policy">): boolean {
 
 function quotaLeft({ quota, used, reserved }: Licence): number {
   return quota - used - reserved;
+}
+
+/** D-10: the design's owner, if the licence is stopped. A grantor that owns the design again is bound again. */
+export function stoppingOwner(ctx: Context, licence: Licence): Id<"acct"> | undefined {
+  if (!licence.isStopped) return undefined;
+  const owner = licensorOf(ctx, licence);
+  return equalBytes(owner, licence.grantor) ? undefined : owner;
 }
 
 export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest, units: number): void {
@@ -253,6 +260,9 @@ export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest
   // L-38: a buyer reserves quota by approving an amendment, and must not learn how much the maker has left.
   const isGrantee = ctx.via !== "timer" && equalBytes(ctx.acting, licence.grantee);
   if (units > left) refuse("LICENCE_EXHAUSTED", isGrantee ? { left, units } : { units });
+  check(stoppingOwner(ctx, licence) === undefined, "WRONG_STATUS", {
+    reason: "the design's new owner has stopped the licence, so ask it for a new one",
+  });
   if (request.test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft - units });
   else ctx.put(licences, id, { ...licence, reserved: licence.reserved + units });
 }

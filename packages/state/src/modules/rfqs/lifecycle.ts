@@ -26,6 +26,7 @@ import { split } from "../../engine/split.ts";
 import { versionId } from "../../records/designs.ts";
 import { choice, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
+import { licences } from "../../records/licences.ts";
 import { orderId, type Terms } from "../../records/orders.ts";
 import {
   type Bid,
@@ -39,7 +40,8 @@ import {
   rfqs,
 } from "../../records/rfqs.ts";
 import { readersOf } from "../../store/visibility.ts";
-import { closeObject, requireRole } from "../identity/guards.ts";
+import { closeObject, isImpartial, requireRole } from "../identity/guards.ts";
+import { stoppingOwner } from "../licences/module.ts";
 import { holdBalance, payFromHold, placed, refundHold, releaseParties } from "../orders/lifecycle.ts";
 import { openOrder } from "../orders/placement.ts";
 import { recordAward } from "../orders/sub-orders.ts";
@@ -179,7 +181,7 @@ function compareBids(a: StandingBid, b: StandingBid): number {
 
 // Awarding an RFQ. The winning bid becomes an order: its deposit becomes the bond and the buyer's
 // budget funds the escrow. Checks made at bid time are not repeated, because a party could invalidate them on
-// purpose to back out. The exceptions are the bidder's maker role and its remaining licence quota.
+// purpose to back out. The exceptions are the bidder's maker role, its licence quota and a stopped licence.
 
 /** The terms of the order that this bid and quote would create. */
 export function termsOfBid(rfq: Rfq, { bidder, resources, feeSeq, fee }: Bid, quote: Quote): Terms {
@@ -221,13 +223,20 @@ function forfeitUnrevealed(ctx: Context, { bids: ids }: Rfq): void {
   for (const bid of ids) if (ctx.require(bids, bid).status === "SEALED") endBid(ctx, bid, "FORFEITED");
 }
 
+/** a bidder could otherwise back out for free, by having an affiliate acquire the design. */
+function isStoppedByAffiliate(ctx: Context, { bidder, resources: { licence } }: Bid): boolean {
+  const owner = licence && stoppingOwner(ctx, ctx.require(licences, licence));
+  return owner !== undefined && !isImpartial(ctx, bidder, owner, ctx.now);
+}
+
 /** Tries to turn the bid into an order. On failure the bid ends and the result is false. */
 function award(ctx: Context, id: Id<"rfq">, bid: StandingBid): boolean {
   const rfq = ctx.require(rfqs, id);
   const created: Id<"ordr">[] = [];
   const refusal = ctx.attempt(() => created.push(placeOrderForBid(ctx, rfq, bid, bid.quote)), "apply");
   if (refusal !== undefined) {
-    endBid(ctx, bid.id, refusal.code === "LICENCE_EXHAUSTED" ? "FORFEITED" : "RETURNED");
+    const isAtFault = refusal.code === "LICENCE_EXHAUSTED" || isStoppedByAffiliate(ctx, bid);
+    endBid(ctx, bid.id, isAtFault ? "FORFEITED" : "RETURNED");
     return false;
   }
   const order = must(created[0], "the awarded order");

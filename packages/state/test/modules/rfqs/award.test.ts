@@ -1,6 +1,5 @@
 import { DAY, HOUR, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { licences } from "../../../src/records/licences.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { eventsOf } from "../../support/ledger.ts";
@@ -107,34 +106,37 @@ describe("awarding", () => {
     }
   });
 
-  test("R-4 revoking the licence or retiring the version does not undo a bid", () => {
-    for (const owner of ["Ben", "Cy", "Mia"]) {
-      const fixture = new RfqFixture();
-      fixture.plantDesign(owner);
-      const licence = fixture.plantLicence(3);
-      for (const name of [owner, "Ben"])
-        plantParticipant(fixture.ledger, name, ({ openObjects }) => ({ openObjects: openObjects + 1 }));
-      const rfq = fixture.publish();
-      const { version } = fixture.rfq(rfq).agreement;
-      const [mia, max] = [
-        fixture.commit("Mia", rfq, { ...MIA, licence }),
-        fixture.commit("Max", rfq, { ...MAX, price: 5_200 }),
-      ];
-      fixture.passDeadline(rfq);
-      fixture.mustSend(owner, { kind: "licence.revoke", licence });
-      fixture.mustSend(owner, { kind: "design.retire", version });
-      fixture.reveal("Max", max, { ...MAX, price: 5_200 });
-      fixture.reveal("Mia", mia, MIA);
-      expect(fixture.bidRecord(mia).status).toBe("AWARDED");
-      expect(awardedOrder(fixture)).toMatchObject({
-        terms: { maker: fixture.ledger.id("Mia") },
-        licence,
-        quota: 3,
-      });
-      // D-10: a bid reserves nothing, and must not let a former owner's licence outlast its revocation.
-      expect(fixture.ledger.view.get(licences, licence)?.isStopped === true).toBe(owner !== "Ben");
-      fixture.expectInvariants();
-    }
+  test.each([
+    ["its grantor", "AWARDED", "Ben"],
+    ["an independent new owner", "RETURNED", "Max"],
+    ["the bidder as the new owner", "FORFEITED", "Mia"],
+    ["an affiliated new owner", "FORFEITED", "Moe"],
+  ])("R-4 a bid whose licence is revoked by %s is %s", (_, status, owner) => {
+    const fixture = new RfqFixture();
+    fixture.plantDesign(owner);
+    const licence = fixture.plantLicence(3);
+    for (const name of [owner, "Ben"])
+      plantParticipant(fixture.ledger, name, ({ openObjects }) => ({ openObjects: openObjects + 1 }));
+    const rfq = fixture.publish();
+    const { version } = fixture.rfq(rfq).agreement;
+    const [mia, max] = [
+      fixture.commit("Mia", rfq, { ...MIA, licence }),
+      fixture.commit("Max", rfq, { ...MAX, price: 5_200 }),
+    ];
+    fixture.passDeadline(rfq);
+    plantSameLegalEntity(fixture.ledger, "Moe", "Mia");
+    fixture.mustSend(owner, { kind: "licence.revoke", licence });
+    fixture.mustSend(owner, { kind: "design.retire", version });
+    fixture.reveal("Max", max, { ...MAX, price: 5_200 });
+    fixture.reveal("Mia", mia, MIA);
+    expect(fixture.bidRecord(mia).status).toBe(status);
+    expect(awardedOrder(fixture)).toMatchObject(
+      status === "AWARDED"
+        ? { terms: { maker: fixture.ledger.id("Mia") }, licence, quota: 3 }
+        : { terms: { maker: fixture.ledger.id("Max") } },
+    );
+    expect(fixture.free("Fund")).toEqual([status === "FORFEITED" ? 1_000 : 0]);
+    fixture.expectInvariants();
   });
 
   test("R-4 a bid with a revoked licence is refused", () => {
