@@ -73,6 +73,8 @@ export class Viewer {
   readonly participant: Id<"acct"> | undefined;
   private readonly machine: MachineReader | undefined;
   readonly isSignedIn: boolean;
+  /** Unlike `participant`, it is also set for a key that reads only public data (N-491). */
+  private readonly account: Id<"acct"> | undefined;
   private readonly present: Present;
 
   constructor(mode: AccessMode, caller: Caller, present: Present) {
@@ -84,13 +86,14 @@ export class Viewer {
         ? { id: caller.machine, owner: caller.participant, state: present.state }
         : undefined;
     this.isSignedIn = caller.kind === "member" || caller.kind === "limited" || caller.kind === "machine";
+    this.account = caller.kind === "limited" ? caller.participant : this.participant;
     this.present = present;
   }
 
   /** N-167: a suspended participant reads only as a party. */
   isSuspended(): boolean {
-    const { participant, present } = this;
-    return participant !== undefined && present.state.get(participants, participant)?.status === "SUSPENDED";
+    const { account, present } = this;
+    return account !== undefined && present.state.get(participants, account)?.status === "SUSPENDED";
   }
 
   /** For a request that names the key. With an undefined `value`: whether the viewer may learn that the entry is absent. */

@@ -10,11 +10,12 @@ import {
   uploadFile,
   waitForCopies,
 } from "@touchmark/client/files";
+import { ProofBuilder } from "@touchmark/client/light";
 import { bytesToHex, idToText, must, toId } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { files, type Op } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { signerOf } from "../../../node/test/execution/test-chain.ts";
+import { digestOf, keyOf, signerOf } from "../../../node/test/execution/test-chain.ts";
 import { parseRange } from "../../src/api/http/byte-range.ts";
 import { DownloadSlots } from "../../src/api/http/download-slots.ts";
 import { API_LIMITS } from "../../src/api/limits.ts";
@@ -178,6 +179,31 @@ test.each([
   ["bytes=-", undefined],
 ])("N-183 the range %s of a file of 10 bytes is %o", (header, expected) => {
   expect(parseRange(header, 10)).toEqual(expected);
+});
+
+test("N-167 a suspended participant downloads its own unencrypted file, but not another party's", async () => {
+  const { url, api, loop, transaction, register, upload } = await start({ access: "members" });
+  const { builder } = loop;
+  const profile = { legalDigest: digestOf("Nia"), name: "Nia", country: "DE" };
+  const proofs = new ProofBuilder(builder.start.chain.chainId);
+  const proof = proofs.firstKey(signerOf("Nia"), profile, builder.idOf("Reg"));
+  await loop.commit([
+    transaction("Reg", { kind: "participant.register", key: keyOf("Nia"), proof, ...profile }),
+  ]);
+  const bytes = randomFile(10);
+  const [own, other] = [await register("Nia", bytes), await register("Ada", bytes)];
+  await upload("Ada", other, bytes);
+  async function statuses() {
+    const { token } = await api.signIn(signerOf("Nia"));
+    const headers = { authorization: `Bearer ${bytesToHex(token)}` };
+    return await Promise.all(
+      [own, other].map(async (it) => (await fetch(`${url}${pathOf(it)}`, { headers })).status),
+    );
+  }
+  expect(await statuses()).toEqual([200, 200]);
+  const { participant } = await api.signIn(signerOf("Nia"));
+  await loop.commit([transaction("Reg", { kind: "participant.suspend", participant })]);
+  expect(await statuses()).toEqual([200, 404]);
 });
 
 test("N-183 one address cannot use all download slots", () => {

@@ -77,9 +77,10 @@ function readableFile({ chain }: Service, viewer: Viewer, id: Id<"file">): Store
   const record = chain.view.get(files, id);
   const isPublished = (chain.view.get(disclosedFiles, id) ?? chain.view.get(reviewFiles, id)) !== undefined;
   // A label does not open ciphertext, and only catalogue files are served without sign-in.
+  // N-167: a suspended participant reads the other files only as a party.
   const mayRead = () =>
     record?.plainDigest === undefined
-      ? viewer.isSignedIn || viewer.seesEverything
+      ? (viewer.isSignedIn && !viewer.isSuspended()) || viewer.isPartyTo(files, id, record)
       : viewer.canSeeEntry(fileCustody, id, undefined);
   if (record?.status === "LIVE" && (isPublished || isCatalogueFile(record) || mayRead()))
     return { id, digest: record.digest, size: record.size };
