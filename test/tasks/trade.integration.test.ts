@@ -166,7 +166,7 @@ taskStories("trade", {
     expect(await changes()).toEqual({ cy: -1_300 });
   },
 
-  async "an assembly ships only when its parts are installed"(story) {
+  async "an assembly ships only when its parts are installed, and a settlement states their changes"(story) {
     await createHub(story, "open");
     await make(story, "Wheel hub", "--stock --qty 2");
     const design = '--title "Wheel module" --price 1.00 --policy open --part "Wheel hub=2"';
@@ -177,6 +177,10 @@ taskStories("trade", {
     expect(await story.failure('order ship "Wheel module" --as mia')).toContain("touchmark order assemble");
     await story.example(trade.assembleOrder);
     await story.run('order ship "Wheel module" --as mia');
+    const { err } = await story.attempt('order propose "Wheel module" --refund 10% --as cy --json');
+    expect(await story.json('order approve "Wheel module" --as mia')).toMatchObject({ status: "SETTLED" });
+    expect(err).toContain("Changes to the units' parts so far: 2.");
+    expect(err).toContain('"terms":"');
   },
 
   async "a maker leaves an order without penalty after its challenge of the file is upheld"(story) {

@@ -22,6 +22,7 @@ import {
   PAY_IN_FULL,
   publicUnits,
   type Ruling,
+  units,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
@@ -404,12 +405,13 @@ export const proposeOrderChange = task({
         by: ["buyer", "maker"],
         in: ORDER_PROPOSAL_STATUSES[kindOfChange(change)],
       });
-      const proposal = await withWarnings(client, order, proposalOf(client, order, change));
+      const proposal = await withUnitState(client, order, proposalOf(client, order, change));
       const summary = await proposalSummary(client, "Propose", order, proposal);
-      const hasWarnings = proposal.kind === "settle" && proposal.acknowledged !== undefined;
+      const isBound =
+        proposal.kind === "settle" && (proposal.acknowledged ?? proposal.partChanges) !== undefined;
       await client.confirm({
         ...summary,
-        ...(hasWarnings && { terms: termsDigest(change.order, proposal) }),
+        ...(isBound && { terms: termsDigest(change.order, proposal) }),
       });
       return op("order.propose", { order: change.order, proposal });
     }),
@@ -419,8 +421,8 @@ export const proposeOrderChange = task({
   }),
 });
 
-/** A-6: a settlement states the warnings of the units, so that neither side agrees to one that arrives later. */
-async function withWarnings(
+/** A-6, A-8: a settlement states the units' warnings and part changes, so that neither side agrees to later ones. */
+async function withUnitState(
   client: TaskClient,
   order: Order,
   proposal: OrderProposal,
@@ -428,11 +430,18 @@ async function withWarnings(
   if (proposal.kind !== "settle") return proposal;
   const entries = new Map<string, Uint8Array | undefined>();
   const acknowledged: NonNullable<AcknowledgedUnits>[number][] = [];
+  let partChanges = 0;
   for (const unit of order.units) {
     const marks = await withProvenState(client, (state) => acknowledgementOfUnit(state, unit), { entries });
     if (marks !== undefined) acknowledged.push({ unit, marks });
+    const record = await withProvenState(client, (state) => state.get(units, unit), { entries });
+    partChanges += record?.partChanges ?? 0;
   }
-  return acknowledged.length === 0 ? proposal : { ...proposal, acknowledged };
+  return {
+    ...proposal,
+    ...(acknowledged.length > 0 && { acknowledged }),
+    ...(partChanges > 0 && { partChanges }),
+  };
 }
 
 /** An absent term of an amendment keeps its value. */
@@ -473,7 +482,10 @@ export async function describeProposal(
   proposal: OrderProposal,
 ): Promise<Omit<Summary, "title">> {
   if (proposal.kind === "settle") {
-    const { lines, notes = [] } = await describeSettlement(client, order, proposal.ruling);
+    const { lines, notes: outcome = [] } = await describeSettlement(client, order, proposal.ruling);
+    const { partChanges = 0 } = proposal;
+    const parts = `Changes to the units' parts so far: ${partChanges}. Check the parts. A further change needs a new proposal.`;
+    const notes = partChanges === 0 ? outcome : [parts, ...outcome];
     const warned = (proposal.acknowledged ?? []).map((it) => idToText("unit", it.unit));
     if (warned.length === 0) return { lines, notes };
     const count = `Units with a warning, which this settlement acknowledges: ${warned.length}.`;
