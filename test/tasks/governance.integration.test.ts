@@ -1,9 +1,10 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { newKey, signerOf } from "@touchmark/client/keys";
-import { bytesToHex, must } from "@touchmark/core";
+import { bytesToHex, must, portableHasher } from "@touchmark/core";
 import { registry } from "@touchmark/state";
 import type { AnyTask } from "@touchmark/tasks";
+import { messageOf } from "@touchmark/tasks/files";
 import * as governance from "@touchmark/tasks/governance";
 import { expect, vi } from "vitest";
 import { PAYER_IBAN } from "../support/bank-files.ts";
@@ -39,8 +40,16 @@ taskStories("governance", {
     await story.run("order ship Hub --as mia");
     await story.run("order receive Hub --custody-only --as cy");
     await suspend("cy");
-    const disputed = await story.json("order dispute Hub --reason Cracked --evidence photo.png --as cy");
-    expect(disputed).toMatchObject({ status: "DISPUTED" });
+    const dispute = "order dispute Hub --reason Cracked --evidence photo.png --as cy";
+    const { executed } = await story.runUntilExecuted(dispute);
+    const { out, err } = await story.attempt(dispute);
+    expect(out).toContain("Opened a dispute");
+    const statement = Buffer.from(/keep it: (\S+)/.exec(err)?.[1] ?? "", "base64");
+    const digestOf = (bytes: Uint8Array) => bytesToHex(portableHasher.sha256(bytes));
+    const signed = executed[0]?.ops[0];
+    expect(signed?.kind === "order.dispute" && bytesToHex(signed.digest)).toBe(digestOf(statement));
+    expect(statement.toString()).toContain(digestOf(readFileSync("photo.png")));
+    expect(messageOf(statement.toString())).toBe("Cracked");
     await story.advance("1d");
     await story.run(`trade bid reveal ${rfq} --as mia`);
   },

@@ -8,7 +8,7 @@ import type { StepReceipt } from "../runtime/receipt.ts";
 import type { Run } from "../runtime/run.ts";
 import { type StoreFileInput, storeFile } from "./store-file.ts";
 
-type DocumentInput = FileInput & { readonly text?: string };
+export type DocumentInput = FileInput & { readonly text?: string };
 
 /** A document that consists of a sentence, such as the reason for a suspension. */
 export function textDocument(text: string): DocumentInput {
@@ -43,8 +43,24 @@ export async function isSuspended(client: TaskClient): Promise<boolean> {
   return (await client.get(participants, await client.me()))?.status === "SUSPENDED";
 }
 
-export const NOT_STORED =
-  "Your account is suspended, so your text and files were not stored. Send them to the other parties yourself.";
+/** Gives the user the exact bytes of each text, because nothing else matches the digest on the ledger. */
+export function returnUnstored(client: TaskClient, documents: readonly (DocumentInput | undefined)[]): void {
+  client.warn(
+    "Your account is suspended, so your text and files were not stored. Send them unchanged to the other parties yourself.",
+  );
+  const { saveText } = client.options;
+  for (const it of documents) {
+    if (it?.text === undefined) continue;
+    if (saveText !== undefined) saveText(it.name, it.text);
+    else {
+      // A terminal does not preserve white space or control characters.
+      const bytes = Array.from(new TextEncoder().encode(it.text), (byte) => String.fromCharCode(byte));
+      client.warn(
+        `This is the only copy of ${it.name}. Decode it from Base64 and keep it: ${btoa(bytes.join(""))}`,
+      );
+    }
+  }
+}
 
 /** Stores a run's document once. Later calls return the same file. */
 export async function storeDocument(
@@ -83,6 +99,6 @@ export async function submitWithDocument(
     },
     { isLast: true },
   );
-  if (stored !== document) client.warn(NOT_STORED);
+  if (stored !== document) returnUnstored(client, [document]);
   return { receipt, file: await storeDocument(client, run, stored, []) };
 }

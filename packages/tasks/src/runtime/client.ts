@@ -182,6 +182,8 @@ export interface TaskClientOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
   /** Receives problems that do not stop the task, such as a storage limit that is 80% used. */
   readonly onWarning?: ((message: string) => void) | undefined;
+  /** Saves a statement that nodes cannot store for the user. By default, a warning contains the file. */
+  readonly saveText?: ((name: string, text: string) => void) | undefined;
   /** Looks up the user's own names for participants. They take precedence over names on the ledger. */
   readonly alias?: ((name: string) => Promise<Id<"acct"> | undefined>) | undefined;
   /** Looks up the name of a managed account, which is not on the ledger. */

@@ -79,10 +79,8 @@ async function submitStatement(
   { order, text, documents = [] }: Statement,
   buildFirst: FirstOperation,
 ) {
-  const all = [
-    ...(text === undefined ? [] : [await textFile(run, text)]),
-    ...(await Promise.all(documents.map(hashFile))),
-  ];
+  const evidence = await Promise.all(documents.map(hashFile));
+  const all = text === undefined ? evidence : [await textFile(run, text, evidence), ...evidence];
   const [first, ...others] = all;
   if (first === undefined) throw new InputError("there is nothing to record", "Give a message or a file.");
   if (all.length > PARTY_DOCUMENTS_MAX)
@@ -93,7 +91,7 @@ async function submitStatement(
   await run.submitOnly(
     async () => [
       await buildFirst(first.digest),
-      // I-5: a refused note would also undo the dispute.
+      // I-5: a refused note would also undo the dispute. The statement lists these digests too.
       ...((await isSuspended(client)) ? [] : others).map(({ digest }) => op("order.note", { order, digest })),
     ],
     { isLast: false },

@@ -10,6 +10,7 @@ import { withRecordNames } from "@touchmark/tasks/forms";
 import { readModelInWorker } from "../models/examine-model.ts";
 import { type Chain, mainChain, savedChannel } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
+import { download } from "../ui/download.ts";
 import { showToast } from "../ui/toasts.tsx";
 import { useActingConnection } from "./account.ts";
 import { type Connection, connect, nodeApi, ownNameOf, tokensOf } from "./connection.ts";
@@ -194,6 +195,7 @@ class Task {
         this.progress({ message: "Waiting for the network to confirm" });
       },
       onProgress: (progress) => this.progress(progress),
+      saveText: download,
       onWarning: (message) => void withRecordNames(client, message).then((it) => showToast(it, "warning")),
     });
     this.clients.set(chain.trusted.chainId, created);
