@@ -261,7 +261,7 @@ export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest
   const isGrantee = ctx.via !== "timer" && equalBytes(ctx.acting, licence.grantee);
   if (units > left) refuse("LICENCE_EXHAUSTED", isGrantee ? { left, units } : { units });
   check(stoppingOwner(ctx, licence) === undefined, "WRONG_STATUS", {
-    reason: "the design's new owner has stopped the licence, so ask it for a new one",
+    reason: "the design's new owner stopped the licence, so get a new one",
   });
   if (request.test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft - units });
   else ctx.put(licences, id, { ...licence, reserved: licence.reserved + units });

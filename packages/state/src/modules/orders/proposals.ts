@@ -216,7 +216,7 @@ function requireApprovable(ctx: Context, id: Id<"ordr">, order: Order, proposal:
     // The maker can change a unit's parts until it ships, while the order stays READY.
     const changes = order.units.reduce((sum, it) => sum + (ctx.require(units, it).partChanges ?? 0), 0);
     check(changes === (proposal.partChanges ?? 0), "TERMS_CHANGED", {
-      reason: `the units' parts have changed, so check them and propose again with partChanges ${changes}`,
+      reason: `parts have changed, so propose again with partChanges ${changes}`,
     });
     requireUnitsAcknowledged(
       ctx,
