@@ -46,8 +46,8 @@ taskStories("governance", {
     expect(out).toContain("Opened a dispute");
     const statement = Buffer.from(/keep it: (\S+)/.exec(err)?.[1] ?? "", "base64");
     const digestOf = (bytes: Uint8Array) => bytesToHex(portableHasher.sha256(bytes));
-    const signed = executed[0]?.ops[0];
-    expect(signed?.kind === "order.dispute" && bytesToHex(signed.digest)).toBe(digestOf(statement));
+    const signed = executed[0]?.ops[0]?.["digest"];
+    expect(signed instanceof Uint8Array && bytesToHex(signed)).toBe(digestOf(statement));
     expect(statement.toString()).toContain(digestOf(readFileSync("photo.png")));
     expect(messageOf(statement.toString())).toBe("Cracked");
     await story.advance("1d");
