@@ -10,7 +10,7 @@ import { buildCometBft } from "./cometbft.ts";
 import { type Run, reportOf } from "./report.ts";
 import { runSystem, type System } from "./run.ts";
 
-function touchmark(name: string, build: Build, { senders }: Sizes): System {
+export function touchmark(name: string, build: Build, { senders }: Sizes): System {
   return {
     name,
     async withNetwork(proxy, measure) {
