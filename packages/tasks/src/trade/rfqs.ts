@@ -360,6 +360,13 @@ export const chooseBid = task({
     });
     const order = receipt.eventsOf("order.placed")[0]?.order;
     if (order !== undefined) return { order };
+    if (receipt.eventsOf("rfq.statusChanged").some((it) => it.status === "CANCELLED"))
+      throw new InputError(
+        "the RFQ was cancelled, because you or an affiliate stopped the bid's licence",
+        "The bidders share your deposit. Create a new request.",
+        "BID_DROPPED",
+        show,
+      );
     throw new InputError(
       "the bid was dropped, because its maker can no longer take the order",
       "Choose another.",

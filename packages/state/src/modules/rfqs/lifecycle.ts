@@ -223,19 +223,23 @@ function forfeitUnrevealed(ctx: Context, { bids: ids }: Rfq): void {
   for (const bid of ids) if (ctx.require(bids, bid).status === "SEALED") endBid(ctx, bid, "FORFEITED");
 }
 
-/** R-4: a bidder could otherwise back out for free, by having an affiliate acquire the design. */
-function isStoppedByAffiliate(ctx: Context, { bidder, resources: { licence } }: Bid): boolean {
+/** R-4: either side could otherwise back out for free, by having an affiliate acquire the design. */
+function isStoppedBy(ctx: Context, side: Id<"acct">, { resources: { licence } }: Bid): boolean {
   const owner = licence && stoppingOwner(ctx, ctx.require(licences, licence));
-  return owner !== undefined && !isImpartial(ctx, bidder, owner, ctx.now);
+  return owner !== undefined && !isImpartial(ctx, side, owner, ctx.now);
 }
 
-/** Tries to turn the bid into an order. On failure the bid ends and the result is false. */
+/** Tries to turn the bid into an order. Returns whether the RFQ has ended. If not, only the bid has. */
 function award(ctx: Context, id: Id<"rfq">, bid: StandingBid): boolean {
   const rfq = ctx.require(rfqs, id);
   const created: Id<"ordr">[] = [];
   const refusal = ctx.attempt(() => created.push(placeOrderForBid(ctx, rfq, bid, bid.quote)), "apply");
   if (refusal !== undefined) {
-    const isAtFault = refusal.code === "LICENCE_EXHAUSTED" || isStoppedByAffiliate(ctx, bid);
+    const isAtFault = refusal.code === "LICENCE_EXHAUSTED" || isStoppedBy(ctx, bid.bidder, bid);
+    if (!isAtFault && isStoppedBy(ctx, rfq.buyer, bid)) {
+      cancelWithCompensation(ctx, id);
+      return true;
+    }
     endBid(ctx, bid.id, isAtFault ? "FORFEITED" : "RETURNED");
     return false;
   }
@@ -296,7 +300,7 @@ export const choose = operation({
   fields: { bid: bidId },
   who: "The RFQ's buyer",
   description:
-    "Award the RFQ to a bid, after bidding and any reveal period have ended and before the RFQ's `chooseBy` deadline. If that bid can no longer become an order, it is dropped and the buyer can choose another.",
+    "Award the RFQ to a bid, after bidding and any reveal period have ended and before the RFQ's `chooseBy` deadline. If that bid can no longer become an order, it is dropped and the buyer can choose another. If the buyer or its affiliate stopped the bid's licence, the RFQ is cancelled instead, and the bidders share the buyer's deposit.",
   events: DECISION_EVENTS,
   objects: ({ bid }) => [bid],
   run(ctx, { bid: id }) {

@@ -139,6 +139,25 @@ describe("awarding", () => {
     fixture.expectInvariants();
   });
 
+  test.each(["Cy", "Moe"])(
+    "R-5 attack: the buyer pays its deposit if its side (%s) stops the winning licence",
+    (owner) => {
+      const fixture = new RfqFixture();
+      fixture.plantDesign(owner);
+      const licence = fixture.plantLicence(3);
+      plantParticipant(fixture.ledger, "Ben", ({ openObjects }) => ({ openObjects: openObjects + 1 }));
+      const rfq = fixture.publish();
+      const bid = fixture.commit("Mia", rfq, { ...MIA, licence });
+      fixture.passDeadline(rfq);
+      plantSameLegalEntity(fixture.ledger, "Moe", "Cy");
+      fixture.mustSend(owner, { kind: "licence.revoke", licence });
+      fixture.reveal("Mia", bid, MIA);
+      expect(fixture.free("Cy", "Mia")).toEqual([29_000, 3_000]);
+      expect(fixture.rfq(rfq).status).toBe("CANCELLED");
+      fixture.expectInvariants();
+    },
+  );
+
   test("R-4 a bid with a revoked licence is refused", () => {
     const fixture = new RfqFixture();
     const licence = fixture.plantLicence(3, { status: "REVOKED" });
