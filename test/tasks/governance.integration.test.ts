@@ -21,7 +21,7 @@ async function enact(story: Story, task: AnyTask, action: string, replacements =
 }
 
 taskStories("governance", {
-  async "N-167 suspended parties ship, dispute and reveal, but read nothing through a role"(story) {
+  async "N-167 suspended parties ship, dispute, reveal and vote, but read nothing through a role"(story) {
     const suspend = (name: string) =>
       enact(story, governance.proposeSuspension, `Suspend ${name}`, { moe: name });
     await story.run("design create hub.stl --title Hub --price 1.00 --policy open --as ada");
@@ -52,6 +52,10 @@ taskStories("governance", {
     expect(messageOf(statement.toString())).toBe("Cracked");
     await story.advance("1d");
     await story.run(`trade bid reveal ${rfq} --as mia`);
+    await story.run("pay transfer 'Community fund' 1.00 --as sue");
+    const { proposal } = await story.example(governance.proposeSpending);
+    expect(await story.run("inbox --json --as mia")).toContain(proposal);
+    expect(await story.run(`governance proposal vote ${proposal} no --as mia`)).toContain("1 against");
   },
 
   async "an operator changes parameters, currencies and operations, and pays from the fund"(story) {

@@ -1,5 +1,5 @@
 import { proposals } from "@touchmark/state";
-import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
+import { get, jsonResponse } from "../declaration/endpoint.ts";
 import {
   AS_OF_PROBLEMS,
   AS_OF_QUERY,
@@ -11,14 +11,14 @@ import {
 import { idParameter } from "../declaration/parameters.ts";
 
 export const listProposals = get("/v1/proposals", {
-  visibility: visibilityOf(proposals),
+  visibility: "members",
   description: "Lists open and closed proposals, ordered by id.",
   query: PAGE_QUERY,
   response: pageResponse(pageOf(recordOf(proposals))),
 });
 
 export const getProposal = get("/v1/proposals/{id}", {
-  visibility: visibilityOf(proposals),
+  visibility: "members",
   description: "Returns a proposal with its votes.",
   parameters: { id: idParameter("prop") },
   query: AS_OF_QUERY,

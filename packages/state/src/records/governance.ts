@@ -29,11 +29,11 @@ import {
   variant,
 } from "@touchmark/core";
 import { keyspace, SINGLETON_SCHEMA } from "../store/keyspace.ts";
-import { isAmong, recordParties } from "../store/visibility.ts";
+import { isAmong, membersAnd, recordParties } from "../store/visibility.ts";
 import { memberRequest } from "./channels.ts";
 import { VALIDATORS_MAX } from "./engine.ts";
 import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
-import { acct, publicKey, roleSchema } from "./identity.ts";
+import { acct, participants, publicKey, roleSchema } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { type ParameterName, parameterValueSchema, RAISED_LIMIT_FIELDS } from "./parameters.ts";
 
@@ -245,7 +245,17 @@ const proposal = tuple({
   openedAt: Nanos.schema,
 });
 export type Proposal = ValueOf<typeof proposal>;
-export const proposals = entity(keyspace("proposals", 60, idSchema("prop"), proposal, "members"), {
+const proposalSpace = keyspace(
+  "proposals",
+  60,
+  idSchema("prop"),
+  proposal,
+  membersAnd({
+    who: "Suspended businesses, which can still vote",
+    includes: ({ state, id }) => state.get(participants, id)?.suspendedFrom === "VERIFIED",
+  }),
+);
+export const proposals = entity(proposalSpace, {
   noun: "proposal",
   columns: ["status", "closesAt", "proposer"],
 });

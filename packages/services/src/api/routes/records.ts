@@ -59,9 +59,9 @@ export const RECORD_ROUTES: readonly Route[] = [
   route(getInbox, async (service, { query: { participant }, viewer }) => {
     viewer.requireSelf(participant, () => true);
     const inbox = await collectInbox(await currentIndex(service), presentOf(service), participant);
-    // N-167: proposals are for members, and approval requests for staff.
+    // N-167: approval requests are for staff.
     if (viewer.isSuspended())
-      return { ...inbox, items: inbox.items.filter((it) => !/^(?:prop|aprq)1/.test(it.record)) };
+      return { ...inbox, items: inbox.items.filter((it) => !it.record.startsWith("aprq1")) };
     const rights = viewer.seesEverything ? undefined : viewer.rightsIn(participant);
     if (rights === undefined) return inbox;
     // A recall is public, and its item concerns the roles that handle goods.
