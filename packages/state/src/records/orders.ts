@@ -133,6 +133,8 @@ export const ruling = tuple({
   buyerBps: bps,
   feeOnBuyerBps: bps,
   bondBps: bps,
+  /** The part of the late penalty that the maker does not pay. */
+  waivedBps: trailing(bps),
 });
 export type Ruling = ValueOf<typeof ruling>;
 

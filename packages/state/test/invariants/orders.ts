@@ -128,8 +128,8 @@ function* unitFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<st
     yield `${made.length} made and ${planned} planned exceed the ${terms.qty} ordered`;
   const isComplete = made.length === terms.qty;
   const isMaking = status === "PLACED" || status === "ACCEPTED" || status === "MAKING";
-  // A-11, BM-5: an order that was never started, or an unfinished assembly, can be disputed.
-  const isStopped = order.dispute !== undefined && open.length === 0 && (made.length === 0 || order.hasBill);
+  // A-10, A-11, BM-5: an unfinished order can be disputed, which ends its jobs.
+  const isStopped = order.dispute !== undefined && open.length === 0 && order.shippedAt === undefined;
   if (isMaking === isComplete && !isStopped)
     yield `status ${status} with ${made.length} of ${terms.qty} units made`;
 }

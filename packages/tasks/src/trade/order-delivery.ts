@@ -366,5 +366,12 @@ export const confirmOrder = task({
       await confirmRelease(client, order);
       return confirmation;
     }),
-  report: ({ client, input }) => orderReport(client, input.order, "Released the payment."),
+  report: async ({ client, input }) =>
+    orderReport(
+      client,
+      input.order,
+      (await outcomeOf(client, input.order)).status === "DISPUTED"
+        ? "Confirmed the order. The payment stays in escrow until the arbiter decides on the late penalty."
+        : "Released the payment.",
+    ),
 });

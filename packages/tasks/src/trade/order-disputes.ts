@@ -22,6 +22,7 @@ import {
   PAY_IN_FULL,
   publicUnits,
   type Ruling,
+  settlementOf,
   units,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -198,6 +199,11 @@ function outcomeFields(order: Field<Id<"ordr">>, section: string) {
     voidUnits: unit.list().flag("void").optional().under(section),
     buyerBps: percent("Refund", "The percentage of the maker's earnings that goes to the buyer", "refund"),
     bondBps: percent("Compensation", "The percentage of the maker's bond that goes to the buyer", "forfeit"),
+    waivedBps: percent(
+      "Waived penalty",
+      "The percentage of the late penalty that the maker does not pay",
+      "waive-penalty",
+    ),
     feeOnBuyerBps: percent(
       "Buyer's part of the fee",
       "The percentage of the arbiter's fee that the buyer pays",
@@ -208,8 +214,8 @@ function outcomeFields(order: Field<Id<"ordr">>, section: string) {
 
 type Outcome = Values<ReturnType<typeof outcomeFields>>;
 
-function hasOutcome({ voidUnits, buyerBps, bondBps, feeOnBuyerBps }: Outcome): boolean {
-  return (voidUnits ?? buyerBps ?? bondBps ?? feeOnBuyerBps) !== undefined;
+function hasOutcome({ voidUnits, buyerBps, bondBps, waivedBps, feeOnBuyerBps }: Outcome): boolean {
+  return (voidUnits ?? buyerBps ?? bondBps ?? waivedBps ?? feeOnBuyerBps) !== undefined;
 }
 
 function rulingOf(outcome: Outcome, usual: Partial<Ruling>): Ruling {
@@ -219,9 +225,17 @@ function rulingOf(outcome: Outcome, usual: Partial<Ruling>): Ruling {
     buyerBps = base.buyerBps,
     bondBps = base.bondBps,
     feeOnBuyerBps = base.feeOnBuyerBps,
+    waivedBps,
   } = outcome;
   const distinct = voidUnits.filter((it, at) => voidUnits.findIndex((other) => equalBytes(it, other)) === at);
-  return { ...base, voidUnits: distinct, buyerBps, bondBps, feeOnBuyerBps };
+  return {
+    ...base,
+    voidUnits: distinct,
+    buyerBps,
+    bondBps,
+    feeOnBuyerBps,
+    ...(waivedBps !== undefined && { waivedBps }),
+  };
 }
 
 const disputedOrder = orderField(ORDER_ACTIONS.rule, {
@@ -233,7 +247,7 @@ export const ruleOnOrder = task({
   name: "order.rule",
   title: "Rule on the dispute",
   summary: "Decide a dispute, as its arbiter",
-  details: `Without a winner, both sides share your fee. ${PRIVACY}`,
+  details: `Without a winner, both sides share your fee. A late penalty applies unless you waive it. ${PRIVACY}`,
   examples: [
     '"Wheel hub" --winner buyer --void WHEEL-HUB-1 --reason "One hub is cracked" --as arbiter',
     '"Wheel hub" --refund 25% --reason "The finish is poor" --as arbiter',
@@ -302,6 +316,8 @@ export async function describeSettlement(
     notes.push(`The buyer does not pay for: ${serials.join(", ")}.`);
     notes.push("Those that the buyer has received are scrapped. This cannot be undone.");
   }
+  const { penalty } = settlementOf(order, ruling, now).division;
+  if (penalty > 0) notes.push(`The maker pays a late penalty of ${await client.money(penalty, currency)}.`);
   if (order.ruling !== undefined)
     notes.push(await describeArbiterFee(client, order.terms, ruling.feeOnBuyerBps));
   const fees = payoutTotal(paidFees(order));

@@ -179,6 +179,17 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   });
 }
 
+/**
+ * A-6: settles an undisputed order, unless a registrar may have caused its late penalty. The registrar could be helping
+ * either side, so only an arbiter can decide. The maker need not ask, because the buyer could confirm first.
+ */
+export function releaseEscrow(ctx: Context, id: Id<"ordr">): void {
+  const order = ctx.require(orders, id);
+  const { penalty } = settlementOf(order, PAY_IN_FULL, ctx.now).division;
+  if (penalty > 0 && wasRestricted(ctx, order)) openDispute(ctx, id);
+  else settle(ctx, id, PAY_IN_FULL);
+}
+
 function payDues(ctx: Context, { terms, escrow }: Order, division: Division, count: number): void {
   const { table, kit, fee } = terms;
   if (escrow === undefined) return;
@@ -323,7 +334,7 @@ export const rule = operation({
   fields: { order: orderId, ruling: rulingSchema, digest: digestSchema },
   who: "The order's arbiter or, if it has not ruled in time, only the backup arbiter",
   description:
-    "Rule on a disputed order: list the units that the buyer need not pay for, and divide the maker's earnings, the bond and the arbiter's fee. The ruling cannot be replaced and takes effect after the `settlementDelay` parameter.",
+    "Rule on a disputed order: list the units that the buyer need not pay for, waive any part of the late penalty, and divide the maker's earnings, the bond and the arbiter's fee. The ruling cannot be replaced and takes effect after the `settlementDelay` parameter.",
   codes: ["INVALID_VOID_UNITS"],
   events: [statusChanged, ruled],
   alwaysAllowed: true,
@@ -358,12 +369,12 @@ export const productionEnds = timer({
   ...TIMERS.productionEnds,
   number: 611,
   description:
-    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, a registrar restricted the maker, or a design's owner may have withheld the licence, the file or a part, open a dispute instead. Settle a shipped rate-card order whose buyer has reported no problem.",
+    "Cancel an order that has not shipped by `dueAt` plus the grace period `lateMax`. The buyer receives a refund and the maker's bond. If the order is in transit, a third party blocked shipping, a registrar restricted the maker or the inspector, or a design's owner may have withheld the licence, the file or a part, open a dispute instead. Settle a shipped rate-card order whose buyer has reported no problem.",
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
     const isBlocked = order.status === "READY" && isBlockedByThirdParty(shippingObstacles(ctx, order));
-    if (isPresumedDelivered(ctx, order) && !hasWarnings(ctx, order)) settle(ctx, id, PAY_IN_FULL);
+    if (isPresumedDelivered(ctx, order) && !hasWarnings(ctx, order)) releaseEscrow(ctx, id);
     else if (order.status === "SHIPPED" || isBlocked || mayLackLicence(ctx, order)) openDispute(ctx, id);
     else if ([mayBeDeniedParts, mayBeDeniedKey, wasRestricted, hasLostConsent].some((it) => it(ctx, order))) {
       stopProduction(ctx, id, order);
@@ -374,10 +385,12 @@ export const productionEnds = timer({
   refund: refundOrder,
 });
 
-/** A-10: the maker's registrar could otherwise stop the work, and so give the bond to the buyer. */
+/** A-6, A-10: a registrar could otherwise stop the work, and so give the late penalty or the bond to the buyer. */
 function wasRestricted(ctx: Context, order: Order): boolean {
-  const { restrictedAt } = ctx.require(participants, order.terms.maker);
-  return restrictedAt !== undefined && restrictedAt >= commitTime(order);
+  return [order.terms.maker, order.terms.inspector].some((party) => {
+    const restrictedAt = party && ctx.require(participants, party).restrictedAt;
+    return restrictedAt !== undefined && restrictedAt >= commitTime(order);
+  });
 }
 
 /** A-20: a buyer that has refused or returned a unit is not silent, so its order goes to the arbiter. */

@@ -32,7 +32,7 @@ import {
   statusChanged,
   TIMERS,
 } from "./lifecycle.ts";
-import { isEvidenceComplete, openDispute, PAY_IN_FULL, settle, shippingObstacles } from "./settlement.ts";
+import { isEvidenceComplete, openDispute, releaseEscrow, shippingObstacles } from "./settlement.ts";
 import { hasWarnings, requireUnitsAcknowledged } from "./warnings.ts";
 
 /** A-20: the maker writes the terms, so it could otherwise be paid before the buyer has missed the parcel. */
@@ -60,7 +60,7 @@ export const ship = operation({
   description:
     "Ship a READY order by offering custody of its units to the carrier or, without one, the buyer. Required inspections, certificates and seals must be in place, and each unit's parts must match the bill of materials. Third-party payments due on shipping are made.",
   codes: ["RELEASE_UNMET"],
-  events: [...SETTLEMENT_EVENTS, ...CUSTODY_EVENTS],
+  events: [...SETTLEMENT_EVENTS, ...CUSTODY_EVENTS, disputed],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id }) {
@@ -111,7 +111,7 @@ export function advanceDelivery(ctx: Context, id: Id<"ordr">): void {
   if (isInTransit(before) && before.received.length === before.units.length) markDelivered(ctx, id);
   const order = ctx.require(orders, id);
   if (order.status === "DELIVERED" && isEvidenceComplete(ctx, id, order) && !hasWarnings(ctx, order))
-    settle(ctx, id, PAY_IN_FULL);
+    releaseEscrow(ctx, id);
 }
 
 export const deliver = operation({
@@ -143,16 +143,16 @@ export const confirm = operation({
   },
   who: "The order's buyer",
   description:
-    "Confirm a delivered order within its review window. The order settles and all units are paid for. `acknowledged` must list each unit that has a warning.",
+    "Confirm a delivered order within its review window. The order settles and all units are paid for, unless a registrar may have caused a late penalty, which opens a dispute. `acknowledged` must list each unit that has a warning.",
   codes: ["WARNING_UNACKNOWLEDGED"],
-  events: [...SETTLEMENT_EVENTS, recallAcknowledged],
+  events: [...SETTLEMENT_EVENTS, recallAcknowledged, disputed],
   alwaysAllowed: true,
   objects: (fields) => [fields.order],
   run(ctx, { order: id, acknowledged }) {
     const { terms, units: made } = requireOwnOrder(ctx, id, "DELIVERED");
     requireActing(ctx, terms.buyer);
     requireUnitsAcknowledged(ctx, made, acknowledged);
-    settle(ctx, id, PAY_IN_FULL);
+    releaseEscrow(ctx, id);
   },
 });
 
@@ -160,7 +160,7 @@ export const windowEnds = timer({
   ...TIMERS.windowEnds,
   number: 612,
   description:
-    "Settle a delivered order in full when its review window ends. If a unit has a warning or is back with the maker, open a dispute instead.",
+    "Settle a delivered order in full when its review window ends. If a unit has a warning or is back with the maker, or a registrar may have caused a late penalty, open a dispute instead.",
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, disputed],
   run(ctx, { order: id }) {
     const order = ctx.require(orders, id);
@@ -168,7 +168,7 @@ export const windowEnds = timer({
     // The ledger cannot distinguish a rejected unit from one sent back for repair, so an arbiter must decide.
     const hasReturnedUnit = made.some((unit) => isHeldBy(ctx.require(units, unit), terms.maker));
     if (hasReturnedUnit || hasWarnings(ctx, order)) openDispute(ctx, id);
-    else settle(ctx, id, PAY_IN_FULL);
+    else releaseEscrow(ctx, id);
   },
   postpone: postponeOrder,
   refund: refundOrder,

@@ -86,7 +86,7 @@ interface Delivery {
 export function dividePayment(
   terms: Terms,
   { units, tenderedAt }: Delivery,
-  { buyerBps }: Pick<Ruling, "buyerBps">,
+  { buyerBps, waivedBps = 0 }: Pick<Ruling, "buyerBps" | "waivedBps">,
 ): Division {
   const gross = multiplyAmount(terms.unitPrice, units);
   const fund = bpsOf(gross, terms.fundBps);
@@ -94,7 +94,8 @@ export function dividePayment(
   const kitFee = multiplyAmount(terms.fee, units);
   const residual = Amount.of(gross - fund - royalties - kitFee);
   const late = bpsOf(gross, lateBps(terms, tenderedAt));
-  const penalty = late < residual ? late : residual;
+  const incurred = late < residual ? late : residual;
+  const penalty = Amount.of(incurred - bpsOf(incurred, waivedBps));
   const rest = Amount.of(residual - penalty);
   const earned = Amount.of(rest - bpsOf(rest, buyerBps));
   const division = { gross, fund, royalties, kitFee, penalty, earned };

@@ -142,7 +142,7 @@ function rulingOf(ops: readonly Op[], id: string, { ruling }: Order): Ruling {
 
 function sharesOf({ ctx, ops, events }: Execution, id: string, order: Order, units: bigint) {
   const { terms } = order;
-  const { buyerBps, feeOnBuyerBps, bondBps } = rulingOf(ops, id, order);
+  const { buyerBps, feeOnBuyerBps, bondBps, waivedBps = 0 } = rulingOf(ops, id, order);
   const settlementTerms = {
     unitPrice: BigInt(terms.unitPrice),
     fundBps: BigInt(terms.fundBps),
@@ -175,6 +175,7 @@ function sharesOf({ ctx, ops, events }: Execution, id: string, order: Order, uni
       buyerBps: BigInt(buyerBps),
       feeOnBuyerBps: BigInt(feeOnBuyerBps),
       bondBps: BigInt(bondBps),
+      waivedBps: BigInt(waivedBps),
       isRuled: order.ruling !== undefined,
     },
   );

@@ -21,6 +21,7 @@ export interface SettlementRuling {
   readonly buyerBps: bigint;
   readonly feeOnBuyerBps: bigint;
   readonly bondBps: bigint;
+  readonly waivedBps?: bigint;
   /** Whether an arbiter has ruled, even if the parties then settled by agreement. */
   readonly isRuled: boolean;
 }
@@ -50,7 +51,8 @@ export function settlement(
   const rest = gross - fund - royalties - kitFee;
   const late = tenderedAt > terms.dueAt ? tenderedAt - terms.dueAt : 0n;
   const days = late / DAY + (late % DAY > 0n ? 1n : 0n);
-  const penalty = min(rest, bpsOf(gross, min(days * terms.lateBpsPerDay, terms.lateCapBps)));
+  const fullPenalty = min(rest, bpsOf(gross, min(days * terms.lateBpsPerDay, terms.lateCapBps)));
+  const penalty = fullPenalty - bpsOf(fullPenalty, ruling.waivedBps ?? 0n);
   const toBuyer = bpsOf(rest - penalty, ruling.buyerBps);
   const earned = rest - penalty - toBuyer;
   const arbiter = ruling.isRuled ? terms.arbiterFee : 0n;

@@ -1,0 +1,89 @@
+import { DAY, type Id } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { PAY_IN_FULL } from "../../../src/modules/orders/settlement.ts";
+import { orderOutcomes } from "../../../src/records/orders.ts";
+import { plantAccount } from "../../support/accounts.ts";
+import { digestOf } from "../../support/parties.ts";
+import { OrderFixture } from "./order-fixture.ts";
+import { PurchaseFixture } from "./purchase-fixture.ts";
+
+/** Ends on the second day after the due date. */
+const LONG_SUSPENSION = 11n * DAY;
+const PENALTY = 300;
+
+function suspendFor(it: OrderFixture, name: string, duration: bigint): void {
+  const participant = it.ledger.id(name);
+  plantAccount(it.ledger, participant, { registrar: it.ledger.id("Reg") });
+  it.mustSend("Reg", { kind: "participant.suspend", participant });
+  it.ledger.wait(duration);
+  it.mustSend("Reg", { kind: "participant.reinstate", participant });
+}
+
+function receivedAfterSuspension({
+  name = "Mia",
+  duration = LONG_SUSPENSION,
+  releaseInspection = true,
+} = {}) {
+  const it = new OrderFixture();
+  const order = it.accepted({ releaseInspection });
+  suspendFor(it, name, duration);
+  it.makeAll(order);
+  for (const unit of it.order(order).units)
+    it.mustSend("Ivo", { kind: "stub.inspect", order, unit, verdict: "PASS" });
+  it.mustSend("Mia", { kind: "order.ship", order });
+  it.take(order, 3);
+  return { it, order };
+}
+
+function expectPenalty(it: OrderFixture, order: Id<"ordr">, penalty: number): void {
+  expect(it.ledger.view.get(orderOutcomes, order)).toMatchObject({ units: 3, penalty });
+  it.expectInvariants();
+}
+
+test.each([
+  ["Mia", 10_000, 0],
+  ["Ivo", 5_000, PENALTY / 2],
+])(
+  "A-6 A-9 attack: the arbiter can waive a penalty that follows a suspension of %s",
+  (name, waivedBps, penalty) => {
+    const { it, order } = receivedAfterSuspension({ name });
+    expect(it.order(order).status).toBe("DISPUTED");
+    const ruling = { ...PAY_IN_FULL, waivedBps };
+    it.mustSend("Arb", { kind: "order.rule", order, ruling, digest: digestOf("reasons") });
+    const approval = { kind: "order.approve", order, proposal: { kind: "settle", ruling: PAY_IN_FULL } };
+    expect(it.code("Cy", approval)).toBe("TERMS_CHANGED");
+    it.ledger.wait(4n * DAY);
+    expectPenalty(it, order, penalty);
+  },
+);
+
+test.each(["confirming", "waiting"])(
+  "A-6 attack: the buyer cannot take a suspended maker's penalty by %s",
+  (how) => {
+    const { it, order } = receivedAfterSuspension({ releaseInspection: false });
+    if (how === "confirming") it.mustSend("Cy", { kind: "order.confirm", order });
+    else it.ledger.wait(3n * DAY);
+    expect(it.order(order).status).toBe("DISPUTED");
+    it.expectInvariants();
+  },
+);
+
+test("A-6 A-20 attack: a silent rate-card buyer does not get a suspended maker's penalty", () => {
+  const it = new PurchaseFixture();
+  const order = it.bought();
+  suspendFor(it, "Mia", LONG_SUSPENSION);
+  it.ship(order);
+  it.ledger.wait(20n * DAY);
+  expect(it.order(order).status).toBe("DISPUTED");
+});
+
+test("A-6 attack: a late maker that has itself suspended still pays the penalty if no arbiter rules", () => {
+  const { it, order } = receivedAfterSuspension();
+  for (let period = 0; period < 2; period++) it.ledger.wait(15n * DAY);
+  expectPenalty(it, order, PENALTY);
+});
+
+test("A-6 an order that is on time despite a suspension settles without a dispute", () => {
+  const { it, order } = receivedAfterSuspension({ duration: DAY });
+  expectPenalty(it, order, 0);
+});
