@@ -133,7 +133,8 @@ export class DisclosureFixture {
   certify(stateRoot: ProofResponse["stateRoot"], by = this.validators) {
     const { engine } = this.channel.ledger;
     const chain = this.signingContext;
-    return certify({ epoch: this.changes.length, height: engine.height, by, stateRoot, chain });
+    const epoch = this.changes.length;
+    return certify({ epoch, validatorsSince: epoch, height: engine.height, by, stateRoot, chain });
   }
 
   mainNode(): ExcerptNode {

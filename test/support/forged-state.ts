@@ -101,7 +101,15 @@ export function lateChange(chain: MemoryChain, before: readonly Uint8Array[]): S
   const validators = by.map((it) => it.key);
   const domain = { chainId: chain.chainId, hasher: nativeHasher };
   const signerIndexes = by.map((_, i) => i);
-  const certificate = certify({ epoch: chain.epoch, height, stateRoot, by, signerIndexes, chain: domain });
+  const certificate = certify({
+    epoch: chain.epoch,
+    validatorsSince: chain.epoch,
+    height,
+    stateRoot,
+    by,
+    signerIndexes,
+    chain: domain,
+  });
   return { finality: renumbered(certificate, validators, before), validators };
 }
 

@@ -212,6 +212,7 @@ export class MemoryChain extends MerkleLedger implements LightSource, ProvableSt
     const chain = { chainId: this.chainId, hasher: nativeHasher };
     block.certificate ??= certify({
       epoch,
+      validatorsSince: epoch,
       height,
       stateRoot,
       chain,

@@ -289,6 +289,7 @@ export class Tendermint implements StateMachine<Input, Effect> {
       digest,
       blockHash,
       stateRoot,
+      validatorsSince: EPOCH,
       nextValidatorsHash: undefined,
       liveHash: undefined,
     };

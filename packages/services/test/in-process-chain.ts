@@ -286,6 +286,7 @@ export class InProcessChain {
       digest: blockHash,
       blockHash,
       stateRoot,
+      validatorsSince: epoch,
       nextValidatorsHash,
       liveHash: undefined,
     };

@@ -21,7 +21,7 @@ import {
   parameterOf,
 } from "@touchmark/state";
 import { planRelay, type ReadableChain } from "@touchmark/tasks/channels";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { certify } from "../../../packages/client/test/light/signed-chain.ts";
 import {
   anchorBlockOp,
@@ -77,13 +77,14 @@ describe("validator set changes", () => {
     expect(codeOf(main.send("acme", anchorChangesOp(chain.changes, channel)))).toBe("ok");
   });
 
-  test("H-5 the relayer finds a change, even after a later block has been anchored without it", async () => {
+  test("H-6 attack: a block is refused while a set change is withheld, and the relayer supplies the change", async () => {
     const { main, supply, chain, channel } = setUp();
     supply.addMember("echo");
     main.run("flux", anchorChangesOp(chain.changes, channel));
     const before = keysOf(chain);
     supply.removeMember("bolt");
-    main.run("flux", anchorBlockOp(withCertificate(chain, lateChange(chain, before).finality), channel));
+    const block = anchorBlockOp(withCertificate(chain, lateChange(chain, before).finality), channel);
+    expect(codeOf(main.send("flux", block))).toBe("CERTIFICATE_INVALID");
     const [mainSide, channelSide] = [readable(main), readable(chain)];
     const plan = await planRelay({
       id: channel,
@@ -94,6 +95,22 @@ describe("validator set changes", () => {
     });
     for (const step of plan.steps.main) main.run("acme", step.op);
     expect(main.require(channelAnchors, channel).validators).toEqual(keysOf(chain));
+  });
+
+  test("H-6 attack: the relayer forwards no block from a node that withholds a change and its reversal", async () => {
+    const { main, supply, chain, channel } = setUp();
+    supply.addMember("echo");
+    supply.removeMember("echo");
+    main.clock.advance(HOUR);
+    for (const it of [main, chain]) it.block();
+    const sides = { main: readable(main), channel: readable(chain) };
+    await sides.channel.light.followSet();
+    vi.spyOn(chain, "setChanges").mockResolvedValue({ items: [] });
+    const plan = await planRelay({ id: channel, ...sides, now: main.now, crypto: NATIVE_CRYPTO });
+    expect(plan.steps.main.map((it) => it.kind)).toEqual([]);
+    expect(plan.problems).toMatchObject([
+      { chain: "channel", message: expect.stringContaining("did not sign") },
+    ]);
   });
 
   test("H-5 an old certificate cannot roll the set back to one with a removed validator", () => {
@@ -183,12 +200,13 @@ describe("certificates", () => {
     const other = NATIVE_CRYPTO.hasher.sha256(ZERO_DIGEST);
     const isSigned = (change: Partial<ChainCertificate>) =>
       certificateVerifier(NATIVE_CRYPTO).isSigned(
-        { chainId, validators: keysOf(chain) },
+        { chainId, epoch: Epoch.of(1), validators: keysOf(chain) },
         { ...certificate, ...change },
       );
     const digests = ["digest", "blockHash", "stateRoot", "nextValidatorsHash", "liveHash"];
     const changes = [
       { epoch: Epoch.of(1) },
+      { validatorsSince: Epoch.of(1) },
       { height: Height.of(99) },
       ...digests.map((it) => ({ [it]: other })),
     ];

@@ -446,6 +446,21 @@ describe("a Byzantine channel", () => {
   });
 });
 
+test("N-482 attack: a proof file cannot pair a later set's certificate with the earlier anchor", async () => {
+  const fixture = new DisclosureFixture();
+  const subject = unitSubject(fixture.channel.sealed().unit);
+  const proof = parseDisclosureProof(await fixture.proofFile({ subject }));
+  const before = fixture.validators;
+  // The last validator leaves and returns, so every signature is also valid for the anchored keys.
+  for (const next of [before.slice(0, -1), before]) fixture.changeValidators(next);
+  const { excerpt } = proof.evidence;
+  const finality = fixture.certify(excerpt.finality.stateRoot);
+  const evidence = { ...proof.evidence, excerpt: { ...excerpt, finality } };
+  await expect(verify(fixture, disclosureProofToJson({ ...proof, evidence }))).rejects.toThrow(
+    "SET_CHANGE_MISSING",
+  );
+});
+
 test("N-482 a disclosure outlives validator set changes on both chains, and names only claimed validators", async () => {
   const fixture = new DisclosureFixture();
   const { main } = fixture;

@@ -1,4 +1,4 @@
-import { defaultParams, extendSetHistory, SET_CHANGES_PER_MESSAGE, snapshotOf } from "@touchmark/consensus";
+import { defaultParams, SET_CHANGES_PER_MESSAGE, snapshotOf } from "@touchmark/consensus";
 import { Epoch, Height, must } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { FallbackPeers } from "@touchmark/node/consensus/followers";
@@ -59,9 +59,8 @@ test("Y-1 a new node follows more than a page of set changes over libp2p, and st
   const { validators } = must(changes.at(-1), "the last change");
   const lane = must(world.manifest().lanes[0], "a lane");
   const lanes = validators.map((key) => ({ ...lane, key, chunks: [] }));
-  const setHistory = extendSetHistory(CHAIN, undefined, changes);
-  const contents = { epoch: Epoch.of(changes.length), validators, lanes, remembered: [], setHistory };
-  const { manifest, finality } = world.snapshot(contents, [0, 1, 2]);
+  const contents = { epoch: Epoch.of(changes.length), validators, lanes, remembered: [] };
+  const { manifest, finality } = world.snapshot(contents, [0, 1, 2], contents.epoch);
   const checkpoint = { ...snapshotOf(CHAIN, manifest, []), finality, epochEnds: changes, retained: [] };
 
   const failures: unknown[] = [];

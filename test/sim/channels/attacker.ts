@@ -82,14 +82,18 @@ export class Attacker {
     const { main, supply, halted, random } = this.world;
     if (halted.has(source)) return;
     const destination = source === main ? supply.chain : main;
-    const change = lateChange(source, destination.require(channelAnchors, supply.id).validators);
+    const anchor = destination.require(channelAnchors, supply.id);
+    const change = lateChange(source, anchor.validators);
     if (change.finality.signers.length === 0) return;
     const isAccepted = (attempt: Op) => this.world.send(destination, SENDER, attempt) === "ok";
     if (random.chance(0.6)) {
       ensure(!isAccepted(anchorChangesOp([change], supply.id)), "a late set change was accepted");
       this.world.coverage.add("a late set change is refused");
-    } else if (isAccepted(anchorBlockOp(withCertificate(source, change.finality), supply.id)))
-      this.world.coverage.add("a renumbered block is accepted");
+    } else if (change.finality.epoch > anchor.epoch) {
+      const block = anchorBlockOp(withCertificate(source, change.finality), supply.id);
+      ensure(!isAccepted(block), "a block was accepted without the set change before it");
+      this.world.coverage.add("a renumbered block is refused");
+    }
   }
 
   /** Signs a state in which a withdrawal exists, or a deposit has or has not arrived. */

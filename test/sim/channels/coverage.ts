@@ -41,7 +41,7 @@ export const RARE_COVERAGE: Readonly<Record<Mode, readonly string[]>> = {
     "a clock is skewed",
     "a delayed transaction succeeds",
     "a late set change is refused",
-    "a renumbered block is accepted",
+    "a renumbered block is refused",
     "a member returns",
     "a removed member is paid out",
     "a read is stale",

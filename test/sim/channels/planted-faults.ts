@@ -40,10 +40,10 @@ function tampered<F extends Fields>(
 /** Verifies the signatures, but takes the signers for the whole set. */
 function shortQuorum(): PlantedFault {
   const real = certificateVerifier(NATIVE_CRYPTO);
-  const isSigned: typeof real.isSigned = ({ chainId, validators }, certificate) => {
+  const isSigned: typeof real.isSigned = ({ chainId, epoch, validators }, certificate) => {
     const signing = validators.filter((_, i) => certificate.signers.some((it) => it.validator === i));
     const signers = certificate.signers.map((it, validator) => ({ ...it, validator }));
-    return real.isSigned({ chainId, validators: signing }, { ...certificate, signers });
+    return real.isSigned({ chainId, epoch, validators: signing }, { ...certificate, signers });
   };
   return { certificates: { ...real, isSigned } };
 }

@@ -56,7 +56,7 @@ async function trustNetwork(session: Session, text: string | undefined, flags: T
     return printTrust(session, light, "trusted");
   }
   if (flags.ownNode === true) await light.acceptCheckpoint(await light.claimedFingerprint());
-  await light.readCurrentSet().catch((error: unknown) => {
+  await light.readHead().catch((error: unknown) => {
     printTrust(session, light, "not verified");
     throw error;
   });

@@ -92,7 +92,7 @@ const passportPageCommand = command("unit passport-page", {
 }).onRead(async (cli, { out: file, readFrom }: PageFlags) => {
   // The page starts from the newest validators, which this confirms if a node is reachable.
   const { light } = cli.client;
-  await light.readCurrentSet().catch((error: unknown) => {
+  await light.readHead().catch((error: unknown) => {
     if (!(error instanceof ClientError && error.code === "NODE_UNREACHABLE")) throw error;
   });
   const { trusted } = light;

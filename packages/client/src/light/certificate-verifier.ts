@@ -8,17 +8,17 @@ import {
   namesNextSet,
   omitsParent,
 } from "@touchmark/consensus";
-import { decode, type Epoch, encode, isRejection } from "@touchmark/core";
+import { decode, encode, isRejection } from "@touchmark/core";
 import { type CertificateVerifier, chainCertificate } from "@touchmark/state";
 import type { LightCrypto } from "./trusted-set.ts";
 
 export function certificateVerifier({ hasher, verifier }: LightCrypto): CertificateVerifier {
   return {
-    isSigned({ chainId, validators }, certificate) {
+    isSigned({ chainId, epoch, validators }, certificate) {
       const keys = validators.filter(isValidatorKey);
       const finality = decode(finalityCertificate, encode(chainCertificate, certificate));
       if (keys.length < validators.length || !isValidatorSet(keys) || isRejection(finality)) return false;
-      const committeeOf = (epoch: Epoch) => new Committee(epoch, keys);
+      const committeeOf = () => new Committee(epoch, keys);
       const messages = new MessageVerifier({ chainId, hasher }, committeeOf, verifier);
       return !isRejection(messages.verify({ kind: "finality", finality }));
     },

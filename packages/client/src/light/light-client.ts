@@ -141,14 +141,6 @@ export class LightClient {
     throw this.unproven("too many validator set changes");
   }
 
-  /** Verifies the node's current set. A read can miss a change, if both sets accept the latest certificate. */
-  async readCurrentSet(): Promise<void> {
-    await this.readHead();
-    await this.followSet(this.set.state.latest?.epoch).catch((error: unknown) => {
-      if (!(error instanceof ApiError && error.code === "SET_CHANGES_PRUNED")) throw error;
-    });
-  }
-
   /**
    * N-157: trusts the validator set with this fingerprint from now on. The user must have received the
    * fingerprint recently, from a source other than the node. This also ends a conflict, and accepts a fork.
@@ -322,7 +314,7 @@ async function askWitnesses(
     const [copy, isTrusted] = [set.detached(), !set.isExpired];
     const reported = new TrustedSet(copy, { ...PORTABLE_CRYPTO, ...options });
     try {
-      await new LightClient(witnessAt(url), copy, options).readCurrentSet();
+      await new LightClient(witnessAt(url), copy, options).readHead();
       return [reported];
     } catch (error) {
       if (!(error instanceof ClientError || error instanceof ApiError)) throw error;

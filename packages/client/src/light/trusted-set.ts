@@ -1,7 +1,7 @@
 /**
  * N-86: the validator set that a light client trusts. It starts from a trust point.
  *
- * - A finality certificate is valid if a quorum of distinct trusted validators signed it.
+ * - A finality certificate is valid if a quorum of distinct trusted validators signed it, and it names no later set.
  * - A set change is valid if a valid certificate ends its epoch and contains the hash of the new set.
  * - A state entry is valid if its proof leads to the state root in a valid certificate.
  *
@@ -179,7 +179,7 @@ export class TrustedSet {
     const known = this.recent.get(height);
     if (known && equalBytes(encode(finalityCertificate, known), encode(finalityCertificate, finality)))
       return true;
-    const committeeOf = (epoch: Epoch) => new Committee(epoch, validators);
+    const committeeOf = () => new Committee(since, validators);
     const messages = new MessageVerifier(this.chain, committeeOf, this.crypto.verifier);
     const verified = messages.verify({ kind: "finality", finality });
     if (isRejection<VerifyCode>(verified)) return verified;

@@ -47,6 +47,8 @@ interface CertificateOptions {
   readonly epoch: number;
   readonly height: number;
   readonly by: readonly TestValidator[];
+  /** The first epoch of `by`. The default is 0, which leaves the result to the signatures. */
+  readonly validatorsSince?: number;
   /** Which validators sign. The default is the first quorum. */
   readonly signerIndexes?: readonly number[];
   readonly next?: readonly TestValidator[];
@@ -63,6 +65,7 @@ export function certify({ by, chain = CHAIN, ...options }: CertificateOptions): 
     digest: zeroDigest,
     blockHash: zeroDigest,
     stateRoot: options.stateRoot ?? zeroDigest,
+    validatorsSince: Epoch.of(options.validatorsSince ?? 0),
     nextValidatorsHash: options.next && validatorsHash(chain, epoch, keysOf(options.next)),
     liveHash: undefined,
   };

@@ -21,7 +21,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { currencies, MemoryStore, StateStore, storeKey, ZERO_SECRET } from "@touchmark/state";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { ClientError } from "../../src/errors.ts";
 import { LightClient, refreshTrust } from "../../src/light/light-client.ts";
 import { fetchProof, verifyProofFile } from "../../src/light/proof-file.ts";
@@ -49,6 +49,7 @@ interface State {
   readonly epoch: number;
   readonly height: number;
   readonly value: string;
+  readonly validatorsSince?: number;
   readonly signerIndexes?: readonly number[];
   readonly changes?: readonly SetChange[];
 }
@@ -256,13 +257,50 @@ test("N-157 neither one witness nor the node of a checkpoint chooses the set's f
   );
 });
 
-test("N-157 witnesses agree on a new set, although the old set also accepts one of their certificates", async () => {
+test("N-157 witnesses agree on a new set, although only unchanged keys signed one of their certificates", async () => {
   const all = validatorsOf(1, 2, 3, 4, 5);
   const [before, by] = [all.toSpliced(4, 1), all.toSpliced(3, 1)];
-  const state = { ...HONEST, by, changes: [changeOf({ epoch: 0, height: 10, by: before, next: by })] };
+  const state = {
+    ...HONEST,
+    by,
+    validatorsSince: 1,
+    changes: [changeOf({ epoch: 0, height: 10, by: before, next: by })],
+  };
   const user = new User(state, { ...state, signerIndexes: [1, 2, 3] });
   user.trusted = { ...user.trusted, validators: keysOf(before) };
   expect(await user.read(state)).toBe("stolen");
+});
+
+const FIVE = validatorsOf(1, 2, 3, 4, 5);
+const [BEFORE, ROTATED] = [FIVE.toSpliced(4, 1), FIVE.toSpliced(3, 1)];
+const ROTATION = changeOf({ epoch: 0, height: 10, by: BEFORE, next: ROTATED });
+const REVERSAL = changeOf({ epoch: 1, validatorsSince: 1, height: 15, by: ROTATED, next: BEFORE });
+
+describe.each([
+  ["a key rotation", ROTATED, [ROTATION]],
+  ["a change and its reversal", BEFORE, [ROTATION, REVERSAL]],
+])("a node withholds %s, and the unchanged keys are a quorum", (_, by, changes) => {
+  const honest = { ...HONEST, by, epoch: 5, validatorsSince: changes.length, changes };
+  const withheld = { ...honest, changes: [] };
+  const createUser = () => {
+    const user = new User();
+    user.trusted = { ...user.trusted, validators: keysOf(BEFORE) };
+    return user;
+  };
+
+  test("N-86 attack: a read fails, and does not renew the trust in the former set", async () => {
+    const user = createUser();
+    expect(await user.read(withheld)).toBe("UNPROVEN");
+    expect(user.trusted.store?.load()).toBeUndefined();
+    expect(await user.read(honest)).toBe("stolen");
+    expect(user.trusted.store?.load()?.epoch).toBe(changes.length);
+  });
+
+  test("N-122 attack: a proof file fails", async () => {
+    const user = createUser();
+    const file = await fetchProof(user.node(withheld), CHAIN.chainId, storeKey(currencies, "USD"));
+    expect(() => verifyProofFile(user.trusted, file, user.crypto)).toThrow("SET_CHANGE_MISSING");
+  });
 });
 
 function timeOf(day: number): Nanos {

@@ -222,6 +222,7 @@ export class Delivery {
       digest: block.digest,
       blockHash: block.blockHash,
       stateRoot: result.stateRoot,
+      validatorsSince: state.validatorsSince,
       nextValidatorsHash: next && validatorsHash(state.chain, block.epoch, next),
       liveHash: this.context.checkpoints.digestAt(height),
     };

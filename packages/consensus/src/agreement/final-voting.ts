@@ -54,8 +54,9 @@ export class FinalVoting {
     const speculation = this.context.instances.find(height)?.speculation;
     if (speculation === undefined || !equalBytes(speculation.block.blockHash, blockHash)) return;
     const { epoch, digest } = speculation.block;
+    const { validatorsSince } = this.context.state;
     const absent = { nextValidatorsHash: undefined, liveHash: undefined };
-    speculation.body = { epoch, height, digest, blockHash, stateRoot, ...absent };
+    speculation.body = { epoch, height, digest, blockHash, stateRoot, validatorsSince, ...absent };
   }
 
   /** Sends the FINAL votes that have become possible at one height. */

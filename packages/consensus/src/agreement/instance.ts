@@ -230,6 +230,7 @@ export class FinalBallot {
       digest,
       blockHash,
       stateRoot,
+      validatorsSince: group.final.validatorsSince,
       nextValidatorsHash,
       liveHash,
       signers,

@@ -1,18 +1,25 @@
-import { bytesToHex, type Digest, equalBytes, type Height } from "@touchmark/core";
+import { bytesToHex, type Digest, type Epoch, equalBytes, type Height } from "@touchmark/core";
 import type { FinalBody, MessageOf } from "../protocol/messages.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
 
 /** Late FINAL votes are still compared for this many final heights. */
 const LATE_HEIGHTS = 64;
 
-function sameDigest(a: Digest | undefined, b: Digest | undefined): boolean {
-  return a === undefined || b === undefined ? a === b : equalBytes(a, b);
+function sameValue(a: Digest | Epoch | undefined, b: Digest | Epoch | undefined): boolean {
+  return a instanceof Uint8Array && b instanceof Uint8Array ? equalBytes(a, b) : a === b;
 }
 
-const SIGNED_FIELDS = ["digest", "blockHash", "stateRoot", "nextValidatorsHash", "liveHash"] as const;
+const SIGNED_FIELDS = [
+  "digest",
+  "blockHash",
+  "stateRoot",
+  "validatorsSince",
+  "nextValidatorsHash",
+  "liveHash",
+] as const;
 
 export function isSameState(a: FinalBody, b: FinalBody): boolean {
-  return SIGNED_FIELDS.every((field) => sameDigest(a[field], b[field]));
+  return SIGNED_FIELDS.every((field) => sameValue(a[field], b[field]));
 }
 
 /** P-11: a FINAL with a view may be for a cut that was never committed. It then contradicts no result. */
@@ -21,7 +28,7 @@ export function contradicts(vote: MessageOf<"final">, result: FinalBody): boolea
 }
 
 function differingFields(a: FinalBody, b: FinalBody): readonly string[] {
-  return SIGNED_FIELDS.filter((field) => !sameDigest(a[field], b[field]));
+  return SIGNED_FIELDS.filter((field) => !sameValue(a[field], b[field]));
 }
 
 /** P-3: the halt message for a state divergence. */

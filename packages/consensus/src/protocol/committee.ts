@@ -1,4 +1,4 @@
-import { assert, type Brand, bytesToKey, compareBytes, type Epoch, must } from "@touchmark/core";
+import { assert, type Brand, bytesToKey, compareBytes, type Epoch, equalBytes, must } from "@touchmark/core";
 import { VALIDATORS_MAX } from "./params.ts";
 
 /** A validator's index in its epoch's committee, which is sorted by key. */
@@ -25,6 +25,10 @@ function toValidatorIndex(value: number): ValidatorIndex {
 export function isValidatorSet(keys: readonly ValidatorKey[]): boolean {
   if (keys.length < 1 || keys.length > VALIDATORS_MAX) return false;
   return keys.every((key, i) => i === 0 || compareBytes(must(keys[i - 1], "key"), key) < 0);
+}
+
+export function isSameSet(a: readonly ValidatorKey[], b: readonly ValidatorKey[]): boolean {
+  return a.length === b.length && a.every((key, i) => equalBytes(key, b[i] ?? key));
 }
 
 /** The validators of one epoch, with the fault and quorum thresholds for their number. */

@@ -153,8 +153,6 @@ export const manifest = tuple({
   lanes: list(tuple({ ...laneEndFields, chunks: list(digestSchema, 0, LANE_CHUNKS_MAX) }), 1, LANES_MAX),
   past: list(laneEnd, 0, PAST_LANES_MAX),
   remembered: list(digestSchema, 0, REMEMBERED_CHUNKS_MAX),
-  /** The hash chain of all validator set changes before this epoch. Absent until the first change. */
-  setHistory: trailing(digestSchema),
 });
 export type Manifest = ValueOf<typeof manifest>;
 
@@ -179,6 +177,8 @@ const finalFields = {
   digest: digestSchema,
   blockHash: digestSchema,
   stateRoot: digestSchema,
+  /** M-2: the first epoch of the validator set that signs. */
+  validatorsSince: Epoch.schema,
   /** E-1: present only if this height ends its epoch. */
   nextValidatorsHash: optional(digestSchema),
   liveHash: optional(digestSchema),

@@ -15,7 +15,6 @@ import {
   u64ToBytes,
   type View,
   withEncoded,
-  ZERO_DIGEST,
 } from "@touchmark/core";
 import { isValidatorSet, type ValidatorKey } from "./committee.ts";
 import {
@@ -34,7 +33,6 @@ import {
   type Manifest,
   type MessageOf,
   manifest as manifestSchema,
-  type SetChange,
   type ViewChange,
 } from "./messages.ts";
 
@@ -218,34 +216,6 @@ export function namesNextSet(
 ): boolean {
   if (nextValidatorsHash === undefined || !isValidatorSet(keys)) return false;
   return equalBytes(nextValidatorsHash, validatorsHash(chain, epoch, keys));
-}
-
-/** Y-1: appends validator set changes to their hash chain, which is undefined at genesis. */
-export function extendSetHistory(
-  chain: Chain,
-  history: Digest | undefined,
-  changes: readonly SetChange[],
-): Digest | undefined {
-  let head = history;
-  for (const { finality, validators } of changes)
-    head = digestOf(chain, "sets", finality.epoch, concatBytes(head ?? ZERO_DIGEST, ...validators));
-  return head;
-}
-
-/**
- * Y-1: whether `changes` are exactly the changes between `history` and the manifest. Their signatures cannot
- * show an omission, because the validators that kept their keys can be a quorum of both sets.
- */
-export function completesSetHistory(
-  chain: Chain,
-  history: Digest | undefined,
-  changes: readonly SetChange[],
-  manifest: Manifest,
-): boolean {
-  return equalBytes(
-    extendSetHistory(chain, history, changes) ?? ZERO_DIGEST,
-    manifest.setHistory ?? ZERO_DIGEST,
-  );
 }
 
 /** For digests that are used across epochs. */

@@ -48,8 +48,6 @@ export interface SnapshotData {
   readonly joiners: readonly JoinersFrom[];
   /** E-1: the last positions of former validators' lanes, sorted by key. */
   readonly past: readonly LaneEnd[];
-  /** The hash chain of all earlier validator set changes, if there are any. */
-  readonly setHistory?: Digest | undefined;
 }
 
 /** Y-1: snapshot data with the manifest and chunks in which it is signed and served. */
@@ -84,7 +82,7 @@ export class SnapshotMaker {
   }
 
   make(data: SnapshotData): Snapshot {
-    const { order, validators, epochEnd, joiners, past, setHistory } = data;
+    const { order, validators, epochEnd, joiners, past } = data;
     const { epoch, height, digest, blockHash, horizon, lastTime } = order;
     const chunks: PackedChunk[] = [];
     const lanes = order.lanes.map(({ key, tip, head, dead, live }) => {
@@ -106,7 +104,6 @@ export class SnapshotMaker {
       lanes,
       past,
       remembered,
-      setHistory,
     };
     return {
       data,
@@ -142,5 +139,5 @@ function dataOf(manifest: Manifest, chunks: readonly PackedChunk[]): SnapshotDat
   });
   const remembered = manifest.remembered.map(take);
   const order = { epoch, height, digest, blockHash, horizon, lastTime, lanes, remembered };
-  return { order, validators, epochEnd, joiners, past, setHistory: manifest.setHistory };
+  return { order, validators, epochEnd, joiners, past };
 }

@@ -9,7 +9,7 @@ import {
   type SignatureVerifier,
   type SignedItem,
 } from "@touchmark/core";
-import { Committee, type ValidatorIndex } from "./committee.ts";
+import { Committee, isSameSet, type ValidatorIndex } from "./committee.ts";
 import type {
   FinalityCertificate,
   LaneBatch,
@@ -44,9 +44,10 @@ export type VerifyCode =
   | "BAD_SIGNATURE"
   | "SHORT_QUORUM"
   | "SIGNERS_NOT_ASCENDING"
+  | "SET_CHANGE_MISSING"
   | "CERTIFICATE_MISMATCH";
 
-/** Returns the committee of an epoch, if known. */
+/** Returns the committee of an epoch, if known. An earlier one also verifies finality, until the set changes. */
 export type CommitteeOf = (epoch: Epoch) => Committee | undefined;
 
 /**
@@ -235,7 +236,9 @@ class SignatureCollector {
 
   /** K-3: in a manifest, each signer's validator key endorses a recovery key, which signs the manifest. */
   private finalityOf(committee: Committee, certificate: FinalityCertificate): Failure {
-    const { signers, recovery, height } = certificate;
+    const { signers, recovery, height, validatorsSince } = certificate;
+    // M-2: signatures alone cannot reveal a withheld change, because the unchanged keys can be a quorum of both sets.
+    if (validatorsSince > committee.epoch) return reject("SET_CHANGE_MISSING", { validatorsSince });
     const digest = finalVoteDigest(this.chain, certificate);
     if (recovery === undefined) return this.signersOf(committee, signers, digest);
     const endsEpoch = certificate.nextValidatorsHash !== undefined;
@@ -345,6 +348,7 @@ class SignatureCollector {
       const { epoch } = change.finality;
       if (epoch === Epoch.max || !namesNextSet(this.chain, change.finality, change.validators))
         return reject("CERTIFICATE_MISMATCH", { epoch });
+      if (isSameSet(committee.keys, change.validators)) return reject("CERTIFICATE_MISMATCH", { epoch });
       committee = new Committee(Epoch.of(epoch + 1), change.validators);
     }
     return finality && this.laterFinality(committee, finality);
@@ -353,8 +357,7 @@ class SignatureCollector {
   private laterFinality(known: Committee, finality: FinalityCertificate): Failure {
     const { epoch, height } = finality;
     if (epoch < known.epoch) return reject("CERTIFICATE_MISMATCH", { height });
-    const committee = epoch === known.epoch ? known : new Committee(epoch, known.keys);
-    return this.finalityOf(committee, finality);
+    return this.finalityOf(known, finality);
   }
 }
 

@@ -1,6 +1,5 @@
-import { equalBytes } from "@touchmark/core";
 import { Lane } from "../lanes/lane.ts";
-import type { ValidatorKey } from "../protocol/committee.ts";
+import { isSameSet } from "../protocol/committee.ts";
 import {
   EPOCH_ENDS_MAX,
   type FinalityCertificate,
@@ -8,7 +7,6 @@ import {
   SET_CHANGES_MAX,
   type SetChange,
 } from "../protocol/messages.ts";
-import { extendSetHistory } from "../protocol/signing.ts";
 import type { ReplicaContext } from "./replica-state.ts";
 
 interface EpochEnd extends SetChange {
@@ -81,7 +79,6 @@ export class Epochs {
     const keys = executed.nextValidators ?? committee.keys;
     const end = { finality, validators: keys, changesSet: !isSameSet(committee.keys, keys) };
     this.record([end]);
-    if (end.changesSet) state.setHistory = extendSetHistory(state.chain, state.setHistory, [end]);
     for (const key of keys) lanes.admit(key, Lane.genesisPosition(state.config.genesis.time));
     // S-5: only on-chain evidence stops a lane from counting. Local evidence differs between replicas.
     for (const key of executed.suspended) {
@@ -89,10 +86,7 @@ export class Epochs {
       if (lane !== undefined) lane.dead = true;
     }
     state.startEpoch(keys);
+    if (end.changesSet) state.validatorsSince = state.committee.epoch;
     return true;
   }
-}
-
-export function isSameSet(a: readonly ValidatorKey[], b: readonly ValidatorKey[]): boolean {
-  return a.length === b.length && a.every((key, i) => equalBytes(key, b[i] ?? key));
 }

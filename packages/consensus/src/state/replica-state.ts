@@ -49,8 +49,8 @@ export class ReplicaState {
   private joiners: readonly JoinersFrom[] = [];
   /** E-1: the last height of this epoch, as currently known. */
   epochEnd: Height;
-  /** Y-1: the hash chain of the validator set changes before this epoch. */
-  setHistory: Digest | undefined;
+  /** M-2: the first epoch of the current validator set. */
+  validatorsSince: Epoch = Epoch.min;
 
   delivered: Delivered;
   /** Execution results by height, from the last final height on. */
@@ -96,7 +96,7 @@ export class ReplicaState {
     this.members = new Committee(epoch, data.validators);
     this.selfIndex = this.members.indexOf(this.signer.publicKey);
     this.epochEnd = data.epochEnd;
-    this.setHistory = data.setHistory;
+    this.validatorsSince = finality.validatorsSince;
     this.joiners = data.joiners;
     this.delivered = { height, digest, blockHash, horizon };
     this.executedHeight = Height.of(height - 1);

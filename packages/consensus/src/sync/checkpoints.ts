@@ -108,12 +108,9 @@ export class Checkpoints {
     if (draft === undefined) return;
     this.drafts.delete(height);
     const { state } = this.context;
-    const { epochEnd, committee, setHistory } = state;
+    const { epochEnd, committee } = state;
     const joiners = state.joinersAfter(height);
-    this.pending.set(
-      height,
-      this.maker.make({ ...draft, validators: committee.keys, epochEnd, joiners, setHistory }),
-    );
+    this.pending.set(height, this.maker.make({ ...draft, validators: committee.keys, epochEnd, joiners }));
   }
 
   digestAt(height: number): Digest | undefined {

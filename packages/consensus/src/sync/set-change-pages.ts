@@ -1,22 +1,17 @@
-import { type Digest, Epoch, equalBytes, ZERO_DIGEST } from "@touchmark/core";
+import { Epoch } from "@touchmark/core";
+import { isSameSet, type ValidatorKey } from "../protocol/committee.ts";
 import { SET_CHANGES_MAX, SET_CHANGES_PER_MESSAGE, type SetChange } from "../protocol/messages.ts";
-import { extendSetHistory } from "../protocol/signing.ts";
-import { isSameSet } from "../state/epochs.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
 
-/** After this many repeated requests for the next page, an earlier page may have omitted a change. */
+/** After this many repeated requests for the next page, the pages may lead past every peer's snapshot. */
 const RETRIES_MAX = 8;
 
-/**
- * Y-1: the pages of validator set changes since the replica's epoch, from any peers. A peer can omit a change, or
- * replace it with the end of a later epoch, but cannot make it earlier. Where two pages first differ, the earlier
- * epoch therefore wins. A correct page is never replaced, and no state is kept for any peer.
- */
+/** Y-1: the pages of validator set changes since the replica's epoch, from any peers. None has a gap (M-2). */
 export class SetChangePages {
   private readonly state: ReplicaState;
   private changes: readonly SetChange[] = [];
-  /** The hash chain of the changes before `changes`. */
-  private history: Digest | undefined;
+  /** The set that signed the first of `changes`. */
+  private signers: readonly ValidatorKey[] = [];
   /** The epoch after each page, in ascending order. */
   private ends: readonly Epoch[] = [];
   private requested = Epoch.of(0);
@@ -37,7 +32,7 @@ export class SetChangePages {
     return this.ends.length + RETRIES_MAX + 1;
   }
 
-  /** The epoch to ask from. It visits each page in turn, so that correct peers can replace a faulty one. */
+  /** The epoch to ask from. It visits each page in turn, because a peer ignores a request beyond its snapshot. */
   nextRequest(): Epoch {
     const { knownEpoch } = this;
     const next = this.ends.find((it) => it > this.requested);
@@ -62,35 +57,26 @@ export class SetChangePages {
     return this.changes.length > changes.filter((it) => it.finality.epoch >= epoch).length;
   }
 
-  /** Stores a full page if it extends or corrects the earlier ones, and returns whether it did. */
+  /** Stores a full page if it extends the earlier ones, and returns whether it did. */
   add(from: Epoch, page: readonly SetChange[]): boolean {
-    const { committee, setHistory, out } = this.state;
-    const before = this.before(from);
     const last = page[SET_CHANGES_PER_MESSAGE - 1];
-    if (before === undefined || last === undefined || before.length >= SET_CHANGES_MAX) return false;
-    // Every epoch's end verifies, and one without a change could be earlier than the next real change.
-    const keys = before.at(-1)?.validators ?? committee.keys;
-    if (page.some((it, i) => isSameSet(page[i - 1]?.validators ?? keys, it.validators))) return false;
-    const difference = page
-      .map((it, i) => it.finality.epoch - (this.changes[before.length + i]?.finality.epoch ?? Epoch.max))
-      .find((it) => it !== 0);
-    if (difference === undefined || difference > 0) return false;
+    if (from !== this.knownEpoch || last === undefined || this.changes.length >= SET_CHANGES_MAX)
+      return false;
     const epoch = Epoch.of(last.finality.epoch + 1);
-    this.changes = [...before, ...page];
-    this.history = setHistory;
-    this.ends = [...this.ends.filter((it) => it <= from), epoch];
-    out.push({ kind: "trust", epoch, validators: last.validators });
+    this.changes = [...this.changes, ...page];
+    this.signers = this.state.committee.keys;
+    this.ends = [...this.ends, epoch];
+    this.state.out.push({ kind: "trust", epoch, validators: last.validators });
     return true;
   }
 
-  /** Removes the changes that block sync has passed, or all of them if the blocks had other changes. */
+  /** Removes the changes that block sync has passed, or all of them if the blocks led to another set. */
   private prune(): void {
-    if (this.changes.length === 0) return;
-    const { chain, committee, setHistory } = this.state;
-    const passed = this.changes.filter((it) => it.finality.epoch < committee.epoch);
-    this.history = extendSetHistory(chain, this.history, passed);
-    const matches = equalBytes(this.history ?? ZERO_DIGEST, setHistory ?? ZERO_DIGEST);
+    const { epoch, keys } = this.state.committee;
+    const passed = this.changes.filter((it) => it.finality.epoch < epoch);
+    this.signers = passed.at(-1)?.validators ?? this.signers;
+    const matches = isSameSet(this.signers, keys);
     this.changes = matches ? this.changes.slice(passed.length) : [];
-    this.ends = matches ? this.ends.filter((it) => it > committee.epoch) : [];
+    this.ends = matches ? this.ends.filter((it) => it > epoch) : [];
   }
 }

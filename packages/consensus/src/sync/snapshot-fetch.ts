@@ -1,7 +1,6 @@
 import { bytesToKey, type Digest, type Epoch, equalBytes, must } from "@touchmark/core";
 import { CHUNKS_PER_REQUEST_MAX, type MessageOf, type SetChange } from "../protocol/messages.ts";
 import { PackedChunk } from "../protocol/packed-chunk.ts";
-import { completesSetHistory } from "../protocol/signing.ts";
 import { chunkDigests, type FinalSnapshot, snapshotOf } from "../protocol/snapshot.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 import type { PeerKey } from "../state/io.ts";
@@ -212,10 +211,6 @@ export class SnapshotFetch {
     // Prefer block sync while it is making progress.
     if (!this.isTooFar(height) && state.now < this.progressAt + STALL_TIMEOUT) return;
     const changes = [...earlier, ...message.changes];
-    if (!completesSetHistory(state.chain, state.setHistory, changes, message.manifest)) {
-      state.out.observe({ kind: "ignored", message: "snapshot", reason: "Y-1 SET_HISTORY" });
-      return;
-    }
     // If the changes fill a page, a newer snapshot can only be requested from its end.
     this.pages.add(message.knownEpoch, message.changes);
     const offer = { from, message, changes };

@@ -95,6 +95,7 @@ function final(by: number, change: Partial<MessageOf<"final">> = {}): MessageOf<
     digest: digestOf("cut"),
     blockHash: digestOf("block"),
     stateRoot: digestOf("state"),
+    validatorsSince: core.Epoch.min,
     nextValidatorsHash: digestOf("next"),
     liveHash: undefined,
     validator: indexAt(by),
@@ -108,6 +109,7 @@ describe("FinalBallot", () => {
     { stateRoot: digestOf("other") },
     { blockHash: digestOf("other") },
     { nextValidatorsHash: digestOf("other") },
+    { validatorsSince: core.Epoch.of(1) },
     { liveHash: digestOf("other") },
     { digest: digestOf("other") },
   ];

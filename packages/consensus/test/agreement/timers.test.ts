@@ -473,7 +473,12 @@ describe("leaving a view", () => {
     rig.complaints.review(isTimedOut, (it) => left.includes(it));
   const finalize = ({ context: { state } }: Rig) => {
     const hashes = { digest: core.ZERO_DIGEST, blockHash: core.ZERO_DIGEST, stateRoot: core.ZERO_DIGEST };
-    const rest = { nextValidatorsHash: undefined, liveHash: undefined, signers: [] };
+    const rest = {
+      validatorsSince: core.Epoch.min,
+      nextValidatorsHash: undefined,
+      liveHash: undefined,
+      signers: [],
+    };
     state.highestFinality = { epoch: core.Epoch.of(0), height: core.Height.of(1), ...hashes, ...rest };
   };
 

@@ -27,7 +27,13 @@ function pc(height: number, name: string, parent: string, view: number): Prepare
 
 function fc(height: number, name: string): FinalityCertificate {
   const digest = digestFor(name);
-  const rest = { blockHash: digest, stateRoot: digest, nextValidatorsHash: digest, liveHash: undefined };
+  const rest = {
+    blockHash: digest,
+    stateRoot: digest,
+    validatorsSince: EPOCH,
+    nextValidatorsHash: digest,
+    liveHash: undefined,
+  };
   return { epoch: EPOCH, height: core.Height.of(height), digest, ...rest, signers: [] };
 }
 

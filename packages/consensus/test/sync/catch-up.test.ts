@@ -42,6 +42,7 @@ class Rig {
       digest: core.ZERO_DIGEST,
       blockHash: core.ZERO_DIGEST,
       stateRoot: core.ZERO_DIGEST,
+      validatorsSince: core.Epoch.min,
       nextValidatorsHash: core.ZERO_DIGEST,
       liveHash: core.ZERO_DIGEST,
       signers: [],

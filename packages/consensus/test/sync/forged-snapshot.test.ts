@@ -39,7 +39,6 @@ describe("forged snapshots", () => {
     ["horizon", { horizon: core.Nanos.of(manifest.horizon - 1n) }],
     ["validator set", { validators: KEYS.slice(1) }],
     ["epoch end", { epochEnd: core.Height.of(9_999) }],
-    ["set history", { setHistory: OTHER }],
     ["joiners", { joiners: [] }],
     ["former lanes", { past: [] }],
     ["height", { height: core.Height.of(11) }],
@@ -71,8 +70,7 @@ describe("validator set changes", () => {
 
   test("Y-1 rejects a certificate signed by the wrong epoch's set", () => {
     const over = world.snapshotOverChange();
-    // Without the change, two signatures are not a quorum of the old set of four.
-    expect(verifyCode({ ...over, changes: [] })).toBe("SHORT_QUORUM");
+    expect(verifyCode({ ...over, changes: [] })).toBe("SET_CHANGE_MISSING");
     // The old set's signatures are not valid for the new set.
     expect(verifyCode({ ...world.snapshot(later), changes: [world.changeTo(KEYS.slice(1))] })).not.toBe(
       "verified",
@@ -82,8 +80,14 @@ describe("validator set changes", () => {
   });
 
   test("Y-1 attack: a change in the last possible epoch is rejected without an exception", () => {
-    const changes = [world.changeTo(KEYS, core.Epoch.max)];
+    const changes = [world.changeTo(KEYS.slice(1), core.Epoch.max, [0, 1, 2], EPOCH)];
     expect(verifyCode({ ...world.snapshot(), changes })).toBe("CERTIFICATE_MISMATCH");
+  });
+
+  test("Y-1 attack: the end of an epoch that kept the set cannot pose as a change", () => {
+    const changes = [world.changeTo(KEYS)];
+    expect(verifyCode({ kind: "setChanges", knownEpoch: EPOCH, changes })).toBe("CERTIFICATE_MISMATCH");
+    expect(verifyCode({ ...world.snapshot(later), changes })).toBe("CERTIFICATE_MISMATCH");
   });
 
   test("Y-1 rejects a set that its certificate does not sign, and an unsorted set", () => {

@@ -30,7 +30,7 @@ function maxBytesByKind(): Readonly<Record<string, number>> {
   const cut = header + number + digest + number + header + 41 * tip + keyChanges;
   const signers = header + 31 * (header + small + signature);
   const certificate = header + 3 * number + digest + signers;
-  const finalBody = 2 * number + 5 * digest;
+  const finalBody = 3 * number + 5 * digest;
   const recoveryKeys = header + number + header + 31 * (header + digest + signature);
   const finality = header + finalBody + signers + recoveryKeys + number;
   const sighting = header + digest + number;
@@ -44,7 +44,7 @@ function maxBytesByKind(): Readonly<Record<string, number>> {
   const joiners = header + 17 * (header + number + header + 10 * key);
   const lanes = header + 41 * (end + header + 16 * digest);
   const lists = header + 31 * key + joiners + lanes + header + 4_096 * end + header + 65_536 * digest;
-  const manifest = header + 5 * number + 3 * digest + lists;
+  const manifest = header + 5 * number + 2 * digest + lists;
   const setChanges = header + 128 * (header + finality + header + 31 * key);
   const vote = 3 * number + digest + small + signature;
   return {

@@ -107,7 +107,16 @@ export class RandomMessages {
     const [blockHash, stateRoot, nextValidatorsHash] = [digest(), digest(), digest()];
     const liveHash = this.prng.chance(0.5) ? digest() : undefined;
     const { epoch, height } = this.point();
-    return { epoch, height, digest: digest(), blockHash, stateRoot, nextValidatorsHash, liveHash };
+    return {
+      epoch,
+      height,
+      digest: digest(),
+      blockHash,
+      stateRoot,
+      validatorsSince: epoch,
+      nextValidatorsHash,
+      liveHash,
+    };
   }
 
   private readonly finality = (): consensus.FinalityCertificate => ({
@@ -151,7 +160,6 @@ export class RandomMessages {
       lanes,
       past,
       remembered,
-      setHistory: digest(),
     };
   }
 

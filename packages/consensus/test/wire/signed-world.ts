@@ -93,6 +93,7 @@ export function finalBody(h = 10, liveHash: core.Digest | undefined = undefined)
     digest: cutDigestOf(cutAt(h)),
     blockHash: digestOf(`block ${h}`),
     stateRoot: digestOf(`state ${h}`),
+    validatorsSince: core.Epoch.min,
     nextValidatorsHash: consensus.validatorsHash(CHAIN, EPOCH, KEYS),
     liveHash,
   };
@@ -200,11 +201,13 @@ export function manifest(changed: Partial<consensus.Manifest> = {}): consensus.M
 export function snapshot(
   changed: Partial<consensus.Manifest> = {},
   by: readonly number[] = [0, 2, 3],
+  validatorsSince = core.Epoch.min,
 ): consensus.MessageOf<"snapshot"> {
   const signedManifest = manifest(changed);
   const body = {
     ...finalBody(10, consensus.manifestDigest(CHAIN, signedManifest)),
     epoch: signedManifest.epoch,
+    validatorsSince,
   };
   const signers = signersOf(consensus.finalDigest(CHAIN, body), by);
   const rest = { knownEpoch: EPOCH, changes: [], manifest: signedManifest };
@@ -216,9 +219,10 @@ export function changeTo(
   validators: readonly consensus.ValidatorKey[],
   epoch = EPOCH,
   by: readonly number[] = [0, 1, 3],
+  validatorsSince = epoch,
 ): consensus.SetChange {
   const nextValidatorsHash = consensus.validatorsHash(CHAIN, epoch, validators);
-  const body = { ...finalBody(9), epoch, nextValidatorsHash };
+  const body = { ...finalBody(9), epoch, validatorsSince, nextValidatorsHash };
   const signers = signersOf(consensus.finalDigest(CHAIN, body), by);
   return { finality: { ...body, signers }, validators };
 }
@@ -235,7 +239,8 @@ export function rotations(count: number): readonly consensus.SetChange[] {
 /** A snapshot after the fourth validator has left, when two of three are a quorum. */
 export function snapshotOverChange(): consensus.MessageOf<"snapshot"> {
   const changes = [changeTo(KEYS.slice(0, 3))];
-  return { ...snapshot({ epoch: core.Epoch.of(EPOCH + 1) }, [0, 2]), changes };
+  const epoch = core.Epoch.of(EPOCH + 1);
+  return { ...snapshot({ epoch }, [0, 2], epoch), changes };
 }
 
 /** One valid message of each kind and variant, keyed by golden vector name. */

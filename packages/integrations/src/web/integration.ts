@@ -69,7 +69,7 @@ export const web: Integration = {
       server.background("node's allowed origins", (signal) => warnIfNodeRefusesOrigin(server, signal));
       server.background("validator set", async (signal) => {
         while (!signal.aborted) {
-          await server.client.light.readCurrentSet();
+          await server.client.light.readHead();
           await systemTimer.sleep(TRUST_REFRESH_MS, signal);
         }
       });

@@ -24,6 +24,7 @@ test("N-56 a bad signature is the sender's fault unless the committee of its epo
     digest,
     blockHash: digest,
     stateRoot: digest,
+    validatorsSince: NEXT,
     nextValidatorsHash: digest,
     liveHash: undefined,
     signers: [{ validator, signature }],

@@ -253,7 +253,13 @@ export function finalityOf({ block }: FullBlock, stateRoot: Digest): FinalityCer
   const { epoch, height, digest, blockHash } = block;
   const body = { epoch, height, digest, blockHash, stateRoot };
   const signer = { validator: must([0].find(isValidatorIndex), "an index"), signature: new Uint8Array(64) };
-  return { ...body, nextValidatorsHash: digest, liveHash: undefined, signers: [signer] };
+  return {
+    ...body,
+    validatorsSince: epoch,
+    nextValidatorsHash: digest,
+    liveHash: undefined,
+    signers: [signer],
+  };
 }
 
 export function txidOf(text: string): Txid {

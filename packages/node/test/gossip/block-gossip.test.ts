@@ -64,7 +64,13 @@ function finalBlock(at: number, { signer = VALIDATOR, epochNumber = 0, bodies = 
     expired: false,
   }));
   const hashes = { epoch, height, digest, blockHash: blockHash(CHAIN, epoch, digest, ZERO, transactions) };
-  const body = { ...hashes, stateRoot: ZERO, nextValidatorsHash: ZERO, liveHash: undefined };
+  const body = {
+    ...hashes,
+    stateRoot: ZERO,
+    validatorsSince: Epoch.min,
+    nextValidatorsHash: ZERO,
+    liveHash: undefined,
+  };
   const validator = must(new Committee(epoch, [keyOf(signer)]).indexes[0], "an index");
   const signers = [{ validator, signature: signerOf(signer).sign(finalDigest(CHAIN, body)) }];
   const times = { horizon: NOW, timersUntil: NOW };

@@ -62,6 +62,7 @@ export function signingPayloads(chainId = "signer-0011223344556677") {
           digest: digestOf(1),
           blockHash: digestOf(2),
           stateRoot: digestOf(root),
+          validatorsSince: epoch,
           nextValidatorsHash: digestOf(3),
           liveHash: undefined,
         }),

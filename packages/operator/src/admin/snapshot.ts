@@ -20,7 +20,6 @@ import {
   type Checkpoint,
   Committee,
   chunkDigests,
-  completesSetHistory,
   finalityCertificate,
   type Manifest,
   type Message,
@@ -319,11 +318,6 @@ function verifyHeader({ chain, genesis }: ChainGenesis, header: SnapshotMessage,
     epoch === header.knownEpoch && epoch === 0 ? new Committee(epoch, genesis.validators) : undefined;
   const result = new MessageVerifier(chain, committeeOf, nativeVerifier).verify(header);
   if (isRejection(result)) throw invalidSnapshot(at, `${result}`);
-  if (!completesSetHistory(chain, undefined, header.changes, header.manifest))
-    throw invalidSnapshot(
-      at,
-      "the validator set changes do not match their signed digest; export the snapshot from another node",
-    );
 }
 
 /** N-113: Reads a snapshot file sequentially. The file is untrusted, and every entry is verified. */

@@ -6,7 +6,6 @@ import { newEncryptionKeyPair, recipientToText } from "@touchmark/client/files";
 import { addEncryptionKey, readEncryptionKeys, writeKeyFile } from "@touchmark/client/native";
 import {
   type Checkpoint,
-  extendSetHistory,
   type FinalBody,
   finalDigest,
   isValidatorIndex,
@@ -129,18 +128,23 @@ test("N-113 a snapshot file proves more validator set changes than a peer can, a
     const end = {
       epoch,
       height: Height.of(height + 1 + i),
+      validatorsSince: epoch,
       nextValidatorsHash: validatorsHash(chain, epoch, next),
     };
     return { finality: certify({ ...body, ...end }), validators: next };
   });
-  const setHistory = extendSetHistory(chain, undefined, changes);
-  const manifest = { ...state.checkpoint.manifest, epoch: Epoch.of(changes.length), setHistory };
-  const finality = certify({ ...body, epoch: manifest.epoch, liveHash: manifestDigest(chain, manifest) });
+  const manifest = { ...state.checkpoint.manifest, epoch: Epoch.of(changes.length) };
+  const finality = certify({
+    ...body,
+    epoch: manifest.epoch,
+    validatorsSince: manifest.epoch,
+    liveHash: manifestDigest(chain, manifest),
+  });
   const [home, file] = [emptyHome(genesis), join(temporaryDirectory(), "snapshot")];
   const checkpoint = { ...state.checkpoint, manifest, finality };
   await expect(
     writeSnapshotFile(start, file, { checkpoint, changes: changes.slice(2), state }),
-  ).rejects.toThrow("validator set changes do not match");
+  ).rejects.toThrow("SET_CHANGE_MISSING");
   await writeSnapshotFile(start, file, { checkpoint, changes, state });
   state.close();
   await importSnapshot(home, file);

@@ -79,6 +79,7 @@ test("K-5 N-110 an import refuses a certificate from validators that only a forg
     appendBlock(executor, { keyChanges });
     const body = {
       ...appendBlock(executor, { epoch: Epoch.of(1) }),
+      validatorsSince: Epoch.of(1),
       nextValidatorsHash: undefined,
       liveHash: undefined,
     };

@@ -300,6 +300,7 @@ export class LeaderAgreement {
       digest,
       blockHash,
       stateRoot,
+      validatorsSince: EPOCH,
       nextValidatorsHash: undefined,
       liveHash: undefined,
     };

@@ -110,6 +110,7 @@ const CERTIFICATE_FIELDS = [
   "digest",
   "blockHash",
   "stateRoot",
+  "validatorsSince",
   "nextValidatorsHash",
   "liveHash",
 ] as const;

@@ -34,7 +34,7 @@ export function finalStatement(body: FinalBody & { readonly view?: number | unde
     (it) => it && bytesToKey(it),
   );
   const position = view === undefined ? `height ${height}` : `view ${view}, height ${height}, epoch ${epoch}`;
-  return { slot: `final of ${position}`, value: `${epoch} ${hashes.join(" ")}` };
+  return { slot: `final of ${position}`, value: `${epoch} ${body.validatorsSince} ${hashes.join(" ")}` };
 }
 
 /** The signature covers the contents of the certificates, but not who signed them. */

@@ -355,7 +355,12 @@ export class RunBuilder {
 
   finality(block: Block, change: Partial<FinalityCertificate> = {}): FinalityCertificate {
     const { epoch, height, digest: blockDigest, blockHash: hash } = block;
-    const roots = { stateRoot: digest("state"), nextValidatorsHash: digest("set"), liveHash: undefined };
+    const roots = {
+      stateRoot: digest("state"),
+      validatorsSince: epoch,
+      nextValidatorsHash: digest("set"),
+      liveHash: undefined,
+    };
     return { epoch, height, digest: blockDigest, blockHash: hash, ...roots, signers: [], ...change };
   }
 

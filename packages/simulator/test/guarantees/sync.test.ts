@@ -36,3 +36,9 @@ test("Y-1 a joiner adopts a snapshot from after a validator set change, and agre
   expect(seen.delivered.at(-1)).toBe(seen.highest);
   expect(seen.prepared).toBeGreaterThan(0);
 });
+
+test("M-2 FINAL signs the first epoch of its validator set, also in later epochs", () => {
+  const setChanges = [{ height: 12, joiner: undefined, leaver: LAST, suspends: false }];
+  const seen = recordHost({ ...offlinePlan(0, { epochHeights: 10 }), faults: [], setChanges }, 0);
+  expect(seen.validatorsSince.slice(0, 4)).toEqual([0, 0, 2, 2]);
+});

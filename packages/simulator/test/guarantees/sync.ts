@@ -56,6 +56,8 @@ export class HostRecorder implements RunListener {
   delivered: number[] = [];
   sentCounts = new Map<string, number>();
   prepared = 0;
+  /** What its FINAL votes have signed, by epoch. */
+  readonly validatorsSince: number[] = [];
   /** The highest height delivered by any host. */
   highest = 0;
 
@@ -75,6 +77,8 @@ export class HostRecorder implements RunListener {
       const { kind } = event.message;
       this.sentCounts.set(kind, (this.sentCounts.get(kind) ?? 0) + 1);
       if (kind === "prepare") this.prepared += 1;
+      if (event.message.kind === "final")
+        this.validatorsSince[event.message.epoch] = event.message.validatorsSince;
     }
   }
 }

@@ -144,6 +144,7 @@ function finalityOf(cut: Choices): FinalityCertificate | undefined {
   const block = { height: Height.of(cut.length), blockHash: blockHashOf(cut) };
   const state = {
     stateRoot: executedOf(block).stateRoot,
+    validatorsSince: EPOCH,
     nextValidatorsHash: undefined,
   };
   return { epoch: EPOCH, digest: digestOf(cut), ...block, ...state, liveHash: undefined, signers: SIGNERS };

@@ -32,6 +32,7 @@ export const chainCertificate = tuple({
   digest: digestSchema,
   blockHash: digestSchema,
   stateRoot: digestSchema,
+  validatorsSince: Epoch.schema,
   nextValidatorsHash: optional(digestSchema),
   liveHash: optional(digestSchema),
   signers: list(signer, 1, VALIDATORS_MAX),
@@ -49,8 +50,8 @@ export interface ChainValidators {
 
 /** All functions are deterministic, and never throw. */
 export interface CertificateVerifier {
-  /** Whether the signers are a quorum of distinct validators of the set, and all signatures are valid. */
-  isSigned(set: ChainValidators, certificate: ChainCertificate): boolean;
+  /** Whether a quorum of distinct validators of the set has signed, and the set has not changed after `epoch`. */
+  isSigned(set: ChainValidators & { readonly epoch: Epoch }, certificate: ChainCertificate): boolean;
   /** Whether the set is well-formed, and the certificate ends an epoch and names it as the next set. */
   isNextSet(set: ChainValidators, certificate: ChainCertificate): boolean;
   /** K-7: whether a manifest does not extend this block of the height before it. */

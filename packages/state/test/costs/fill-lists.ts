@@ -123,7 +123,7 @@ function acceptingChain(chain: Chain): Chain {
     ...chain.certificates,
     isSigned: (set, it) =>
       it.signers.length === VALIDATORS_MAX
-        ? chain.certificates.isSigned(LARGEST_SET, LARGEST_BLOCK.certificate)
+        ? chain.certificates.isSigned({ ...set, ...LARGEST_SET }, LARGEST_BLOCK.certificate)
         : chain.certificates.isSigned(set, it),
   };
   return {

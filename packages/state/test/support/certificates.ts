@@ -23,6 +23,7 @@ const finalBody = tuple({
   digest: digestSchema,
   blockHash: digestSchema,
   stateRoot: digestSchema,
+  validatorsSince: Epoch.schema,
   nextValidatorsHash: optional(digestSchema),
   liveHash: optional(digestSchema),
 });
@@ -67,7 +68,7 @@ function isAscending<T>(items: readonly T[], compare: (a: T, b: T) => number): b
 }
 
 export const referenceCertificates: CertificateVerifier = {
-  isSigned({ chainId, validators }, certificate) {
+  isSigned({ chainId, epoch: knownEpoch, validators }, certificate) {
     const { signers, recovery, epoch, view } = certificate;
     if (view !== undefined && recovery !== undefined) return false;
     const digest =
@@ -75,6 +76,7 @@ export const referenceCertificates: CertificateVerifier = {
     const isValid = (publicKey: Uint8Array, message: Digest, signature: Uint8Array) =>
       nativeVerifier.verify({ algorithm: "ed25519", publicKey, message, signature });
     return (
+      certificate.validatorsSince <= knownEpoch &&
       isAscending(validators, compareBytes) &&
       isAscending(signers, (a, b) => a.validator - b.validator) &&
       signers.length >= quorumOf(validators.length) &&

@@ -128,6 +128,7 @@ export function certify(block: ForeignBlock): CertifiedBlock {
     digest: digestOf(`cut ${height} of ${chainId}`),
     blockHash,
     stateRoot: tree.root,
+    validatorsSince: Epoch.min,
     nextValidatorsHash: next && validatorsHash({ chainId, validators: validatorSetOf(next) }, epoch),
     liveHash: undefined,
   };

@@ -24,10 +24,9 @@ interface RouterProps {
 }
 
 /** N-157: a node's page starts from the genesis, whose validators could forge a file after they have retired. */
-function updateValidators({ kind, trusted }: Site): Promise<void> {
-  return kind === "node"
-    ? new LightClient(new LightApi({ url: nodeUrl() }), trusted).readCurrentSet()
-    : refreshTrust(trusted);
+async function updateValidators({ kind, trusted }: Site): Promise<void> {
+  if (kind === "node") await new LightClient(new LightApi({ url: nodeUrl() }), trusted).readHead();
+  else await refreshTrust(trusted);
 }
 
 /** The code for disclosures loads only when there is one. Resolves to undefined for any other passport. */

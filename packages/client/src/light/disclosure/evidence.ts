@@ -1,7 +1,7 @@
 /** N-481: builds a disclosure from a channel's node and a main-chain node. It publishes nothing. */
 
 import type { StateExcerpt } from "@touchmark/api";
-import { assert, concatBytes, equalBytes, type Id, type Json, utf8Length } from "@touchmark/core";
+import { assert, type Id, type Json, utf8Length } from "@touchmark/core";
 import {
   accreditations,
   assemblyFlags,
@@ -124,7 +124,7 @@ async function anchoredChannel(main: ExcerptNode, channel: ExcerptNode): Promise
   ]);
   if (record === undefined || anchor === undefined || record.status === "PROPOSED")
     throw new InputError("the channel has not opened on the main chain", "Every founder must join it first.");
-  if (!equalBytes(concatBytes(...anchor.validators), concatBytes(...channel.light.trusted.validators)))
+  if (anchor.epoch !== channel.light.trusted.epoch)
     throw new InputError(
       "the main chain does not have the channel's current validators",
       "Run the channel's relayer, then try again.",

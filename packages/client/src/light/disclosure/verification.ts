@@ -4,7 +4,6 @@ import { isValidatorKey } from "@touchmark/consensus";
 import {
   addNanos,
   Duration,
-  Epoch,
   equalBytes,
   type Hasher,
   type Id,
@@ -149,8 +148,7 @@ export async function verifyEvidence(
   const { record, anchor } = channel;
   const { finality } = evidence.excerpt;
   const validators = anchor.validators.filter(isValidatorKey);
-  // Any epoch will do, because the result names the signers and the time.
-  const set = new TrustedSet({ chainId: anchor.chainId, epoch: Epoch.of(0), validators }, crypto);
+  const set = new TrustedSet({ chainId: anchor.chainId, epoch: anchor.epoch, validators }, crypto);
   const signed = set.verifyFinality(finality);
   if (isRejection(signed)) throw unproven(`the channel's anchored validators did not sign it (${signed})`);
   const keys = finality.signers.flatMap((it) => validators[it.validator] ?? []);

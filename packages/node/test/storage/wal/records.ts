@@ -83,11 +83,11 @@ export function checkpointWith(
     epochEnd: Height.of(number),
     joiners: [],
     past: [],
-    setHistory: undefined,
   };
   const finality = {
     ...names,
     stateRoot: digest,
+    validatorsSince: epoch,
     nextValidatorsHash: digest,
     liveHash: undefined,
     signers: [{ validator: INDEX, signature: SIGNATURE }],

@@ -13,6 +13,7 @@ const certificate = {
   digest: sampleDigest(7),
   blockHash: sampleDigest(8),
   stateRoot,
+  validatorsSince: epoch,
   nextValidatorsHash: sampleDigest(10),
   liveHash: sampleDigest(11),
   signers: [{ validator: 2, signature }],
