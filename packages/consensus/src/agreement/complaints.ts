@@ -4,7 +4,7 @@ import type { ValidatorIndex } from "../protocol/committee.ts";
 import type { MessageOf } from "../protocol/messages.ts";
 import { complaintDigest } from "../protocol/signing.ts";
 import { maxTime } from "../protocol/time.ts";
-import type { ReplicaContext } from "../state/replica-state.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 
 /** P-8: a replica complains after 3 slow heights within a period of 40 times the inclusion delay. */
 const SLOW_HEIGHTS = 3;
@@ -38,7 +38,7 @@ interface DueGroup {
  * wait alone for a view that never starts.
  */
 export class Complaints {
-  private readonly context: ReplicaContext;
+  private readonly state: ReplicaState;
   /** The pending transactions that f + 1 lanes carry. */
   private due: DueGroup[] = [];
   private readonly complainers = new Map<ValidatorIndex, Complaint>();
@@ -52,10 +52,10 @@ export class Complaints {
   private closedAt: Nanos | undefined;
   private lastClosed: Nanos;
 
-  constructor(context: ReplicaContext) {
-    this.context = context;
-    this.lastDelivery = context.state.now;
-    this.lastClosed = context.state.now;
+  constructor(state: ReplicaState) {
+    this.state = state;
+    this.lastDelivery = state.now;
+    this.lastClosed = state.now;
   }
 
   enterView(): void {
@@ -67,7 +67,7 @@ export class Complaints {
 
   /** Excludes time spent waiting for execution or finality (P-2), which is not the leader's fault. */
   tick(): void {
-    const { state } = this.context;
+    const { state } = this;
     const isOpen =
       state.windowOpen(state.delivered.height + 1) || !state.rules.agreement.excludesClosedWindow;
     if (isOpen) {
@@ -81,11 +81,11 @@ export class Complaints {
 
   private windowOpened(closedFor: bigint): void {
     for (const group of this.due) group.since += closedFor;
-    this.lastClosed = this.context.state.now;
+    this.lastClosed = this.state.now;
   }
 
   trackDue(records: readonly TransactionRecord[]): void {
-    if (records.length > 0) this.due.push({ since: this.context.state.now, records: [...records] });
+    if (records.length > 0) this.due.push({ since: this.state.now, records: [...records] });
   }
 
   /** Drops the transactions that no longer wait for the leader. */
@@ -100,7 +100,7 @@ export class Complaints {
    * of batches is passed as full.
    */
   onDelivered(isFull: boolean, completedAt: Nanos | undefined, baseDelay: Duration): void {
-    const { state } = this.context;
+    const { state } = this;
     const inclusionDelay = baseDelay + state.lag.grace(state.now);
     const { countsAgainstLeader, resetsAfterFastHeight } = state.rules.agreement;
     const oldest = this.oldest();
@@ -117,7 +117,7 @@ export class Complaints {
 
   /** Slow heights are forgotten only with age. Otherwise a leader could alternate slow and fast heights. */
   private onSlowHeight(period: bigint): void {
-    const { now } = this.context.state;
+    const { now } = this.state;
     this.slowHeights = [
       ...this.slowHeights.filter((it) => now <= it.expiresAt),
       { at: now, expiresAt: now + period },
@@ -127,7 +127,7 @@ export class Complaints {
 
   /** Whether the transaction is ordered, expired or unreferenced, and so not delayed by the leader. */
   private isResolved(record: TransactionRecord): boolean {
-    return record.refCount === 0 || this.context.state.isFinished(record);
+    return record.refCount === 0 || this.state.isFinished(record);
   }
 
   private isLateProposal(completedAt: Nanos | undefined, inclusionDelay: bigint): boolean {
@@ -142,7 +142,7 @@ export class Complaints {
   }
 
   onComplaint({ validator, view }: MessageOf<"complaint">): void {
-    const { now, params, highestFinalHeight: height } = this.context.state;
+    const { now, params, highestFinalHeight: height } = this.state;
     if (view < (this.complainers.get(validator)?.view ?? 0)) return;
     const expiresAt = now + COMPLAINT_INTERVALS * params.resendInterval;
     this.complainers.set(validator, { view, expiresAt, height });
@@ -153,7 +153,7 @@ export class Complaints {
    * complained about the view or left it.
    */
   review(isTimedOut: boolean, hasLeft: (validator: ValidatorIndex) => boolean): string | undefined {
-    const { committee, self } = this.context.state;
+    const { committee, self } = this.state;
     let others = 0;
     for (const it of committee.indexes) if (it !== self && (hasLeft(it) || this.isComplaining(it))) others++;
     const reason = this.reasonToComplain(isTimedOut, others);
@@ -167,7 +167,7 @@ export class Complaints {
    * expire while the chain is stalled, so that a quorum forms however irregularly they arrive.
    */
   private isComplaining(validator: ValidatorIndex): boolean {
-    const { now, view, highestFinalHeight } = this.context.state;
+    const { now, view, highestFinalHeight } = this.state;
     const complaint = this.complainers.get(validator);
     return (
       complaint?.view === view && (now <= complaint.expiresAt || complaint.height === highestFinalHeight)
@@ -175,7 +175,7 @@ export class Complaints {
   }
 
   private reasonToComplain(isTimedOut: boolean, others: number): string | undefined {
-    const { now, committee, isLeader, viewActive } = this.context.state;
+    const { now, committee, isLeader, viewActive } = this.state;
     if (isTimedOut) return "P-5 TIMER";
     // A correct leader knows that it did not cause the delay.
     const isSlow = this.slowUntil !== undefined && now <= this.slowUntil && viewActive && !isLeader;
@@ -185,7 +185,7 @@ export class Complaints {
   }
 
   private complain(validator: ValidatorIndex, reason: string): MessageOf<"complaint"> {
-    const { chain, committee, out, signer, view } = this.context.state;
+    const { chain, committee, out, signer, view } = this.state;
     const { epoch } = committee;
     const signature = signer.sign(complaintDigest(chain, epoch, view));
     const message = { kind: "complaint" as const, epoch, view, validator, signature };

@@ -1,13 +1,17 @@
 import { type Digest, equalBytes, Height, must } from "@touchmark/core";
 import { Lane } from "../lanes/lane.ts";
+import type { LaneSet } from "../lanes/lane-set.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { Block, ExecutionResult } from "../protocol/block.ts";
 import type { FinalBody, FinalityCertificate, MessageOf } from "../protocol/messages.ts";
 import { blockHash, validatorsHash } from "../protocol/signing.ts";
 import type { FinalSnapshot } from "../protocol/snapshot.ts";
-import type { AgreementContext } from "./context.ts";
-import type { Instance } from "./instance.ts";
-import { coversBacklog, type OpenCut } from "./open-chain.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
+import type { Archive } from "../sync/archive.ts";
+import type { Checkpoints } from "../sync/checkpoints.ts";
+import type { Requests } from "../sync/requests.ts";
+import type { Instance, Instances } from "./instance.ts";
+import { coversBacklog, type OpenChain, type OpenCut } from "./open-chain.ts";
 import { contradicts, isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
 
 /** Y-1: finality certificates are stored this many heights ahead. Of later ones, only the highest is kept. */
@@ -18,10 +22,25 @@ const COMPACT_EVERY = 4;
 export interface DeliveryListener {
   /** `isBacklog` is true if the cut works off a backlog of batches (P-8). */
   delivered(height: Height, point: OrderPoint, isBacklog: boolean): void;
+  /** P-11: called after a local result or a FINAL vote, either of which can make this replica's FINAL due. */
+  resultAdded(instance: Instance): void;
   /** Called when a higher finality certificate arrives or a height becomes final. */
   progressed(): void;
   /** Y-1: called when a snapshot becomes final, so that a replica can start from it. */
   checkpoint(snapshot: FinalSnapshot): void;
+}
+
+interface DeliveryContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+  readonly instances: Instances;
+  readonly open: Pick<OpenChain, "engine" | "evaluate" | "find" | "settle">;
+  readonly requests: Pick<Requests, "batchesOfBlock" | "bodies" | "cut">;
+  readonly archive: Pick<Archive, "add" | "markFinal">;
+  readonly checkpoints: Pick<
+    Checkpoints,
+    "compactJournal" | "delivered" | "digestAt" | "executed" | "isDue" | "markFinal"
+  >;
 }
 
 /**
@@ -30,13 +49,13 @@ export interface DeliveryListener {
  * PREPARE and COMMIT never sign the state, so an execution bug cannot fork the order (P-3).
  */
 export class Delivery {
-  private readonly context: AgreementContext;
+  private readonly context: DeliveryContext;
   private readonly listener: DeliveryListener;
   private readonly splits: SplitDetector;
   /** Blocks that are delivered but not yet final. */
   private readonly blocks = new Map<number, Block>();
 
-  constructor(context: AgreementContext, listener: DeliveryListener) {
+  constructor(context: DeliveryContext, listener: DeliveryListener) {
     this.context = context;
     this.listener = listener;
     this.splits = new SplitDetector(context.state);
@@ -179,7 +198,7 @@ export class Delivery {
     if (body !== undefined) this.splits.compare(body);
     for (const vote of instance.finals.signedByAtLeast(1)) this.splits.compareVote(vote);
     this.checkFinality(instance);
-    this.context.finalVoting.vote(instance);
+    this.listener.resultAdded(instance);
     this.countFinals(instance);
     this.advanceFinalHeight();
     return true;
@@ -240,7 +259,7 @@ export class Delivery {
     const instance = this.context.instances.at(message.height);
     if (!instance.finals.add(message)) return false;
     if (this.countFinals(instance)) return true;
-    this.context.finalVoting.vote(instance);
+    this.listener.resultAdded(instance);
     return false;
   }
 

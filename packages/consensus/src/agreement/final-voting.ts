@@ -2,9 +2,19 @@ import { type Digest, equalBytes, type View } from "@touchmark/core";
 import type { SpeculativeResult } from "../protocol/block.ts";
 import type { FinalBody } from "../protocol/messages.ts";
 import { finalVoteDigest } from "../protocol/signing.ts";
-import type { AgreementContext } from "./context.ts";
-import type { Instance } from "./instance.ts";
-import type { OpenCut } from "./open-chain.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
+import type { Checkpoints } from "../sync/checkpoints.ts";
+import type { Delivery } from "./delivery.ts";
+import type { Instance, Instances } from "./instance.ts";
+import type { OpenChain, OpenCut } from "./open-chain.ts";
+
+interface FinalVotingContext {
+  readonly state: ReplicaState;
+  readonly instances: Instances;
+  readonly open: Pick<OpenChain, "find">;
+  readonly checkpoints: Pick<Checkpoints, "isDue">;
+  readonly delivery: Pick<Delivery, "blockAt" | "nextBlock">;
+}
 
 /**
  * P-11: decides when the replica signs FINAL. The host executes a proposed block speculatively, so that a FINAL
@@ -12,10 +22,10 @@ import type { OpenCut } from "./open-chain.ts";
  * validators' views differ, each also sends a plain FINAL, which has no view, once the block is committed.
  */
 export class FinalVoting {
-  private readonly context: AgreementContext;
+  private readonly context: FinalVotingContext;
   private readonly beforeEarlyFinal: () => void;
 
-  constructor(context: AgreementContext, beforeEarlyFinal: () => void) {
+  constructor(context: FinalVotingContext, beforeEarlyFinal: () => void) {
     this.context = context;
     this.beforeEarlyFinal = beforeEarlyFinal;
   }

@@ -1,10 +1,11 @@
 import { bytesToKey, Duration, Nanos, SECOND } from "@touchmark/core";
 import type { HeldBatch, Lane, LanePosition } from "../lanes/lane.ts";
+import type { LaneSet } from "../lanes/lane-set.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import { BATCH_IDS_MAX, type BatchId, type Cut, type Tip } from "../protocol/messages.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
-import type { ReplicaContext } from "../state/replica-state.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 import type { OpenCut } from "./open-chain.ts";
 
 /** Lower than every batch sequence number. */
@@ -48,13 +49,18 @@ interface LaneOffers {
   covered: number;
 }
 
+export interface InclusionContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+}
+
 /**
  * V-2: censorship resistance. A validator offers the leader each batch that it holds, by sending the batch's
  * id. One inclusion delay (Λ) later, it rejects cuts that omit the batch. Without the offer, a Byzantine lane
  * could hide a batch from an honest leader and make that leader look unfair.
  */
 export class Inclusion {
-  private readonly context: ReplicaContext;
+  private readonly context: InclusionContext;
   private readonly offersByLane = new Map<Lane, LaneOffers>();
   /** The inclusion delay. Doubles after each failed view, and halves every `backoffDecayHeights` heights. */
   private delay: Duration;
@@ -70,7 +76,7 @@ export class Inclusion {
   /** After 2n failed views at one height, the inclusion rule is waived until this height. */
   private waivedUntil = -1;
 
-  constructor(context: ReplicaContext) {
+  constructor(context: InclusionContext) {
     this.context = context;
     this.delay = context.state.params.inclusionDelay;
     this.lastProposalAt = context.state.now;

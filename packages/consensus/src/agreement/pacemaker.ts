@@ -1,8 +1,10 @@
 import { type Digest, Duration, Height, Nanos } from "@touchmark/core";
+import type { LaneSet } from "../lanes/lane-set.ts";
+import type { PeerClocks } from "../lanes/peer-clocks.ts";
 import { isAnyBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
-import type { ReplicaContext } from "../state/replica-state.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 import type { Instances } from "./instance.ts";
 import { isPermanentlyUseful, isUseful, type OpenChain } from "./open-chain.ts";
 
@@ -44,14 +46,20 @@ interface Versions {
   readonly lanes: number;
 }
 
+export interface PacemakerContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+  readonly clocks: PeerClocks;
+  readonly instances: Instances;
+  readonly open: Pick<OpenChain, "candidate" | "discard">;
+}
+
 /**
  * P-5: the view timer. It runs only while there is work for a block and voting is not waiting for execution
  * (P-2), so neither an idle network nor slow execution causes a view change.
  */
 export class Pacemaker {
-  private readonly context: ReplicaContext;
-  private readonly open: OpenChain;
-  private readonly instances: Instances;
+  private readonly context: PacemakerContext;
   private timeout: Duration;
   private deadline: Nanos | undefined;
   /** The part of the deadline that is due to local lag (P-9) or a backlog. */
@@ -61,10 +69,8 @@ export class Pacemaker {
   /** The prospect is not recomputed before this time. */
   private nextCheckAt = 0n;
 
-  constructor(context: ReplicaContext, open: OpenChain, instances: Instances) {
+  constructor(context: PacemakerContext) {
     this.context = context;
-    this.open = open;
-    this.instances = instances;
     this.timeout = context.state.params.viewTimeout;
   }
 
@@ -179,9 +185,9 @@ export class Pacemaker {
 
   /** Whether this replica could itself propose a useful cut on the last delivered height. */
   private get hasProspect(): boolean {
-    const { state } = this.context;
+    const { state, instances } = this.context;
     // V-3: this replica has already voted for a cut at the next height, so a useful one exists.
-    if (this.instances.find(state.delivered.height + 1)?.preparedIn === state.view) return true;
+    if (instances.find(state.delivered.height + 1)?.preparedIn === state.view) return true;
     const known = this.prospect;
     if (known !== undefined && this.isCacheValid(known.until, known.versions)) return known.isUseful;
     const { height, digest } = state.delivered;
@@ -227,14 +233,14 @@ export class Pacemaker {
   }
 
   private computeProspect(height: Height, digest: Digest): Prospect {
-    const { state } = this.context;
-    const candidate = this.open.candidate(height, digest);
+    const { state, open } = this.context;
+    const candidate = open.candidate(height, digest);
     if (candidate === undefined) return NO_PROSPECT;
     // f + 1 lanes sighted a transaction whose body is missing. Assume that it needs a block.
     if (!("cut" in candidate))
       return candidate.length > 0 ? { isUseful: true, until: candidate } : NO_PROSPECT;
     const { point, tipsAdvance } = candidate;
-    this.open.discard(point);
+    open.discard(point);
     if (isPermanentlyUseful(state, point, tipsAdvance)) return { isUseful: true, until: "delivery" };
     return isUseful(state, point, tipsAdvance) ? { isUseful: true, until: "states" } : NO_PROSPECT;
   }

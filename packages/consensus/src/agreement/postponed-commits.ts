@@ -1,16 +1,26 @@
 import { Nanos } from "@touchmark/core";
 import type { Vote } from "../protocol/messages.ts";
-import type { AgreementContext } from "./context.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
+import type { FinalVoting } from "./final-voting.ts";
+import type { Instances } from "./instance.ts";
+import type { OpenChain } from "./open-chain.ts";
 
 /** A COMMIT waits for half of `batchingDelay`, which is at most an eighth of a slow height's time (P-8). */
 const DELAY_DIVISOR = 2n;
+
+interface PostponedCommitsContext {
+  readonly state: ReplicaState;
+  readonly instances: Instances;
+  readonly open: Pick<OpenChain, "find">;
+  readonly finalVoting: Pick<FinalVoting, "allowsEarlyFinal">;
+}
 
 /**
  * P-13: a quorum of early FINALs also decides a height, so COMMITs are sent only if a validator needs them.
  * Each is signed and in the WAL as usual. To every other rule, it is a message that the network delays or loses.
  */
 export class PostponedCommits {
-  private readonly context: AgreementContext;
+  private readonly context: PostponedCommitsContext;
   /** By height. They outlive finality, because a Byzantine validator can give its FINAL to this replica alone. */
   private readonly unsent = new Map<number, Vote>();
   /** The latest COMMIT, sent or not, while it waits for a finality certificate. */
@@ -18,7 +28,7 @@ export class PostponedCommits {
   /** With slow links or large blocks every wait would expire, and cost an extra packet and disk write. */
   private wasLate = false;
 
-  constructor(context: AgreementContext) {
+  constructor(context: PostponedCommitsContext) {
     this.context = context;
   }
 

@@ -1,10 +1,16 @@
 import { type Digest, equalBytes, Height, Nanos } from "@touchmark/core";
+import type { LaneSet } from "../lanes/lane-set.ts";
 import { isAnyBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
 import type { Cut, MessageOf, PrepareCertificate } from "../protocol/messages.ts";
 import { cutDigest, voteDigest } from "../protocol/signing.ts";
 import { minTime } from "../protocol/time.ts";
-import type { AgreementContext } from "./context.ts";
-import { type Candidate, isUseful } from "./open-chain.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
+import type { Requests } from "../sync/requests.ts";
+import type { Delivery } from "./delivery.ts";
+import type { Instances } from "./instance.ts";
+import { type Candidate, isUseful, type OpenChain } from "./open-chain.ts";
+import type { ViewChanger } from "./view-change.ts";
+import type { Voting } from "./voting.ts";
 
 interface Slot {
   readonly height: Height;
@@ -12,9 +18,20 @@ interface Slot {
   readonly certificate: PrepareCertificate | undefined;
 }
 
+interface ProposerContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+  readonly instances: Instances;
+  readonly open: Pick<OpenChain, "candidate" | "candidateBefore" | "discard" | "find">;
+  readonly requests: Pick<Requests, "bodies">;
+  readonly delivery: Pick<Delivery, "base" | "blockAt">;
+  readonly voting: Pick<Voting, "onPreprepare">;
+  readonly views: Pick<ViewChanger, "chosenAt">;
+}
+
 /** The leader re-proposes the cuts chosen by the view change (P-4), then proposes new ones (O-5). */
 export class Proposer {
-  private readonly context: AgreementContext;
+  private readonly context: ProposerContext;
   /** This replica's PRE-PREPAREs in the current view, by height. They are restored after a restart (P-7). */
   private readonly proposed = new Map<number, MessageOf<"preprepare">>();
   private lastAt: Nanos | undefined;
@@ -25,7 +42,7 @@ export class Proposer {
     | { readonly parent: Digest; readonly records: readonly TransactionRecord[]; readonly until: bigint }
     | undefined;
 
-  constructor(context: AgreementContext) {
+  constructor(context: ProposerContext) {
     this.context = context;
   }
 

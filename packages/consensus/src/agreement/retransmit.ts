@@ -1,10 +1,12 @@
 import { bytesToKey, Height, Nanos, View } from "@touchmark/core";
+import type { PeerClocks } from "../lanes/peer-clocks.ts";
 import type { ValidatorIndex } from "../protocol/committee.ts";
 import type { FinalityCertificate, LaneBatch, Message, MessageOf } from "../protocol/messages.ts";
 import { minTime } from "../protocol/time.ts";
 import type { PeerKey } from "../state/io.ts";
-import type { AgreementContext } from "./context.ts";
-import type { Instance } from "./instance.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
+import type { Instance, Instances } from "./instance.ts";
+import type { ViewChanger } from "./view-change.ts";
 
 /** P-6: a skipped retransmission is reconsidered this often, because a whole interval is also the view timeout. */
 const CHECKS_PER_INTERVAL = 4n;
@@ -15,12 +17,18 @@ interface LastResponse {
   readonly epoch: number;
 }
 
+interface ResendContext {
+  readonly state: ReplicaState;
+  readonly clocks: PeerClocks;
+  readonly views: Pick<ViewChanger, "accepted" | "ownNewView" | "ownViewChange">;
+}
+
 /**
  * P-6: retransmission. The network may lose any message, so messages that still matter are sent again every
  * `resendInterval`. A peer that is behind receives the latest finality certificate and NEW-VIEW.
  */
 export class Resend {
-  private readonly context: AgreementContext;
+  private readonly context: ResendContext;
   /** This replica's votes and proposals for heights that are not yet final, by kind and height. */
   private readonly votes = new Map<string, { readonly height: number; readonly message: Message }>();
   private newestBatch: LaneBatch | undefined;
@@ -30,7 +38,7 @@ export class Resend {
   private readonly lastResponses = new Map<string, LastResponse>();
   private readonly nextNewViewAt = new Map<ValidatorIndex, bigint>();
 
-  constructor(context: AgreementContext) {
+  constructor(context: ResendContext) {
     this.context = context;
     this.lastAt = context.state.now;
   }
@@ -168,17 +176,22 @@ export class Resend {
   }
 }
 
+interface StragglersContext {
+  readonly state: ReplicaState;
+  readonly instances: Instances;
+}
+
 /**
  * P-6: sends commit certificates to validators whose FINAL votes are overdue. A validator that missed a
  * PRE-PREPARE and a faulty peer's COMMIT cannot commit on its own. The others could wait for its FINAL
  * forever, because their view timers stop once they may not vote on further heights (P-2).
  */
 export class Stragglers {
-  private readonly context: AgreementContext;
+  private readonly context: StragglersContext;
   /** The height that is waiting for other validators' FINAL votes, and when to send its certificate next. */
   private awaited: { readonly height: Height; sendAt: bigint } | undefined;
 
-  constructor(context: AgreementContext) {
+  constructor(context: StragglersContext) {
     this.context = context;
   }
 

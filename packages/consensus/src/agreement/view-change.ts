@@ -2,7 +2,10 @@ import { type Digest, equalBytes, type Height, View } from "@touchmark/core";
 import type { ValidatorIndex } from "../protocol/committee.ts";
 import type { FinalityCertificate, MessageOf, Prepared, ViewChange } from "../protocol/messages.ts";
 import { newViewDigest, viewChangeDigest } from "../protocol/signing.ts";
-import type { AgreementContext } from "./context.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
+import type { Delivery } from "./delivery.ts";
+import type { OpenChain } from "./open-chain.ts";
+import type { Voting } from "./voting.ts";
 
 type NewView = MessageOf<"newView">;
 
@@ -13,13 +16,20 @@ export interface ViewListener {
   entered(): void;
 }
 
+interface ViewChangerContext {
+  readonly state: ReplicaState;
+  readonly open: Pick<OpenChain, "add">;
+  readonly delivery: Pick<Delivery, "adoptFinality">;
+  readonly voting: Pick<Voting, "adoptCertificate" | "prepared">;
+}
+
 /**
  * P-4: view change. A replica that leaves a view broadcasts VIEW-CHANGE with its certificates. The next
  * leader collects a quorum of them into NEW-VIEW, from which every replica computes the cuts that must be
  * re-proposed.
  */
 export class ViewChanger {
-  private readonly context: AgreementContext;
+  private readonly context: ViewChangerContext;
   private readonly listener: ViewListener;
   /** P-5: the highest-view VIEW-CHANGE received from each validator. */
   private readonly claims = new Map<ValidatorIndex, ViewChange>();
@@ -29,7 +39,7 @@ export class ViewChanger {
   ownViewChange: MessageOf<"viewChange"> | undefined;
   ownNewView: NewView | undefined;
 
-  constructor(context: AgreementContext, listener: ViewListener) {
+  constructor(context: ViewChangerContext, listener: ViewListener) {
     this.context = context;
     this.listener = listener;
   }

@@ -1,12 +1,30 @@
 import { bytesToKey, type Digest, equalBytes, Height } from "@touchmark/core";
+import type { Sightings } from "../intake/sightings.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { Cut, MessageOf, PrepareCertificate, Vote } from "../protocol/messages.ts";
 import type { AgreementRules } from "../protocol/rules.ts";
 import { cutDigest, voteDigest } from "../protocol/signing.ts";
 import type { PeerKey } from "../state/io.ts";
-import type { AgreementContext } from "./context.ts";
-import type { Instance, Proposal } from "./instance.ts";
-import { isUseful, type OpenCut } from "./open-chain.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
+import type { Requests } from "../sync/requests.ts";
+import type { Delivery } from "./delivery.ts";
+import type { Inclusion } from "./inclusion.ts";
+import type { Instance, Instances, Proposal } from "./instance.ts";
+import { isUseful, type OpenChain, type OpenCut } from "./open-chain.ts";
+import type { PostponedCommits } from "./postponed-commits.ts";
+
+interface VotingContext {
+  readonly state: ReplicaState;
+  readonly instances: Instances;
+  readonly open: Pick<OpenChain, "add" | "evaluate" | "find" | "retain">;
+  readonly requests: Pick<Requests, "batches" | "bodies" | "cut">;
+  readonly sightings: Pick<Sightings, "ownersOf">;
+  readonly inclusion: Pick<Inclusion, "findOmittedLane" | "onProposal">;
+  readonly delivery: Pick<Delivery, "base" | "blockAt">;
+  readonly postponedCommits: Pick<PostponedCommits, "add" | "release">;
+  /** P-4: the digest of the cut that this view must re-propose at the height. */
+  chosenAt(height: number): Digest | undefined;
+}
 
 /**
  * The PBFT voting phases. A replica sends PREPARE for a valid PRE-PREPARE from the view's leader, and COMMIT
@@ -14,12 +32,12 @@ import { isUseful, type OpenCut } from "./open-chain.ts";
  * block either has transactions or serves another purpose, such as running a ledger timer.
  */
 export class Voting {
-  private readonly context: AgreementContext;
+  private readonly context: VotingContext;
   private readonly rules: AgreementRules;
   /** P-7: cuts and certificates already written to the WAL, with their heights. */
   private readonly persisted = new Map<string, number>();
 
-  constructor(context: AgreementContext) {
+  constructor(context: VotingContext) {
     this.context = context;
     this.rules = context.state.rules.agreement;
   }
@@ -50,7 +68,7 @@ export class Voting {
     const { view } = this.context.state;
     for (const instance of this.context.instances.all) instance.certificates.forgetBelow(view);
     this.context.open.retain(({ cut, digest }) => {
-      const chosen = this.context.views.chosenAt(cut.height);
+      const chosen = this.context.chosenAt(cut.height);
       if (chosen !== undefined && equalBytes(chosen, digest)) return true;
       return this.context.instances.find(cut.height)?.references(digest) === true;
     });
@@ -143,7 +161,7 @@ export class Voting {
     const { cut } = proposal.message;
     if (this.rules.isChained && this.chainBelow(instance.height, cut.parent) === undefined) return;
     const open = this.context.open.add(cut, proposal.digest);
-    const chosen = this.context.views.chosenAt(instance.height);
+    const chosen = this.context.chosenAt(instance.height);
     if (chosen !== undefined && !equalBytes(chosen, proposal.digest)) {
       this.reject(proposal, "P-4 NOT THE CHOSEN CUT");
       return;

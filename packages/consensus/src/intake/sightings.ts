@@ -1,6 +1,8 @@
 import { compareBytes, Duration, type Epoch, Nanos } from "@touchmark/core";
 import type { HeldBatch, Lane } from "../lanes/lane.ts";
+import type { LaneSet } from "../lanes/lane-set.ts";
 import { OwnLane } from "../lanes/own-lane.ts";
+import type { PeerClocks } from "../lanes/peer-clocks.ts";
 import type { TransactionRecord } from "../order/transaction-table.ts";
 import type { Admission, TransactionMetadata } from "../protocol/block.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
@@ -8,7 +10,7 @@ import type { LaneBatch } from "../protocol/messages.ts";
 import { mayBeSighted } from "../protocol/rules.ts";
 import { compareTimes, maxTime, minTime } from "../protocol/time.ts";
 import type { CheckedBody } from "../state/io.ts";
-import type { ReplicaContext } from "../state/replica-state.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 import { Carriers } from "./carriers.ts";
 
 /** A verified transaction that cannot be sighted yet. */
@@ -23,12 +25,18 @@ export type HeartbeatMode = "always" | "forTransactions";
 
 const WAITING_CODES = { sender: "SENDER", capacity: "CAPACITY", validity: "WINDOW" } as const;
 
+export interface SightingsContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+  readonly clocks: PeerClocks;
+}
+
 /**
  * Decides which transactions this replica sights, that is, records in its lane (S-2, S-6), and when it sends
  * its batches (S-4). A lane "carries" the transactions that it has sighted.
  */
 export class Sightings {
-  private readonly context: ReplicaContext;
+  private readonly context: SightingsContext;
   private readonly own: OwnLane;
   /** S-2 (b): the ledger's check of senders. Rejects everyone until the host supplies it at startup. */
   private admission: Admission = { accepts: () => false };
@@ -47,7 +55,7 @@ export class Sightings {
   /** After a failed attempt to seal a batch, the earliest time to wake for another. */
   private retryAt = 0n;
 
-  constructor(context: ReplicaContext) {
+  constructor(context: SightingsContext) {
     const { state } = context;
     this.context = context;
     const { chain, params, signer, config } = state;

@@ -1,5 +1,14 @@
 import { bytesToKey, equalBytes, type Nanos, Seq } from "@touchmark/core";
+import type { Complaints } from "../agreement/complaints.ts";
+import type { Delivery } from "../agreement/delivery.ts";
+import type { Instances } from "../agreement/instance.ts";
+import type { OpenChain } from "../agreement/open-chain.ts";
+import type { Resend } from "../agreement/retransmit.ts";
+import type { ViewChanger } from "../agreement/view-change.ts";
+import type { Voting } from "../agreement/voting.ts";
 import { type Lane, positionOf } from "../lanes/lane.ts";
+import type { LaneSet } from "../lanes/lane-set.ts";
+import type { PeerClocks } from "../lanes/peer-clocks.ts";
 import type {
   FinalityCertificate,
   LaneBatch,
@@ -9,12 +18,16 @@ import type {
   Verified,
 } from "../protocol/messages.ts";
 import { pongDigest } from "../protocol/signing.ts";
+import type { Epochs } from "../state/epochs.ts";
 import type { PeerKey } from "../state/io.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
-import { BLOCKS_AHEAD } from "../sync/catch-up.ts";
-import { LateConflicts } from "../sync/late-conflicts.ts";
-import { estimateBytes, PeerQuota } from "../sync/server.ts";
-import type { Incarnation } from "./replica.ts";
+import type { Archive } from "../sync/archive.ts";
+import { BLOCKS_AHEAD, type CatchUp } from "../sync/catch-up.ts";
+import type { Checkpoints } from "../sync/checkpoints.ts";
+import type { LateConflicts } from "../sync/late-conflicts.ts";
+import type { Requests } from "../sync/requests.ts";
+import { estimateBytes, PeerQuota, type SyncServer } from "../sync/server.ts";
+import type { SnapshotFetch } from "../sync/snapshot-fetch.ts";
 
 /** The maximum number of small batches in one response: by default, what one cut can add to a lane. */
 const SERVED_BATCHES_MAX = 512;
@@ -48,17 +61,41 @@ function enteredView(message: Message, epoch: number): number | undefined {
   return message.kind === "viewChange" ? message.view - 1 : message.view;
 }
 
+interface InboxContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+  readonly clocks: PeerClocks;
+  readonly instances: Instances;
+  readonly open: Pick<OpenChain, "add" | "digestOf" | "find">;
+  readonly requests: Pick<Requests, "expedite" | "gap" | "offered" | "onBlock" | "onCut">;
+  readonly archive: Pick<Archive, "findBatch" | "findCut">;
+  readonly checkpoints: Pick<Checkpoints, "onLateCertificate">;
+  readonly epochs: Pick<Epochs, "endOf">;
+  readonly catchUp: Pick<CatchUp, "onBlock">;
+  readonly snapshotFetch: Pick<SnapshotFetch, "onChunk" | "onPeerHeight" | "onSetChanges" | "onSnapshot">;
+  readonly server: Pick<
+    SyncServer,
+    "forwardToArchive" | "onGetBlock" | "onGetChunks" | "onGetSnapshot" | "onPing" | "sendBatch" | "sendCut"
+  >;
+  readonly lateConflicts: Pick<LateConflicts, "onConflict" | "onKnownBatch">;
+  readonly complaints: Pick<Complaints, "onComplaint">;
+  readonly delivery: Pick<Delivery, "adoptFinality" | "compare" | "onFinal">;
+  readonly voting: Pick<Voting, "onCommitted" | "onPreprepare" | "onVote">;
+  readonly views: Pick<ViewChanger, "onNewView" | "onViewChange">;
+  readonly resend: Pick<Resend, "isBehind" | "sendNewView" | "sendProgress" | "track">;
+  /** S-7: called after each new sample of a peer's clock. */
+  reviewClock(): void;
+}
+
 /** Routes each verified message to the component that handles it, and responds to peers that are behind. */
 export class Inbox {
-  private readonly parts: Incarnation;
+  private readonly context: InboxContext;
   private readonly state: ReplicaState;
   private readonly pongs = new PeerQuota(PONGS_PER_SECOND);
-  private readonly lateConflicts: LateConflicts;
 
-  constructor(parts: Incarnation) {
-    this.parts = parts;
-    this.state = parts.state;
-    this.lateConflicts = new LateConflicts(parts);
+  constructor(context: InboxContext) {
+    this.context = context;
+    this.state = context.state;
   }
 
   /** Returns false if the message enables no further work, such as a vote that completes no quorum. */
@@ -66,20 +103,20 @@ export class Inbox {
     // P-6: the replica's own messages arrive once they are durable, and are then tracked for retransmission.
     if (this.state.isSelf(from)) this.onOwnMessage(message);
     const view = enteredView(message, this.state.committee.epoch);
-    if (view !== undefined) this.parts.resend.sendNewView(from, view);
+    if (view !== undefined) this.context.resend.sendNewView(from, view);
     switch (message.kind) {
       case "prepare":
         if (!this.checkSenderProgress(from, message.epoch, message.height, message.view)) return false;
-        return this.parts.voting.onVote(message);
+        return this.context.voting.onVote(message);
       case "commit":
         // P-6: COMMITs from an earlier view still count. The other validators may have delivered the height
         // and be waiting only for this replica's FINAL, with their view timers stopped.
         this.checkSenderProgress(from, message.epoch, message.height, message.view);
-        return message.epoch === this.state.committee.epoch && this.parts.voting.onVote(message);
+        return message.epoch === this.state.committee.epoch && this.context.voting.onVote(message);
       case "final": {
         const isCounted = this.checkSenderProgress(from, message.epoch, message.height, undefined);
-        const isQuorum = isCounted && this.parts.delivery.onFinal(message);
-        this.parts.delivery.compare(message);
+        const isQuorum = isCounted && this.context.delivery.onFinal(message);
+        this.context.delivery.compare(message);
         return isQuorum;
       }
       case "batch":
@@ -91,7 +128,7 @@ export class Inbox {
   }
 
   private onOwnMessage(message: Message): void {
-    const { state, lanes, resend } = this.parts;
+    const { state, lanes, resend } = this.context;
     if (message.kind === "batch") {
       const { lane, seq } = message.batch;
       // S-5: the host also returns settled batches that it has read from the archive.
@@ -106,23 +143,23 @@ export class Inbox {
     switch (message.kind) {
       case "preprepare":
         if (this.checkSenderProgress(from, message.epoch, message.cut.height, message.view))
-          this.parts.voting.onPreprepare(message);
+          this.context.voting.onPreprepare(message);
         break;
       case "committed":
         if (this.checkSenderProgress(from, message.epoch, message.height, undefined))
-          this.parts.voting.onCommitted(from, message);
+          this.context.voting.onCommitted(from, message);
         break;
       case "viewChange":
         this.onViewChange(from, message);
         break;
       case "newView":
-        if (message.epoch === this.state.committee.epoch) this.parts.views.onNewView(message);
+        if (message.epoch === this.state.committee.epoch) this.context.views.onNewView(message);
         break;
       case "complaint":
         this.onComplaint(from, message);
         break;
       case "evidence":
-        this.parts.lanes.addEvidence(message);
+        this.context.lanes.addEvidence(message);
         break;
       default:
         this.receiveSync(from, message);
@@ -131,11 +168,11 @@ export class Inbox {
 
   private receiveSync(from: PeerKey, message: Message): void {
     const { committee } = this.state;
-    const { server, snapshotFetch } = this.parts;
+    const { server, snapshotFetch } = this.context;
     switch (message.kind) {
       case "offer":
         // V-2: only validators may offer batches, so that any f + 1 offers include a correct one.
-        if (committee.indexOf(from) !== undefined) this.parts.requests.offered(message.batches, from);
+        if (committee.indexOf(from) !== undefined) this.context.requests.offered(message.batches, from);
         break;
       case "getBatches":
         this.serveBatches(from, message);
@@ -173,15 +210,15 @@ export class Inbox {
         break;
       case "ping":
         this.pong(from, message.nonce);
-        if (this.parts.resend.isBehind(message)) this.sendProgress(from, message.epoch);
+        if (this.context.resend.isBehind(message)) this.sendProgress(from, message.epoch);
         server.onPing(from, message);
         snapshotFetch.onPeerHeight(message.height);
         break;
       case "pong":
         // S-7: a pong does not identify its recipient, so it is accepted only directly from its signer.
         if (message.epoch !== committee.epoch || committee.indexOf(from) !== message.validator) break;
-        this.parts.clocks.onPong(from, message.nonce, message.time, this.state.now);
-        this.parts.reviewClock();
+        this.context.clocks.onPong(from, message.nonce, message.time, this.state.now);
+        this.context.reviewClock();
         break;
       default:
         break;
@@ -194,7 +231,7 @@ export class Inbox {
     height: number,
     view: number | undefined,
   ): boolean {
-    const { state } = this.parts;
+    const { state } = this.context;
     if (epoch > state.committee.epoch) return false;
     const isBehind =
       epoch < state.committee.epoch ||
@@ -208,17 +245,17 @@ export class Inbox {
   /** A peer in a past epoch receives that epoch's last certificate, which it can verify. */
   private sendProgress(from: PeerKey, epoch: number): void {
     const isPast = epoch < this.state.committee.epoch && this.state.rules.agreement.respondsToPastEpochs;
-    const end = isPast ? this.parts.epochs.endOf(epoch) : undefined;
-    this.parts.resend.sendProgress(from, epoch, end);
+    const end = isPast ? this.context.epochs.endOf(epoch) : undefined;
+    this.context.resend.sendProgress(from, epoch, end);
   }
 
   /** Returns false if the batch changes nothing, as is usual for duplicates and out-of-order batches. */
   private onBatch(from: PeerKey, batch: LaneBatch): boolean {
-    const { state, lanes, requests } = this.parts;
+    const { state, lanes, requests, lateConflicts } = this.context;
     const { version } = lanes;
     const added = lanes.add(batch, state.committee.epoch, state.now, state.isSelf(batch.lane));
-    if (added.kind === "conflict") this.lateConflicts.onConflict(added.lane, batch, added.settled);
-    if (added.kind === "known") this.lateConflicts.onKnownBatch(batch);
+    if (added.kind === "conflict") lateConflicts.onConflict(added.lane, batch, added.settled);
+    if (added.kind === "known") lateConflicts.onKnownBatch(batch);
     if (added.kind === "invalid")
       state.out.observe({ kind: "ignored", message: "batch", reason: added.reason });
     // S-3: request the missing predecessor from the sender, unless it arrives shortly.
@@ -231,18 +268,18 @@ export class Inbox {
     if (message.epoch > committee.epoch) return;
     if (message.epoch < committee.epoch || message.view < view) this.sendProgress(from, message.epoch);
     // P-12: a complaint has no timestamp, so any other peer could replay an expired one.
-    else if (committee.indexOf(from) === message.validator) this.parts.complaints.onComplaint(message);
+    else if (committee.indexOf(from) === message.validator) this.context.complaints.onComplaint(message);
   }
 
   private onViewChange(from: PeerKey, message: MessageOf<"viewChange">): void {
-    const { state } = this.parts;
+    const { state } = this.context;
     if (message.epoch > state.committee.epoch) return;
     const isBehind =
       message.epoch < state.committee.epoch ||
       (state.viewActive && message.view <= state.view) ||
       message.view < state.view;
     if (isBehind) this.sendProgress(from, message.epoch);
-    if (message.epoch === state.committee.epoch) this.parts.views.onViewChange(message);
+    if (message.epoch === state.committee.epoch) this.context.views.onViewChange(message);
   }
 
   /** S-3: serves each requested batch with its ancestors, so that a gap closes in a few round trips. */
@@ -252,16 +289,17 @@ export class Inbox {
     const served = new Set<string>();
     const onDisk: WantedBatch[] = [];
     const runs = request.batches.map((wanted) => this.runInMemory(wanted, served, onDisk));
-    if (onDisk.length > 0) this.parts.server.forwardToArchive(from, { kind: "getBatches", batches: onDisk });
+    if (onDisk.length > 0)
+      this.context.server.forwardToArchive(from, { kind: "getBatches", batches: onDisk });
     for (const batch of runs.flat()) {
-      if (budget <= 0 || !this.parts.server.sendBatch(from, batch)) return;
+      if (budget <= 0 || !this.context.server.sendBatch(from, batch)) return;
       budget -= 1 + Math.floor(batch.sightings.length / SERVED_SIGHTINGS);
     }
   }
 
   /** Returns the wanted batches that are in memory and not yet `served`. Adds older ones to `onDisk`. */
   private runInMemory({ above, id }: WantedBatch, served: Set<string>, onDisk: WantedBatch[]): LaneBatch[] {
-    const lane = this.parts.lanes.get(id.lane);
+    const lane = this.context.lanes.get(id.lane);
     const run: LaneBatch[] = [];
     const last = lastToServe(lane, { above, id });
     let { digest } = last;
@@ -269,7 +307,7 @@ export class Inbox {
       const key = bytesToKey(digest);
       if (served.has(key)) break;
       served.add(key);
-      const batch = lane?.find(key)?.batch ?? this.parts.archive.findBatch(key);
+      const batch = lane?.find(key)?.batch ?? this.context.archive.findBatch(key);
       if (batch === undefined) {
         if (seq <= (lane?.settled.seq ?? 0)) onDisk.push({ above, id: { lane: id.lane, seq, digest } });
         break;
@@ -284,11 +322,11 @@ export class Inbox {
 
   private serveCut(from: PeerKey, request: MessageOf<"getCut">): void {
     const { epoch } = this.state.committee;
-    const open = this.parts.open.find(request.digest)?.cut;
-    const archived = this.parts.archive.findCut(request.height, request.digest);
+    const open = this.context.open.find(request.digest)?.cut;
+    const archived = this.context.archive.findCut(request.height, request.digest);
     const found = open === undefined ? archived : ({ kind: "cut", epoch, cut: open } as const);
-    if (found !== undefined) this.parts.server.sendCut(from, found);
-    else if (request.height <= this.state.finalHeight) this.parts.server.forwardToArchive(from, request);
+    if (found !== undefined) this.context.server.sendCut(from, found);
+    else if (request.height <= this.state.finalHeight) this.context.server.forwardToArchive(from, request);
   }
 
   private onCut(message: MessageOf<"cut">): void {
@@ -296,34 +334,34 @@ export class Inbox {
     const { height } = message.cut;
     if (message.epoch !== state.committee.epoch || height <= state.delivered.height) return;
     // Cuts are requested only when a certificate refers to them. Ignore any other cut.
-    const instance = this.parts.instances.find(height);
-    const digest = this.parts.open.digestOf(message.cut);
+    const instance = this.context.instances.find(height);
+    const digest = this.context.open.digestOf(message.cut);
     const isDecided = [instance?.decided, instance?.finality?.digest, instance?.implied].some(
       (it) => it !== undefined && equalBytes(it, digest),
     );
     if (!isDecided && instance?.certificates.references(digest) !== true) return;
-    this.parts.open.add(message.cut, digest);
-    this.parts.requests.onCut(digest);
+    this.context.open.add(message.cut, digest);
+    this.context.requests.onCut(digest);
   }
 
   private onFinality(from: PeerKey, finality: FinalityCertificate): void {
     // P-6: a peer whose latest certificate is old is behind.
     if (finality.height < this.state.finalHeight) {
       // E-1: a peer that has an epoch's last certificate is already in the next epoch.
-      const isEnd = this.parts.epochs.endOf(finality.epoch)?.height === finality.height;
+      const isEnd = this.context.epochs.endOf(finality.epoch)?.height === finality.height;
       this.sendProgress(from, isEnd ? finality.epoch + 1 : finality.epoch);
     }
-    this.parts.delivery.adoptFinality(finality);
+    this.context.delivery.adoptFinality(finality);
   }
 
   /** Y-1: handles a final block fetched during catch-up. */
   private onBlock(from: PeerKey, message: MessageOf<"block">): void {
-    const { state, open, lanes, requests, catchUp } = this.parts;
+    const { state, open, lanes, requests, catchUp } = this.context;
     const { height } = message.cut;
     if (height <= state.delivered.height) {
       // The cut and the batches have overtaken the block, but a snapshot still needs its certificate.
-      this.parts.delivery.adoptFinality(message.finality);
-      this.parts.checkpoints.onLateCertificate(message.finality);
+      this.context.delivery.adoptFinality(message.finality);
+      this.context.checkpoints.onLateCertificate(message.finality);
       return;
     }
     const isWanted = height <= state.delivered.height + BLOCKS_ACCEPTED_AHEAD;
@@ -334,11 +372,11 @@ export class Inbox {
       this.onBatch(batch.lane, batch);
       requests.expedite(lanes.get(batch.lane)?.firstAt(batch.seq)?.records ?? []);
     }
-    this.parts.delivery.adoptFinality(message.finality);
+    this.context.delivery.adoptFinality(message.finality);
   }
 
   private pong(from: PeerKey, nonce: Nanos): void {
-    const { state } = this.parts;
+    const { state } = this.context;
     if (state.self === undefined || state.isSelf(from) || !this.pongs.trySpend(from, state.now, 1)) return;
     const { epoch } = state.committee;
     const time = state.now;

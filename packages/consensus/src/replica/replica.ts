@@ -1,6 +1,5 @@
 import { assertNever, type Height, must, Nanos, View } from "@touchmark/core";
 import { Complaints } from "../agreement/complaints.ts";
-import type { AgreementContext } from "../agreement/context.ts";
 import { Delivery } from "../agreement/delivery.ts";
 import { FinalVoting } from "../agreement/final-voting.ts";
 import { Inclusion } from "../agreement/inclusion.ts";
@@ -28,6 +27,7 @@ import { ReplicaState } from "../state/replica-state.ts";
 import { Archive } from "../sync/archive.ts";
 import { CatchUp } from "../sync/catch-up.ts";
 import { Checkpoints } from "../sync/checkpoints.ts";
+import { LateConflicts } from "../sync/late-conflicts.ts";
 import { Requests } from "../sync/requests.ts";
 import { SyncServer } from "../sync/server.ts";
 import { type FetchedSnapshot, SnapshotFetch } from "../sync/snapshot-fetch.ts";
@@ -84,7 +84,7 @@ export class Replica implements StateMachine<Input, Effect> {
   }
 
   screen(message: Message): Message | undefined {
-    return screenMessage(this.incarnation, message);
+    return this.incarnation.screen(message);
   }
 
   leadership() {
@@ -113,32 +113,32 @@ const CLEANUP_DIVISOR = 4;
 /**
  * One run of a replica, from genesis or a checkpoint (Y-1) until it adopts a snapshot or stops. It creates
  * the protocol components, passes each input to them, and then lets each of them act (`advance`).
+ * A component receives only components that were created before it, and reaches later ones through callbacks.
  */
-export class Incarnation implements StateMachine<Input, Effect>, AgreementContext {
+export class Incarnation implements StateMachine<Input, Effect> {
   readonly state: ReplicaState;
   readonly lanes: LaneSet;
   readonly open: OpenChain;
   readonly instances = new Instances();
-  readonly requests: Requests;
-  readonly archive: Archive;
-  readonly inclusion: Inclusion;
   readonly delivery: Delivery;
-  readonly views: ViewChanger;
-  readonly voting: Voting;
-  readonly finalVoting: FinalVoting;
-  readonly postponedCommits: PostponedCommits;
-  readonly clocks: PeerClocks;
-  readonly proposer: Proposer;
+  private readonly requests: Requests;
+  private readonly archive: Archive;
+  private readonly inclusion: Inclusion;
+  private readonly views: ViewChanger;
+  private readonly voting: Voting;
+  private readonly finalVoting: FinalVoting;
+  private readonly postponedCommits: PostponedCommits;
+  private readonly clocks: PeerClocks;
+  private readonly proposer: Proposer;
   private readonly pacemaker: Pacemaker;
-  readonly complaints: Complaints;
-  readonly sightings: Sightings;
-  readonly resend: Resend;
+  private readonly complaints: Complaints;
+  private readonly sightings: Sightings;
+  private readonly resend: Resend;
   private readonly stragglers: Stragglers;
-  readonly epochs: Epochs;
-  readonly catchUp: CatchUp;
-  readonly checkpoints: Checkpoints;
-  readonly snapshotFetch: SnapshotFetch;
-  readonly server: SyncServer;
+  private readonly epochs: Epochs;
+  private readonly catchUp: CatchUp;
+  private readonly checkpoints: Checkpoints;
+  private readonly snapshotFetch: SnapshotFetch;
   private readonly recovery: WalRecovery;
   private readonly inbox: Inbox;
   /** Cleared once replayed, so that the recovered records can be freed. */
@@ -160,34 +160,78 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
     });
     this.clocks = new PeerClocks(state.params);
     this.open = new OpenChain(state, this.lanes, initializeFrom(start.checkpoint, state, this.lanes));
-    this.requests = new Requests(this);
-    this.archive = new Archive(this);
-    this.inclusion = new Inclusion(this);
-    this.sightings = new Sightings(this);
-    this.pacemaker = new Pacemaker(this, this.open, this.instances);
-    this.complaints = new Complaints(this);
-    this.checkpoints = new Checkpoints(this);
-    this.delivery = new Delivery(this, {
-      checkpoint: (snapshot) => this.persistCheckpoint(snapshot),
-      delivered: (height, point, isBacklog) => this.onDelivered(height, point, isBacklog),
-      progressed: () => this.onProgress(),
+    const { lanes, clocks, instances, open } = this;
+
+    this.sightings = new Sightings({ state, lanes, clocks });
+    this.requests = new Requests({ state, lanes });
+    this.archive = new Archive({ state, lanes });
+    this.checkpoints = new Checkpoints({ state, lanes });
+    this.epochs = new Epochs({ state, lanes });
+    const { sightings, requests, archive, checkpoints, epochs } = this;
+
+    this.catchUp = new CatchUp(state, requests, (height) => this.hasDecidedCut(height));
+    this.snapshotFetch = new SnapshotFetch(state, (fetched) => this.endWithSnapshot(fetched));
+    this.inclusion = new Inclusion({ state, lanes });
+    this.pacemaker = new Pacemaker({ state, lanes, clocks, instances, open });
+    this.complaints = new Complaints(state);
+    this.delivery = new Delivery(
+      { state, lanes, instances, open, requests, archive, checkpoints },
+      {
+        checkpoint: (snapshot) => this.persistCheckpoint(snapshot),
+        delivered: (height, point, isBacklog) => this.onDelivered(height, point, isBacklog),
+        resultAdded: (instance) => this.finalVoting.vote(instance),
+        progressed: () => this.onProgress(),
+      },
+    );
+    const { catchUp, snapshotFetch, inclusion, complaints, delivery } = this;
+
+    this.finalVoting = new FinalVoting({ state, instances, open, checkpoints, delivery }, () =>
+      this.sendBatchBeforeFinal(),
+    );
+    this.postponedCommits = new PostponedCommits({ state, instances, open, finalVoting: this.finalVoting });
+    this.voting = new Voting({
+      state,
+      instances,
+      open,
+      requests,
+      sightings,
+      inclusion,
+      delivery,
+      postponedCommits: this.postponedCommits,
+      chosenAt: (height) => this.views.chosenAt(height),
     });
-    this.views = new ViewChanger(this, {
-      left: () => this.onViewLeft(),
-      entered: () => this.onViewEntered(),
+    this.views = new ViewChanger(
+      { state, open, delivery, voting: this.voting },
+      { left: () => this.onViewLeft(), entered: () => this.onViewEntered() },
+    );
+    const { voting, views } = this;
+
+    this.proposer = new Proposer({ state, lanes, instances, open, requests, delivery, voting, views });
+    this.resend = new Resend({ state, clocks, views });
+    this.stragglers = new Stragglers({ state, instances });
+    const { proposer, resend } = this;
+
+    // Messages and WAL records mostly go to the same components.
+    const receivers = { state, lanes, instances, open, checkpoints, epochs, delivery, views, resend };
+    this.recovery = new WalRecovery({ ...receivers, sightings, proposer });
+    this.inbox = new Inbox({
+      ...receivers,
+      clocks,
+      requests,
+      archive,
+      catchUp,
+      snapshotFetch,
+      server: new SyncServer({ state, archive, checkpoints, epochs }),
+      lateConflicts: new LateConflicts({ state, lanes, archive }),
+      complaints,
+      voting,
+      reviewClock: () => this.reviewClock(),
     });
-    this.voting = new Voting(this);
-    this.finalVoting = new FinalVoting(this, () => this.sendBatchBeforeFinal());
-    this.postponedCommits = new PostponedCommits(this);
-    this.proposer = new Proposer(this);
-    this.resend = new Resend(this);
-    this.stragglers = new Stragglers(this);
-    this.epochs = new Epochs(this);
-    this.catchUp = new CatchUp(state, this.requests, (height) => this.hasDecidedCut(height));
-    this.snapshotFetch = new SnapshotFetch(this, (fetched) => this.endWithSnapshot(fetched));
-    this.server = new SyncServer(this);
-    this.inbox = new Inbox(this);
-    this.recovery = new WalRecovery(this);
+  }
+
+  screen(message: Message): Message | undefined {
+    const { state, instances, postponedCommits } = this;
+    return screenMessage({ state, instances, postponedCommits }, message);
   }
 
   step(input: Input): readonly Effect[] {
@@ -251,7 +295,7 @@ export class Incarnation implements StateMachine<Input, Effect>, AgreementContex
   }
 
   /** S-7: decides from the latest samples whether the local clock is confirmed, and reports a change. */
-  reviewClock(): void {
+  private reviewClock(): void {
     const { state, clocks } = this;
     clocks.review(state.committee, state.committee.indexOf(state.ownKey) !== undefined, state.now);
     const { isConfirmed } = clocks;

@@ -1,13 +1,21 @@
 import { bytesToKey } from "@touchmark/core";
+import type { Delivery } from "../agreement/delivery.ts";
+import type { Instances } from "../agreement/instance.ts";
+import type { OpenChain } from "../agreement/open-chain.ts";
+import type { Proposer } from "../agreement/proposer.ts";
+import type { Resend } from "../agreement/retransmit.ts";
+import type { ViewChanger } from "../agreement/view-change.ts";
+import type { Sightings } from "../intake/sightings.ts";
 import { Lane, type LanePosition } from "../lanes/lane.ts";
 import type { LaneSet } from "../lanes/lane-set.ts";
 import { OrderEngine } from "../order/order-engine.ts";
 import type { TransactionRecord } from "../order/transaction-table.ts";
 import type { LaneBatch, LaneEnd, MessageOf } from "../protocol/messages.ts";
 import type { LaneState } from "../protocol/snapshot.ts";
+import type { Epochs } from "../state/epochs.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
+import type { Checkpoints } from "../sync/checkpoints.ts";
 import type { Checkpoint, SignedOnce, StartingPoint, WalEntry } from "../wal/records.ts";
-import type { Incarnation } from "./replica.ts";
 
 function endPosition({ tip, head }: LaneEnd): LanePosition {
   return { ...tip, key: bytesToKey(tip.digest), head };
@@ -41,12 +49,26 @@ function admitLanes(lanes: LaneSet, data: Checkpoint["data"], genesisPosition: L
     lanes.admit(key, genesisPosition);
 }
 
+interface WalRecoveryContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+  readonly instances: Instances;
+  readonly open: Pick<OpenChain, "add">;
+  readonly sightings: Pick<Sightings, "coveredLive" | "onBatchHeld" | "resume" | "sightRecovered">;
+  readonly checkpoints: Pick<Checkpoints, "serveRestored">;
+  readonly epochs: Pick<Epochs, "restore">;
+  readonly delivery: Pick<Delivery, "restoreFinality">;
+  readonly views: Pick<ViewChanger, "accept" | "ownNewView" | "ownViewChange">;
+  readonly proposer: Pick<Proposer, "enterView" | "restore">;
+  readonly resend: Pick<Resend, "track">;
+}
+
 /**
  * P-7: replays the WAL at startup. Records of a later epoch, or of a lane that is not yet admitted, are
  * deferred until the replayed blocks reach that point.
  */
 export class WalRecovery {
-  private readonly parts: Incarnation;
+  private readonly context: WalRecoveryContext;
   private deferred: readonly WalEntry[] = [];
   private ownBatch: LaneBatch | undefined;
   /** Recovered bodies. They are sighted only after the replica's own batches have been replayed. */
@@ -55,12 +77,12 @@ export class WalRecovery {
   /** True during replay, so that replayed records are not persisted again. */
   isReplaying = false;
 
-  constructor(parts: Incarnation) {
-    this.parts = parts;
+  constructor(context: WalRecoveryContext) {
+    this.context = context;
   }
 
   start({ checkpoint, records }: StartingPoint): void {
-    const { state, lanes } = this.parts;
+    const { state, lanes } = this.context;
     if (checkpoint !== undefined) this.adoptCheckpoint(checkpoint);
     const bodies: TransactionRecord[] = [];
     for (const record of records) {
@@ -82,7 +104,7 @@ export class WalRecovery {
 
   /** Y-1: serves the checkpoint to peers and has the host adopt its state. */
   private adoptCheckpoint(checkpoint: Checkpoint): void {
-    const { state, epochs, checkpoints } = this.parts;
+    const { state, epochs, checkpoints } = this.context;
     const { finality, data, epochEnds } = checkpoint;
     epochs.restore(epochEnds);
     checkpoints.serveRestored(checkpoint);
@@ -91,7 +113,7 @@ export class WalRecovery {
 
   /** S-2, S-4: rebuilds the record of which lanes have sighted each pending transaction. */
   private restoreCarriers(laneStates: readonly LaneState[]): void {
-    const { state, lanes, sightings } = this.parts;
+    const { state, lanes, sightings } = this.context;
     for (const { key, live } of laneStates) {
       const lane = lanes.get(key);
       if (lane === undefined) continue;
@@ -108,7 +130,7 @@ export class WalRecovery {
 
   /** S-3: continues the lane after its newest batch, which may never have been sent. */
   private resume(newest: LaneBatch): void {
-    const { state, sightings, resend } = this.parts;
+    const { state, sightings, resend } = this.context;
     sightings.resume(newest);
     if (!state.runsLane) return;
     const message = { kind: "batch", batch: newest } as const;
@@ -119,7 +141,7 @@ export class WalRecovery {
 
   /** S-2 (a): sights the bodies that were held before the crash but are not in the replica's lane. */
   private sightRecoveredBodies(): void {
-    const { state, sightings } = this.parts;
+    const { state, sightings } = this.context;
     const hasDeferredOwnBatch = this.deferred.some(
       (it) => it.kind === "batch" && state.isSelf(it.batch.lane),
     );
@@ -134,12 +156,12 @@ export class WalRecovery {
 
   /** E-1: replays a joiner's deferred batches once its lane has been admitted. */
   lanesAdmitted(): void {
-    if (this.parts.lanes.size > this.lanesApplied) this.apply();
+    if (this.context.lanes.size > this.lanesApplied) this.apply();
   }
 
   /** Applies all records that are no longer deferred. Called again at the start of each epoch. */
   apply(): void {
-    this.lanesApplied = this.parts.lanes.size;
+    this.lanesApplied = this.context.lanes.size;
     if (this.deferred.length === 0) return;
     this.isReplaying = true;
     this.deferred = this.deferred.filter((record) => !this.applyOne(record));
@@ -149,7 +171,7 @@ export class WalRecovery {
 
   /** Returns false if the record must be deferred. */
   private applyOne(record: WalEntry): boolean {
-    const { state, open, instances, delivery } = this.parts;
+    const { state, open, instances, delivery } = this.context;
     const { epoch } = state.committee;
     switch (record.kind) {
       case "body":
@@ -162,7 +184,7 @@ export class WalRecovery {
       case "batch":
         return this.applyBatch(record.batch);
       case "evidence":
-        return this.parts.lanes.addEvidence(record.evidence);
+        return this.context.lanes.addEvidence(record.evidence);
       case "cut":
         if (record.epoch === epoch) open.add(record.cut).isPersisted = true;
         return record.epoch <= epoch;
@@ -185,7 +207,7 @@ export class WalRecovery {
   }
 
   private applyBatch(batch: LaneBatch): boolean {
-    const { state, lanes } = this.parts;
+    const { state, lanes } = this.context;
     const isOwn = state.isSelf(batch.lane);
     if (isOwn && (this.ownBatch === undefined || batch.seq > this.ownBatch.seq)) this.ownBatch = batch;
     const added = lanes.add(batch, batch.epoch, state.now, true);
@@ -193,17 +215,17 @@ export class WalRecovery {
   }
 
   private acceptView(newView: MessageOf<"newView">): void {
-    const { state, views, proposer } = this.parts;
+    const { state, views, proposer } = this.context;
     if (newView.view < state.view || (newView.view === state.view && state.viewActive)) return;
     for (const change of newView.viewChanges) {
-      for (const { cut, certificate } of change.prepared) this.parts.open.add(cut, certificate.digest);
+      for (const { cut, certificate } of change.prepared) this.context.open.add(cut, certificate.digest);
     }
     views.accept(newView);
     proposer.enterView();
   }
 
   private applySent(message: SignedOnce): void {
-    const { state, instances, views, proposer, open, resend } = this.parts;
+    const { state, instances, views, proposer, open, resend } = this.context;
     switch (message.kind) {
       case "preprepare":
         open.add(message.cut);

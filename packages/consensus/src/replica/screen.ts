@@ -1,9 +1,17 @@
-import type { AgreementContext } from "../agreement/context.ts";
+import type { Instances } from "../agreement/instance.ts";
+import type { PostponedCommits } from "../agreement/postponed-commits.ts";
 import { isSameState } from "../agreement/state-split.ts";
 import type { Message } from "../protocol/messages.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
+
+interface ScreenContext {
+  readonly state: ReplicaState;
+  readonly instances: Instances;
+  readonly postponedCommits: Pick<PostponedCommits, "has">;
+}
 
 /** M-4: removes the votes and certificates that cannot change anything, so that the host need not verify them. */
-export function screenMessage(context: AgreementContext, message: Message): Message | undefined {
+export function screenMessage(context: ScreenContext, message: Message): Message | undefined {
   const { state, instances, postponedCommits } = context;
   if (!("epoch" in message) || message.epoch !== state.committee.epoch) return message;
   const finalityAt = (height: number) =>

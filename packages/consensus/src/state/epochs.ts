@@ -1,5 +1,6 @@
 import { equalBytes } from "@touchmark/core";
 import { Lane } from "../lanes/lane.ts";
+import type { LaneSet } from "../lanes/lane-set.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import {
   EPOCH_ENDS_MAX,
@@ -9,10 +10,15 @@ import {
   type SetChange,
 } from "../protocol/messages.ts";
 import { extendSetHistory } from "../protocol/signing.ts";
-import type { ReplicaContext } from "./replica-state.ts";
+import type { ReplicaState } from "./replica-state.ts";
 
 interface EpochEnd extends SetChange {
   readonly changesSet: boolean;
+}
+
+interface EpochsContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
 }
 
 /**
@@ -20,11 +26,11 @@ interface EpochEnd extends SetChange {
  * epoch's last height is final, with a certificate in which the old set signs the hash of the new one.
  */
 export class Epochs {
-  private readonly context: ReplicaContext;
+  private readonly context: EpochsContext;
   /** In epoch order. */
   private ends: readonly EpochEnd[] = [];
 
-  constructor(context: ReplicaContext) {
+  constructor(context: EpochsContext) {
     this.context = context;
   }
 

@@ -1,6 +1,4 @@
 import { assert, type Digest, Epoch, equalBytes, Height, type Nanos, View } from "@touchmark/core";
-import type { LaneSet } from "../lanes/lane-set.ts";
-import type { PeerClocks } from "../lanes/peer-clocks.ts";
 import { type TransactionRecord, TransactionTable } from "../order/transaction-table.ts";
 import type { ExecutionResult } from "../protocol/block.ts";
 import { Committee, isValidatorKey, type ValidatorIndex, type ValidatorKey } from "../protocol/committee.ts";
@@ -223,11 +221,4 @@ export class ReplicaState {
   isSelf(key: Uint8Array): boolean {
     return key === this.ownKey || equalBytes(key, this.ownKey);
   }
-}
-
-/** The dependencies common to all protocol components. */
-export interface ReplicaContext {
-  readonly state: ReplicaState;
-  readonly lanes: LaneSet;
-  readonly clocks: PeerClocks;
 }

@@ -7,6 +7,7 @@ import {
   Seq,
   type Txid,
 } from "@touchmark/core";
+import type { LaneSet } from "../lanes/lane-set.ts";
 import type { TransactionRecord } from "../order/transaction-table.ts";
 import type { ArchivedBlock } from "../protocol/block.ts";
 import {
@@ -20,7 +21,7 @@ import {
   type Tip,
 } from "../protocol/messages.ts";
 import type { ArchiveRequest } from "../state/io.ts";
-import type { ReplicaContext } from "../state/replica-state.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 
 interface RetainedHeight {
   readonly cut: Cut;
@@ -39,12 +40,17 @@ const RECORDS_IN_MEMORY = 512;
 /** The number of recent heights whose sizes are known, for the quota of peers that request them. */
 const SIZES_MAX = 4_096;
 
+interface ArchiveContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+}
+
 /**
  * Y-1: holds the most recent delivered cuts, their batches and their transactions in memory. Every final
  * height is passed to the host, which serves older heights from disk.
  */
 export class Archive {
-  private readonly context: ReplicaContext;
+  private readonly context: ArchiveContext;
   private readonly byHeight = new Map<number, RetainedHeight>();
   private readonly batchByKey = new Map<string, LaneBatch>();
   /** Never-ordered transactions whose bodies peers may need, by the height at which they were released. */
@@ -52,7 +58,7 @@ export class Archive {
   /** A ring buffer of the batch bytes per height, plus 1. It is 0 for heights before the replica started. */
   private readonly sizes = new Uint32Array(SIZES_MAX);
 
-  constructor(context: ReplicaContext) {
+  constructor(context: ArchiveContext) {
     this.context = context;
   }
 

@@ -1,4 +1,5 @@
 import { bytesToKey, compareBytes, type Digest, type Nanos } from "@touchmark/core";
+import type { LaneSet } from "../lanes/lane-set.ts";
 import type { OrderEngine } from "../order/order-engine.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import {
@@ -10,7 +11,7 @@ import {
 } from "../protocol/messages.ts";
 import { type FinalSnapshot, type OrderState, type Snapshot, SnapshotMaker } from "../protocol/snapshot.ts";
 import { compareTimes } from "../protocol/time.ts";
-import type { ReplicaContext } from "../state/replica-state.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 import type { Checkpoint, JournalPoint, WalEntry } from "../wal/records.ts";
 
 /** The order state of a snapshot height that is delivered but not yet executed. */
@@ -25,13 +26,18 @@ const NEWEST_SERVED = 2;
 const FETCHED_SERVED = 2;
 const FETCHED_WITHIN = 5_000_000_000n;
 
+interface CheckpointsContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+}
+
 /**
  * Y-1: creates a snapshot at every checkpoint height (S-8). The order state is captured on delivery, the
  * snapshot is completed after execution, and FINAL signs its digest. Once final, it is a starting point for
  * crash recovery and for peers that are behind.
  */
 export class Checkpoints {
-  private readonly context: ReplicaContext;
+  private readonly context: CheckpointsContext;
   private readonly maker: SnapshotMaker;
   private readonly drafts = new Map<number, Draft>();
   private readonly pending = new Map<number, Snapshot>();
@@ -50,7 +56,7 @@ export class Checkpoints {
   /** The horizon of the last checkpoint height, or of the genesis. */
   private horizon: Nanos;
 
-  constructor(context: ReplicaContext) {
+  constructor(context: CheckpointsContext) {
     this.context = context;
     this.horizon = context.state.delivered.horizon;
     this.maker = new SnapshotMaker(context.state.chain);

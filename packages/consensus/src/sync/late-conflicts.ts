@@ -1,7 +1,8 @@
 import { bytesToKey, Seq } from "@touchmark/core";
 import type { Lane } from "../lanes/lane.ts";
+import type { LaneSet } from "../lanes/lane-set.ts";
 import type { BatchId, LaneBatch } from "../protocol/messages.ts";
-import type { ReplicaContext } from "../state/replica-state.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 import type { Archive } from "./archive.ts";
 
 interface Conflict {
@@ -9,16 +10,22 @@ interface Conflict {
   readonly requestedAt: bigint;
 }
 
+interface LateConflictsContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+  readonly archive: Pick<Archive, "findBatch">;
+}
+
 /**
  * S-5: builds evidence when a batch conflicts with one that has already settled. Evidence needs both signed
  * batches, so the replica has the host read the settled one from disk if it is no longer in memory.
  */
 export class LateConflicts {
-  private readonly context: ReplicaContext & { readonly archive: Archive };
+  private readonly context: LateConflictsContext;
   /** At most one per lane. */
   private readonly conflicts = new Map<Lane, Conflict>();
 
-  constructor(context: ReplicaContext & { readonly archive: Archive }) {
+  constructor(context: LateConflictsContext) {
     this.context = context;
   }
 

@@ -10,11 +10,12 @@ import {
   type Txid,
 } from "@touchmark/core";
 import type { Lane } from "../lanes/lane.ts";
+import type { LaneSet } from "../lanes/lane-set.ts";
 import type { TransactionRecord } from "../order/transaction-table.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import { BATCH_IDS_MAX, type BatchId } from "../protocol/messages.ts";
 import { maxTime } from "../protocol/time.ts";
-import type { ReplicaContext, ReplicaState } from "../state/replica-state.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 
 /** The time to wait for a response before trying the next peer. It doubles after each unsuccessful round. */
 const RETRY_TIMEOUT = 200_000_000n;
@@ -126,13 +127,18 @@ function splitInto<T>(items: readonly T[], maxSize: number): readonly (readonly 
   return Array.from({ length: parts }, (_, i) => items.slice(i * maxSize, (i + 1) * maxSize));
 }
 
+interface RequestsContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+}
+
 /**
  * Requests missing batches, cuts, blocks and transaction bodies from one peer after another until they
  * arrive. A "round" tries every peer once. A "gap" is a run of missing batches in a lane. A validator
  * "offers" a batch by sending its id to the leader, which must then fetch the batch and include it in a cut.
  */
 export class Requests {
-  private readonly context: ReplicaContext;
+  private readonly context: RequestsContext;
   private readonly pending = new Map<RequestKey, PendingRequest>();
   /** The number of pending requests per budget. */
   private readonly counts = new Map<string, number>();
@@ -144,7 +150,7 @@ export class Requests {
   /** For each lane, the time by which it has paid for the declined bodies that its sightings made this replica fetch. */
   private readonly declinedUntil = new Map<string, bigint>();
 
-  constructor(context: ReplicaContext) {
+  constructor(context: RequestsContext) {
     this.context = context;
     this.syncPeers = new SyncPeers(context.state);
   }

@@ -7,7 +7,7 @@ import {
 } from "../protocol/messages.ts";
 import type { Epochs } from "../state/epochs.ts";
 import type { ArchiveRequest, PeerKey } from "../state/io.ts";
-import type { ReplicaContext } from "../state/replica-state.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 import type { Archive } from "./archive.ts";
 import type { Checkpoints } from "./checkpoints.ts";
 
@@ -25,19 +25,24 @@ const OLD_BLOCK_BYTES = 16 * 1_024;
 /** Added to the size of a block, to limit a peer to about 1,000 disk reads per second. */
 const DISK_READ_BYTES = 16 * 1_024;
 
-type ServerContext = ReplicaContext & { archive: Archive; checkpoints: Checkpoints; epochs: Epochs };
-
 export function estimateBytes(batches: readonly LaneBatch[]): number {
   return batches.reduce((sum, { sightings }) => sum + 200 + SIGHTING_BYTES * sightings.length, MESSAGE_BYTES);
 }
 
+interface SyncServerContext {
+  readonly state: ReplicaState;
+  readonly archive: Pick<Archive, "block" | "sizeAt">;
+  readonly checkpoints: Pick<Checkpoints, "fetch" | "newest">;
+  readonly epochs: Pick<Epochs, "changesSince" | "endOf">;
+}
+
 /** Y-1: serves batches, cuts, blocks and snapshots to peers that are behind, within a per-peer quota. */
 export class SyncServer {
-  private readonly context: ServerContext;
+  private readonly context: SyncServerContext;
   private readonly quota = new PeerQuota(BYTES_PER_SECOND);
   private readonly snapshotSentAt = new Map<string, Nanos>();
 
-  constructor(context: ServerContext) {
+  constructor(context: SyncServerContext) {
     this.context = context;
   }
 

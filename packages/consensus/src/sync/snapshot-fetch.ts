@@ -5,7 +5,7 @@ import { completesSetHistory } from "../protocol/signing.ts";
 import { chunkDigests, type FinalSnapshot, snapshotOf } from "../protocol/snapshot.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
 import type { PeerKey } from "../state/io.ts";
-import type { ReplicaContext } from "../state/replica-state.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
 import { SetChangePages } from "./set-change-pages.ts";
 
 /** A lagging replica requests a snapshot after stalling this long. Doubles once all peers are tried. */
@@ -61,7 +61,7 @@ interface Download {
  * against the manifest on arrival, so a Byzantine peer can waste only one request.
  */
 export class SnapshotFetch {
-  private readonly context: ReplicaContext;
+  private readonly state: ReplicaState;
   private readonly done: (fetched: FetchedSnapshot) => void;
   private height: number;
   private progressAt: bigint;
@@ -79,16 +79,16 @@ export class SnapshotFetch {
   /** Chunks from an abandoned download. The next snapshot usually shares most of them. */
   private leftover: ReadonlyMap<string, PackedChunk> = new Map();
 
-  constructor(context: ReplicaContext, done: (fetched: FetchedSnapshot) => void) {
-    this.context = context;
+  constructor(state: ReplicaState, done: (fetched: FetchedSnapshot) => void) {
+    this.state = state;
     this.done = done;
-    this.pages = new SetChangePages(context.state);
-    this.height = context.state.delivered.height;
+    this.pages = new SetChangePages(state);
+    this.height = state.delivered.height;
     this.progressAt = 0n;
   }
 
   tick(): void {
-    const { state } = this.context;
+    const { state } = this;
     // The stall timer starts with the first input.
     if (this.progressAt === 0n || state.delivered.height > this.height) this.progressed();
     if (this.download !== undefined) {
@@ -113,7 +113,7 @@ export class SnapshotFetch {
   }
 
   private awaitOffers(offers: Offers): void {
-    const { now } = this.context.state;
+    const { now } = this.state;
     if (now < offers.since + OFFER_TIMEOUT) {
       if (now >= (this.requestedAt ?? 0n) + RESPONSE_TIMEOUT) this.requestOffers(offers);
     } else if (this.isObsolete(offers)) this.offers = undefined;
@@ -125,14 +125,14 @@ export class SnapshotFetch {
   }
 
   private requestOffers(offers: Offers): void {
-    this.requestedAt = this.context.state.now;
+    this.requestedAt = this.state.now;
     // Repeated offers of an obsolete snapshot must not suspend paging. Any other offer confirms the pages.
     const epoch = this.isObsolete(offers) ? this.pages.nextRequest() : this.pages.knownEpoch;
     for (const peer of this.others) if (!offers.peers.has(bytesToKey(peer))) this.request(peer, epoch);
   }
 
   private request(peer: PeerKey, epoch: Epoch): void {
-    const { state } = this.context;
+    const { state } = this;
     state.out.send(peer, { kind: "getSnapshot", epoch, height: state.delivered.height });
   }
 
@@ -140,7 +140,7 @@ export class SnapshotFetch {
     this.requestsLeft = Math.max(this.others.length, 1);
     if (this.requestedAt === undefined || this.requestedAt < this.progressAt) return;
     this.stallTimeout = minTime(this.stallTimeout * 2n, STALL_TIMEOUT_MAX);
-    const { now, out, delivered } = this.context.state;
+    const { now, out, delivered } = this.state;
     if (
       this.stallTimeout < STALL_TIMEOUT_MAX ||
       now < maxTime(this.progressAt, this.reportedAt) + STALL_TIMEOUT_MAX
@@ -151,7 +151,7 @@ export class SnapshotFetch {
   }
 
   private progressed(): void {
-    const { state } = this.context;
+    const { state } = this;
     this.requestsLeft = 0;
     this.height = state.delivered.height;
     this.progressAt = state.now;
@@ -168,26 +168,26 @@ export class SnapshotFetch {
   }
 
   private get isBehind(): boolean {
-    const { state } = this.context;
+    const { state } = this;
     return Math.max(state.highestFinalHeight, this.claimed) > state.delivered.height;
   }
 
   /** When to request a snapshot next. */
   private get nextRequestAt(): bigint {
     const since = this.requestedAt ?? 0n;
-    if (this.isTooFar(this.context.state.highestFinalHeight) || this.requestsLeft > 0)
+    if (this.isTooFar(this.state.highestFinalHeight) || this.requestsLeft > 0)
       return since + RESPONSE_TIMEOUT;
     return maxTime(since, this.progressAt) + this.stallTimeout;
   }
 
   /** Whether peers may have pruned the blocks needed to reach this height. */
   private isTooFar(height: number): boolean {
-    const { delivered, params } = this.context.state;
+    const { delivered, params } = this.state;
     return height > delivered.height + params.retainedHeights;
   }
 
   private get others(): readonly PeerKey[] {
-    const { state } = this.context;
+    const { state } = this;
     return state.roster.filter((key) => !state.isSelf(key));
   }
 
@@ -203,7 +203,7 @@ export class SnapshotFetch {
   }
 
   onSnapshot(from: PeerKey, message: MessageOf<"snapshot">): void {
-    const { state } = this.context;
+    const { state } = this;
     const { height } = message.manifest;
     if (this.requestedAt === undefined || this.download !== undefined || height <= state.delivered.height)
       return;
@@ -235,7 +235,7 @@ export class SnapshotFetch {
   }
 
   private startDownload({ peers, newest: { from, message, changes } }: Offers): void {
-    const { state } = this.context;
+    const { state } = this;
     this.offers = undefined;
     const fallbacks = [...peers.values()].filter((it) => !equalBytes(it, from));
     const digests = chunkDigests(message.manifest);
@@ -255,7 +255,7 @@ export class SnapshotFetch {
   }
 
   private requestChunks(download: Download): void {
-    const { state } = this.context;
+    const { state } = this;
     if (download.missing.size === 0) {
       this.complete(download);
       return;
@@ -283,8 +283,7 @@ export class SnapshotFetch {
   }
 
   onChunk(from: PeerKey, { height, index, entries }: MessageOf<"chunk">): void {
-    const { download } = this;
-    const { state } = this.context;
+    const { download, state } = this;
     if (
       download === undefined ||
       download.response.manifest.height !== height ||
@@ -309,7 +308,7 @@ export class SnapshotFetch {
     this.download = undefined;
     const { finality, manifest } = response;
     const inOrder = digests.map((digest) => must(chunks.get(bytesToKey(digest)), "chunk"));
-    const snapshot = snapshotOf(this.context.state.chain, manifest, inOrder);
+    const snapshot = snapshotOf(this.state.chain, manifest, inOrder);
     this.done({ snapshot: { ...snapshot, finality }, changes });
   }
 }

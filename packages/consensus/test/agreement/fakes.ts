@@ -1,9 +1,10 @@
 import { type Digest, Height, type Nanos, Seq, ZERO_DIGEST } from "@touchmark/core";
 import { type Candidate, OpenChain } from "../../src/agreement/open-chain.ts";
+import type { LaneSet } from "../../src/lanes/lane-set.ts";
 import { OrderEngine } from "../../src/order/order-engine.ts";
 import type { OrderPoint } from "../../src/order/point.ts";
 import type { TransactionRecord } from "../../src/order/transaction-table.ts";
-import type { ReplicaContext } from "../../src/state/replica-state.ts";
+import type { ReplicaState } from "../../src/state/replica-state.ts";
 import { T0, txidOf } from "../lanes/lane-world.ts";
 
 /** An empty order point with the given overrides. */
@@ -20,7 +21,7 @@ export class FakeChain extends OpenChain {
   /** If not empty, `candidate` reports these bodies as missing. */
   missing: readonly TransactionRecord[] = [];
 
-  constructor({ state, lanes }: ReplicaContext) {
+  constructor({ state, lanes }: { state: ReplicaState; lanes: LaneSet }) {
     const { genesis, params } = state.config;
     const options = { limits: params, table: state.table, hasher: state.chain.hasher };
     super(state, lanes, OrderEngine.atGenesis(options, genesis.time, genesis.validators));

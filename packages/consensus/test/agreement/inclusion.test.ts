@@ -1,12 +1,11 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { Inclusion } from "../../src/agreement/inclusion.ts";
+import { Inclusion, type InclusionContext } from "../../src/agreement/inclusion.ts";
 import { Lane, laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
-import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
 import type { Cut, LaneBatch } from "../../src/protocol/messages.ts";
 import { defaultParams, type Params } from "../../src/protocol/params.ts";
-import { type ReplicaContext, ReplicaState } from "../../src/state/replica-state.ts";
+import { ReplicaState } from "../../src/state/replica-state.ts";
 import { at, CHAIN, chainOf, EPOCH, keyOf, signerOf, T0, tipOf } from "../lanes/lane-world.ts";
 import { FakeChain, pointOf } from "./fakes.ts";
 
@@ -16,7 +15,7 @@ const signer = (i: number) => core.must(SIGNERS[i], "signer");
 const nth = (chain: readonly LaneBatch[], i: number): LaneBatch => core.must(chain[i], "batch");
 
 class Rig {
-  readonly context: ReplicaContext;
+  readonly context: InclusionContext;
   readonly inclusion: Inclusion;
   readonly params: Params;
   readonly chain = chainOf(signer(1), 12);
@@ -31,7 +30,7 @@ class Rig {
       forked: () => undefined,
     });
     for (const key of validators) lanes.admit(key, Lane.genesisPosition(T0));
-    this.context = { state, lanes, clocks: new PeerClocks(this.params) };
+    this.context = { state, lanes };
     this.inclusion = new Inclusion(this.context);
   }
 

@@ -3,14 +3,14 @@ import { executedOf } from "@touchmark/simulator";
 import { describe, expect, test } from "vitest";
 import { Complaints } from "../../src/agreement/complaints.ts";
 import { Instances } from "../../src/agreement/instance.ts";
-import { Pacemaker } from "../../src/agreement/pacemaker.ts";
+import { Pacemaker, type PacemakerContext } from "../../src/agreement/pacemaker.ts";
 import { laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
 import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
 import type { TransactionRecord } from "../../src/order/transaction-table.ts";
 import type { MessageOf } from "../../src/protocol/messages.ts";
 import { defaultParams } from "../../src/protocol/params.ts";
-import { type ReplicaContext, ReplicaState } from "../../src/state/replica-state.ts";
+import { ReplicaState } from "../../src/state/replica-state.ts";
 import { at, CHAIN, keyOf, signerOf, T0, txidOf } from "../lanes/lane-world.ts";
 import { FakeChain } from "./fakes.ts";
 
@@ -19,7 +19,7 @@ const SIGNERS = [1, 2, 3, 4].map(signerOf).sort((a, b) => core.compareBytes(a.pu
 const PARAMS = defaultParams(4);
 
 class Rig {
-  readonly context: ReplicaContext;
+  readonly context: PacemakerContext;
   readonly pacemaker: Pacemaker;
   readonly complaints: Complaints;
   readonly instances = new Instances();
@@ -35,11 +35,12 @@ class Rig {
       held: () => undefined,
       forked: () => undefined,
     });
-    this.context = { state, lanes, clocks: new PeerClocks(PARAMS) };
+    this.open = new FakeChain({ state, lanes });
+    const { instances, open } = this;
+    this.context = { state, lanes, clocks: new PeerClocks(PARAMS), instances, open };
     this.context.clocks.isConfirmed = true;
-    this.open = new FakeChain(this.context);
-    this.pacemaker = new Pacemaker(this.context, this.open, this.instances);
-    this.complaints = new Complaints(this.context);
+    this.pacemaker = new Pacemaker(this.context);
+    this.complaints = new Complaints(state);
   }
 
   at(time: bigint): this {

@@ -1,5 +1,5 @@
 import * as core from "@touchmark/core";
-import { type HeartbeatMode, Sightings } from "../../src/intake/sightings.ts";
+import { type HeartbeatMode, Sightings, type SightingsContext } from "../../src/intake/sightings.ts";
 import { Lane, laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
 import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
@@ -7,7 +7,7 @@ import type { TransactionMetadata } from "../../src/protocol/block.ts";
 import type { LaneBatch } from "../../src/protocol/messages.ts";
 import { defaultParams, type Params } from "../../src/protocol/params.ts";
 import type { Effect, ReplicaEvent } from "../../src/state/io.ts";
-import { type ReplicaContext, ReplicaState } from "../../src/state/replica-state.ts";
+import { ReplicaState } from "../../src/state/replica-state.ts";
 import {
   at,
   batchOf,
@@ -27,7 +27,7 @@ export const signer = (i: number) => core.must(SIGNERS[i], "signer");
 
 /** The `Sightings` component of validator 0 in a committee of four, without the rest of the replica. */
 export class Rig {
-  readonly context: ReplicaContext;
+  readonly context: SightingsContext;
   readonly sightings: Sightings;
   readonly params: Params;
   readonly batches: LaneBatch[] = [];

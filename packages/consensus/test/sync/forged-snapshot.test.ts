@@ -2,11 +2,8 @@ import * as core from "@touchmark/core";
 import { describe, expect, test, vi } from "vitest";
 import type { Effect, Manifest, MessageOf } from "../../src/index.ts";
 import * as consensus from "../../src/index.ts";
-import { laneCapacity } from "../../src/lanes/lane.ts";
-import { LaneSet } from "../../src/lanes/lane-set.ts";
-import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
 import { SnapshotMaker } from "../../src/protocol/snapshot.ts";
-import { type ReplicaContext, ReplicaState } from "../../src/state/replica-state.ts";
+import { ReplicaState } from "../../src/state/replica-state.ts";
 import { type FetchedSnapshot, SnapshotFetch } from "../../src/sync/snapshot-fetch.ts";
 import * as world from "../wire/signed-world.ts";
 
@@ -101,14 +98,11 @@ describe("validator set changes", () => {
 describe("chunks", () => {
   const [self, byzantine, honest] = [world.signerAt(0), core.must(KEYS[1], "key"), core.must(KEYS[2], "key")];
 
-  function createContext(): ReplicaContext {
+  function createState(): ReplicaState {
     const params = { ...consensus.defaultParams(4), retainedHeights: 8 };
     const digest = world.digestOf("genesis");
     const genesis = { digest, time: world.at(0), stateRoot: digest, validators: KEYS };
-    const state = new ReplicaState({ chain: CHAIN, params, genesis, signer: self });
-    const listener = { held: () => undefined, forked: () => undefined };
-    const lanes = new LaneSet(CHAIN, state.table, laneCapacity(params), listener);
-    return { state, lanes, clocks: new PeerClocks(params) };
+    return new ReplicaState({ chain: CHAIN, params, genesis, signer: self });
   }
 
   const data: consensus.SnapshotData = {
@@ -138,10 +132,9 @@ describe("chunks", () => {
   const snapshot = new SnapshotMaker(CHAIN).make(data);
 
   function setUp() {
-    const context = createContext();
+    const state = createState();
     const done: FetchedSnapshot[] = [];
-    const snapshotFetch = new SnapshotFetch(context, (it) => done.push(it));
-    const { state } = context;
+    const snapshotFetch = new SnapshotFetch(state, (it) => done.push(it));
     const sent: (readonly [to: string, MessageOf<"getSnapshot"> | MessageOf<"getChunks">])[] = [];
     const advance = (seconds: bigint): void => {
       state.now = core.Nanos.of(state.now + seconds * core.SECOND);
@@ -179,7 +172,7 @@ describe("chunks", () => {
     };
     advance(0n);
     snapshotFetch.onPeerHeight(40);
-    return { advance, offer, sendManifest, sendChunk, sent, done, state: context.state };
+    return { advance, offer, sendManifest, sendChunk, sent, done, state };
   }
 
   const good = snapshot.chunks.map((it) => it.entries());

@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import * as consensus from "../../src/index.ts";
 import { laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
-import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
 import { SnapshotMaker } from "../../src/protocol/snapshot.ts";
 import { initializeFrom } from "../../src/replica/restore.ts";
 import { ReplicaState } from "../../src/state/replica-state.ts";
@@ -26,7 +25,7 @@ test("Y-1, E-1 a snapshot retains the last 4,096 former lanes, and a restart res
   const listener = { held: () => undefined, forked: () => undefined };
   const lanes = new LaneSet(CHAIN, state.table, laneCapacity(params), listener);
   const engine = initializeFrom(undefined, state, lanes);
-  const checkpoints = new Checkpoints({ state, lanes, clocks: new PeerClocks(params) });
+  const checkpoints = new Checkpoints({ state, lanes });
   const keys = Array.from({ length: consensus.PAST_LANES_MAX + 2 }, (_, number) => keyOf(number));
   for (const [number, key] of keys.entries()) {
     const position = {

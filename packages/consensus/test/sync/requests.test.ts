@@ -2,7 +2,6 @@ import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { Lane, laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
-import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
 import type { TransactionRecord } from "../../src/order/transaction-table.ts";
 import { BATCH_IDS_MAX, type BatchId } from "../../src/protocol/messages.ts";
 import { defaultParams } from "../../src/protocol/params.ts";
@@ -39,7 +38,7 @@ class Rig {
       forked: () => undefined,
     });
     for (const lane of KEYS) this.lanes.admit(lane, Lane.genesisPosition(T0));
-    this.requests = new Requests({ state: this.state, lanes: this.lanes, clocks: new PeerClocks(params) });
+    this.requests = new Requests({ state: this.state, lanes: this.lanes });
   }
 
   get id(): BatchId {

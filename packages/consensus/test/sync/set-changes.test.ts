@@ -4,9 +4,8 @@ import { expect, test } from "vitest";
 import * as consensus from "../../src/index.ts";
 import { laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
-import { PeerClocks } from "../../src/lanes/peer-clocks.ts";
 import { Epochs } from "../../src/state/epochs.ts";
-import { type ReplicaContext, ReplicaState } from "../../src/state/replica-state.ts";
+import { ReplicaState } from "../../src/state/replica-state.ts";
 import { Archive } from "../../src/sync/archive.ts";
 import { Checkpoints } from "../../src/sync/checkpoints.ts";
 import { SyncServer } from "../../src/sync/server.ts";
@@ -15,14 +14,14 @@ import * as world from "../wire/signed-world.ts";
 
 const { CHAIN, KEYS } = world;
 
-function createContext(index: number): ReplicaContext {
+function createContext(index: number) {
   const params = { ...consensus.defaultParams(4), retainedHeights: 8 };
   const digest = world.digestOf("genesis");
   const genesis = { digest, time: world.at(0), stateRoot: digest, validators: KEYS };
   const state = new ReplicaState({ chain: CHAIN, params, genesis, signer: world.signerAt(index) });
   const listener = { held: () => undefined, forked: () => undefined };
   const lanes = new LaneSet(CHAIN, state.table, laneCapacity(params), listener);
-  return { state, lanes, clocks: new PeerClocks(params) };
+  return { state, lanes };
 }
 
 const changes = world.rotations(260);
@@ -56,7 +55,7 @@ function sync(
   unsolicited: readonly consensus.Message[] = [],
 ): Changes | undefined {
   const done: FetchedSnapshot[] = [];
-  const fetch = new SnapshotFetch(fresh, (it) => done.push(it));
+  const fetch = new SnapshotFetch(fresh.state, (it) => done.push(it));
   const committees = [fresh.state.committee];
   const verifier = new consensus.MessageVerifier(
     CHAIN,
@@ -165,9 +164,8 @@ test("Y-1 a replica that restarts from a checkpoint needs only the later changes
 });
 
 test("Y-1 attack: a page that is filled with the ends of epochs without a change is ignored", () => {
-  const context = createContext(0);
-  const { state } = context;
-  const fetch = new SnapshotFetch(context, () => undefined);
+  const { state } = createContext(0);
+  const fetch = new SnapshotFetch(state, () => undefined);
   fetch.onPeerHeight(10);
   while (state.out.take().length === 0) {
     state.now = core.addNanos(state.now, core.SECOND);
