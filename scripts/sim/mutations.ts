@@ -21,6 +21,7 @@ const WITHOUT_EFFECT = /^assert|\.observe\(/;
 export function mutantsOf(file: string): readonly Mutant[] {
   const source = readFileSync(join(CONSENSUS_SOURCE, file), "utf8");
   const mutants: Mutant[] = [];
+  const assertions: ESTree.Span[] = [];
   const textOf = ({ start, end }: ESTree.Span) => source.slice(start, end);
   const add = (node: ESTree.Span, replacement: string) => {
     const [original, line] = [textOf(node), source.slice(0, node.start).split("\n").length];
@@ -52,6 +53,7 @@ export function mutantsOf(file: string): readonly Mutant[] {
     },
     CallExpression(node) {
       const [first] = node.arguments;
+      if (textOf(node.callee) === "assert") assertions.push(node);
       if (textOf(node.callee) === "equalBytes" && first !== undefined)
         add(node, `equalBytes(${textOf(first)}, ${textOf(first)})`);
     },
@@ -60,7 +62,8 @@ export function mutantsOf(file: string): readonly Mutant[] {
     },
   });
   visitor.visit(parseSync(file, source).program);
-  return mutants;
+  // A changed assertion is not a bug in the protocol.
+  return mutants.filter(({ start }) => !assertions.some((it) => it.start <= start && start < it.end));
 }
 
 /** The mutant that replaces `original`, which must occur exactly once in the file. */

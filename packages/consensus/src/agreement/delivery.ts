@@ -1,4 +1,4 @@
-import { type Digest, equalBytes, Height, must } from "@touchmark/core";
+import { assert, type Digest, equalBytes, Height, must } from "@touchmark/core";
 import { Lane } from "../lanes/lane.ts";
 import type { LaneSet } from "../lanes/lane-set.ts";
 import type { OrderPoint } from "../order/point.ts";
@@ -154,6 +154,12 @@ export class Delivery {
     const speculated = this.context.instances.find(height)?.speculation?.block;
     const isSpeculated = speculated !== undefined && equalBytes(speculated.digest, open.digest);
     const block = isSpeculated ? speculated : this.nextBlock(open, point);
+    assert(height === state.delivered.height + 1, "P-1: heights must be delivered in order");
+    assert(horizon >= state.delivered.horizon, "C-1: the horizon must not decrease");
+    assert(
+      equalBytes(block.parentBlockHash, state.delivered.blockHash),
+      "P-11: a block must extend the last delivered block",
+    );
     // P-7: a replay must not depend on peers. The validators that served this block may have left by then.
     if (!open.isPersisted) state.out.persist({ kind: "cut", epoch: block.epoch, cut: open.cut });
     this.context.archive.add(open, point.records);
@@ -338,6 +344,10 @@ export class Delivery {
     for (let height = state.executedHeight; height > state.finalHeight; height = Height.of(height - 1)) {
       const finality = this.context.instances.find(height)?.finality;
       if (finality === undefined) continue;
+      assert(
+        finality.height === height && finality.epoch === state.committee.epoch,
+        "E-1: a final height needs a certificate of that height and of the current epoch",
+      );
       const snapshots: FinalSnapshot[] = [];
       for (let h = state.finalHeight + 1; h <= height; h++) snapshots.push(...this.emitFinal(h, finality));
       state.finalHeight = height;

@@ -1,4 +1,4 @@
-import { type Digest, equalBytes, type View } from "@touchmark/core";
+import { assert, type Digest, equalBytes, type View } from "@touchmark/core";
 import type { SpeculativeResult } from "../protocol/block.ts";
 import type { FinalBody } from "../protocol/messages.ts";
 import { finalVoteDigest } from "../protocol/signing.ts";
@@ -106,6 +106,8 @@ export class FinalVoting {
       certificate: { readonly view?: View | undefined; readonly digest: Digest } | undefined,
     ) => certificate?.view === view && equalBytes(certificate.digest, body.digest);
     if (certifies(instance.committed) || certifies(instance.finality)) return true;
+    // P-11: without such a certificate, a correct signer has stored its COMMIT first, so a quorum of these votes
+    // decides the cut just as a quorum of COMMITs does.
     // K-5: the parent's certificate is in the WAL, so a recovery has at most one prepared block to consider.
     const isParentFinal = state.highestFinalHeight === instance.height - 1;
     return isParentFinal && instance.committedIn === view && certifies(instance.certificates.forView(view));
@@ -114,6 +116,9 @@ export class FinalVoting {
   private sign(instance: Instance, body: FinalBody, view?: View): void {
     const { state } = this.context;
     if (state.self === undefined) return;
+    const isFirst = view === undefined ? !instance.hasSentPlainFinal : (instance.finalSentIn ?? -1) < view;
+    assert(isFirst, "P-11: a height must get at most one plain FINAL, and one per view");
+    assert(view !== undefined || body === instance.body, "P-11: a plain FINAL must not be speculative");
     this.persistCommitCertificate(instance);
     const vote = view === undefined || !state.rules.agreement.namesViewInFinal ? body : { ...body, view };
     const signature = state.signer.sign(finalVoteDigest(state.chain, vote));

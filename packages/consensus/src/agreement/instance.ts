@@ -1,4 +1,12 @@
-import { bytesToKey, type Digest, equalBytes, type Height, type Nanos, type View } from "@touchmark/core";
+import {
+  assert,
+  bytesToKey,
+  type Digest,
+  equalBytes,
+  type Height,
+  type Nanos,
+  type View,
+} from "@touchmark/core";
 import type { Block } from "../protocol/block.ts";
 import type { Committee, ValidatorIndex } from "../protocol/committee.ts";
 import type {
@@ -54,6 +62,14 @@ export class Instance {
   /** The digest of the cut decided at this height, if known. */
   get decided(): Digest | undefined {
     return this.committed?.digest ?? this.finality?.digest ?? this.implied;
+  }
+
+  /** Records a vote that the replica is about to sign. */
+  recordVote(kind: Vote["kind"], view: View): void {
+    const last = kind === "prepare" ? this.preparedIn : this.committedIn;
+    assert(last === undefined || last < view, "P-1: a vote must be in a later view than the previous one");
+    if (kind === "prepare") this.preparedIn = view;
+    else this.committedIn = view;
   }
 
   recordFinal(view: View | undefined): void {
@@ -152,6 +168,7 @@ export class Ballot {
     const viewCounts = this.counts.get(view) ?? new Map<string, number>();
     const key = bytesToKey(digest);
     const remaining = (viewCounts.get(key) ?? 0) + change;
+    assert(remaining >= 0, "P-6: a replaced vote must have been counted");
     if (remaining > 0) viewCounts.set(key, remaining);
     else viewCounts.delete(key);
     if (viewCounts.size > 0) this.counts.set(view, viewCounts);

@@ -229,7 +229,8 @@ export class OpenChain {
       const path = lane.path(from, tip);
       if (path === undefined) {
         const id = tip.seq > from.seq ? lane.markNeeded(tip) : undefined;
-        // C-1: with no batch left to fetch, the tip is behind the parent's tip or on another branch.
+        // C-1: with no batch left to fetch, the tip is behind the parent's tip or on another branch. Rejecting
+        // it ensures that the chain covers each batch once, and only one branch of a forked lane (S-5).
         if (id === undefined) reason = "C-1 CHAIN";
         else missing.push(id);
         return;

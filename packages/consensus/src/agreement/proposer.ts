@@ -1,4 +1,4 @@
-import { type Digest, equalBytes, Height, Nanos } from "@touchmark/core";
+import { assert, type Digest, equalBytes, Height, Nanos } from "@touchmark/core";
 import type { LaneSet } from "../lanes/lane-set.ts";
 import { isAnyBodyMissing, type TransactionRecord } from "../order/transaction-table.ts";
 import type { Cut, MessageOf, PrepareCertificate } from "../protocol/messages.ts";
@@ -147,6 +147,8 @@ export class Proposer {
 
   private propose(cut: Cut, parentCertificate: PrepareCertificate | undefined): void {
     const { state } = this.context;
+    assert(state.isLeader && state.viewActive, "P-4: only the leader of an active view may propose");
+    assert(!this.proposed.has(cut.height), "P-7: a leader must propose at most once per view and height");
     const { epoch } = state.committee;
     const { view } = state;
     const digest = cutDigest(state.chain, epoch, cut);

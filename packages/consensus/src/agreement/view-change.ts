@@ -1,4 +1,4 @@
-import { type Digest, equalBytes, type Height, View } from "@touchmark/core";
+import { assert, type Digest, equalBytes, type Height, View } from "@touchmark/core";
 import type { ValidatorIndex } from "../protocol/committee.ts";
 import type { FinalityCertificate, MessageOf, Prepared, ViewChange } from "../protocol/messages.ts";
 import { newViewDigest, viewChangeDigest } from "../protocol/signing.ts";
@@ -80,6 +80,10 @@ export class ViewChanger {
 
   private sendViewChange(self: ValidatorIndex): void {
     const { state } = this.context;
+    assert(
+      (this.ownViewChange?.view ?? 0) < state.view,
+      "P-4: a replica must request each view at most once",
+    );
     const body = {
       epoch: state.committee.epoch,
       view: state.view,
@@ -145,7 +149,8 @@ export class ViewChanger {
     const { state } = this.context;
     if (message.view < state.view || (message.view === state.view && state.viewActive)) return;
     const choice = chooseForView(message.viewChanges, state.config.genesis.digest);
-    // P-4: recompute the choice and ignore a leader that chose differently.
+    // P-4: recompute the choice and ignore a leader that chose differently. The VIEW-CHANGEs are signed, so
+    // the leader cannot remove a certificate from them.
     if (!sameChoice(message.chosen, choice.chosen)) {
       state.out.observe({ kind: "ignored", message: "newView", reason: "P-4 CHOICE" });
       return;
@@ -160,6 +165,9 @@ export class ViewChanger {
   /** Enters the view of a NEW-VIEW received from a peer or restored from the WAL. */
   accept(message: NewView): void {
     const { state } = this.context;
+    assert(message.epoch === state.committee.epoch, "E-1: a NEW-VIEW must belong to the current epoch");
+    const lowestView = state.viewActive ? state.view + 1 : state.view;
+    assert(message.view >= lowestView, "P-4: views must be entered in ascending order");
     state.view = message.view;
     state.viewActive = true;
     this.accepted = message;
@@ -189,7 +197,8 @@ export interface ViewChoice {
  * P-4: computes where a new view starts, deterministically from a quorum of VIEW-CHANGE messages. Starting
  * above the highest finality certificate, each height takes the cut with the highest-view prepare certificate
  * among the cuts that extend the cut chosen for the previous height. The first height without such a cut ends
- * the list.
+ * the list. A committed cut is never replaced, because every quorum includes a correct validator that signed
+ * its COMMIT, and that validator reports its certificate or a later one on the same chain.
  */
 export function chooseForView(viewChanges: readonly ViewChange[], genesis: Uint8Array): ViewChoice {
   const base = highestFinality(viewChanges);

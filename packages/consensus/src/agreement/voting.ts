@@ -1,4 +1,4 @@
-import { bytesToKey, type Digest, equalBytes, Height } from "@touchmark/core";
+import { assert, bytesToKey, type Digest, equalBytes, Height } from "@touchmark/core";
 import type { Sightings } from "../intake/sightings.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { Cut, MessageOf, PrepareCertificate, Vote } from "../protocol/messages.ts";
@@ -116,7 +116,10 @@ export class Voting {
     this.context.state.out.observe({ kind: "prepared", view: certificate.view, height: certificate.height });
   }
 
-  /** Sends every vote that has become possible, lowest height first. */
+  /**
+   * Sends every vote that has become possible, lowest height first. P-1: a replica never votes in a view that
+   * it has left, so its VIEW-CHANGE accounts for all its COMMITs.
+   */
   voteReady(): void {
     const { state } = this.context;
     if (state.self === undefined || !state.viewActive || state.halted) return;
@@ -155,6 +158,8 @@ export class Voting {
 
   private prepare(instance: Instance): void {
     const { state } = this.context;
+    // P-1: a view certifies at most one cut per height, because any two quorums share a correct validator,
+    // which sends only one PREPARE there.
     if (instance.preparedIn !== undefined && instance.preparedIn >= state.view) return;
     const proposal = instance.proposalOf(state.committee.leaderOf(state.view), state.view);
     if (proposal === undefined || proposal.rejection !== undefined) return;
@@ -162,13 +167,13 @@ export class Voting {
     if (this.rules.isChained && this.chainBelow(instance.height, cut.parent) === undefined) return;
     const open = this.context.open.add(cut, proposal.digest);
     const chosen = this.context.chosenAt(instance.height);
+    // P-4: an earlier view may have committed the chosen cut, so no other cut may be certified here.
     if (chosen !== undefined && !equalBytes(chosen, proposal.digest)) {
       this.reject(proposal, "P-4 NOT THE CHOSEN CUT");
       return;
     }
     if (!this.checkProposal(open, proposal, chosen !== undefined)) return;
     this.persistCut(cut, open.digest);
-    instance.preparedIn = state.view;
     state.batching.onPrepare(instance.height, {
       transactions: open.point?.transactions.length ?? 0,
       span: cut.horizon - (open.point?.parentHorizon ?? cut.horizon),
@@ -182,6 +187,7 @@ export class Voting {
     if (height <= this.context.state.delivered.height) {
       return this.deliveredCut(height, proposal.digest) !== undefined;
     }
+    // K-2: a recovery cut replaces validator keys, so a leader must never be able to get one certified.
     if (open.cut.recovery !== undefined) {
       this.reject(proposal, "K-2 RECOVERY");
       return false;
@@ -198,7 +204,10 @@ export class Voting {
     this.context.state.out.observe({ kind: "rejectedCut", view, height: cut.height, reason });
   }
 
-  /** Validates the cut (C-1 to C-3). Requests any missing data (V-1), from the leader first. */
+  /**
+   * Validates the cut (C-1 to C-3). Requests any missing data (V-1), from the leader first. PREPARE waits
+   * for that data, so f + 1 correct validators can supply it for every certified cut.
+   */
   private validate(open: OpenCut, proposal: Proposal): OrderPoint | undefined {
     const { state, requests, sightings } = this.context;
     const leader = state.leaderKey;
@@ -241,9 +250,9 @@ export class Voting {
     if (cut === undefined) return;
     const chain = this.chainBelow(instance.height, cut.parent);
     if (this.rules.isChained && chain === undefined) return;
-    // P-7: before COMMIT, persist the certificate and cut of every height above the last final one.
+    // P-7: before COMMIT, persist the certificate and cut of every height above the last final one. A
+    // VIEW-CHANGE after a restart then still carries the whole chain that this vote may have committed.
     for (const it of [...(chain ?? []), certificate]) this.persistCertified(it);
-    instance.committedIn = state.view;
     this.sign("commit", instance, certificate.digest);
   }
 
@@ -273,6 +282,13 @@ export class Voting {
     const { state } = this.context;
     const { self } = state;
     if (self === undefined) return;
+    assert(state.viewActive, "P-1: a vote needs an active view");
+    assert(
+      instance.height > state.finalHeight && state.windowOpen(instance.height),
+      "P-2: a vote must be within the window",
+    );
+    assert(this.persisted.has(bytesToKey(digest)), "P-7: a cut must be in the WAL before a vote for it");
+    instance.recordVote(kind, state.view);
     const at = { epoch: state.committee.epoch, view: state.view, height: instance.height, digest };
     const signature = state.signer.sign(voteDigest(state.chain, kind, at));
     const message: Vote = { kind, ...at, validator: self, signature };
@@ -281,7 +297,10 @@ export class Voting {
     else state.out.broadcast(message);
   }
 
-  /** P-4: for VIEW-CHANGE, each non-final height's highest prepare certificate of an earlier view. */
+  /**
+   * P-4: for VIEW-CHANGE, each non-final height's highest prepare certificate of an earlier view. `window`
+   * heights are enough, because the replica has voted no further (P-2).
+   */
   get prepared(): readonly { cut: Cut; certificate: PrepareCertificate }[] {
     const { state } = this.context;
     // Start at the highest finality certificate. After a restart, execution may be far behind it.

@@ -117,7 +117,10 @@ export class LaneSet {
     }
   }
 
-  /** S-5: marks the lane as forked if the evidence is valid. Returns false if the lane is unknown. */
+  /**
+   * S-5: marks the lane as forked if the evidence is valid. Returns false if the lane is unknown. No evidence
+   * exists against a correct validator, because it sends one valid batch per sequence number (S-3).
+   */
   addEvidence(evidence: Evidence): boolean {
     const { first, second } = evidence;
     const lane = this.get(first.lane);

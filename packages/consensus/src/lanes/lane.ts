@@ -1,4 +1,4 @@
-import { bytesToKey, type Digest, equalBytes, type Nanos, Seq, ZERO_DIGEST } from "@touchmark/core";
+import { assert, bytesToKey, type Digest, equalBytes, type Nanos, Seq, ZERO_DIGEST } from "@touchmark/core";
 import type { SightedBatch } from "../order/point.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
 import type { BatchId, LaneBatch, Tip } from "../protocol/messages.ts";
@@ -321,7 +321,11 @@ export class Lane {
     if (covered === undefined) return [];
     for (const { digest } of covered) this.settledDigests.push(digest);
     const last = covered[covered.length - 1];
-    if (last !== undefined) this.settled = positionOf(last);
+    if (last !== undefined) {
+      assert(last.batch.seq === this.settled.seq + covered.length, "C-1: a lane must settle without gaps");
+      assert(last.batch.head > this.settled.head, "S-1: the heads of a lane must strictly increase");
+      this.settled = positionOf(last);
+    }
     for (const [key, seq] of this.needed) if (seq <= tip.seq) this.needed.delete(key);
     const dropped = this.forked ? this.obsoleteBatches(tip) : covered;
     for (const held of dropped) this.remove(held);

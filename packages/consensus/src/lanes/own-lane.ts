@@ -15,7 +15,7 @@ export interface ReadySighting {
  * Builds and signs this replica's lane: the record of when it first held each transaction.
  *
  * An "arrival" is a received transaction that is still being verified. It gets its timestamp at once, but its
- * sighting is published only after verification. A batch's head promises that no later sighting has a
+ * sighting is published only after verification. S-1: a batch's head promises that no later sighting has a
  * timestamp at or below the head, so the head must stay below the timestamp of every arrival.
  */
 export class OwnLane {
@@ -49,6 +49,7 @@ export class OwnLane {
 
   /** S-3: continues after the newest batch signed before a restart. */
   resume(newest: LaneBatch): void {
+    assert(this.lastSentAt === undefined, "S-3: a lane must resume before it signs a batch");
     this.seq = newest.seq;
     this.tip = batchDigest(this.chain, newest);
     this.head = newest.head;

@@ -19,7 +19,10 @@ interface Tied {
   salted: Uint8Array | undefined;
 }
 
-/** O-1, O-3: computes consensus timestamps and sorts transactions, for one cut at a time. */
+/**
+ * O-1, O-3: computes consensus timestamps and sorts transactions, for one cut at a time. All replicas get the
+ * same order, because it depends only on covered timestamps, txids and the parent digest.
+ */
 export class Ranking {
   private readonly sightings: SightingPool;
   private readonly rules: OrderRules;

@@ -34,7 +34,7 @@ export class Committee {
   readonly n: number;
   /** The maximum number of Byzantine validators: ⌊(n − 1) / 3⌋. */
   readonly f: number;
-  /** The quorum size: ⌈(n + f + 1) / 2⌉. */
+  /** The quorum size: ⌈(n + f + 1) / 2⌉. Any two quorums share f + 1 validators, and so a correct one. */
   readonly quorum: number;
   private readonly indexByKey: ReadonlyMap<string, ValidatorIndex>;
 

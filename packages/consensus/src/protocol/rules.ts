@@ -33,6 +33,7 @@ export function mayBeSighted(
   { ttl, minValidity }: Validity,
   { carriers, f }: Carried = NO_CARRIERS,
 ): boolean {
+  // S-2 (a): with this limit, a correct sighting counts for as long as its transaction is valid (O-2).
   if (validUntil > timestamp + ttl) return false;
   const steps = BigInt(Math.max(0, f + 1 - carriers));
   return timestamp + (minValidity * steps) / BigInt(f + 1) < validUntil;
@@ -78,22 +79,25 @@ export interface OrderRules {
 }
 
 export const FAIR_ORDER: OrderRules = {
-  // O-1: f lanes may lie, so the f smallest timestamps prove nothing.
+  // O-1: one of the f + 1 smallest timestamps is correct, so f lanes cannot move c before every correct one.
   timestampsBelow: (_present, f) => f,
+  // O-2: a correct lane gave such a timestamp only to a transaction that has expired by now (S-2).
   ignoredUpTo: (parentHorizon, ttl) => (parentHorizon > ttl ? parentHorizon - ttl : 0n),
   // O-2: the first clause makes expiry permanent, so no late sighting revives a transaction.
   isInTime: (c, parentHorizon, validUntil, ttl) =>
     parentHorizon < validUntil && c <= validUntil && validUntil - c <= ttl,
   // O-2: by then, every timestamp that a correct lane could have given the transaction is too old.
   rememberedUntil: (validUntil, ttl) => validUntil + ttl,
-  // O-4: later than every timer in the parent's block and every earlier transaction.
+  // O-4: time never goes back, because the parent's timers ran only up to its horizon or its last transaction.
   time: (c, parentHorizon, previousTime) => maxTime(c, maxTime(parentHorizon, previousTime) + 1n),
-  // C-2: f lanes may have failed permanently. The other n − f include f + 1 correct ones.
+  // C-2: f lanes may have failed permanently. The other n − f include f + 1 correct ones, so a transaction
+  // that every correct validator sighted by the horizon has its consensus timestamp.
   lanesBehind: (_lanes, f) => f,
   // C-2: with f lanes down, the horizon needs all others, and a slow one may need several cuts to catch up.
   catchesUp: true,
   // C-2: a slow lane's backlog can make more than a block's worth of old transactions due at once.
   takesPrefix: true,
+  // E-1: a lane sights a transaction only once, so a discarded sighting would be a lost correct timestamp.
   keepsUncounted: true,
 };
 
@@ -148,18 +152,23 @@ const AGREEMENT_RULES: AgreementRules = {
   quorum: (committee) => committee.quorum,
   // P-1: a certificate from another view may have been superseded by one that this replica never saw.
   certificateOf: (certificates, view) => certificates?.forView(view),
+  // P-1: a view change stops at the first height without a certificate, and would lose the cuts above it.
   isChained: true,
+  // P-1: a NEW-VIEW chooses no cut up to its finality certificate, so a leader could propose any cut there.
   votesAboveHighestFinality: true,
   blamesAfterOffer: true,
   // C-2: old horizons must be allowed, because after an outage lanes need several cuts to catch up (C-3).
   isFreshEnough: () => true,
   acceptsLaneCatchUp: true,
+  // P-4: after a restart, the replica may have sent COMMITs far above the height that it has executed again.
   carriesAboveHighestFinality: true,
   // P-5: at least one of the f + 1 is correct, so the replica follows them however far ahead they are.
   viewOnClaims: (claim) => claim,
   isResent: () => true,
   sendsCommitCertificates: true,
+  // K-5: any n − q + 1 correct validators include a signer of each final block, whose WAL must prove the block.
   persistsCommitCertificates: true,
+  // P-11: votes of different views could otherwise finalize a cut that no view has committed.
   namesViewInFinal: true,
   fallsBackToPlainFinal: true,
   repeatsNewView: true,

@@ -192,7 +192,10 @@ class SignatureCollector {
     return this.byIndex(epoch, committee.leaderOf(view), digest, message.signature);
   }
 
-  /** A certificate needs a quorum of distinct signers from its own epoch's committee, in ascending order. */
+  /**
+   * M-2: a certificate needs a quorum of distinct signers from its own epoch's committee, in ascending order.
+   * That order prevents a Byzantine validator from being counted twice.
+   */
   private signers(epoch: Epoch, signers: readonly Signer[], digest: Digest): Failure {
     const committee = this.committeeOf(epoch);
     if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch });
@@ -233,7 +236,10 @@ class SignatureCollector {
     return this.finalityOf(committee, certificate);
   }
 
-  /** K-3: in a manifest, each signer's validator key endorses a recovery key, which signs the manifest. */
+  /**
+   * K-3: in a manifest, each signer's validator key endorses a recovery key, which signs the manifest. Every
+   * signature can therefore be traced to the known committee, even after its validator keys are lost.
+   */
   private finalityOf(committee: Committee, certificate: FinalityCertificate): Failure {
     const { signers, recovery, height } = certificate;
     const digest = finalVoteDigest(this.chain, certificate);

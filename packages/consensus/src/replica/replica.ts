@@ -452,6 +452,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
     if (!state.runsLane) return;
     const batch = this.sightings.batchDue(state.committee.epoch, this.heartbeatMode, isWithFinal);
     if (batch === undefined) return;
+    // S-3: the batch is durable before it is sent, so no peer ever sees two with one sequence number.
     state.out.persist({ kind: "batch", batch });
     state.out.broadcast({ kind: "batch", batch });
     state.lag.onBatchSent(batch.seq, state.now);

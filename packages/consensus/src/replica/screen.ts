@@ -10,7 +10,10 @@ interface ScreenContext {
   readonly postponedCommits: Pick<PostponedCommits, "has">;
 }
 
-/** M-4: removes the votes and certificates that cannot change anything, so that the host need not verify them. */
+/**
+ * M-4: removes the votes and certificates that cannot change anything, so that the host need not verify them.
+ * This is safe because screening changes no state, and the network could lose the same messages.
+ */
 export function screenMessage(context: ScreenContext, message: Message): Message | undefined {
   const { state, instances, postponedCommits } = context;
   if (!("epoch" in message) || message.epoch !== state.committee.epoch) return message;

@@ -1,4 +1,4 @@
-import { equalBytes } from "@touchmark/core";
+import { assert, equalBytes } from "@touchmark/core";
 import { Lane } from "../lanes/lane.ts";
 import type { LaneSet } from "../lanes/lane-set.ts";
 import type { ValidatorKey } from "../protocol/committee.ts";
@@ -23,7 +23,8 @@ interface EpochsContext {
 
 /**
  * E-1: epoch transitions. The validator set changes only between epochs. The next set takes over once the
- * epoch's last height is final, with a certificate in which the old set signs the hash of the new one.
+ * epoch's last height is final, with a certificate in which the old set signs the hash of the new one. Each
+ * height therefore has one committee, and any two of its quorums share a correct validator.
  */
 export class Epochs {
   private readonly context: EpochsContext;
@@ -84,6 +85,7 @@ export class Epochs {
     const executed = state.executed.get(finalHeight);
     // Y-1: after starting from a checkpoint, the execution result may still be pending.
     if (executed === undefined) return false;
+    assert(state.delivered.height <= epochEnd, "E-1: no block may be delivered after the end of its epoch");
     const keys = executed.nextValidators ?? committee.keys;
     const end = { finality, validators: keys, changesSet: !isSameSet(committee.keys, keys) };
     this.record([end]);

@@ -37,7 +37,10 @@ export class ReplicaState {
   readonly batching = new Batching(this);
 
   now: Nanos;
-  /** P-7, S-3: set if the WAL is lost or outdated. The replica then follows the chain but signs nothing. */
+  /**
+   * P-7, S-3: set if the WAL is lost or outdated. The replica then follows the chain but signs nothing. It
+   * could otherwise contradict a vote or a batch that it has forgotten.
+   */
   observing = false;
   halted = false;
 
@@ -201,7 +204,10 @@ export class ReplicaState {
     });
   }
 
-  /** P-2: whether finality and local execution have advanced far enough to vote at this height. */
+  /**
+   * P-2: whether finality and local execution have advanced far enough to vote at this height. A block
+   * changes the lanes and the epoch's end only `window` heights later, so all voters agree on both.
+   */
   windowOpen(height: number): boolean {
     const { window } = this.params;
     // Y-1: after starting from a checkpoint, wait for its state before voting.

@@ -34,7 +34,8 @@ interface CheckpointsContext {
 /**
  * Y-1: creates a snapshot at every checkpoint height (S-8). The order state is captured on delivery, the
  * snapshot is completed after execution, and FINAL signs its digest. Once final, it is a starting point for
- * crash recovery and for peers that are behind.
+ * crash recovery and for peers that are behind. A peer can trust it, because the correct signers of its
+ * certificate computed the same snapshot.
  */
 export class Checkpoints {
   private readonly context: CheckpointsContext;
@@ -62,7 +63,10 @@ export class Checkpoints {
     this.maker = new SnapshotMaker(context.state.chain);
   }
 
-  /** S-8: whether the next height to deliver is a checkpoint height, if its cut covers `bytes` of batches. */
+  /**
+   * S-8: whether the next height to deliver is a checkpoint height, if its cut covers `bytes` of batches. The
+   * result depends only on the chain of cuts, so all correct validators sign snapshots at the same heights.
+   */
   isDue({ height, horizon, recovery }: Cut, bytes: number): boolean {
     const { snapshotEvery, snapshotBytes, snapshotTransactions, retainedHeights, idleInterval } =
       this.context.state.params;
