@@ -1,10 +1,20 @@
-import { type Digest, equalBytes, type View } from "@touchmark/core";
+import { assert, type Digest, equalBytes, type View } from "@touchmark/core";
 import type { SpeculativeResult } from "../protocol/block.ts";
 import type { FinalBody } from "../protocol/messages.ts";
 import { finalVoteDigest } from "../protocol/signing.ts";
-import type { AgreementContext } from "./context.ts";
-import type { Instance } from "./instance.ts";
-import type { OpenCut } from "./open-chain.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
+import type { Checkpoints } from "../sync/checkpoints.ts";
+import type { Delivery } from "./delivery.ts";
+import type { Instance, Instances } from "./instance.ts";
+import type { OpenChain, OpenCut } from "./open-chain.ts";
+
+interface FinalVotingContext {
+  readonly state: ReplicaState;
+  readonly instances: Instances;
+  readonly open: Pick<OpenChain, "find">;
+  readonly checkpoints: Pick<Checkpoints, "isDue">;
+  readonly delivery: Pick<Delivery, "blockAt" | "nextBlock">;
+}
 
 /**
  * P-11: decides when the replica signs FINAL. The host executes a proposed block speculatively, so that a FINAL
@@ -12,10 +22,10 @@ import type { OpenCut } from "./open-chain.ts";
  * validators' views differ, each also sends a plain FINAL, which has no view, once the block is committed.
  */
 export class FinalVoting {
-  private readonly context: AgreementContext;
+  private readonly context: FinalVotingContext;
   private readonly beforeEarlyFinal: () => void;
 
-  constructor(context: AgreementContext, beforeEarlyFinal: () => void) {
+  constructor(context: FinalVotingContext, beforeEarlyFinal: () => void) {
     this.context = context;
     this.beforeEarlyFinal = beforeEarlyFinal;
   }
@@ -97,6 +107,8 @@ export class FinalVoting {
       certificate: { readonly view?: View | undefined; readonly digest: Digest } | undefined,
     ) => certificate?.view === view && equalBytes(certificate.digest, body.digest);
     if (certifies(instance.committed) || certifies(instance.finality)) return true;
+    // P-11: without such a certificate, a correct signer has stored its COMMIT first, so a quorum of these votes
+    // decides the cut just as a quorum of COMMITs does.
     // K-5: the parent's certificate is in the WAL, so a recovery has at most one prepared block to consider.
     const isParentFinal = state.highestFinalHeight === instance.height - 1;
     return isParentFinal && instance.committedIn === view && certifies(instance.certificates.forView(view));
@@ -105,6 +117,9 @@ export class FinalVoting {
   private sign(instance: Instance, body: FinalBody, view?: View): void {
     const { state } = this.context;
     if (state.self === undefined) return;
+    const isFirst = view === undefined ? !instance.hasSentPlainFinal : (instance.finalSentIn ?? -1) < view;
+    assert(isFirst, "P-11: a height must get at most one plain FINAL, and one per view");
+    assert(view !== undefined || body === instance.body, "P-11: a plain FINAL must not be speculative");
     this.persistCommitCertificate(instance);
     const vote = view === undefined || !state.rules.agreement.namesViewInFinal ? body : { ...body, view };
     const signature = state.signer.sign(finalVoteDigest(state.chain, vote));

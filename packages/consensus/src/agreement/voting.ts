@@ -1,12 +1,30 @@
-import { bytesToKey, type Digest, equalBytes, Height } from "@touchmark/core";
+import { assert, bytesToKey, type Digest, equalBytes, Height } from "@touchmark/core";
+import type { Sightings } from "../intake/sightings.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { Cut, MessageOf, PrepareCertificate, Vote } from "../protocol/messages.ts";
 import type { AgreementRules } from "../protocol/rules.ts";
 import { cutDigest, voteDigest } from "../protocol/signing.ts";
 import type { PeerKey } from "../state/io.ts";
-import type { AgreementContext } from "./context.ts";
-import type { Instance, Proposal } from "./instance.ts";
-import { isUseful, type OpenCut } from "./open-chain.ts";
+import type { ReplicaState } from "../state/replica-state.ts";
+import type { Requests } from "../sync/requests.ts";
+import type { Delivery } from "./delivery.ts";
+import type { Inclusion } from "./inclusion.ts";
+import type { Instance, Instances, Proposal } from "./instance.ts";
+import { isUseful, type OpenChain, type OpenCut } from "./open-chain.ts";
+import type { PostponedCommits } from "./postponed-commits.ts";
+
+interface VotingContext {
+  readonly state: ReplicaState;
+  readonly instances: Instances;
+  readonly open: Pick<OpenChain, "add" | "evaluate" | "find" | "retain">;
+  readonly requests: Pick<Requests, "batches" | "bodies" | "cut">;
+  readonly sightings: Pick<Sightings, "ownersOf">;
+  readonly inclusion: Pick<Inclusion, "findOmittedLane" | "onProposal">;
+  readonly delivery: Pick<Delivery, "base" | "blockAt">;
+  readonly postponedCommits: Pick<PostponedCommits, "add" | "release">;
+  /** P-4: the digest of the cut that this view must re-propose at the height. */
+  chosenAt(height: number): Digest | undefined;
+}
 
 /**
  * The PBFT voting phases. A replica sends PREPARE for a valid PRE-PREPARE from the view's leader, and COMMIT
@@ -14,12 +32,12 @@ import { isUseful, type OpenCut } from "./open-chain.ts";
  * block either has transactions or serves another purpose, such as running a ledger timer.
  */
 export class Voting {
-  private readonly context: AgreementContext;
+  private readonly context: VotingContext;
   private readonly rules: AgreementRules;
   /** P-7: cuts and certificates already written to the WAL, with their heights. */
   private readonly persisted = new Map<string, number>();
 
-  constructor(context: AgreementContext) {
+  constructor(context: VotingContext) {
     this.context = context;
     this.rules = context.state.rules.agreement;
   }
@@ -50,7 +68,7 @@ export class Voting {
     const { view } = this.context.state;
     for (const instance of this.context.instances.all) instance.certificates.forgetBelow(view);
     this.context.open.retain(({ cut, digest }) => {
-      const chosen = this.context.views.chosenAt(cut.height);
+      const chosen = this.context.chosenAt(cut.height);
       if (chosen !== undefined && equalBytes(chosen, digest)) return true;
       return this.context.instances.find(cut.height)?.references(digest) === true;
     });
@@ -98,7 +116,10 @@ export class Voting {
     this.context.state.out.observe({ kind: "prepared", view: certificate.view, height: certificate.height });
   }
 
-  /** Sends every vote that has become possible, lowest height first. */
+  /**
+   * Sends every vote that has become possible, lowest height first. P-1: a replica never votes in a view that
+   * it has left, so its VIEW-CHANGE accounts for all its COMMITs.
+   */
   voteReady(): void {
     const { state } = this.context;
     if (state.self === undefined || !state.viewActive || state.halted) return;
@@ -137,20 +158,22 @@ export class Voting {
 
   private prepare(instance: Instance): void {
     const { state } = this.context;
+    // P-1: a view certifies at most one cut per height, because any two quorums share a correct validator,
+    // which sends only one PREPARE there.
     if (instance.preparedIn !== undefined && instance.preparedIn >= state.view) return;
     const proposal = instance.proposalOf(state.committee.leaderOf(state.view), state.view);
     if (proposal === undefined || proposal.rejection !== undefined) return;
     const { cut } = proposal.message;
     if (this.rules.isChained && this.chainBelow(instance.height, cut.parent) === undefined) return;
     const open = this.context.open.add(cut, proposal.digest);
-    const chosen = this.context.views.chosenAt(instance.height);
+    const chosen = this.context.chosenAt(instance.height);
+    // P-4: an earlier view may have committed the chosen cut, so no other cut may be certified here.
     if (chosen !== undefined && !equalBytes(chosen, proposal.digest)) {
       this.reject(proposal, "P-4 NOT THE CHOSEN CUT");
       return;
     }
     if (!this.checkProposal(open, proposal, chosen !== undefined)) return;
     this.persistCut(cut, open.digest);
-    instance.preparedIn = state.view;
     state.batching.onPrepare(instance.height, {
       transactions: open.point?.transactions.length ?? 0,
       span: cut.horizon - (open.point?.parentHorizon ?? cut.horizon),
@@ -164,6 +187,7 @@ export class Voting {
     if (height <= this.context.state.delivered.height) {
       return this.deliveredCut(height, proposal.digest) !== undefined;
     }
+    // K-2: a recovery cut replaces validator keys, so a leader must never be able to get one certified.
     if (open.cut.recovery !== undefined) {
       this.reject(proposal, "K-2 RECOVERY");
       return false;
@@ -180,7 +204,10 @@ export class Voting {
     this.context.state.out.observe({ kind: "rejectedCut", view, height: cut.height, reason });
   }
 
-  /** Validates the cut (C-1 to C-3). Requests any missing data (V-1), from the leader first. */
+  /**
+   * Validates the cut (C-1 to C-3). Requests any missing data (V-1), from the leader first. PREPARE waits
+   * for that data, so f + 1 correct validators can supply it for every certified cut.
+   */
   private validate(open: OpenCut, proposal: Proposal): OrderPoint | undefined {
     const { state, requests, sightings } = this.context;
     const leader = state.leaderKey;
@@ -223,9 +250,9 @@ export class Voting {
     if (cut === undefined) return;
     const chain = this.chainBelow(instance.height, cut.parent);
     if (this.rules.isChained && chain === undefined) return;
-    // P-7: before COMMIT, persist the certificate and cut of every height above the last final one.
+    // P-7: before COMMIT, persist the certificate and cut of every height above the last final one. A
+    // VIEW-CHANGE after a restart then still carries the whole chain that this vote may have committed.
     for (const it of [...(chain ?? []), certificate]) this.persistCertified(it);
-    instance.committedIn = state.view;
     this.sign("commit", instance, certificate.digest);
   }
 
@@ -255,6 +282,13 @@ export class Voting {
     const { state } = this.context;
     const { self } = state;
     if (self === undefined) return;
+    assert(state.viewActive, "P-1: a vote needs an active view");
+    assert(
+      instance.height > state.finalHeight && state.windowOpen(instance.height),
+      "P-2: a vote must be within the window",
+    );
+    assert(this.persisted.has(bytesToKey(digest)), "P-7: a cut must be in the WAL before a vote for it");
+    instance.recordVote(kind, state.view);
     const at = { epoch: state.committee.epoch, view: state.view, height: instance.height, digest };
     const signature = state.signer.sign(voteDigest(state.chain, kind, at));
     const message: Vote = { kind, ...at, validator: self, signature };
@@ -263,7 +297,10 @@ export class Voting {
     else state.out.broadcast(message);
   }
 
-  /** P-4: for VIEW-CHANGE, each non-final height's highest prepare certificate of an earlier view. */
+  /**
+   * P-4: for VIEW-CHANGE, each non-final height's highest prepare certificate of an earlier view. `window`
+   * heights are enough, because the replica has voted no further (P-2).
+   */
   get prepared(): readonly { cut: Cut; certificate: PrepareCertificate }[] {
     const { state } = this.context;
     // Start at the highest finality certificate. After a restart, execution may be far behind it.

@@ -1,4 +1,6 @@
+import { assert } from "@touchmark/core";
 import { Lane } from "../lanes/lane.ts";
+import type { LaneSet } from "../lanes/lane-set.ts";
 import { isSameSet } from "../protocol/committee.ts";
 import {
   EPOCH_ENDS_MAX,
@@ -7,22 +9,28 @@ import {
   SET_CHANGES_MAX,
   type SetChange,
 } from "../protocol/messages.ts";
-import type { ReplicaContext } from "./replica-state.ts";
+import type { ReplicaState } from "./replica-state.ts";
 
 interface EpochEnd extends SetChange {
   readonly changesSet: boolean;
 }
 
+interface EpochsContext {
+  readonly state: ReplicaState;
+  readonly lanes: LaneSet;
+}
+
 /**
  * E-1: epoch transitions. The validator set changes only between epochs. The next set takes over once the
- * epoch's last height is final, with a certificate in which the old set signs the hash of the new one.
+ * epoch's last height is final, with a certificate in which the old set signs the hash of the new one. Each
+ * height therefore has one committee, and any two of its quorums share a correct validator.
  */
 export class Epochs {
-  private readonly context: ReplicaContext;
+  private readonly context: EpochsContext;
   /** In epoch order. */
   private ends: readonly EpochEnd[] = [];
 
-  constructor(context: ReplicaContext) {
+  constructor(context: EpochsContext) {
     this.context = context;
   }
 
@@ -76,6 +84,7 @@ export class Epochs {
     const executed = state.executed.get(finalHeight);
     // Y-1: after starting from a checkpoint, the execution result may still be pending.
     if (executed === undefined) return false;
+    assert(state.delivered.height <= epochEnd, "E-1: no block may be delivered after the end of its epoch");
     const keys = executed.nextValidators ?? committee.keys;
     const end = { finality, validators: keys, changesSet: !isSameSet(committee.keys, keys) };
     this.record([end]);

@@ -1,6 +1,4 @@
 import { assert, type Digest, Epoch, equalBytes, Height, type Nanos, View } from "@touchmark/core";
-import type { LaneSet } from "../lanes/lane-set.ts";
-import type { PeerClocks } from "../lanes/peer-clocks.ts";
 import { type TransactionRecord, TransactionTable } from "../order/transaction-table.ts";
 import type { ExecutionResult } from "../protocol/block.ts";
 import { Committee, isValidatorKey, type ValidatorIndex, type ValidatorKey } from "../protocol/committee.ts";
@@ -39,7 +37,10 @@ export class ReplicaState {
   readonly batching = new Batching(this);
 
   now: Nanos;
-  /** P-7, S-3: set if the WAL is lost or outdated. The replica then follows the chain but signs nothing. */
+  /**
+   * P-7, S-3: set if the WAL is lost or outdated. The replica then follows the chain but signs nothing. It
+   * could otherwise contradict a vote or a batch that it has forgotten.
+   */
   observing = false;
   halted = false;
 
@@ -203,7 +204,10 @@ export class ReplicaState {
     });
   }
 
-  /** P-2: whether finality and local execution have advanced far enough to vote at this height. */
+  /**
+   * P-2: whether finality and local execution have advanced far enough to vote at this height. A block
+   * changes the lanes and the epoch's end only `window` heights later, so all voters agree on both.
+   */
   windowOpen(height: number): boolean {
     const { window } = this.params;
     // Y-1: after starting from a checkpoint, wait for its state before voting.
@@ -223,11 +227,4 @@ export class ReplicaState {
   isSelf(key: Uint8Array): boolean {
     return key === this.ownKey || equalBytes(key, this.ownKey);
   }
-}
-
-/** The dependencies common to all protocol components. */
-export interface ReplicaContext {
-  readonly state: ReplicaState;
-  readonly lanes: LaneSet;
-  readonly clocks: PeerClocks;
 }
