@@ -17,6 +17,7 @@
  * - The last test fails if no story has passed some task of the domain to `example`.
  * - Pass `{ validators: 4 }` after the stories if they need several operators or custodians.
  */
+import * as invoices from "@touchmark/tasks/invoices";
 import * as finance from "@touchmark/tasks/finance";
 import { expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
@@ -44,7 +45,7 @@ async function defaultOnInvoice(story: Story): Promise<void> {
   expect(await story.run('finance invoice show "Wheel hub" --as cy')).toMatch(/status +DEFAULTED/);
 }
 
-taskStories("finance", {
+taskStories(["finance", "invoices"], {
   async "a maker pledges, splits and sells a receivable, and one payment reaches every holder"(story) {
     await issueInvoice(story);
     const changes = await story.watchBalances("cy", "mia", "ben", "financier");
@@ -63,7 +64,7 @@ taskStories("finance", {
     await story.example(finance.acceptReceivable);
     expect(await changes()).toEqual({ cy: 0, mia: 4_800, ben: 0, financier: -4_800 });
 
-    await story.example(finance.payInvoice);
+    await story.example(invoices.payInvoice);
     expect(await changes()).toMatchObject({ cy: -2_000 });
     await story.interrupted('finance invoice pay "Wheel hub" --as cy');
     expect(await changes()).toEqual({ cy: -7_750, mia: 0, ben: 1_000, financier: 8_750 });

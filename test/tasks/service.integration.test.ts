@@ -1,4 +1,5 @@
 import { writeFileSync } from "node:fs";
+import * as remanufacture from "@touchmark/tasks/remanufacture";
 import * as service from "@touchmark/tasks/service";
 import { expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
@@ -25,10 +26,10 @@ async function returnCore(story: Story): Promise<void> {
   await makeHubs(story);
   await sell(story, "WHEEL-HUB-1", "cy");
   await sell(story, "WHEEL-HUB-2", "cy", "--price 12 --core-deposit 5");
-  await story.example(service.returnCore);
+  await story.example(remanufacture.returnCore);
 }
 
-taskStories("service", {
+taskStories(["service", "remanufacture"], {
   async "a pump counts its hours, and a workshop exchanges its impeller"(story) {
     for (const title of ["Pump", "Impeller"])
       await story.run(`design create ${title}.stl --title ${title} --price 0 --policy open --as ada`);
@@ -61,15 +62,15 @@ taskStories("service", {
 
   async "a maker restores a unit, and its buyer claims under the warranty"(story) {
     await makeHubs(story);
-    await story.example(service.repairUnit);
-    await story.example(service.reconditionUnit);
+    await story.example(remanufacture.repairUnit);
+    await story.example(remanufacture.reconditionUnit);
     await story.run('production machine create GAUGE-1 --type instrument --model "Gauge" --as mia');
     await story.run("production machine calibrate GAUGE-1 --as auditor");
     await story.run(
       'design licence grant-remanufacture "Wheel hub" --to mia --qty 5 --royalty 0.20 --as ada',
     );
     const changes = await story.watchBalances("mia", "cy");
-    await story.example(service.remanufactureUnit, { "--as mia": "--instrument GAUGE-1 --as mia" });
+    await story.example(remanufacture.remanufactureUnit, { "--as mia": "--instrument GAUGE-1 --as mia" });
     expect(await changes()).toEqual({ mia: -20, cy: 0 });
 
     await sell(story, "WHEEL-HUB-1", "cy");
@@ -90,20 +91,20 @@ taskStories("service", {
   async "a seller refunds a deposit, and a supplier recycles the core"(story) {
     await returnCore(story);
     const changes = await story.watchBalances("cy");
-    await story.example(service.refundCoreDeposit);
+    await story.example(remanufacture.refundCoreDeposit);
     expect(await changes()).toEqual({ cy: 500 });
     await sell(story, "WHEEL-HUB-1", "sue");
-    expect((await story.example(service.recycleUnit))["lots"]).toHaveLength(1);
+    expect((await story.example(remanufacture.recycleUnit))["lots"]).toHaveLength(1);
   },
 
   async "an arbiter awards the deposit for a disputed core to the seller"(story) {
     await returnCore(story);
     const changes = await story.watchBalances("mia");
-    await story.example(service.disputeCore);
+    await story.example(remanufacture.disputeCore);
     story.advance("1h");
     const [, arbiter] =
       /arbiter +(\S+)/.exec(await story.run("service core show WHEEL-HUB-2 --as mia")) ?? [];
-    await story.example(service.ruleOnCore, { "--as arbiter": `--as ${arbiter}` });
+    await story.example(remanufacture.ruleOnCore, { "--as arbiter": `--as ${arbiter}` });
     expect(await changes()).toEqual({ mia: 500 });
   },
 });

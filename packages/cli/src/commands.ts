@@ -35,7 +35,8 @@ const DOMAIN_COMMANDS: Readonly<Partial<Record<DomainName, () => Promise<DomainC
   service: () => import("./service/index.ts"),
   recalls: () => import("./recalls/index.ts"),
   contracts: () => import("./contracts/index.ts"),
-  finance: () => import("./finance/index.ts"),
+  invoices: () => import("./invoices/index.ts"),
+  remanufacture: () => import("./remanufacture/index.ts"),
   rewards: () => import("./rewards/index.ts"),
   channels: () => import("./channels/index.ts"),
 };

@@ -171,14 +171,15 @@ export class Story extends TestDevnet {
 
 /**
  * Declares one test for each story, each on a new devnet. A last test fails unless the stories have passed every
- * task of the domain to `example`.
+ * task of the domains to `example`.
  */
 export function taskStories(
-  domain: DomainName,
+  domains: DomainName | readonly DomainName[],
   stories: Readonly<Record<string, (story: Story) => Promise<void>>>,
   options: StoryOptions = {},
 ): void {
-  describe(domain, () => {
+  const names = [domains].flat();
+  describe(names.join(" and "), () => {
     const covered = new Set<string>();
     for (const [title, body] of Object.entries(stories))
       test(title, async () => {
@@ -188,7 +189,7 @@ export function taskStories(
       });
 
     test("the stories run the help example of every task", async () => {
-      const tasks = await DOMAINS[domain].load();
+      const tasks = (await Promise.all(names.map((it) => DOMAINS[it].load()))).flat();
       expect(tasks.map((it) => it.name).filter((it) => !covered.has(it))).toEqual([]);
     });
   });

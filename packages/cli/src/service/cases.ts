@@ -1,16 +1,16 @@
-/** Shows core deposits and warranty claims. */
+/** Shows warranty claims, and the documents of a case. */
 
 import { shortId } from "@touchmark/client/text";
 import { type Digest, type Id, idToText } from "@touchmark/core";
-import { coreDeposits, warrantyClaims } from "@touchmark/state";
+import { warrantyClaims } from "@touchmark/state";
 import { participantName, unitSerial } from "@touchmark/tasks";
-import { caseDocument, resolveCoreDeposit, resolveWarrantyClaim } from "@touchmark/tasks/service";
+import { caseDocument, resolveWarrantyClaim } from "@touchmark/tasks/service";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { formatTime, recordJson } from "../terminal/output.ts";
 
 /** The command that fetches a party's document. */
-async function documentCommand(
+export async function documentCommand(
   { client, session }: Invocation,
   by: Id<"acct">,
   digest: Digest,
@@ -18,30 +18,6 @@ async function documentCommand(
   const file = await caseDocument(client, by, digest);
   return file && session.commandLine(`file download ${shortId("file", file)}`);
 }
-
-export const addCoreCommands = command("service core show <deposit>", {
-  summary: "Show a core deposit, by its id or its unit's serial number",
-  examples: ["service core show WHEEL-HUB-1 --as cy"],
-}).onRead(async (cli, text: string) => {
-  const { client, out } = cli;
-  const { id, record } = await resolveCoreDeposit(client, text);
-  if (cli.session.isJson) return out.record(recordJson(coreDeposits, { id, record }));
-  const { status, buyer, seller, core, dispute, until } = record;
-  out.record({
-    status,
-    deposit: await client.money(record.amount, record.currency),
-    buyer: await participantName(client, buyer),
-    seller: await participantName(client, seller),
-    sold: await unitSerial(client, record.sold),
-    core: core && (await unitSerial(client, core)),
-    arbiter: dispute?.arbiter && (await participantName(client, dispute.arbiter)),
-    dispute: dispute && (await documentCommand(cli, seller, dispute.digest)),
-    [status === "HELD" ? "return by" : status === "DISPUTED" ? "deadline" : "automatic refund"]:
-      until && formatTime(`${until}`),
-    id: idToText("core", id),
-  });
-  out.verification(true);
-});
 
 export const addWarrantyCommands = command("service warranty show <claim>", {
   summary: "Show a warranty claim, by its id or its unit's serial number",

@@ -1,11 +1,10 @@
 import { commands } from "../session/command.ts";
-import { addCoreCommands, addWarrantyCommands } from "./cases.ts";
+import { addWarrantyCommands } from "./cases.ts";
 import { addMeterCommands } from "./meter.ts";
 import { addServiceCommands } from "./service.ts";
 
 export const addCommands = commands(
   addMeterCommands,
   addServiceCommands,
-  addCoreCommands,
   addWarrantyCommands,
 );

@@ -32,7 +32,7 @@ import {
   requireVouched,
 } from "../channels/disclosure-output.ts";
 import { confidentialValues } from "../files/confidential.ts";
-import { laterLifeFields } from "../service/remanufacture.ts";
+import { laterLifeFields } from "../service/later-life.ts";
 import { command, commands } from "../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";

@@ -3,15 +3,8 @@
 import { op } from "@touchmark/client";
 import { Amount, DAY, Duration, type Id, SECOND } from "@touchmark/core";
 import { invoices, orderOutcomes, receivables } from "@touchmark/state";
-import {
-  acceptAdvance,
-  acceptReceivable,
-  createAdvance,
-  payInvoice,
-  pledgeReceivable,
-  sellReceivable,
-  transferReceivable,
-} from "@touchmark/tasks/finance";
+import { acceptAdvance, acceptReceivable, createAdvance, pledgeReceivable, sellReceivable, transferReceivable } from "@touchmark/tasks/finance";
+import { payInvoice } from "@touchmark/tasks/invoices";
 import { acceptOrder, createOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";

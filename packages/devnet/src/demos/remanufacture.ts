@@ -8,19 +8,8 @@ import { lots, unhonouredWarranties } from "@touchmark/state";
 import { grantRemanufacture, type PublishedDesign } from "@touchmark/tasks/designs";
 import { documentDigest } from "@touchmark/tasks/files";
 import { createLot, mergeLots } from "@touchmark/tasks/production";
-import {
-  answerWarrantyClaim,
-  createWarrantyClaim,
-  declareServicePlan,
-  disputeWarrantyAnswer,
-  laterLifeOf,
-  recycleUnit,
-  refundCoreDeposit,
-  remanufactureUnit,
-  resolveCoreDeposit,
-  returnCore,
-  ruleOnWarrantyClaim,
-} from "@touchmark/tasks/service";
+import { recycleUnit, refundCoreDeposit, remanufactureUnit, resolveCoreDeposit, returnCore } from "@touchmark/tasks/remanufacture";
+import { answerWarrantyClaim, createWarrantyClaim, declareServicePlan, disputeWarrantyAnswer, laterLifeOf, ruleOnWarrantyClaim } from "@touchmark/tasks/service";
 import { CURRENCY, webUrl } from "../devnet-home.ts";
 import { handOverLot, MATERIAL } from "../equipment.ts";
 import { fund } from "../faucet.ts";

@@ -1,5 +1,3 @@
 export * from "./advances.ts";
-export * from "./charges.ts";
-export * from "./invoice-page.ts";
-export * from "./invoices.ts";
+export * from "./order-advance.ts";
 export * from "./receivables.ts";

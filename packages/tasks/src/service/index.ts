@@ -1,4 +1,4 @@
-export * from "./cores.ts";
+export * from "./later-life.ts";
 export {
   bindMeter,
   certifyTotals,
@@ -13,7 +13,6 @@ export {
   submitReading,
   usageFields,
 } from "./meters.ts";
-export * from "./remanufacture.ts";
 export * from "./servicing.ts";
 export { caseDocument } from "./unit-cases.ts";
 export * from "./warranties.ts";

@@ -16,7 +16,7 @@ import {
   type StateView,
 } from "@touchmark/state";
 import { sealsOnUnits } from "../chips/seal-scans.ts";
-import { consentNotes, describeAdvance, readAdvanceOf } from "../finance/invoice-page.ts";
+import { consentNotes, describeAdvance, readAdvanceOf } from "../finance/order-advance.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";

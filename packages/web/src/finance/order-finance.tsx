@@ -4,7 +4,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { advances } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
-import { readOrderCharge } from "@touchmark/tasks/finance";
+import { readOrderCharge } from "@touchmark/tasks/invoices";
 import type { OrderPage } from "@touchmark/tasks/views";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";

@@ -3,7 +3,7 @@ import { idToText } from "@touchmark/core";
 import { invoicedOrderText, receivables } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
-import { type InvoicePart, readInvoiceCharge, readInvoicePage } from "@touchmark/tasks/finance";
+import { type InvoicePart, payInvoice, readInvoiceCharge, readInvoicePage } from "@touchmark/tasks/invoices";
 import { ExportPrompt } from "../finance/export-prompt.tsx";
 import { FinanceBadge } from "../finance/status-badges.tsx";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
@@ -60,7 +60,7 @@ export const describe: Describe<"inv"> = async (client, id) => {
       </>
     ),
     actions: <ExportPrompt read={(signer) => readInvoiceCharge(signer, id)} />,
-    primaryTasks: [finance.payInvoice],
+    primaryTasks: [payInvoice],
     facts: [
       ["Debtor", <ParticipantLink id={debtor} />],
       ["Issued to", <ParticipantLink id={creditor} />],

@@ -1,6 +1,6 @@
 import { type CoreDeposit, coreDeposits } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { returnCore, ruleOnCore } from "@touchmark/tasks/service";
+import { returnCore, ruleOnCore } from "@touchmark/tasks/remanufacture";
 import { Undo2 } from "lucide-preact";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { ANY } from "../lists/list.ts";

@@ -2,6 +2,7 @@
 
 import { type Digest, type Id, idToText } from "@touchmark/core";
 import { tasksIn } from "@touchmark/tasks";
+import * as remanufacture from "@touchmark/tasks/remanufacture";
 import * as service from "@touchmark/tasks/service";
 import type { ComponentProps } from "preact";
 import { useLiveRead } from "../account/reads.tsx";
@@ -30,7 +31,7 @@ export function DocumentLink({ by, digest }: { readonly by: Id<"acct">; readonly
   return <span class="muted">{load.status === "loading" ? "Loading" : "None that you can read"}</span>;
 }
 
-export const SERVICE_TASKS = tasksIn(service);
+export const SERVICE_TASKS = tasksIn({ ...service, ...remanufacture });
 
 /** The buttons of an open claim or deposit. */
 export function CaseTasks<K, V>(props: Omit<ComponentProps<typeof RecordTasks<K, V>>, "tasks">) {

@@ -5,16 +5,8 @@ import { idToText } from "@touchmark/core";
 import { designVersions, type Unit } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
 import { formatTolerance } from "@touchmark/tasks/production";
-import {
-  claimableWarranties,
-  createWarrantyClaim,
-  laterLifeOf,
-  reconditionUnit,
-  recyclableMaterial,
-  recycleUnit,
-  remanufactureUnit,
-  repairUnit,
-} from "@touchmark/tasks/service";
+import { reconditionUnit, recyclableMaterial, recycleUnit, remanufactureUnit, repairUnit } from "@touchmark/tasks/remanufacture";
+import { claimableWarranties, createWarrantyClaim, laterLifeOf } from "@touchmark/tasks/service";
 import type { Me } from "../account/account.ts";
 import { useLiveRead, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";

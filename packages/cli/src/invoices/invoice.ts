@@ -2,7 +2,7 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { invoicedOrderText, invoices, receivables } from "@touchmark/state";
 import { formatDeadline, participantName, resolvePreferred } from "@touchmark/tasks";
-import { type InvoicePage, isOwed, readInvoicePage } from "@touchmark/tasks/finance";
+import { type InvoicePage, isOwed, readInvoicePage } from "@touchmark/tasks/invoices";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { recordJson } from "../terminal/output.ts";

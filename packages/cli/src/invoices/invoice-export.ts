@@ -4,7 +4,7 @@ import { equalBytes, type Id } from "@touchmark/core";
 import { type Charge, parseParties, ublInvoice } from "@touchmark/standards";
 import { invoices, orders } from "@touchmark/state";
 import { resolvePreferred } from "@touchmark/tasks";
-import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/finance";
+import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/invoices";
 import { type AddCommands, type CommandDeclaration, command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { readText, saveOutput } from "../terminal/files.ts";

@@ -15,7 +15,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { resolveByUnit, rulingFields } from "./unit-cases.ts";
+import { resolveByUnit, rulingFields } from "../service/unit-cases.ts";
 
 const fixes = { WRONG_STATUS: "service.core.show" };
 

@@ -1,7 +1,6 @@
 /** Remanufacturing licences, remanufacture, reconditioning, repair and recycling (RM-1 to RM-3, RM-8). */
 
 import { InputError, op } from "@touchmark/client";
-import { type LaterLife, readLaterLife } from "@touchmark/client/light";
 import { durationInWords, formatMeasurement, quantityIn, timeToText } from "@touchmark/client/text";
 import { addNanos, Duration, durationToText, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
@@ -38,15 +37,6 @@ import type { Values, Viewer } from "../runtime/field.ts";
 import { type AnyTask, suggest, task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { chooseArbiters } from "../trade/arbiters.ts";
-
-/** Like the passport's, with participants as names. */
-export async function laterLifeOf(client: TaskClient, unit: Id<"unit">): Promise<LaterLife<string>> {
-  return await readLaterLife(
-    (space, key) => client.get(space, key),
-    (id) => participantName(client, id),
-    unit,
-  );
-}
 
 /** The fields for a unit that the viewer owns and holds, and on which its role lets it work. */
 function unitInHandFields(role: Role) {

@@ -1,0 +1,2 @@
+export * from "./cores.ts";
+export * from "./remanufacture.ts";
