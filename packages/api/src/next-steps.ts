@@ -1,4 +1,5 @@
-import type { Contract, Receivable } from "@touchmark/state";
+import type { Receivable } from "@touchmark/state";
+import type { Contract } from "@touchmark/state/contracts";
 
 /** FI-10, FI-11: the participant that is paid first from a receivable, what it is owed, and who guarantees that. */
 export function firstClaim({ holder, unpaid, pledge, recourse }: Receivable) {

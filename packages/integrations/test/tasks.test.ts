@@ -1,5 +1,5 @@
 import { ID_BYTES, idToText, toId } from "@touchmark/core";
-import { bids, rewardClaims } from "@touchmark/state";
+import { bids } from "@touchmark/state";
 import { importParts } from "@touchmark/tasks/imports";
 import { setBill } from "@touchmark/tasks/parts";
 import { createPurchase } from "@touchmark/tasks/purchasing";
@@ -7,6 +7,7 @@ import { expect, test } from "vitest";
 import { inputOf } from "../src/tasks/input.ts";
 import { outputOf } from "../src/tasks/output.ts";
 import { readOperations } from "../src/tasks/reads.ts";
+import { rewardClaims } from "@touchmark/state/rewards";
 
 const line = { part: "PIN-8", quantity: "500" };
 const order = { reference: "P1", lines: [line] };

@@ -142,16 +142,6 @@ export { anchorExpiry } from "./modules/channels/closing.ts";
 export { acceptsClaims } from "./modules/channels/guards.ts";
 export { payoutsByDeposits } from "./modules/channels/payout.ts";
 export { ANCHOR_TIMEOUT_MAX, channelJoinDigest, memberAccounts } from "./modules/channels/registration.ts";
-export { priceConflict } from "./modules/contracts/agreement.ts";
-export {
-  fundsNeeded,
-  periodCharge,
-  periodEnd,
-  spreadUsage,
-  unreadReserve,
-} from "./modules/contracts/billing.ts";
-export { awardLimit } from "./modules/contracts/closing.ts";
-export { readingOf as contractReadingOf, terminatesAtOnce } from "./modules/contracts/periods.ts";
 export { minContestBond } from "./modules/designs/contests.ts";
 export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";

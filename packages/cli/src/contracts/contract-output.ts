@@ -1,8 +1,8 @@
 import { formatDecimal, formatMoney } from "@touchmark/client/text";
-import type { ContractTerms } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import type { NumberedStatement } from "@touchmark/tasks/contracts";
 import type { Row } from "../terminal/output.ts";
+import type { ContractTerms } from "@touchmark/state/contracts";
 
 export function statementColumns({ meter }: ContractTerms): readonly string[] {
   const usage = meter === undefined ? ["charge"] : [meter, "charge", `late ${meter}`, "late charge"];

@@ -125,14 +125,6 @@ export { ProofBuilder } from "./proof-builder.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
 export { digestOfEvent, valueOfEvent } from "./proven-event.ts";
 export { isUnrepaired, openRecallsOn, type UnitRecall } from "./recalls.ts";
-export {
-  type ChallengeAnswer,
-  fetchRightOfUse,
-  RIGHT_CHALLENGE_BYTES_MAX,
-  type RightOfUseCheck,
-  type VerifiedRight,
-  verifyRightOfUse,
-} from "./right-of-use.ts";
 export { followSetChanges, type LightSource } from "./set-changes.ts";
 export {
   STATIC_CONFIG_ID,

@@ -2,7 +2,7 @@ import type { MaintenanceItem } from "@touchmark/api";
 import { type Api, TransactionError } from "@touchmark/client";
 import { formatMoney } from "@touchmark/client/text";
 import { Duration, type Id, MILLISECOND } from "@touchmark/core";
-import type { ContractTerms, Op } from "@touchmark/state";
+import type { Op } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import type { readContractStatements } from "@touchmark/tasks/contracts";
 import type { Actors } from "../actors.ts";
@@ -10,6 +10,7 @@ import type { DevnetChannel } from "../channel.ts";
 import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
 import { DevnetError } from "../errors.ts";
 import type { DevnetServers } from "../servers.ts";
+import type { ContractTerms } from "@touchmark/state/contracts";
 
 export const POLL_MS = 200;
 

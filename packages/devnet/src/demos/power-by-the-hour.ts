@@ -2,10 +2,9 @@
 
 import { InputError, op } from "@touchmark/client";
 import { newKey } from "@touchmark/client/keys";
-import { verifyRightOfUse } from "@touchmark/client/light";
 import { nativeSignerOf } from "@touchmark/client/native";
 import { Amount, DAY, Duration, equalBytes, type Id, Nanos, SECOND, type Signer } from "@touchmark/core";
-import { contracts, units } from "@touchmark/state";
+import { units } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import {
   acceptContract,
@@ -40,6 +39,8 @@ import {
   sendUnchecked,
 } from "./demo.ts";
 import { makeStock, publishProduct } from "./products.ts";
+import { contracts } from "@touchmark/state/contracts";
+import { verifyRightOfUse } from "@touchmark/client/contracts";
 
 const PERIOD_SECONDS = 3n;
 const PERIOD = Duration.of(PERIOD_SECONDS * SECOND);

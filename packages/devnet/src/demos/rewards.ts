@@ -1,7 +1,6 @@
 /** A town pays for local production, a tested kit, a repair and recycling in its own currency, and rewards an early bid. */
 
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
-import { type RewardActivity, type RewardWork, rewards } from "@touchmark/state";
 import type { PublishedDesign } from "@touchmark/tasks/designs";
 import { acceptRewardClaims, claimRewards, createReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
@@ -16,6 +15,7 @@ import {
 import { type Demo, expectEqual, expectRefusal, itemOf, mismatchError } from "./demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishKit, publishProduct } from "./products.ts";
 import { sellUnit } from "./steps.ts";
+import { type RewardActivity, type RewardWork, rewards } from "@touchmark/state/rewards";
 
 const { code: ISAR } = COMMUNITY_CURRENCY;
 const BUDGET = 5_000;

@@ -12,20 +12,11 @@ import {
   Quantity,
   type Shape,
 } from "@touchmark/core";
-import {
-  currencyCode,
-  designVersions,
-  type Keyspace,
-  publicLots,
-  rewards,
-  rfqs,
-  type UnitPrice,
-  unitOfVersion,
-  unitPrice,
-} from "@touchmark/state";
+import { currencyCode, designVersions, type Keyspace, publicLots, rfqs, type UnitPrice, unitOfVersion, unitPrice } from "@touchmark/state";
 import { currencyOfRecord, type TaskClient } from "@touchmark/tasks";
 import { purchaseCurrency } from "@touchmark/tasks/purchasing";
 import { arrayOf, objectOf, TEXT, TIME } from "./operation.ts";
+import { rewards } from "@touchmark/state/rewards";
 
 const DECIMALS_MAX = 18;
 

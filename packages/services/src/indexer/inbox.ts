@@ -3,48 +3,7 @@
 import { INBOX_ITEMS_MAX, type Inbox, type InboxItem, Problem } from "@touchmark/api";
 import { equalBytes, type Id, type IdKind, idToText, Nanos } from "@touchmark/core";
 import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
-import {
-  accreditations,
-  advances,
-  approvalRequests,
-  arbiterRoster,
-  audits,
-  bidderOf,
-  bids,
-  CONTRACT_STATUSES,
-  channelLink,
-  channels,
-  contracts,
-  coreDeposits,
-  designs,
-  designVersions,
-  employers,
-  fileRequests,
-  files,
-  hasRole,
-  holds,
-  invoices,
-  jobs,
-  type Keyspace,
-  lots,
-  machines,
-  ORDER_STATUSES,
-  orders,
-  type Participant,
-  participants,
-  programmes,
-  proposals,
-  purchaseOrders,
-  receivables,
-  rewardClaims,
-  rfqs,
-  SINGLETON_KEY,
-  seals,
-  shipments,
-  staffOf,
-  units,
-  warrantyClaims,
-} from "@touchmark/state";
+import { accreditations, advances, approvalRequests, arbiterRoster, audits, bidderOf, bids, channelLink, channels, coreDeposits, designs, designVersions, employers, fileRequests, files, hasRole, holds, invoices, jobs, type Keyspace, lots, machines, ORDER_STATUSES, orders, type Participant, participants, programmes, proposals, purchaseOrders, receivables, rfqs, SINGLETON_KEY, seals, shipments, staffOf, units, warrantyClaims } from "@touchmark/state";
 import { programmeEntries } from "./certification/inbox.ts";
 import { channelEntries, withdrawalEntries } from "./channels/inbox.ts";
 import { contractEntries } from "./contracts/inbox.ts";
@@ -75,6 +34,8 @@ import { orderEntries, sourcingEntries } from "./trade/order-inbox.ts";
 import { bidEntries, buyerEntries, makerEntries } from "./trade/rfq-inbox.ts";
 import { matchOf } from "./trade/rfq-matches.ts";
 import { sealEntries, unitEntries } from "./units/inbox.ts";
+import { rewardClaims } from "@touchmark/state/rewards";
+import { CONTRACT_STATUSES, contracts } from "@touchmark/state/contracts";
 
 /** The newest records that one query examines. */
 const INBOX_CANDIDATES_MAX = 1_000;

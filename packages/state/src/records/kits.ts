@@ -1,7 +1,7 @@
 import { Amount, digestSchema, idSchema, Nanos, text, tuple, type ValueOf } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { isAmong } from "../store/visibility.ts";
-import { isVersionParty, sharedIfListed, versionId } from "./designs.ts";
+import { isAmong, canRead } from "../store/visibility.ts";
+import { isVersionParty, sharedIfListed, versionId, designVersions } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -45,9 +45,21 @@ export const kitSettings = keyspace(
 /** D-9: the maker that first used a settings digest in a job, for any version. Only it can publish a kit. */
 export const settingsAuthors = keyspace("settingsAuthors", 89, digestSchema, acct, "operator", "blinded");
 
+/** RW-3: the first kit for each design version and machine model. */
+export const firstKits = keyspace(
+  "firstKits",
+  325,
+  tuple({ version: versionId, machineModel: text(1, 64) }),
+  kitId,
+  {
+    who: "The verified businesses among the readers of the version",
+    includes: (member, { key }) => member.isBusiness === true && canRead(member, designVersions, key.version),
+  },
+);
+
 export const kitsManifest = {
   name: "kits",
-  keyspaces: [kits, kitSettings, settingsAuthors],
+  keyspaces: [kits, kitSettings, settingsAuthors, firstKits],
   commands: { kit: "Publish tested machine settings" },
   refusals: {
     TEST_NOT_PASSED: [420, "Job is not a passed test job", "Use a test job whose inspections all passed."],

@@ -16,7 +16,7 @@ import {
   rewardClaims,
   rewards,
   rewardTotals,
-} from "../../src/records/rewards.ts";
+} from "../../src/modules/rewards/records.ts";
 import { rfqs } from "../../src/records/rfqs.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";

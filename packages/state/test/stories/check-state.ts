@@ -21,7 +21,7 @@ import { orders } from "../../src/records/orders.ts";
 import { parameters } from "../../src/records/parameters.ts";
 import * as payments from "../../src/records/payments.ts";
 import { coreDeposits, recycledContent, unitConditions } from "../../src/records/remanufacture.ts";
-import { rewards } from "../../src/records/rewards.ts";
+import { rewards } from "../../src/modules/rewards/records.ts";
 import * as rfqs from "../../src/records/rfqs.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";

@@ -14,7 +14,7 @@ import {
   receivedTransfers,
   sentTransfers,
 } from "../../src/records/channels.ts";
-import { contracts } from "../../src/records/contracts.ts";
+import { contracts } from "../../src/modules/contracts/records.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { fileRequests, files } from "../../src/records/files.ts";
@@ -26,7 +26,7 @@ import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { offers, orders } from "../../src/records/orders.ts";
 import { type RateCard, rateCards } from "../../src/records/rate-cards.ts";
-import { rewardClaims, rewards } from "../../src/records/rewards.ts";
+import { rewardClaims, rewards } from "../../src/modules/rewards/records.ts";
 import { bids, rfqs } from "../../src/records/rfqs.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";

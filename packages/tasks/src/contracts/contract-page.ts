@@ -5,22 +5,7 @@ import type { Suggestion } from "@touchmark/client";
 import { FAULT_TEXT, isUnrepaired, unlessRestricted, verifyAuthenticity } from "@touchmark/client/light";
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos, ZERO_DIGEST } from "@touchmark/core";
-import {
-  type Contract,
-  type ContractAccount,
-  type ContractOutcome,
-  type ContractStatement,
-  type ContractTerms,
-  contractReadingOf,
-  contractStatements,
-  contracts,
-  fileDigests,
-  periodEnd,
-  publicUnits,
-  rightsOfUse,
-  spreadUsage,
-  unreadReserve,
-} from "@touchmark/state";
+import { fileDigests, publicUnits } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { readUnitUsage } from "../records/unit-usage.ts";
@@ -29,6 +14,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
 import type { ListedDocument } from "../trade/listed-documents.ts";
+import { type Contract, type ContractAccount, type ContractOutcome, type ContractStatement, type ContractTerms, contractReadingOf, contractStatements, contracts, periodEnd, rightsOfUse, spreadUsage, unreadReserve } from "@touchmark/state/contracts";
 
 /** Each statement needs a proof. */
 export const STATEMENTS_PAGE = 24;

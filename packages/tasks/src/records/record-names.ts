@@ -2,21 +2,10 @@
 
 import { partLabel } from "@touchmark/client/text";
 import { type Id, toId } from "@touchmark/core";
-import {
-  batches,
-  channels,
-  designs,
-  designVersions,
-  disclosures,
-  invoices,
-  kits,
-  publicUnits,
-  registry,
-  rewardClaims,
-  rfqs,
-} from "@touchmark/state";
+import { batches, channels, designs, designVersions, disclosures, invoices, kits, publicUnits, registry, rfqs } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { findVersionTitle } from "./design-metadata.ts";
+import { rewardClaims } from "@touchmark/state/rewards";
 
 /** The fields that name a record, for the kinds that have a name of their own. */
 const NAME_FIELDS: ReadonlyMap<string, string> = new Map([

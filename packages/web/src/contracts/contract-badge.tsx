@@ -1,5 +1,5 @@
-import type { Contract } from "@touchmark/state";
 import { statusBadge } from "../ui/badge.tsx";
+import type { Contract } from "@touchmark/state/contracts";
 
 export const ContractBadge = statusBadge<Contract["status"]>({
   OFFERED: ["Offered", "warning"],

@@ -1,5 +1,4 @@
 import { idToText } from "@touchmark/core";
-import { contracts } from "@touchmark/state";
 import { tasksIn } from "@touchmark/tasks";
 import * as tasks from "@touchmark/tasks/contracts";
 import {
@@ -23,6 +22,7 @@ import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
 import type { Describe } from "./record-view.ts";
+import { contracts } from "@touchmark/state/contracts";
 
 const PARTIES: readonly ContractParty[] = ["provider", "customer", "arbiter"];
 

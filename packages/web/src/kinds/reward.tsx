@@ -1,4 +1,3 @@
-import { rewards } from "@touchmark/state";
 import { readRewardPage } from "@touchmark/tasks/rewards";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -9,6 +8,7 @@ import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Time } from "../ui/time.tsx";
 import type { Describe } from "./record-view.ts";
+import { rewards } from "@touchmark/state/rewards";
 
 export const describe: Describe<"rwrd"> = async (client, id) => {
   const reward = { id, record: await client.require(rewards, id) };

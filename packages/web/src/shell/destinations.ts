@@ -1,19 +1,5 @@
 /** The pages that the navigation and the footer link to, and who needs each one. */
-import {
-  accreditations,
-  contracts,
-  employers,
-  invoices,
-  type ListedEntity,
-  lots,
-  machines,
-  purchaseOrders,
-  type Role,
-  rfqs,
-  type StaffRole,
-  shipments,
-  warrantyClaims,
-} from "@touchmark/state";
+import { accreditations, employers, invoices, type ListedEntity, lots, machines, purchaseOrders, type Role, rfqs, type StaffRole, shipments, warrantyClaims } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import {
   Award,
@@ -61,6 +47,7 @@ import {
 import type { Me } from "../account/account.ts";
 import { isInChannel, savedChannels } from "../network/chains.ts";
 import { cached } from "../records/cache.ts";
+import { contracts } from "@touchmark/state/contracts";
 
 /** An inspector has no role, but owns an instrument, which is a machine. */
 const HELD_RECORDS = [

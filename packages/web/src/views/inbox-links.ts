@@ -1,9 +1,10 @@
 import type { InboxAction, InboxItem } from "@touchmark/api";
 import { type Id, type IdKind, idToText } from "@touchmark/core";
-import { advances, type Entity, fileRequests, receivables, rewardClaims, units } from "@touchmark/state";
+import { advances, type Entity, fileRequests, receivables, units } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { cached } from "../records/cache.ts";
 import { parseId } from "../records/ids.ts";
+import { rewardClaims } from "@touchmark/state/rewards";
 
 /** `ID` stands for the record's id. An action that is not listed links to its record's page. */
 const PAGES: Readonly<Partial<Record<InboxAction, string>>> = {

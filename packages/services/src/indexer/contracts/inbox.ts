@@ -1,7 +1,8 @@
 /** Inbox rules for service contracts. */
 import { nextContractStep } from "@touchmark/api";
-import { type Contract, contractReadingOf, dismissalOf, periodEnd, rightsOfUse } from "@touchmark/state";
+import { dismissalOf } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.ts";
+import { type Contract, contractReadingOf, periodEnd, rightsOfUse } from "@touchmark/state/contracts";
 
 const ACTIONS: Readonly<Partial<Record<Contract["status"], InboxEntry["action"]>>> = {
   OFFERED: "contract.accept",

@@ -1,8 +1,9 @@
 import { idToText } from "@touchmark/core";
-import { contracts, units } from "@touchmark/state";
+import { units } from "@touchmark/state";
 import { accountText } from "../ids.ts";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule, toMilliseconds } from "../row-rule.ts";
+import { contracts } from "@touchmark/state/contracts";
 
 export const CONTRACT_ROWS: readonly RowRule[] = [
   rowRule("ctrt", contracts, ({ terms, account, status, escrow, bond }, { state, text }) => {

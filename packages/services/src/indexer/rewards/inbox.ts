@@ -1,6 +1,6 @@
 /** The inbox rule for reward claims. */
-import type { RewardClaim } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.ts";
+import type { RewardClaim } from "@touchmark/state/rewards";
 
 export function* rewardClaimEntries(
   ctx: InboxContext,

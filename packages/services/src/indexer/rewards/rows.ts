@@ -1,8 +1,9 @@
 import { idToText } from "@touchmark/core";
-import { kits, rewardClaims, rewards, units } from "@touchmark/state";
+import { kits, units } from "@touchmark/state";
 import { accountText } from "../ids.ts";
 import type { RowRule } from "../row-rule.ts";
 import { rowRule, toMilliseconds } from "../row-rule.ts";
+import { rewardClaims, rewards } from "@touchmark/state/rewards";
 
 export const REWARD_ROWS: readonly RowRule[] = [
   rowRule("rwrd", rewards, ({ name, hold }) => ({ name, held: { rewardBudget: hold } })),

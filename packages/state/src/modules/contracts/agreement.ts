@@ -8,7 +8,7 @@ import {
   type ContractTerms,
   contracts,
   contractTermsFields,
-} from "../../records/contracts.ts";
+} from "./records.ts";
 import { countSchema } from "../../records/fields.ts";
 import { arbiterRoster } from "../../records/governance.ts";
 import { currencies } from "../../records/payments.ts";

@@ -3,7 +3,7 @@
  * Its usage adds a surcharge whenever that usage is reported. Intermediate values are bigints.
  */
 import { Amount, Duration, Nanos } from "@touchmark/core";
-import type { BilledUsage, ContractAccount, ContractTerms } from "../../records/contracts.ts";
+import type { BilledUsage, ContractAccount, ContractTerms } from "./records.ts";
 
 export type Prices = Pick<ContractTerms, "usagePrice" | "periodPrice" | "minimum" | "cap" | "period">;
 type Schedule = Pick<ContractAccount, "start" | "periods">;

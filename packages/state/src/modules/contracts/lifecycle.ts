@@ -14,7 +14,7 @@ import {
   closingReason,
   contractId,
   contracts,
-} from "../../records/contracts.ts";
+} from "./records.ts";
 import { choice, countSchema, currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { unitId } from "../../records/units.ts";

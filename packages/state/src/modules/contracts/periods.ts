@@ -12,7 +12,7 @@ import {
   contractStatements,
   contracts,
   rightsOfUse,
-} from "../../records/contracts.ts";
+} from "./records.ts";
 import { meterStateOf, NO_UNIT_USAGE, unitUsage } from "../../records/meters.ts";
 import { holds } from "../../records/payments.ts";
 import { units } from "../../records/units.ts";

@@ -3,7 +3,7 @@ import { Duration, digestSchema, durationBetween, type Id, must } from "@touchma
 import { requireDistinct, requireWithin } from "../../engine/checks.ts";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { contracts } from "../../records/contracts.ts";
+import { contracts } from "../contracts/records.ts";
 import { keys, publicKey } from "../../records/identity.ts";
 import {
   faultsOf,

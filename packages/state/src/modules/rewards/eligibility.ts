@@ -5,11 +5,11 @@ import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { kits } from "../../records/kits.ts";
+import { kits, firstKits } from "../../records/kits.ts";
 import { services } from "../../records/meters.ts";
 import { jobPeriods } from "../../records/recalls.ts";
 import { unitConditions } from "../../records/remanufacture.ts";
-import { firstKits, type Reward, type RewardWork } from "../../records/rewards.ts";
+import type { Reward, RewardWork } from "./records.ts";
 import { units } from "../../records/units.ts";
 
 interface ClaimedWork {

@@ -24,7 +24,7 @@ import {
   rewardTermsFields,
   rewardTotals,
   rewardWork,
-} from "../../records/rewards.ts";
+} from "./records.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
 import {

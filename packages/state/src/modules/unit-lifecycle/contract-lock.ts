@@ -1,7 +1,7 @@
 /** SC-12: a unit under a service contract stays whole, and stays its provider's, until the contract ends. */
 import { isSameId } from "../../engine/checks.ts";
 import { check } from "../../engine/refusal.ts";
-import { contracts } from "../../records/contracts.ts";
+import { contracts } from "../contracts/records.ts";
 import type { Unit } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 

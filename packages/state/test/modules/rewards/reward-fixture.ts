@@ -7,7 +7,7 @@ import {
   type RewardWork,
   rewardClaims,
   rewards,
-} from "../../../src/records/rewards.ts";
+} from "../../../src/modules/rewards/records.ts";
 import { rewardViolations } from "../../invariants/rewards.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -3,7 +3,7 @@ import type { metersModule } from "../../../src/modules/meters/module.ts";
 import { meterReadingDigest } from "../../../src/modules/meters/reading-digest.ts";
 import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { standards } from "../../../src/records/certification.ts";
-import { contracts } from "../../../src/records/contracts.ts";
+import { contracts } from "../../../src/modules/contracts/records.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { hasRole } from "../../../src/records/identity.ts";
 import {

@@ -12,7 +12,7 @@ import {
   type RewardWork,
   rewardClaims,
   rewards,
-} from "../../../src/records/rewards.ts";
+} from "../../../src/modules/rewards/records.ts";
 import { units } from "../../../src/records/units.ts";
 import type { ActionTable, WalkAction, World } from "../world.ts";
 import { refurbish } from "./remanufacture.ts";

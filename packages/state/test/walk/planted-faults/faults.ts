@@ -55,7 +55,7 @@ import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import { type PurchaseOrder, purchaseOrders } from "../../../src/records/purchasing.ts";
 import { remedies } from "../../../src/records/recalls.ts";
 import { unitMaterials } from "../../../src/records/remanufacture.ts";
-import { claimedWork } from "../../../src/records/rewards.ts";
+import { claimedWork } from "../../../src/modules/rewards/records.ts";
 import { bids, rfqs } from "../../../src/records/rfqs.ts";
 import { type SealSlots, sealSlots } from "../../../src/records/seals.ts";
 import { unitSerials, units } from "../../../src/records/units.ts";

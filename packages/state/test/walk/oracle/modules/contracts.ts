@@ -4,7 +4,7 @@
  */
 import type { Named } from "../../../../src/engine/registry.ts";
 import type { Op } from "../../../../src/modules/all.ts";
-import { contracts, rightsOfUse } from "../../../../src/records/contracts.ts";
+import { contracts, rightsOfUse } from "../../../../src/modules/contracts/records.ts";
 import { show } from "../encoding.ts";
 import type { Model, ModelContract, StateEntries } from "../model.ts";
 import { type Execution, findById, leftIn, payOut, release, type Stake, stake } from "../stakes.ts";

@@ -17,15 +17,15 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, type Member } from "../store/keyspace.ts";
-import { canRead, isAmong, recordParties } from "../store/visibility.ts";
-import { designId, designs, designVersions, isListedId, versionId } from "./designs.ts";
-import { choice, currencyCode } from "./fields.ts";
-import { acct, participants } from "./identity.ts";
-import { kitId } from "./kits.ts";
-import { entity, type Manifest } from "./manifest.ts";
-import { serviceId } from "./meters.ts";
-import { unitId } from "./units.ts";
+import { keyspace, type Member } from "../../store/keyspace.ts";
+import { canRead, isAmong, recordParties } from "../../store/visibility.ts";
+import { designId, designs, isListedId } from "../../records/designs.ts";
+import { choice, currencyCode } from "../../records/fields.ts";
+import { acct, participants } from "../../records/identity.ts";
+import { kitId } from "../../records/kits.ts";
+import { entity, type Manifest } from "../../records/manifest.ts";
+import { serviceId } from "../../records/meters.ts";
+import { unitId } from "../../records/units.ts";
 
 export const rewardId = idSchema("rwrd");
 export const rewardClaimId = idSchema("rwcl");
@@ -178,21 +178,9 @@ export const rewardTotals = keyspace(
   "blinded",
 );
 
-/** RW-3: the first kit for each design version and machine model. */
-export const firstKits = keyspace(
-  "firstKits",
-  325,
-  tuple({ version: versionId, machineModel: text(1, 64) }),
-  kitId,
-  {
-    who: "The verified businesses among the readers of the version",
-    includes: (member, { key }) => member.isBusiness === true && canRead(member, designVersions, key.version),
-  },
-);
-
 export const rewardsManifest = {
   name: "rewards",
-  keyspaces: [rewards, rewardClaims, claimedWork, rewardTotals, firstKits],
+  keyspaces: [rewards, rewardClaims, claimedWork, rewardTotals],
   commands: { reward: "Fund and claim rewards for repair, recycling and local production" },
   refusals: {
     REWARD_TERMS_INVALID: [
