@@ -1,6 +1,6 @@
 /** A service contract, its statements and its next step, from proven records. */
 
-import { type ContractStep, nextContractStep } from "@touchmark/api";
+import { type ContractStep, nextContractStep } from "@touchmark/api/contracts";
 import type { Suggestion } from "@touchmark/client";
 import { FAULT_TEXT, isUnrepaired, unlessRestricted, verifyAuthenticity } from "@touchmark/client/light";
 import { durationInWords, shortId } from "@touchmark/client/text";

@@ -1,6 +1,6 @@
 /** Selling, pledging and passing on a part of an invoice. */
 
-import { firstClaim } from "@touchmark/api";
+import { firstClaim } from "@touchmark/api/finance";
 import { InputError, op } from "@touchmark/client";
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { Amount, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";

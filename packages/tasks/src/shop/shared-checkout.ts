@@ -3,7 +3,7 @@
  * Its ticket is a file that the order's transaction removes, so the ledger refuses a second order.
  */
 
-import { ticketMediaType, ticketPrice } from "@touchmark/api";
+import { ticketMediaType, ticketPrice } from "@touchmark/api/shop";
 import { InputError, op } from "@touchmark/client";
 import { bytesSource, LENGTH_UNITS } from "@touchmark/client/files";
 import {

@@ -1,5 +1,5 @@
 /** Inbox rules for service contracts. */
-import { nextContractStep } from "@touchmark/api";
+import { nextContractStep } from "@touchmark/api/contracts";
 import { type Contract, contractReadingOf, dismissalOf, periodEnd, rightsOfUse } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.ts";
 

@@ -1,5 +1,5 @@
 /** Inbox rules for invoices, receivables and advances. */
-import { firstClaim } from "@touchmark/api";
+import { firstClaim } from "@touchmark/api/finance";
 import {
   type Advance,
   earnedUnder,

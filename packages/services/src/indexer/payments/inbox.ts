@@ -1,5 +1,5 @@
 /** Inbox rules for holds and saved checkouts. */
-import { ticketPrice } from "@touchmark/api";
+import { ticketPrice } from "@touchmark/api/shop";
 import { addNanos, DAY, Duration } from "@touchmark/core";
 import { balances, type FileRecord, type Hold } from "@touchmark/state";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../inbox-rule.ts";

@@ -11,15 +11,20 @@ import {
   reputations,
   stateProof,
 } from "@touchmark/state";
-import type { BodyFormats } from "./declaration/body.ts";
-import { BYTES_TYPE, type Endpoint, JSON_TYPE, type ResponseSpec } from "./declaration/endpoint.ts";
-import { inlineSchemaOf, type JsonSchema, jsonSchemaOf, type ShapeNames } from "./declaration/json-schema.ts";
-import type { Parameters } from "./declaration/parameters.ts";
-import { PROBLEMS, problemDocument } from "./declaration/problems.ts";
-import { feedEvent } from "./endpoints/blocks.ts";
-import { createToken } from "./endpoints/identity.ts";
-import { proofResponse } from "./endpoints/light.ts";
-import { signedEnvelope, submitResponse, submitTransaction } from "./endpoints/transactions.ts";
+import type { BodyFormats } from "../declaration/body.ts";
+import { BYTES_TYPE, type Endpoint, JSON_TYPE, type ResponseSpec } from "../declaration/endpoint.ts";
+import {
+  inlineSchemaOf,
+  type JsonSchema,
+  jsonSchemaOf,
+  type ShapeNames,
+} from "../declaration/json-schema.ts";
+import type { Parameters } from "../declaration/parameters.ts";
+import { PROBLEMS, problemDocument } from "../declaration/problems.ts";
+import { feedEvent } from "./blocks.ts";
+import { createToken } from "../identity/endpoints.ts";
+import { proofResponse } from "./light.ts";
+import { signedEnvelope, submitResponse, submitTransaction } from "./transactions.ts";
 
 /** An endpoint as a node serves it. */
 interface Route extends Endpoint {

@@ -31,6 +31,7 @@ import {
   recordOf,
 } from "../declaration/pages.ts";
 import { idParameter, requiredText } from "../declaration/parameters.ts";
+import { HOLD_PURPOSES, MOVEMENT_REASONS } from "../domains.ts";
 
 export const listCurrencies = get("/v1/currencies", {
   visibility: visibilityOf(currencies),
@@ -71,34 +72,6 @@ export const HOLDS_LISTED_MAX = 200;
 export const MOVEMENTS_PAGE_MAX = 100;
 export const EARNINGS_ROWS_MAX = 10_000;
 
-export const HOLD_PURPOSES = [
-  "escrow",
-  "arbiterReserve",
-  "makerBond",
-  "rfqBudget",
-  "rfqDeposit",
-  "bidBonus",
-  "rewardBudget",
-  "bidDeposit",
-  "offerBonds",
-  "amendment",
-  "invoicePool",
-  "jobRoyalties",
-  "accessFee",
-  "contestBond",
-  "withheldRoyalties",
-  "reportBond",
-  "coreDeposit",
-  "warrantorStake",
-  "claimantStake",
-  "contractEscrow",
-  "contractBond",
-  "recallFund",
-  "payment",
-  "redemption",
-] as const;
-export type HoldPurpose = (typeof HOLD_PURPOSES)[number];
-
 const holdsResponse = tuple({
   /** `record` is the id of the record that manages the hold, or of the hold itself. */
   items: list(
@@ -119,42 +92,8 @@ export const listHolds = get("/v1/balances/{id}/holds", {
   problems: INDEX_PROBLEMS,
 });
 
-const DESIGN_FEES = ["royalty", "kitFee", "accessFee"] as const;
-export const EARNING_SOURCES = [...DESIGN_FEES, "sale"] as const;
+export const EARNING_SOURCES = ["royalty", "kitFee", "accessFee", "sale"] as const;
 export type EarningSource = (typeof EARNING_SOURCES)[number];
-
-const MOVEMENT_REASONS = [
-  ...DESIGN_FEES,
-  "transfer",
-  "hold",
-  "mint",
-  "burn",
-  "redemption",
-  "order",
-  "shipping",
-  "tax",
-  "invoice",
-  "receivable",
-  "advance",
-  "inspection",
-  "line",
-  "arbiter",
-  "bond",
-  "compensation",
-  "contract",
-  "bidBonus",
-  "reward",
-  "recallRefund",
-  "production",
-  "remanufacture",
-  "coreDeposit",
-  "fund",
-  "channelDeposit",
-  "channelWithdrawal",
-  "channelRefund",
-  "channelPayout",
-] as const;
-export type MovementReason = (typeof MOVEMENT_REASONS)[number];
 
 const movement = tuple({
   height: Height.schema,

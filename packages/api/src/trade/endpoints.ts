@@ -28,7 +28,7 @@ import {
   optionalId,
   textParameter,
 } from "../declaration/parameters.ts";
-import { FOUND_TAGS_MAX } from "./designs.ts";
+import { FOUND_TAGS_MAX } from "../designs/endpoints.ts";
 
 export const MAKER_MACHINES_MAX = 8;
 const REASONS_MAX = 32;

@@ -32,7 +32,7 @@ import {
   searchLimit,
 } from "../declaration/pages.ts";
 import { idParameter, requiredText } from "../declaration/parameters.ts";
-import { tracedLot } from "./production.ts";
+import { tracedLot } from "../production/endpoints.ts";
 
 export const WARNING_RECORDS_MAX = 50;
 export const RECORD_WARNINGS_MAX = 16;

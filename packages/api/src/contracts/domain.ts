@@ -1,0 +1,17 @@
+import type { Domain } from "../declaration/domain.ts";
+
+export const contractsDomain = {
+  name: "contracts",
+  inboxActions: [
+    "contract.accept",
+    "contract.fund",
+    "contract.report",
+    "contract.restore",
+    "contract.terminate",
+    "contract.return",
+    "contract.close",
+    "contract.rule",
+  ],
+  movementReasons: ["contract"],
+  holdPurposes: ["contractEscrow", "contractBond"],
+} as const satisfies Domain;

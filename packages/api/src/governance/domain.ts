@@ -1,0 +1,8 @@
+import type { Domain } from "../declaration/domain.ts";
+
+export const governanceDomain = {
+  name: "governance",
+  inboxActions: ["proposal.vote", "proposal.memberVote", "arbiter.reject"],
+  movementReasons: [],
+  holdPurposes: [],
+} as const satisfies Domain;

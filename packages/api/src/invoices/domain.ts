@@ -1,0 +1,8 @@
+import type { Domain } from "../declaration/domain.ts";
+
+export const invoicesDomain = {
+  name: "invoices",
+  inboxActions: ["invoice.pay"],
+  movementReasons: ["invoice"],
+  holdPurposes: ["invoicePool"],
+} as const satisfies Domain;

@@ -1,0 +1,8 @@
+import type { Domain } from "../declaration/domain.ts";
+
+export const productionDomain = {
+  name: "production",
+  inboxActions: ["job.start", "job.finish", "lot.accept", "machine.accept"],
+  movementReasons: ["production"],
+  holdPurposes: ["jobRoyalties"],
+} as const satisfies Domain;

@@ -1,0 +1,15 @@
+import type { Domain } from "../declaration/domain.ts";
+
+export const purchasingDomain = {
+  name: "purchasing",
+  inboxActions: [
+    "purchase.confirm",
+    "purchase.agree",
+    "purchase.despatch",
+    "shipment.receive",
+    "shipment.takeBack",
+    "shipment.short",
+  ],
+  movementReasons: [],
+  holdPurposes: [],
+} as const satisfies Domain;

@@ -1,0 +1,8 @@
+import type { Domain } from "../declaration/domain.ts";
+
+export const unitsDomain = {
+  name: "units",
+  inboxActions: ["unit.accept", "seal.rule"],
+  movementReasons: [],
+  holdPurposes: ["reportBond"],
+} as const satisfies Domain;
