@@ -9,7 +9,7 @@ import { STREAM_TYPE } from "@touchmark/api";
 import { Api, op, Submitter, TransactionBuilder } from "@touchmark/client";
 import { Amount, must } from "@touchmark/core";
 import { Actors, existingDevnet, metricsUrl } from "@touchmark/devnet";
-import { ROUTES } from "@touchmark/services/api/routes/table";
+import { loadRoutes } from "@touchmark/services/api/routes/table";
 import { World, type WorldDevnet } from "../test/support/access-world.ts";
 import { startDevnetWith, TOUCHMARK } from "../test/support/devnet-process.ts";
 import { candidatesOf, type FloodRequest, nameOf } from "../test/support/flood-requests.ts";
@@ -18,6 +18,7 @@ import { median } from "./harness.ts";
 import { viewChangesKind, withViewChanges } from "./net/view-changes.ts";
 import { until } from "./until.ts";
 
+const ROUTES = await loadRoutes();
 const [ATTACKER_ADDRESS, HONEST_ADDRESS] = ["192.0.2.1", "192.0.2.2"];
 /** The nodes take the client's address from X-Forwarded-For, so their limits apply. */
 const NODE_ENV = { TOUCHMARK_API_TRUSTED_PROXIES: "127.0.0.1", TOUCHMARK_API_HOSTS: "127.0.0.1" };

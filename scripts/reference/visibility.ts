@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { RouteVisibility } from "@touchmark/api";
 import { must } from "@touchmark/core";
-import { ROUTES } from "@touchmark/services";
+import { loadRoutes } from "@touchmark/services";
 import {
   AUDIT_AREAS,
   type Audience,
@@ -14,6 +14,7 @@ import {
   type Visibility,
 } from "@touchmark/state";
 
+const ROUTES = await loadRoutes();
 const OPENING = `# Who can read what
 
 This page says what each kind of reader can learn from a node with \`api.access = members\`. On a channel's node, "anyone" means any key that can sign in.`;

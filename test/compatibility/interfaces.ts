@@ -3,9 +3,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { openApi } from "@touchmark/api";
 import { SETTING_NAMES } from "@touchmark/node";
-import { ROUTES } from "@touchmark/services";
+import { loadRoutes } from "@touchmark/services";
 import { parser } from "../../packages/cli/test/support/parser.ts";
 
+const ROUTES = await loadRoutes();
 const ROOT = join(import.meta.dirname, "../..");
 const SDK_PACKAGES = ["api", "client", "tasks"];
 

@@ -1,7 +1,7 @@
 import { idToText, must, toId, ZERO_DIGEST } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
-import { PIECE_ROUTES } from "@touchmark/services/api/routes/pieces";
-import { findWarnings } from "@touchmark/services/api/warnings";
+import { PIECE_ROUTES } from "@touchmark/services/domains/units/piece-routes";
+import { findWarnings } from "@touchmark/services/domains/recalls/warnings";
 import { currentCharge, QUEUE_WAIT_MS, Scheduler } from "@touchmark/services/scheduling/scheduler";
 import { pieceSecret, tokenToText } from "@touchmark/state";
 import { expect, test } from "vitest";

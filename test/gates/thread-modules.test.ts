@@ -11,7 +11,7 @@ const ANY_IMPORT = /\bimport\b.*"\.\/(.+\.mjs)"/g;
 const LARGE_PARTS = {
   ledger: "packages/state/src/modules/",
   replica: "packages/consensus/src/replica/",
-  routes: "packages/services/src/api/routes/",
+  routes: "packages/services/src/api/router.ts",
   commands: "/commander/",
   curves: "/@noble/curves/",
   fastify: "/fastify/",

@@ -1,1 +1,1 @@
-export { ROUTES } from "./api/routes/table.ts";
+export { loadRoutes } from "./api/routes/table.ts";

@@ -11,7 +11,7 @@ test("L-54 the index follows a due date that an outage has moved without an even
   await createTables(database.writer);
   const dueAfter = async (blocks: typeof ledger.blocks) => {
     const changes = new Changes();
-    for (const { height, receipts } of blocks) changes.addBlock(height, receipts);
+    for (const { height, receipts } of blocks) changes.addBlock(height, receipts, ledger.view);
     await changes.write(database.writer, ledger.view);
     return Number((await database.writer.query("SELECT due_at FROM orders"))[0]?.["due_at"]);
   };

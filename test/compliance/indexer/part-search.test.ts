@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { type Id, must } from "@touchmark/core";
 import { insert } from "@touchmark/services/indexer/database";
 import { accountText, storedId } from "@touchmark/services/indexer/ids";
-import { findParts, partRow } from "@touchmark/services/indexer/parts/search";
+import { findParts, partRow } from "@touchmark/services/domains/parts/search";
 import { createTables } from "@touchmark/services/indexer/schema";
 import { openSqlite } from "@touchmark/services/indexer/sqlite";
 import { expect, onTestFinished, test } from "vitest";

@@ -18,7 +18,7 @@ import {
   toJson,
 } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { ROUTES } from "@touchmark/services";
+import { loadRoutes } from "@touchmark/services";
 import {
   decodeStored,
   ENTITIES,
@@ -35,6 +35,8 @@ import { UNSIGNED_MESSAGE, UNSIGNED_QUERY } from "../../../packages/services/tes
 import { digestOf } from "../../../packages/state/test/support/parties.ts";
 import { leafOf } from "../../support/mined-neighbour.ts";
 import { ID_PATTERN, kindOf, type World } from "./world.ts";
+
+const ROUTES = await loadRoutes();
 
 /** A reader has the labels of the first `pieces` pieces of the batch "boards". */
 const READERS = {

@@ -1,7 +1,7 @@
 import { describeEntry } from "@touchmark/client/text";
 import { Amount, bytesToHex, type Digest, encode, hexToBytes, must, toDigest } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
-import { ROUTES } from "@touchmark/services";
+import { loadRoutes } from "@touchmark/services";
 import {
   eventDigest,
   eventSalt,
@@ -17,6 +17,8 @@ import { type Case, casesOf } from "../../support/access-cases.ts";
 import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "../../support/access-world.ts";
 import { privateDevnet, scratchFile } from "../../support/devnet.ts";
 import { candidatesOf } from "../../support/flood-requests.ts";
+
+const ROUTES = await loadRoutes();
 
 /** Takes part in the payments demo only. */
 const UNRELATED = "dave";

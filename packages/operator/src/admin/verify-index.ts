@@ -11,7 +11,7 @@ import { fileSettingsOf, openFileStore } from "@touchmark/services/files/file-se
 import type { FileStore } from "@touchmark/services/files/file-store";
 import { compareIndex, UNUSABLE } from "@touchmark/services/indexer/compare";
 import type { Sql } from "@touchmark/services/indexer/database";
-import type { ReadFile } from "@touchmark/services/indexer/designs/metadata-reader";
+import type { ReadFile } from "@touchmark/services/indexer/catalogue/metadata-reader";
 import { ForeignIndexError, type IndexedChain, IndexWriter } from "@touchmark/services/indexer/index-writer";
 import {
   dialectOf,

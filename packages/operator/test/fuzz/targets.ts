@@ -43,7 +43,7 @@ import { parseSigningPayload } from "@touchmark/node/signer/signing-state";
 import { snapshotRequest, snapshotResponse } from "@touchmark/node/sync/snapshot-protocol";
 import { hostNameOf, OwnHosts } from "@touchmark/services/api/http/hosts";
 import { parseParameters } from "@touchmark/services/api/router";
-import { ROUTES } from "@touchmark/services/api/routes/table";
+import { loadRoutes } from "@touchmark/services/api/routes/table";
 import { shareRequest } from "@touchmark/services/custody/share-relay";
 import { fileRequest } from "@touchmark/services/files/file-protocol";
 import {
@@ -59,6 +59,7 @@ import type { Target } from "../../../../test/support/fuzz/target.ts";
 import { signingPayloads } from "../../../node/test/signer/payloads.ts";
 import { JSON_TARGETS } from "./json-targets.ts";
 
+const ROUTES = await loadRoutes();
 const CHAIN_ID = "fuzz-0011223344556677";
 const signerOf = (seed: number) => nativeSigner(secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed)));
 const KEYS = [1, 2, 3, 4]

@@ -6,7 +6,7 @@ import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { connectToProver } from "@touchmark/node/execution/prover";
 import { decodeTrusted, serializeError, workerPort } from "@touchmark/node/runtime/worker-rpc";
 import { executeFileAdmin } from "../files/file-admin.ts";
-import type { ReadFile } from "../indexer/designs/metadata-reader.ts";
+import type { ReadFile } from "../indexer/catalogue/metadata-reader.ts";
 import { IndexThread } from "../indexer/index-thread.ts";
 import type { ApiThreadData } from "./api-thread.ts";
 import type { HttpServer } from "./http/http-server.ts";

@@ -31,9 +31,9 @@ import {
 } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
 import type { Sql } from "../indexer/database.ts";
-import { designIds, type IdRange } from "../indexer/designs/design-ids.ts";
-import { unitsOfLot } from "../indexer/production/lot-units.ts";
-import { scopeOf } from "../indexer/production/trading-partners.ts";
+import { designIds, type IdRange } from "../indexer/catalogue/design-ids.ts";
+import { unitsOfLot } from "../indexer/lot-units.ts";
+import { scopeOf } from "../indexer/trading-partners.ts";
 import { inTurn } from "../scheduling/scheduler.ts";
 import { currentIndex } from "./index-access.ts";
 import type { Service } from "./service.ts";

@@ -39,7 +39,7 @@ import type { WebSettings } from "./http/web-app.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
 import type { ListenAddress, NodeLink } from "./node-link.ts";
 import { parameterTexts, type Route } from "./router.ts";
-import { ROUTES } from "./routes/table.ts";
+import { loadRoutes } from "./routes/table.ts";
 import { Service } from "./service.ts";
 
 export interface ApiSettings extends HttpSettings, SchedulerSettings {
@@ -182,6 +182,7 @@ export class ApiServer {
 
   static async start(options: ApiServerOptions): Promise<ApiServer> {
     const { origins = [], chain } = options;
+    const routes = await loadRoutes();
     const http = await HttpServer.create({
       ...options,
       // N-493: the app that a main-chain node serves calls a channel's node. No page reads without a token.
@@ -190,7 +191,7 @@ export class ApiServer {
       fallback: (request, reply) => server.serveWebApp(request, reply),
     });
     const server: ApiServer = new ApiServer(options, http);
-    server.addRoutes();
+    server.addRoutes(routes);
     const channels = new ChannelMetrics(server.metrics, { chain, anchorTimeout: options.anchorTimeout });
     // Damaged data must not hide the other metrics, one of which reports the damage.
     server.metrics.beforeScrape(() => channels.update(wallClock()).catch(ignoreDamage));
@@ -212,7 +213,7 @@ export class ApiServer {
     await Promise.all([this.service.files.close(), this.service.messages.close()]);
   }
 
-  private addRoutes(): void {
+  private addRoutes(routes: readonly Route[]): void {
     const { app } = this.http;
     addBodyParser(app);
     app.decorateRequest("release", undefined);
@@ -225,7 +226,7 @@ export class ApiServer {
       if (isAdmitted || reply.statusCode < 400 || request.origin?.isLocal) done();
       else void this.chargeRejection(request, reply).then(() => done(), done);
     });
-    for (const route of ROUTES) {
+    for (const route of routes) {
       app.route<RouteTypes>({
         method: route.method,
         url: route.path.replaceAll(/\{(\w+)\}/g, ":$1"),

@@ -1,14 +1,9 @@
 /** Collects the events and the changed records of a group of blocks, and writes their rows. */
 import { bytesToKey, type Height, idToText, toId } from "@touchmark/core";
 import { idsIn } from "@touchmark/node/execution/block-records";
-import {
-  type EventName,
-  isEvent,
-  type Named,
-  type Receipt,
-  registry,
-  type StateView,
-} from "@touchmark/state";
+import { type EventName, type Named, type Receipt, registry, type StateView } from "@touchmark/state";
+import { DOMAINS } from "../domains.ts";
+import { refreshDesigns } from "./catalogue/catalogue.ts";
 import {
   type CompactRow,
   categoryOf,
@@ -17,18 +12,14 @@ import {
   replaceParties,
   Strings,
 } from "./compact-rows.ts";
-import { insert, numberIn, queryEach, type Sql, textIn } from "./database.ts";
-import { refreshDesigns } from "./designs/catalogue.ts";
-import { adjustCustodyCounts } from "./files/custody.ts";
+import { type Condition, insert, numberIn, queryEach, type Sql, textIn } from "./database.ts";
+import { combineRules, type ReceiptRule, timeOfReceipt } from "./event-rule.ts";
 import { historyRows, type NamedId } from "./history.ts";
-import { accountText, indexedEntities, storedId } from "./ids.ts";
+import { indexedEntities, storedId } from "./ids.ts";
 import { addTitles, metadataTitles, replaceEntries } from "./lists/entries.ts";
-import { timeOfReceipt } from "./payments/statement-rows.ts";
-import { flowRows } from "./production/flows.ts";
-import { transferOf } from "./production/trading-partners.ts";
-import { isLocatingEvent, type LocatingEvent, locationOf } from "./recalls/rows.ts";
-import { DETAIL_TABLES, type NewRow, type Reference, toMilliseconds } from "./row-rule.ts";
+import { type NewRow, type Reference, toMilliseconds } from "./row-rule.ts";
 import { type RecordRows, rowsOf } from "./rows.ts";
+import { TABLES } from "./schema.ts";
 import { nameKey } from "./terms.ts";
 
 /** Transfers change no indexed record and can be most of a chain's events, so they are only counted. */
@@ -45,14 +36,7 @@ const KEEP_FIRST_EVENT = `ON CONFLICT (id) DO UPDATE SET
   first_height = CASE records.first_height WHEN 0 THEN excluded.first_height ELSE records.first_height END
   RETURNING id, first_height, first_position`;
 
-/** These records change hands with a design, without an event of their own. */
-const OWNED_WITH_DESIGN = `SELECT r.kind, r.id FROM versions v CROSS JOIN records r
-  WHERE r.version = v.id AND v.design IN (?)
-  AND (r.kind IN ('vers', 'file') OR (r.kind = 'freq' AND r.status = 'WAITING'))`;
-
-/** A programme's certifier lists its audits. Of those from before the certification, it gets only the newest. */
-const RELISTED_AUDITS_MAX = 100;
-const AUDITS_OF_PROGRAMME = `SELECT id FROM audits WHERE programme = ? ORDER BY time DESC, id DESC LIMIT ${RELISTED_AUDITS_MAX}`;
+const dependantsOf = combineRules(DOMAINS.map((it) => it.dependants ?? {}));
 
 interface Mention extends Reference {
   readonly text: string;
@@ -60,23 +44,27 @@ interface Mention extends Reference {
   readonly position: number;
 }
 
+interface ReceiptRows {
+  readonly table: string;
+  readonly rule: ReceiptRule;
+  readonly rows: NewRow[];
+}
+
 export class Changes {
   private readonly mentions = new Map<string, Mention>();
   private readonly events: CompactRow[] = [];
   private readonly history: CompactRow[] = [];
-  /** The events that show where a unit is, each with its position and time. */
-  private readonly locating: (readonly [LocatingEvent, NewRow])[] = [];
-  private readonly transfers: NewRow[] = [];
-  private readonly invitations: NewRow[] = [];
-  private readonly flows: NewRow[] = [];
-  /** The designs whose owner has changed. */
-  private readonly withNewOwner = new Set<string>();
-  private readonly certified = new Set<string>();
+  private readonly receiptRows = TABLES.flatMap(({ name, rowsOf: rule }): ReceiptRows[] =>
+    rule === undefined ? [] : [{ table: name, rule, rows: [] }],
+  );
+  /** By statement and parameters, so that each query runs once. */
+  private readonly dependants = new Map<string, Condition>();
   private readonly counts = new Map<string, number>();
 
   /** An estimate of the work that `write` has to do, in rows. */
   get size(): number {
-    return this.mentions.size + Math.max(this.events.length, this.history.length) + this.flows.length;
+    const added = this.receiptRows.reduce((sum, it) => sum + it.rows.length, 0);
+    return this.mentions.size + Math.max(this.events.length, this.history.length) + added;
   }
 
   /** Marks a record as changed, and returns its id as text. The first mention with a height determines its age. */
@@ -91,16 +79,18 @@ export class Changes {
   }
 
   /** For a part of a block, `firstEvent` is the number of events before it. */
-  addBlock(height: Height, receipts: Iterable<Receipt>, firstEvent = 0): void {
+  addBlock(height: Height, receipts: Iterable<Receipt>, state: StateView, firstEvent = 0): void {
     let position = firstEvent;
     for (const receipt of receipts) {
       // L-54: a postponed timer changes its record without an event.
       if (receipt.kind === "timer" && receipt.events.length === 0)
         for (const it of idsIn(registry.timerSchema.shape, receipt.timer)) this.mention(it);
-      for (const row of flowRows(receipt.events, height, position)) this.flows.push(row);
+      const context = { height, firstEvent: position, state };
+      for (const { rule, rows } of this.receiptRows) for (const row of rule(receipt, context)) rows.push(row);
       for (const event of receipt.events) {
         this.counts.set(event.kind, (this.counts.get(event.kind) ?? 0) + 1);
         if (event.kind !== COUNTED_ONLY) this.addEvent(event, receipt, height, position);
+        for (const query of dependantsOf(event, state)) this.dependants.set(query.join(), query);
         position++;
       }
     }
@@ -112,23 +102,18 @@ export class Changes {
     await insertEvents(strings, this.events);
     await strings.number(this.history, ["record"]);
     await insert(sql, "history_rows", this.history, "ON CONFLICT DO NOTHING");
-    await insert(sql, "unit_locations", this.locations(state));
-    await insert(sql, "transfers", this.transfers);
-    await insert(sql, "invitations", this.invitations);
-    await insert(sql, "flows", this.flows);
+    for (const { table, rows } of this.receiptRows) await insert(sql, table, rows);
     await insert(
       sql,
       "event_counts",
       [...this.counts].map(([kind, total]) => ({ kind, total })),
       "ON CONFLICT (kind) DO UPDATE SET total = event_counts.total + excluded.total",
     );
-    for (const row of await queryEach(sql, OWNED_WITH_DESIGN, [...this.withNewOwner])) {
-      const kind = textIn(row, "kind");
-      this.mention({ kind, id: storedId(kind, textIn(row, "id")) });
-    }
-    for (const programme of this.certified)
-      for (const row of await sql.query(AUDITS_OF_PROGRAMME, [programme]))
-        this.mention({ kind: "audt", id: storedId("audt", textIn(row, "id")) });
+    for (const [statement, ...parameters] of this.dependants.values())
+      for (const row of await sql.query(statement, parameters)) {
+        const kind = textIn(row, "kind");
+        this.mention({ kind, id: storedId(kind, textIn(row, "id")) });
+      }
     const { found, removed } = this.readRecords(state);
     await queryEach(sql, "DELETE FROM records WHERE id IN (?)", removed);
     const written = await insert(sql, "records", found.map(recordRow), KEEP_FIRST_EVENT);
@@ -136,18 +121,18 @@ export class Changes {
     const parties = found.flatMap((it) => partyRows(it, firstHeights.get(it.text)));
     const changed = [...removed, ...firstHeights.keys()];
     await replaceParties(strings, changed, parties);
-    const files = changed.filter((it) => it.startsWith("file1"));
-    await adjustCustodyCounts(sql, files, -1);
-    for (const [table, column] of DETAIL_TABLES) {
+    for (const { name: table, recordColumn, adjustTotals } of TABLES) {
+      if (recordColumn === undefined) continue;
       const owners = found.filter((it) => table in it.details);
       const stale = [...removed, ...owners.map((it) => it.text)];
-      await queryEach(sql, `DELETE FROM ${table} WHERE ${column} IN (?)`, stale);
+      await adjustTotals?.(sql, stale, -1);
+      await queryEach(sql, `DELETE FROM ${table} WHERE ${recordColumn} IN (?)`, stale);
       const rows = owners.flatMap((it) => it.details[table] ?? []);
       await insert(sql, table, rows, "ON CONFLICT DO NOTHING");
+      await adjustTotals?.(sql, stale, 1);
     }
-    await adjustCustodyCounts(sql, files, 1);
     const metadata = found.flatMap(({ details }) =>
-      (details.versions ?? []).map((it) => ({
+      (details["versions"] ?? []).map((it) => ({
         digest: it["meta_digest"],
         status: "missing",
         attempts: 0,
@@ -187,14 +172,7 @@ export class Changes {
   }
 
   private addEvent(event: Named, receipt: Receipt, height: Height, position: number): void {
-    if (isEvent(event, "design.accepted")) this.withNewOwner.add(idToText("dsgn", event.design));
-    if (isEvent(event, "programme.certified")) this.certified.add(idToText("prog", event.programme));
-    if (isEvent(event, "delegation.offered"))
-      this.invitations.push({ member: accountText(event.to), company: accountText(event.from), height });
     const time = toMilliseconds(timeOfReceipt(receipt));
-    if (isLocatingEvent(event)) this.locating.push([event, { height, position, time }]);
-    const transfer = transferOf(event);
-    if (transfer !== undefined) this.transfers.push({ height, position, ...transfer });
     const txid = receipt.kind === "timer" ? undefined : receipt.txid;
     const ids: NamedId[] = [];
     const textOf = (id: Reference) => {
@@ -206,13 +184,6 @@ export class Changes {
     };
     this.events.push(eventRow(event, { height, position, time, txid }, textOf));
     this.history.push(...historyRows(event, ids, { height, position }));
-  }
-
-  private locations(state: StateView): readonly NewRow[] {
-    return this.locating.flatMap(([event, position]) => {
-      const location = locationOf(event, state);
-      return location === undefined ? [] : [{ ...position, ...location }];
-    });
   }
 
   private readRecords(state: StateView) {

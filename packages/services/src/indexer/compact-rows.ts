@@ -4,7 +4,9 @@ import { idsIn } from "@touchmark/node/execution/block-records";
 import { derived, type Named, registry } from "@touchmark/state";
 import { insert, numberIn, queryEach, type Sql, type SqlValue, textIn } from "./database.ts";
 import type { NewRow, Reference } from "./row-rule.ts";
-import { EVENT_ID_COLUMNS, type TableName } from "./schema.ts";
+
+/** The columns of `event_rows` that hold ids. Any further ids of an event stay in its JSON. */
+export const EVENT_ID_COLUMNS = ["id1", "id2", "id3", "id4", "id5", "id6"];
 
 /** A subquery for the number of the string in its parameter. */
 export const NUMBER_OF = "(SELECT number FROM strings WHERE value = ?)";
@@ -41,7 +43,7 @@ export class Strings {
   }
 
   /** Deletes the rows that earlier writes stored for these records. A new string has none. */
-  async deleteRecords(table: TableName, records: readonly string[]): Promise<void> {
+  async deleteRecords(table: string, records: readonly string[]): Promise<void> {
     await this.load(records);
     const stale = records.flatMap((it) => this.numbers.get(it) ?? []).filter((it) => it < this.firstAdded);
     await queryEach(this.sql, `DELETE FROM ${table} WHERE record IN (?)`, stale);

@@ -2,6 +2,8 @@
 import { METADATA_BYTES_MAX, parseMetadata } from "@touchmark/client/files";
 import { DIGEST_BYTES, hexToBytes, isRejection, toDigest } from "@touchmark/core";
 import { reportProgress } from "@touchmark/node/runtime/progress";
+import { metadataColumns } from "./catalogue/catalogue.ts";
+import type { ReadFile } from "./catalogue/metadata-reader.ts";
 import {
   allOf,
   type Condition,
@@ -12,11 +14,10 @@ import {
   textIn,
   toParameter,
 } from "./database.ts";
-import { metadataColumns } from "./designs/catalogue.ts";
-import type { ReadFile } from "./designs/metadata-reader.ts";
-import { HISTORY_TABLES, type IndexedChain, IndexWriter } from "./index-writer.ts";
-import { lastHeightOfSet } from "./payments/block-sets.ts";
-import { COMPACT_TABLES, columnsOf, TABLE_NAMES } from "./schema.ts";
+import { type IndexedChain, IndexWriter } from "./index-writer.ts";
+import { TABLES } from "./schema.ts";
+import { lastHeightOfSet } from "./statements/block-sets.ts";
+import { columnsOf } from "./table.ts";
 
 export interface IndexComparison {
   readonly chain: IndexedChain;
@@ -147,15 +148,16 @@ async function listTerms(sql: Sql): Promise<void> {
 /** A pruned chain cannot confirm the totals of events, or rows that cover blocks it no longer has. */
 function selections({ first }: IndexedChain): readonly Selection[] {
   const isPruned = first > 1;
-  const tables = TABLE_NAMES.filter((it) => it !== "index_state" && it !== "metadata")
+  const tables = TABLES.filter((it) => it.name !== "index_state" && it.name !== "metadata")
     // It keeps the words of replaced versions, and only suggests spellings.
-    .filter((it) => it !== "design_words")
+    .filter((it) => it.name !== "design_words")
     // The numbers of strings differ between two correct indexes, so the views are compared instead.
-    .filter((it) => it !== "strings" && !COMPACT_TABLES.includes(it))
-    .filter((it) => !(isPruned && it === "event_counts"))
-    .map((table): Selection => {
-      const columns = columnsOf(table).filter((it) => !ORDER_COLUMNS.includes(`${table}.${it}`));
-      if (!HISTORY_TABLES.includes(table)) return { table, columns, conditions: [] };
+    .filter((it) => it.name !== "strings" && !it.isCompact)
+    .filter((it) => !(isPruned && it.name === "event_counts"))
+    .map((declared): Selection => {
+      const { name: table, isHistory } = declared;
+      const columns = columnsOf(declared).filter((it) => !ORDER_COLUMNS.includes(`${table}.${it}`));
+      if (!isHistory) return { table, columns, conditions: [] };
       const from = isPruned && table === "movement_blocks" ? lastHeightOfSet(first) + 1 : first;
       const others = columns.filter((it) => it !== "height");
       return { table, columns: ["height", ...others], conditions: isPruned ? [["height >= ?", from]] : [] };

@@ -1,9 +1,8 @@
 /** An inbox rule is a pure function from one record to the entries that it gives a participant. */
 
 import type { InboxAction } from "@touchmark/api";
-import type { Id } from "@touchmark/core";
-import { equalBytes, type IdKind, idToText, type Nanos } from "@touchmark/core";
-import type { Bidder } from "@touchmark/state";
+import { equalBytes, type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
+import { type Bidder, hasRole, type Participant, type Role } from "@touchmark/state";
 
 /** The latest state and time. `acting` is the participant whose inbox it is. */
 export type InboxContext = Bidder;
@@ -29,3 +28,7 @@ export function isMe({ acting }: InboxContext, ...parties: readonly (Id<"acct"> 
 }
 
 export const OFFER_EXPIRES = "The offer expires.";
+
+export function isVerifiedAs({ now }: InboxContext, me: Participant, ...roles: readonly Role[]): boolean {
+  return me.status === "VERIFIED" && roles.some((it) => hasRole(me, it, now));
+}

@@ -5,15 +5,12 @@ import { reportProgress } from "@touchmark/node/runtime/progress";
 import { firstKeyOf } from "@touchmark/node/storage/level-store";
 import { KEYSPACE_NUMBER_BYTES, keyOf } from "@touchmark/state";
 import { cachedView } from "./cached-view.ts";
+import { type MetadataResult, storeMetadata } from "./catalogue/catalogue.ts";
 import { Changes } from "./changes.ts";
-import { DashboardRows } from "./dashboards/rows.ts";
 import { insert, numberIn, type Row, type Sql, textIn } from "./database.ts";
-import { type MetadataResult, storeMetadata } from "./designs/catalogue.ts";
 import { type IndexedEntity, indexedEntities } from "./ids.ts";
-import { StatementRows } from "./payments/statement-rows.ts";
-import type { NewRow } from "./row-rule.ts";
-import { clearTables, createTables, dropTables, hasTable, SCHEMA_VERSION, type TableName } from "./schema.ts";
-import { meterRows } from "./service/meter-rows.ts";
+import { clearTables, createTables, dropTables, hasTable, SCHEMA_VERSION, TABLES } from "./schema.ts";
+import { StatementRows } from "./statements/statement-rows.ts";
 
 /** The part of the chain database that the indexer reads. */
 export type IndexedChain = Pick<
@@ -31,21 +28,6 @@ const GROUP_BLOCKS_MAX = 10_000;
 /** A page of the scan loads at most this much, even if every record has its largest size. */
 const SCAN_BYTES_MAX = 32 * 1024 * 1024;
 const SCAN_START = firstKeyOf(1);
-
-/** The index keeps these rows for as long as the node keeps their blocks. */
-export const HISTORY_TABLES: readonly TableName[] = [
-  "event_rows",
-  "history_rows",
-  "meter_readings",
-  "unit_locations",
-  "transfers",
-  "flows",
-  "activity",
-  "inspections",
-  "invitations",
-  "movement_blocks",
-  "earnings",
-];
 
 /** The kinds of record whose keys do not all precede this store key, in the order of the scan. */
 function entitiesFrom(key: Uint8Array): readonly IndexedEntity[] {
@@ -216,16 +198,11 @@ export class IndexWriter {
     const state = cachedView(chain.view);
     let changes = new Changes();
     let statements = new StatementRows();
-    let figures = new DashboardRows();
-    let readings: NewRow[] = [];
     let hasWritten = false;
     const write = async () => {
       await changes.write(sql, state);
       await statements.write(sql);
-      await figures.write(sql);
-      figures = new DashboardRows();
-      await insert(sql, "meter_readings", readings);
-      [changes, statements, readings, hasWritten] = [new Changes(), new StatementRows(), [], true];
+      [changes, statements, hasWritten] = [new Changes(), new StatementRows(), true];
     };
     const last = Math.min(finalHeight, from + GROUP_BLOCKS_MAX);
     let height = Height.of(from);
@@ -240,18 +217,16 @@ export class IndexWriter {
       receipts += outcome.receipts;
       let position = 0;
       for (const receipt of chain.receipts(height)) {
-        changes.addBlock(height, [receipt], position);
-        for (const row of meterRows(height, [receipt], position)) readings.push(row);
+        changes.addBlock(height, [receipt], state, position);
         statements.addBlock(height, [receipt], state);
-        figures.addReceipt(height, receipt, position, state);
         position += receipt.events.length;
         // N-660: the rows of a whole block can exceed the memory limit, which would end each restart too.
-        if (changes.size + statements.size + figures.size + readings.length >= GROUP_ROWS_MAX) await write();
+        if (changes.size + statements.size >= GROUP_ROWS_MAX) await write();
       }
     }
     await write();
-    for (const table of HISTORY_TABLES)
-      await sql.query(`DELETE FROM ${table} WHERE height < ?`, [chain.first]);
+    for (const { name, isHistory } of TABLES)
+      if (isHistory) await sql.query(`DELETE FROM ${name} WHERE height < ?`, [chain.first]);
     await this.moveCursor(height);
   }
 

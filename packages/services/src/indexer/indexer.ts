@@ -8,7 +8,7 @@ import { hasReserve } from "@touchmark/node/storage/disk-space";
 import type { LogFields } from "@touchmark/node/telemetry/log";
 import { Conditions } from "./conditions.ts";
 import type { Database, Dialect, Row, Sql, SqlValue } from "./database.ts";
-import { type Attempt, type ReadFile, readDueMetadata } from "./designs/metadata-reader.ts";
+import { type Attempt, type ReadFile, readDueMetadata } from "./catalogue/metadata-reader.ts";
 import { type IndexedChain, IndexWriter, readIndexState } from "./index-writer.ts";
 
 export interface IndexSettings {

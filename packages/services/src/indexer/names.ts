@@ -16,7 +16,7 @@ import {
 import type { Viewer } from "../access/viewer.ts";
 import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "./database.ts";
 import { accountText, type IndexedEntity, storedId } from "./ids.ts";
-import { scopeOf } from "./production/trading-partners.ts";
+import { scopeOf } from "./trading-partners.ts";
 import { hasParty, NEWEST_FIRST, reachesLimit, recordRanges } from "./records.ts";
 import { nameKey } from "./terms.ts";
 

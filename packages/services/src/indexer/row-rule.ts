@@ -4,38 +4,11 @@ import { type Id, type IdKind, MILLISECOND, type Nanos, toId } from "@touchmark/
 import { type Keyspace, orders, type Role, type StateView } from "@touchmark/state";
 import type { SqlValue } from "./database.ts";
 import { accountText } from "./ids.ts";
-import type { TableName } from "./schema.ts";
 
 export type NewRow = Readonly<Record<string, SqlValue>>;
 
-/** The tables that hold the details of a record, each with the column that names the record. */
-export const DETAIL_TABLES = [
-  ["versions", "id"],
-  ["parts", "id"],
-  ["bill_lines", "assembly"],
-  ["orders", "id"],
-  ["contracts", "id"],
-  ["reward_claims", "id"],
-  ["invoices", "id"],
-  ["receivables", "id"],
-  ["makers", "id"],
-  ["machines", "id"],
-  ["machine_tags", "machine"],
-  ["qualifications", "id"],
-  ["expiries", "id"],
-  ["audits", "id"],
-  ["lot_parents", "lot"],
-  ["stock", "id"],
-  ["job_lots", "job"],
-  ["units", "id"],
-  ["recall_marks", "subject"],
-  ["unit_conditions", "unit"],
-  ["warranties", "unit"],
-  ["holds", "record"],
-  ["file_custody", "file"],
-] as const satisfies readonly (readonly [TableName, string])[];
-
-type Details = { readonly [Table in (typeof DETAIL_TABLES)[number][0]]?: readonly NewRow[] };
+/** By the name of a table with a `recordColumn`. A table that is left out keeps the record's rows. */
+export type Details = Readonly<Record<string, readonly NewRow[]>>;
 
 export interface Reference {
   readonly kind: IdKind;
@@ -90,12 +63,15 @@ export interface Specifics {
   readonly listing?: Listing;
   /** The holds that the record manages. Emptied ones may be included. */
   readonly held?: { readonly [Purpose in HoldPurpose]?: Id<"hold"> | undefined };
-  readonly details?: Details;
+  readonly details?: Details | undefined;
   /** Records whose rows may have changed with this one, even if no event names them. */
   readonly related?: readonly Reference[];
 }
 
-/** One kind of record, and the function that describes a record of that kind. */
+/**
+ * One kind of record, and the function that describes a record of that kind. A rule for a kind of another domain
+ * may return only `details` and `related`.
+ */
 export type RowRule = readonly [IdKind, (state: StateView, id: Uint8Array, text: string) => Specifics];
 
 export function rowRule<Kind extends IdKind, V>(

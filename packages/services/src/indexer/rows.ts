@@ -1,27 +1,22 @@
 /** The rows that the index holds for a record. They depend only on the ledger state. */
 
-import { idToText, must, type Shape, toId } from "@touchmark/core";
+import { assert, idToText, must, type Shape, toId } from "@touchmark/core";
 import { fieldsWithIds, idsIn } from "@touchmark/node/execution/block-records";
 import { holds, type StateView } from "@touchmark/state";
-import { CERTIFICATION_ROWS } from "./certification/rows.ts";
-import { CHANNEL_ROWS } from "./channels/rows.ts";
-import { CONTRACT_ROWS } from "./contracts/rows.ts";
-import { DESIGN_ROWS } from "./designs/rows.ts";
-import { FILE_ROWS } from "./files/rows.ts";
-import { FINANCE_ROWS } from "./finance/rows.ts";
-import { IDENTITY_ROWS } from "./identity/rows.ts";
+import { DOMAINS } from "../domains.ts";
 import { accountText, indexedEntities } from "./ids.ts";
-import { PAYMENT_ROWS } from "./payments/rows.ts";
-import { PRODUCTION_ROWS } from "./production/rows.ts";
-import { PURCHASING_ROWS } from "./purchasing/rows.ts";
-import { RECALL_ROWS } from "./recalls/rows.ts";
-import { REWARD_ROWS } from "./rewards/rows.ts";
-import { type NewRow, type Party, partiesByRole, type Reference, type Specifics } from "./row-rule.ts";
-import { SERVICE_ROWS } from "./service/rows.ts";
-import { TRADE_ROWS } from "./trade/rows.ts";
-import { UNIT_ROWS } from "./units/rows.ts";
+import {
+  type Details,
+  type NewRow,
+  type Party,
+  partiesByRole,
+  type Reference,
+  type Specifics,
+} from "./row-rule.ts";
+import { TABLES } from "./schema.ts";
 
-export interface RecordRows extends Required<Pick<Specifics, "details" | "related" | "listing">> {
+export interface RecordRows extends Required<Pick<Specifics, "related" | "listing">> {
+  readonly details: Details;
   readonly record: unknown;
   readonly parties: readonly Party[];
   readonly status: string | undefined;
@@ -29,23 +24,26 @@ export interface RecordRows extends Required<Pick<Specifics, "details" | "relate
   readonly version: string | undefined;
 }
 
-const SPECIFICS = new Map([
-  ...CERTIFICATION_ROWS,
-  ...CHANNEL_ROWS,
-  ...CONTRACT_ROWS,
-  ...DESIGN_ROWS,
-  ...FILE_ROWS,
-  ...FINANCE_ROWS,
-  ...IDENTITY_ROWS,
-  ...PAYMENT_ROWS,
-  ...PRODUCTION_ROWS,
-  ...PURCHASING_ROWS,
-  ...RECALL_ROWS,
-  ...REWARD_ROWS,
-  ...SERVICE_ROWS,
-  ...TRADE_ROWS,
-  ...UNIT_ROWS,
-]);
+const ROW_RULES = Map.groupBy(
+  DOMAINS.flatMap((it) => it.rows ?? []),
+  ([kind]) => kind,
+);
+const DETAIL_TABLES = new Set(TABLES.filter((it) => it.recordColumn !== undefined).map((it) => it.name));
+
+function specificsOf(state: StateView, { kind, id }: Reference, text: string): Specifics {
+  const specifics: Specifics = {};
+  const details: Details = {};
+  const related: Reference[] = [];
+  for (const [, describe] of ROW_RULES.get(kind) ?? []) {
+    const added = describe(state, id, text);
+    Object.assign(specifics, added);
+    Object.assign(details, added.details);
+    related.push(...(added.related ?? []));
+  }
+  for (const table of Object.keys(details))
+    assert(DETAIL_TABLES.has(table), `the table ${table} must be declared with a recordColumn`);
+  return { ...specifics, details, related };
+}
 
 function holdRows(state: StateView, record: string, held: NonNullable<Specifics["held"]>): readonly NewRow[] {
   return Object.entries(held).flatMap(([purpose, id]) => {
@@ -80,7 +78,7 @@ export function rowsOf(state: StateView, { kind, id }: Reference, text: string):
   // A hold that another record manages is created and emptied without events of its own.
   const isManagedHold = kind === "hold" && state.get(holds, toId("hold", id))?.owner.kind === "object";
   if (record === undefined || isManagedHold) return undefined;
-  const specifics = SPECIFICS.get(kind)?.(state, id, text) ?? {};
+  const specifics = specificsOf(state, { kind, id }, text);
   const { name, version, held, details, related = [] } = specifics;
   const parties = [...partiesIn(entity.value.shape, record), ...partiesByRole(specifics.parties ?? {})];
   const stated = fieldOf(record, "status");

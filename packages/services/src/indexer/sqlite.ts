@@ -1,6 +1,7 @@
 import { Sqlite, sqliteSql } from "@touchmark/client/native";
 import { type Database, type Sql, TOO_MANY_ROWS } from "./database.ts";
-import { columnsOf, TABLE_NAMES, TABLES_WITHOUT_ROWID } from "./schema.ts";
+import { TABLES } from "./schema.ts";
+import { columnsOf } from "./table.ts";
 
 const WRITER_CACHE_KIB = 16_384;
 /** Every commit empties the cache of the reader, so a large one would only hold memory. */
@@ -33,8 +34,9 @@ function limitedSqlOf(connection: Sqlite, rowsMax: number): Sql {
     return 1;
   });
   // The argument makes a join call the function for each row of this table, and not of the outermost one.
-  for (const name of TABLE_NAMES) {
-    const key = TABLES_WITHOUT_ROWID.includes(name) ? columnsOf(name)[0] : "rowid";
+  for (const table of TABLES) {
+    const { name, withoutRowid } = table;
+    const key = withoutRowid ? columnsOf(table)[0] : "rowid";
     connection.define(`CREATE TEMP VIEW ${name} AS SELECT * FROM main.${name} WHERE examine(${key})`);
   }
   return {

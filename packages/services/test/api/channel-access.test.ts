@@ -4,10 +4,11 @@ import { addNanos, DAY, Duration, type Id, MILLISECOND, must, Nanos } from "@tou
 import { keys, PARAMETERS, possessionDigest, proposals } from "@touchmark/state";
 import { afterEach, expect, test, vi } from "vitest";
 import { digestOf, keyOf, START, signerOf } from "../../../node/test/execution/test-chain.ts";
-import { ROUTES } from "../../src/api/routes/table.ts";
+import { loadRoutes } from "../../src/api/routes/table.ts";
 import { channelGenesis, execute, startChannelNode, tokenOf } from "./channel-node.ts";
 import { advanceTime, call, payment, problem, type TestNode, txidOf } from "./node.ts";
 
+const ROUTES = await loadRoutes();
 const OK = "200 application/json";
 const SIGN_IN_PATHS = ["/v1/auth/challenge", "/v1/auth/token"];
 

@@ -7,11 +7,13 @@ import { pack, unpack } from "@touchmark/node/storage/level-protocol";
 import { attachLevel } from "@touchmark/node/storage/open-level";
 import type { Receipt, Write } from "@touchmark/state";
 import type { Caller } from "../../src/access/caller.ts";
-import { ROUTES } from "../../src/api/routes/table.ts";
+import { loadRoutes } from "../../src/api/routes/table.ts";
 import type { TestNode } from "./node.ts";
 
 export { ANONYMOUS, type Caller } from "../../src/access/caller.ts";
 export { mayUpgradeBy } from "../../src/api/rejections.ts";
+
+const ROUTES = await loadRoutes();
 
 export type Query = Readonly<Record<string, string>>;
 type Json = Readonly<Record<string, unknown>>;

@@ -14,11 +14,12 @@ import {
 import { balances, storeKey } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { keyOf } from "../../../node/test/execution/test-chain.ts";
-import { ROUTES } from "../../src/api/routes/table.ts";
+import { loadRoutes } from "../../src/api/routes/table.ts";
 import { UNSIGNED_MESSAGE, UNSIGNED_QUERY } from "../messages/support.ts";
 import { type Doc, schemaErrors } from "./json-schema.ts";
 import { call, EUR, hexTxid, payment, startNode, type TestNode, txidOf } from "./node.ts";
 
+const ROUTES = await loadRoutes();
 const DOCUMENT = JSON.parse(JSON.stringify(openApi(ROUTES))) as Doc;
 const UNKNOWN_TXID = "00".repeat(32);
 

@@ -9,8 +9,8 @@ import { digestOf, genesisOf } from "../../../node/test/execution/test-chain.ts"
 import { EventPageCache } from "../../src/api/event-feed.ts";
 import { entryPage } from "../../src/api/state-queries.ts";
 import type { Sql } from "../../src/indexer/database.ts";
-import { lastHeightOfSet, withHeight } from "../../src/indexer/payments/block-sets.ts";
-import { findMovements } from "../../src/indexer/payments/statement.ts";
+import { lastHeightOfSet, withHeight } from "../../src/indexer/statements/block-sets.ts";
+import { findMovements } from "../../src/indexer/statements/statement.ts";
 import { entry, FakeChainReader } from "../indexer/fake-chain-reader.ts";
 import { call, post, startNode, type TestNode } from "./node.ts";
 import { printUnit } from "./print-unit.ts";

@@ -19,7 +19,7 @@ export async function inboxesOf(
   await createTables(sql);
   const changes = new Changes();
   for (const id of people.values()) changes.mention({ kind: "acct", id });
-  for (const { height, receipts } of blocks) changes.addBlock(height, receipts);
+  for (const { height, receipts } of blocks) changes.addBlock(height, receipts, view);
   await changes.write(sql, view);
   const found = new Map<string, Inbox>();
   for (const [name, id] of people) found.set(name, await collectInbox(sql, { state: view, now }, id));

@@ -4,7 +4,7 @@ import { Problem } from "@touchmark/api";
 import { bytesToHex, must, Nanos } from "@touchmark/core";
 import { ANONYMOUS, type Caller } from "../../src/access/caller.ts";
 import { Viewer } from "../../src/access/viewer.ts";
-import { ROUTES } from "../../src/api/routes/table.ts";
+import { loadRoutes } from "../../src/api/routes/table.ts";
 import type { Service } from "../../src/api/service.ts";
 import { Indexer, type IndexSettings } from "../../src/indexer/indexer.ts";
 import type { FakeChainReader } from "./fake-chain-reader.ts";
@@ -16,6 +16,8 @@ export { IndexWriter } from "../../src/indexer/index-writer.ts";
 export { type IndexSettings, openDatabase } from "../../src/indexer/indexer.ts";
 export { createTables } from "../../src/indexer/schema.ts";
 export { openSqlite } from "../../src/indexer/sqlite.ts";
+
+const ROUTES = await loadRoutes();
 
 export interface Answer<Item> {
   readonly items: readonly Item[];

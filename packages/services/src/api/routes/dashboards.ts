@@ -13,7 +13,7 @@ import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import type { RoleTest } from "../../access/viewer.ts";
 import { findList } from "../../indexer/dashboards/lists.ts";
 import { findInspectionResults, findTotals } from "../../indexer/dashboards/totals.ts";
-import { timeOfReceipt } from "../../indexer/payments/statement-rows.ts";
+import { timeOfReceipt } from "../../indexer/event-rule.ts";
 import { currentIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 

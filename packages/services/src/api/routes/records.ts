@@ -1,35 +1,23 @@
 import {
-  type Endpoint,
   getInbox,
   getInboxNotices,
   type InboxItem,
-  type JsonResponse,
-  type PAGE_QUERY,
   Problem,
   recordEndpoints,
   searchNames,
 } from "@touchmark/api";
-import { assert, must } from "@touchmark/core";
-import { ENTITIES, isLinked, type Keyspace, type LinkedEntity } from "@touchmark/state";
+import { must } from "@touchmark/core";
+import type { LinkedEntity } from "@touchmark/state";
 import { indexedEntities } from "../../indexer/ids.ts";
 import { collectInbox } from "../../indexer/inbox.ts";
 import { findNames } from "../../indexer/names.ts";
 import { entityPage, lotUnitsPage } from "../entity-lists.ts";
 import { currentIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
-import { type EntryPage, entryPage, recordAt } from "../state-queries.ts";
-
-/** Lists a keyspace whose entries every permitted caller may read. */
-export function listRoute<K, V>(
-  endpoint: Endpoint<Record<never, never>, typeof PAGE_QUERY, undefined, JsonResponse<EntryPage<K, V>>>,
-  space: Keyspace<K, V>,
-): Route {
-  assert(endpoint.visibility !== "parties", `${endpoint.path} does not filter its entries`);
-  return route(endpoint, ({ chain }, { query }) => entryPage(chain, space, query));
-}
+import { recordAt } from "../state-queries.ts";
 
 /** N-48: the list route and the single-record route of one entity kind. */
-function routesOf(entity: LinkedEntity): readonly Route[] {
+export function entityRoutes(entity: LinkedEntity): readonly Route[] {
   const endpoints = recordEndpoints(entity);
   return [
     route(endpoints.listRecords, async (service, { query, viewer }) => {
@@ -48,7 +36,6 @@ function routesOf(entity: LinkedEntity): readonly Route[] {
 }
 
 export const RECORD_ROUTES: readonly Route[] = [
-  ...ENTITIES.filter(isLinked).flatMap(routesOf),
   route(searchNames, async (service, { query: { kind, q, party }, viewer }) => {
     const entity = must(indexedEntities().get(kind), "an indexed kind");
     // Preferring another participant's records would show which records name it.

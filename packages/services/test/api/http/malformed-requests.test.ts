@@ -1,10 +1,11 @@
 import { request } from "node:http";
 import { Prng, packList } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { ROUTES } from "../../../src/api/routes/table.ts";
+import { loadRoutes } from "../../../src/api/routes/table.ts";
 import { SUBMIT_ROUTES } from "../../../src/api/routes/transactions.ts";
 import { payment, startNode, type TestNode } from "../node.ts";
 
+const ROUTES = await loadRoutes();
 const WORDS = [
   "",
   "..",

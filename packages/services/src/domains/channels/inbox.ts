@@ -1,0 +1,92 @@
+/** Inbox rules for channels. */
+import { encode, equalBytes, type Id } from "@touchmark/core";
+import {
+  acceptsClaims,
+  anchorExpiry,
+  type Channel,
+  type ChannelLink,
+  channelAnchors,
+  channelLink,
+  channelOutboxes,
+  channelPayouts,
+  channelPools,
+  channels,
+  payoutProposals,
+  SINGLETON_KEY,
+  sentTransfers,
+} from "@touchmark/state";
+import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+
+/** For a channel's record on the main chain. */
+function* channelEntries(ctx: InboxContext, channel: Channel, id: Id<"chan">): Iterable<InboxEntry> {
+  const { members, closure, arbiter } = channel;
+  const isMember = isMe(ctx, ...members.map((it) => it.account));
+  if (closure === undefined) {
+    if (isMember) yield* memberEntries(ctx, channel, id);
+    yield* overdueEntries(ctx, id, ctx.acting);
+    return;
+  }
+  if (channel.status !== "CLOSED") return;
+  const byDefault = "The pool is paid out by any claimed balances, or else by net deposits.";
+  const mayRule = ctx.now > closure.agreeBy;
+  if (isMember && !agreesWithAll(ctx, channel, id))
+    yield mayRule
+      ? entry("channel.settle", closure.ruleBy, byDefault)
+      : entry("channel.settle", closure.agreeBy, "The arbiter can divide the pool.");
+  if (isMember && acceptsClaims(channel) && needsClaim(ctx, channel, id))
+    yield entry("channel.claim", closure.ruleBy, "You may be paid less than your balance.");
+  if (mayRule && isMe(ctx, arbiter) && !isMe(ctx, ...channel.accounts))
+    yield entry("channel.rule", closure.ruleBy, byDefault);
+}
+
+/** For the channel's own chain. */
+function* withdrawalEntries(ctx: InboxContext, { id, members }: ChannelLink): Iterable<InboxEntry> {
+  const me = members.find((it) => isMe(ctx, it.participant));
+  if (me !== undefined) yield* overdueEntries(ctx, id, me.account);
+}
+
+function* memberEntries(ctx: InboxContext, channel: Channel, id: Id<"chan">): Iterable<InboxEntry> {
+  const { status, closesAt, closeVotes } = channel;
+  if (status === "CLOSING") yield entry("channel.anchor", closesAt, "The channel closes.");
+  else if (status === "OPEN" && ctx.now > anchorExpiry(channel, ctx.require(channelAnchors, id)))
+    yield entry("channel.anchor", undefined, "A member can request the channel's closure.");
+  if (closeVotes.length > 0 && !isMe(ctx, ...closeVotes))
+    yield entry("channel.close", undefined, "The channel stays open.");
+}
+
+function* overdueEntries(ctx: InboxContext, channel: Id<"chan">, account: Id<"acct">): Iterable<InboxEntry> {
+  const own =
+    ctx.get(channelOutboxes, channel)?.pending.filter((it) => equalBytes(it.account, account)) ?? [];
+  if (own.some(({ seq }) => ctx.now > ctx.require(sentTransfers, { channel, seq }).deadline))
+    yield entry("channel.refund", undefined, "Money that has not arrived is not refunded.");
+}
+
+/** H-17: each member should claim, because another's claim may be of an earlier state that suits it. */
+function needsClaim(ctx: InboxContext, { currencies }: Channel, channel: Id<"chan">): boolean {
+  return currencies.some(({ code }) => {
+    const { amount = 0, claim } = ctx.get(channelPools, { channel, currency: code }) ?? {};
+    return amount > 0 && !isMe(ctx, ...(claim?.by ?? []));
+  });
+}
+
+/** Whether the participant has proposed a division, and no other member has proposed a different one. */
+function agreesWithAll(ctx: InboxContext, { members }: Channel, channel: Id<"chan">): boolean {
+  const own = ctx.get(payoutProposals, { channel, account: ctx.acting });
+  if (own === undefined) return false;
+  const encoded = encode(channelPayouts, own);
+  return members.every(({ account }) => {
+    const other = ctx.get(payoutProposals, { channel, account });
+    return other === undefined || equalBytes(encode(channelPayouts, other), encoded);
+  });
+}
+
+export const CHANNEL_INBOX: InboxStages = {
+  async own(inbox) {
+    const { ctx } = inbox;
+    const link = ctx.get(channelLink, SINGLETON_KEY);
+    const query = { party: ctx.acting, statuses: ["OPEN", "CLOSING", "CLOSED"] };
+    if (link === undefined) await inbox.apply("chan", channels, query, channelEntries);
+    else inbox.add("chan", link.id, withdrawalEntries(ctx, link));
+  },
+};

@@ -1,0 +1,24 @@
+import { idToText } from "@touchmark/core";
+import { contracts, units } from "@touchmark/state";
+import { accountText } from "../../indexer/ids.ts";
+import type { RowRule } from "../../indexer/row-rule.ts";
+import { rowRule, toMilliseconds } from "../../indexer/row-rule.ts";
+
+export const CONTRACT_ROWS: readonly RowRule[] = [
+  rowRule("ctrt", contracts, ({ terms, account, status, escrow, bond }, { state, text }) => {
+    const { unit, meter, currency } = terms;
+    const parties = { provider: accountText(terms.provider), customer: accountText(terms.customer) };
+    const { start, periods = terms.periods, settled = 0, paid = 0, arrears = 0 } = account ?? {};
+    const progress = {
+      started_at: start === undefined ? undefined : toMilliseconds(start),
+      periods,
+      settled,
+    };
+    const row = { id: text, unit: idToText("unit", unit), ...parties, meter, ...progress };
+    return {
+      name: state.get(units, unit)?.serial,
+      held: { contractEscrow: escrow, contractBond: bond },
+      details: { contracts: [{ ...row, currency, paid, arrears, status }] },
+    };
+  }),
+];

@@ -1,0 +1,45 @@
+/** Inbox rules for designs and contests. */
+import type { Id } from "@touchmark/core";
+import { contests, type Design, designOffers, designs, designVersions, subjectOwner } from "@touchmark/state";
+import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+import { drawEntries } from "../governance/arbiter-draws.ts";
+
+function* designEntries(ctx: InboxContext, { head }: Design, id: Id<"dsgn">): Iterable<InboxEntry> {
+  const offer = ctx.get(designOffers, id);
+  if (isMe(ctx, offer?.to))
+    yield about("vers", head, entry("design.accept", offer?.until, "The offer expires."));
+}
+
+function* contestEntries(ctx: InboxContext, id: Id<"vers">): Iterable<InboxEntry> {
+  const contest = ctx.get(contests, id);
+  if (contest === undefined) return;
+  yield* drawEntries(ctx, { kind: "contest", id });
+  const { arbiter, ruling, appeal, contester, until } = contest;
+  const owner = subjectOwner(ctx, { kind: "version", id });
+  if (ruling !== undefined && appeal === undefined) {
+    const authors = ctx.get(designVersions, id)?.authors.map((it) => it.payee) ?? [];
+    const hasLost = ruling.upheld
+      ? isMe(ctx, owner, ...authors) && !isMe(ctx, contester)
+      : isMe(ctx, contester);
+    if (hasLost) yield entry("contest.appeal", until, "The ruling takes effect.");
+  } else if (isMe(ctx, arbiter)) {
+    const next = contest.isReassigned ? "ends" : "passes to another arbiter, if there is one";
+    yield entry("contest.resolve", until, `Without a decision, the contest ${next}.`);
+  } else if (isMe(ctx, owner))
+    yield entry(
+      "contest.answer",
+      undefined,
+      "The arbiter decides without your evidence, and may not be able to read your file.",
+    );
+}
+
+export const DESIGN_INBOX: InboxStages = {
+  async own(inbox) {
+    const party = inbox.ctx.acting;
+    await inbox.apply("dsgn", designs, { party, roles: ["offer"] }, designEntries);
+    await inbox.apply("vers", designVersions, { party, statuses: ["CONTESTED"] }, (ctx, _, id) =>
+      contestEntries(ctx, id),
+    );
+  },
+};

@@ -1,0 +1,75 @@
+import { partLabel } from "@touchmark/client/text";
+import { bytesToHex, idToText } from "@touchmark/core";
+import {
+  type Bill,
+  bills,
+  contests,
+  designOffers,
+  designs,
+  designVersions,
+  isListed,
+  kits,
+  licences,
+  subjectOwner,
+  versionsOfLine,
+} from "@touchmark/state";
+import { partRow, supplierNumbers } from "../parts/search.ts";
+import type { RowRule } from "../../indexer/row-rule.ts";
+import { rowRule } from "../../indexer/row-rule.ts";
+
+function billRows(assembly: string, bill: Bill | undefined) {
+  const parts = new Set(bill?.lines.flatMap(versionsOfLine).map((it) => idToText("vers", it)));
+  return [...parts].map((part) => ({ assembly, part }));
+}
+
+export const DESIGN_ROWS: readonly RowRule[] = [
+  rowRule("dsgn", designs, ({ head, status }, { state, id }) => ({
+    version: head,
+    listing: { isHidden: status === "PART" || status === "UNLISTED" },
+    parties: { offer: state.get(designOffers, id)?.to },
+  })),
+  rowRule("vers", designVersions, (version, { state, id, text }) => {
+    const { design, seq, metaDigest, status, policy, part } = version;
+    const related = [{ kind: "dsgn", id: design }] as const;
+    // D-12: without a row in `versions`, an unlisted part stays out of the catalogue.
+    if (status === "UNLISTED") return { version: id, related, listing: { isHidden: true } };
+    const contest = state.get(contests, id);
+    const isAvailable = status === "LIVE" || contest?.wasLive === true;
+    const row = { id: text, design: idToText("dsgn", design), seq, meta_digest: bytesToHex(metaDigest) };
+    const owner = subjectOwner(state, { kind: "version", id });
+    return {
+      version: id,
+      listing: {
+        title: part && `${partLabel(part)} ${part.name}`.trim(),
+        words: part === undefined ? [] : supplierNumbers(state, id),
+        readers: {
+          contester: undefined,
+          arbiter: undefined,
+          // PT-4: only a part's owner may search its suppliers' numbers.
+          ...(part === undefined
+            ? { designer: owner }
+            : { partOwner: owner, authors: undefined, confirmedAuthors: undefined }),
+        },
+      },
+      parties: {
+        owner,
+        contester: contest?.contester,
+        arbiter: contest?.arbiter,
+      },
+      held: { contestBond: contest?.bond, withheldRoyalties: contest?.royalties },
+      details: {
+        ...(part === undefined
+          ? {
+              versions: [
+                { ...row, is_available: Number(isAvailable), is_listed: Number(isListed({ policy })) },
+              ],
+            }
+          : { parts: [partRow(state, id, part)] }),
+        bill_lines: billRows(text, state.get(bills, id)),
+      },
+      related,
+    };
+  }),
+  rowRule("kit", kits, ({ version }) => ({ version })),
+  rowRule("licn", licences, ({ version }) => ({ version })),
+];

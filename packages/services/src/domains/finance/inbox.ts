@@ -1,0 +1,46 @@
+/** Inbox rules for receivables and advances. */
+import { firstClaim } from "@touchmark/api/finance";
+import {
+  type Advance,
+  advances,
+  earnedUnder,
+  invoices,
+  needsConsent,
+  orderProposals,
+  orders,
+  type Receivable,
+  receivables,
+} from "@touchmark/state";
+import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+
+function* receivableEntries(ctx: InboxContext, receivable: Receivable): Iterable<InboxEntry> {
+  const { status, dueAt, recourseUntil } = ctx.require(invoices, receivable.invoice);
+  const { offer } = receivable;
+  if (status === "OPEN" && offer !== undefined && isMe(ctx, offer.to))
+    yield entry("receivable.accept", offer.until < dueAt ? offer.until : dueAt, "The offer expires.");
+  const { claimant, seller } = firstClaim(receivable);
+  if (recourseUntil !== undefined && seller !== undefined && isMe(ctx, claimant))
+    yield entry("receivable.claim", recourseUntil, "Your recourse ends, and only the debtor owes you.");
+}
+
+function* advanceEntries(ctx: InboxContext, { financier, status, order: id }: Advance): Iterable<InboxEntry> {
+  if (!isMe(ctx, financier)) return;
+  if (status === "REQUESTED") yield entry("advance.fund", undefined, "The request ends with the order.");
+  const [order, proposal] = [ctx.require(orders, id), ctx.get(orderProposals, id)];
+  if (proposal === undefined || order.proposal?.hasConsent === true || status !== "FUNDED") return;
+  if (needsConsent(ctx, order, earnedUnder(order, proposal, ctx.now)))
+    yield entry(
+      "advance.consent",
+      order.until,
+      "The proposal lapses, or earlier if the order's status changes.",
+    );
+}
+
+export const FINANCE_INBOX: InboxStages = {
+  async own(inbox) {
+    const party = inbox.ctx.acting;
+    await inbox.apply("rcv", receivables, { party, statuses: ["OPEN"] }, receivableEntries);
+    await inbox.apply("advn", advances, { party, statuses: ["REQUESTED", "FUNDED"] }, advanceEntries);
+  },
+};

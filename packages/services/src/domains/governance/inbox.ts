@@ -1,0 +1,34 @@
+/** Inbox rules for proposals. */
+import type { Id } from "@touchmark/core";
+import {
+  ACTION_RULES,
+  memberVotes,
+  type Proposal,
+  participants,
+  proposals,
+  votersOf,
+} from "@touchmark/state";
+import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+
+function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">): Iterable<InboxEntry> {
+  const { status, votes, closesAt, executesAt, action, openedAt } = proposal;
+  if (votersOf(ctx).some((it) => isMe(ctx, it.participant))) {
+    if (status === "OPEN" && !votes.some((it) => isMe(ctx, it.participant)))
+      yield entry("proposal.vote", closesAt, "Without enough votes, the proposal is rejected.");
+    return;
+  }
+  const { memberSince, legalDigest, status: standing } = ctx.require(participants, ctx.acting);
+  const isMember = standing !== "FUND" && memberSince !== undefined && memberSince < openedAt;
+  const hasVoted = ctx.get(memberVotes, { proposal: id, legalDigest }) !== undefined;
+  if (!ACTION_RULES[action.kind].veto || !isMember || hasVoted) return;
+  if (status === "OPEN") yield entry("proposal.memberVote", closesAt, "The validators' vote ends.");
+  if (status === "PASSED")
+    yield entry("proposal.memberVote", executesAt, "Without a veto, the proposal takes effect.");
+}
+
+export const GOVERNANCE_INBOX: InboxStages = {
+  async open(inbox) {
+    await inbox.apply("prop", proposals, { statuses: ["OPEN", "PASSED"] }, proposalEntries);
+  },
+};

@@ -1,0 +1,27 @@
+import { type Invoice, invoices } from "@touchmark/state";
+import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+
+function* invoiceEntries(ctx: InboxContext, { debtor, status, dueAt }: Invoice): Iterable<InboxEntry> {
+  if (!isMe(ctx, debtor)) return;
+  if (status === "OPEN")
+    yield entry("invoice.pay", dueAt, "Your balance is debited. If it is too low, you are in default.");
+  if (status === "DEFAULTED")
+    yield entry(
+      "invoice.pay",
+      undefined,
+      "You are in default. Interest may accrue, and you cannot take on new debt.",
+    );
+}
+
+export const INVOICE_INBOX: InboxStages = {
+  async own(inbox) {
+    const party = inbox.ctx.acting;
+    await inbox.apply(
+      "inv",
+      invoices,
+      { party, roles: ["debtor"], statuses: ["OPEN", "DEFAULTED"] },
+      invoiceEntries,
+    );
+  },
+};

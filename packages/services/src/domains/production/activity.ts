@@ -1,0 +1,108 @@
+import { type Id, idToText } from "@touchmark/core";
+import {
+  batches,
+  designVersions,
+  type EventOf,
+  isEvent,
+  jobs,
+  lots,
+  type Named,
+  type StateView,
+  unitOfVersion,
+  units,
+} from "@touchmark/state";
+import type { Activity } from "../../indexer/dashboards/activity.ts";
+import { type EventRules, eventRows } from "../../indexer/event-rule.ts";
+import { accountText } from "../../indexer/ids.ts";
+
+/** The units of a test job are always scrapped, so they are not output. */
+function output(state: StateView, id: Id<"job">, made: number, scrapped: number): readonly Activity[] {
+  const job = state.get(jobs, id);
+  const version = job && state.get(designVersions, job.version);
+  if (job === undefined || version === undefined || job.type === "test") return [];
+  const common = { company: job.maker, unit: unitOfVersion(version) };
+  return [
+    { ...common, metric: "made", amount: made },
+    { ...common, metric: "scrapped", amount: scrapped },
+  ];
+}
+
+function outOfTolerance(
+  state: StateView,
+  version: Id<"vers">,
+  values: readonly number[],
+): string | undefined {
+  const failed = state.get(designVersions, version)?.characteristics.find(({ lower, upper }, at) => {
+    const value = values[at];
+    return value !== undefined && (value < lower || value > upper);
+  });
+  return failed && `${failed.code} is out of tolerance`;
+}
+
+/** A reject counts on the day of production, so that each day's yield is about that day's output. */
+function* unitVerdict(event: EventOf<"job.inspected">, state: StateView): Iterable<Activity> {
+  const [unit, job] = [state.get(units, event.unit), state.get(jobs, event.job)];
+  if (unit === undefined || job === undefined) return;
+  if (event.verdict === "PASS") return yield { company: job.maker, metric: "passed" };
+  const common = { company: job.maker, record: idToText("unit", event.unit) };
+  yield {
+    ...common,
+    metric: "failed",
+    note: event.defect ?? outOfTolerance(state, job.version, event.values),
+  };
+  const origin = unit.batch && state.get(batches, unit.batch)?.origin;
+  if (job.type !== "test" && origin !== "imported")
+    yield { ...common, metric: "rejected", unit: "pcs", time: unit.madeOn };
+}
+
+function* batchVerdict(
+  { lot: id, maker, verdict, sample }: EventOf<"batch.inspected">,
+  state: StateView,
+): Iterable<Activity> {
+  if (verdict === "PASS") return yield { company: maker, metric: "passed" };
+  const common = { company: maker, record: idToText("lot", id) };
+  yield { ...common, metric: "failed", note: sample && `${sample.defective} of ${sample.size} defective` };
+  const [lot, batch] = [state.get(lots, id), state.get(batches, id)];
+  if (lot !== undefined && batch !== undefined && batch.origin !== "imported")
+    yield { ...common, metric: "rejected", amount: lot.registered, unit: lot.unit, time: batch.madeOn };
+}
+
+export function delivery(
+  state: StateView,
+  id: Id<"lot">,
+  amount: number,
+  company: Id<"acct">,
+  partner: Id<"acct">,
+): Activity {
+  const unit = state.get(lots, id)?.unit ?? "";
+  return { company, metric: "delivered", amount, unit, record: idToText("lot", id), partner };
+}
+
+export const PRODUCTION_ACTIVITY: EventRules<Activity> = {
+  "job.produced": (it, state) => output(state, it.job, it.units, it.scrap),
+  "job.declared": (it, state) => output(state, it.job, it.units, 0),
+  "job.inspected": unitVerdict,
+  "batch.inspected": batchVerdict,
+  "lot.accepted": (it, state) => [delivery(state, it.lot, it.quantity, it.from, it.to)],
+};
+
+/** Undefined for a stated verdict, which has nothing to plot. */
+function inspectionOf(event: Named, state: StateView) {
+  if (isEvent(event, "job.inspected") && event.values.length > 0) {
+    const job = state.get(jobs, event.job);
+    return job && { of: job, record: idToText("unit", event.unit), results: event.values };
+  }
+  if (!isEvent(event, "batch.inspected") || event.sample === undefined) return undefined;
+  const [batch, { size, defective, acceptanceNumber }] = [state.get(batches, event.lot), event.sample];
+  return (
+    batch && { of: batch, record: idToText("lot", event.lot), results: [size, defective, acceptanceNumber] }
+  );
+}
+
+export const inspectionRows = eventRows(["job.inspected", "batch.inspected"], (event, { state, ...at }) => {
+  const inspection = inspectionOf(event, state);
+  if (inspection === undefined) return [];
+  const { of, record, results } = inspection;
+  const product = { maker: accountText(of.maker), version: idToText("vers", of.version) };
+  return [{ ...at, ...product, record, results: results.join() }];
+});

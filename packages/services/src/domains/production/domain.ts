@@ -1,0 +1,90 @@
+import { lots } from "@touchmark/state";
+import { directSale } from "../../indexer/statements/payment-rule.ts";
+import type { Domain } from "../domain.ts";
+import { inspectionRows, PRODUCTION_ACTIVITY } from "./activity.ts";
+import { flowRows } from "./flows.ts";
+import { PRODUCTION_INBOX } from "./inbox.ts";
+import { PRODUCTION_PAYMENTS } from "./payments.ts";
+import { PRODUCTION_ROWS, transferRows } from "./rows.ts";
+
+export const productionDomain: Domain = {
+  name: "production",
+  tables: [
+    {
+      name: "machines",
+      columns: `id TEXT PRIMARY KEY, owner TEXT NOT NULL, kind TEXT NOT NULL, model TEXT NOT NULL,
+      region TEXT NOT NULL, country TEXT NOT NULL, status TEXT NOT NULL`,
+      indexes: { machines_by_owner: "(owner, id)" },
+      recordColumn: "id",
+    },
+    {
+      name: "machine_tags",
+      columns: "machine TEXT NOT NULL, tag TEXT NOT NULL, PRIMARY KEY (machine, tag)",
+      recordColumn: "machine",
+    },
+    {
+      name: "lot_parents",
+      columns: "lot TEXT NOT NULL, parent TEXT NOT NULL, PRIMARY KEY (lot, parent)",
+      indexes: { lots_by_parent: "(parent, lot)" },
+      recordColumn: "lot",
+    },
+    {
+      name: "stock",
+      columns:
+        "id TEXT PRIMARY KEY, owner TEXT NOT NULL, version TEXT, name_key TEXT NOT NULL, status TEXT NOT NULL",
+      indexes: {
+        stock_by_owner: "(owner, id)",
+        stock_by_part: "(owner, version, id)",
+        stock_by_name: "(owner, name_key, id)",
+        stock_by_status: "(owner, status, id)",
+      },
+      recordColumn: "id",
+    },
+    {
+      name: "job_lots",
+      columns: "job TEXT NOT NULL, lot TEXT NOT NULL, PRIMARY KEY (job, lot)",
+      indexes: { jobs_by_lot: "(lot, job)" },
+      recordColumn: "job",
+    },
+    {
+      name: "transfers",
+      columns: `height INTEGER NOT NULL, position INTEGER NOT NULL, record TEXT NOT NULL, seller TEXT NOT NULL,
+      buyer TEXT NOT NULL, PRIMARY KEY (height, position)`,
+      indexes: { transfers_by_record: "(record, seller)", transfers_by_seller: "(seller, record)" },
+      isHistory: true,
+      rowsOf: transferRows,
+    },
+    {
+      name: "flows",
+      columns: `height INTEGER NOT NULL, position INTEGER NOT NULL, company TEXT NOT NULL, kind TEXT NOT NULL,
+      source TEXT NOT NULL, target TEXT NOT NULL, partner TEXT NOT NULL, quantity INTEGER NOT NULL, first_piece INTEGER`,
+      indexes: {
+        flows_by_source: "(source, company)",
+        flows_by_target: "(target, company)",
+        flows_by_height: "(height)",
+      },
+      isHistory: true,
+      rowsOf: flowRows,
+    },
+    {
+      name: "inspections",
+      columns: `height INTEGER NOT NULL, position INTEGER NOT NULL, time INTEGER NOT NULL, maker TEXT NOT NULL,
+      version TEXT NOT NULL, record TEXT NOT NULL, results TEXT NOT NULL, PRIMARY KEY (height, position)`,
+      indexes: {
+        inspections_by_maker: "(maker, height)",
+        inspections_by_version: "(maker, version, height, position)",
+      },
+      isHistory: true,
+      rowsOf: inspectionRows,
+    },
+  ],
+  rows: PRODUCTION_ROWS,
+  inbox: PRODUCTION_INBOX,
+  payments: PRODUCTION_PAYMENTS,
+  sales: {
+    "lot.accepted": ({ from, lot, price }, state) =>
+      price ? [directSale(from, state.get(lots, lot)?.version, price)] : [],
+  },
+  activity: PRODUCTION_ACTIVITY,
+  routes: async () => (await import("./routes.ts")).PRODUCTION_ROUTES,
+};

@@ -1,0 +1,41 @@
+import { getTrace, listStock, type TraceNode } from "@touchmark/api";
+import { type Id, MILLISECOND, Nanos } from "@touchmark/core";
+import { batches, lots, partSources, type StateView } from "@touchmark/state";
+import type { Viewer } from "../../access/viewer.ts";
+import { findStock } from "./stock.ts";
+import { Tracer } from "./trace.ts";
+import { currentIndex } from "../../api/index-access.ts";
+import { type Route, route } from "../../api/router.ts";
+
+/** Another company's mappings are left out, because they would reveal its suppliers. */
+function withSupplierParts(state: StateView, viewer: Viewer, part: Id<"vers">): readonly Id<"vers">[] {
+  const sources = state.get(partSources, part);
+  if (sources === undefined || !viewer.canSeeEntry(partSources, part, sources)) return [part];
+  return [part, ...sources.flatMap((it) => (it.kind === "version" ? [it.version] : []))];
+}
+
+export const PRODUCTION_ROUTES: readonly Route[] = [
+  route(listStock, async (service, { query: { owner, part, ...query }, viewer }) => {
+    viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
+    const versions = part && withSupplierParts(service.chain.view, viewer, part);
+    const page = await findStock(await currentIndex(service), owner, { ...query, versions });
+    const state = service.chain.view;
+    const items = page.items.flatMap((id) => {
+      const record = state.get(lots, id);
+      // The lot may have been sold since it was indexed.
+      if (record === undefined || !viewer.canSeeEntry(lots, id, record)) return [];
+      return [{ id, record, number: record.batch && state.get(batches, record.batch)?.number }];
+    });
+    return { items, next: page.next };
+  }),
+  route(getTrace, async (service, { query, viewer }) => {
+    const now = Nanos.of(BigInt(Date.now()) * MILLISECOND);
+    const tracer = new Tracer(
+      { sql: await currentIndex(service), state: service.chain.view, viewer },
+      { ...query, now },
+    );
+    const nodes: (TraceNode | undefined)[] = [];
+    for (const id of new Set(query.records.split(","))) nodes.push(await tracer.node(id));
+    return { items: nodes.filter((it) => it !== undefined), isComplete: service.chain.first <= 1 };
+  }),
+];

@@ -1,0 +1,101 @@
+import { type Id, idToText } from "@touchmark/core";
+import {
+  batches,
+  isEvent,
+  jobs,
+  type Lot,
+  lotProducers,
+  lots,
+  machines,
+  type Named,
+  participants,
+  programmes,
+  type StateView,
+} from "@touchmark/state";
+import { eventRows } from "../../indexer/event-rule.ts";
+import { accountText } from "../../indexer/ids.ts";
+import { type Listing, orderParties, type RowRule, rowRule } from "../../indexer/row-rule.ts";
+import { nameKey } from "../../indexer/terms.ts";
+
+/** The batch number, or else the material. */
+export function lotName(state: StateView, lot: Lot): string {
+  const batch = lot.batch && state.get(batches, lot.batch);
+  return batch?.number || lot.class;
+}
+
+function stockRows(state: StateView, id: string, lot: Lot) {
+  const { owner, status } = lot;
+  if (status === "EXHAUSTED" || status === "WITHDRAWN") return [];
+  const version = lot.version && idToText("vers", lot.version);
+  return [{ id, owner: accountText(owner), version, name_key: nameKey(lotName(state, lot)), status }];
+}
+
+/** N-174: a lot's producers and certifier know it after a sale, but not the lots that its buyer derives from it. */
+function lotListing(state: StateView, id: Id<"lot">, lot: Lot): Listing {
+  const responsible = lot.parents.length === 0 && {
+    producer: state.get(lotProducers, id),
+    maker: state.get(batches, id)?.maker,
+    certifier: lot.programme && state.get(programmes, lot.programme)?.certifier,
+  };
+  return {
+    words: [lot.class],
+    readers: { suppliers: undefined },
+    byLabel: { parties: { ...responsible }, version: lot.batch && state.get(batches, lot.batch)?.version },
+  };
+}
+
+export const PRODUCTION_ROWS: readonly RowRule[] = [
+  rowRule(
+    "mach",
+    machines,
+    ({ owner, kind, model, serial, region: stated, tags, status }, { state, text }) => {
+      const region = (stated || (state.get(participants, owner)?.country ?? "")).toUpperCase();
+      const country = region.split("-")[0];
+      return {
+        name: serial,
+        listing: { words: [model] },
+        details: {
+          machines: [{ id: text, owner: accountText(owner), kind, model, region, country, status }],
+          machine_tags: tags.map((tag) => ({ machine: text, tag: tag.toLowerCase() })),
+        },
+      };
+    },
+  ),
+  rowRule("lot", lots, (lot, { state, id, text }) => ({
+    name: lotName(state, lot),
+    version: lot.version,
+    listing: lotListing(state, id, lot),
+    details: {
+      lot_parents: lot.parents.map((it) => ({ lot: text, parent: idToText("lot", it) })),
+      stock: stockRows(state, text, lot),
+    },
+  })),
+  rowRule("job", jobs, ({ version, order, lots: used, royaltyHold }, { state, text }) => ({
+    version,
+    held: { jobRoyalties: royaltyHold },
+    parties: orderParties(state, order),
+    details: { job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })) },
+  })),
+];
+
+/** The columns of `transfers`, if the event gives a lot or a unit a new owner. */
+function transferOf(event: Named) {
+  if (isEvent(event, "shipment.itemReceived") && event.lot !== undefined)
+    return {
+      record: idToText("lot", event.lot),
+      seller: accountText(event.sender),
+      buyer: accountText(event.receiver),
+    };
+  if (!isEvent(event, "lot.accepted", "unit.accepted")) return undefined;
+  const parties = { seller: accountText(event.from), buyer: accountText(event.to) };
+  if (event.kind === "lot.accepted") return { record: idToText("lot", event.lot), ...parties };
+  return event.what === "custody" ? undefined : { record: idToText("unit", event.unit), ...parties };
+}
+
+export const transferRows = eventRows(
+  ["shipment.itemReceived", "lot.accepted", "unit.accepted"],
+  (event, { height, position }) => {
+    const transfer = transferOf(event);
+    return transfer === undefined ? [] : [{ height, position, ...transfer }];
+  },
+);

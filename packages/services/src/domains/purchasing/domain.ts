@@ -1,0 +1,28 @@
+import { lineAmount, purchaseOrders, shipments } from "@touchmark/state";
+import type { Domain } from "../domain.ts";
+import { delivery } from "../production/activity.ts";
+import { PURCHASING_INBOX } from "./inbox.ts";
+import { PURCHASING_ROWS } from "./rows.ts";
+
+export const purchasingDomain: Domain = {
+  name: "purchasing",
+  rows: PURCHASING_ROWS,
+  inbox: PURCHASING_INBOX,
+  sales: {
+    "shipment.itemReceived": ({ shipment, sender, version, line, accepted }, state) => {
+      const id = state.get(shipments, shipment)?.order;
+      const order = id && state.get(purchaseOrders, id);
+      if (order === undefined || line === undefined || accepted === 0) return [];
+      // PO-3: a line with deliveries keeps its price.
+      const price = order.lines[line]?.price;
+      const amount = lineAmount(price, accepted);
+      const earned = order.payment.kind === "outside" ? 0 : amount;
+      return [{ seller: sender, version, currency: order.currency, amount: price && amount, earned }];
+    },
+  },
+  activity: {
+    "shipment.itemReceived": ({ goods, accepted, sender, receiver }, state) =>
+      goods.kind === "lot" ? [delivery(state, goods.id, accepted, sender, receiver)] : [],
+    "shipment.received": (it) => [{ company: it.receiver, metric: "received" }],
+  },
+};

@@ -1,0 +1,70 @@
+/** Inbox rules for purchase orders and shipments. No entry has a deadline, because none ends by itself. */
+import { DAY } from "@touchmark/core";
+import {
+  lots,
+  type PurchaseOrder,
+  purchaseOrders,
+  type Shipment,
+  shipments,
+  takeBackTime,
+} from "@touchmark/state";
+import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+
+function* purchaseEntries(
+  ctx: InboxContext,
+  { supplier, status, proposal, lines }: PurchaseOrder,
+): Iterable<InboxEntry> {
+  if (proposal !== undefined && !isMe(ctx, proposal.by))
+    yield entry("purchase.agree", undefined, "The order stays as it is.");
+  if (!isMe(ctx, supplier)) return;
+  if (status === "PLACED" && proposal === undefined)
+    yield entry("purchase.confirm", undefined, "Nothing can be despatched.");
+  const open = lines.filter((it) => it.inTransit + it.received < it.quantity);
+  if (status !== "CONFIRMED" || open.length === 0) return;
+  const isLate = open.some((it) => it.dueAt < ctx.now);
+  yield entry("purchase.despatch", undefined, isLate ? "The delivery is overdue." : "The order stays open.");
+}
+
+const SHORT_RECEIPT_NOTICE = 7n * DAY;
+
+/** For the sender. The entry stays until it has dealt with its quarantined lots or, if there were none, for a week. */
+function* shortReceiptEntries(ctx: InboxContext, { items, endedAt }: Shipment): Iterable<InboxEntry> {
+  const suspect = items.flatMap(({ goods, receipt }) =>
+    goods.kind === "lot" && receipt && receipt.missing + receipt.damaged > 0 ? [ctx.get(lots, goods.id)] : [],
+  );
+  if (suspect.some((it) => it?.status === "QUARANTINED" && isMe(ctx, it.owner)))
+    yield entry(
+      "shipment.short",
+      undefined,
+      "The missing or damaged goods stay in quarantine until you release them or write them off.",
+    );
+  else if (suspect.length === 0 && endedAt !== undefined && ctx.now <= endedAt + SHORT_RECEIPT_NOTICE)
+    yield entry("shipment.short", undefined, "The goods that were not accepted are still yours.");
+}
+
+function* shipmentEntries(ctx: InboxContext, shipment: Shipment): Iterable<InboxEntry> {
+  const { sender, receiver, breach, endedAt } = shipment;
+  if (endedAt !== undefined) return;
+  if (isMe(ctx, receiver))
+    yield entry(
+      "shipment.receive",
+      undefined,
+      breach ? "The goods stay in quarantine, because a limit was breached." : "The goods stay the sender's.",
+    );
+  if (isMe(ctx, sender) && ctx.now > takeBackTime(shipment))
+    yield entry("shipment.takeBack", undefined, "The goods cannot be used.");
+}
+
+export const PURCHASING_INBOX: InboxStages = {
+  async incoming(inbox) {
+    const party = inbox.ctx.acting;
+    const statuses = ["IN_TRANSIT", "QUARANTINED"];
+    // Any business can send unconfirmed orders and shipments, so those come last.
+    await inbox.apply("pord", purchaseOrders, { party, statuses: ["CONFIRMED"] }, purchaseEntries);
+    await inbox.apply("ship", shipments, { party, roles: ["sender"], statuses }, shipmentEntries);
+    await inbox.apply("ship", shipments, { party, roles: ["receiver"], statuses }, shipmentEntries);
+    await inbox.apply("ship", shipments, { party, roles: ["shortSender"] }, shortReceiptEntries);
+    await inbox.apply("pord", purchaseOrders, { party, statuses: ["PLACED"] }, purchaseEntries);
+  },
+};

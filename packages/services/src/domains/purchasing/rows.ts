@@ -1,0 +1,19 @@
+import { purchaseOrders, shipments } from "@touchmark/state";
+import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
+
+export const PURCHASING_ROWS: readonly RowRule[] = [
+  rowRule("pord", purchaseOrders, ({ reference, buyer, supplier, outsideSupplier }) => ({
+    name: reference,
+    listing: { words: [outsideSupplier], partners: [buyer, supplier] },
+  })),
+  // Taking a shipment back changes its lots without naming them in an event.
+  rowRule("ship", shipments, ({ reference, items, status, sender, receiver }) => ({
+    name: reference,
+    listing: { partners: [sender, receiver] },
+    // With this role, an inbox need not read the shipments that arrived in full.
+    parties: {
+      shortSender: items.some((it) => it.receipt && it.receipt.accepted < it.quantity) ? sender : undefined,
+    },
+    related: status === "TAKEN_BACK" ? items.map((it) => it.goods) : [],
+  })),
+];

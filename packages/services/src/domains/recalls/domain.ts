@@ -1,0 +1,34 @@
+import { idToText } from "@touchmark/core";
+import { money, type PaymentsOf } from "../../indexer/statements/payment-rule.ts";
+import type { Domain } from "../domain.ts";
+import { RECALL_INBOX } from "./inbox.ts";
+import { locationRows, RECALL_ROWS } from "./rows.ts";
+
+const recallRefund: PaymentsOf<"unit.recallRefunded"> = (it) => {
+  const parties = { from: it.issuer, to: it.owner };
+  return [{ ...money(it), ...parties, reason: "recallRefund", record: idToText("rcll", it.recall) }];
+};
+
+export const recallsDomain: Domain = {
+  name: "recalls",
+  tables: [
+    {
+      name: "recall_marks",
+      columns: `subject TEXT NOT NULL, recall TEXT NOT NULL, party TEXT NOT NULL, outcome TEXT NOT NULL,
+      is_waiting INTEGER NOT NULL, PRIMARY KEY (subject, recall, party)`,
+      indexes: { marks_by_party: "(party, recall, subject)", waiting_marks: "(party, is_waiting, recall)" },
+      recordColumn: "subject",
+    },
+    {
+      name: "unit_locations",
+      columns: `height INTEGER NOT NULL, position INTEGER NOT NULL, time INTEGER NOT NULL, unit TEXT NOT NULL,
+      source TEXT NOT NULL, country TEXT NOT NULL, PRIMARY KEY (height, position)`,
+      isHistory: true,
+      rowsOf: locationRows,
+    },
+  ],
+  rows: RECALL_ROWS,
+  inbox: RECALL_INBOX,
+  payments: { "unit.recallRefunded": recallRefund },
+  routes: async () => (await import("./routes.ts")).RECALL_ROUTES,
+};

@@ -1,0 +1,194 @@
+/** The viewer's lots and units that a recall has reached, its completion, and the diversion report. */
+import {
+  type Diversion,
+  LOCATION_SOURCES,
+  type Page,
+  type RecalledUnit,
+  type RecallProgress,
+  type TracedLot,
+} from "@touchmark/api";
+import { type Id, idToText, MILLISECOND, must, Nanos } from "@touchmark/core";
+import { holdersOf, lots, recalls, remedies, type StateView, type Unit, units } from "@touchmark/state";
+import { categoryOf, NUMBER_OF } from "../../indexer/compact-rows.ts";
+import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "../../indexer/database.ts";
+import { accountText, storedId } from "../../indexer/ids.ts";
+import { EVERY_PARTY, IN_PART } from "./mark-rows.ts";
+import { describeLots, type Reader, scopeOf, withCustomers } from "../../indexer/trading-partners.ts";
+import { countriesOf } from "../trade/makers.ts";
+import type { UnitRange } from "../../indexer/unit-pages.ts";
+
+/** The rows that one query returns. A page of diversions can therefore be short and still have a `next`. */
+const CANDIDATES_MAX = 1_000;
+/** The locations of all participants that one page of diversions examines. */
+const LOCATIONS_EXAMINED_MAX = 50_000;
+/** The units that one page of a recall's progress counts. */
+const COUNTED_MAX = 10_000;
+
+const MARKED = `SELECT subject, outcome FROM recall_marks
+  WHERE party = ? AND recall = ? AND subject > ? AND subject < ? ORDER BY subject LIMIT ?`;
+
+const SOLD = `SELECT DISTINCT t.record AS subject, m.outcome FROM transfers t CROSS JOIN recall_marks m
+  WHERE t.seller = ? AND m.subject = t.record AND m.recall = ? AND m.party = '${EVERY_PARTY}'
+  AND t.record > ? AND t.record < ? ORDER BY t.record LIMIT ?`;
+
+/** The records of one kind that the viewer made or holds, and the lots that it has sold. */
+async function markedPage(
+  { sql, viewer }: Reader,
+  recall: Id<"rcll">,
+  kind: "lot" | "unit",
+  { after, limit }: UnitRange,
+): Promise<Page<Row>> {
+  const parties = scopeOf(viewer, kind === "lot" ? lots : units) ?? [EVERY_PARTY];
+  if (parties.length === 0) return { items: [], next: undefined };
+  const range = [idToText("rcll", recall), after?.startsWith(kind) ? after : kind, `${kind}2`, limit + 1];
+  const selects = kind === "lot" ? [MARKED, SOLD] : [MARKED];
+  const [union, ...parameters] = unionOf(
+    parties.flatMap((party) => selects.map((it): Condition => [it, party, ...range])),
+  );
+  const rows = await sql.query(`${union} ORDER BY subject LIMIT ?`, [...parameters, limit + 1]);
+  const last = rows.length > limit ? rows[limit - 1] : undefined;
+  return { items: rows.slice(0, limit), next: last && textIn(last, "subject") };
+}
+
+export async function findRecalledLots(
+  reader: Reader,
+  recall: Id<"rcll">,
+  range: UnitRange,
+): Promise<Page<TracedLot>> {
+  const { items, next } = await markedPage(reader, recall, "lot", range);
+  const ids = items.map((it) => textIn(it, "subject"));
+  return { items: await describeLots(reader, ids), next };
+}
+
+function assembliesOf(reader: Reader, { parent }: Unit): RecalledUnit["assemblies"] {
+  const assembly = parent && reader.state.get(units, parent);
+  return parent && assembly && reader.viewer.canSeeEntry(units, parent, assembly)
+    ? [{ id: parent, serial: assembly.serial }, ...assembliesOf(reader, assembly)]
+    : [];
+}
+
+export async function findRecalledUnits(
+  reader: Reader,
+  recall: Id<"rcll">,
+  range: UnitRange,
+): Promise<Page<RecalledUnit>> {
+  const { state, viewer } = reader;
+  const page = await markedPage(reader, recall, "unit", range);
+  const found = page.items.map((row) => {
+    const id = storedId("unit", textIn(row, "subject"));
+    return {
+      id,
+      record: must(state.get(units, id), "an indexed unit"),
+      isInPart: row["outcome"] === IN_PART,
+    };
+  });
+  const items = (await withCustomers(reader, found)).map(({ record, ...unit }) => {
+    const isReadable = viewer.canSeeEntry(units, unit.id, record);
+    const holders = isReadable ? holdersOf(state, record) : { owner: undefined, custodian: undefined };
+    const remedy = state.get(remedies, { recall, unit: unit.id })?.kind;
+    const { serial, status } = record;
+    return { ...unit, serial, status, assemblies: assembliesOf(reader, record), ...holders, remedy };
+  });
+  return { items, next: page.next };
+}
+
+/** RC-16: an exact rate would reveal how many records the other companies have. */
+const RATE_STEP = 10;
+const OUT_OF_SERVICE = ["SCRAPPED", "RETIRED"];
+const OUTCOMES = {
+  lot: { done: ["QUARANTINED", "BLOCKED"], ignored: ["EXHAUSTED", "WITHDRAWN"] },
+  unit: { done: ["repair", "replacement", "refund", ...OUT_OF_SERVICE], ignored: [IN_PART] },
+};
+
+/** Ids are random, so the first page of a larger recall is a fair sample. A sample never yields 100%. */
+async function overallRate(sql: Sql, recall: Id<"rcll">, kind: "lot" | "unit"): Promise<number | undefined> {
+  const { done, ignored } = OUTCOMES[kind];
+  const rows = await sql.query(MARKED, [
+    EVERY_PARTY,
+    idToText("rcll", recall),
+    kind,
+    `${kind}2`,
+    COUNTED_MAX,
+  ]);
+  const outcomes = rows.map((it) => textIn(it, "outcome")).filter((it) => !ignored.includes(it));
+  const total = outcomes.length + (rows.length === COUNTED_MAX ? 1 : 0);
+  if (total === 0) return undefined;
+  const percent = (100 * outcomes.filter((it) => done.includes(it)).length) / total;
+  return RATE_STEP * Math.floor(percent / RATE_STEP);
+}
+
+async function overallRates({ sql, state, viewer }: Reader, recall: Id<"rcll">) {
+  const [scope, issuer] = [scopeOf(viewer, lots), state.get(recalls, recall)?.issuer];
+  if (scope !== undefined && !(issuer && scope.includes(accountText(issuer)))) return undefined;
+  return { lots: await overallRate(sql, recall, "lot"), units: await overallRate(sql, recall, "unit") };
+}
+
+export async function findProgress(
+  reader: Reader,
+  recall: Id<"rcll">,
+  after: string | undefined,
+): Promise<RecallProgress> {
+  const { items, next } = await markedPage(reader, recall, "unit", { after, limit: COUNTED_MAX });
+  const sum = (...outcomes: readonly string[]) =>
+    items.filter((it) => outcomes.includes(textIn(it, "outcome"))).length;
+  return {
+    units: items.length - sum(IN_PART),
+    repaired: sum("repair"),
+    replaced: sum("replacement"),
+    refunded: sum("refund"),
+    outOfService: sum(...OUT_OF_SERVICE),
+    overall: after === undefined ? await overallRates(reader, recall) : undefined,
+    next,
+  };
+}
+
+/** A market that is not a list of country codes and `EU` cannot be checked, so nothing is outside it. */
+function isOutside(market: string, country: string): boolean {
+  const names = market
+    .toUpperCase()
+    .split(",")
+    .map((it) => it.trim());
+  return (
+    names.every((it) => /^[A-Z]{2}$/.test(it)) && !names.flatMap(countriesOf).includes(country.toUpperCase())
+  );
+}
+
+const LAST_EXAMINED = `SELECT height, position FROM unit_locations WHERE (height, position) < (?, ?)
+  ORDER BY height DESC, position DESC LIMIT 1 OFFSET ${LOCATIONS_EXAMINED_MAX}`;
+
+/** Includes private designs, which the table `designs` lacks. */
+const OWN_DESIGNS = `SELECT (SELECT value FROM strings WHERE number = record) FROM party_rows
+  WHERE participant = ${NUMBER_OF}
+  AND category = (SELECT number FROM strings WHERE value = '${categoryOf("dsgn", "owner")}')`;
+
+const LOCATIONS = `SELECT l.*, u.market FROM unit_locations l JOIN units u ON u.id = l.unit
+  WHERE u.market IS NOT NULL AND (l.height, l.position) < (?, ?) AND (l.height, l.position) >= (?, ?)
+  AND (u.maker = ? OR u.version IN (SELECT v.id FROM versions v WHERE v.design IN (${OWN_DESIGNS})))
+  ORDER BY l.height DESC, l.position DESC LIMIT ?`;
+
+export async function findDiversions(
+  sql: Sql,
+  state: StateView,
+  participant: Id<"acct">,
+  { after, limit }: { readonly after: string | undefined; readonly limit: number },
+): Promise<Page<Diversion>> {
+  const [height, position] = after?.split("-").map(Number) ?? [Number.MAX_SAFE_INTEGER, 0];
+  const me = accountText(participant);
+  const [last] = await sql.query(LAST_EXAMINED, [height, position]);
+  const end = last && [numberIn(last, "height"), numberIn(last, "position")];
+  const rows = await sql.query(LOCATIONS, [height, position, ...(end ?? [0, 0]), me, me, CANDIDATES_MAX + 1]);
+  const items: Diversion[] = [];
+  for (const [at, row] of rows.entries()) {
+    const [market, country] = [textIn(row, "market"), textIn(row, "country")];
+    const source = LOCATION_SOURCES.find((it) => it === textIn(row, "source"));
+    if (source !== undefined && /^[A-Za-z]{2}$/.test(country) && isOutside(market, country)) {
+      const time = Nanos.of(BigInt(numberIn(row, "time")) * MILLISECOND);
+      const unit = storedId("unit", textIn(row, "unit"));
+      const serial = must(state.get(units, unit), "an indexed unit").serial;
+      items.push({ unit, serial, market, source, country, time });
+    }
+    const isFull = items.length === limit || at === CANDIDATES_MAX - 1;
+    if (isFull && at < rows.length - 1) return { items, next: `${row["height"]}-${row["position"]}` };
+  }
+  return { items, next: end?.join("-") };
+}

@@ -1,0 +1,43 @@
+import {
+  getRecallProgress,
+  listDiversions,
+  listRecalledLots,
+  listRecalledUnits,
+  listWarnings,
+  Problem,
+} from "@touchmark/api";
+import type { Id } from "@touchmark/core";
+import { recalls, units } from "@touchmark/state";
+import type { Viewer } from "../../access/viewer.ts";
+import type { Reader } from "../../indexer/trading-partners.ts";
+import { findDiversions, findProgress, findRecalledLots, findRecalledUnits } from "./reports.ts";
+import { currentIndex } from "../../api/index-access.ts";
+import { type Route, route } from "../../api/router.ts";
+import type { Service } from "../../api/service.ts";
+import { findWarnings } from "./warnings.ts";
+
+async function readerOf(service: Service, viewer: Viewer, recall: Id<"rcll">): Promise<Reader> {
+  const [sql, state] = [await currentIndex(service), service.chain.view];
+  if (state.get(recalls, recall) === undefined) throw new Problem("RECORD_NOT_FOUND");
+  return { sql, state, viewer };
+}
+
+export const RECALL_ROUTES: readonly Route[] = [
+  route(listWarnings, ({ chain }, { query }) => ({
+    items: findWarnings(chain.view, query.records.split(",")),
+  })),
+  route(listRecalledLots, async (service, { path: { id }, query, viewer }) =>
+    findRecalledLots(await readerOf(service, viewer, id), id, query),
+  ),
+  route(listRecalledUnits, async (service, { path: { id }, query, viewer }) =>
+    findRecalledUnits(await readerOf(service, viewer, id), id, query),
+  ),
+  route(getRecallProgress, async (service, { path: { id }, query, viewer }) =>
+    findProgress(await readerOf(service, viewer, id), id, query.after),
+  ),
+  route(listDiversions, async (service, { query: { participant, ...page }, viewer }) => {
+    viewer.requireSelf(participant, (it) => it.reads.includes(units.name));
+    const sql = await currentIndex(service);
+    return await findDiversions(sql, service.chain.view, participant, page);
+  }),
+];

@@ -1,0 +1,132 @@
+/** Inbox rules for orders. */
+import { equalBytes, type Id } from "@touchmark/core";
+import {
+  currentArbiter,
+  dismissalOf,
+  type FileRequest,
+  isComplete,
+  jobRequirement,
+  jobs,
+  type Order,
+  releasesMaker,
+  sealsOf,
+  shippingObstacles,
+  subOrders,
+  units,
+} from "@touchmark/state";
+import { about, entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
+
+/** `refunds` are the participant's file requests whose challenge was upheld. */
+export function* orderEntries(
+  ctx: InboxContext,
+  order: Order,
+  refunds: readonly FileRequest[],
+): Iterable<InboxEntry> {
+  const { terms, status, until, proposal, purchase } = order;
+  const isParty = isMe(ctx, terms.buyer, terms.maker);
+  if (proposal !== undefined && isParty && !isMe(ctx, proposal.by))
+    yield entry(
+      "order.approveProposal",
+      until,
+      "The proposal lapses, or earlier if the order's status changes.",
+    );
+  if (status === "ACCEPTED" && isMe(ctx, terms.maker) && refunds.some((it) => releasesMaker(ctx, order, it)))
+    yield entry("order.leave", until, "An arbiter decides who receives your bond.");
+  if (status === "ACCEPTED" || status === "MAKING" || status === "READY")
+    yield* productionEntries(ctx, order);
+  else if (status === "DISPUTED") yield* disputeEntries(ctx, order);
+  else if (purchase !== undefined && (status === "SHIPPED" || status === "DELIVERED")) {
+    if (isMe(ctx, terms.buyer)) yield entry("shop.receive", until, "The maker is paid in full.");
+  } else if (status === "SHIPPED") yield* transitEntries(ctx, order);
+  else if (status === "PLACED" && isMe(ctx, terms.maker))
+    yield entry(
+      purchase ? "shop.accept" : "order.accept",
+      until,
+      "The order is cancelled and the buyer refunded.",
+    );
+  else if (status === "DELIVERED" && isMe(ctx, terms.buyer))
+    yield entry("order.confirm", until, "The order settles and you pay in full.");
+  else if (status === "RULED" && isParty)
+    yield entry("order.approveRuling", until, "The ruling takes effect.");
+}
+
+/** Applies until the maker opens a sub-order or a job, because it may make the parts itself. */
+export function* sourcingEntries(ctx: InboxContext, order: Order, id: Id<"ordr">): Iterable<InboxEntry> {
+  const isNew = order.hasBill && order.status === "ACCEPTED" && ctx.get(subOrders, id) === undefined;
+  if (isNew && isMe(ctx, order.terms.maker)) yield beforeShipping(ctx, order, "order.sourceParts");
+}
+
+/** The due date while it lies ahead, and then the final deadline. */
+function beforeShipping(
+  ctx: InboxContext,
+  { terms, until }: Order,
+  action: InboxEntry["action"],
+): InboxEntry {
+  if (until !== undefined && ctx.now <= terms.dueAt && terms.dueAt < until)
+    return entry(action, terms.dueAt, "The order is late.");
+  const loss = isMe(ctx, terms.maker) ? ", and you may lose your bond" : "";
+  return entry(action, until, `The order is cancelled or disputed${loss}.`);
+}
+
+function makingAction(ctx: InboxContext, order: Order): InboxEntry["action"] {
+  return jobRequirement(ctx, order) === undefined ? "shop.make" : "order.make";
+}
+
+function* productionEntries(ctx: InboxContext, order: Order): Iterable<InboxEntry> {
+  const { terms, status } = order;
+  const due = (action: InboxEntry["action"]) => beforeShipping(ctx, order, action);
+  const isMaker = isMe(ctx, terms.maker);
+  const planned = order.jobs
+    .map((id) => ctx.require(jobs, id))
+    .reduce((sum, it) => sum + it.qty - it.made, 0);
+  if (isMaker && order.units.length + planned < terms.qty) yield due(makingAction(ctx, order));
+  const made = order.units.map((id) => ({ id, ...ctx.require(units, id), seals: sealsOf(ctx, id) }));
+  // BM-2: installing a part resets an inspection, so the inspector waits for the parts.
+  const complete = order.hasBill ? made.filter((it) => isComplete(ctx, it.id)) : made;
+  if (isMaker && complete.length < made.length) yield due("order.assemble");
+  const needsInspection = terms.releaseInspection || terms.inspector !== undefined;
+  if (
+    needsInspection &&
+    isMe(ctx, terms.inspector ?? terms.maker) &&
+    complete.some((it) => it.quality === "NONE")
+  )
+    yield due("order.inspect");
+  // A buyer activates seals when it receives the units.
+  const activator = { inspector: terms.inspector, maker: terms.maker, buyer: undefined }[terms.activation];
+  if (isMe(ctx, activator) && made.some((it) => it.seals.some((seal) => seal.status === "BOUND")))
+    yield due("order.activateSeals");
+  if (!isMaker) return;
+  if (terms.releaseSeal && made.some((it) => it.seals.length === 0)) yield due("order.attachSeals");
+  for (const { id, quality } of made)
+    if (terms.releaseInspection && quality === "FAIL") yield about("unit", id, due("unit.replace"));
+  if (status !== "READY") return;
+  const obstacles = shippingObstacles(ctx, order);
+  const isSealBroken = made.some((it) =>
+    it.seals.some((seal) => seal.status !== "ACTIVE" && seal.status !== "BOUND"),
+  );
+  if (obstacles.size === 0) yield due(order.purchase ? "shop.ship" : "order.ship");
+  else if (obstacles.has("certificates") || isSealBroken) yield due("order.unblock");
+}
+
+function isOfferedTo(ctx: InboxContext, id: Id<"unit">, party: Id<"acct">): boolean {
+  const { offer } = ctx.require(units, id);
+  return offer !== undefined && equalBytes(offer.to, party);
+}
+
+function* transitEntries(ctx: InboxContext, { terms, units: made, until }: Order): Iterable<InboxEntry> {
+  const otherwise = "The order goes to the arbiter.";
+  if (isMe(ctx, terms.carrier)) yield entry("order.deliver", until, otherwise);
+  else if (isMe(ctx, terms.buyer) && made.some((id) => isOfferedTo(ctx, id, terms.buyer)))
+    yield entry("order.receive", until, otherwise);
+}
+
+function* disputeEntries(ctx: InboxContext, order: Order): Iterable<InboxEntry> {
+  const { terms, until, dispute } = order;
+  const otherwise =
+    dispute?.isBackup === true
+      ? "Without a ruling, the buyer pays for the acceptable units that it received."
+      : "Without a ruling, the dispute passes to the backup arbiter.";
+  if (isMe(ctx, currentArbiter(order)) && dismissalOf(ctx) === undefined)
+    yield entry("order.rule", until, otherwise);
+  else if (isMe(ctx, terms.buyer, terms.maker)) yield entry("order.giveEvidence", until, otherwise);
+}

@@ -1,0 +1,55 @@
+/** Inbox rules for units and seals. */
+
+import type { Id } from "@touchmark/core";
+import {
+  arbiterRoster,
+  holdersOf,
+  isImpartial,
+  orders,
+  type Seal,
+  SINGLETON_KEY,
+  sealCases,
+  seals,
+  type Unit,
+  units,
+} from "@touchmark/state";
+import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import {
+  entry,
+  type InboxContext,
+  type InboxEntry,
+  isMe,
+  isVerifiedAs,
+  OFFER_EXPIRES,
+} from "../../indexer/inbox-rule.ts";
+
+function* unitEntries(ctx: InboxContext, { offer, order: id }: Unit): Iterable<InboxEntry> {
+  if (offer === undefined || !isMe(ctx, offer.to)) return;
+  // One entry of the order covers all the units that are on their way to its buyer.
+  const order = id && ctx.require(orders, id);
+  const isInTransit = order?.status === "SHIPPED" || order?.status === "DELIVERED";
+  if (!(isInTransit && isMe(ctx, order.terms.buyer, order.terms.carrier)))
+    yield entry("unit.accept", offer.until, OFFER_EXPIRES);
+}
+
+/** For a participant on the list of arbiters. Any of them may rule if it is independent. */
+function* sealEntries(ctx: InboxContext, { status, unit }: Seal, id: Id<"seal">): Iterable<InboxEntry> {
+  if (status !== "SUSPECT" || unit === undefined) return;
+  const report = ctx.get(sealCases, id);
+  const { owner } = holdersOf(ctx, ctx.require(units, unit));
+  if (![owner, report?.by ?? owner].every((it) => isImpartial(ctx, ctx.acting, it, ctx.now))) return;
+  const otherwise = report === undefined ? "The seal stays suspect." : "The seal counts as genuine.";
+  yield entry("seal.rule", report?.until, otherwise);
+}
+
+export const UNIT_INBOX: InboxStages = {
+  async own(inbox) {
+    const party = inbox.ctx.acting;
+    await inbox.apply("unit", units, { party, roles: ["offer"] }, unitEntries);
+  },
+  async open(inbox, me) {
+    const { ctx } = inbox;
+    if (isVerifiedAs(ctx, me, "arbiter") && isMe(ctx, ...(ctx.get(arbiterRoster, SINGLETON_KEY) ?? [])))
+      await inbox.apply("seal", seals, { statuses: ["SUSPECT"] }, sealEntries);
+  },
+};

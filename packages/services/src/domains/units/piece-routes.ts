@@ -1,0 +1,104 @@
+/** PC-5: serves the proofs of pieces, which only a holder of the batch's seed can build. */
+import { timingSafeEqual } from "node:crypto";
+import { getLotPieces, getPiece, Problem, SLICE_PIECES_MAX } from "@touchmark/api";
+import { decryptSerials } from "@touchmark/client/files";
+import { bytesToKey, type Id, must, utf8Length } from "@touchmark/core";
+import {
+  files,
+  lots,
+  PIECES_MAX,
+  PieceTree,
+  pageStart,
+  parseToken,
+  patternSerial,
+  pieceLabels,
+  piecePageKey,
+  piecePlaces,
+  pieceSecret,
+  pieceSeeds,
+  proveLabel,
+  SERIAL_BYTES_MAX,
+  type SerialisedBatch,
+} from "@touchmark/state";
+import { inTurn } from "../../scheduling/scheduler.ts";
+import { type Route, route } from "../../api/router.ts";
+import type { Service } from "../../api/service.ts";
+
+/** A cached piece takes about 150 bytes. */
+const CACHED_PIECES_MAX = 4 * PIECES_MAX;
+const CACHED_TREES_MAX = 256;
+
+/** By batch, least recently used first. */
+type TreeCache = Map<string, { readonly count: number; readonly tree: Promise<PieceTree> }>;
+const caches = new WeakMap<Service, TreeCache>();
+
+async function serialsOf(
+  service: Service,
+  { serials, seed, count }: SerialisedBatch,
+): Promise<readonly string[]> {
+  if (serials.kind === "pattern") return Array.from({ length: count }, (_, at) => patternSerial(serials, at));
+  const record = service.chain.view.get(files, serials.file);
+  const bytes = record && (await service.files.downloads.readAll(record));
+  const lines = bytes && (await decryptSerials(service.hasher, seed, bytes, count));
+  if (lines?.length === count && lines.every((it) => it !== "" && utf8Length(it) <= SERIAL_BYTES_MAX))
+    return lines;
+  throw new Problem("FILE_UNAVAILABLE", "The batch's list of serial numbers is missing or invalid.");
+}
+
+function treeOf(service: Service, id: Id<"lot">, batch: SerialisedBatch): Promise<PieceTree> {
+  const cache: TreeCache = caches.get(service) ?? new Map();
+  caches.set(service, cache);
+  const key = bytesToKey(id);
+  // N-100: requests that have waited for their files together must not build their trees without a turn.
+  const tree =
+    cache.get(key)?.tree ??
+    serialsOf(service, batch).then((it) =>
+      inTurn("api", () => new PieceTree(service.hasher, batch.seed, it)),
+    );
+  cache.delete(key);
+  cache.set(key, { count: batch.count, tree });
+  tree.catch(() => cache.delete(key));
+  let pieces = [...cache.values()].reduce((sum, it) => sum + it.count, 0);
+  for (const [oldest, { count }] of cache) {
+    if (pieces <= CACHED_PIECES_MAX && cache.size <= CACHED_TREES_MAX) break;
+    cache.delete(oldest);
+    pieces -= count;
+  }
+  return tree;
+}
+
+export const PIECE_ROUTES: readonly Route[] = [
+  route(getPiece, async (service, { path, viewer }) => {
+    const { hasher, chain } = service;
+    const token = parseToken(path.token);
+    const batch = token && chain.view.get(pieceSeeds, token.batch);
+    if (token === undefined || batch === undefined) throw new Problem("PIECE_NOT_FOUND");
+    const { position, secret } = token;
+    // The secret is checked first, so that the time of the answer does not show the size of the batch.
+    if (!timingSafeEqual(secret, pieceSecret(hasher, batch.seed, position)) || position >= batch.count)
+      throw new Problem("PIECE_NOT_FOUND");
+    const { pieces, siblings } = (await treeOf(service, token.batch, batch)).slice(position, position);
+    const page = piecePageKey(hasher, batch.seed, token.batch, position);
+    const key = { batch: token.batch, first: pageStart(position) };
+    const runs = chain.view.get(pieceLabels, key);
+    const label = runs && proveLabel(hasher, batch.seed, runs, position);
+    const id = chain.view.get(piecePlaces, key)?.findLast((it) => it.first <= position)?.lot;
+    if (id === undefined) throw new Problem("DATA_DAMAGED");
+    const lot = viewer.canSeeEntry(lots, id, chain.view.get(lots, id)) ? id : undefined;
+    return { serial: must(pieces[0], "the piece").serial, siblings, page, label, lot };
+  }),
+  route(getLotPieces, async (service, { path: { id }, query: { from }, viewer }) => {
+    const { view } = service.chain;
+    const lot = view.get(lots, id);
+    // The recipient of an offer could otherwise decline it and still copy the labels.
+    if (lot === undefined || !viewer.canSeeEntry(lots, id, { ...lot, offer: undefined }))
+      throw viewer.notFound();
+    const batch = lot.batch && view.get(pieceSeeds, lot.batch);
+    const range = lot.positions?.find((it) => it.last >= from);
+    if (lot.batch === undefined || batch === undefined || range === undefined)
+      return { first: from, pieces: [], siblings: [] };
+    const first = Math.max(from, range.first);
+    const tree = await treeOf(service, lot.batch, batch);
+    return tree.slice(first, Math.min(range.last, first + SLICE_PIECES_MAX - 1));
+  }),
+];

@@ -1,0 +1,40 @@
+import { bytesToHex, idToText } from "@touchmark/core";
+import { sealCases, seals, units, unitUsage } from "@touchmark/state";
+import { accountText, versionText } from "../../indexer/ids.ts";
+import { orderParties, type RowRule, rowRule } from "../../indexer/row-rule.ts";
+
+export const UNIT_ROWS: readonly RowRule[] = [
+  rowRule("unit", units, (unit, { state, id, text }) => {
+    const { serial, job, maker, order, owner, children, version, parent, market } = unit;
+    const row = {
+      id: text,
+      job: idToText("job", job),
+      maker: accountText(maker),
+      serial,
+      version: versionText(version),
+      parent: parent && idToText("unit", parent),
+      market: market || undefined,
+    };
+    const ordering = orderParties(state, order);
+    return {
+      name: serial,
+      listing: {
+        version,
+        readers: { maker: undefined, buyer: undefined, inspector: undefined, maintainer: undefined },
+        // U-23: these parties always read the unit's passport, which has its version and status.
+        byLabel: { parties: { maker, ...ordering }, version, status: unit.status },
+      },
+      parties: {
+        ...ordering,
+        // Only these units can have limits that are near, in themselves or in their parts.
+        maintainer: children.length > 0 || state.get(unitUsage, id) !== undefined ? owner : undefined,
+      },
+      details: { units: [row] },
+    };
+  }),
+  rowRule("seal", seals, ({ uid }, { state, id }) => ({
+    name: bytesToHex(uid),
+    listing: { readers: { lastProof: undefined, suspendedBy: undefined } },
+    held: { reportBond: state.get(sealCases, id)?.bond },
+  })),
+];

@@ -1,0 +1,75 @@
+/** A report shows a company its own lots and units, and the companies with which it traded them directly. */
+import type { TracedLot } from "@touchmark/api";
+import { type Id, idToText, must } from "@touchmark/core";
+import { batches, type Keyspace, lots, orders, type StateView, type Unit, units } from "@touchmark/state";
+import type { Viewer } from "../access/viewer.ts";
+import { queryEach, type Sql, textIn } from "./database.ts";
+import { accountText, storedId } from "./ids.ts";
+
+/** The companies whose records a report covers. Undefined covers all of them. */
+export type Scope = readonly string[] | undefined;
+
+export interface Reader {
+  readonly sql: Sql;
+  readonly state: StateView;
+  readonly viewer: Viewer;
+}
+
+export function scopeOf(viewer: Viewer, { name }: Pick<Keyspace<unknown, unknown>, "name">): Scope {
+  if (viewer.seesEverything) return undefined;
+  const companies = viewer.companies().filter((it) => viewer.rightsIn(it)?.reads.includes(name));
+  return [viewer.participant, ...companies].filter((it) => it !== undefined).map(accountText);
+}
+
+const TRANSFERS = "SELECT record, seller, buyer FROM transfers WHERE record IN (?) ORDER BY height, position";
+
+/** By record: the other side of the scope's latest purchase and of its latest sale. */
+async function partnersOf(sql: Sql, scope: Scope, records: readonly string[]) {
+  const [suppliers, customers] = [new Map<string, Id<"acct">>(), new Map<string, Id<"acct">>()];
+  for (const row of await queryEach(sql, TRANSFERS, records)) {
+    const [record, seller, buyer] = [textIn(row, "record"), textIn(row, "seller"), textIn(row, "buyer")];
+    if (scope?.includes(buyer) ?? true) suppliers.set(record, storedId("acct", seller));
+    if (scope?.includes(seller) ?? true) customers.set(record, storedId("acct", buyer));
+  }
+  return { suppliers, customers };
+}
+
+/** Leaves out the lots that the viewer neither may read nor has sold. */
+export async function describeLots(
+  { sql, state, viewer }: Reader,
+  ids: readonly string[],
+): Promise<readonly TracedLot[]> {
+  const { suppliers, customers } = await partnersOf(sql, scopeOf(viewer, lots), ids);
+  return ids.flatMap((text) => {
+    const [id, supplier, customer] = [storedId("lot", text), suppliers.get(text), customers.get(text)];
+    const lot = must(state.get(lots, id), "an indexed lot");
+    // What is left of a sold lot would show how much the customer has made.
+    const left = viewer.canSeeEntry(lots, id, lot) ? lot.left : undefined;
+    if (left === undefined && customer === undefined) return [];
+    const batch = lot.batch && state.get(batches, lot.batch)?.number;
+    return [
+      { id, material: lot.class, version: lot.version, batch, unit: lot.unit, left, supplier, customer },
+    ];
+  });
+}
+
+/** Adds the company to which the viewer sold each unit, or for whose order it made the unit. */
+export async function withCustomers<T extends { readonly id: Id<"unit">; readonly record: Unit }>(
+  { sql, state, viewer }: Reader,
+  found: readonly T[],
+): Promise<readonly (T & { readonly customer: Id<"acct"> | undefined })[]> {
+  const scope = scopeOf(viewer, units);
+  const { customers } = await partnersOf(
+    sql,
+    scope,
+    found.map((it) => idToText("unit", it.id)),
+  );
+  const buyerOf = ({ order, maker }: Unit) =>
+    order && (scope?.includes(accountText(maker)) ?? true)
+      ? state.get(orders, order)?.terms.buyer
+      : undefined;
+  return found.map((it) => ({
+    ...it,
+    customer: customers.get(idToText("unit", it.id)) ?? buyerOf(it.record),
+  }));
+}
