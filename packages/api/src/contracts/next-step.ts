@@ -1,4 +1,4 @@
-import type { Contract } from "@touchmark/state";
+import type { Contract } from "@touchmark/state/contracts";
 
 export interface ContractStep {
   readonly by: "provider" | "customer" | "arbiter";

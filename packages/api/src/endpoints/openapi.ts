@@ -21,8 +21,8 @@ import {
 } from "../declaration/json-schema.ts";
 import type { Parameters } from "../declaration/parameters.ts";
 import { PROBLEMS, problemDocument } from "../declaration/problems.ts";
-import { feedEvent } from "./blocks.ts";
 import { createToken } from "../identity/endpoints.ts";
+import { feedEvent } from "./blocks.ts";
 import { proofResponse } from "./light.ts";
 import { signedEnvelope, submitResponse, submitTransaction } from "./transactions.ts";
 

@@ -30,8 +30,8 @@ import {
   units,
 } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
-import type { Sql } from "../indexer/database.ts";
 import { designIds, type IdRange } from "../indexer/catalogue/design-ids.ts";
+import type { Sql } from "../indexer/database.ts";
 import { unitsOfLot } from "../indexer/lot-units.ts";
 import { scopeOf } from "../indexer/trading-partners.ts";
 import { inTurn } from "../scheduling/scheduler.ts";

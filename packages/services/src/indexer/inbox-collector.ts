@@ -2,7 +2,7 @@
 import { type InboxItem, Problem } from "@touchmark/api";
 import { type Id, type IdKind, idToText } from "@touchmark/core";
 import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
-import { isComplete, type Keyspace, type Participant } from "@touchmark/state";
+import type { Keyspace, Participant } from "@touchmark/state";
 import type { Sql } from "./database.ts";
 import type { InboxContext, InboxEntry } from "./inbox-rule.ts";
 import { findRecords, type RecordQuery } from "./records.ts";
@@ -79,6 +79,6 @@ export interface InboxStages {
   readonly own?: Collect;
   /** The kinds of record that any business can send to the participant in bulk. */
   readonly incoming?: Collect;
-  /** The records that wait for anyone with one of the participant's roles. */
+  /** The records that wait for the participant in a role, such as voter or maker. */
   readonly open?: Collect;
 }

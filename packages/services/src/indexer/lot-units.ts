@@ -5,8 +5,8 @@ import { type Id, idToText } from "@touchmark/core";
 import { firstIndex } from "@touchmark/node/storage/level-files/search";
 import { type Condition, type Sql, textIn } from "./database.ts";
 import { hasParty } from "./records.ts";
-import { type Level, rowsFrom, type UnitRange, unitPage } from "./unit-pages.ts";
 import type { Scope } from "./trading-partners.ts";
+import { type Level, rowsFrom, type UnitRange, unitPage } from "./unit-pages.ts";
 
 /** A trace holds the ids of all derived lots in memory. */
 const FAMILY_LOTS_MAX = 100_000;

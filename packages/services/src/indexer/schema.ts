@@ -14,8 +14,7 @@ const SHARED_TABLES: readonly Table[] = [
     columns: `chain_id TEXT NOT NULL, schema_version INTEGER NOT NULL, height INTEGER NOT NULL,
       state_root TEXT, state_height INTEGER NOT NULL, scan_height INTEGER NOT NULL, scan_key TEXT`,
   },
-  {
-    name: "strings",
+  { name: "strings",
     columns: "number INTEGER PRIMARY KEY, value TEXT NOT NULL UNIQUE",
   },
   {
@@ -27,8 +26,7 @@ const SHARED_TABLES: readonly Table[] = [
     isCompact: true,
     withoutRowid: true,
   },
-  {
-    name: "event_counts",
+  { name: "event_counts",
     columns: "kind TEXT PRIMARY KEY, total INTEGER NOT NULL",
   },
   {

@@ -5,22 +5,8 @@ import type { Suggestion } from "@touchmark/client";
 import { FAULT_TEXT, isUnrepaired, unlessRestricted, verifyAuthenticity } from "@touchmark/client/light";
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos, ZERO_DIGEST } from "@touchmark/core";
-import {
-  type Contract,
-  type ContractAccount,
-  type ContractOutcome,
-  type ContractStatement,
-  type ContractTerms,
-  contractReadingOf,
-  contractStatements,
-  contracts,
-  fileDigests,
-  periodEnd,
-  publicUnits,
-  rightsOfUse,
-  spreadUsage,
-  unreadReserve,
-} from "@touchmark/state";
+import { fileDigests, publicUnits } from "@touchmark/state";
+import { type Contract, type ContractAccount, type ContractOutcome, type ContractStatement, type ContractTerms, contractReadingOf, contractStatements, contracts, periodEnd, rightsOfUse, spreadUsage, unreadReserve } from "@touchmark/state/contracts";
 import { participantName } from "../records/names.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { readUnitUsage } from "../records/unit-usage.ts";

@@ -4,6 +4,7 @@ import {
   type Audit,
   accreditationOf,
   accreditations,
+  audits,
   failedAudits,
   isAppointed,
   isIndependent,
@@ -16,11 +17,11 @@ import {
 import type { Collector, InboxStages } from "../../indexer/inbox-collector.ts";
 import { entry, type InboxContext, type InboxEntry, isVerifiedAs } from "../../indexer/inbox-rule.ts";
 
-/** `audits` are those of this programme. */
+/** `own` are the audits of this programme. */
 function* programmeEntries(
   ctx: InboxContext,
   programme: Programme,
-  audits: readonly Audit[],
+  own: readonly Audit[],
 ): Iterable<InboxEntry> {
   const { standard, producer, status, lapsesAt } = programme;
   const { acting: holder, now } = ctx;
@@ -29,7 +30,7 @@ function* programmeEntries(
   const holds = (office: Office) => accreditationOf(ctx, { standard, holder, office }, now) !== undefined;
   const { auditMaxAge, status: edition } = ctx.require(standards, standard);
   if (edition !== "CURRENT") return;
-  const usable = audits.filter(
+  const usable = own.filter(
     (it) =>
       it.verdict === "PASS" &&
       it.at > (ctx.get(failedAudits, it.programme) ?? 0n) &&

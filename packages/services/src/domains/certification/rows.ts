@@ -15,8 +15,8 @@ import {
   units,
 } from "@touchmark/state";
 import { accountText } from "../../indexer/ids.ts";
-import { lotName } from "../production/rows.ts";
 import { type Listing, type RowRule, rowRule, toMilliseconds } from "../../indexer/row-rule.ts";
+import { lotName } from "../production/rows.ts";
 
 /** Only what the subject's label shows. */
 function subjectListing(state: StateView, subject: CertificateSubject): Listing {

@@ -1,14 +1,14 @@
 /** Inbox rules for service contracts. */
 import { nextContractStep } from "@touchmark/api/contracts";
+import { dismissalOf } from "@touchmark/state";
 import {
   CONTRACT_STATUSES,
   type Contract,
   contractReadingOf,
   contracts,
-  dismissalOf,
   periodEnd,
   rightsOfUse,
-} from "@touchmark/state";
+} from "@touchmark/state/contracts";
 import type { InboxStages } from "../../indexer/inbox-collector.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 

@@ -1,8 +1,8 @@
 import { idToText } from "@touchmark/core";
-import { contracts, units } from "@touchmark/state";
+import { units } from "@touchmark/state";
+import { contracts } from "@touchmark/state/contracts";
 import { accountText } from "../../indexer/ids.ts";
-import type { RowRule } from "../../indexer/row-rule.ts";
-import { rowRule, toMilliseconds } from "../../indexer/row-rule.ts";
+import { type RowRule, rowRule, toMilliseconds } from "../../indexer/row-rule.ts";
 
 export const CONTRACT_ROWS: readonly RowRule[] = [
   rowRule("ctrt", contracts, ({ terms, account, status, escrow, bond }, { state, text }) => {

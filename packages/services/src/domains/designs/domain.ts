@@ -35,8 +35,7 @@ export const designsDomain: Domain = {
       currency TEXT NOT NULL, price INTEGER NOT NULL`,
       indexes: { designs_by_title: "(title_key, number)", designs_by_price: "(currency, price, number)" },
     },
-    {
-      name: "design_words",
+    { name: "design_words",
       columns: "word TEXT PRIMARY KEY",
     },
   ],

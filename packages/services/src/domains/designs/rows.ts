@@ -13,9 +13,8 @@ import {
   subjectOwner,
   versionsOfLine,
 } from "@touchmark/state";
+import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 import { partRow, supplierNumbers } from "../parts/search.ts";
-import type { RowRule } from "../../indexer/row-rule.ts";
-import { rowRule } from "../../indexer/row-rule.ts";
 
 function billRows(assembly: string, bill: Bill | undefined) {
   const parts = new Set(bill?.lines.flatMap(versionsOfLine).map((it) => idToText("vers", it)));

@@ -3,6 +3,7 @@
 import type { DesignSort, FoundDesign, Page } from "@touchmark/api";
 import { DESIGN_CURSOR, Problem } from "@touchmark/api";
 import { Amount, type Id } from "@touchmark/core";
+import { tagsIn } from "../../indexer/catalogue/catalogue.ts";
 import {
   allOf,
   type Condition,
@@ -15,7 +16,6 @@ import {
 } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { hasTerms, labelTerm, nameKey, type Term, titleTerm, wordsOf } from "../../indexer/terms.ts";
-import { tagsIn } from "../../indexer/catalogue/catalogue.ts";
 import { spellingsOf } from "./spellings.ts";
 
 export interface DesignQuery {

@@ -28,14 +28,14 @@ import {
   uploadStage,
 } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
-import { ContentMismatch, wholeOf } from "../../files/content.ts";
-import { DiskFull } from "../../files/partial-files.ts";
-import { countCustody } from "./custody.ts";
-import { inTurn } from "../../scheduling/scheduler.ts";
 import { parseRange } from "../../api/http/byte-range.ts";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Reply, type Route, rawRoute, route } from "../../api/router.ts";
 import type { Service } from "../../api/service.ts";
+import { ContentMismatch, wholeOf } from "../../files/content.ts";
+import { DiskFull } from "../../files/partial-files.ts";
+import { inTurn } from "../../scheduling/scheduler.ts";
+import { countCustody } from "./custody.ts";
 
 export const FILE_ROUTES: readonly Route[] = [
   route(uploadChunk, async (service, { path: { id }, query: { offset, ...signed }, body: bytes }) => {

@@ -1,7 +1,6 @@
 import { fileCustody, fileOwner, fileRequests, files, versionOfFile } from "@touchmark/state";
 import { accountText } from "../../indexer/ids.ts";
-import type { RowRule } from "../../indexer/row-rule.ts";
-import { rowRule } from "../../indexer/row-rule.ts";
+import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
 export const FILE_ROWS: readonly RowRule[] = [
   rowRule("file", files, (file, { state, id, text }) => {

@@ -1,5 +1,5 @@
 /** Inbox rules for participants and delegations. */
-import { equalBytes, type Id, text } from "@touchmark/core";
+import { equalBytes, type Id } from "@touchmark/core";
 import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
 import {
   type ApprovalRequest,

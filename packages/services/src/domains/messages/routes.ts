@@ -1,6 +1,6 @@
 import { Problem, queryMailbox, storeMessage } from "@touchmark/api";
-import type { MessageResponse } from "../../messages/message-protocol.ts";
 import { type Route, route } from "../../api/router.ts";
+import type { MessageResponse } from "../../messages/message-protocol.ts";
 
 export const MESSAGE_ROUTES: readonly Route[] = [
   route(storeMessage, async ({ messages }, { body: message }) => {

@@ -2,10 +2,10 @@ import { getTrace, listStock, type TraceNode } from "@touchmark/api";
 import { type Id, MILLISECOND, Nanos } from "@touchmark/core";
 import { batches, lots, partSources, type StateView } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
-import { findStock } from "./stock.ts";
-import { Tracer } from "./trace.ts";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
+import { findStock } from "./stock.ts";
+import { Tracer } from "./trace.ts";
 
 /** Another company's mappings are left out, because they would reveal its suppliers. */
 function withSupplierParts(state: StateView, viewer: Viewer, part: Id<"vers">): readonly Id<"vers">[] {

@@ -12,10 +12,10 @@ import { holdersOf, lots, recalls, remedies, type StateView, type Unit, units } 
 import { categoryOf, NUMBER_OF } from "../../indexer/compact-rows.ts";
 import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
-import { EVERY_PARTY, IN_PART } from "./mark-rows.ts";
 import { describeLots, type Reader, scopeOf, withCustomers } from "../../indexer/trading-partners.ts";
-import { countriesOf } from "../trade/makers.ts";
 import type { UnitRange } from "../../indexer/unit-pages.ts";
+import { countriesOf } from "../trade/makers.ts";
+import { EVERY_PARTY, IN_PART } from "./mark-rows.ts";
 
 /** The rows that one query returns. A page of diversions can therefore be short and still have a `next`. */
 const CANDIDATES_MAX = 1_000;

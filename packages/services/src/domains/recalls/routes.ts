@@ -9,11 +9,11 @@ import {
 import type { Id } from "@touchmark/core";
 import { recalls, units } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
-import type { Reader } from "../../indexer/trading-partners.ts";
-import { findDiversions, findProgress, findRecalledLots, findRecalledUnits } from "./reports.ts";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
 import type { Service } from "../../api/service.ts";
+import type { Reader } from "../../indexer/trading-partners.ts";
+import { findDiversions, findProgress, findRecalledLots, findRecalledUnits } from "./reports.ts";
 import { findWarnings } from "./warnings.ts";
 
 async function readerOf(service: Service, viewer: Viewer, recall: Id<"rcll">): Promise<Reader> {

@@ -1,4 +1,3 @@
-import { text } from "@touchmark/core";
 import { coreDeposits, unitConditions, units } from "@touchmark/state";
 import { accountText } from "../../indexer/ids.ts";
 import { type RowRule, rowRule, toMilliseconds } from "../../indexer/row-rule.ts";

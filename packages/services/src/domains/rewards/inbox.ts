@@ -1,5 +1,5 @@
 /** The inbox rule for reward claims. */
-import { type RewardClaim, rewardClaims } from "@touchmark/state";
+import { type RewardClaim, rewardClaims } from "@touchmark/state/rewards";
 import type { InboxStages } from "../../indexer/inbox-collector.ts";
 import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 

@@ -1,8 +1,8 @@
 import { idToText } from "@touchmark/core";
-import { kits, rewardClaims, rewards, units } from "@touchmark/state";
+import { kits, units } from "@touchmark/state";
+import { rewardClaims, rewards } from "@touchmark/state/rewards";
 import { accountText } from "../../indexer/ids.ts";
-import type { RowRule } from "../../indexer/row-rule.ts";
-import { rowRule, toMilliseconds } from "../../indexer/row-rule.ts";
+import { type RowRule, rowRule, toMilliseconds } from "../../indexer/row-rule.ts";
 
 export const REWARD_ROWS: readonly RowRule[] = [
   rowRule("rwrd", rewards, ({ name, hold }) => ({ name, held: { rewardBudget: hold } })),

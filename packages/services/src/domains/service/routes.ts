@@ -1,8 +1,8 @@
 import { getFleetMaintenance, getUnitMaintenance, Problem } from "@touchmark/api";
 import { type InstalledPart, unitDetails, units } from "@touchmark/state";
-import { findFleetMaintenance, findUnitMaintenance } from "./maintenance.ts";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
+import { findFleetMaintenance, findUnitMaintenance } from "./maintenance.ts";
 
 export const SERVICE_ROUTES: readonly Route[] = [
   route(getUnitMaintenance, async (service, { path: { id }, viewer }) => {

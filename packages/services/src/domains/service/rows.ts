@@ -1,5 +1,5 @@
 /** The rows of warranty claims, and of a unit's warranties and meter readings. */
-import { idToText, text } from "@touchmark/core";
+import { idToText } from "@touchmark/core";
 import { units, unitWarranties, warrantyClaims } from "@touchmark/state";
 import { eventRows } from "../../indexer/event-rule.ts";
 import { accountText } from "../../indexer/ids.ts";

@@ -1,10 +1,10 @@
 import { getBestPrice, listSubOrders, matchMakers, Problem, searchMakers } from "@touchmark/api";
 import { Amount } from "@touchmark/core";
 import { bids, orders, rfqs, subOrders } from "@touchmark/state";
-import { findMakers } from "./makers.ts";
-import { findMatches } from "./rfq-matches.ts";
 import { currentIndex, presentOf } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
+import { findMakers } from "./makers.ts";
+import { findMatches } from "./rfq-matches.ts";
 
 export const TRADE_ROUTES: readonly Route[] = [
   route(searchMakers, async (service, { query }) =>

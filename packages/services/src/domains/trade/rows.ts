@@ -1,8 +1,7 @@
 import { idToText } from "@touchmark/core";
 import { bids, chargesOf, offers, orderBonuses, orders, rfqs } from "@touchmark/state";
 import { accountText } from "../../indexer/ids.ts";
-import type { RowRule } from "../../indexer/row-rule.ts";
-import { rowRule, toMilliseconds } from "../../indexer/row-rule.ts";
+import { type RowRule, rowRule, toMilliseconds } from "../../indexer/row-rule.ts";
 
 export const TRADE_ROWS: readonly RowRule[] = [
   rowRule("offr", offers, ({ agreement, bonds }) => ({

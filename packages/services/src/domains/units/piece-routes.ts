@@ -20,9 +20,9 @@ import {
   SERIAL_BYTES_MAX,
   type SerialisedBatch,
 } from "@touchmark/state";
-import { inTurn } from "../../scheduling/scheduler.ts";
 import { type Route, route } from "../../api/router.ts";
 import type { Service } from "../../api/service.ts";
+import { inTurn } from "../../scheduling/scheduler.ts";
 
 /** A cached piece takes about 150 bytes. */
 const CACHED_PIECES_MAX = 4 * PIECES_MAX;
