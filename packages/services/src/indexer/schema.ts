@@ -14,9 +14,7 @@ const SHARED_TABLES: readonly Table[] = [
     columns: `chain_id TEXT NOT NULL, schema_version INTEGER NOT NULL, height INTEGER NOT NULL,
       state_root TEXT, state_height INTEGER NOT NULL, scan_height INTEGER NOT NULL, scan_key TEXT`,
   },
-  { name: "strings",
-    columns: "number INTEGER PRIMARY KEY, value TEXT NOT NULL UNIQUE",
-  },
+  { name: "strings", columns: "number INTEGER PRIMARY KEY, value TEXT NOT NULL UNIQUE" },
   {
     name: "event_rows",
     columns: `height INTEGER NOT NULL, position INTEGER NOT NULL, time INTEGER NOT NULL, txid BLOB,
@@ -26,9 +24,7 @@ const SHARED_TABLES: readonly Table[] = [
     isCompact: true,
     withoutRowid: true,
   },
-  { name: "event_counts",
-    columns: "kind TEXT PRIMARY KEY, total INTEGER NOT NULL",
-  },
+  { name: "event_counts", columns: "kind TEXT PRIMARY KEY, total INTEGER NOT NULL" },
   {
     name: "records",
     columns: `id TEXT PRIMARY KEY, kind TEXT NOT NULL, status TEXT, name TEXT, name_key TEXT, version TEXT,

@@ -6,7 +6,20 @@ import { FAULT_TEXT, isUnrepaired, unlessRestricted, verifyAuthenticity } from "
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import { fileDigests, publicUnits } from "@touchmark/state";
-import { type Contract, type ContractAccount, type ContractOutcome, type ContractStatement, type ContractTerms, contractReadingOf, contractStatements, contracts, periodEnd, rightsOfUse, spreadUsage, unreadReserve } from "@touchmark/state/contracts";
+import {
+  type Contract,
+  type ContractAccount,
+  type ContractOutcome,
+  type ContractStatement,
+  type ContractTerms,
+  contractReadingOf,
+  contractStatements,
+  contracts,
+  periodEnd,
+  rightsOfUse,
+  spreadUsage,
+  unreadReserve,
+} from "@touchmark/state/contracts";
 import { participantName } from "../records/names.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { readUnitUsage } from "../records/unit-usage.ts";
