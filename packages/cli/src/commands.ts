@@ -1,11 +1,13 @@
 /** Loads the code of one top-level command, so that a command does not pay for the others' start-up. */
-import { DOMAINS, type DomainName, domainsOf } from "@touchmark/tasks/domains";
+import { domainsOf } from "@touchmark/tasks/domains";
 import type { Command } from "commander";
 import { addRecordCommands } from "./chain/nouns.ts";
+import { DOMAINS } from "./domains.ts";
 import type { SessionOf } from "./session/session.ts";
 import { addTaskCommands } from "./session/task-command.ts";
 import { addSignInFlag } from "./settings/auth.ts";
-import type { TopLevelName } from "./terminal/top-level.ts";
+import { describeGroups } from "./terminal/groups.ts";
+import { type SharedCommandName, TOP_LEVEL_SUMMARIES } from "./top-level.ts";
 
 interface Host {
   readonly sessionOf: SessionOf;
@@ -14,47 +16,30 @@ interface Host {
   readonly needsVerbs: (noun: string) => boolean;
 }
 
-interface DomainCommands {
-  addCommands(program: Command, sessionOf: SessionOf): void;
-}
-
-/** The commands of a domain that are not tasks: those that only read, and those that need a local process. */
-const DOMAIN_COMMANDS: Readonly<Partial<Record<DomainName, () => Promise<DomainCommands>>>> = {
-  identity: () => import("./identity/index.ts"),
-  payments: () => import("./payments/index.ts"),
-  files: () => import("./files/index.ts"),
-  governance: () => import("./governance/index.ts"),
-  designs: () => import("./designs/index.ts"),
-  parts: () => import("./parts/index.ts"),
-  trade: () => import("./trade/index.ts"),
-  purchasing: () => import("./purchasing/index.ts"),
-  shop: () => import("./shop/index.ts"),
-  messages: () => import("./messages/index.ts"),
-  production: () => import("./production/index.ts"),
-  units: () => import("./units/index.ts"),
-  service: () => import("./service/index.ts"),
-  recalls: () => import("./recalls/index.ts"),
-  contracts: () => import("./contracts/index.ts"),
-  invoices: () => import("./invoices/index.ts"),
-  remanufacture: () => import("./remanufacture/index.ts"),
-  rewards: () => import("./rewards/index.ts"),
-  channels: () => import("./channels/index.ts"),
+/** The summaries of the groups that belong to no domain. */
+const SHARED_GROUPS = {
+  "chain proof": "Export and verify state proofs",
+  "chain tx": "Sign, send and inspect transactions",
+  "integrations bank": "Import bank statements and review their entries, as an issuer",
+  "integrations key": "Manage the API keys of the integration server",
+  "integrations webhook": "Send ledger events to other systems",
+  "node admin": "Control the running node in --home or --channel (same host, same user)",
+  "node admin api-key": "Manage API keys, which can read every record on this node",
+  "node admin file": "Inspect, verify and block the files that this node stores",
+  "node audit": "Audit a stopped node's data",
+  "node genesis": "Build a genesis file entry by entry, for scripts",
+  "node service": "Run a node as a systemd service",
+  "node setup": "Found a network with other organisations, or join a running one",
 };
 
 type Add = (program: Command, host: Host) => Promise<void>;
 
-const OTHER_COMMANDS: Readonly<Partial<Record<TopLevelName, Add>>> = {
+const OTHER_COMMANDS: Readonly<Record<SharedCommandName, Add>> = {
   inbox: async (program, { sessionOf }) => {
     (await import("./views/inbox.ts")).addInboxCommands(program, sessionOf);
   },
   search: async (program, { sessionOf }) => {
     (await import("./views/search.ts")).addSearchCommands(program, sessionOf);
-  },
-  trade: async (program, { sessionOf }) => {
-    (await import("./views/search.ts")).addMatchCommand(program, sessionOf);
-  },
-  production: async (program, { sessionOf }) => {
-    (await import("./views/stock.ts")).addStockCommand(program, sessionOf);
   },
   label: async (program, { sessionOf }) => {
     (await import("./views/labels.ts")).addLabelCommand(program, sessionOf);
@@ -124,10 +109,14 @@ export async function addTopLevelCommands(
 ): Promise<void> {
   const { sessionOf } = host;
   const domains = [...new Set(names.flatMap(domainsOf))];
-  for (const name of domains) (await DOMAIN_COMMANDS[name]?.())?.addCommands(program, sessionOf);
-  for (const name of domains) addTaskCommands(program, await DOMAINS[name].load(), sessionOf);
+  for (const { name, load } of DOMAINS)
+    if (domains.some((it) => it.name === name)) (await load?.())?.addCommands(program, sessionOf);
+  for (const it of domains) addTaskCommands(program, await it.load(), sessionOf);
   for (const [name, add] of Object.entries(OTHER_COMMANDS))
     if (names.includes(name)) await add(program, host);
-  for (const name of names) addRecordCommands(program, sessionOf, name);
+  const nouns = DOMAINS.flatMap((it) => it.nouns ?? []);
+  for (const name of names) addRecordCommands(program, sessionOf, name, nouns);
+  const groups = DOMAINS.flatMap((it) => Object.entries(it.groups ?? {}));
+  describeGroups(program, new Map([...TOP_LEVEL_SUMMARIES, ...Object.entries(SHARED_GROUPS), ...groups]));
   for (const it of program.commands) if (!LOCAL_COMMANDS.includes(it.name())) addSignInFlag(it);
 }

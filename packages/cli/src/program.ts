@@ -11,7 +11,7 @@ import { acceptYesFlag, checkRequiredOptions, commandPath } from "./terminal/fla
 import type { Io } from "./terminal/io.ts";
 import { printable } from "./terminal/output.ts";
 import { paint } from "./terminal/terminal.ts";
-import { TOP_LEVEL_SUMMARIES } from "./terminal/top-level.ts";
+import { TOP_LEVEL_SUMMARIES } from "./top-level.ts";
 
 interface ProgramHooks {
   /** Receives commander's error output. */

@@ -1,7 +1,7 @@
 /** The root of the command tree. It imports no other package of Touchmark, so --help and --version are fast. */
 import { Command, Option } from "commander";
 import manifest from "../package.json" with { type: "json" };
-import { TOP_LEVEL } from "./terminal/top-level.ts";
+import { TOP_LEVEL } from "./top-level.ts";
 
 export const VERSION = manifest.version;
 
@@ -35,8 +35,7 @@ export function withOverview(program: Command): Command {
   program.version(VERSION, "-V, --version", "Show the version").helpCommand(false);
   // The overview must fit on one screen, and its reader has already found this flag.
   program.addHelpOption(new Option("-h, --help").hideHelp());
-  for (const [heading, commands] of Object.entries(TOP_LEVEL))
-    for (const [name, summary] of Object.entries(commands))
-      program.command(name).description(summary).helpGroup(`${heading}:`);
+  for (const { name, heading, summary } of TOP_LEVEL)
+    program.command(name).description(summary).helpGroup(`${heading}:`);
   return program;
 }

@@ -7,7 +7,7 @@ import { inboxSuggestions } from "@touchmark/tasks/views";
 import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { shellComment, suggestedCommand } from "../src/session/suggestions.ts";
-import { TOP_LEVEL_SUMMARIES } from "../src/terminal/top-level.ts";
+import { TOP_LEVEL_SUMMARIES } from "../src/top-level.ts";
 import { parser } from "./support/parser.ts";
 import { TestUser } from "./support/test-io.ts";
 

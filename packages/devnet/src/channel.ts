@@ -19,20 +19,19 @@ import { Actors } from "./actors.ts";
 import { relay } from "./channel-relayer.ts";
 import {
   apiUrl,
+  CHANNEL_NAME,
   CURRENCY,
   CURRENCY_DECIMALS,
   channelPortBase,
   createChain,
   type Devnet,
-  devnetParameters,
   existingDevnet,
   nodeInitialiser,
   requireFreePorts,
 } from "./devnet-home.ts";
 import { NodeProcesses } from "./node-processes.ts";
+import { devnetParameters } from "./open-devnet.ts";
 import { PARTICIPANTS } from "./participants.ts";
-
-export const CHANNEL_NAME = "supply";
 
 /** Each member operates a validator, and can arbitrate an order between the other two. None is a registrar. */
 const MEMBERS: Readonly<Record<string, readonly Role[]>> = {

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { type DraftPlan, defaultGenesisTime, genesisParameter, InputError } from "@touchmark/client";
+import { type DraftPlan, defaultGenesisTime, InputError } from "@touchmark/client";
 import { newEncryptionKeyPair } from "@touchmark/client/files";
 import { newKey, newLedgerSecret } from "@touchmark/client/keys";
 import {
@@ -10,7 +10,6 @@ import {
   createDirectory,
   DEVNET_FILE,
   encryptionKeyPathOf,
-  listenHostOf,
   type NodeHost,
   nativeSignerOf,
   nodeEnv,
@@ -18,7 +17,7 @@ import {
   runNodeCommand,
   writeKeyFile,
 } from "@touchmark/client/native";
-import { bytesToHex, idToText, type Json, must, type SecretKey } from "@touchmark/core";
+import { bytesToHex, idToText, type Json, type SecretKey } from "@touchmark/core";
 import { genesisFormatMismatch, ledgerSecretToText, type Role } from "@touchmark/state";
 import {
   draftFromRequests,
@@ -29,7 +28,6 @@ import {
 } from "@touchmark/tasks/governance";
 import { DevnetError } from "./errors.ts";
 import { listenOnLoopback } from "./listen.ts";
-import { PARTICIPANTS } from "./participants.ts";
 
 /** The values of a node's `api.access` setting. */
 export const ACCESS_MODES = ["public", "members"] as const;
@@ -61,50 +59,15 @@ export interface DevnetPlan {
 
 const FOLLOWER = "follower";
 const SECRET_FILE = "genesis.secret";
-const DEFAULT_VALIDATORS = 4;
-const DEFAULT_PORT_BASE = 7_700;
+export const DEFAULT_VALIDATORS = 4;
+export const DEFAULT_PORT_BASE = 7_700;
 const PORT_STRIDE = 10;
 
 const FOLLOWERS_MAX = 8;
 
+export const CHANNEL_NAME = "supply";
 export const CURRENCY = "EUR";
 export const CURRENCY_DECIMALS = 2;
-
-/**
- * L-39: delays last seconds. A period in which a participant must act lasts long enough for a person to type the command.
- * `windowMin` and `revealMin` are only lower bounds for periods that a buyer chooses.
- */
-const PARAMETERS = {
-  fastPeriods: "1",
-  admissionsPerHour: "100",
-  // N-157: a devnet must still work after months without use.
-  trustPeriod: "3650d",
-  parametersDelay: "2s",
-  roleDelay: "2s",
-  versionDelay: "2s",
-  fundDelay: "30s",
-  windowMin: "1s",
-  revealMin: "1s",
-  settlementDelay: "1m",
-  rotationObjection: "1m",
-  recoveryKeyDelay: "30s",
-  recoveryDelay: "1m",
-  recoveryCooldown: "10m",
-  suspensionTerm: "10m",
-  rulingTerm: "1h",
-  contractPeriodMin: "1s",
-  contractReturnTerm: "1h",
-  contestTerm: "1h",
-  caseAnswerTerm: "1s",
-  drawRejectionTerm: "10s",
-  appealTerm: "10s",
-  caseTerm: "1h",
-  challengeTerm: "10m",
-  redemptionTerm: "1h",
-  anchorTimeoutMin: "10s",
-  channelGrace: "1m",
-  payoutAgreementTerm: "10m",
-} as const;
 
 /** A validator's position, or the follower. */
 type NodeIndex = number | typeof FOLLOWER;
@@ -183,29 +146,6 @@ export function metricsUrl({ portBase }: Pick<Devnet, "portBase">, index: number
   return `http://127.0.0.1:${portBase + PORT_STRIDE * index + 3}/metrics`;
 }
 
-/** Opens the devnet in a directory, creating it if necessary. */
-export async function openDevnet(
-  host: NodeHost,
-  plan: DevnetPlan,
-  initialise = nodeInitialiser(host),
-): Promise<Devnet> {
-  const existing = findDevnet(plan);
-  if (existing !== undefined) return existing;
-  if (existsSync(plan.directory) && existsSync(join(plan.directory, "nodes.new"))) {
-    throw new InputError(
-      `${plan.directory} contains a partly created devnet`,
-      "Delete the directory, or choose another with --home.",
-    );
-  }
-  // A new devnet would replace this genesis and its ledger secret, or mix its files with a node's.
-  const genesis = ["genesis.json", "config/genesis.json"]
-    .map((it) => join(plan.directory, it))
-    .find(existsSync);
-  if (genesis !== undefined)
-    throw new InputError(`${genesis} belongs to another chain`, "Choose an empty directory for the devnet.");
-  return await createDevnet(plan, initialise);
-}
-
 function requireFormat(directory: string): void {
   const mismatch = genesisFormatMismatch(JSON.parse(readFileSync(join(directory, "genesis.json"), "utf8")));
   if (mismatch !== undefined)
@@ -249,33 +189,6 @@ function isDevnet(value: unknown): value is Devnet {
   if (typeof value !== "object" || value === null) return false;
   const hasFields = "chainId" in value && "portBase" in value && "validators" in value && "keys" in value;
   return hasFields && typeof value.portBase === "number" && typeof value.validators === "number";
-}
-
-/** `parameters` are added to the devnet's own. */
-export async function createDevnet(
-  { directory, ...plan }: DevnetPlan,
-  initialise: NodeInitialiser,
-  parameters: ReturnType<typeof devnetParameters> = [],
-): Promise<Devnet> {
-  const { validators = DEFAULT_VALIDATORS, portBase = DEFAULT_PORT_BASE, access = "members" } = plan;
-  const operators = Array.from({ length: validators }, (_, index) => `operator-${index}`);
-  const people = [
-    ...Object.entries(PARTICIPANTS).map(([name, { roles }]) => ({ name, roles, secret: newKey() })),
-    ...operators.map((name) => ({ name, roles: [], secret: newKey() })),
-  ];
-  return await createChain(
-    initialise,
-    { directory, portBase, access, people, operators },
-    {
-      name: "devnet",
-      currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
-      parameters: [
-        ...devnetParameters(),
-        ...(access === "public" ? [genesisParameter("publicReads", "1")] : []),
-        ...parameters,
-      ],
-    },
-  );
 }
 
 interface ChainPlan extends Pick<Devnet, "directory" | "portBase" | "access"> {
@@ -360,10 +273,6 @@ export async function createChain(
   return { ...devnet, directory };
 }
 
-export function devnetParameters() {
-  return Object.entries(PARAMETERS).map(([name, value]) => genesisParameter(name, value, true));
-}
-
 function writePlain(path: string, secret: SecretKey): Promise<void> {
   return writeKeyFile(`${path}.json`, secret, undefined);
 }
@@ -388,29 +297,10 @@ export function openFollower(host: NodeHost, devnet: Devnet, portBase: number | 
 type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys">;
 
 /** Creates the home directory of the validator at this position. */
-type NodeInitialiser = (network: NodeNetwork, index: number) => void;
+export type NodeInitialiser = (network: NodeNetwork, index: number) => void;
 
 export function nodeInitialiser(host: NodeHost): NodeInitialiser {
   return (network, index) => initNode(host, network, index, network.portBase + PORT_STRIDE * index);
-}
-
-/** Like `openDevnet`, for validators that each run on their own host or in their own container. */
-export function openTestnet(
-  host: NodeHost,
-  plan: Omit<DevnetPlan, "validators">,
-  names: readonly string[],
-): Promise<Devnet> {
-  return openDevnet(host, { ...plan, validators: names.length }, (network, index) => {
-    const { portBase } = network;
-    const addresses = names.map((it) => peerAddressOf(it, portBase + 1));
-    const name = must(names[index], "the validator's host");
-    const flags = [
-      ...["p2p", "api", "metrics"].flatMap((it) => [`--${it}-host`, listenHostOf(name)]),
-      ...["--p2p-announce", peerAddressOf(name, portBase + 1)],
-      ...["--api-hosts", `${name},localhost`, "--api-allow-insecure", "true"],
-    ];
-    initNode(host, network, index, portBase, { addresses, flags });
-  });
 }
 
 interface Placement {
@@ -419,7 +309,7 @@ interface Placement {
   readonly flags?: readonly string[];
 }
 
-function initNode(
+export function initNode(
   host: NodeHost,
   network: NodeNetwork,
   index: NodeIndex,

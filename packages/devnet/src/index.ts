@@ -1,7 +1,6 @@
 /** The local test network and its demos. */
 export { Actors } from "./actors.ts";
-export { CHANNEL_NAME, DevnetChannel } from "./channel.ts";
-export { DEMOS } from "./demos/all.ts";
+export { DevnetChannel } from "./channel.ts";
 export { publishCatalogue } from "./demos/catalogue.ts";
 export type { Demo, DemoOutput } from "./demos/demo.ts";
 export { runManufacturingDemo } from "./demos/manufacturing.ts";
@@ -11,8 +10,8 @@ export {
   ACCESS_MODES,
   type Access,
   apiUrl,
+  CHANNEL_NAME,
   CURRENCY,
-  createDevnet,
   type Devnet,
   existingDevnet,
   findDevnet,
@@ -20,20 +19,20 @@ export {
   metricsUrl,
   nodeHome,
   nodeInitialiser,
-  openDevnet,
   openFollower,
-  openTestnet,
   requireFreePorts,
   type ServiceName,
   serviceUrl,
   testBankUrl,
   webUrl,
 } from "./devnet-home.ts";
+export { DEMOS } from "./domains.ts";
 export { fund, giveMoney } from "./faucet.ts";
 export { PREFIXES } from "./gtins.ts";
 export { emailedCode, mailTo, startMail } from "./mail.ts";
 export { nodeApi } from "./node-api.ts";
 export { NodeProcesses } from "./node-processes.ts";
+export { createDevnet, openDevnet, openTestnet } from "./open-devnet.ts";
 export { withOperatorApis } from "./operator-apis.ts";
 export { listedParticipants } from "./participants.ts";
 export { publishRateCards } from "./rate-cards.ts";

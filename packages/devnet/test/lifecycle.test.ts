@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { claimPorts } from "../../../test/support/ports.ts";
 import { Actors } from "../src/actors.ts";
 import { DevnetChannel } from "../src/channel.ts";
-import { openDevnet } from "../src/devnet-home.ts";
+import { openDevnet } from "../src/open-devnet.ts";
 
 const HOST = { env: {}, nodeBinary: "absent", interrupted: new AbortController().signal };
 

@@ -8,6 +8,7 @@ import { inputOf } from "../src/tasks/input.ts";
 import { outputOf } from "../src/tasks/output.ts";
 import { readOperations } from "../src/tasks/reads.ts";
 import { rewardClaims } from "@touchmark/state/rewards";
+import { DOMAINS_WITH_READS } from "../src/tasks/domains.ts";
 
 const line = { part: "PIN-8", quantity: "500" };
 const order = { reference: "P1", lines: [line] };
@@ -44,7 +45,7 @@ test.each(["/etc/passwd", { name: "/etc/passwd" }, { preset: "/etc/passwd" }, { 
 );
 
 test("every kind of record has the read scope of a domain", () => {
-  const general = readOperations("").filter((it) => it.scopes[0] === "tasks:read");
+  const general = readOperations(DOMAINS_WITH_READS, "").filter((it) => it.scopes[0] === "tasks:read");
   expect(general.map((it) => it.path)).toEqual(["/v1/inbox"]);
 });
 

@@ -1,4 +1,4 @@
-import { bestPriceResponse, getBestPrice, pageOf, recordOf } from "@touchmark/api";
+import { pageOf, recordOf } from "@touchmark/api";
 import { eachPage } from "@touchmark/client";
 import { type LightClient, lotGtin, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
 import { describeEntry, parseEntryKey, projectionKeyOf, shapeOfEntry } from "@touchmark/client/text";
@@ -13,7 +13,6 @@ import {
   toJson,
 } from "@touchmark/core";
 import {
-  designOffers,
   ENTITIES,
   type Entity,
   hasColumns,
@@ -23,7 +22,6 @@ import {
   orderTotal,
   publicSeals,
   publicUnits,
-  storeKey,
 } from "@touchmark/state";
 import { participantName, type TaskClient, warningLines } from "@touchmark/tasks";
 import { describeQuality } from "@touchmark/tasks/production";
@@ -36,7 +34,7 @@ import type { Session, SessionOf } from "../session/session.ts";
 import { withWarnings } from "../session/warnings.ts";
 import { parseLimit } from "../terminal/csv.ts";
 import { notFoundError, usageError } from "../terminal/errors.ts";
-import { type Flag, parseId, parseInteger } from "../terminal/flags.ts";
+import { type Flag, parseInteger } from "../terminal/flags.ts";
 import { group, groupOfNoun } from "../terminal/groups.ts";
 import { type JsonObject, objectOf, type Row, rowsOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "../units/authenticity-output.ts";
@@ -44,38 +42,21 @@ import { COUNTER_COLUMNS, readCounters } from "./counters.ts";
 import { printRecordsAsCsv } from "./list-csv.ts";
 
 /** Adds `show` and `list` for each kind of record under a top-level command, unless a domain has its own. */
-export function addRecordCommands(program: Command, sessionOf: SessionOf, topLevel: string): void {
+export function addRecordCommands(
+  program: Command,
+  sessionOf: SessionOf,
+  topLevel: string,
+  nouns: readonly string[],
+): void {
   for (const entity of ENTITIES) {
-    const path = groupOfNoun(entity.noun);
+    const path = groupOfNoun(entity.noun, nouns);
     if (path === undefined || path.split(" ")[0] !== topLevel) continue;
     const noun = group(program, path);
     const lacks = (verb: string) => !noun.commands.some((it) => it.name() === verb);
     if (lacks("show")) showCommand(path, entity)(program, sessionOf);
     if (hasColumns(entity) && lacks("list")) listCommand(path, entity)(program, sessionOf);
-    if (entity.noun === "rfq") addBestPrice(program, sessionOf);
-    if (entity.noun === "design") addShowOffer(program, sessionOf);
   }
 }
-
-const addBestPrice = command("trade rfq best-price <rfq>", {
-  summary: "Show the lowest open bid, without the bidder",
-  examples: ['trade rfq best-price "Wheel hub" --as mia'],
-}).onSession(async (session, id: string) => {
-  const { api, out } = session;
-  const best = await api.call(getBestPrice, { id: parseId("rfq", await fullId(session, "rfq", id)) });
-  out.record(objectOf(toJson(bestPriceResponse, best)));
-  if (best.unitPrice === undefined)
-    out.note("No price: there is no bid yet, bids are sealed, or bidding has closed.");
-  else out.unproven("Only the RFQ's buyer can verify other participants' bids.");
-});
-
-const addShowOffer = command("design sale show <design>", {
-  summary: "Show the pending offer to transfer a design",
-  examples: ['design sale show "Wheel hub" --as ada'],
-}).onSession(async (session, text: string) => {
-  const id = await fullId(session, "dsgn", text);
-  await showEntry(session, id, storeKey(designOffers, parseId("dsgn", id)), `${text} has no pending offer`);
-});
 
 /** Names that exist on the devnet, or after the tutorial. */
 const SAMPLE_NAMES: ReadonlyMap<string, string> = new Map([
@@ -122,7 +103,7 @@ async function lotLabel(session: Session, id: string) {
   return found && { gtin: found.gtin, batch: found.batch };
 }
 
-async function showEntry(
+export async function showEntry(
   session: Session,
   id: string,
   key: Uint8Array,

@@ -11,6 +11,8 @@ import {
   readContractStatements,
   resolveContract,
   STATEMENTS_PAGE,
+  statementColumns,
+  statementRows,
 } from "@touchmark/tasks/contracts";
 import type { Command } from "commander";
 import { command, commands, KEY_FLAG } from "../session/command.ts";
@@ -20,7 +22,6 @@ import { readJson } from "../terminal/files.ts";
 import { checkName, parseInteger, requiredOption } from "../terminal/flags.ts";
 import { recordJson } from "../terminal/output.ts";
 import { documentJson, printDocuments } from "../trade/order-show.ts";
-import { statementColumns, statementRows } from "./contract-output.ts";
 import { CONTRACT_PERIODS_MAX, contractStatements, contracts } from "@touchmark/state/contracts";
 import { RIGHT_CHALLENGE_BYTES_MAX, verifyRightOfUse } from "@touchmark/client/contracts";
 

@@ -33,7 +33,6 @@ import {
   withOperatorApis,
 } from "@touchmark/devnet";
 import { type Command, Option } from "commander";
-import { statementRows } from "../contracts/contract-output.ts";
 import { runNodeBinary } from "../node/node.ts";
 import { MAINTENANCE_COLUMNS, maintenanceRow } from "../service/service.ts";
 import { withInvocation } from "../session/invocation.ts";
@@ -278,10 +277,6 @@ function demoOutput(out: Output): DemoOutput {
     thread: async ({ api, options }, unit) =>
       out.note(...(await new ThreadFormatter(api, options.trusted).lines(unit))),
     maintenance: (items) => out.list(MAINTENANCE_COLUMNS, items.map(maintenanceRow), ""),
-    async statements(client, terms, statements) {
-      const rows = await statementRows(client, terms, statements);
-      out.list(Object.keys(rows[0] ?? {}), rows, "No statements.");
-    },
   };
 }
 

@@ -3,8 +3,10 @@ import { addAgentCommands } from "./agent.ts";
 import { addGatewayCommands } from "./gateway.ts";
 import { addMachineCommands } from "./machine.ts";
 import { addTraceCommand } from "./trace.ts";
+import { addStockCommand } from "../views/stock.ts";
 
 export const addCommands = commands(
+  addStockCommand,
   addTraceCommand,
   addMachineCommands,
   addAgentCommands,

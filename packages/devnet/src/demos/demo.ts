@@ -4,13 +4,11 @@ import { formatMoney } from "@touchmark/client/text";
 import { Duration, type Id, MILLISECOND } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import type { readContractStatements } from "@touchmark/tasks/contracts";
 import type { Actors } from "../actors.ts";
 import type { DevnetChannel } from "../channel.ts";
 import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
 import { DevnetError } from "../errors.ts";
 import type { DevnetServers } from "../servers.ts";
-import type { ContractTerms } from "@touchmark/state/contracts";
 
 export const POLL_MS = 200;
 
@@ -23,10 +21,7 @@ export interface DemoOutput {
   /** Verifies a unit's digital thread, and prints it. */
   thread(client: TaskClient, unit: Id<"unit">): Promise<void>;
   maintenance(items: readonly MaintenanceItem[]): void;
-  statements(client: TaskClient, terms: ContractTerms, statements: Statements): Promise<void>;
 }
-
-type Statements = Awaited<ReturnType<typeof readContractStatements>>;
 
 export interface Demo {
   readonly actors: Actors;

@@ -8,6 +8,7 @@ import { Requests } from "../journal/requests.ts";
 import { problemOf } from "../server/http-error.ts";
 import type { Integration, Route, ServerContext } from "../server/integration.ts";
 import { ConcurrencyLimit } from "../server/rate-limit.ts";
+import { DOMAINS_WITH_READS } from "./domains.ts";
 import { openApiDocument } from "./openapi.ts";
 import { BYTES, type Operation, PATH_PARAMETERS, readParameters } from "./operation.ts";
 import { isServed, notServed, perform } from "./perform.ts";
@@ -69,7 +70,7 @@ async function start(server: ServerContext): Promise<void> {
   const operations = [
     requestOperation(requests, ANY_WRITE_SCOPE),
     ...uploadOperations(uploads, ANY_WRITE_SCOPE),
-    ...readOperations(server.settings.nodeUrl),
+    ...readOperations(DOMAINS_WITH_READS, server.settings.nodeUrl),
   ];
   const dryRuns = new ConcurrencyLimit("dry runs");
   const refuse = () => Promise.reject(notServed());

@@ -1,7 +1,7 @@
 /** Rewrites the ledger's JSON with decimal strings, ISO 8601 times and part numbers. */
 import { type JsonSchema, jsonSchemaOf, pascalCase } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
-import { baseUnitsOf, formatDecimal, formatUnit } from "@touchmark/client/text";
+import { baseUnitsOf, entityOfKind, formatDecimal, formatUnit } from "@touchmark/client/text";
 import {
   Amount,
   type FieldShapes,
@@ -12,11 +12,19 @@ import {
   Quantity,
   type Shape,
 } from "@touchmark/core";
-import { currencyCode, designVersions, type Keyspace, publicLots, rfqs, type UnitPrice, unitOfVersion, unitPrice } from "@touchmark/state";
+import {
+  currencyCode,
+  designVersions,
+  type Keyspace,
+  publicLots,
+  type UnitPrice,
+  unitOfVersion,
+  unitPrice,
+} from "@touchmark/state";
 import { currencyOfRecord, type TaskClient } from "@touchmark/tasks";
+import { DOMAINS } from "@touchmark/tasks/domains";
 import { purchaseCurrency } from "@touchmark/tasks/purchasing";
 import { arrayOf, objectOf, TEXT, TIME } from "./operation.ts";
-import { rewards } from "@touchmark/state/rewards";
 
 const DECIMALS_MAX = 18;
 
@@ -91,14 +99,21 @@ function namesCurrency({ currency, terms, agreement }: FieldShapes): boolean {
   return currency === currencyCode.shape || (inner?.kind === "tuple" && namesCurrency(inner.fields));
 }
 
-/** A bid has the currency of its RFQ, and a claim that of its reward. */
-async function linkedCurrency({ rfq, reward }: Untyped, context: Context): Promise<string | undefined> {
-  return currencyOfRecord((await linked(context, rfqs, rfq)) ?? (await linked(context, rewards, reward)));
+const CURRENCY_LINKS = Object.values(DOMAINS).flatMap((it) => Object.entries(it.currencyLinks ?? {}));
+
+/** For example, a bid has the currency of its RFQ. */
+async function linkedCurrency(json: Untyped, context: Context): Promise<string | undefined> {
+  for (const [field, kind] of CURRENCY_LINKS) {
+    const entity = entityOfKind(kind);
+    const record = entity && (await linked(context, entity, json[field]));
+    if (record !== undefined) return currencyOfRecord(record);
+  }
+  return undefined;
 }
 
 function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boolean) {
   const isCurrency = fields["id"] === currencyCode.shape;
-  const linksCurrency = (fields["rfq"] ?? fields["reward"])?.kind === "id";
+  const linksCurrency = CURRENCY_LINKS.some(([field]) => fields[field]?.kind === "id");
   const hasCurrency = hasOuterCurrency || isCurrency || linksCurrency || namesCurrency(fields);
   const hasQuantity = Object.values(fields).some((it) => present(it) === Quantity.schema.shape);
   const hasPart = present(fields["version"])?.kind === "id";

@@ -4,38 +4,19 @@ import {
   choiceParameter,
   type Endpoint,
   getInbox,
-  getTrace,
   type JsonResponse,
-  listBalances,
-  listMovements,
-  listParts,
-  listRecalledLots,
-  listRecalledUnits,
   listRecords,
-  listStock,
-  listWarnings,
   type Parameters,
   pascalCase,
   recordOf,
   requiredText,
-  searchDesigns,
   searchLimit,
   textParameter,
 } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { entityOfKind } from "@touchmark/client/text";
 import { fromJson, type Id, type IdKind, idToText, isRejection, toId, toJson } from "@touchmark/core";
-import {
-  balances,
-  ENTITIES,
-  type Entity,
-  hasColumns,
-  isLinked,
-  type Keyspace,
-  lots,
-  purchaseOrders,
-  recalls,
-} from "@touchmark/state";
+import { ENTITIES, type Entity, hasColumns, isLinked, type Keyspace, purchaseOrders } from "@touchmark/state";
 import {
   participantName,
   recordName,
@@ -44,35 +25,18 @@ import {
   resolveVersion,
   TaskClient,
 } from "@touchmark/tasks";
-import type { DomainName } from "@touchmark/tasks/domains";
+import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
 import { printLabels } from "@touchmark/tasks/labels";
-import { describeBill } from "@touchmark/tasks/parts";
 import { findShipment, revealPrices } from "@touchmark/tasks/purchasing";
 import type { Call } from "../server/integration.ts";
-import { arrayOf, BYTES, LINE, type Operation, objectOf, operation, scopesOf, TEXT } from "./operation.ts";
+import { arrayOf, BYTES, LINE, type Operation, operation, scopesOf, TEXT } from "./operation.ts";
 import { outputOf } from "./output.ts";
 
-/** By the path of the entity. The entities of custom modules need `tasks:read`. */
-const RECORDS: Partial<Record<DomainName, readonly string[]>> = {
-  identity: ["participants", "sessions", "credentials", "approvals"],
-  payments: ["currencies", "holds"],
-  files: ["files", "requests"],
-  governance: ["proposals"],
-  certification: ["standards", "accreditations", "programmes", "audits", "certificates"],
-  designs: ["designs", "kits", "licences"],
-  parts: ["versions"],
-  trade: ["orders", "offers", "rfqs", "bids"],
-  purchasing: ["purchases", "shipments"],
-  shop: ["rate-cards"],
-  production: ["machines", "lots", "jobs"],
-  units: ["units", "seals"],
-  service: ["services", "core-deposits", "warranty-claims"],
-  recalls: ["recalls"],
-  contracts: ["contracts"],
-  finance: ["invoices", "receivables", "advances"],
-  rewards: ["rewards", "reward-claims"],
-  channels: ["channels", "disclosures"],
-};
+/** A domain needs a declaration only for reads other than those of its entities. */
+export interface Domain {
+  readonly name: DomainName;
+  reads(): readonly Operation[];
+}
 
 const NAMED_ID = /(?<=")(?:acct|lot|pord|ship|unit)1[a-z0-9]+(?=")/g;
 const NAMES_MAX = 100;
@@ -87,7 +51,7 @@ const LOCKED_FILES = {
   description: "The documents of hidden prices that the server cannot open. file/download requests a key.",
 };
 
-function reading(domain: string, path: string, id: string, summary: string) {
+export function reading(domain: string, path: string, id: string, summary: string) {
   return {
     method: "GET",
     path: `/v1/${path}`,
@@ -172,7 +136,7 @@ interface List<T> {
   prove?(client: TaskClient, items: readonly T[]): Promise<readonly T[]>;
 }
 
-function listOperation<T>(
+export function listOperation<T>(
   route: ReturnType<typeof reading>,
   title: string,
   endpoint: ListEndpoint<T>,
@@ -212,7 +176,7 @@ function listOperation<T>(
   });
 }
 
-function provenIn<K, V>(space: Keyspace<K, V>) {
+export function provenIn<K, V>(space: Keyspace<K, V>) {
   return async <T extends { readonly id: K; readonly record: V }>(
     client: TaskClient,
     items: readonly T[],
@@ -235,7 +199,8 @@ function statusFilter({ value: { shape } }: Entity): Parameters {
 
 function entityOperations(entity: Entity): readonly Operation[] {
   const { path, noun } = entity;
-  const domain = Object.entries(RECORDS).find(([, it]) => it.includes(path))?.[0] ?? "tasks";
+  // The entities of custom modules need `tasks:read`.
+  const domain = Object.values(DOMAINS).find((it) => it.entities?.includes(path))?.name ?? "tasks";
   const route = reading(domain, `records/${path}`, `list${pascalCase(path)}`, `List ${path}`);
   const options = {
     omit: isLinked(entity) ? [] : ["of", "status"],
@@ -248,70 +213,17 @@ function entityOperations(entity: Entity): readonly Operation[] {
   return [recordOperation(domain, entity), ...lists];
 }
 
-function companyLists(): readonly Operation[] {
-  const list = <T>(domain: string, path: string, name: string, ...rest: [ListEndpoint<T>, List<T>?]) => {
-    const title = pascalCase(name);
-    return listOperation(reading(domain, path, `list${title}`, `List the company's ${name}`), title, ...rest);
-  };
-  return [
-    list("parts", "parts", "parts", listParts, { company: "id" }),
-    list("production", "stock", "stock", listStock, { company: "owner", prove: provenIn(lots) }),
-    list("production", "trace", "trace", getTrace),
-    list("payments", "balances", "balances", listBalances, {
-      company: "id",
-      omit: ["height"],
-      async prove(client, items) {
-        const account = await client.me();
-        const proven = await client.getMany(
-          balances,
-          items.map(({ currency }) => ({ account, currency })),
-        );
-        return items.flatMap((it, at) => (proven[at] ? [{ ...it, balance: proven[at] }] : []));
-      },
-    }),
-    list("payments", "movements", "movements", listMovements, { company: "id" }),
-    list("recalls", "warnings", "warnings", listWarnings),
-    list("recalls", "records/recalls/{reference}/lots", "recalled lots", listRecalledLots, { of: recalls }),
-    list("recalls", "records/recalls/{reference}/units", "recalled units", listRecalledUnits, {
-      of: recalls,
-    }),
-    list("tasks", "inbox", "inbox", getInbox, { company: "participant" }),
-  ];
+export function companyList<T>(
+  domain: string,
+  path: string,
+  name: string,
+  endpoint: ListEndpoint<T>,
+  options?: List<T>,
+): Operation {
+  const title = pascalCase(name);
+  const route = reading(domain, path, `list${title}`, `List the company's ${name}`);
+  return listOperation(route, title, endpoint, options);
 }
-
-const companyOperation = operation({
-  ...reading("identity", "me", "getCompany", "Get the company for which this server acts"),
-  query: {},
-  response: objectOf("Company", { id: TEXT, name: TEXT, chainId: TEXT }),
-  async handle({ client }) {
-    const id = await client.me();
-    return { id: idToText("acct", id), name: await participantName(client, id), chainId: client.chainId };
-  },
-});
-
-const BILL_ROW = {
-  line: { type: "integer" },
-  version: TEXT,
-  item: TEXT,
-  quantity: TEXT,
-  per: TEXT,
-  notes: TEXT,
-};
-
-const billOperation = operation({
-  ...reading(
-    "parts",
-    "records/versions/{reference}/bill",
-    "getBill",
-    "Get a part's verified bill of materials",
-  ),
-  query: {},
-  response: objectOf("Bill", { items: arrayOf(objectOf("BillRow", BILL_ROW, ["line", "item", "quantity"])) }),
-  async handle({ client, param }) {
-    const rows = await describeBill(client, (await resolveVersion(client, param("reference"))).id);
-    return { items: rows.map((it) => ({ ...it, version: it.version && idToText("vers", it.version) })) };
-  },
-});
 
 /** Drawing barcodes blocks the server's other requests. */
 const LABELS_MAX = 500;
@@ -337,17 +249,11 @@ function labelsOperation(url: string): Operation {
 }
 
 /** Labels link to the passports at `passportUrl`. */
-export function readOperations(passportUrl: string): readonly Operation[] {
+export function readOperations(domains: readonly Domain[], passportUrl: string): readonly Operation[] {
   return [
     ...ENTITIES.flatMap(entityOperations),
-    ...companyLists(),
-    listOperation(
-      reading("designs", "catalogue", "searchCatalogue", "Search the designs that can be ordered"),
-      "Catalogue",
-      searchDesigns,
-    ),
-    companyOperation,
-    billOperation,
+    ...domains.flatMap((it) => it.reads()),
+    companyList("tasks", "inbox", "inbox", getInbox, { company: "participant" }),
     labelsOperation(passportUrl),
   ];
 }

@@ -50,6 +50,7 @@ const standard = tuple({
 export type Standard = ValueOf<typeof standard>;
 export const standards = entity(keyspace("standards", 30, standardId, standard, "public"), {
   noun: "standard",
+  namedBy: "code",
   columns: ["code", "version", "status"],
   linkIndex: 14,
 });
@@ -120,6 +121,7 @@ const programme = tuple({
 export type Programme = ValueOf<typeof programme>;
 export const programmes = entity(keyspace("programmes", 32, programmeId, programme, "members"), {
   noun: "programme",
+  namedBy: "class",
   columns: ["class", "capacity", "unit", "status"],
   linkIndex: 16,
 });

@@ -92,6 +92,7 @@ const channel = tuple({
 export type Channel = ValueOf<typeof channel>;
 export const channels = entity(keyspace("channels", 400, channelId, channel, "public"), {
   noun: "channel",
+  namedBy: "name",
   columns: ["name", "status", "arbiter"],
   linkIndex: 51,
 });

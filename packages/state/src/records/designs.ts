@@ -100,6 +100,7 @@ const designSpace: Keyspace<Id<"dsgn">, Design> = keyspace("designs", 81, design
 });
 export const designs = entity(designSpace, {
   noun: "design",
+  namedBy: "head",
   columns: ["seq", "owner", "head"],
   linkIndex: 1,
 });

@@ -128,6 +128,7 @@ const jobSpace = keyspace(
 );
 export const jobs = entity(withProjection(jobSpace, publicJobs, toPublicJob), {
   noun: "job",
+  namedBy: "version",
   columns: ["type", "made", "qty", "status", "maker"],
   linkIndex: 9,
 });

@@ -89,7 +89,12 @@ export const receivables = entity(
       (member, it) => isAmong(member, [it.holder, it.offer?.to, it.pledge?.financier, it.recourse]),
     ),
   ),
-  { noun: "receivable", columns: ["status", "currency", "amount", "unpaid", "holder"], linkIndex: 39 },
+  {
+    noun: "receivable",
+    namedBy: "invoice",
+    columns: ["status", "currency", "amount", "unpaid", "holder"],
+    linkIndex: 39,
+  },
 );
 
 export const invoiceOrigin = choice(["order", "advance", "recourse", "purchase"]);
@@ -150,7 +155,12 @@ export const invoices = entity(
         it.receivables.some((id) => canRead(member, receivables, id)),
     ),
   ),
-  { noun: "invoice", columns: ["status", "currency", "amount", "dueAt", "debtor"], linkIndex: 38 },
+  {
+    noun: "invoice",
+    namedBy: "version",
+    columns: ["status", "currency", "amount", "dueAt", "debtor"],
+    linkIndex: 38,
+  },
 );
 
 const advance = tuple({
@@ -177,7 +187,12 @@ export const advances = entity(
     advance,
     recordParties("The maker and the financier", (member, it) => isAmong(member, [it.maker, it.financier])),
   ),
-  { noun: "advance", columns: ["status", "currency", "amount", "repayment", "maker"], linkIndex: 40 },
+  {
+    noun: "advance",
+    namedBy: "version",
+    columns: ["status", "currency", "amount", "repayment", "maker"],
+    linkIndex: 40,
+  },
 );
 
 /** FI-8: how many invoices a participant has ever defaulted on, and how many of those are still unpaid. */

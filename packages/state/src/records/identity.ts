@@ -127,6 +127,7 @@ const participantSchema = tuple({
 export type Participant = ValueOf<typeof participantSchema>;
 export const participants = entity(keyspace("participants", 21, acct, participantSchema, "public"), {
   noun: "participant",
+  namedBy: "name",
   columns: ["name", "country", "status"],
 });
 
@@ -284,6 +285,7 @@ export const machines = entity(
   withProjection(machineSpace, publicMachines, (it) => it),
   {
     noun: "machine",
+    namedBy: "serial",
     columns: ["model", "serial", "status", "owner"],
     linkIndex: 13,
   },

@@ -29,6 +29,7 @@ const kitSpace = keyspace("kits", 86, kitId, kit, {
 });
 export const kits = entity(kitSpace, {
   noun: "kit",
+  namedBy: "version",
   columns: ["machineModel", "fee", "currency", "status"],
   linkIndex: 3,
 });

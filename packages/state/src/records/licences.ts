@@ -91,6 +91,7 @@ export const licences = entity(
   ),
   {
     noun: "licence",
+    namedBy: "version",
     columns: ["used", "quota", "status", "grantee"],
     linkIndex: 4,
   },

@@ -18,6 +18,8 @@ export interface Manifest {
 interface EntityOptions<Field = string> {
   /** The singular name. If it is one of the manifest's `commands`, the CLI adds `show` and `list` to it. */
   readonly noun: string;
+  /** The path of the field that names a record, such as "terms.unit". An id stands for the name of its own record. */
+  readonly namedBy?: string;
   /** The API path segment. Defaults to the keyspace name. */
   readonly path?: string;
   /** The fields that the CLI's `list` command shows. Set only if the API lists the entity. */

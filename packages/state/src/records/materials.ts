@@ -280,6 +280,7 @@ export const lots = entity(
   withProjection(lotSpace, publicLots, (it) => it),
   {
     noun: "lot",
+    namedBy: "class",
     columns: ["class", "left", "unit", "status", "owner"],
     linkIndex: 12,
   },

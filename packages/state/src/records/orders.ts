@@ -248,6 +248,7 @@ export const orders = entity(
   ),
   {
     noun: "order",
+    namedBy: "terms.version",
     columns: ["status", "placedAt", "until"],
     linkIndex: 6,
   },
@@ -369,6 +370,7 @@ const offerSpace = keyspace("offers", 100, offerId, offer, {
 });
 export const offers = entity(offerSpace, {
   noun: "offer",
+  namedBy: "agreement.version",
   columns: ["machineModel", "unitPrice", "qty", "status"],
   linkIndex: 5,
 });

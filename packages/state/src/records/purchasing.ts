@@ -123,6 +123,7 @@ export const purchaseOrders = entity(
   ),
   {
     noun: "purchase",
+    namedBy: "reference",
     path: "purchases",
     columns: ["reference", "status", "buyer", "supplier", "outsideSupplier"],
     linkIndex: 85,
@@ -273,7 +274,12 @@ export const shipments = entity(
       isAmong(member, shipmentParties(it)),
     ),
   ),
-  { noun: "shipment", columns: ["reference", "status", "sender", "receiver"], linkIndex: 86 },
+  {
+    noun: "shipment",
+    namedBy: "reference",
+    columns: ["reference", "status", "sender", "receiver"],
+    linkIndex: 86,
+  },
 );
 
 export const shipmentReferences = keyspace(

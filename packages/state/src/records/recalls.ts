@@ -87,6 +87,7 @@ const noticeSpace = keyspace("recalls", 220, recallId, recall, {
 });
 export const recalls = entity(noticeSpace, {
   noun: "recall",
+  namedBy: "reason",
   columns: ["status", "issuer", "reason"],
   linkIndex: 26,
 });

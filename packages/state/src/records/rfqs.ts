@@ -126,6 +126,7 @@ export const rfqs = entity(
   ),
   {
     noun: "rfq",
+    namedBy: "agreement.version",
     columns: ["status", "maxUnitPrice", "dueAt", "buyer"],
     linkIndex: 7,
   },
@@ -165,6 +166,7 @@ export const bids = entity(
   ),
   {
     noun: "bid",
+    namedBy: "rfq",
     columns: ["status", "priorityAt", "bidder"],
     linkIndex: 8,
   },

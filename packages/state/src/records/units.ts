@@ -187,6 +187,7 @@ export const units = entity(
   ),
   {
     noun: "unit",
+    namedBy: "serial",
     columns: ["serial", "status", "quality", "owner"],
     linkIndex: 10,
   },

@@ -21,6 +21,7 @@ import { viewerOf } from "../runtime/input.ts";
 import { recordTitle } from "../views/record-text.ts";
 import { bestMatches } from "./matching.ts";
 import { quantityText } from "./plain-values.ts";
+import { DOMAINS } from "../domains.ts";
 
 export interface PickerOption extends ControlOption {
   /** Tells apart options that have the same label. */
@@ -162,23 +163,11 @@ export async function participantOptions(
     });
 }
 
-const SEARCHED_KINDS: readonly IdKind[] = [
-  "lot",
-  "unit",
-  "vers",
-  "ordr",
-  "pord",
-  "ship",
-  "acct",
-  "mach",
-  "cert",
-  "prog",
-  "stnd",
-  "rcll",
-  "inv",
-  "rfq",
-  "ctrt",
-];
+function searchedKinds(): readonly IdKind[] {
+  return Object.values(DOMAINS)
+    .flatMap((it) => Object.entries(it.records ?? {}))
+    .flatMap(([kind, { isSearched }]) => (isSearched ? [kind] : []));
+}
 
 /** The records of any common kind that match the text, among the caller's own and the shared ones. */
 export async function searchOptions(client: TaskClient, text: string): Promise<readonly PickerOption[]> {
@@ -187,7 +176,7 @@ export async function searchOptions(client: TaskClient, text: string): Promise<r
   if (entityOfId(q) !== undefined) return [{ value: q, label: await withRecordNames(client, q) }];
   const party = await client.me();
   const { items } = await client.api.call(searchRecords, {
-    kinds: SEARCHED_KINDS,
+    kinds: searchedKinds(),
     party,
     scope: "all",
     sort: "name",

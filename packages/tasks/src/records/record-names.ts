@@ -1,49 +1,33 @@
 /** The proven name of a record. */
 
-import { partLabel } from "@touchmark/client/text";
-import { type Id, toId } from "@touchmark/core";
-import { batches, channels, designs, designVersions, disclosures, invoices, kits, publicUnits, registry, rfqs } from "@touchmark/state";
+import { entityOfKind, partLabel } from "@touchmark/client/text";
+import { type Id, type Shape, toId } from "@touchmark/core";
+import { batches, channels, designVersions, disclosures, publicUnits, registry } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { findVersionTitle } from "./design-metadata.ts";
-import { rewardClaims } from "@touchmark/state/rewards";
 
-/** The fields that name a record, for the kinds that have a name of their own. */
-const NAME_FIELDS: ReadonlyMap<string, string> = new Map([
-  ["acct", "name"],
-  ["mach", "serial"],
-  ["unit", "serial"],
-  ["stnd", "code"],
-  ["lot", "class"],
-  ["rcll", "reason"],
-  ["prog", "class"],
-  ["rwrd", "name"],
-  ["chan", "name"],
-  ["pord", "reference"],
-  ["ship", "reference"],
-]);
+/** The shape and the value of the field that names the record. A field of a variant needs the record. */
+function namingField(kind: string, record?: unknown) {
+  const entity = entityOfKind(kind);
+  if (entity?.namedBy === undefined) return {};
+  let shape: Shape | undefined = entity.value.shape;
+  let value = record;
+  for (const name of entity.namedBy.split(".")) {
+    if (shape?.kind === "variant") shape = shape.kinds[`${fieldOf(value, "kind")}`]?.[name];
+    else shape = shape?.kind === "tuple" ? shape.fields[name] : undefined;
+    value = fieldOf(value, name);
+  }
+  return { shape, value };
+}
 
-/** These kinds are named by the title of their design version. */
-const TITLED_KINDS: readonly string[] = [
-  "vers",
-  "dsgn",
-  "kit",
-  "licn",
-  "offr",
-  "rfq",
-  "bid",
-  "ordr",
-  "inv",
-  "rcv",
-  "advn",
-  "job",
-];
-
+/** Whether records of this kind are named by the title of their design version. */
 export function isTitledKind(kind: string): boolean {
-  return TITLED_KINDS.includes(kind);
+  const { shape } = namingField(kind);
+  return kind === "vers" || (shape?.kind === "id" && isTitledKind(shape.of));
 }
 
 export function isNamedKind(kind: string): boolean {
-  return NAME_FIELDS.has(kind) || ["ctrt", "rwcl", "dscl"].includes(kind) || isTitledKind(kind);
+  return kind === "vers" || kind === "dscl" || entityOfKind(kind)?.namedBy !== undefined;
 }
 
 /** A serial number, code, material or design title. Undefined if the record has none. */
@@ -53,16 +37,22 @@ export async function recordName(
   id: Uint8Array,
   record: unknown,
 ): Promise<string | undefined> {
-  const number = kind === "lot" ? await batchName(client, id, record) : undefined;
-  const name = number ?? fieldOf(record, NAME_FIELDS.get(kind) ?? "");
-  if (typeof name === "string") return name;
-  const unit = kind === "ctrt" ? fieldOf(fieldOf(record, "terms"), "unit") : undefined;
-  if (unit instanceof Uint8Array) return (await client.get(publicUnits, toId("unit", unit)))?.serial;
-  if (kind === "rwcl") return await claimName(client, toId("rwcl", id));
+  if (kind === "vers") return await findVersionTitle(client, toId("vers", id));
   if (kind === "dscl") return await disclosureName(client, toId("dscl", id));
-  if (!isTitledKind(kind)) return undefined;
-  const version = await versionOf(client, kind, id, record);
-  return version instanceof Uint8Array ? await findVersionTitle(client, toId("vers", version)) : undefined;
+  const number = kind === "lot" ? await batchName(client, id, record) : undefined;
+  if (number !== undefined) return number;
+  const { shape, value } = namingField(kind, record);
+  if (shape?.kind !== "id") return typeof value === "string" ? value : undefined;
+  if (!(value instanceof Uint8Array)) return undefined;
+  return await recordName(client, shape.of, value, await linkedRecord(client, shape.of, value));
+}
+
+/** A version's title needs only its id, and a unit's serial number only its public part. */
+async function linkedRecord(client: TaskClient, kind: string, id: Uint8Array): Promise<unknown> {
+  if (kind === "vers") return undefined;
+  if (kind === "unit") return await client.get(publicUnits, toId("unit", id));
+  const entity = entityOfKind(kind);
+  return entity && (await client.require(entity, toId(kind, id)));
 }
 
 /** Whether the text is the record's name, or the number of the part that the record is for. */
@@ -93,13 +83,6 @@ async function disclosureName(client: TaskClient, id: Id<"dscl">): Promise<strin
   return `Disclosed ${subject.kind} of ${(await client.require(channels, channel)).name}`;
 }
 
-/** A reward claim has the name of its unit or kit. */
-async function claimName(client: TaskClient, id: Id<"rwcl">): Promise<string | undefined> {
-  const { work } = await client.require(rewardClaims, id);
-  if (work.kind !== "kit") return (await client.get(publicUnits, work.id))?.serial;
-  return await recordName(client, "kit", work.id, await client.require(kits, work.id));
-}
-
 async function versionOf(
   client: TaskClient,
   kind: string,
@@ -107,12 +90,10 @@ async function versionOf(
   record: unknown,
 ): Promise<unknown> {
   if (kind === "vers") return id;
-  if (kind === "dsgn") return (await client.require(designs, toId("dsgn", id))).head;
-  const invoice = kind === "rcv" ? fieldOf(record, "invoice") : undefined;
-  if (invoice instanceof Uint8Array) return (await client.require(invoices, toId("inv", invoice))).version;
-  const rfq = kind === "bid" ? fieldOf(record, "rfq") : undefined;
-  const holder = rfq instanceof Uint8Array ? await client.require(rfqs, toId("rfq", rfq)) : record;
-  return fieldOf(fieldOf(holder, "terms") ?? fieldOf(holder, "agreement") ?? holder, "version");
+  const { shape, value } = namingField(kind, record);
+  return isTitledKind(kind) && shape?.kind === "id" && value instanceof Uint8Array
+    ? await versionOf(client, shape.of, value, await linkedRecord(client, shape.of, value))
+    : fieldOf(record, "version");
 }
 
 function fieldOf(value: unknown, name: string): unknown {

@@ -138,7 +138,7 @@ export const contracts = entity(
       isAmong(member, [it.provider, it.customer, it.arbiter]),
     ),
   ),
-  { noun: "contract", columns: ["status", "offeredAt", "until"], linkIndex: 34 },
+  { noun: "contract", namedBy: "terms.unit", columns: ["status", "offeredAt", "until"], linkIndex: 34 },
 );
 
 const statement = tuple({

@@ -101,6 +101,7 @@ const rewardSpace = keyspace("rewards", 320, rewardId, reward, {
 });
 export const rewards = entity(rewardSpace, {
   noun: "reward",
+  namedBy: "name",
   columns: ["name", "available", "until", "status"],
   linkIndex: 42,
 });
@@ -136,6 +137,7 @@ export const rewardClaims = entity(
   ),
   {
     noun: "reward claim",
+    namedBy: "work.id",
     path: "reward-claims",
     columns: ["claimant", "claimedAt", "status"],
     linkIndex: 43,

@@ -1,0 +1,8 @@
+import type { Domain } from "../session/domain.ts";
+
+export const contractsDomain: Domain = {
+  name: "contracts",
+  topics: { trade: ["contracts"] },
+  nouns: ["trade contract"],
+  load: () => import("./index.ts"),
+};

@@ -1,0 +1,10 @@
+import type { Domain } from "../session/domain.ts";
+
+export const productionDomain: Domain = {
+  name: "production",
+  topLevel: [
+    { name: "production", position: 210, summary: "Machines, lots, jobs, the agent and the gateway" },
+  ],
+  nouns: ["production batch", "production job", "production lot", "production machine"],
+  load: () => import("./index.ts"),
+};

@@ -1,0 +1,7 @@
+import type { Domain } from "../session/domain.ts";
+
+export const remanufactureDomain: Domain = {
+  name: "remanufacture",
+  nouns: ["service core"],
+  load: () => import("./index.ts"),
+};

@@ -1,0 +1,10 @@
+import type { DomainName } from "@touchmark/tasks/domains";
+import type { Demo } from "./demo.ts";
+
+export interface Domain {
+  readonly name: DomainName;
+  /** Each throws `mismatchError` if a result is wrong. */
+  readonly demos: Readonly<Record<string, (demo: Demo) => Promise<void>>>;
+  /** The devnet's values of an optional domain's parameters. */
+  readonly parameters?: Readonly<Record<string, string>>;
+}

@@ -1,0 +1,7 @@
+import type { Domain } from "../demos/domain.ts";
+import { runRecallDemo } from "./demo.ts";
+
+export const recallsDomain: Domain = {
+  name: "recalls",
+  demos: { recall: runRecallDemo },
+};

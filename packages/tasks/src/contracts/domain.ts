@@ -1,0 +1,24 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const contractsDomain: Domain = {
+  name: "contracts",
+  title: "Contracts",
+  prefixes: ["trade"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["contracts"],
+  records: { ctrt: { isSearched: true } },
+  inbox: {
+    "contract.accept": { summary: "Accept or decline a service contract" },
+    "contract.fund": { summary: "Add funds to a service contract", departments: ["finance"] },
+    "contract.report": {
+      summary: "Submit a meter reading for a service contract",
+      commands: ["trade.contract.show"],
+    },
+    "contract.restore": { summary: "Repair a unit under contract, hand it back and end its outage" },
+    "contract.terminate": { summary: "Consider a request to end a service contract early" },
+    "contract.return": { summary: "Return a unit whose contract has ended" },
+    "contract.close": { summary: "Accept or dispute the return of a unit" },
+    "contract.rule": { summary: "Rule on a disputed service contract", commands: ["trade.contract.show"] },
+  } satisfies InboxTexts<"contracts">,
+};

@@ -1,0 +1,16 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const designsDomain: Domain = {
+  name: "designs",
+  title: "Designs",
+  prefixes: ["design"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["designs", "kits", "licences"],
+  inbox: {
+    "design.accept": { summary: "Accept or decline a design" },
+    "contest.answer": { summary: "Answer a contest of your design", commands: ["design.show"] },
+    "contest.resolve": { summary: "Decide a contest", commands: ["design.show"] },
+    "contest.appeal": { summary: "Consider an appeal of a ruling", commands: ["design.show"] },
+  } satisfies InboxTexts<"designs">,
+};

@@ -1,0 +1,19 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const financeDomain: Domain = {
+  name: "finance",
+  title: "Finance",
+  prefixes: ["finance"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["receivables", "advances"],
+  inbox: {
+    "receivable.accept": { summary: "Accept or decline a part of an invoice", departments: ["finance"] },
+    "receivable.claim": { summary: "Claim recourse for an invoice in default", departments: ["finance"] },
+    "advance.fund": { summary: "Pay or decline an advance on an order", departments: ["finance"] },
+    "advance.consent": {
+      summary: "Consider a proposal about an order that you financed",
+      departments: ["finance"],
+    },
+  } satisfies InboxTexts<"finance">,
+};

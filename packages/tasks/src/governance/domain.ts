@@ -1,0 +1,22 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const governanceDomain: Domain = {
+  name: "governance",
+  title: "Governance",
+  prefixes: ["governance"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["proposals"],
+  events: { "proposal.voted": "Vote cast" },
+  inbox: {
+    "proposal.vote": { summary: "Vote on a proposal", commands: ["governance.proposal.show"] },
+    "proposal.memberVote": {
+      summary: "Vote on a proposal as a member",
+      commands: ["governance.proposal.show"],
+    },
+    "arbiter.reject": {
+      summary: "Check the arbiter that was drawn for your case",
+      commands: ["governance.arbiter.show"],
+    },
+  } satisfies InboxTexts<"governance">,
+};

@@ -1,0 +1,9 @@
+import type { Domain } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const importsDomain: Domain = {
+  name: "imports",
+  title: "Import from CSV",
+  prefixes: ["import"],
+  load: async () => tasksIn(await import("./index.ts")),
+};

@@ -1,0 +1,14 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const invoicesDomain: Domain = {
+  name: "invoices",
+  title: "Invoices",
+  prefixes: ["finance", "order"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["invoices"],
+  records: { inv: { titlePrefix: "Invoice for", isSearched: true } },
+  inbox: {
+    "invoice.pay": { summary: "Pay an invoice", departments: ["finance"] },
+  } satisfies InboxTexts<"invoices">,
+};

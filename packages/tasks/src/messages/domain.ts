@@ -1,0 +1,9 @@
+import type { Domain } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const messagesDomain: Domain = {
+  name: "messages",
+  title: "Messages",
+  prefixes: ["message"],
+  load: async () => tasksIn(await import("./index.ts")),
+};

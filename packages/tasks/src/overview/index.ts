@@ -1,0 +1,8 @@
+/** The reads of the web app's menu and first page. They are a separate entry point, so that they load no task. */
+export { isVoter } from "../governance/proposals.ts";
+export { listConversations } from "../messages/conversations.ts";
+export { findKeyring, messageSecretOf } from "../messages/keys.ts";
+export { designPart } from "../shop/goods.ts";
+export { Market, noQuoteError } from "../shop/market.ts";
+export { findTown, townsOf } from "../shop/towns.ts";
+export { applicationItems, readInbox } from "./inbox.ts";

@@ -1,0 +1,11 @@
+import type { Domain } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const partsDomain: Domain = {
+  name: "parts",
+  title: "Parts",
+  prefixes: ["part"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["versions"],
+  records: { vers: { isSearched: true } },
+};

@@ -1,0 +1,18 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const paymentsDomain: Domain = {
+  name: "payments",
+  title: "Payments",
+  prefixes: ["pay"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["currencies", "holds"],
+  inbox: {
+    "hold.post": { summary: "Release or return money on hold", departments: ["finance"] },
+    "hold.honour": {
+      summary: "Run your bank server to pay out a withdrawal, or refund it",
+      commands: ["pay.hold.show"],
+      departments: ["finance"],
+    },
+  } satisfies InboxTexts<"payments">,
+};

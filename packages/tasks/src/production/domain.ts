@@ -1,0 +1,51 @@
+import { ignoreDenial } from "@touchmark/client";
+import { formatMeasurement } from "@touchmark/client/text";
+import { type Id, toId } from "@touchmark/core";
+import { batches, lots, publicLots } from "@touchmark/state";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+async function lotTitle(client: TaskClient, id: Id<"lot">): Promise<string | undefined> {
+  const stock = await client.get(lots, id).catch(ignoreDenial);
+  const batch = await client.get(batches, stock?.batch ?? id);
+  const size = stock && formatMeasurement(stock.registered, stock.unit);
+  const number = batch && (batch.number || "without a number");
+  if (number)
+    return stock?.parents.length ? `Lot of batch ${number} (originally ${size})` : `Batch ${number}`;
+  const lot = stock ?? (await client.get(publicLots, id));
+  return lot && `Lot of ${size ? `${size} ` : ""}${lot.class}`;
+}
+
+export const productionDomain: Domain = {
+  name: "production",
+  title: "Production",
+  prefixes: ["production", "unit"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["machines", "lots", "jobs"],
+  records: {
+    mach: { isSearched: true },
+    lot: { title: (client, id) => lotTitle(client, toId("lot", id)), isSearched: true },
+    job: { titlePrefix: "Job for" },
+  },
+  events: {
+    "job.inspected": "Unit inspected",
+    "job.produced": "Output recorded",
+    "lot.consumed": "Used in production",
+    "lot.lost": "Written off",
+    "lot.movedInto": "Moved to another lot",
+    "lot.quarantined": "Put in quarantine",
+    "lot.quarantineEnded": "Released from quarantine",
+    "lot.released": "Reservation ended",
+    "lot.rescinded": "Transfer cancelled",
+    "lot.reserved": "Reserved for a job",
+    "machine.rescinded": "Transfer cancelled",
+    "machine.rotated": "Key replaced",
+  },
+  inbox: {
+    "job.start": { summary: "Start a job" },
+    "job.finish": { summary: "Finish a job" },
+    "lot.accept": { summary: "Accept a lot", departments: ["warehouse"] },
+    "machine.accept": { summary: "Accept a machine" },
+  } satisfies InboxTexts<"production">,
+};

@@ -1,0 +1,42 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const purchasingDomain: Domain = {
+  name: "purchasing",
+  title: "Purchase orders and shipments",
+  prefixes: ["purchase", "shipment"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["purchases", "shipments"],
+  records: { pord: { isSearched: true }, ship: { isSearched: true } },
+  events: {
+    "purchase.created": "Purchase order placed",
+    "purchase.proposed": "Change proposed",
+    "purchase.received": "Goods received",
+    "shipment.breached": "Transport limit exceeded",
+    "shipment.itemReceived": "Item checked",
+  },
+  inbox: {
+    "purchase.confirm": { summary: "Confirm or decline a purchase order" },
+    "purchase.agree": { summary: "Consider a change of a purchase order", commands: ["purchase.show"] },
+    "purchase.despatch": {
+      summary: "Despatch the goods of a purchase order",
+      commands: ["purchase.show"],
+      departments: ["warehouse"],
+    },
+    "shipment.receive": {
+      summary: "Receive a shipment when it arrives",
+      commands: ["shipment.show"],
+      departments: ["warehouse"],
+    },
+    "shipment.takeBack": {
+      summary: "Take back a shipment that was not received in time",
+      commands: ["shipment.show"],
+      departments: ["warehouse"],
+    },
+    "shipment.short": {
+      summary: "Check a shipment that was not accepted in full",
+      commands: ["shipment.show"],
+      departments: ["warehouse", "quality"],
+    },
+  } satisfies InboxTexts<"purchasing">,
+};

@@ -1,0 +1,29 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const recallsDomain: Domain = {
+  name: "recalls",
+  title: "Recalls",
+  prefixes: ["service"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["recalls"],
+  records: { rcll: { isSearched: true } },
+  events: { "recall.marked": "Affected by a recall or a warning" },
+  inbox: {
+    "recall.read": {
+      summary: "Stop using recalled lots or units that you hold",
+      commands: ["service.recall.show"],
+      departments: ["warehouse", "quality"],
+    },
+    "recall.readBlock": {
+      summary: "Stop using blocked material in lots or units that you hold",
+      commands: ["service.recall.show"],
+      departments: ["warehouse", "quality"],
+    },
+    "recall.readWarning": {
+      summary: "Check a quality warning on lots or units that you hold",
+      commands: ["service.recall.show"],
+      departments: ["warehouse", "quality"],
+    },
+  } satisfies InboxTexts<"recalls">,
+};

@@ -1,0 +1,14 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const rewardsDomain: Domain = {
+  name: "rewards",
+  title: "Rewards",
+  prefixes: ["finance"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["rewards", "reward-claims"],
+  currencyLinks: { reward: "rwrd" },
+  inbox: {
+    "reward.decide": { summary: "Approve or reject a reward claim" },
+  } satisfies InboxTexts<"rewards">,
+};

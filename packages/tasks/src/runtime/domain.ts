@@ -1,0 +1,42 @@
+import type { InboxAction } from "@touchmark/api";
+import type { IdKind } from "@touchmark/core";
+import type { StaffRole } from "@touchmark/state";
+import type { TaskClient } from "./client.ts";
+import type { AnyTask } from "./task.ts";
+
+export interface InboxText {
+  readonly summary: string;
+  /** The commands that show the record. Tasks name the actions that they deal with themselves. */
+  readonly commands?: readonly string[];
+  /** A department that any action names sees only the actions that name it. */
+  readonly departments?: readonly StaffRole[];
+}
+
+/** One text for each inbox action of the domain. */
+export type InboxTexts<Name extends string> = Readonly<Record<InboxAction<Name>, InboxText>>;
+
+interface RecordKind {
+  /** The words before the record's name in its title, such as "Order for". */
+  readonly titlePrefix?: string;
+  /** Replaces the title that the record's name would give. */
+  title?(client: TaskClient, id: Uint8Array): Promise<string | undefined>;
+  /** A search across all kinds of record includes this one. */
+  readonly isSearched?: boolean;
+}
+
+/** Every declaration is loaded at start-up, so it must import its tasks only in `load`. */
+export interface Domain {
+  readonly name: string;
+  readonly title: string;
+  /** The first words of the names of its tasks and commands. */
+  readonly prefixes: readonly string[];
+  load(): Promise<readonly AnyTask[]>;
+  /** The API paths of the entities that the scope `NAME:read` covers. */
+  readonly entities?: readonly string[];
+  readonly records?: Readonly<Record<IdKind, RecordKind>>;
+  /** A record with one of these fields has the currency of the record that the field refers to. */
+  readonly currencyLinks?: Readonly<Record<string, IdKind>>;
+  /** The titles of the events whose names are unclear as they are. */
+  readonly events?: Readonly<Record<string, string>>;
+  readonly inbox?: Partial<InboxTexts<string>>;
+}

@@ -1,0 +1,29 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const serviceDomain: Domain = {
+  name: "service",
+  title: "Service",
+  prefixes: ["service"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["services", "warranty-claims"],
+  inbox: {
+    "unit.service": { summary: "Have a unit serviced", commands: ["service.due"] },
+    "unit.lifeLimit": {
+      summary: "Replace a unit that is near or past its life limit",
+      commands: ["service.due", "service.meter.show"],
+    },
+    "unit.inspectDamage": { summary: "Have a damaged unit inspected", departments: ["quality"] },
+    "unit.certifyUsage": { summary: "Have a certifier establish a unit's usage" },
+    "warranty.answer": {
+      summary: "Answer a warranty claim",
+      commands: ["service.warranty.show"],
+      departments: ["quality"],
+    },
+    "warranty.review": {
+      summary: "Accept or dispute the answer to your warranty claim",
+      commands: ["service.warranty.show"],
+    },
+    "warranty.rule": { summary: "Rule on a warranty claim", commands: ["service.warranty.show"] },
+  } satisfies InboxTexts<"service">,
+};

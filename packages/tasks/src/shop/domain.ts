@@ -1,0 +1,20 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const shopDomain: Domain = {
+  name: "shop",
+  title: "Shop",
+  prefixes: ["shop"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["rate-cards"],
+  inbox: {
+    "shop.checkout": {
+      summary: "Place your saved order, now that the money has arrived",
+      commands: ["file.show"],
+    },
+    "shop.accept": { summary: "Accept or reject a new order" },
+    "shop.make": { summary: "Make an order, and mark it as made" },
+    "shop.ship": { summary: "Ship an order that you have made", departments: ["warehouse"] },
+    "shop.receive": { summary: "Confirm that your order has arrived, or report a problem" },
+  } satisfies InboxTexts<"shop">,
+};

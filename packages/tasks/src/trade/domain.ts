@@ -1,0 +1,52 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const tradeDomain: Domain = {
+  name: "trade",
+  title: "Orders and quotes",
+  prefixes: ["order", "trade"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["orders", "offers", "rfqs", "bids"],
+  records: { ordr: { titlePrefix: "Order for", isSearched: true }, rfq: { isSearched: true } },
+  currencyLinks: { rfq: "rfq" },
+  events: {
+    "order.settled": "Order completed",
+    "rfq.committed": "Sealed bid placed",
+    "rfq.quoted": "Bid placed",
+  },
+  inbox: {
+    "order.accept": { summary: "Accept or reject an order" },
+    "order.make": { summary: "Make the units of an order" },
+    "order.sourceParts": {
+      summary: "Order the parts of an assembly, unless you have them",
+      commands: ["order.show"],
+    },
+    "order.assemble": { summary: "Install the parts of an order's units" },
+    "order.leave": { summary: "Leave an order whose file was ruled unusable" },
+    "order.inspect": { summary: "Inspect the units of an order", departments: ["quality"] },
+    "order.attachSeals": { summary: "Attach seals to the units of an order" },
+    "order.activateSeals": { summary: "Activate the seals of an order" },
+    "order.unblock": {
+      summary: "Get the certificates or working seals that an order needs to ship",
+      commands: ["order.show"],
+    },
+    "order.ship": { summary: "Ship an order", departments: ["warehouse"] },
+    "order.deliver": { summary: "Deliver an order", departments: ["warehouse"] },
+    "order.receive": { summary: "Receive an order", departments: ["warehouse"] },
+    "order.confirm": { summary: "Confirm or dispute a delivered order" },
+    "order.approveProposal": { summary: "Consider a proposal about an order" },
+    "order.giveEvidence": { summary: "Give evidence in a disputed order" },
+    "order.rule": { summary: "Rule on a disputed order", commands: ["order.show"] },
+    "order.approveRuling": {
+      summary: "Read a ruling, and approve it to settle at once",
+      commands: ["order.show"],
+    },
+    "rfq.bid": { summary: "Bid on an RFQ" },
+    "rfq.reveal": { summary: "Reveal your sealed bid once bidding closes" },
+    "rfq.choose": { summary: "Choose the winner of an RFQ", commands: ["trade.rfq.show"] },
+    "unit.replace": {
+      summary: "Scrap a unit that failed inspection, to make another",
+      departments: ["quality"],
+    },
+  } satisfies InboxTexts<"trade">,
+};

@@ -1,0 +1,23 @@
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
+import { tasksIn } from "../runtime/task.ts";
+
+export const unitsDomain: Domain = {
+  name: "units",
+  title: "Products and seals",
+  prefixes: ["unit"],
+  load: async () => tasksIn(await import("./index.ts")),
+  entities: ["units", "seals"],
+  records: { unit: { isSearched: true } },
+  events: {
+    "seal.bound": "Seal attached",
+    "seal.proven": "Seal scanned",
+    "unit.conceded": "Deviation accepted",
+    "unit.noted": "Note added",
+    "unit.paid": "Royalties paid",
+    "unit.rescinded": "Transfer cancelled",
+  },
+  inbox: {
+    "unit.accept": { summary: "Accept a unit", departments: ["warehouse"] },
+    "seal.rule": { summary: "Rule on a suspect seal" },
+  } satisfies InboxTexts<"units">,
+};
