@@ -17,8 +17,8 @@
  * - The last test fails if no story has passed some task of the domain to `example`.
  * - Pass `{ validators: 4 }` after the stories if they need several operators or custodians.
  */
-import * as invoices from "@touchmark/tasks/invoices";
 import * as finance from "@touchmark/tasks/finance";
+import * as invoices from "@touchmark/tasks/invoices";
 import { expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
 

@@ -5,7 +5,6 @@ import { genesisParameter, InputError } from "@touchmark/client";
 import { newKey } from "@touchmark/client/keys";
 import { listenHostOf, type NodeHost, peerAddressOf } from "@touchmark/client/native";
 import { must } from "@touchmark/core";
-import { PARTICIPANTS } from "./participants.ts";
 import {
   CURRENCY,
   CURRENCY_DECIMALS,
@@ -20,6 +19,7 @@ import {
   nodeInitialiser,
 } from "./devnet-home.ts";
 import { DOMAINS } from "./domains.ts";
+import { PARTICIPANTS } from "./participants.ts";
 
 /**
  * L-39: delays last seconds. A period in which a participant must act lasts long enough for a person to type the command.

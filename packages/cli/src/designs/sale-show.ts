@@ -1,8 +1,8 @@
 import { designOffers, storeKey } from "@touchmark/state";
+import { showEntry } from "../chain/nouns.ts";
 import { command } from "../session/command.ts";
 import { fullId } from "../session/ids.ts";
 import { parseId } from "../terminal/flags.ts";
-import { showEntry } from "../chain/nouns.ts";
 
 export const addShowOffer = command("design sale show <design>", {
   summary: "Show the pending offer to transfer a design",

@@ -84,13 +84,13 @@ const createCommand = databaseCommand("integrations key create <name>", {
   ],
   onAnyReplica: true,
 }).onOpen(async ({ cli, keys, library }, name: string, flags: Flags) => {
-  const known = new Map(library.INTEGRATIONS.flatMap((it) => Object.entries(it.scopes)));
+  const known = library.INTEGRATIONS.flatMap((it) => Object.entries(it.scopes));
   const scopes = flags.scope ?? [];
-  const unknown = scopes.find((it) => !known.has(it));
+  const unknown = scopes.find((it) => !known.some(([scope]) => scope === it));
   if (unknown !== undefined || scopes.length === 0)
     throw usageError(
       unknown === undefined ? "an API key needs a scope" : `unknown scope ${unknown}`,
-      ["Pass --scope with one of these:", ...[...known].map(([it, text]) => `  ${it}: ${text}`)].join("\n"),
+      ["Pass --scope with one of these:", ...known.map(([it, text]) => `  ${it}: ${text}`)].join("\n"),
     );
   const quota = flags.captureQuota === undefined ? undefined : parseQuota(flags.captureQuota);
   if (flags.limit === undefined && (flags.period ?? flags.currency) !== undefined)

@@ -2,9 +2,9 @@ import { idToText } from "@touchmark/core";
 import { coreDeposits } from "@touchmark/state";
 import { participantName, unitSerial } from "@touchmark/tasks";
 import { resolveCoreDeposit } from "@touchmark/tasks/remanufacture";
+import { documentCommand } from "../service/cases.ts";
 import { command } from "../session/command.ts";
 import { formatTime, recordJson } from "../terminal/output.ts";
-import { documentCommand } from "../service/cases.ts";
 
 export const addCommands = command("service core show <deposit>", {
   summary: "Show a core deposit, by its id or its unit's serial number",

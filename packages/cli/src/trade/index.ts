@@ -1,9 +1,9 @@
 import { commands } from "../session/command.ts";
+import { addMatchCommand } from "../views/search.ts";
+import { addBestPrice } from "./best-price.ts";
 import { addOrderShowCommands } from "./order-show.ts";
 import { addOrderTermsCommand } from "./order-terms.ts";
 import { addRfqShowCommands } from "./rfq-show.ts";
-import { addMatchCommand } from "../views/search.ts";
-import { addBestPrice } from "./best-price.ts";
 
 export const addCommands = commands(
   addBestPrice,

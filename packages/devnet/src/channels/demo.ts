@@ -12,13 +12,13 @@ import { createLot, inspectUnits } from "@touchmark/tasks/production";
 import { acceptOrder, createOrder } from "@touchmark/tasks/trade";
 import { installUnit, setNamingConsent } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
-import { CHANNEL_NAME, CURRENCY } from "../devnet-home.ts";
-import { appointAssessors, handOverLot, MATERIAL, setUpProgramme } from "../equipment.ts";
-import { fund } from "../faucet.ts";
 import { type BalanceWatch, watchBalances } from "../demos/balances.ts";
 import { type Demo, formatCents, itemOf, mismatchError } from "../demos/demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "../demos/products.ts";
 import { certifyUnits, fulfilOrder, sealUnits } from "../demos/steps.ts";
+import { CHANNEL_NAME, CURRENCY } from "../devnet-home.ts";
+import { appointAssessors, handOverLot, MATERIAL, setUpProgramme } from "../equipment.ts";
+import { fund } from "../faucet.ts";
 
 const MEMBERS = ["mia", "max", "sue"] as const;
 type Member = (typeof MEMBERS)[number];

@@ -27,8 +27,6 @@ import {
   relayReadings,
   signReading,
 } from "@touchmark/tasks/service";
-import { CURRENCY } from "../devnet-home.ts";
-import { fund } from "../faucet.ts";
 import { watchBalances } from "../demos/balances.ts";
 import {
   type Demo,
@@ -41,6 +39,8 @@ import {
   sendUnchecked,
 } from "../demos/demo.ts";
 import { makeStock, publishProduct } from "../demos/products.ts";
+import { CURRENCY } from "../devnet-home.ts";
+import { fund } from "../faucet.ts";
 import { contracts } from "@touchmark/state/contracts";
 import { verifyRightOfUse } from "@touchmark/client/contracts";
 

@@ -14,8 +14,6 @@ import {
 import { payInvoice } from "@touchmark/tasks/invoices";
 import { acceptOrder, createOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
-import { CURRENCY } from "../devnet-home.ts";
-import { fund } from "../faucet.ts";
 import { watchBalances } from "../demos/balances.ts";
 import {
   type Demo,
@@ -29,6 +27,8 @@ import {
 } from "../demos/demo.ts";
 import { equipMaker, publishProduct } from "../demos/products.ts";
 import { fulfilOrder } from "../demos/steps.ts";
+import { CURRENCY } from "../devnet-home.ts";
+import { fund } from "../faucet.ts";
 
 const UNIT_PRICE = Amount.of(50_000);
 const ROYALTY = Amount.of(500);

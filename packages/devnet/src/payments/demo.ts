@@ -8,11 +8,11 @@ import { balancesResponse } from "@touchmark/api";
 import { type Api, ApiError } from "@touchmark/client";
 import { Amount, bytesToHex, Height, type Txid, toJson } from "@touchmark/core";
 import { transferMoney } from "@touchmark/tasks/payments";
+import { type Demo, formatCents, itemOf, mismatchError, type Row } from "../demos/demo.ts";
 import { CURRENCY, type Devnet, metricsUrl } from "../devnet-home.ts";
 import { DevnetError } from "../errors.ts";
 import { fund } from "../faucet.ts";
 import { BUSY_HOST_TIMEOUT_MS } from "../node-api.ts";
-import { type Demo, formatCents, itemOf, mismatchError, type Row } from "../demos/demo.ts";
 
 const PAYERS = ["alice", "bob", "carol", "dave"];
 const ROUNDS = 3;

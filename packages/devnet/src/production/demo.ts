@@ -7,6 +7,7 @@ import { type Id, idToText, must, toId } from "@touchmark/core";
 import { LOGGER_DECIMALS, loggerReadingDigest, purchaseOrders, shipments } from "@touchmark/state";
 import { releaseLot, transferLot } from "@touchmark/tasks/production";
 import { handOverShipment, receiveShipment, reportBreach } from "@touchmark/tasks/purchasing";
+import { type Demo, expectEqual, expectRefusal, sendUnchecked } from "../demos/demo.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { PREFIXES } from "../gtins.ts";
 import {
@@ -19,7 +20,6 @@ import {
   receiveLot,
   type Supply,
 } from "../series.ts";
-import { type Demo, expectEqual, expectRefusal, sendUnchecked } from "../demos/demo.ts";
 
 const [ORDERED, MADE, PER_PALLET] = [1_000, 600, 200];
 const DEGREE = 10 ** LOGGER_DECIMALS;

@@ -16,13 +16,13 @@ import {
   transferUnit,
 } from "@touchmark/tasks/units";
 import { type Actors, sampleFile } from "../actors.ts";
-import { CURRENCY } from "../devnet-home.ts";
-import { handOverLot, MATERIAL } from "../equipment.ts";
-import { fund } from "../faucet.ts";
 import { watchBalances } from "../demos/balances.ts";
 import { type Demo, expectEqual, formatCents, itemOf } from "../demos/demo.ts";
 import { equipMaker, makeStock, publishProduct } from "../demos/products.ts";
 import { sellUnit } from "../demos/steps.ts";
+import { CURRENCY } from "../devnet-home.ts";
+import { handOverLot, MATERIAL } from "../equipment.ts";
+import { fund } from "../faucet.ts";
 
 const REASON = "Damp filament: the part may crack. Stop using it.";
 const REFUND = Amount.of(1_250);

@@ -23,13 +23,13 @@ import {
   laterLifeOf,
   ruleOnWarrantyClaim,
 } from "@touchmark/tasks/service";
-import { CURRENCY, webUrl } from "../devnet-home.ts";
-import { handOverLot, MATERIAL } from "../equipment.ts";
-import { fund } from "../faucet.ts";
 import { watchBalances } from "../demos/balances.ts";
 import { type Demo, expectEqual, expectRefusal, formatCents, itemOf, sendUnchecked } from "../demos/demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "../demos/products.ts";
 import { decryptFile, sellUnit } from "../demos/steps.ts";
+import { CURRENCY, webUrl } from "../devnet-home.ts";
+import { handOverLot, MATERIAL } from "../equipment.ts";
+import { fund } from "../faucet.ts";
 
 const PRICES = {
   new: 4_000,

@@ -4,9 +4,9 @@ import { bids, rfqs } from "@touchmark/state";
 import type { PublishedDesign } from "@touchmark/tasks/designs";
 import { awardedOrder, createBid, createRfq } from "@touchmark/tasks/trade";
 import { watchBalances } from "../demos/balances.ts";
-import { COMMUNITY_CURRENCY, formatCommunityMoney as money } from "./community-currency.ts";
 import { biddingPeriod, type Demo, mismatchError, POLL_MS } from "../demos/demo.ts";
 import { fulfilOrder } from "../demos/steps.ts";
+import { COMMUNITY_CURRENCY, formatCommunityMoney as money } from "./community-currency.ts";
 
 const BONUS = 300;
 const PRICES = { max: 2_500, mia: 2_000 } as const;

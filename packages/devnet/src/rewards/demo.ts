@@ -7,12 +7,6 @@ import { recycleUnit } from "@touchmark/tasks/remanufacture";
 import { authoriseService, recordService } from "@touchmark/tasks/service";
 import { type Actors, sampleFile } from "../actors.ts";
 import { watchBalances } from "../demos/balances.ts";
-import { runBonusTender } from "./bid-bonus.ts";
-import {
-  COMMUNITY_CURRENCY,
-  issueCommunityCurrency,
-  formatCommunityMoney as money,
-} from "./community-currency.ts";
 import { type Demo, expectEqual, expectRefusal, itemOf, mismatchError } from "../demos/demo.ts";
 import {
   equipMaker,
@@ -22,6 +16,12 @@ import {
   publishProduct,
 } from "../demos/products.ts";
 import { sellUnit } from "../demos/steps.ts";
+import { runBonusTender } from "./bid-bonus.ts";
+import {
+  COMMUNITY_CURRENCY,
+  issueCommunityCurrency,
+  formatCommunityMoney as money,
+} from "./community-currency.ts";
 import { type RewardActivity, type RewardWork, rewards } from "@touchmark/state/rewards";
 
 const { code: ISAR } = COMMUNITY_CURRENCY;

@@ -7,14 +7,14 @@ import { chooseRegistrarServer, confirmEmail, sendEmailCode, signUp } from "@tou
 import { readAddress, readConversation, readTracking, sendMessage } from "@touchmark/tasks/messages";
 import { readBankActivity, readPayInInstructions, withdrawMoney } from "@touchmark/tasks/payments";
 import * as shop from "@touchmark/tasks/shop";
-import { CURRENCY } from "../devnet-home.ts";
-import { emailedCode } from "../mail.ts";
-import { publishRateCards } from "../rate-cards.ts";
-import { testIban } from "../test-bank.ts";
 import { watchBalances } from "../demos/balances.ts";
 import { type Demo, expectEqual, formatCents, mismatchError, POLL_MS } from "../demos/demo.ts";
 import { publishOrRevise } from "../demos/designs.ts";
 import { cornerBracket, modelFiles } from "../demos/models.ts";
+import { CURRENCY } from "../devnet-home.ts";
+import { emailedCode } from "../mail.ts";
+import { publishRateCards } from "../rate-cards.ts";
+import { testIban } from "../test-bank.ts";
 
 const ADDRESS = {
   name: "Dana Weber",

@@ -9,13 +9,13 @@ import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { createLot } from "@touchmark/tasks/production";
 import { awardedOrder, createRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
-import { CURRENCY } from "../devnet-home.ts";
-import { handOverLot } from "../equipment.ts";
-import { fund } from "../faucet.ts";
 import { watchBalances } from "../demos/balances.ts";
 import { biddingPeriod, type Demo, formatCents, mismatchError } from "../demos/demo.ts";
 import { cornerBracket, spurGear } from "../demos/models.ts";
 import { equipMaker, publishProduct } from "../demos/products.ts";
+import { CURRENCY } from "../devnet-home.ts";
+import { handOverLot } from "../equipment.ts";
+import { fund } from "../faucet.ts";
 
 const BUYER = "dave";
 const QTY = 2;

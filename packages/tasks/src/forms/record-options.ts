@@ -11,6 +11,7 @@ import { ignoreDenial } from "@touchmark/client";
 import { entityOfId, entityOfKind, partLabel, shortId, shortIdText } from "@touchmark/client/text";
 import { type IdKind, idToText, MILLISECOND, toId } from "@touchmark/core";
 import { designs, designVersions, hasRole, participants, type Role } from "@touchmark/state";
+import { DOMAINS } from "../domains.ts";
 import { candidates, kindOf, participantName } from "../records/names.ts";
 import { namedLots, namedUnits } from "../records/production-names.ts";
 import { isNamedKind, recordName } from "../records/record-names.ts";
@@ -21,7 +22,6 @@ import { viewerOf } from "../runtime/input.ts";
 import { recordTitle } from "../views/record-text.ts";
 import { bestMatches } from "./matching.ts";
 import { quantityText } from "./plain-values.ts";
-import { DOMAINS } from "../domains.ts";
 
 export interface PickerOption extends ControlOption {
   /** Tells apart options that have the same label. */
