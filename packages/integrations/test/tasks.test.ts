@@ -1,5 +1,5 @@
 import { ID_BYTES, idToText, toId } from "@touchmark/core";
-import { bids, rewardClaims } from "@touchmark/state";
+import { bids } from "@touchmark/state";
 import { importParts } from "@touchmark/tasks/imports";
 import { setBill } from "@touchmark/tasks/parts";
 import { createPurchase } from "@touchmark/tasks/purchasing";
@@ -7,6 +7,8 @@ import { expect, test } from "vitest";
 import { inputOf } from "../src/tasks/input.ts";
 import { outputOf } from "../src/tasks/output.ts";
 import { readOperations } from "../src/tasks/reads.ts";
+import { rewardClaims } from "@touchmark/state/rewards";
+import { DOMAINS_WITH_READS } from "../src/tasks/domains.ts";
 
 const line = { part: "PIN-8", quantity: "500" };
 const order = { reference: "P1", lines: [line] };
@@ -43,7 +45,7 @@ test.each(["/etc/passwd", { name: "/etc/passwd" }, { preset: "/etc/passwd" }, { 
 );
 
 test("every kind of record has the read scope of a domain", () => {
-  const general = readOperations("").filter((it) => it.scopes[0] === "tasks:read");
+  const general = readOperations(DOMAINS_WITH_READS, "").filter((it) => it.scopes[0] === "tasks:read");
   expect(general.map((it) => it.path)).toEqual(["/v1/inbox"]);
 });
 

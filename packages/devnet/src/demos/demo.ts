@@ -2,9 +2,8 @@ import type { MaintenanceItem } from "@touchmark/api";
 import { type Api, TransactionError } from "@touchmark/client";
 import { formatMoney } from "@touchmark/client/text";
 import { Duration, type Id, MILLISECOND } from "@touchmark/core";
-import type { ContractTerms, Op } from "@touchmark/state";
+import type { Op } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import type { readContractStatements } from "@touchmark/tasks/contracts";
 import type { Actors } from "../actors.ts";
 import type { DevnetChannel } from "../channel.ts";
 import { CURRENCY, CURRENCY_DECIMALS } from "../devnet-home.ts";
@@ -22,10 +21,7 @@ export interface DemoOutput {
   /** Verifies a unit's digital thread, and prints it. */
   thread(client: TaskClient, unit: Id<"unit">): Promise<void>;
   maintenance(items: readonly MaintenanceItem[]): void;
-  statements(client: TaskClient, terms: ContractTerms, statements: Statements): Promise<void>;
 }
-
-type Statements = Awaited<ReturnType<typeof readContractStatements>>;
 
 export interface Demo {
   readonly actors: Actors;

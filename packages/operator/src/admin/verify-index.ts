@@ -9,9 +9,9 @@ import { registeredContents } from "@touchmark/services/api/file-ports";
 import { type Content, ContentMismatch, verified, wholeOf } from "@touchmark/services/files/content";
 import { fileSettingsOf, openFileStore } from "@touchmark/services/files/file-settings";
 import type { FileStore } from "@touchmark/services/files/file-store";
+import type { ReadFile } from "@touchmark/services/indexer/catalogue/metadata-reader";
 import { compareIndex, UNUSABLE } from "@touchmark/services/indexer/compare";
 import type { Sql } from "@touchmark/services/indexer/database";
-import type { ReadFile } from "@touchmark/services/indexer/designs/metadata-reader";
 import { ForeignIndexError, type IndexedChain, IndexWriter } from "@touchmark/services/indexer/index-writer";
 import {
   dialectOf,

@@ -1,10 +1,11 @@
 /** A service contract, its statements and its next step, from proven records. */
 
-import { type ContractStep, nextContractStep } from "@touchmark/api";
+import { type ContractStep, nextContractStep } from "@touchmark/api/contracts";
 import type { Suggestion } from "@touchmark/client";
 import { FAULT_TEXT, isUnrepaired, unlessRestricted, verifyAuthenticity } from "@touchmark/client/light";
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, type Nanos, ZERO_DIGEST } from "@touchmark/core";
+import { fileDigests, publicUnits } from "@touchmark/state";
 import {
   type Contract,
   type ContractAccount,
@@ -14,13 +15,11 @@ import {
   contractReadingOf,
   contractStatements,
   contracts,
-  fileDigests,
   periodEnd,
-  publicUnits,
   rightsOfUse,
   spreadUsage,
   unreadReserve,
-} from "@touchmark/state";
+} from "@touchmark/state/contracts";
 import { participantName } from "../records/names.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { readUnitUsage } from "../records/unit-usage.ts";
