@@ -19,7 +19,7 @@ import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
 import { actionsColumn, Table } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
 import type { DesignView } from "./design-view.ts";
-import { regionName } from "./places.ts";
+import { regionName } from "../records/places.ts";
 
 /** The value is undefined for a visitor. A customer's list is empty. */
 export function useOffers({ id, idText }: DesignView) {

@@ -22,7 +22,7 @@ import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantLink } from "../records/links.tsx";
 import { PreviewColour } from "../records/preview-colour.ts";
 import { WarningNotices } from "../records/warnings.tsx";
-import { ProductReviews } from "../reviews/maker-reviews.tsx";
+import { ProductReviews } from "../shop/reviews/maker-reviews.tsx";
 import { BuyCard } from "../shop/buy-card.tsx";
 import { MakerList } from "../shop/maker-list.tsx";
 import { useStartCheckout } from "../shop/place-order.ts";

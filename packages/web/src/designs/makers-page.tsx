@@ -19,8 +19,8 @@ import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
-import { capabilitiesOf } from "./capabilities.ts";
-import { regionName } from "./places.ts";
+import { capabilitiesOf } from "../records/capabilities.ts";
+import { regionName } from "../records/places.ts";
 import "./designs.css";
 
 const MAKERS_PER_PAGE = 12;

@@ -9,8 +9,8 @@ import type { OrderPage } from "@touchmark/tasks/views";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
-import { ExportPrompt } from "./export-prompt.tsx";
-import { FinanceBadge } from "./status-badges.tsx";
+import { ExportPrompt } from "../invoices/export-prompt.tsx";
+import { FinanceBadge } from "../invoices/status-badges.tsx";
 
 const TASKS = tasksIn(finance);
 

@@ -15,7 +15,7 @@ import { Disclosure } from "../ui/disclosure.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { BackupButton } from "./backup-button.tsx";
-import { countryName } from "./countries.ts";
+import { countryName } from "../records/countries.ts";
 import { Fingerprint } from "./key-parts.tsx";
 import { LimitsCard } from "./limits-card.tsx";
 import { NewKeyButton } from "./new-key-button.tsx";

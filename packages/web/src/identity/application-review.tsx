@@ -19,7 +19,7 @@ import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
-import { countryName } from "./countries.ts";
+import { countryName } from "../records/countries.ts";
 import { Fingerprint } from "./key-parts.tsx";
 import { RolesField } from "./roles.tsx";
 

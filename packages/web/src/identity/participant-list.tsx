@@ -17,7 +17,7 @@ import { listPage, RecordList } from "../lists/record-list.tsx";
 import { ParticipantBadge } from "../records/links.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { actionsColumn } from "../ui/tables/table.tsx";
-import { countryName } from "./countries.ts";
+import { countryName } from "../records/countries.ts";
 import { RoleBadges } from "./roles.tsx";
 
 type Row = Found<"acct", Participant>;

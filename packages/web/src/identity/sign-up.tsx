@@ -31,7 +31,7 @@ import { Select, TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
-import { countryOptions } from "./countries.ts";
+import { countryOptions } from "../records/countries.ts";
 import {
   checkedPassphrase,
   codeHint,

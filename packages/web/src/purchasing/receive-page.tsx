@@ -31,7 +31,7 @@ import { Page, PendingPage } from "../ui/page.tsx";
 import { Redirect } from "../ui/redirect.ts";
 import { capitalize } from "../ui/text.ts";
 import { shipmentHref } from "./lists.tsx";
-import { Scanner } from "./scanner.tsx";
+import { Scanner } from "../scanner/scanner.tsx";
 import { readShipmentView } from "./shipment-view.ts";
 
 const BACK = { href: "/shipments", label: "Shipments" };

@@ -6,11 +6,11 @@ export type PageLoader = () => Promise<ComponentType>;
 export const loadSignInPage: PageLoader = async () =>
   (await import("../identity/sign-in-page.tsx")).SignInPage;
 
-const loadRecordPage: PageLoader = async () => (await import("../kinds/record-page.tsx")).RecordPage;
+const loadRecordPage: PageLoader = async () => (await import("../views/record-page.tsx")).RecordPage;
 
 /** The first pattern that matches wins. A page reads its parameters with `useRoute` from preact-iso. */
 export const ROUTES: Readonly<Record<string, PageLoader>> = {
-  "/certify": async () => (await import("../kinds/certify-page.tsx")).CertifyPage,
+  "/certify": async () => (await import("../certification/certify-page.tsx")).CertifyPage,
   "/channels": async () => (await import("../channels/channels-page.tsx")).ChannelsPage,
   "/channels/:channel": async () => (await import("../channels/channel-page.tsx")).ChannelPage,
   // On the main chain, the node answers these two with the separate passport page.
@@ -38,7 +38,7 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/explorer/api": async () => (await import("../explorer/api-page.tsx")).ApiPage,
   "/files": async () => (await import("../files/files-page.tsx")).FilesPage,
   "/files/:file": loadRecordPage,
-  "/invoices": async () => (await import("../finance/invoices-page.tsx")).InvoicesPage,
+  "/invoices": async () => (await import("../invoices/invoices-page.tsx")).InvoicesPage,
   "/invoices/:invoice": loadRecordPage,
   "/governance": async () => (await import("../governance/governance-page.tsx")).GovernancePage,
   "/governance/:proposal": loadRecordPage,
@@ -54,8 +54,8 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/balances": async () => (await import("../payments/balances-page.tsx")).BalancesPage,
   "/earnings": async () => (await import("../payments/earnings-page.tsx")).EarningsPage,
   "/workshop": async () => (await import("../production/machines-page.tsx")).MachinesPage,
-  "/workshop/rate-card": async () => (await import("../purchases/rate-cards-page.tsx")).RateCardsPage,
-  "/workshop/rate-card/:card": async () => (await import("../purchases/rate-card-form.tsx")).RateCardPage,
+  "/workshop/rate-card": async () => (await import("../shop/purchases/rate-cards-page.tsx")).RateCardsPage,
+  "/workshop/rate-card/:card": async () => (await import("../shop/purchases/rate-card-form.tsx")).RateCardPage,
   "/workshop/materials": async () => (await import("../production/materials-page.tsx")).MaterialsPage,
   "/workshop/seals": async () => (await import("../production/seals-page.tsx")).SealsPage,
   "/workshop/offers": async () => (await import("../production/offers-page.tsx")).OffersPage,
@@ -75,8 +75,8 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/rewards/new": async () => (await import("../rewards/new-reward-page.tsx")).NewRewardPage,
   "/rewards/:reward": loadRecordPage,
   "/warranties": async () => (await import("../service/claims-page.tsx")).ClaimsPage,
-  "/warranties/cores": async () => (await import("../service/cores-page.tsx")).CoresPage,
-  "/warranties/licences": async () => (await import("../service/licences-page.tsx")).LicencesPage,
+  "/warranties/cores": async () => (await import("../remanufacture/cores-page.tsx")).CoresPage,
+  "/warranties/licences": async () => (await import("../remanufacture/licences-page.tsx")).LicencesPage,
   "/maintenance": async () => (await import("../service/fleet-page.tsx")).FleetPage,
   "/maintenance/:unit": async () => (await import("../service/unit-page.tsx")).UnitMaintenancePage,
   "/upload": async () => (await import("../shop/upload-page.tsx")).UploadPage,
@@ -97,5 +97,5 @@ export const ROUTES: Readonly<Record<string, PageLoader>> = {
   "/orders/:order": loadRecordPage,
   "/tasks": async () => (await import("../views/tasks-page.tsx")).TasksPage,
   "/tasks/:task": async () => (await import("../views/tasks-page.tsx")).TaskPage,
-  "/units": async () => (await import("../views/units-page.tsx")).UnitsPage,
+  "/units": async () => (await import("../units/units-page.tsx")).UnitsPage,
 };

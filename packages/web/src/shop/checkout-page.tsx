@@ -20,7 +20,7 @@ import type { Checkout, OrderAttempt } from "../account/database.ts";
 import { useLiveRead, useRead } from "../account/reads.tsx";
 import { deleteCheckout, savedCheckout, updateCheckout } from "../account/saved-checkout.ts";
 import { SignedIn } from "../account/signed-in.tsx";
-import { countryOptions } from "../identity/countries.ts";
+import { countryOptions } from "../records/countries.ts";
 import { SignUp } from "../identity/sign-up.tsx";
 import { type Load, valueOfLoad } from "../network/use-load.ts";
 import { PayIn } from "../payments/pay-in.tsx";

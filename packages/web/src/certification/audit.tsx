@@ -1,0 +1,20 @@
+import { idToText } from "@touchmark/core";
+import { audits } from "@touchmark/state";
+import { findReport } from "@touchmark/tasks/certification";
+import { ParticipantLink } from "../records/links.tsx";
+import { NamedLink } from "../records/record-link.tsx";
+import { Time } from "../ui/time.tsx";
+import type { Describe } from "../declarations/record-view.ts";
+
+export const describe: Describe<"audt"> = async (client, id) => {
+  const { programme, auditor, digest, at } = await client.require(audits, id);
+  const report = await findReport(client, auditor, digest);
+  return {
+    facts: [
+      ["Programme", <NamedLink id={idToText("prog", programme)} />],
+      ["Auditor", <ParticipantLink id={auditor} />],
+      ["Recorded", <Time value={at} />],
+      ["Report", report && <a href={`/files/${idToText("file", report)}`}>Open the report</a>],
+    ],
+  };
+};

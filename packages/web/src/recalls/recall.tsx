@@ -1,0 +1,172 @@
+import {
+  completionOf,
+  listRecalledLots,
+  listRecalledUnits,
+  type RecalledUnit,
+  SEARCH_PAGE_MAX,
+  type TracedLot,
+} from "@touchmark/api";
+import { type Id, idToText } from "@touchmark/core";
+import { type Recall, recallFunds, recalls } from "@touchmark/state";
+import type { Found, TaskClient } from "@touchmark/tasks";
+import { quantityText } from "@touchmark/tasks/forms";
+import * as recallTasks from "@touchmark/tasks/recalls";
+import { useMe } from "../account/account.ts";
+import { Read, useRead } from "../account/reads.tsx";
+import { OverallProgress } from "./recall-progress.tsx";
+import { RecallStatus } from "./recall-status.tsx";
+import { DesignTitle, ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { INCOMPLETE, isMe } from "../records/own-records.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { Card } from "../ui/card.tsx";
+import { lines } from "../ui/details.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Loaded } from "../ui/states.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import type { Column } from "../ui/tables/table.tsx";
+import { humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import { PassportLink } from "../units/labels.tsx";
+import type { Describe } from "../declarations/record-view.ts";
+
+const TITLES = {
+  recall: "Recall",
+  block: "Blocked material",
+  failure: "Failed inspection",
+  breach: "Transport breach",
+} as const;
+
+export const describe: Describe<"rcll"> = async (client, id, me) => {
+  const [record, fund] = await Promise.all([client.require(recalls, id), client.get(recallFunds, id)]);
+  const source = await recallTasks.describeRecalled(client, id, record);
+  return {
+    name: record.cause === "recall" && source ? `Recall of ${source}` : TITLES[record.cause],
+    status: <RecallStatus {...record} />,
+    primaryTasks: [recallTasks.fundRecall],
+    facts: [
+      ["Reason", <bdi>{record.reason}</bdi>],
+      ["Recalls", source && <bdi>{source}</bdi>],
+      [
+        record.as === "certifier" ? "Certifier" : "Issuer",
+        record.as !== "ledger" && <ParticipantLink id={record.issuer} />,
+      ],
+      ["Opened", <Time value={record.openedAt} />],
+      ["Refund per unit", fund && <Money amount={fund.perUnit} currency={fund.currency} />],
+      ["Claim by", fund && <Time value={fund.until} />],
+    ],
+    top: record.isSpreading && <Notice title="Still spreading">{recallTasks.STILL_SPREADING}</Notice>,
+    bottom: me && record.status === "OPEN" && <Reach id={id} record={record} />,
+  };
+};
+
+const COLUMNS: readonly Column<RecalledUnit>[] = [
+  { header: "Unit", cell: (it) => <PassportLink unit={it.id} serial={it.serial} /> },
+  {
+    header: "Installed in",
+    cell: ({ assemblies }) => lines(assemblies.map((it) => <PassportLink unit={it.id} serial={it.serial} />)),
+  },
+  {
+    header: "Owner",
+    cell: ({ owner }) => (owner ? <ParticipantLink id={owner} /> : <span class="muted">Private</span>),
+  },
+  {
+    header: "Held by",
+    wideOnly: true,
+    cell: ({ custodian }) => custodian && <ParticipantLink id={custodian} />,
+  },
+  { header: "Sold to", cell: ({ customer }) => customer && <ParticipantLink id={customer} /> },
+];
+
+const LOT_COLUMNS: readonly Column<TracedLot>[] = [
+  {
+    header: "Lot",
+    cell: ({ id, version, material }) => (
+      <a href={`/trace/${idToText("lot", id)}`}>
+        {version ? <DesignTitle version={version} /> : <bdi>{material}</bdi>}
+      </a>
+    ),
+  },
+  { header: "Batch", cell: (it) => <bdi>{it.batch}</bdi> },
+  { header: "Left", cell: ({ left, unit }) => (left === undefined ? "Private" : quantityText(left, unit)) },
+  { header: "Supplier", cell: ({ supplier }) => supplier && <ParticipantLink id={supplier} /> },
+  { header: "Sold to", cell: ({ customer }) => customer && <ParticipantLink id={customer} /> },
+];
+
+function readReach(client: TaskClient, id: Id<"rcll">) {
+  const query = { id, limit: SEARCH_PAGE_MAX };
+  return Promise.all([
+    recallTasks.readRecallProgress(client, id),
+    client.api.call(listRecalledLots, query),
+    client.api.call(listRecalledUnits, query),
+  ]);
+}
+
+/** These queries are costly for a large recall, so they run again with each block only while it spreads. */
+function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
+  const [me, recall] = [useMe(), idToText("rcll", id)];
+  const load = useRead((client) => readReach(client, id), [recall], isSpreading);
+  const remedyCell = ({ id: unit, remedy, isInPart, owner }: RecalledUnit) => {
+    if (remedy !== undefined) return <Badge tone="success">{humanize(remedy)}</Badge>;
+    if (isInPart) return <span class="muted">See its part</span>;
+    if (cause !== "recall" || !isMe(me, owner)) return <Badge>None yet</Badge>;
+    const fixed = { recall, unit: idToText("unit", unit) };
+    const accept = <TaskButton small task={recallTasks.acceptRemedy} fixed={fixed} onDone={load.reload} />;
+    return (
+      <Read
+        inline
+        live
+        read={(client) => recallTasks.availableRemedies(client, { id, unit, isInPart, remedy })}
+        inputs={[recall]}
+      >
+        {(remedies) => (remedies.length > 0 ? accept : <Badge>None yet</Badge>)}
+      </Read>
+    );
+  };
+  return (
+    <Loaded load={load}>
+      {([progress, lots, units]) => (
+        <>
+          {progress.overall && (
+            <Card
+              title="Overall progress"
+              description="Among all holders, rounded down to 10% to keep their quantities private."
+            >
+              <OverallProgress {...progress} />
+            </Card>
+          )}
+          {lots.items.length > 0 && (
+            <Card title="Affected lots" description="Open a lot to see the delivered quantities.">
+              <PagedTable
+                label="Affected lots"
+                columns={LOT_COLUMNS}
+                rows={lots.items}
+                keyOf={(it) => idToText("lot", it.id)}
+              />
+            </Card>
+          )}
+          {units.items.length > 0 && (
+            <Card title="Affected units">
+              <p>
+                <strong>{completionOf(progress)}% complete.</strong> Of {progress.units} affected,{" "}
+                {progress.repaired} repaired, {progress.replaced} replaced, {progress.refunded} refunded and{" "}
+                {progress.outOfService} out of service.
+              </p>
+              <PagedTable
+                label="Affected units"
+                columns={[...COLUMNS, { header: "Remedy", cell: remedyCell }]}
+                rows={units.items}
+                keyOf={(it) => idToText("unit", it.id)}
+              />
+            </Card>
+          )}
+          <p class="muted small">
+            This page lists the affected lots and units that you may see, as the server reports them. Every
+            other holder has the recall in its own inbox. {(lots.next ?? units.next) && INCOMPLETE}
+          </p>
+        </>
+      )}
+    </Loaded>
+  );
+}

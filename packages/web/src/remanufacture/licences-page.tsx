@@ -1,0 +1,81 @@
+import { durationInWords, shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { licences, type RemanufactureTerms, remanufactureQuotaAt } from "@touchmark/state";
+import { findOwnVersions, type TaskClient, versionTitle } from "@touchmark/tasks";
+import { grantRemanufacture, revokeLicence } from "@touchmark/tasks/designs";
+import { RefreshCw } from "lucide-preact";
+import { useClient } from "../account/account.ts";
+import { useRead } from "../account/reads.tsx";
+import { columnsOf } from "../lists/columns.tsx";
+import { ANY } from "../lists/list.ts";
+import { listPage } from "../lists/record-list.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
+import { DesignLink, ParticipantLink } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
+import { LATER_LIFE_TABS } from "../service/frame.tsx";
+
+function Usage(terms: RemanufactureTerms) {
+  const { used } = remanufactureQuotaAt(terms, useClient().now());
+  return <>{`${used} of ${terms.quota} per ${durationInWords(terms.period)}`}</>;
+}
+
+const { detail, time, actions } = columnsOf(licences);
+
+export const LicencesPage = listPage({
+  entity: licences,
+  title: "Remanufacturing licences",
+  tabs: LATER_LIFE_TABS,
+  actions: () => <Grant />,
+  searchHint: "Design title",
+  roles: { [ANY]: "All", grantor: "Granted by you", grantee: "Held by you" },
+  statuses: { ACTIVE: "Active", "REVOKED,EXPIRED": "Ended" },
+  where: (it) => it.remanufacture !== undefined,
+  columns: [
+    { header: "Design", cell: (it) => <DesignLink version={it.record.version} /> },
+    { header: "Remanufacturer", cell: (it) => <ParticipantLink id={it.record.grantee} /> },
+    { header: "Used in this period", cell: ({ record: { remanufacture: it } }) => it && <Usage {...it} /> },
+    detail("Royalty", ({ remanufacture: it }) => it && <Money amount={it.royalty} currency={it.currency} />),
+    time("Ends", (it) => it.until),
+    actions(
+      ({ id, record }) =>
+        record.status === "ACTIVE" && (
+          <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", id) }}>
+            End
+          </TaskButton>
+        ),
+    ),
+  ],
+  isProven: true,
+  empty: {
+    icon: RefreshCw,
+    title: "No remanufacturing licences",
+    text: "With a licence, you can remanufacture a unit from Products.",
+  },
+});
+
+async function ownDesigns(client: TaskClient) {
+  const live = (await findOwnVersions(client)).filter((it) => it.record.status === "LIVE");
+  return await Promise.all(
+    live.map(async ({ id }) => ({
+      value: idToText("vers", id),
+      label: `${await versionTitle(client, id)} (${shortId("vers", id)})`,
+    })),
+  );
+}
+
+function Grant() {
+  const version = valueOfLoad(useRead(ownDesigns)) ?? [];
+  const [first] = version;
+  if (first === undefined) return null;
+  return (
+    <TaskButton
+      variant="primary"
+      task={grantRemanufacture}
+      initial={{ version: first.value }}
+      choices={{ version }}
+    >
+      Grant a licence
+    </TaskButton>
+  );
+}

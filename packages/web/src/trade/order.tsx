@@ -1,0 +1,183 @@
+import type { InboxAction } from "@touchmark/api";
+import { shortId } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
+import { finalDeadline, orders, orderTotal } from "@touchmark/state";
+import { goodsOfOrder, tasksIn } from "@touchmark/tasks";
+import * as finance from "@touchmark/tasks/finance";
+import * as production from "@touchmark/tasks/production";
+import { isPurchase } from "@touchmark/tasks/shop";
+import * as trade from "@touchmark/tasks/trade";
+import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
+import { OrderExport, OrderFinance } from "../finance/order-finance.tsx";
+import { Conversation } from "../messages/conversation.tsx";
+import { ProductionPanel } from "../production/production-panel.tsx";
+import { PurchasePage } from "../shop/purchases/purchase-page.tsx";
+import { DesignLine } from "../records/design-image.tsx";
+import { ParticipantLink, ParticipantName } from "../records/links.tsx";
+import { Money } from "../records/money.tsx";
+import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
+import { StaffActions } from "../records/staff-actions.tsx";
+import { WarningNotices } from "../records/warnings.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
+import { OrderDocuments } from "./order-documents.tsx";
+import { NextStep } from "./order-next-step.tsx";
+import { OrderParts } from "./order-parts.tsx";
+import { PendingDecisions } from "./order-proposals.tsx";
+import { OrderBadge, OrderSteps } from "./order-status.tsx";
+import { OrderTimeline } from "./order-timeline.tsx";
+import { isBuyerOrMaker, type OrderView, readOrderView } from "./order-view.ts";
+import { Card } from "../ui/card.tsx";
+import type { DetailItems } from "../ui/details.tsx";
+import { humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
+import type { Describe } from "../declarations/record-view.ts";
+
+/** The production panel and the cards of proposals and documents have their own controls for these. */
+const SHOWN_ELSEWHERE: readonly InboxAction[] = [
+  "order.make",
+  "order.assemble",
+  "order.inspect",
+  "order.ship",
+  "order.deliver",
+  "order.receive",
+  "order.approveProposal",
+  "order.giveEvidence",
+];
+const TASKS = [trade, finance, production]
+  .flatMap(tasksIn)
+  .filter((it) => !it.inbox?.some((action) => SHOWN_ELSEWHERE.includes(action)));
+
+function OrderTasks({ view: { id, order, units, canSkipScans } }: { readonly view: OrderView }) {
+  return (
+    <RecordTasks
+      tasks={TASKS.filter((it) => canSkipScans || it !== trade.confirmOrder)}
+      entity={orders}
+      id={id}
+      record={order}
+      primary={[trade.acceptOrder, trade.ruleOnOrder]}
+      choices={{ voidUnits: units.map((it) => ({ value: idToText("unit", it.id), label: it.serial })) }}
+    />
+  );
+}
+
+function Payment({ view }: { readonly view: OrderView }) {
+  const { order, outcome, payouts, payoutNotes, ruling } = view;
+  // A ruling replaces the agreed split, and its own card lists the amounts.
+  if (ruling !== undefined) return null;
+  const { currency, arbiterFee, bond } = order.terms;
+  const isOpen = outcome === undefined;
+  return (
+    <Card
+      title={isOpen ? "Agreed payment" : "Paid out"}
+      description={
+        isOpen
+          ? "Who receives what if every unit is delivered on time."
+          : "What each party received for this order in total."
+      }
+    >
+      <dl class="amounts">
+        <PayoutRows payouts={payouts} currency={currency} />
+        <AmountRow isTotal label="Total" amount={payoutTotal(payouts)} currency={currency} />
+        {isOpen && (
+          <AmountRow
+            label="Refundable deposit"
+            note="held from the buyer"
+            amount={arbiterFee}
+            currency={currency}
+          />
+        )}
+        {order.bond && (
+          <AmountRow label="Bond" note="held from the maker" amount={bond} currency={currency} />
+        )}
+      </dl>
+      {outcome?.kind === "settled" && <Notes notes={payoutNotes} />}
+    </Card>
+  );
+}
+
+function factsOf({ order, party: viewer }: OrderView): DetailItems {
+  const { terms } = order;
+  const { currency } = terms;
+  const parties = ORDER_PARTIES.map((name) => {
+    const party = terms[name];
+    // An inspector or carrier does not sign the order.
+    const label = name === "inspector" || name === "carrier" ? `Requested ${name}` : humanize(name);
+    return [label, party && <ParticipantLink id={party} />] as const;
+  });
+  return [
+    ["Quantity", terms.qty],
+    ["Price per unit", <Money amount={terms.unitPrice} currency={currency} />],
+    ["Agreed total", <Money amount={orderTotal(terms)} currency={currency} />],
+    ["Due", <Time value={terms.dueAt} />],
+    ["Final deadline", <Time value={finalDeadline(terms)} />],
+    ...parties,
+    [
+      "Parts for",
+      order.parent && viewer === "buyer" && (
+        <a href={`/orders/${idToText("ordr", order.parent)}`}>{shortId("ordr", order.parent)}</a>
+      ),
+    ],
+  ];
+}
+
+export const describe: Describe<"ordr"> = async (client, id, me) => {
+  const view = await readOrderView(client, id, me?.id);
+  const { order } = view;
+  const { buyer, maker, version } = order.terms;
+  return {
+    name: view.title,
+    status: <OrderBadge status={order.status} />,
+    description: (
+      <>
+        Ordered by <ParticipantName id={buyer} /> from <ParticipantName id={maker} /> on{" "}
+        <Time value={order.placedAt} />
+      </>
+    ),
+    facts: factsOf(view),
+    top: <WarningNotices of={goodsOfOrder(order)} />,
+    main: (
+      <>
+        <Card>
+          <OrderSteps order={order} />
+          <NextStep view={view}>
+            <OrderTasks view={view} />
+          </NextStep>
+        </Card>
+        <PendingDecisions view={view} />
+        {order.committedAt !== undefined && <ProductionPanel order={id} />}
+        {view.parts.length > 0 && (
+          <Card title="Parts" description="The order ships only when each unit has its parts.">
+            <OrderParts
+              order={id}
+              parts={view.parts}
+              canSource={view.party === "maker" && isInProduction(order)}
+            />
+          </Card>
+        )}
+        <Payment view={view} />
+        <OrderFinance page={view} />
+        <OrderExport id={id} page={view} />
+        <OrderDocuments view={view} />
+      </>
+    ),
+    aside: (
+      <Card>
+        <DesignLine version={version} />
+      </Card>
+    ),
+    history: <OrderTimeline view={view} />,
+    afterHistory: (
+      <>
+        <StaffActions record={id} />
+        <Card title="Terms">
+          <Notes notes={view.termNotes} />
+        </Card>
+      </>
+    ),
+    bottom: view.party && <Conversation subject={id} others={isBuyerOrMaker(view) ? [] : [buyer, maker]} />,
+    frame:
+      isPurchase(order) && isBuyerOrMaker(view)
+        ? (columns) => <PurchasePage view={{ ...view, order }} details={columns} />
+        : undefined,
+  };
+};

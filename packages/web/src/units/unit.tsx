@@ -1,0 +1,55 @@
+import { ignoreDenial } from "@touchmark/client";
+import { idToText } from "@touchmark/core";
+import { unitCertificates, units } from "@touchmark/state";
+import { namedUnits, sealsOnUnits } from "@touchmark/tasks";
+import { DesignLink, DesignTitle, ParticipantLink } from "../records/links.tsx";
+import { isMe } from "../records/own-records.tsx";
+import { NamedLink } from "../records/record-link.tsx";
+import { Badge } from "../ui/badge.tsx";
+import { ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { lines } from "../ui/details.tsx";
+import { Time } from "../ui/time.tsx";
+import { QualityBadge } from "./labels.tsx";
+import { HeldUnit } from "./unit-card.tsx";
+import { Certificates, Certify } from "../certification/certificate.tsx";
+import type { Describe } from "../declarations/record-view.ts";
+
+export const describe: Describe<"unit"> = async (client, id, me) => {
+  const record = await client.get(units, id).catch(ignoreDenial);
+  const unit = record ?? (await client.require(namedUnits, id));
+  const passes = (await client.get(unitCertificates, id)) ?? [];
+  const isHeld = [record?.owner, record?.custodian, record?.offer?.to].some((it) => isMe(me, it));
+  const parts = record?.children.flatMap((it) => (it.unit ? [idToText("unit", it.unit)] : [])) ?? [];
+  return {
+    status: unit.flag === "none" ? undefined : <Badge tone="danger">Reported {unit.flag}</Badge>,
+    description: <DesignTitle version={unit.version} />,
+    hasTrace: me !== undefined,
+    actions: (
+      <>
+        <Certify kind="unit" subject={idToText("unit", id)} />
+        {!isHeld && <ButtonLink href={`/p/${idToText("unit", id)}`}>Passport</ButtonLink>}
+      </>
+    ),
+    hasFactsFirst: !isHeld,
+    facts: [
+      ["Part or design", <DesignLink version={unit.version} />],
+      ["Maker", !isHeld && <ParticipantLink id={unit.maker} />],
+      ["Inspection", !isHeld && <QualityBadge status={unit.quality} />],
+      ["Made", <Time value={unit.madeOn} isDate />],
+      ["Batch", unit.batch && <NamedLink id={idToText("lot", unit.batch)} />],
+      ["Installed in", record?.parent && <NamedLink id={idToText("unit", record.parent)} />],
+      ["Parts", lines(parts.map((it) => <NamedLink id={it} />))],
+    ],
+    main: (
+      <>
+        {isHeld && record && me && (
+          <Card>
+            <HeldUnit unit={{ id, record }} seals={await sealsOnUnits(client, [id])} me={me} />
+          </Card>
+        )}
+        <Certificates ids={[...passes, ...unit.findings]} />
+      </>
+    ),
+  };
+};

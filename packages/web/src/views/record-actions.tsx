@@ -1,0 +1,57 @@
+import type { AnyTask, TaskClient } from "@touchmark/tasks";
+import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
+import { isTaskForStaff } from "@touchmark/tasks/forms";
+import { tasksForRecord } from "@touchmark/tasks/views";
+import { useState } from "preact/hooks";
+import { useWorkplace } from "../account/account.ts";
+import { provideNewKey } from "../account/machine-keys.ts";
+import { useLiveRead } from "../account/reads.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
+import { Button } from "../ui/button.tsx";
+import { Loaded } from "../ui/states.tsx";
+import type { RecordView } from "../declarations/record-view.ts";
+
+interface ActionProps {
+  readonly id: string;
+  readonly domains: readonly DomainName[];
+  readonly view: RecordView;
+}
+
+export function RecordActions({ id, domains, view }: ActionProps) {
+  const { primaryTasks = [], frequentTasks, hiddenTasks = [] } = view;
+  const [showsAll, setShowsAll] = useState(false);
+  const roles = useWorkplace()?.roles;
+  const read = async (client: TaskClient) =>
+    tasksForRecord(client, id, (await Promise.all(domains.map((it) => DOMAINS[it].load()))).flat());
+  const groupOf = ({ task }: { readonly task: AnyTask }) => {
+    if (hiddenTasks.includes(task) || !isTaskForStaff(task, roles)) return "hidden";
+    if (primaryTasks.includes(task)) return "primary";
+    return (frequentTasks?.includes(task) ?? true) ? "frequent" : "rare";
+  };
+  const button = (it: Awaited<ReturnType<typeof read>>[number]) => (
+    <TaskButton
+      {...it}
+      key={it.task.name}
+      variant={groupOf(it) === "primary" ? "primary" : undefined}
+      provide={provideNewKey}
+    />
+  );
+  return (
+    <Loaded load={useLiveRead(read)} inline>
+      {(tasks) => {
+        const { primary = [], frequent = [], rare = [] } = Object.groupBy(tasks, groupOf);
+        return (
+          <>
+            {[...primary, ...frequent].map(button)}
+            {rare.length > 0 && (
+              <Button variant="quiet" onClick={() => setShowsAll(!showsAll)}>
+                {showsAll ? "Fewer actions" : "More actions"}
+              </Button>
+            )}
+            {showsAll && rare.map(button)}
+          </>
+        );
+      }}
+    </Loaded>
+  );
+}
