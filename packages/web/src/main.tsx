@@ -12,11 +12,14 @@ import { App } from "./shell/app.tsx";
 import { keepLinksInChannel } from "./shell/channel-location.tsx";
 import { ErrorNotice } from "./ui/states.tsx";
 import { applyTheme } from "./ui/theme.tsx";
+import { registerDomains } from "./declarations/registry.ts";
+import { DOMAINS } from "./domains.ts";
 
 async function start(root: Element): Promise<void> {
   try {
     applyTheme();
     await loadNetwork();
+    registerDomains(DOMAINS);
     watchSavedChannels();
     // The main chain's pages must work while the devnet's channel is still starting.
     await addDevnetChannels().catch(() => undefined);

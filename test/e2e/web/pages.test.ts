@@ -1,6 +1,4 @@
 /** Checks pages for errors, accessibility, layout and CSV downloads. `pnpm test:long` checks every page in both views. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { parse } from "csv-parse/sync";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
@@ -10,8 +8,10 @@ import { openTab, settled, visit } from "./support/browser.ts";
 import { button, savedText } from "./support/controls.ts";
 import { webDevnet } from "./support/devnet.ts";
 import { CHANNEL_PAGES, demoPaths, PAGES, readPage } from "./support/pages.ts";
+import { registerDomains } from "../../../packages/web/src/declarations/registry.ts";
+import { DOMAINS } from "../../../packages/web/src/domains.ts";
+import { allRoutes } from "../../../packages/web/src/shell/routes.ts";
 
-const ROUTES = join(import.meta.dirname, "../../../packages/web/src/shell/routes.ts");
 const SAMPLE: typeof PAGES = {
   cy: ["/designs/:version", "/orders/:order", "/contracts/new"],
   mia: ["/workshop", "/workshop/jobs"],
@@ -22,10 +22,10 @@ const pathOf = await demoPaths(actors);
 afterAll(() => servers.stop());
 
 test("the list of pages has every route of the app", () => {
-  const listed = [...Object.values(PAGES), CHANNEL_PAGES].flatMap((paths) =>
-    paths.map((it) => it.split("?")[0]?.replace(/^\/tasks\/.+/, "/tasks/:task")),
-  );
-  const routes = [...readFileSync(ROUTES, "utf8").matchAll(/^ {2}"(\/.*?)":/gm)].map(([, path]) => path);
+  const shapeOf = (path: string) => path.replace(/\?.*/, "").replace(/:\w+|(?<=^\/tasks\/).+/g, ":id");
+  const listed = [...Object.values(PAGES), CHANNEL_PAGES].flat().map(shapeOf);
+  registerDomains(DOMAINS);
+  const routes = allRoutes().map(([pattern]) => shapeOf(pattern));
   expect(routes).toContain("/");
   expect(routes.filter((it) => !listed.includes(it))).toEqual([]);
 });

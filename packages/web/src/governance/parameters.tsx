@@ -3,13 +3,13 @@ import { useRead } from "../account/reads.tsx";
 import { Card } from "../ui/card.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { type Column, Table, TwoLines } from "../ui/tables/table.tsx";
-import { PARAMETER_GROUPS, PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
+import { PARAMETER_GROUPS, parameterLabel, parameterValueText } from "./parameter-labels.ts";
 import "./governance.css";
 
 const COLUMNS: readonly Column<ParameterRow>[] = [
   {
     header: "Parameter",
-    cell: ({ name }) => <TwoLines first={PARAMETER_LABELS[name].label} second={<code>{name}</code>} />,
+    cell: ({ name }) => <TwoLines first={parameterLabel(name).label} second={<code>{name}</code>} />,
   },
   {
     header: "Value",
@@ -42,7 +42,7 @@ export function Parameters() {
                 <Table
                   label={title}
                   columns={COLUMNS}
-                  rows={rows.filter((it) => PARAMETER_LABELS[it.name].group === group)}
+                  rows={rows.filter((it) => parameterLabel(it.name).group === group)}
                   keyOf={(it) => it.name}
                 />
               </Card>

@@ -2,13 +2,13 @@ import type { Action, Proposal } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { describeAction, parameterChangeOf, subjectOf } from "@touchmark/tasks/governance";
 import { statusBadge } from "../ui/badge.tsx";
-import { PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
+import { parameterLabel, parameterValueText } from "./parameter-labels.ts";
 
 /** A short title. The proposal's page also shows the full text that a vote signs. */
 export async function proposalTitle(client: TaskClient, action: Action): Promise<string> {
   const change = parameterChangeOf(action);
   if (change !== undefined)
-    return `Set “${PARAMETER_LABELS[change.name].label}” to ${parameterValueText(change.name, change.value)}`;
+    return `Set “${parameterLabel(change.name).label}” to ${parameterValueText(change.name, change.value)}`;
   if (action.kind === "validator.add" || action.kind === "operator.add")
     return `Add a validator operated by ${await subjectOf(client, action)}`;
   if (action.kind === "member.add") return `Add ${await subjectOf(client, action)} to the channel`;

@@ -15,7 +15,7 @@ import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Select } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
-import { PARAMETER_LABELS, parameterValueText } from "./parameter-labels.ts";
+import { parameterLabel, parameterValueText } from "./parameter-labels.ts";
 
 const KINDS = tasksIn(governance)
   .filter((it) => it.name.startsWith("governance.proposal.create."))
@@ -34,9 +34,9 @@ function ParameterFields({ fields }: { readonly fields: TaskFields }) {
   const parameter = PARAMETER_NAMES.find((it) => it === textOf("parameter")) ?? FIRST_PARAMETER;
   const row = valueOfLoad(useRead((client) => governance.readParameter(client, parameter), [parameter]));
   const options = PARAMETER_NAMES.filter((it) => parameterOf(it).by !== "genesis")
-    .map((it) => ({ value: it, label: PARAMETER_LABELS[it].label }))
+    .map((it) => ({ value: it, label: parameterLabel(it).label }))
     .sort((a, b) => a.label.localeCompare(b.label));
-  const { unit } = PARAMETER_LABELS[parameter];
+  const { unit } = parameterLabel(parameter);
   const bounds =
     row && `It is now ${parameterValueText(parameter, row.value)}, and can be from ${row.min} to ${row.max}.`;
   return (

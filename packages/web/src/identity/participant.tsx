@@ -1,28 +1,22 @@
-import { SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
-import { type Id, idToText } from "@touchmark/core";
+import { idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { participantName } from "@touchmark/tasks";
 import { type Profile, readProfile } from "@touchmark/tasks/identity";
-import { Box } from "lucide-preact";
-import { useClient } from "../account/account.ts";
 import { BusinessesOnly } from "../account/businesses-only.tsx";
 import { Read } from "../account/reads.tsx";
 import { capabilitiesOf } from "../records/capabilities.ts";
-import { DESIGNS_PER_PAGE, DesignGrid } from "../designs/design-grid.tsx";
 import { regionName } from "../records/places.ts";
 import { Conversation } from "../messages/conversation.tsx";
 import { ParticipantBadge, ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
-import { MakerReviews } from "../shop/reviews/maker-reviews.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card, Stat } from "../ui/card.tsx";
-import { Pager, useSearchQuery } from "../ui/search-query.tsx";
-import { EmptyCard } from "../ui/states.tsx";
 import { Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import type { Describe } from "../declarations/record-view.ts";
+import { MAKER_SUMMARY, PARTICIPANT_WORK } from "./slots.ts";
 
 export const describe: Describe<"acct"> = async (client, id, me) => {
   const [record, name] = await Promise.all([client.require(participants, id), participantName(client, id)]);
@@ -42,14 +36,14 @@ export const describe: Describe<"acct"> = async (client, id, me) => {
     ],
     main: (
       <>
-        {isMaker && <MakerReviews maker={id} />}
+        {isMaker && (await MAKER_SUMMARY.render({ maker: id }))}
         {isMaker && !isMe(me, id) && (
           <Conversation subject={{ kind: "enquiry" }} peer={id} title="Ask this maker" />
         )}
         <Read read={() => readProfile(client, id).catch(ignoreDenial)}>
           {(it) => <BusinessProfile profile={it} isMaker={isMaker} />}
         </Read>
-        <Designs id={id} isDesigner={roles.includes("designer")} />
+        {await PARTICIPANT_WORK.render({ id, isDesigner: roles.includes("designer") })}
       </>
     ),
   };
@@ -151,26 +145,3 @@ function Certificates({ qualifications }: Pick<Profile, "qualifications">) {
   );
 }
 
-function Designs({ id, isDesigner }: { readonly id: Id<"acct">; readonly isDesigner: boolean }) {
-  const client = useClient();
-  const { after } = useSearchQuery().query;
-  const search = (cursor: string | undefined, limit: number) =>
-    client.api.call(searchDesigns, { designer: id, after: cursor, limit });
-  return (
-    <Read read={() => search(after, DESIGNS_PER_PAGE)} inputs={[after]}>
-      {({ items, next }) =>
-        (isDesigner || items.length > 0) && (
-          <section class="stack">
-            <h2>Designs</h2>
-            {items.length > 0 ? (
-              <DesignGrid designs={items} allDesigns={(cursor) => search(cursor, SEARCH_PAGE_MAX)} />
-            ) : (
-              <EmptyCard icon={Box} title="No designs yet" />
-            )}
-            <Pager next={next} />
-          </section>
-        )
-      }
-    </Read>
-  );
-}

@@ -1,36 +1,26 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { invoicedOrderText, receivables } from "@touchmark/state";
-import { tasksIn } from "@touchmark/tasks";
-import * as finance from "@touchmark/tasks/finance";
-import { type InvoicePart, readInvoiceCharge, readInvoicePage } from "@touchmark/tasks/finance";
+import { invoicedOrderText } from "@touchmark/state";
+import { type InvoicePart, payInvoice, readInvoiceCharge, readInvoicePage } from "@touchmark/tasks/finance";
 import { ExportPrompt } from "./export-prompt.tsx";
 import { FinanceBadge } from "./status-badges.tsx";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { NamedLink } from "../records/record-link.tsx";
-import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Card, Stat } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Time } from "../ui/time.tsx";
 import type { Describe } from "../declarations/record-view.ts";
+import { RECEIVABLE_ACTIONS } from "./slots.ts";
+import type { ComponentChildren } from "preact";
 
-const TASKS = tasksIn(finance);
 
-function ReceivableCard({ part }: { readonly part: InvoicePart }) {
+function ReceivableCard({ part, actions }: { readonly part: InvoicePart; readonly actions: ComponentChildren }) {
   const { holder, amount, paid, currency, status } = part.record;
   return (
     <Card
       title={`Receivable ${shortId("rcv", part.id)}`}
-      actions={
-        <RecordTasks
-          tasks={TASKS}
-          entity={receivables}
-          id={part.id}
-          record={part.record}
-          primary={[finance.acceptReceivable, finance.claimRecourse]}
-        />
-      }
+actions={actions}
     >
       <Details
         items={[
@@ -50,6 +40,7 @@ function ReceivableCard({ part }: { readonly part: InvoicePart }) {
 export const describe: Describe<"inv"> = async (client, id) => {
   const { invoice, title, due, parts, hiddenAmount, notes } = await readInvoicePage(client, id);
   const { debtor, creditor, amount, paid, pooled, currency, status } = invoice;
+  const actions = await RECEIVABLE_ACTIONS.load();
   const money = (value: number) => <Money amount={value} currency={currency} />;
   return {
     name: `Invoice for ${title}`,
@@ -60,7 +51,7 @@ export const describe: Describe<"inv"> = async (client, id) => {
       </>
     ),
     actions: <ExportPrompt read={(signer) => readInvoiceCharge(signer, id)} />,
-    primaryTasks: [finance.payInvoice],
+    primaryTasks: [payInvoice],
     facts: [
       ["Debtor", <ParticipantLink id={debtor} />],
       ["Issued to", <ParticipantLink id={creditor} />],
@@ -81,7 +72,7 @@ export const describe: Describe<"inv"> = async (client, id) => {
     main: (
       <>
         {parts.map((part) => (
-          <ReceivableCard key={idToText("rcv", part.id)} part={part} />
+          <ReceivableCard key={idToText("rcv", part.id)} part={part} actions={actions.map((Actions) => <Actions {...part} />)} />
         ))}
         {hiddenAmount > 0 && (
           <Card title={parts.length === 0 ? "Receivables" : "Other receivables"}>

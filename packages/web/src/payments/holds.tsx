@@ -23,33 +23,13 @@ import { PagedTable } from "../ui/tables/paged.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { PaidFor } from "./paid-for.tsx";
+import { findDeclared } from "../declarations/registry.ts";
+import { humanize } from "../ui/text.ts";
 
-const PURPOSES: Readonly<Record<HoldPurpose, readonly [name: string, outcome: string]>> = {
-  escrow: ["Order payment", "Paid out when the order is completed"],
-  arbiterReserve: ["Refundable deposit", "Returns to you unless an arbiter rules"],
-  makerBond: ["Maker's bond", "Returns to you if you deliver as agreed"],
-  rfqBudget: ["Budget for quotes", "Pays for the winning bid, and the rest returns"],
-  rfqDeposit: ["Deposit for quotes", "Returns to you unless you cancel after bids"],
-  bidBonus: ["Bonus for an early bid", "Paid to the winner at settlement, and the rest returns"],
-  rewardBudget: ["Reward budget", "Pays approved claims, and the rest returns at the end"],
-  bidDeposit: ["Bid deposit", "Becomes your bond if you win"],
-  offerBonds: ["Bonds for an offer", "Each order takes one, and the rest returns when the offer ends"],
-  amendment: ["Proposed change to an order", "Goes into escrow if the maker approves"],
-  invoicePool: ["Paid towards an invoice", "Goes to its holders on the due date"],
-  jobRoyalties: ["Royalties for a job", "Paid as you make the units"],
-  accessFee: ["File access fee", "Paid to the owner after the challenge period"],
-  contestBond: ["Bond for a contest", "Returns to you unless the contest is dismissed"],
-  withheldRoyalties: ["Contested royalties", "Yours only if your contest is upheld"],
-  reportBond: ["Bond for a seal report", "Returns to you unless the seal is genuine"],
-  contractEscrow: ["Service contract", "Pays for each period, and the rest returns with the deposit"],
-  contractBond: ["Refundable deposit", "Returns to you unless you lose a dispute"],
-  recallFund: ["Refunds for a recall", "What owners do not claim returns at the deadline"],
-  coreDeposit: ["Core deposit", "Returns to you if you return a used unit in time"],
-  warrantorStake: ["Arbiter's fee for a warranty claim", "Returns to you unless the claim is upheld"],
-  claimantStake: ["Arbiter's fee for your warranty claim", "Returns to you unless the claim is dismissed"],
-  payment: ["Set aside for a payee", "Paid when the releaser decides"],
-  redemption: ["Withdrawal to your bank", "Ends when the bank has paid it"],
-};
+function labelOf(purpose: HoldPurpose) {
+  const [name, outcome] = findDeclared((it) => it.holdLabels, purpose) ?? [humanize(purpose), ""];
+  return { name, outcome };
+}
 
 function Subject({ hold: { owner, record } }: { readonly hold: ProvenHold }) {
   if (owner.kind === "object") return <PaidFor record={record} />;
@@ -69,7 +49,7 @@ const COLUMNS: readonly Column<ProvenHold>[] = [
     header: "Held for",
     cell: (it) => (
       <>
-        <div>{PURPOSES[it.purpose][0]}</div>
+        <div>{labelOf(it.purpose).name}</div>
         <Subject hold={it} />
         {it.owner.kind === "parties" && <HoldTasks id={it.id} record={it} />}
       </>
@@ -80,7 +60,7 @@ const COLUMNS: readonly Column<ProvenHold>[] = [
     wideOnly: true,
     cell: ({ purpose, until }) => (
       <span class="muted">
-        {PURPOSES[purpose][1]}
+        {labelOf(purpose).outcome}
         {until !== undefined && (
           <>
             . Otherwise it returns on <Time value={until} />

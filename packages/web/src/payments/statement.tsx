@@ -2,7 +2,6 @@ import {
   listMovements,
   MOVEMENTS_PAGE_MAX,
   type Movement,
-  type MovementReason,
   type MovementsPage,
 } from "@touchmark/api";
 import type { PageReader } from "@touchmark/client";
@@ -19,41 +18,9 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { PaidFor } from "./paid-for.tsx";
+import { findDeclared } from "../declarations/registry.ts";
+import { humanize } from "../ui/text.ts";
 import "./payments.css";
-
-const REASONS: Readonly<Record<MovementReason, string>> = {
-  transfer: "Transfer",
-  hold: "Payment from a hold",
-  mint: "Money added",
-  burn: "Withdrawn from circulation",
-  redemption: "Withdrawn to your bank",
-  order: "Order",
-  invoice: "Invoice",
-  receivable: "Sale or pledge of an invoice",
-  advance: "Advance on an order",
-  inspection: "Inspection fee",
-  line: "Extra charge on an order",
-  arbiter: "Arbiter's fee",
-  bond: "Forfeited bond",
-  compensation: "Compensation for a cancelled request",
-  contract: "Service contract",
-  shipping: "Shipping",
-  tax: "Tax",
-  bidBonus: "Bonus for an early bid",
-  reward: "Reward",
-  recallRefund: "Refund for a recalled unit",
-  production: "Royalties for units made",
-  remanufacture: "Royalty for a remanufactured unit",
-  coreDeposit: "Forfeited core deposit",
-  fund: "Community fund payment",
-  channelDeposit: "Deposit to a channel",
-  channelWithdrawal: "Withdrawal from a channel",
-  channelRefund: "Refund of a channel transfer",
-  channelPayout: "Payout of a closed channel",
-  royalty: "Royalty",
-  kitFee: "Kit fee",
-  accessFee: "File access fee",
-};
 
 type Row = Movement & { readonly key: string };
 
@@ -61,7 +28,7 @@ function Description({ row: { reason, amount, counterparty, record } }: { readon
   return (
     <>
       <div>
-        {REASONS[reason]}
+        {findDeclared((it) => it.statementLabels, reason) ?? humanize(reason)}
         {counterparty && (reason !== "fund" || amount < 0) && (
           <>
             {amount < 0 ? " to " : " from "}

@@ -1,25 +1,9 @@
 import { InputError } from "@touchmark/client";
 import { type Id, type IdKind, idFromText, isRejection } from "@touchmark/core";
-
-/** The kinds of record that have an address of their own. */
-const RECORD_PAGES: Readonly<Record<string, string>> = {
-  acct: "/participants",
-  chan: "/channels",
-  ctrt: "/contracts",
-  file: "/files",
-  inv: "/invoices",
-  ordr: "/orders",
-  pord: "/purchase-orders",
-  prop: "/governance",
-  rcll: "/recalls",
-  rfq: "/rfqs",
-  rwrd: "/rewards",
-  ship: "/shipments",
-  vers: "/designs",
-};
+import { declaredKind } from "../declarations/registry.ts";
 
 export function recordHref(id: string): string {
-  return `${RECORD_PAGES[id.slice(0, id.indexOf("1"))] ?? "/records"}/${encodeURIComponent(id)}`;
+  return `${declaredKind(id)?.path ?? "/records"}/${encodeURIComponent(id)}`;
 }
 
 /** Parses an id from a URL. Call it inside `useLoad`, which shows the error. */

@@ -1,13 +1,11 @@
-/** What the owner of a unit can do in its later life: claim, remanufacture, refurbish and recycle. */
+/** What the owner of a unit can do in its later life: remanufacture, refurbish and recycle. */
 
 import { formatMeasurement } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { designVersions, type Unit } from "@touchmark/state";
-import type { Found, TaskClient } from "@touchmark/tasks";
+import type { Found } from "@touchmark/tasks";
 import { formatTolerance } from "@touchmark/tasks/production";
 import {
-  claimableWarranties,
-  createWarrantyClaim,
   laterLifeOf,
   reconditionUnit,
   recyclableMaterial,
@@ -15,44 +13,30 @@ import {
   remanufactureUnit,
   repairUnit,
 } from "@touchmark/tasks/service";
-import type { Me } from "../account/account.ts";
 import { useLiveRead, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { isMe } from "../records/own-records.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { capitalize } from "../ui/text.ts";
-import { Time } from "../ui/time.tsx";
 import { familiarUnit } from "../units/labels.tsx";
 import { useQuantities } from "../units/quantities.tsx";
+import type { UnitProps } from "../units/slots.ts";
 
 type Props = Found<"unit", Unit>;
 
-export function LaterLifeActions({ unit, me }: { readonly unit: Props; readonly me: Me }) {
+export function LaterLifeActions({ unit, me }: UnitProps) {
   const { id, record } = unit;
   const fixed = { unit: idToText("unit", id) };
-  const read = (client: TaskClient) =>
-    Promise.all([laterLifeOf(client, id), claimableWarranties(client, id)]);
-  const [life, [warranty] = []] = valueOfLoad(useLiveRead(read)) ?? [];
+  const label = valueOfLoad(useLiveRead((client) => laterLifeOf(client, id)))?.label;
   const isOwner = record.status === "LIVE" && isMe(me, record.owner);
   const isInHand =
     isOwner && isMe(me, record.custodian) && record.offer === undefined && record.flag === "none";
   const canWork = isInHand && me.roles.some((it) => it === "maker" || it === "supplier");
-  if (!canWork && (life?.label ?? warranty) === undefined) return null;
+  if (!canWork && label === undefined) return null;
   return (
-    <>
-      {(life?.label ?? warranty) !== undefined && (
-        <p class="row small">
-          {life?.label && <Badge tone="info">{capitalize(life.label)}</Badge>}
-          {warranty && (
-            <span>
-              Under warranty until <Time value={warranty.until} />
-            </span>
-          )}
-        </p>
-      )}
-      <div class="row">
-        {isOwner && warranty && <TaskButton small task={createWarrantyClaim} fixed={fixed} />}
+<div class="row">
+{label && <Badge tone="info">{capitalize(label)}</Badge>}
         {isInHand && me.roles.includes("maker") && (
           <>
             <TaskButton small task={[repairUnit, reconditionUnit]} fixed={fixed}>
@@ -63,7 +47,6 @@ export function LaterLifeActions({ unit, me }: { readonly unit: Props; readonly 
         )}
         {isInHand && me.roles.includes("supplier") && <Recycle {...unit} />}
       </div>
-    </>
   );
 }
 

@@ -8,12 +8,9 @@ import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { UnitSerial } from "../records/links.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
+import { allDeclared } from "../declarations/registry.ts";
 
-export const LATER_LIFE_TABS = [
-  { href: "/warranties", label: "Warranty claims" },
-  { href: "/warranties/cores", label: "Core deposits" },
-  { href: "/warranties/licences", label: "Remanufacturing licences" },
-];
+export const LATER_LIFE_TABS = allDeclared((it) => it.tabs?.["warranties"]);
 
 export function UnitLink({ id }: { readonly id: Id<"unit"> }) {
   return (

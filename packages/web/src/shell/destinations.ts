@@ -1,253 +1,38 @@
 /** The pages that the navigation and the footer link to, and who needs each one. */
-import {
-  accreditations,
-  contracts,
-  employers,
-  invoices,
-  type ListedEntity,
-  lots,
-  machines,
-  purchaseOrders,
-  type Role,
-  rfqs,
-  type StaffRole,
-  shipments,
-  warrantyClaims,
-} from "@touchmark/state";
+import { employers, type ListedEntity, type StaffRole } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import {
-  Award,
-  BadgeCheck,
-  Blocks,
-  Boxes,
-  Calculator,
-  CircleUser,
-  ClipboardCheck,
-  ClipboardList,
-  Cog,
-  EyeOff,
-  Factory,
-  Files,
-  Gauge,
-  Gift,
-  House,
-  KeyRound,
-  Landmark,
-  Layers,
-  ListChecks,
-  Lock,
-  type LucideIcon,
-  MessageSquare,
-  MessageSquareQuote,
-  Package,
-  PencilRuler,
-  ReceiptText,
-  ScanLine,
-  ScrollText,
-  Settings,
-  ShieldCheck,
-  ShoppingCart,
-  Store,
-  Tag,
-  TrendingUp,
-  TriangleAlert,
-  Truck,
-  UploadCloud,
-  UserCheck,
-  Users,
-  Wallet,
-  Wrench,
-} from "lucide-preact";
+import { Blocks, CircleUser, House, ListChecks } from "lucide-preact";
 import type { Me } from "../account/account.ts";
+import { DEPARTMENTS, type Destination, MENU_GROUPS, type Trait } from "../declarations/destination.ts";
+import { allDeclared } from "../declarations/registry.ts";
 import { isInChannel, savedChannels } from "../network/chains.ts";
 import { cached } from "../records/cache.ts";
 
-/** An inspector has no role, but owns an instrument, which is a machine. */
-const HELD_RECORDS = [
-  ["accreditations", accreditations],
-  ["contracts", contracts],
-  ["invoices", invoices],
-  ["lots", lots],
-  ["machines", machines],
-  ["purchaseOrders", purchaseOrders],
-  ["rfqs", rfqs],
-  ["shipments", shipments],
-  ["warrantyClaims", warrantyClaims],
-] as const;
+/** The pages that span domains. */
+const SHARED: readonly Destination[] = [{ href: "/home", alsoAt: ["/inbox"], label: "Home", icon: House, menu: ["Main", 10], shownTo: ["home", "staff"], departments: "all" },{ href: "/tasks", label: "All tasks", icon: ListChecks, menu: ["Work", 130], shownTo: ["business", "operator"], departments: "all" },{ href: "/explorer", label: "Explorer", icon: Blocks, menu: ["Network", 30], shownTo: ["operator"], isPublic: true, isProminent: true }];
 
-/** The menus of staff who have only these roles. Other staff get the company's menu. */
-const DEPARTMENT_PAGES: Readonly<Partial<Record<StaffRole | "auditor", readonly string[]>>> = {
-  buyer: ["/", "/orders", "/units", "/parts", "/rfqs", "/purchase-orders", "/shipments"],
-  production: ["/orders", "/parts", "/lists/lots", "/workshop", "/rfqs", "/purchase-orders", "/shipments"],
-  finance: ["/orders", "/purchase-orders", "/contracts", "/earnings", "/invoices"],
-  warehouse: ["/orders", "/lists/lots", "/purchase-orders", "/shipments"],
-  quality: ["/units", "/parts", "/lists/lots", "/shipments", "/warranties", "/recalls"],
-  administrator: [],
-};
-const STAFF_PAGES = ["/home", "/tasks"];
-
-/** A role, a kind of record that mentions the participant, or another trait. "business" is any role. */
-export type Trait =
-  | Role
-  | (typeof HELD_RECORDS)[number][0]
-  | `page ${string}`
-  | "department"
-  | "home"
-  | "visitor"
-  | "participant"
-  | "verified"
-  | "staff"
-  | "business"
-  | "operator"
-  | "channels";
-
-export interface Destination {
-  readonly href: string;
-  readonly label: string;
-  readonly icon: LucideIcon;
-  /** Other paths under which this is the current page. */
-  readonly alsoAt?: readonly string[];
-  /** The navigation shows it to anyone with one of these traits. Others find it in the footer. */
-  readonly shownTo: readonly Trait[];
-  /** A visitor can open it. */
-  readonly isPublic?: boolean;
+function inGroup(destinations: readonly Destination[], group: Destination["menu"][0]): readonly Destination[] {
+  return destinations.filter((it) => it.menu[0] === group).sort((a, b) => a.menu[1] - b.menu[1]);
 }
 
-/** The pages under Account. */
-export const ACCOUNT_PAGES: readonly Destination[] = [
-  { href: "/account", label: "Security", icon: Settings, shownTo: ["participant"] },
-  { href: "/balances", label: "Money", icon: Wallet, shownTo: ["participant"] },
-  { href: "/messages", label: "Messages", icon: MessageSquare, shownTo: ["participant"] },
-  { href: "/account/staff", label: "Staff", icon: Users, shownTo: ["verified", "staff"] },
-  { href: "/privacy", label: "Privacy", icon: EyeOff, shownTo: ["participant"] },
-];
+export function accountPages(): readonly Destination[] {
+  const declared = allDeclared((it) => it.destinations);
+  return inGroup(declared, "Account");
+}
 
-/** The first group has no heading. */
-export const GROUPS: Readonly<Record<string, readonly Destination[]>> = {
-  "": [
-    { href: "/home", alsoAt: ["/inbox"], label: "Home", icon: House, shownTo: ["home", "staff"] },
-    {
-      href: "/",
-      alsoAt: ["/designs", "/checkout"],
-      label: "Shop",
-      icon: Store,
-      shownTo: ["visitor", "participant"],
-      isPublic: true,
-    },
-    { href: "/upload", label: "Upload for a price", icon: UploadCloud, shownTo: ["visitor"], isPublic: true },
-    { href: "/p/", label: "Check a product", icon: ScanLine, shownTo: ["visitor"], isPublic: true },
-    { href: "/orders", label: "Orders", icon: ClipboardList, shownTo: ["participant"] },
-    { href: "/units", label: "Products", icon: Package, shownTo: ["participant"] },
-    {
-      href: "/account",
-      alsoAt: ACCOUNT_PAGES.map((it) => it.href),
-      label: "Account",
-      icon: CircleUser,
-      shownTo: ["participant"],
-    },
-  ],
-  Certification: [
-    { href: "/certify", label: "Certify a batch", icon: BadgeCheck, shownTo: ["certifier"] },
-    {
-      href: "/lists/certificates",
-      label: "Certificates",
-      icon: Award,
-      shownTo: ["certifier", "accreditations"],
-    },
-    {
-      href: "/lists/programmes",
-      label: "Programmes",
-      icon: Factory,
-      shownTo: ["certifier", "auditor", "standards"],
-    },
-    { href: "/lists/audits", label: "Audits", icon: ClipboardCheck, shownTo: ["certifier", "auditor"] },
-    { href: "/lists/standards", label: "Standards", icon: ScrollText, shownTo: ["standards"] },
-  ],
-  Work: [
-    {
-      href: "/my/designs",
-      alsoAt: ["/publish"],
-      label: "My designs",
-      icon: PencilRuler,
-      shownTo: ["designer"],
-    },
-    { href: "/parts", label: "Parts", icon: Cog, shownTo: ["maker", "supplier"] },
-    {
-      href: "/lists/lots",
-      alsoAt: ["/trace"],
-      label: "Lots",
-      icon: Layers,
-      shownTo: ["maker", "supplier", "lots"],
-    },
-    { href: "/workshop/rate-card", label: "Rate card", icon: Calculator, shownTo: ["maker"] },
-    {
-      href: "/workshop",
-      label: "Workshop",
-      icon: Wrench,
-      shownTo: ["maker", "sealIssuer", "machines"],
-    },
-    {
-      href: "/rfqs",
-      label: "Requests for quotes",
-      icon: MessageSquareQuote,
-      shownTo: ["maker", "rfqs"],
-      isPublic: true,
-    },
-    {
-      href: "/purchase-orders",
-      label: "Purchase orders",
-      icon: ShoppingCart,
-      shownTo: ["maker", "supplier", "purchaseOrders"],
-    },
-    {
-      href: "/shipments",
-      alsoAt: ["/receive"],
-      label: "Shipments",
-      icon: Truck,
-      shownTo: ["maker", "supplier", "shipments"],
-    },
-    { href: "/assemblies", label: "Assemblies", icon: Boxes, shownTo: [] },
-    { href: "/labels", label: "Codes and markets", icon: Tag, shownTo: [] },
-    { href: "/registrar", label: "Applications", icon: UserCheck, shownTo: ["registrar"] },
-    { href: "/files", label: "Files", icon: Files, shownTo: ["designer"] },
-    { href: "/tasks", label: "All tasks", icon: ListChecks, shownTo: ["business", "operator"] },
-    {
-      href: "/makers",
-      alsoAt: ["/participants"],
-      label: "Makers",
-      icon: Factory,
-      shownTo: [],
-      isPublic: true,
-    },
-  ],
-  Service: [
-    { href: "/maintenance", label: "Maintenance", icon: Gauge, shownTo: ["contracts"] },
-    { href: "/contracts", label: "Contracts", icon: KeyRound, shownTo: ["contracts"] },
-    { href: "/warranties", label: "Warranties", icon: ShieldCheck, shownTo: ["warrantyClaims"] },
-    {
-      href: "/recalls",
-      label: "Recalls",
-      icon: TriangleAlert,
-      shownTo: ["designer", "maker", "supplier", "certifier"],
-      isPublic: true,
-    },
-  ],
-  Finance: [
-    { href: "/earnings", label: "Earnings", icon: TrendingUp, shownTo: ["designer", "maker", "supplier"] },
-    { href: "/invoices", label: "Invoices", icon: ReceiptText, shownTo: ["financier", "invoices"] },
-    { href: "/rewards", label: "Rewards", icon: Gift, shownTo: [], isPublic: true },
-  ],
-  Network: [
-    { href: "/channels", label: "Channels", icon: Lock, shownTo: ["channels", "operator"] },
-    { href: "/governance", label: "Governance", icon: Landmark, shownTo: ["operator"], isPublic: true },
-    { href: "/explorer", label: "Explorer", icon: Blocks, shownTo: ["operator"], isPublic: true },
-  ],
-};
+/** In the order of the navigation. One entry stands for all pages under Account. */
+export function menuPages(): readonly Destination[] {
+  const account: Destination = {
+    href: "/account", alsoAt: accountPages().map((it) => it.href), label: "Account", icon: CircleUser, menu: ["Main", 70], shownTo: ["participant"], departments: "all" };
+  const all = [...SHARED, account, ...allDeclared((it) => it.destinations)];
+  return MENU_GROUPS.flatMap((group) => inGroup(all, group));
+}
 
-export function isShownTo(traits: readonly Trait[], { href, shownTo }: Destination): boolean {
-  if (traits.includes("department") && !ACCOUNT_PAGES.some((it) => it.href === href))
-    return traits.includes(`page ${href}`);
-  return shownTo.some((it) => traits.includes(it));
+export function isShownTo(traits: readonly Trait[], destination: Destination): boolean {
+  const { href, menu, shownTo, departments = [] } = destination;
+  if (traits.includes("department") && menu[0] !== "Account")
+    return departments === "all" || departments.some((it) => traits.includes(`department ${it}`));
+  return traits.includes(`party ${href}`) || shownTo.some((it) => traits.includes(it));
 }
 
 /** The destination with the longest path that contains `path`. */
@@ -267,10 +52,8 @@ export function traitsOf(
   if (me.isVerified) traits.push("verified");
   if (me.roles.length > 0) traits.push("business");
   if (me.roles.length > 0 || staffRoles !== undefined) traits.push("home");
-  if (staffRoles?.every((it) => it in DEPARTMENT_PAGES)) {
-    const pages = [...STAFF_PAGES, ...staffRoles.flatMap((it) => DEPARTMENT_PAGES[it] ?? [])];
-    traits.push("department", ...pages.map((it) => `page ${it}` as const));
-  }
+  if (staffRoles?.every((role) => DEPARTMENTS.some((it) => it === role)))
+    traits.push("department", ...staffRoles.map((it) => `department ${it}` as const));
   if (isInChannel() || savedChannels().length > 0) traits.push("channels");
   return traits;
 }
@@ -281,13 +64,13 @@ export async function readTraits(client: TaskClient, me: Me | undefined): Promis
   const holds = async (entity: ListedEntity<unknown, unknown>) =>
     (await client.api.list(entity, { of: me.idText, limit: 1 })).items.length > 0;
   const isOperator = async () => (await import("@touchmark/tasks/overview")).isVoter(client);
-  const checks: readonly (readonly [Trait, Promise<boolean> | boolean])[] = [
-    ...HELD_RECORDS.map(([trait, entity]) => [trait, holds(entity)] as const),
-    ["staff", !me.isVerified && client.get(employers, me.id).then((it) => it !== undefined)],
-    ["operator", me.isVerified && cached(client, "is operator", isOperator)],
+  const checks: readonly (readonly [readonly Trait[], Promise<boolean> | boolean])[] = [
+    ...allDeclared((it) => it.partyPages).map(({ entity, pages }) => [pages.map((it) => `party ${it}` as const), holds(entity)] as const),
+    [["staff"], !me.isVerified && client.get(employers, me.id).then((it) => it !== undefined)],
+    [["operator"], me.isVerified && cached(client, "is operator", isOperator)],
   ];
   const results = await Promise.allSettled(
-    checks.map(async ([trait, check]) => ((await check) ? [trait] : [])),
+    checks.map(async ([traits, check]) => ((await check) ? traits : [])),
   );
   return results.flatMap((it) => (it.status === "fulfilled" ? it.value : []));
 }

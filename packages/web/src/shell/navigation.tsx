@@ -8,20 +8,8 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { menuPath } from "../ui/menu-item.ts";
 import { Tabs } from "../ui/tabs.tsx";
-import {
-  ACCOUNT_PAGES,
-  currentOf,
-  type Destination,
-  GROUPS,
-  isShownTo,
-  readTraits,
-  type Trait,
-  traitsOf,
-} from "./destinations.ts";
-
-const DESTINATIONS = Object.values(GROUPS).flat();
-/** The footer shows these openly, and the rest under "More". */
-const FOOTER_PATHS = ["/upload", "/p/", "/makers", "/recalls", "/governance", "/explorer"];
+import { accountPages, currentOf, isShownTo, menuPages, readTraits, traitsOf } from "./destinations.ts";
+import type { Destination, Trait } from "../declarations/destination.ts";
 
 interface TraitProps {
   readonly traits: readonly Trait[];
@@ -42,13 +30,13 @@ export function useTraits(): readonly Trait[] {
 
 export function Navigation({ isOpen, traits }: TraitProps & { readonly isOpen: boolean }) {
   const { path } = useLocation();
-  const current = currentOf(DESTINATIONS, menuPath.value ?? path);
-  const groups = Object.entries(GROUPS)
-    .map(([title, items]) => ({ title, items: items.filter((it) => isShownTo(traits, it)) }))
-    .filter((it) => it.items.length > 0);
+  const pages = menuPages();
+  const current = currentOf(pages, menuPath.value ?? path);
+  const shown = pages.filter((it) => isShownTo(traits, it));
+  const groups = Map.groupBy(shown, ({ menu: [group] }) => (group === "Main" ? "" : group));
   return (
     <nav id="navigation" class={isOpen ? "sidebar is-open" : "sidebar"} aria-label="Main">
-      {groups.map(({ title, items }) => (
+      {[...groups].map(([title, items]) => (
         <div key={title}>
           {title !== "" && <p>{title}</p>}
           <ul aria-label={title || undefined}>
@@ -69,7 +57,7 @@ export function Navigation({ isOpen, traits }: TraitProps & { readonly isOpen: b
 
 /** Shown above each of the pages under Account. */
 export function AccountTabs({ traits }: TraitProps) {
-  const pages = ACCOUNT_PAGES.filter((it) => isShownTo(traits, it));
+  const pages = accountPages().filter((it) => isShownTo(traits, it));
   const current = currentOf(pages, useLocation().path);
   if (current === undefined) return null;
   return (
@@ -93,8 +81,8 @@ function Links({ items }: { readonly items: readonly Pick<Destination, "href" | 
 
 export function Footer({ traits }: TraitProps) {
   const isSignedIn = traits.includes("participant");
-  const others = DESTINATIONS.filter((it) => !isShownTo(traits, it) && (isSignedIn || it.isPublic));
-  const open = others.filter((it) => FOOTER_PATHS.includes(it.href));
+  const others = menuPages().filter((it) => !isShownTo(traits, it) && (isSignedIn || it.isPublic));
+  const open = others.filter((it) => it.isProminent);
   return (
     <footer class="content footer">
       <Links items={[...open, { href: "/privacy", label: "Privacy" }]} />

@@ -7,7 +7,9 @@ import { useLoad } from "../network/use-load.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
-import { loadSignInPage, type PageLoader, ROUTES } from "./routes.ts";
+import { allRoutes } from "./routes.ts";
+import type { PageLoader } from "../declarations/domain.ts";
+import { loadSignInPage } from "../identity/domain.ts";
 
 function LoadedPage({ load }: { readonly load: PageLoader }) {
   const page = useLoad(load, [load]);
@@ -41,7 +43,7 @@ export function Pages() {
   if (isInChannel() && me === undefined) return <LoadedPage load={loadSignInPage} />;
   return (
     <Router>
-      {Object.entries(ROUTES).map(([path, load]) => (
+      {allRoutes().map(([path, load]) => (
         <Route path={path} component={KeyedPage} load={load} />
       ))}
       <Route default component={NotFoundPage} />

@@ -1,101 +1,33 @@
-import type { ComponentType } from "preact";
-
-/** Imports a page, and with it the tasks of its domain, on first use. */
-export type PageLoader = () => Promise<ComponentType>;
-
-export const loadSignInPage: PageLoader = async () =>
-  (await import("../identity/sign-in-page.tsx")).SignInPage;
+import type { PageLoader } from "../declarations/domain.ts";
+import { allDeclared } from "../declarations/registry.ts";
 
 const loadRecordPage: PageLoader = async () => (await import("../views/record-page.tsx")).RecordPage;
 
-/** The first pattern that matches wins. A page reads its parameters with `useRoute` from preact-iso. */
-export const ROUTES: Readonly<Record<string, PageLoader>> = {
-  "/certify": async () => (await import("../certification/certify-page.tsx")).CertifyPage,
-  "/channels": async () => (await import("../channels/channels-page.tsx")).ChannelsPage,
-  "/channels/:channel": async () => (await import("../channels/channel-page.tsx")).ChannelPage,
-  // On the main chain, the node answers these two with the separate passport page.
-  "/p": async () => (await import("../channels/channel-passport.tsx")).ChannelPassport,
-  "/p/:unit": async () => (await import("../channels/channel-passport.tsx")).ChannelPassport,
-  "/contracts": async () => (await import("../contracts/contracts-page.tsx")).ContractsPage,
-  "/contracts/new": async () => (await import("../contracts/new-contract-page.tsx")).NewContractPage,
-  "/contracts/:contract": loadRecordPage,
-  "/": async () => (await import("../designs/catalogue-page.tsx")).CataloguePage,
-  "/designs/:version": async () => (await import("../designs/design-page.tsx")).DesignPage,
-  "/publish": async () => (await import("../designs/publish-page.tsx")).PublishPage,
-  "/my/designs": async () => (await import("../designs/my-designs-page.tsx")).MyDesignsPage,
-  "/makers": async () => (await import("../designs/makers-page.tsx")).MakersPage,
-  "/participants/:account": loadRecordPage,
-  "/explorer": async () => (await import("../explorer/overview-page.tsx")).OverviewPage,
-  "/explorer/blocks": async () => (await import("../explorer/blocks-page.tsx")).BlocksPage,
-  "/explorer/blocks/:height": async () => (await import("../explorer/block-page.tsx")).BlockPage,
-  "/explorer/transactions": async () => (await import("../explorer/transactions-page.tsx")).TransactionsPage,
-  "/explorer/transactions/:txid": async () =>
-    (await import("../explorer/transaction-page.tsx")).TransactionPage,
-  "/explorer/validators": async () => (await import("../explorer/validators-page.tsx")).ValidatorsPage,
-  "/explorer/records/:id": loadRecordPage,
-  "/records/:id": loadRecordPage,
-  "/explorer/search": async () => (await import("../explorer/search-page.tsx")).SearchPage,
-  "/explorer/api": async () => (await import("../explorer/api-page.tsx")).ApiPage,
-  "/files": async () => (await import("../files/files-page.tsx")).FilesPage,
-  "/files/:file": loadRecordPage,
-  "/invoices": async () => (await import("../invoices/invoices-page.tsx")).InvoicesPage,
-  "/invoices/:invoice": loadRecordPage,
-  "/governance": async () => (await import("../governance/governance-page.tsx")).GovernancePage,
-  "/governance/:proposal": loadRecordPage,
-  "/home": async () => (await import("../home/home-page.tsx")).HomePage,
-  "/join": async () => (await import("../identity/join-page.tsx")).JoinPage,
-  "/sign-in": loadSignInPage,
-  "/privacy": async () => (await import("../identity/privacy-page.tsx")).PrivacyPage,
-  "/account": async () => (await import("../identity/account-page.tsx")).AccountPage,
-  "/recover": async () => (await import("../identity/recover-page.tsx")).RecoverPage,
-  "/account/staff": async () => (await import("../identity/staff-page.tsx")).StaffPage,
-  "/registrar": async () => (await import("../identity/registrar-page.tsx")).RegistrarPage,
-  "/messages": async () => (await import("../messages/messages-page.tsx")).MessagesPage,
-  "/balances": async () => (await import("../payments/balances-page.tsx")).BalancesPage,
-  "/earnings": async () => (await import("../payments/earnings-page.tsx")).EarningsPage,
-  "/workshop": async () => (await import("../production/machines-page.tsx")).MachinesPage,
-  "/workshop/rate-card": async () => (await import("../shop/purchases/rate-cards-page.tsx")).RateCardsPage,
-  "/workshop/rate-card/:card": async () => (await import("../shop/purchases/rate-card-form.tsx")).RateCardPage,
-  "/workshop/materials": async () => (await import("../production/materials-page.tsx")).MaterialsPage,
-  "/workshop/seals": async () => (await import("../production/seals-page.tsx")).SealsPage,
-  "/workshop/offers": async () => (await import("../production/offers-page.tsx")).OffersPage,
-  "/workshop/offers/new": async () => (await import("../production/new-offer-page.tsx")).NewOfferPage,
-  "/workshop/jobs": async () => (await import("../production/jobs-page.tsx")).JobsPage,
-  "/purchase-orders": async () => (await import("../purchasing/lists.tsx")).PurchaseOrdersPage,
-  "/purchase-orders/:purchase": loadRecordPage,
-  "/shipments": async () => (await import("../purchasing/lists.tsx")).ShipmentsPage,
-  "/shipments/:shipment": loadRecordPage,
-  "/shipments/:shipment/receive": async () => (await import("../purchasing/receive-page.tsx")).ReceivePage,
-  "/receive": async () => (await import("../purchasing/receive-page.tsx")).ScanPage,
-  "/00/:sscc": async () => (await import("../purchasing/receive-page.tsx")).ScanPage,
-  "/recalls": async () => (await import("../recalls/recalls-page.tsx")).RecallsPage,
-  "/recalls/:recall": loadRecordPage,
-  "/parts": async () => (await import("../parts/parts-page.tsx")).PartsPage,
-  "/rewards": async () => (await import("../rewards/rewards-page.tsx")).RewardsPage,
-  "/rewards/new": async () => (await import("../rewards/new-reward-page.tsx")).NewRewardPage,
-  "/rewards/:reward": loadRecordPage,
-  "/warranties": async () => (await import("../service/claims-page.tsx")).ClaimsPage,
-  "/warranties/cores": async () => (await import("../remanufacture/cores-page.tsx")).CoresPage,
-  "/warranties/licences": async () => (await import("../remanufacture/licences-page.tsx")).LicencesPage,
-  "/maintenance": async () => (await import("../service/fleet-page.tsx")).FleetPage,
-  "/maintenance/:unit": async () => (await import("../service/unit-page.tsx")).UnitMaintenancePage,
-  "/upload": async () => (await import("../shop/upload-page.tsx")).UploadPage,
-  "/checkout/saved": async () => (await import("../shop/saved-checkout-page.tsx")).SavedCheckoutPage,
-  "/checkout": async () => (await import("../shop/checkout-page.tsx")).CheckoutPage,
-  "/trace/:goods": async () => (await import("../supply-chain/trace-page.tsx")).TracePage,
-  "/assemblies": async () => (await import("../trade/assemblies-page.tsx")).AssembliesPage,
-  "/designs/:version/order": async () => (await import("../trade/place-order-page.tsx")).PlaceOrderPage,
-  "/orders": async () => (await import("../trade/orders-page.tsx")).OrdersPage,
-  "/rfqs": async () => (await import("../trade/rfqs-page.tsx")).RfqsPage,
-  "/rfqs/new": async () => (await import("../trade/new-rfq-page.tsx")).NewRfqPage,
-  "/rfqs/:rfq": loadRecordPage,
-  "/units/passport/:unit": async () => (await import("../channels/channel-passport.tsx")).ChannelPassport,
-  "/units/check/:seal": async () => (await import("../units/check-chip-page.tsx")).CheckChipPage,
-  "/labels": async () => (await import("../units/codes-page.tsx")).CodesPage,
-  "/inbox": async () => (await import("../views/inbox-page.tsx")).InboxPage,
-  "/lists/:route": async () => (await import("../views/list-page.tsx")).AnyListPage,
-  "/orders/:order": loadRecordPage,
-  "/tasks": async () => (await import("../views/tasks-page.tsx")).TasksPage,
-  "/tasks/:task": async () => (await import("../views/tasks-page.tsx")).TaskPage,
-  "/units": async () => (await import("../units/units-page.tsx")).UnitsPage,
-};
+/** The pages that span domains. */
+const SHARED_ROUTES: Readonly<Record<string, PageLoader>> = {
+"/records/:id": loadRecordPage,
+"/explorer/records/:id": loadRecordPage,
+"/explorer": async () => (await import("../explorer/overview-page.tsx")).OverviewPage,
+"/explorer/blocks": async () => (await import("../explorer/blocks-page.tsx")).BlocksPage,
+"/explorer/blocks/:height": async () => (await import("../explorer/block-page.tsx")).BlockPage,
+"/explorer/transactions": async () => (await import("../explorer/transactions-page.tsx")).TransactionsPage,
+"/explorer/transactions/:txid": async () => (await import("../explorer/transaction-page.tsx")).TransactionPage,
+"/explorer/validators": async () => (await import("../explorer/validators-page.tsx")).ValidatorsPage,
+"/explorer/search": async () => (await import("../explorer/search-page.tsx")).SearchPage,
+"/explorer/api": async () => (await import("../explorer/api-page.tsx")).ApiPage,
+"/home": async () => (await import("../home/home-page.tsx")).HomePage,
+"/trace/:goods": async () => (await import("../supply-chain/trace-page.tsx")).TracePage,
+"/inbox": async () => (await import("../views/inbox-page.tsx")).InboxPage,
+"/lists/:route": async () => (await import("../views/list-page.tsx")).AnyListPage,
+"/tasks": async () => (await import("../views/tasks-page.tsx")).TasksPage,
+"/tasks/:task": async () => (await import("../views/tasks-page.tsx")).TaskPage};
+
+/** The first pattern that matches wins, so `/rfqs/new` must come before the record page `/rfqs/:id`. */
+export function allRoutes(): readonly (readonly [pattern: string, load: PageLoader])[] {
+  const recordPaths = allDeclared((it) => it.kinds).flatMap((it) => it.path ?? []);
+  return [
+    ...Object.entries(SHARED_ROUTES),
+    ...allDeclared((it) => Object.entries(it.routes ?? {})),
+    ...recordPaths.map((path) => [`${path}/:id`, loadRecordPage] as const),
+  ];
+}

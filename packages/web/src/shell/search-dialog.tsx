@@ -14,7 +14,8 @@ import { Dialog } from "../ui/dialog.tsx";
 import { Combobox } from "../ui/forms/combobox.tsx";
 import { capitalize } from "../ui/text.ts";
 import { findTasks, taskPath, useTaskFilter } from "../views/task-pages.ts";
-import { ACCOUNT_PAGES, GROUPS, isShownTo, type Trait } from "./destinations.ts";
+import { accountPages, isShownTo, menuPages } from "./destinations.ts";
+import type { Trait } from "../declarations/destination.ts";
 
 const TASKS_MAX = 5;
 
@@ -27,7 +28,7 @@ export function SearchDialog({
 }) {
   const [[text, setText], { route }, isMine] = [useState(""), useLocation(), useTaskFilter()];
   const [tasks, records] = [useLoad(loadAllTasks, []), useOptions(searchOptions, text)];
-  const pages = [...Object.values(GROUPS).flat(), ...ACCOUNT_PAGES].filter(
+  const pages = [...menuPages(), ...accountPages()].filter(
     (it) => text !== "" || isShownTo(traits, it),
   );
   const found = text.trim() === "" ? [] : findTasks(valueOfLoad(tasks)?.filter(isMine) ?? [], text);

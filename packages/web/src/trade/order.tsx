@@ -2,16 +2,11 @@ import type { InboxAction } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { finalDeadline, orders, orderTotal } from "@touchmark/state";
-import { goodsOfOrder, tasksIn } from "@touchmark/tasks";
-import * as finance from "@touchmark/tasks/finance";
+import { type AnyTask, goodsOfOrder, tasksIn } from "@touchmark/tasks";
 import * as production from "@touchmark/tasks/production";
-import { isPurchase } from "@touchmark/tasks/shop";
 import * as trade from "@touchmark/tasks/trade";
 import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
-import { OrderExport, OrderFinance } from "../finance/order-finance.tsx";
 import { Conversation } from "../messages/conversation.tsx";
-import { ProductionPanel } from "../production/production-panel.tsx";
-import { PurchasePage } from "../shop/purchases/purchase-page.tsx";
 import { DesignLine } from "../records/design-image.tsx";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -31,6 +26,7 @@ import type { DetailItems } from "../ui/details.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import type { Describe } from "../declarations/record-view.ts";
+import { ORDER_DOCUMENTS, ORDER_FRAME, ORDER_PAYMENT, ORDER_PROGRESS, ORDER_TASKS } from "./slots.ts";
 
 /** The production panel and the cards of proposals and documents have their own controls for these. */
 const SHOWN_ELSEWHERE: readonly InboxAction[] = [
@@ -43,14 +39,13 @@ const SHOWN_ELSEWHERE: readonly InboxAction[] = [
   "order.approveProposal",
   "order.giveEvidence",
 ];
-const TASKS = [trade, finance, production]
-  .flatMap(tasksIn)
-  .filter((it) => !it.inbox?.some((action) => SHOWN_ELSEWHERE.includes(action)));
 
-function OrderTasks({ view: { id, order, units, canSkipScans } }: { readonly view: OrderView }) {
+function OrderTasks({ view, added }: { readonly view: OrderView; readonly added: readonly AnyTask[] }) {
+  const { id, order, units, canSkipScans } = view;
+  const tasks = [...tasksIn(trade), ...added, ...tasksIn(production)].filter((it) => !it.inbox?.some((action) => SHOWN_ELSEWHERE.includes(action)));
   return (
     <RecordTasks
-      tasks={TASKS.filter((it) => canSkipScans || it !== trade.confirmOrder)}
+      tasks={tasks.filter((it) => canSkipScans || it !== trade.confirmOrder)}
       entity={orders}
       id={id}
       record={order}
@@ -122,6 +117,7 @@ function factsOf({ order, party: viewer }: OrderView): DetailItems {
 
 export const describe: Describe<"ordr"> = async (client, id, me) => {
   const view = await readOrderView(client, id, me?.id);
+const [tasks, frames, progress, payment, documents] = await Promise.all([ORDER_TASKS.load(), ORDER_FRAME.load(), ORDER_PROGRESS.render({ order: id }), ORDER_PAYMENT.render({ view }), ORDER_DOCUMENTS.render({ view })]);
   const { order } = view;
   const { buyer, maker, version } = order.terms;
   return {
@@ -140,11 +136,11 @@ export const describe: Describe<"ordr"> = async (client, id, me) => {
         <Card>
           <OrderSteps order={order} />
           <NextStep view={view}>
-            <OrderTasks view={view} />
+            <OrderTasks view={view} added={tasks.flat()} />
           </NextStep>
         </Card>
         <PendingDecisions view={view} />
-        {order.committedAt !== undefined && <ProductionPanel order={id} />}
+        {order.committedAt !== undefined && progress}
         {view.parts.length > 0 && (
           <Card title="Parts" description="The order ships only when each unit has its parts.">
             <OrderParts
@@ -155,8 +151,8 @@ export const describe: Describe<"ordr"> = async (client, id, me) => {
           </Card>
         )}
         <Payment view={view} />
-        <OrderFinance page={view} />
-        <OrderExport id={id} page={view} />
+        {payment}
+        {documents}
         <OrderDocuments view={view} />
       </>
     ),
@@ -175,9 +171,6 @@ export const describe: Describe<"ordr"> = async (client, id, me) => {
       </>
     ),
     bottom: view.party && <Conversation subject={id} others={isBuyerOrMaker(view) ? [] : [buyer, maker]} />,
-    frame:
-      isPurchase(order) && isBuyerOrMaker(view)
-        ? (columns) => <PurchasePage view={{ ...view, order }} details={columns} />
-        : undefined,
+frame: frames.map((frameOf) => frameOf(view)).find((it) => it !== undefined),
   };
 };

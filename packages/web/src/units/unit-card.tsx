@@ -1,8 +1,8 @@
 /** One unit that the viewer owns, holds or is offered. */
 
 import { type Id, idToText } from "@touchmark/core";
-import { type Unit, units } from "@touchmark/state";
-import { type Found, sealsOnUnits, type TaskClient, type UnitSeal } from "@touchmark/tasks";
+import { units } from "@touchmark/state";
+import { sealsOnUnits, type TaskClient } from "@touchmark/tasks";
 import { Nfc } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
@@ -13,7 +13,6 @@ import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { WarningBadges } from "../records/warnings.tsx";
-import { LaterLifeActions } from "../remanufacture/later-life-actions.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Details } from "../ui/details.tsx";
@@ -21,11 +20,7 @@ import { HandOverChip } from "./chip-controls.tsx";
 import { InspectionResult } from "./inspection-result.tsx";
 import { OfferPrice, SealBadge } from "./labels.tsx";
 import { UnitActions } from "./unit-actions.tsx";
-
-interface UnitProps {
-  readonly unit: Found<"unit", Unit>;
-  readonly me: Me;
-}
+import { UNIT_ACTIONS, UNIT_FACTS, type UnitProps } from "./slots.ts";
 
 const RIGHTS = {
   both: "To own and to hold",
@@ -33,19 +28,24 @@ const RIGHTS = {
   custody: "To hold, without owning it",
 } as const;
 
+export async function readHeldUnit(client: TaskClient, { unit, me }: UnitProps) {
+  const [seals, facts, actions] = await Promise.all([sealsOnUnits(client, [unit.id]), UNIT_FACTS.load(), UNIT_ACTIONS.render({ unit, me })]);
+  return { unit, me, seals, facts: facts.flatMap((factsOf) => factsOf(unit.record)), actions };
+}
+
 /** The list is not verified, so each card proves its unit before it offers an action on it. */
 export function UnitCard({ id, me }: { readonly id: Id<"unit">; readonly me: Me }) {
-  const read = (client: TaskClient) => Promise.all([client.require(units, id), sealsOnUnits(client, [id])]);
+  const read = async (client: TaskClient) => readHeldUnit(client, { unit: { id, record: await client.require(units, id) }, me });
   return (
     <li class="card unit-card">
-      <Read live read={read} inputs={[idToText("unit", id)]}>
-        {([record, seals]) => <HeldUnit unit={{ id, record }} seals={seals} me={me} />}
+      <Read live read={read} inputs={[idToText("unit", id), me.roles.join()]}>
+        {(held) => <HeldUnit {...held} />}
       </Read>
     </li>
   );
 }
 
-export function HeldUnit({ unit, seals, me }: UnitProps & { readonly seals: readonly UnitSeal[] }) {
+export function HeldUnit({ unit, me, seals, facts, actions }: Awaited<ReturnType<typeof readHeldUnit>>) {
   const { id, record } = unit;
   const { serial, version, maker, owner, custodian, quality, flag, offer } = record;
   const check = useAuthenticity(id, record.seq);
@@ -79,10 +79,7 @@ export function HeldUnit({ unit, seals, me }: UnitProps & { readonly seals: read
           ["Held by", !isDelivery && custodian && !isMe(me, custodian) && <ParticipantLink id={custodian} />],
           ["Inspection", quality !== "NONE" && <InspectionResult {...unit} />],
           ["Seal", sealBadges],
-          [
-            "Contract",
-            record.contract && <a href={`/contracts/${idToText("ctrt", record.contract)}`}>Open</a>,
-          ],
+...facts,
           ["Offered to", offer && !isMe(me, offer.to) && <ParticipantLink id={offer.to} />],
           ["Offer", !isDelivery && offer && RIGHTS[offer.what]],
           ["Price", !isDelivery && offer && record.status === "LIVE" && <OfferPrice price={offer.price} />],
@@ -113,7 +110,7 @@ export function HeldUnit({ unit, seals, me }: UnitProps & { readonly seals: read
         me={me}
         hasWarnings={authenticity !== undefined && hasWarnings(authenticity, record)}
       />
-      <LaterLifeActions unit={unit} me={me} />
+      {actions}
     </>
   );
 }

@@ -1,7 +1,7 @@
 import { ignoreDenial } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { unitCertificates, units } from "@touchmark/state";
-import { namedUnits, sealsOnUnits } from "@touchmark/tasks";
+import { namedUnits } from "@touchmark/tasks";
 import { DesignLink, DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { NamedLink } from "../records/record-link.tsx";
@@ -11,7 +11,7 @@ import { Card } from "../ui/card.tsx";
 import { lines } from "../ui/details.tsx";
 import { Time } from "../ui/time.tsx";
 import { QualityBadge } from "./labels.tsx";
-import { HeldUnit } from "./unit-card.tsx";
+import { HeldUnit, readHeldUnit } from "./unit-card.tsx";
 import { Certificates, Certify } from "../certification/certificate.tsx";
 import type { Describe } from "../declarations/record-view.ts";
 
@@ -45,7 +45,7 @@ export const describe: Describe<"unit"> = async (client, id, me) => {
       <>
         {isHeld && record && me && (
           <Card>
-            <HeldUnit unit={{ id, record }} seals={await sealsOnUnits(client, [id])} me={me} />
+            <HeldUnit {...(await readHeldUnit(client, { unit: { id, record }, me }))} />
           </Card>
         )}
         <Certificates ids={[...passes, ...unit.findings]} />

@@ -16,11 +16,11 @@ import { Card } from "../ui/card.tsx";
 import { Loading } from "../ui/states.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
+import { declaredKind } from "../declarations/registry.ts";
 
 const PAGE_EVENTS = 10;
 const RELATED_MAX = 50;
 const RELATED_SHOWN = 5;
-const LOT_STATUSES: Readonly<Record<string, string>> = { OPEN: "IN_STOCK", EXHAUSTED: "USED_UP" };
 
 export function History({ id }: { readonly id: string }) {
   const [after, setAfter] = useState<string>();
@@ -78,7 +78,7 @@ export function Related({ of, entity }: { readonly of: string; readonly entity: 
           <p key={id} class="row-between small">
             <NamedLink id={id} />
             {status && (
-              <RecordStatus status={entity.idKind === "lot" ? (LOT_STATUSES[status] ?? status) : status} />
+              <RecordStatus status={declaredKind(id)?.statusNames?.[status] ?? status} />
             )}
           </p>
         )}

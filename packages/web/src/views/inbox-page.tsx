@@ -2,17 +2,7 @@ import type { Inbox, InboxItem } from "@touchmark/api";
 import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks";
 import { findTask } from "@touchmark/tasks/domains";
 import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
-import {
-  Bell,
-  CircleCheck,
-  ClipboardList,
-  Factory,
-  Landmark,
-  type LucideIcon,
-  MessageSquareQuote,
-  Package,
-  TriangleAlert,
-} from "lucide-preact";
+import { Bell, CircleCheck } from "lucide-preact";
 import { signedInPage } from "../account/signed-in.tsx";
 import { recordHref } from "../records/ids.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
@@ -22,41 +12,27 @@ import { Empty, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { inboxLink } from "./inbox-links.ts";
-import { TASK_PAGES } from "./task-pages.ts";
+import { ownPageOf } from "./task-pages.ts";
 import { useInbox } from "./use-inbox.ts";
+import { allDeclared, findDeclared } from "../declarations/registry.ts";
 import "../records/trade.css";
-
-/** By the first word of the action. */
-const ICONS: Readonly<Record<string, LucideIcon>> = {
-  order: ClipboardList,
-  rfq: MessageSquareQuote,
-  job: Factory,
-  machine: Factory,
-  lot: Package,
-  unit: Package,
-  shipment: Package,
-  purchase: ClipboardList,
-  proposal: Landmark,
-  recall: TriangleAlert,
-};
 
 type LinkedItem = InboxItem & {
   readonly href: string;
   readonly tasks: readonly { readonly task: AnyTask; readonly fixed: Entries }[];
 };
 
-/** The user must see the details on the item's page before deciding, so these have no buttons. */
-const DECIDED_ON_PAGE: readonly InboxItem["action"][] = ["application.decide", "shipment.receive"];
 const SUMMARY_ITEMS = 4;
 
 async function withLinks(client: TaskClient, item: InboxItem): Promise<LinkedItem> {
-  const suggestions = DECIDED_ON_PAGE.includes(item.action) ? [] : await inboxSuggestions(item);
+  const isDecidedOnPage = allDeclared((it) => it.decidedOnPage).includes(item.action);
+const suggestions = isDecidedOnPage ? [] : await inboxSuggestions(item);
   const tasks = suggestions.map(async (it) => {
-    const task = it.task in TASK_PAGES ? undefined : await findTask(it.task);
+    const task = ownPageOf(it.task) ? undefined : await findTask(it.task);
     return task === undefined ? [] : [{ task, fixed: suggestedEntries(task, it) }];
   });
-  const href = (await inboxLink(client, item)) ?? recordHref(item.record);
+  const link = findDeclared((it) => it.inboxLinks, item.action);
+const href = (await link?.(item.record, client)) ?? recordHref(item.record);
   return { ...item, href, tasks: (await Promise.all(tasks)).flat() };
 }
 
@@ -66,7 +42,7 @@ async function readLinkedInbox({ items, isComplete }: Inbox, client: TaskClient)
 
 function Item({ item }: { readonly item: LinkedItem }) {
   const { action, name, deadline, otherwise, href, tasks } = item;
-  const Icon = ICONS[action.split(".")[0] ?? ""] ?? Bell;
+  const Icon = findDeclared((it) => it.inboxIcons, action.split(".")[0] ?? "") ?? Bell;
   const title = (
     <>
       {inboxSummary(action)}

@@ -15,32 +15,7 @@ import { RecordStatus } from "../records/record-status.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { capitalize, humanize } from "../ui/text.ts";
-
-const DECLARED = new Map<string, () => Promise<ComponentType>>([
-  ["advances", async () => (await import("../invoices/invoices-page.tsx")).AdvancesPage],
-  ["audits", async () => (await import("../certification/lists.tsx")).AuditsPage],
-  ["batches", async () => (await import("../production/materials-page.tsx")).BatchesPage],
-  ["certificates", async () => (await import("../certification/lists.tsx")).CertificatesPage],
-  ["contracts", async () => (await import("../contracts/contracts-page.tsx")).ContractsPage],
-  ["core-deposits", async () => (await import("../remanufacture/cores-page.tsx")).CoresPage],
-  ["files", async () => (await import("../files/files-page.tsx")).FilesPage],
-  ["invoices", async () => (await import("../invoices/invoices-page.tsx")).InvoicesPage],
-  ["jobs", async () => (await import("../production/jobs-page.tsx")).JobsPage],
-  ["lots", async () => (await import("../production/materials-page.tsx")).MaterialsPage],
-  ["machines", async () => (await import("../production/machines-page.tsx")).MachinesPage],
-  ["offers", async () => (await import("../production/offers-page.tsx")).OffersPage],
-  ["orders", async () => (await import("../trade/orders-page.tsx")).OrdersPage],
-  ["participants", async () => (await import("../identity/participant-list.tsx")).ParticipantsPage],
-  ["programmes", async () => (await import("../certification/lists.tsx")).ProgrammesPage],
-  ["purchases", async () => (await import("../purchasing/lists.tsx")).PurchaseOrdersPage],
-  ["recalls", async () => (await import("../recalls/recalls-page.tsx")).RecallsPage],
-  ["receivables", async () => (await import("../invoices/invoices-page.tsx")).ReceivablesPage],
-  ["rewards", async () => (await import("../rewards/rewards-page.tsx")).RewardsPage],
-  ["rfqs", async () => (await import("../trade/rfqs-page.tsx")).RfqsPage],
-  ["shipments", async () => (await import("../purchasing/lists.tsx")).ShipmentsPage],
-  ["units", async () => (await import("../units/units-page.tsx")).UnitTablePage],
-  ["warranty-claims", async () => (await import("../service/claims-page.tsx")).ClaimsPage],
-]);
+import { findDeclared } from "../declarations/registry.ts";
 
 /** A kind without a declaration has the columns of its `list` command. */
 function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {
@@ -77,7 +52,7 @@ async function loadPage(route: string): Promise<ComponentType | undefined> {
     (it): it is ListedEntity<Id<IdKind>> =>
       it.path === route && it.columns !== undefined && it.idKind !== undefined,
   );
-  return (await DECLARED.get(route)?.()) ?? (entity && defaultPage(entity));
+  return (await findDeclared((it) => it.lists, route)?.()) ?? (entity && defaultPage(entity));
 }
 
 export function AnyListPage() {

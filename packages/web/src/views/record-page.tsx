@@ -14,7 +14,6 @@ import { Download, Waypoints } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
-import { DisclosePrompt } from "../channels/disclose-prompt.tsx";
 import { LookupStatus } from "../explorer/lookup-failure.tsx";
 import { ProofBadge } from "../explorer/status-badge.tsx";
 import { currentChain } from "../network/chains.ts";
@@ -38,9 +37,10 @@ import { Redirect } from "../ui/redirect.ts";
 import { ErrorNotice } from "../ui/states.tsx";
 import { capitalize, humanize } from "../ui/text.ts";
 import { History, Related } from "./history.tsx";
-import { KINDS } from "../kinds/kinds.ts";
 import { RecordActions } from "./record-actions.tsx";
 import type { RecordView } from "../declarations/record-view.ts";
+import { declaredKind } from "../declarations/registry.ts";
+import { RECORD_ACTIONS } from "../declarations/slot.ts";
 import "./record-page.css";
 
 interface RecordProps {
@@ -87,7 +87,7 @@ function Facts({ id, record, view: { facts } }: RecordProps & { readonly view: R
 
 function Columns({ id, record, view }: RecordProps & { readonly view: RecordView }) {
   const prefix = entityOfId(id)?.kind;
-  const related = KINDS.find((it) => it.prefix === prefix)?.related;
+  const related = declaredKind(id)?.related;
   const facts = <Facts id={id} record={record} view={view} />;
   const hasFactsFirst = view.hasFactsFirst ?? view.main === undefined;
   return (
@@ -110,9 +110,9 @@ function Columns({ id, record, view }: RecordProps & { readonly view: RecordView
 }
 
 function listOf(id: string) {
-  const { kind, entity } = entityOfId(id) ?? {};
+  const entity = entityOfId(id)?.entity;
   const [href, label] =
-    KINDS.find((it) => it.prefix === kind)?.list ??
+    declaredKind(id)?.list ??
     (entity?.columns ? [`/lists/${entity.path}`, humanize(entity.path)] : ["/explorer", "Explorer"]);
   return { href, label };
 }
@@ -122,17 +122,18 @@ export function RecordPage() {
   const [id = ""] = Object.values(params);
   const prefix = entityOfId(id)?.kind;
   const isValid = prefix !== undefined || isCurrencyCode(id);
-  const { describe, domains } = KINDS.find((it) => it.prefix === prefix) ?? {};
+  const { describe, tasksOf, hasPassport } = declaredKind(id) ?? {};
   const isExplorer = path.startsWith("/explorer/");
   const back = isExplorer ? { href: "/explorer", label: "Explorer" } : listOf(id);
   const noun = capitalize(isValid ? recordKindOf(id) : "record");
   useMenuItem(back.href);
   const load = useLiveRead(async (client: TaskClient) => {
-    const record = isValid ? await readRecordDetails(client, id) : undefined;
+    if (!isValid) return undefined;
+const [record, actions] = await Promise.all([readRecordDetails(client, id), RECORD_ACTIONS.render({ id })]);
     const declared = record && (await describe?.(client, id, me));
-    return record && { record, declared, name: declared?.name ?? (await recordTitle(client, id)) };
+    return record && { record, declared, actions, name: declared?.name ?? (await recordTitle(client, id)) };
   });
-  const { record, declared, name = noun } = valueOfLoad(load) ?? {};
+  const { record, declared, actions, name = noun } = valueOfLoad(load) ?? {};
   if (record === undefined)
     return (
       <Page title={noun} back={back}>
@@ -160,9 +161,9 @@ export function RecordPage() {
             Supply chain
           </ButtonLink>
         )}
-        {/^(seal|dscl)1/.test(id) && <ButtonLink href={`/p/${id}`}>Passport</ButtonLink>}
-        <DisclosePrompt id={id} />
-        {me && domains && <RecordActions id={id} domains={domains} view={view} />}
+        {hasPassport && <ButtonLink href={`/p/${id}`}>Passport</ButtonLink>}
+        {actions}
+        {me && tasksOf && <RecordActions id={id} domains={tasksOf} view={view} />}
       </div>
       <WarningNotices of={id} />
       {view.top}

@@ -3,26 +3,15 @@ import { bestMatches, isTaskFor, isTaskForStaff } from "@touchmark/tasks/forms";
 import { useMe, useWorkplace } from "../account/account.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
+import { findDeclared } from "../declarations/registry.ts";
 
-/** The pages of the tasks that need a value from the browser, such as a new key, and so have no default form. */
-export const TASK_PAGES: Readonly<Record<string, string>> = {
-  "channel.create": "/channels",
-  "channel.join": "/channels",
-  "file.download": "/files",
-  "production.machine.create": "/workshop",
-  "production.machine.rotate": "/workshop",
-  "production.machine.accept": "/workshop",
-  "unit.code.check": "/labels",
-  "unit.code.create": "/labels",
-  "unit.seal.create": "/workshop/seals",
-  "participant.rotate": "/account",
-  "participant.session.create": "/account",
-  "participant.staff.appoint": "/account/staff",
-  "participant.set-recovery-key": "/account",
-};
+/** Undefined if the task has the default form. */
+export function ownPageOf(task: string): string | undefined {
+  return findDeclared((it) => it.taskPages, task);
+}
 
 export function taskPath({ name }: AnyTask): string {
-  return TASK_PAGES[name] ?? `/tasks/${name}`;
+  return ownPageOf(name) ?? `/tasks/${name}`;
 }
 
 export function findTasks(tasks: readonly AnyTask[], text: string): readonly AnyTask[] {

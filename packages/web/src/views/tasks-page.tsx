@@ -21,7 +21,7 @@ import { Notice } from "../ui/notice.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
 import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { humanize } from "../ui/text.ts";
-import { findTasks, TASK_PAGES, taskPath, useTaskFilter } from "./task-pages.ts";
+import { findTasks, ownPageOf, taskPath, useTaskFilter } from "./task-pages.ts";
 
 const BACK = { href: "/tasks", label: "All tasks" };
 
@@ -104,7 +104,7 @@ function ReportView({ report: { message, fields = {} } }: { readonly report: Tas
 
 function LoadedTask({ task }: { readonly task: AnyTask }) {
   const [{ query }, [report, setReport]] = [useRoute(), useState<TaskReport>()];
-  const page = TASK_PAGES[task.name];
+  const page = ownPageOf(task.name);
   // A file control cannot show a preset that a link has chosen.
   const initial = Object.fromEntries(
     Object.entries(query).filter(([name]) => task.input[name]?.kind.control.kind !== "file"),

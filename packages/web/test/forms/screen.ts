@@ -20,6 +20,8 @@ import * as network from "../../src/network/network.ts";
 import { LoadTracker, type TrackedLoad, useLoad } from "../../src/network/use-load.ts";
 import * as controls from "../../src/tasks/task-controls.tsx";
 import * as fields from "../../src/tasks/task-fields.tsx";
+import { registerDomains } from "../../src/declarations/registry.ts";
+import { DOMAINS } from "../../src/domains.ts";
 
 const WINDOW_PROPERTIES = ["document", "location", "history", "localStorage", "sessionStorage"] as const;
 
@@ -37,6 +39,7 @@ export class Screen {
 
   /** Acts as the client's participant until the test ends. */
   static async open(client: TaskClient): Promise<Screen> {
+    registerDomains(DOMAINS);
     const screen = new Screen();
     screen.replaceBrowser();
     screen.watchForms();

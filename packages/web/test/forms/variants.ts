@@ -9,7 +9,7 @@ import { type Element, type HTMLInputElement, HTMLSelectElement, type HTMLTextAr
 import { h } from "preact";
 import { expect } from "vitest";
 import { TaskForm } from "../../src/tasks/task-controls.tsx";
-import { TASK_PAGES } from "../../src/views/task-pages.ts";
+import { ownPageOf } from "../../src/views/task-pages.ts";
 import type { Screen } from "./screen.ts";
 
 type Control = HTMLInputElement | HTMLSelectElement | HTMLTextAreaElement;
@@ -200,7 +200,7 @@ export class FormVariants {
 }
 
 export function hasGeneratedForm({ name }: AnyTask): boolean {
-  return TASK_PAGES[name] === undefined;
+  return ownPageOf(name) === undefined;
 }
 
 /**

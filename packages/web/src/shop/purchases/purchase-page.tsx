@@ -38,6 +38,9 @@ import { Time } from "../../ui/time.tsx";
 import { usePolling } from "../../ui/use-polling.ts";
 import { NextAction } from "./next-action.tsx";
 import { type Delivery, type PurchaseView, readDelivery } from "./purchase-view.ts";
+import { isPurchase } from "@touchmark/tasks/shop";
+import { isBuyerOrMaker, type OrderView } from "../../trade/order-view.ts";
+import type { RecordView } from "../../declarations/record-view.ts";
 import "./purchases.css";
 
 interface ViewProps {
@@ -196,7 +199,7 @@ function Shipment({ view, delivery: { address, tracking } }: ViewProps & { reado
 
 const BACK = { href: "/orders", label: "Orders" };
 
-export function PurchasePage({ view, details }: ViewProps & { readonly details: ComponentChildren }) {
+function PurchasePage({ view, details }: ViewProps & { readonly details: ComponentChildren }) {
   const { id, order, party, title } = view;
   const load = useLiveRead((client) => readDelivery(client, id, party === "maker"), [idToText("ordr", id)]);
   // The address and the tracking details follow their transaction, without a new block.
@@ -241,4 +244,11 @@ export function PurchasePage({ view, details }: ViewProps & { readonly details: 
       </Disclosure>
     </Page>
   );
+}
+
+/** The buyer and the maker of a rate-card order see this page instead of the order's. */
+export function purchaseFrame(view: OrderView): RecordView["frame"] {
+  const { order } = view;
+  if (!isPurchase(order) || !isBuyerOrMaker(view)) return undefined;
+  return (columns) => <PurchasePage view={{ ...view, order }} details={columns} />;
 }

@@ -12,7 +12,8 @@ import { IdLookup } from "../passport/lookup.tsx";
 import { ModelButton } from "../passport/model-button.tsx";
 import { PassportPage } from "../passport/passport-page.tsx";
 import type { Site } from "../passport/site.ts";
-import { DisclosePrompt } from "./disclose-prompt.tsx";
+import { RECORD_ACTIONS } from "../declarations/slot.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 
 function Passport({ subject }: { readonly subject: PassportSubject }) {
   const { api } = useClient();
@@ -36,7 +37,7 @@ function openPassport(id: string): void {
   location.assign(addressOn(main ?? currentChain(), `/p/${id}`));
 }
 
-export function ChannelPassport() {
+export function MemberPassport() {
   const text = useRoute().params["unit"] ?? "";
   const subject = useMemo(() => subjectWithOwnScan(text), [text]);
   return (
@@ -44,7 +45,7 @@ export function ChannelPassport() {
       {subject !== undefined && isInChannel() && (
         <div class="row-between screen-only">
           <p class="muted">Only the channel's participants can open this passport.</p>
-          <DisclosePrompt id={text} />
+          <Actions id={text} />
         </div>
       )}
       {subject === undefined ? (
@@ -54,4 +55,8 @@ export function ChannelPassport() {
       )}
     </div>
   );
+}
+
+function Actions({ id }: { readonly id: string }) {
+  return <>{valueOfLoad(useLoad(() => RECORD_ACTIONS.render({ id }), [id]))}</>;
 }
