@@ -3,7 +3,8 @@
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
 import type { PublishedDesign } from "@touchmark/tasks/designs";
 import { acceptRewardClaims, claimRewards, createReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
-import { authoriseService, recordService, recycleUnit } from "@touchmark/tasks/service";
+import { recycleUnit } from "@touchmark/tasks/remanufacture";
+import { authoriseService, recordService } from "@touchmark/tasks/service";
 import { type Actors, sampleFile } from "../actors.ts";
 import { watchBalances } from "./balances.ts";
 import { runBonusTender } from "./bid-bonus.ts";
