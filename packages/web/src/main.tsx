@@ -4,6 +4,8 @@ import "./styles/components.css";
 import { render } from "preact";
 import { currentClient, loadAccount } from "./account/account.ts";
 import { addDevnetChannels } from "./channels/devnet-channels.ts";
+import { registerDomains } from "./declarations/registry.ts";
+import { DOMAINS } from "./domains.ts";
 import { selectChainOfAddress } from "./network/address.ts";
 import { isInChannel, watchSavedChannels } from "./network/chains.ts";
 import { loadNetwork } from "./network/network.ts";
@@ -12,8 +14,6 @@ import { App } from "./shell/app.tsx";
 import { keepLinksInChannel } from "./shell/channel-location.tsx";
 import { ErrorNotice } from "./ui/states.tsx";
 import { applyTheme } from "./ui/theme.tsx";
-import { registerDomains } from "./declarations/registry.ts";
-import { DOMAINS } from "./domains.ts";
 
 async function start(root: Element): Promise<void> {
   try {

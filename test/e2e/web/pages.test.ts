@@ -2,15 +2,15 @@
 import { parse } from "csv-parse/sync";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
+import { registerDomains } from "../../../packages/web/src/declarations/registry.ts";
+import { DOMAINS } from "../../../packages/web/src/domains.ts";
+import { allRoutes } from "../../../packages/web/src/shell/routes.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 import { axeViolations, checkLayout, VIEWS } from "./support/accessibility.ts";
 import { openTab, settled, visit } from "./support/browser.ts";
 import { button, savedText } from "./support/controls.ts";
 import { webDevnet } from "./support/devnet.ts";
 import { CHANNEL_PAGES, demoPaths, PAGES, readPage } from "./support/pages.ts";
-import { registerDomains } from "../../../packages/web/src/declarations/registry.ts";
-import { DOMAINS } from "../../../packages/web/src/domains.ts";
-import { allRoutes } from "../../../packages/web/src/shell/routes.ts";
 
 const SAMPLE: typeof PAGES = {
   cy: ["/designs/:version", "/orders/:order", "/contracts/new"],

@@ -1,10 +1,10 @@
 import { idToText } from "@touchmark/core";
 import { audits } from "@touchmark/state";
 import { findReport } from "@touchmark/tasks/certification";
+import type { Describe } from "../declarations/record-view.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { NamedLink } from "../records/record-link.tsx";
 import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
 
 export const describe: Describe<"audt"> = async (client, id) => {
   const { programme, auditor, digest, at } = await client.require(audits, id);

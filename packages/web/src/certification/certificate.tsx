@@ -11,6 +11,7 @@ import { isTaskForStaff, quantityText } from "@touchmark/tasks/forms";
 import { BadgeCheck } from "lucide-preact";
 import { useWorkplace } from "../account/account.ts";
 import { Read, useRead } from "../account/reads.tsx";
+import type { Describe } from "../declarations/record-view.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { NamedLink } from "../records/record-link.tsx";
@@ -21,7 +22,6 @@ import { Card } from "../ui/card.tsx";
 import { lines } from "../ui/details.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
 
 /** Each certificate reads several proofs after each block. */
 const CERTIFICATES_SHOWN = 4;

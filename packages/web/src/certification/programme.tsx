@@ -3,10 +3,10 @@ import { idToText } from "@touchmark/core";
 import { programmes, usedCapacity } from "@touchmark/state";
 import { certifyProgramme, createAudit } from "@touchmark/tasks/certification";
 import { quantityText } from "@touchmark/tasks/forms";
+import type { Describe } from "../declarations/record-view.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { NamedLink } from "../records/record-link.tsx";
 import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
 
 export const describe: Describe<"prog"> = async (client, id) => {
   const record = await client.require(programmes, id);

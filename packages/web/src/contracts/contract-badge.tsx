@@ -1,5 +1,5 @@
-import { statusBadge } from "../ui/badge.tsx";
 import type { Contract } from "@touchmark/state/contracts";
+import { statusBadge } from "../ui/badge.tsx";
 
 export const ContractBadge = statusBadge<Contract["status"]>({
   OFFERED: ["Offered", "warning"],

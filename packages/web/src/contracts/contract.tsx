@@ -1,17 +1,16 @@
 import { idToText } from "@touchmark/core";
-import { contracts } from "@touchmark/state";
+import { contracts } from "@touchmark/state/contracts";
 import { tasksIn } from "@touchmark/tasks";
 import * as tasks from "@touchmark/tasks/contracts";
 import {
   CLOSING_TEXTS,
-  type ContractParty,
   type ContractPage as ContractView,
+  type ContractParty,
   readContractPage,
 } from "@touchmark/tasks/contracts";
 import { Download } from "lucide-preact";
 import { ActionButton } from "../account/action-button.tsx";
-import { ContractBadge } from "./contract-badge.tsx";
-import { Statements } from "./statements.tsx";
+import type { Describe } from "../declarations/record-view.ts";
 import { DocumentList } from "../records/document-list.tsx";
 import { DesignLink, ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -22,7 +21,8 @@ import { Card } from "../ui/card.tsx";
 import { download } from "../ui/download.ts";
 import { Notice } from "../ui/notice.tsx";
 import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
+import { ContractBadge } from "./contract-badge.tsx";
+import { Statements } from "./statements.tsx";
 
 const PARTIES: readonly ContractParty[] = ["provider", "customer", "arbiter"];
 

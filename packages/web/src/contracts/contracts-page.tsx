@@ -1,3 +1,4 @@
+import { contracts } from "@touchmark/state/contracts";
 import { KeyRound, Plus } from "lucide-preact";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY } from "../lists/list.ts";
@@ -5,7 +6,6 @@ import { listPage } from "../lists/record-list.tsx";
 import { UnitSerial } from "../records/links.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { ContractBadge } from "./contract-badge.tsx";
-import { contracts } from "@touchmark/state/contracts";
 
 const { link, status, party, detail, money } = columnsOf(contracts);
 

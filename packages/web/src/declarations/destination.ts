@@ -2,13 +2,32 @@ import type { Role, StaffRole } from "@touchmark/state";
 import type { LucideIcon } from "lucide-preact";
 
 /** Staff who have only these roles get the menus of their departments. Other staff get the company's menu. */
-export const DEPARTMENTS = ["buyer", "production", "finance", "warehouse", "quality", "administrator"] as const satisfies readonly StaffRole[];
+export const DEPARTMENTS = [
+  "buyer",
+  "production",
+  "finance",
+  "warehouse",
+  "quality",
+  "administrator",
+] as const satisfies readonly StaffRole[];
 
 /** The first group has no heading. */
 export const MENU_GROUPS = ["Main", "Certification", "Work", "Service", "Finance", "Network"] as const;
 
 /** A role or another property of the viewer. "business" is any role. */
-export type Trait = Role | `department ${string}` | `party ${string}` | "department" | "home" | "visitor" | "participant" | "verified" | "staff" | "business" | "operator" | "channels";
+export type Trait =
+  | Role
+  | `department ${string}`
+  | `party ${string}`
+  | "department"
+  | "home"
+  | "visitor"
+  | "participant"
+  | "verified"
+  | "staff"
+  | "business"
+  | "operator"
+  | "channels";
 
 /** A page that the navigation, the footer and the search dialog link to. */
 export interface Destination {

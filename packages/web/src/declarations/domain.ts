@@ -12,7 +12,15 @@ export type PageLoader = () => Promise<ComponentType>;
 export type Table<Key extends string, Value> = Readonly<Partial<Record<Key, Value>>>;
 
 export interface ParameterLabel {
-  readonly group: "orders" | "money" | "designs" | "production" | "accounts" | "governance" | "transactions" | "channels";
+  readonly group:
+    | "orders"
+    | "money"
+    | "designs"
+    | "production"
+    | "accounts"
+    | "governance"
+    | "transactions"
+    | "channels";
   readonly label: string;
   /** Absent for a duration or a plain count. */
   readonly unit?: "basisPoints" | "minorUnits" | "mebibytes" | "switch";
@@ -28,7 +36,10 @@ export interface Domain {
   readonly tabs?: Table<string, readonly Pick<Destination, "href" | "label">[]>;
   readonly destinations?: readonly Destination[];
   /** The navigation also shows these pages to each participant that a record of the entity mentions. */
-  readonly partyPages?: readonly { readonly entity: ListedEntity<unknown, unknown>; readonly pages: readonly string[] }[];
+  readonly partyPages?: readonly {
+    readonly entity: ListedEntity<unknown, unknown>;
+    readonly pages: readonly string[];
+  }[];
   readonly kinds?: readonly RecordKind[];
   /** The pages of the tasks that need a value from the browser, such as a new key, and so have no default form. */
   readonly taskPages?: Table<string, string>;

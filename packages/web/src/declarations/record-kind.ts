@@ -6,7 +6,10 @@ import type { Me } from "../account/account.ts";
 import type { RecordView } from "./record-view.ts";
 
 /** The address at which the user acts on a record. Undefined means the record's own page. */
-export type PageOfRecord = (id: string, client: TaskClient) => string | undefined | Promise<string | undefined>;
+export type PageOfRecord = (
+  id: string,
+  client: TaskClient,
+) => string | undefined | Promise<string | undefined>;
 
 /** A kind of record without a declaration gets the default page. */
 export interface RecordKind {

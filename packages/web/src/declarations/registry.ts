@@ -16,7 +16,10 @@ export function allDeclared<T>(listOf: (domain: Domain) => readonly T[] | undefi
 }
 
 /** Looks up a key in one table of each domain. The key may come from a URL, so inherited properties do not count. */
-export function findDeclared<Value>(tableOf: (domain: Domain) => Table<string, Value> | undefined, key: string): Value | undefined {
+export function findDeclared<Value>(
+  tableOf: (domain: Domain) => Table<string, Value> | undefined,
+  key: string,
+): Value | undefined {
   return allDeclared((it) => [tableOf(it)]).find((it) => it && Object.hasOwn(it, key))?.[key];
 }
 

@@ -12,6 +12,7 @@ import { currentChain } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money, moneyColumn } from "../records/money.tsx";
+import { regionName } from "../records/places.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
@@ -19,7 +20,6 @@ import { Empty, Loaded, LoadingText } from "../ui/states.tsx";
 import { actionsColumn, Table } from "../ui/tables/table.tsx";
 import { countOf } from "../ui/text.ts";
 import type { DesignView } from "./design-view.ts";
-import { regionName } from "../records/places.ts";
 
 /** The value is undefined for a visitor. A customer's list is empty. */
 export function useOffers({ id, idText }: DesignView) {

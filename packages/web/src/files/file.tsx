@@ -12,8 +12,7 @@ import {
 } from "@touchmark/tasks/files";
 import { Download } from "lucide-preact";
 import { ActionButton } from "../account/action-button.tsx";
-import { AccessLog } from "./access-log.tsx";
-import { Readers } from "./readers.tsx";
+import type { Describe } from "../declarations/record-view.ts";
 import { fileTitle } from "../records/file-title.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
@@ -25,7 +24,8 @@ import { Details } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { countOf } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
+import { AccessLog } from "./access-log.tsx";
+import { Readers } from "./readers.tsx";
 
 const DIGEST_DIGITS_SHOWN = 12;
 

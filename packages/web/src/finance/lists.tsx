@@ -5,6 +5,8 @@ import { ReceiptText } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useMe } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
+import { INVOICE_LISTS } from "../invoices/invoices-page.tsx";
+import { FinanceBadge } from "../invoices/status-badges.tsx";
 import { columnsOf } from "../lists/columns.tsx";
 import { listPage } from "../lists/record-list.tsx";
 import { ledgerRevision } from "../network/updates.ts";
@@ -14,8 +16,6 @@ import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { TwoLines } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { FinanceBadge } from "../invoices/status-badges.tsx";
-import { INVOICE_LISTS } from "../invoices/invoices-page.tsx";
 
 const [receivable, advance] = [columnsOf(receivables), columnsOf(advances)];
 

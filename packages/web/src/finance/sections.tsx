@@ -3,11 +3,11 @@
 import { advances, type Receivable, receivables } from "@touchmark/state";
 import { type Found, tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
-import { RecordTasks } from "../tasks/task-controls.tsx";
-import { Card } from "../ui/card.tsx";
-import { FinanceBadge } from "../invoices/status-badges.tsx";
 import { InvoiceLink } from "../invoices/sections.tsx";
+import { FinanceBadge } from "../invoices/status-badges.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import type { OrderView } from "../trade/order-view.ts";
+import { Card } from "../ui/card.tsx";
 
 export const TASKS = tasksIn(finance);
 
@@ -37,5 +37,13 @@ export function OrderAdvance({ view: { outcome, advance } }: { readonly view: Or
 }
 
 export function ReceivableTasks({ id, record }: Found<"rcv", Receivable>) {
-  return <RecordTasks tasks={TASKS} entity={receivables} id={id} record={record} primary={[finance.acceptReceivable, finance.claimRecourse]} />;
+  return (
+    <RecordTasks
+      tasks={TASKS}
+      entity={receivables}
+      id={id}
+      record={record}
+      primary={[finance.acceptReceivable, finance.claimRecourse]}
+    />
+  );
 }

@@ -3,9 +3,9 @@
 import { formatShare } from "@touchmark/client/files";
 import { formatSize } from "@touchmark/client/text";
 import type { ParameterName } from "@touchmark/state";
-import { countOf, humanize } from "../ui/text.ts";
-import { findDeclared } from "../declarations/registry.ts";
 import type { ParameterLabel } from "../declarations/domain.ts";
+import { findDeclared } from "../declarations/registry.ts";
+import { countOf, humanize } from "../ui/text.ts";
 
 export const PARAMETER_GROUPS: Readonly<Record<ParameterLabel["group"], string>> = {
   orders: "Orders and quotes",

@@ -10,13 +10,13 @@ import {
   readParameter,
   tallyProposal,
 } from "@touchmark/tasks/governance";
+import type { Describe } from "../declarations/record-view.ts";
+import { ParticipantLink } from "../records/links.tsx";
+import { Time } from "../ui/time.tsx";
 import { parameterValueText } from "./parameter-labels.ts";
 import { ProposalBadge, proposalTitle } from "./proposal-labels.tsx";
 import { MemberTally, ValidatorTally } from "./tally.tsx";
 import { Voting } from "./voting.tsx";
-import { ParticipantLink } from "../records/links.tsx";
-import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
 
 const OUTCOMES: Readonly<Record<Proposal["status"], string>> = {
   OPEN: "The proposal passes as soon as enough operators are in favour.",

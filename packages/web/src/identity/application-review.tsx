@@ -14,12 +14,12 @@ import { useState } from "preact/hooks";
 import type { Connection } from "../account/connection.ts";
 import { readingSigner } from "../account/connection.ts";
 import { useRead } from "../account/reads.tsx";
+import { countryName } from "../records/countries.ts";
 import { TaskButton, useStartTask } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { Time } from "../ui/time.tsx";
-import { countryName } from "../records/countries.ts";
 import { Fingerprint } from "./key-parts.tsx";
 import { RolesField } from "./roles.tsx";
 

@@ -14,10 +14,10 @@ import type { Me } from "../account/account.ts";
 import { columnsOf } from "../lists/columns.tsx";
 import { EVERYONE, type List } from "../lists/list.ts";
 import { listPage, RecordList } from "../lists/record-list.tsx";
+import { countryName } from "../records/countries.ts";
 import { ParticipantBadge } from "../records/links.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { actionsColumn } from "../ui/tables/table.tsx";
-import { countryName } from "../records/countries.ts";
 import { RoleBadges } from "./roles.tsx";
 
 type Row = Found<"acct", Participant>;

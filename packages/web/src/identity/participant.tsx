@@ -5,17 +5,17 @@ import { participantName } from "@touchmark/tasks";
 import { type Profile, readProfile } from "@touchmark/tasks/identity";
 import { BusinessesOnly } from "../account/businesses-only.tsx";
 import { Read } from "../account/reads.tsx";
-import { capabilitiesOf } from "../records/capabilities.ts";
-import { regionName } from "../records/places.ts";
+import type { Describe } from "../declarations/record-view.ts";
 import { Conversation } from "../messages/conversation.tsx";
+import { capabilitiesOf } from "../records/capabilities.ts";
 import { ParticipantBadge, ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
+import { regionName } from "../records/places.ts";
 import { Badge } from "../ui/badge.tsx";
 import { Card, Stat } from "../ui/card.tsx";
 import { Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
 import { MAKER_SUMMARY, PARTICIPANT_WORK } from "./slots.ts";
 
 export const describe: Describe<"acct"> = async (client, id, me) => {
@@ -144,4 +144,3 @@ function Certificates({ qualifications }: Pick<Profile, "qualifications">) {
     </Card>
   );
 }
-

@@ -26,12 +26,12 @@ import { signInWithDefaults } from "../account/sessions.ts";
 import { saveKey, updateKey } from "../account/stored-keys.ts";
 import { callDevnet, isDevnet } from "../network/devnet.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { countryOptions } from "../records/countries.ts";
 import { Button } from "../ui/button.tsx";
 import { Select, TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { useForm } from "../ui/forms/use-form.ts";
 import { Notice } from "../ui/notice.tsx";
-import { countryOptions } from "../records/countries.ts";
 import {
   checkedPassphrase,
   codeHint,

@@ -5,4 +5,7 @@ import { ComponentSlot } from "../declarations/slot.ts";
 /** Above the profile of a maker. */
 export const MAKER_SUMMARY = new ComponentSlot<{ readonly maker: Id<"acct"> }>();
 /** Below the profile. */
-export const PARTICIPANT_WORK = new ComponentSlot<{ readonly id: Id<"acct">; readonly isDesigner: boolean }>();
+export const PARTICIPANT_WORK = new ComponentSlot<{
+  readonly id: Id<"acct">;
+  readonly isDesigner: boolean;
+}>();

@@ -1,22 +1,38 @@
 import { invoices } from "@touchmark/state";
-import { ORDER_PAYMENT, ORDER_DOCUMENTS } from "../trade/slots.ts";
-import { kind } from "../records/record-kind.ts";
 import { ReceiptText } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
-
-
+import { kind } from "../records/record-kind.ts";
+import { ORDER_DOCUMENTS, ORDER_PAYMENT } from "../trade/slots.ts";
 
 export const invoicesDomain: Domain = {
   name: "invoices",
-  routes: {"/invoices": async () => (await import("./invoices-page.tsx")).InvoicesPage},
-  lists: {"invoices": async () => (await import("./invoices-page.tsx")).InvoicesPage},
-  tabs: {invoices: [{ href: "/invoices", label: "Invoices" }]},
-  destinations: [{ href: "/invoices", label: "Invoices", icon: ReceiptText, menu: ["Finance", 20], shownTo: ["financier"], departments: ["finance"] }],
+  routes: { "/invoices": async () => (await import("./invoices-page.tsx")).InvoicesPage },
+  lists: { invoices: async () => (await import("./invoices-page.tsx")).InvoicesPage },
+  tabs: { invoices: [{ href: "/invoices", label: "Invoices" }] },
+  destinations: [
+    {
+      href: "/invoices",
+      label: "Invoices",
+      icon: ReceiptText,
+      menu: ["Finance", 20],
+      shownTo: ["financier"],
+      departments: ["finance"],
+    },
+  ],
   partyPages: [{ entity: invoices, pages: ["/invoices"] }],
-  kinds: [kind("inv", { path: "/invoices", list: ["/invoices", "Invoices"], tasksOf: ["invoices"], view: () => import("./invoice.tsx") })],
-  statementLabels: {invoice: "Invoice"},
-  holdLabels: {invoicePool: ["Paid towards an invoice", "Goes to its holders on the due date"]},
-  parameterLabels: {paymentPeriodMax: { group: "money", label: "Longest payment terms of an order" }},
-  sections: [ORDER_PAYMENT.section(async () => (await import("./sections.tsx")).OrderInvoice),
-ORDER_DOCUMENTS.section(async () => (await import("./sections.tsx")).OrderExport)],
+  kinds: [
+    kind("inv", {
+      path: "/invoices",
+      list: ["/invoices", "Invoices"],
+      tasksOf: ["invoices"],
+      view: () => import("./invoice.tsx"),
+    }),
+  ],
+  statementLabels: { invoice: "Invoice" },
+  holdLabels: { invoicePool: ["Paid towards an invoice", "Goes to its holders on the due date"] },
+  parameterLabels: { paymentPeriodMax: { group: "money", label: "Longest payment terms of an order" } },
+  sections: [
+    ORDER_PAYMENT.section(async () => (await import("./sections.tsx")).OrderInvoice),
+    ORDER_DOCUMENTS.section(async () => (await import("./sections.tsx")).OrderExport),
+  ],
 };

@@ -1,27 +1,29 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { invoicedOrderText } from "@touchmark/state";
-import { type InvoicePart, payInvoice, readInvoiceCharge, readInvoicePage } from "@touchmark/tasks/finance";
-import { ExportPrompt } from "./export-prompt.tsx";
-import { FinanceBadge } from "./status-badges.tsx";
+import { type InvoicePart, payInvoice, readInvoiceCharge, readInvoicePage } from "@touchmark/tasks/invoices";
+import type { ComponentChildren } from "preact";
+import type { Describe } from "../declarations/record-view.ts";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { NamedLink } from "../records/record-link.tsx";
 import { Card, Stat } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
+import { ExportPrompt } from "./export-prompt.tsx";
 import { RECEIVABLE_ACTIONS } from "./slots.ts";
-import type { ComponentChildren } from "preact";
+import { FinanceBadge } from "./status-badges.tsx";
 
-
-function ReceivableCard({ part, actions }: { readonly part: InvoicePart; readonly actions: ComponentChildren }) {
+function ReceivableCard({
+  part,
+  actions,
+}: {
+  readonly part: InvoicePart;
+  readonly actions: ComponentChildren;
+}) {
   const { holder, amount, paid, currency, status } = part.record;
   return (
-    <Card
-      title={`Receivable ${shortId("rcv", part.id)}`}
-actions={actions}
-    >
+    <Card title={`Receivable ${shortId("rcv", part.id)}`} actions={actions}>
       <Details
         items={[
           ["Holder", <ParticipantLink id={holder} />],
@@ -72,7 +74,11 @@ export const describe: Describe<"inv"> = async (client, id) => {
     main: (
       <>
         {parts.map((part) => (
-          <ReceivableCard key={idToText("rcv", part.id)} part={part} actions={actions.map((Actions) => <Actions {...part} />)} />
+          <ReceivableCard
+            key={idToText("rcv", part.id)}
+            part={part}
+            actions={actions.map((Actions) => <Actions {...part} />)}
+          />
         ))}
         {hiddenAmount > 0 && (
           <Card title={parts.length === 0 ? "Receivables" : "Other receivables"}>

@@ -1,11 +1,11 @@
 import { invoices } from "@touchmark/state";
 import { ReceiptText } from "lucide-preact";
+import { allDeclared } from "../declarations/registry.ts";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { DesignTitle } from "../records/links.tsx";
 import { FinanceBadge } from "./status-badges.tsx";
-import { allDeclared } from "../declarations/registry.ts";
 
 const invoice = columnsOf(invoices);
 
@@ -36,4 +36,3 @@ export const InvoicesPage = listPage({
     text: "An order with payment terms becomes an invoice when it is completed. Invoices that you finance are under Receivables.",
   },
 });
-

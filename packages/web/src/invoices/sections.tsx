@@ -1,6 +1,6 @@
 /** The cards that invoices add to an order's page. */
 import { type Id, idToText } from "@touchmark/core";
-import { readOrderCharge } from "@touchmark/tasks/finance";
+import { readOrderCharge } from "@touchmark/tasks/invoices";
 import type { OrderView } from "../trade/order-view.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -12,7 +12,13 @@ export function InvoiceLink({ id }: { readonly id: Id<"inv"> }) {
 
 export function OrderInvoice({ view: { outcome } }: { readonly view: OrderView }) {
   if (outcome?.kind !== "settled" || outcome.invoice === undefined) return null;
-  return <Card title="Invoice" description="The maker's share is paid under an invoice." actions={<InvoiceLink id={outcome.invoice} />} />;
+  return (
+    <Card
+      title="Invoice"
+      description="The maker's share is paid under an invoice."
+      actions={<InvoiceLink id={outcome.invoice} />}
+    />
+  );
 }
 
 /** What a settled order paid from escrow can be exported as a paid invoice. */

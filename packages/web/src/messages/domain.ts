@@ -1,10 +1,16 @@
 import { MessageSquare } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
 
-
-
 export const messagesDomain: Domain = {
   name: "messages",
-  routes: {"/messages": async () => (await import("./messages-page.tsx")).MessagesPage},
-  destinations: [{ href: "/messages", label: "Messages", icon: MessageSquare, menu: ["Account", 30], shownTo: ["participant"] }],
+  routes: { "/messages": async () => (await import("./messages-page.tsx")).MessagesPage },
+  destinations: [
+    {
+      href: "/messages",
+      label: "Messages",
+      icon: MessageSquare,
+      menu: ["Account", 30],
+      shownTo: ["participant"],
+    },
+  ],
 };

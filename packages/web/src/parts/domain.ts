@@ -1,12 +1,27 @@
-import { kind } from "../records/record-kind.ts";
 import { Cog } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
-
-
+import { kind } from "../records/record-kind.ts";
 
 export const partsDomain: Domain = {
   name: "parts",
-  routes: {"/parts": async () => (await import("./parts-page.tsx")).PartsPage},
-  destinations: [{ href: "/parts", label: "Parts", icon: Cog, menu: ["Work", 20], shownTo: ["maker", "supplier"], departments: ["buyer", "production", "quality"] }],
-  kinds: [kind("vers", { path: "/designs", list: ["/parts", "Parts"], tasksOf: ["parts"], noun: "design version", view: () => import("./part.tsx") })],
+  routes: { "/parts": async () => (await import("./parts-page.tsx")).PartsPage },
+  destinations: [
+    {
+      href: "/parts",
+      label: "Parts",
+      icon: Cog,
+      menu: ["Work", 20],
+      shownTo: ["maker", "supplier"],
+      departments: ["buyer", "production", "quality"],
+    },
+  ],
+  kinds: [
+    kind("vers", {
+      path: "/designs",
+      list: ["/parts", "Parts"],
+      tasksOf: ["parts"],
+      noun: "design version",
+      view: () => import("./part.tsx"),
+    }),
+  ],
 };

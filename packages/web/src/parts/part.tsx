@@ -3,14 +3,14 @@ import { formatUnit, partLabel } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
 import * as partTasks from "@touchmark/tasks/parts";
+import { Certify } from "../certification/certificate.tsx";
+import type { Describe } from "../declarations/record-view.ts";
 import { Confidential } from "../records/confidential.tsx";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { RecordStatus } from "../records/record-status.tsx";
 import { Card } from "../ui/card.tsx";
 import { lines } from "../ui/details.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
-import { Certify } from "../certification/certificate.tsx";
-import type { Describe } from "../declarations/record-view.ts";
 
 const BILL_COLUMNS: readonly Column<partTasks.BillRow>[] = [
   {

@@ -11,6 +11,7 @@ import {
   unexplainedHeld,
 } from "@touchmark/tasks/payments";
 import { useLiveRead, useRead } from "../account/reads.tsx";
+import { findDeclared } from "../declarations/registry.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { recordHref } from "../records/ids.ts";
 import { ParticipantLink } from "../records/links.tsx";
@@ -21,10 +22,9 @@ import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
+import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { PaidFor } from "./paid-for.tsx";
-import { findDeclared } from "../declarations/registry.ts";
-import { humanize } from "../ui/text.ts";
 
 function labelOf(purpose: HoldPurpose) {
   const [name, outcome] = findDeclared((it) => it.holdLabels, purpose) ?? [humanize(purpose), ""];

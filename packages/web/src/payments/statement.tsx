@@ -1,14 +1,10 @@
-import {
-  listMovements,
-  MOVEMENTS_PAGE_MAX,
-  type Movement,
-  type MovementsPage,
-} from "@touchmark/api";
+import { listMovements, MOVEMENTS_PAGE_MAX, type Movement, type MovementsPage } from "@touchmark/api";
 import type { PageReader } from "@touchmark/client";
 import { bytesToHex } from "@touchmark/core";
 import { ArrowLeftRight } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { type Me, useClient } from "../account/account.ts";
+import { findDeclared } from "../declarations/registry.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -16,10 +12,9 @@ import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
+import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { PaidFor } from "./paid-for.tsx";
-import { findDeclared } from "../declarations/registry.ts";
-import { humanize } from "../ui/text.ts";
 import "./payments.css";
 
 type Row = Movement & { readonly key: string };

@@ -1,12 +1,12 @@
 import { ignoreDenial } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { jobs } from "@touchmark/state";
+import type { Describe } from "../declarations/record-view.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { NamedLink } from "../records/record-link.tsx";
 import { formatCount } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { JobBadge, JobMachine } from "../units/labels.tsx";
-import type { Describe } from "../declarations/record-view.ts";
 
 export const describe: Describe<"job"> = async (client, id) => {
   const job = await client.get(jobs, id).catch(ignoreDenial);

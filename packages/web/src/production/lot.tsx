@@ -5,15 +5,15 @@ import { batches, type Lot, lots } from "@touchmark/state";
 import { namedLots } from "@touchmark/tasks";
 import { quantityText } from "@touchmark/tasks/forms";
 import * as tasks from "@touchmark/tasks/production";
-import { LotStatus } from "./lot-status.tsx";
+import { Certificates, Certify } from "../certification/certificate.tsx";
+import type { Describe } from "../declarations/record-view.ts";
 import { DesignLink, DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { NamedLink } from "../records/record-link.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { type DetailItems, lines } from "../ui/details.tsx";
 import { Time } from "../ui/time.tsx";
 import { OfferPrice, QualityBadge } from "../units/labels.tsx";
-import { Certificates, Certify } from "../certification/certificate.tsx";
-import type { Describe } from "../declarations/record-view.ts";
+import { LotStatus } from "./lot-status.tsx";
 
 function stockFacts({ unit, offer, programme, ...lot }: Lot): DetailItems {
   const quantity = (value: number) => value > 0 && quantityText(value, unit);

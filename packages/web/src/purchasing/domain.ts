@@ -1,27 +1,60 @@
 import { lots, purchaseOrders, shipments } from "@touchmark/state";
-import { kind } from "../records/record-kind.ts";
 import { ClipboardList, Package, ShoppingCart, Truck } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
-
-
+import { kind } from "../records/record-kind.ts";
 
 export const purchasingDomain: Domain = {
   name: "purchasing",
-  routes: {"/purchase-orders": async () => (await import("./lists.tsx")).PurchaseOrdersPage,
-"/shipments": async () => (await import("./lists.tsx")).ShipmentsPage,
-"/shipments/:shipment/receive": async () => (await import("./receive-page.tsx")).ReceivePage,
-"/receive": async () => (await import("./receive-page.tsx")).ScanPage,
-"/00/:sscc": async () => (await import("./receive-page.tsx")).ScanPage},
-  lists: {"purchases": async () => (await import("./lists.tsx")).PurchaseOrdersPage,
-"shipments": async () => (await import("./lists.tsx")).ShipmentsPage},
-  destinations: [{ href: "/purchase-orders", label: "Purchase orders", icon: ShoppingCart, menu: ["Work", 70], shownTo: ["maker", "supplier"], departments: ["buyer", "production", "finance", "warehouse"] },
-{ href: "/shipments", alsoAt: ["/receive"], label: "Shipments", icon: Truck, menu: ["Work", 80], shownTo: ["maker", "supplier"], departments: ["buyer", "production", "warehouse", "quality"] }],
-  partyPages: [{ entity: purchaseOrders, pages: ["/purchase-orders"] },
-{ entity: shipments, pages: ["/shipments"] }],
-  kinds: [kind("pord", { path: "/purchase-orders", list: ["/purchase-orders", "Purchase orders"], tasksOf: ["purchasing"], view: () => import("./purchase-order.tsx") }),
-kind("ship", { path: "/shipments", list: ["/shipments", "Shipments"], tasksOf: ["purchasing"], related: [lots], view: () => import("./shipment.tsx") })],
-  inboxLinks: {"shipment.receive": (id) => `/shipments/${id}/receive`},
-  inboxIcons: {shipment: Package,
-purchase: ClipboardList},
+  routes: {
+    "/purchase-orders": async () => (await import("./lists.tsx")).PurchaseOrdersPage,
+    "/shipments": async () => (await import("./lists.tsx")).ShipmentsPage,
+    "/shipments/:shipment/receive": async () => (await import("./receive-page.tsx")).ReceivePage,
+    "/receive": async () => (await import("./receive-page.tsx")).ScanPage,
+    "/00/:sscc": async () => (await import("./receive-page.tsx")).ScanPage,
+  },
+  lists: {
+    purchases: async () => (await import("./lists.tsx")).PurchaseOrdersPage,
+    shipments: async () => (await import("./lists.tsx")).ShipmentsPage,
+  },
+  destinations: [
+    {
+      href: "/purchase-orders",
+      label: "Purchase orders",
+      icon: ShoppingCart,
+      menu: ["Work", 70],
+      shownTo: ["maker", "supplier"],
+      departments: ["buyer", "production", "finance", "warehouse"],
+    },
+    {
+      href: "/shipments",
+      alsoAt: ["/receive"],
+      label: "Shipments",
+      icon: Truck,
+      menu: ["Work", 80],
+      shownTo: ["maker", "supplier"],
+      departments: ["buyer", "production", "warehouse", "quality"],
+    },
+  ],
+  partyPages: [
+    { entity: purchaseOrders, pages: ["/purchase-orders"] },
+    { entity: shipments, pages: ["/shipments"] },
+  ],
+  kinds: [
+    kind("pord", {
+      path: "/purchase-orders",
+      list: ["/purchase-orders", "Purchase orders"],
+      tasksOf: ["purchasing"],
+      view: () => import("./purchase-order.tsx"),
+    }),
+    kind("ship", {
+      path: "/shipments",
+      list: ["/shipments", "Shipments"],
+      tasksOf: ["purchasing"],
+      related: [lots],
+      view: () => import("./shipment.tsx"),
+    }),
+  ],
+  inboxLinks: { "shipment.receive": (id) => `/shipments/${id}/receive` },
+  inboxIcons: { shipment: Package, purchase: ClipboardList },
   decidedOnPage: ["shipment.receive"],
 };

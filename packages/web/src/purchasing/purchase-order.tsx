@@ -2,11 +2,11 @@ import { type Id, idToText } from "@touchmark/core";
 import * as purchasing from "@touchmark/tasks/purchasing";
 import { useState } from "preact/hooks";
 import { ActionButton } from "../account/action-button.tsx";
-import { ShipmentList, StatusBadge, textColumns } from "./lists.tsx";
+import type { Describe } from "../declarations/record-view.ts";
 import { Card } from "../ui/card.tsx";
 import { Table } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
+import { ShipmentList, StatusBadge, textColumns } from "./lists.tsx";
 
 const TERMS = ["line", "part", "quantity", "price", "amount", "due"];
 const WIDE_ONLY = ["line", "amount", "in transit"];

@@ -19,6 +19,7 @@ import { useClient, useMe } from "../account/account.ts";
 import { Read, useLiveRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
 import { parseId } from "../records/ids.ts";
+import { Scanner } from "../scanner/scanner.tsx";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
@@ -31,7 +32,6 @@ import { Page, PendingPage } from "../ui/page.tsx";
 import { Redirect } from "../ui/redirect.ts";
 import { capitalize } from "../ui/text.ts";
 import { shipmentHref } from "./lists.tsx";
-import { Scanner } from "../scanner/scanner.tsx";
 import { readShipmentView } from "./shipment-view.ts";
 
 const BACK = { href: "/shipments", label: "Shipments" };

@@ -1,8 +1,7 @@
 import { idToText } from "@touchmark/core";
 import * as purchasing from "@touchmark/tasks/purchasing";
 import { ScanLine } from "lucide-preact";
-import { ShipmentBadge, shipmentHref, textColumns } from "./lists.tsx";
-import { readShipmentView } from "./shipment-view.ts";
+import type { Describe } from "../declarations/record-view.ts";
 import { DocumentButton } from "../records/document-button.tsx";
 import { NamedLink } from "../records/record-link.tsx";
 import { ButtonLink } from "../ui/button.tsx";
@@ -12,7 +11,8 @@ import { Notice } from "../ui/notice.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
-import type { Describe } from "../declarations/record-view.ts";
+import { ShipmentBadge, shipmentHref, textColumns } from "./lists.tsx";
+import { readShipmentView } from "./shipment-view.ts";
 
 export const describe: Describe<"ship"> = async (client, id, me) => {
   const view = await readShipmentView(client, id, me);

@@ -1,16 +1,32 @@
-import { kind } from "../records/record-kind.ts";
 import { TriangleAlert } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
-
-
+import { kind } from "../records/record-kind.ts";
 
 export const recallsDomain: Domain = {
   name: "recalls",
-  routes: {"/recalls": async () => (await import("./recalls-page.tsx")).RecallsPage},
-  lists: {"recalls": async () => (await import("./recalls-page.tsx")).RecallsPage},
-  destinations: [{ href: "/recalls", label: "Recalls", icon: TriangleAlert, menu: ["Service", 40], shownTo: ["designer", "maker", "supplier", "certifier"], departments: ["quality"], isPublic: true, isProminent: true }],
-  kinds: [kind("rcll", { path: "/recalls", list: ["/recalls", "Recalls"], tasksOf: ["recalls"], view: () => import("./recall.tsx") })],
-  inboxIcons: {recall: TriangleAlert},
-  statementLabels: {recallRefund: "Refund for a recalled unit"},
-  holdLabels: {recallFund: ["Refunds for a recall", "What owners do not claim returns at the deadline"]},
+  routes: { "/recalls": async () => (await import("./recalls-page.tsx")).RecallsPage },
+  lists: { recalls: async () => (await import("./recalls-page.tsx")).RecallsPage },
+  destinations: [
+    {
+      href: "/recalls",
+      label: "Recalls",
+      icon: TriangleAlert,
+      menu: ["Service", 40],
+      shownTo: ["designer", "maker", "supplier", "certifier"],
+      departments: ["quality"],
+      isPublic: true,
+      isProminent: true,
+    },
+  ],
+  kinds: [
+    kind("rcll", {
+      path: "/recalls",
+      list: ["/recalls", "Recalls"],
+      tasksOf: ["recalls"],
+      view: () => import("./recall.tsx"),
+    }),
+  ],
+  inboxIcons: { recall: TriangleAlert },
+  statementLabels: { recallRefund: "Refund for a recalled unit" },
+  holdLabels: { recallFund: ["Refunds for a recall", "What owners do not claim returns at the deadline"] },
 };

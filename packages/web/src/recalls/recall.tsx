@@ -13,8 +13,7 @@ import { quantityText } from "@touchmark/tasks/forms";
 import * as recallTasks from "@touchmark/tasks/recalls";
 import { useMe } from "../account/account.ts";
 import { Read, useRead } from "../account/reads.tsx";
-import { OverallProgress } from "./recall-progress.tsx";
-import { RecallStatus } from "./recall-status.tsx";
+import type { Describe } from "../declarations/record-view.ts";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { INCOMPLETE, isMe } from "../records/own-records.tsx";
@@ -29,7 +28,8 @@ import type { Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { PassportLink } from "../units/labels.tsx";
-import type { Describe } from "../declarations/record-view.ts";
+import { OverallProgress } from "./recall-progress.tsx";
+import { RecallStatus } from "./recall-status.tsx";
 
 const TITLES = {
   recall: "Recall",

@@ -1,18 +1,18 @@
 import { type CoreDeposit, coreDeposits } from "@touchmark/state";
-import type { Found } from "@touchmark/tasks";
-import { returnCore, ruleOnCore } from "@touchmark/tasks/remanufacture";
+import { type Found, tasksIn } from "@touchmark/tasks";
+import * as remanufacture from "@touchmark/tasks/remanufacture";
 import { Undo2 } from "lucide-preact";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { ANY } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
+import { CaseTasks, DocumentLink, LATER_LIFE_TABS, UnitLink } from "../service/frame.tsx";
 import { statusBadge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { CaseTasks, DocumentLink, LATER_LIFE_TABS, UnitLink } from "../service/frame.tsx";
 
 type Row = Found<"core", CoreDeposit>;
 
@@ -83,7 +83,13 @@ function Deposit({ id: deposit, record }: Row) {
       />
       {status === "DISPUTED" && <ArbiterDraw of={{ kind: "core", id: deposit }} />}
       {until !== undefined && (
-        <CaseTasks entity={coreDeposits} id={deposit} record={record} primary={[returnCore, ruleOnCore]} />
+        <CaseTasks
+          tasks={tasksIn(remanufacture)}
+          entity={coreDeposits}
+          id={deposit}
+          record={record}
+          primary={[remanufacture.returnCore, remanufacture.ruleOnCore]}
+        />
       )}
     </Card>
   );

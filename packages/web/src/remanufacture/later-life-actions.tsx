@@ -6,13 +6,13 @@ import { designVersions, type Unit } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { formatTolerance } from "@touchmark/tasks/production";
 import {
-  laterLifeOf,
   reconditionUnit,
   recyclableMaterial,
   recycleUnit,
   remanufactureUnit,
   repairUnit,
-} from "@touchmark/tasks/service";
+} from "@touchmark/tasks/remanufacture";
+import { laterLifeOf } from "@touchmark/tasks/service";
 import { useLiveRead, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { isMe } from "../records/own-records.tsx";
@@ -35,18 +35,18 @@ export function LaterLifeActions({ unit, me }: UnitProps) {
   const canWork = isInHand && me.roles.some((it) => it === "maker" || it === "supplier");
   if (!canWork && label === undefined) return null;
   return (
-<div class="row">
-{label && <Badge tone="info">{capitalize(label)}</Badge>}
-        {isInHand && me.roles.includes("maker") && (
-          <>
-            <TaskButton small task={[repairUnit, reconditionUnit]} fixed={fixed}>
-              Record work
-            </TaskButton>
-            <Remanufacture {...unit} />
-          </>
-        )}
-        {isInHand && me.roles.includes("supplier") && <Recycle {...unit} />}
-      </div>
+    <div class="row">
+      {label && <Badge tone="info">{capitalize(label)}</Badge>}
+      {isInHand && me.roles.includes("maker") && (
+        <>
+          <TaskButton small task={[repairUnit, reconditionUnit]} fixed={fixed}>
+            Record work
+          </TaskButton>
+          <Remanufacture {...unit} />
+        </>
+      )}
+      {isInHand && me.roles.includes("supplier") && <Recycle {...unit} />}
+    </div>
   );
 }
 

@@ -12,8 +12,8 @@ import { listPage } from "../lists/record-list.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { TaskButton } from "../tasks/task-controls.tsx";
 import { LATER_LIFE_TABS } from "../service/frame.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 
 function Usage(terms: RemanufactureTerms) {
   const { used } = remanufactureQuotaAt(terms, useClient().now());

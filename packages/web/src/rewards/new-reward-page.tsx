@@ -1,3 +1,4 @@
+import { REWARD_ACTIVITIES } from "@touchmark/state/rewards";
 import type { TaskReport } from "@touchmark/tasks";
 import { createReward } from "@touchmark/tasks/rewards";
 import { useLocation } from "preact-iso";
@@ -6,7 +7,6 @@ import { useStartTask } from "../tasks/task-controls.tsx";
 import { useTaskFields } from "../tasks/task-fields.tsx";
 import { Card } from "../ui/card.tsx";
 import { Form } from "../ui/forms/form.tsx";
-import { REWARD_ACTIVITIES } from "@touchmark/state/rewards";
 
 const BUDGET = ["currency", "ends", "budget", "cap"];
 const REVIEW = ["attestors", "reviewWithin"];

@@ -1,6 +1,7 @@
 /** A programme's claims, and the forms that make and decide them. */
 
 import { idToText } from "@touchmark/core";
+import { type Reward, type RewardClaim, rewardClaims, rewards } from "@touchmark/state/rewards";
 import type { Found } from "@touchmark/tasks";
 import { tasksIn } from "@touchmark/tasks";
 import * as tasks from "@touchmark/tasks/rewards";
@@ -18,7 +19,6 @@ import { Empty } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { type Reward, type RewardClaim, rewardClaims, rewards } from "@touchmark/state/rewards";
 
 const ClaimBadge = statusBadge<RewardClaim["status"]>({
   PENDING: ["Pending", "warning"],

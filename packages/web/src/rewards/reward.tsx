@@ -1,14 +1,14 @@
-import { rewards } from "@touchmark/state";
+import { rewards } from "@touchmark/state/rewards";
 import { readRewardPage } from "@touchmark/tasks/rewards";
+import type { Describe } from "../declarations/record-view.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Notes } from "../records/payouts.tsx";
-import { RewardBadge } from "./reward-badge.tsx";
-import { RewardClaims } from "./reward-claims.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
+import { RewardBadge } from "./reward-badge.tsx";
+import { RewardClaims } from "./reward-claims.tsx";
 
 export const describe: Describe<"rwrd"> = async (client, id) => {
   const reward = { id, record: await client.require(rewards, id) };

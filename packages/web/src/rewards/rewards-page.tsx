@@ -1,3 +1,4 @@
+import { rewards } from "@touchmark/state/rewards";
 import { REWARD_ACTIVITY_NAMES } from "@touchmark/tasks/rewards";
 import { Gift, Plus } from "lucide-preact";
 import { columnsOf } from "../lists/columns.tsx";
@@ -5,7 +6,6 @@ import { ANY, EVERYONE } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { RewardBadge } from "./reward-badge.tsx";
-import { rewards } from "@touchmark/state/rewards";
 
 const { link, status, party, detail, time, money } = columnsOf(rewards);
 

@@ -12,7 +12,7 @@ import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { CaseTasks, DocumentLink, LATER_LIFE_TABS, UnitLink } from "./frame.tsx";
+import { CaseTasks, DocumentLink, LATER_LIFE_TABS, SERVICE_TASKS, UnitLink } from "./frame.tsx";
 
 type Row = Found<"wclm", WarrantyClaim>;
 
@@ -99,7 +99,12 @@ function Claim(props: Row) {
       />
       {status === "DISPUTED" && <ArbiterDraw of={{ kind: "warranty", id: props.id }} />}
       {until !== undefined && (
-        <CaseTasks entity={warrantyClaims} {...props} primary={[answerWarrantyClaim, ruleOnWarrantyClaim]} />
+        <CaseTasks
+          tasks={SERVICE_TASKS}
+          entity={warrantyClaims}
+          {...props}
+          primary={[answerWarrantyClaim, ruleOnWarrantyClaim]}
+        />
       )}
     </Card>
   );

@@ -2,14 +2,13 @@
 
 import { type Digest, type Id, idToText } from "@touchmark/core";
 import { tasksIn } from "@touchmark/tasks";
-import * as remanufacture from "@touchmark/tasks/remanufacture";
 import * as service from "@touchmark/tasks/service";
 import type { ComponentProps } from "preact";
 import { useLiveRead } from "../account/reads.tsx";
+import { allDeclared } from "../declarations/registry.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { UnitSerial } from "../records/links.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
-import { allDeclared } from "../declarations/registry.ts";
 
 export const LATER_LIFE_TABS = allDeclared((it) => it.tabs?.["warranties"]);
 
@@ -28,13 +27,13 @@ export function DocumentLink({ by, digest }: { readonly by: Id<"acct">; readonly
   return <span class="muted">{load.status === "loading" ? "Loading" : "None that you can read"}</span>;
 }
 
-export const SERVICE_TASKS = tasksIn({ ...service, ...remanufacture });
+export const SERVICE_TASKS = tasksIn(service);
 
 /** The buttons of an open claim or deposit. */
-export function CaseTasks<K, V>(props: Omit<ComponentProps<typeof RecordTasks<K, V>>, "tasks">) {
+export function CaseTasks<K, V>(props: ComponentProps<typeof RecordTasks<K, V>>) {
   return (
     <div class="row">
-      <RecordTasks small tasks={SERVICE_TASKS} {...props} />
+      <RecordTasks small {...props} />
     </div>
   );
 }

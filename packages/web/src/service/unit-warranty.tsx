@@ -13,7 +13,9 @@ export function UnitWarranty({ unit: { id, record }, me }: UnitProps) {
   const isOwner = record.status === "LIVE" && isMe(me, record.owner);
   return (
     <div class="row">
-      <span class="small">Under warranty until <Time value={warranty.until} /></span>
+      <span class="small">
+        Under warranty until <Time value={warranty.until} />
+      </span>
       {isOwner && <TaskButton small task={createWarrantyClaim} fixed={{ unit: idToText("unit", id) }} />}
     </div>
   );

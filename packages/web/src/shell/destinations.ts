@@ -9,9 +9,39 @@ import { isInChannel, savedChannels } from "../network/chains.ts";
 import { cached } from "../records/cache.ts";
 
 /** The pages that span domains. */
-const SHARED: readonly Destination[] = [{ href: "/home", alsoAt: ["/inbox"], label: "Home", icon: House, menu: ["Main", 10], shownTo: ["home", "staff"], departments: "all" },{ href: "/tasks", label: "All tasks", icon: ListChecks, menu: ["Work", 130], shownTo: ["business", "operator"], departments: "all" },{ href: "/explorer", label: "Explorer", icon: Blocks, menu: ["Network", 30], shownTo: ["operator"], isPublic: true, isProminent: true }];
+const SHARED: readonly Destination[] = [
+  {
+    href: "/home",
+    alsoAt: ["/inbox"],
+    label: "Home",
+    icon: House,
+    menu: ["Main", 10],
+    shownTo: ["home", "staff"],
+    departments: "all",
+  },
+  {
+    href: "/tasks",
+    label: "All tasks",
+    icon: ListChecks,
+    menu: ["Work", 130],
+    shownTo: ["business", "operator"],
+    departments: "all",
+  },
+  {
+    href: "/explorer",
+    label: "Explorer",
+    icon: Blocks,
+    menu: ["Network", 30],
+    shownTo: ["operator"],
+    isPublic: true,
+    isProminent: true,
+  },
+];
 
-function inGroup(destinations: readonly Destination[], group: Destination["menu"][0]): readonly Destination[] {
+function inGroup(
+  destinations: readonly Destination[],
+  group: Destination["menu"][0],
+): readonly Destination[] {
   return destinations.filter((it) => it.menu[0] === group).sort((a, b) => a.menu[1] - b.menu[1]);
 }
 
@@ -23,7 +53,14 @@ export function accountPages(): readonly Destination[] {
 /** In the order of the navigation. One entry stands for all pages under Account. */
 export function menuPages(): readonly Destination[] {
   const account: Destination = {
-    href: "/account", alsoAt: accountPages().map((it) => it.href), label: "Account", icon: CircleUser, menu: ["Main", 70], shownTo: ["participant"], departments: "all" };
+    href: "/account",
+    alsoAt: accountPages().map((it) => it.href),
+    label: "Account",
+    icon: CircleUser,
+    menu: ["Main", 70],
+    shownTo: ["participant"],
+    departments: "all",
+  };
   const all = [...SHARED, account, ...allDeclared((it) => it.destinations)];
   return MENU_GROUPS.flatMap((group) => inGroup(all, group));
 }
@@ -65,7 +102,9 @@ export async function readTraits(client: TaskClient, me: Me | undefined): Promis
     (await client.api.list(entity, { of: me.idText, limit: 1 })).items.length > 0;
   const isOperator = async () => (await import("@touchmark/tasks/overview")).isVoter(client);
   const checks: readonly (readonly [readonly Trait[], Promise<boolean> | boolean])[] = [
-    ...allDeclared((it) => it.partyPages).map(({ entity, pages }) => [pages.map((it) => `party ${it}` as const), holds(entity)] as const),
+    ...allDeclared((it) => it.partyPages).map(
+      ({ entity, pages }) => [pages.map((it) => `party ${it}` as const), holds(entity)] as const,
+    ),
     [["staff"], !me.isVerified && client.get(employers, me.id).then((it) => it !== undefined)],
     [["operator"], me.isVerified && cached(client, "is operator", isOperator)],
   ];

@@ -3,13 +3,13 @@ import { useEffect, useRef } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { useMe, useWorkplace } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
+import type { Destination, Trait } from "../declarations/destination.ts";
 import { ledgerRevision } from "../network/updates.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { menuPath } from "../ui/menu-item.ts";
 import { Tabs } from "../ui/tabs.tsx";
 import { accountPages, currentOf, isShownTo, menuPages, readTraits, traitsOf } from "./destinations.ts";
-import type { Destination, Trait } from "../declarations/destination.ts";
 
 interface TraitProps {
   readonly traits: readonly Trait[];

@@ -2,14 +2,14 @@ import { Compass } from "lucide-preact";
 import { useErrorBoundary } from "preact/hooks";
 import { Route, Router, useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
+import type { PageLoader } from "../declarations/domain.ts";
+import { loadSignInPage } from "../identity/domain.ts";
 import { isInChannel } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
 import { allRoutes } from "./routes.ts";
-import type { PageLoader } from "../declarations/domain.ts";
-import { loadSignInPage } from "../identity/domain.ts";
 
 function LoadedPage({ load }: { readonly load: PageLoader }) {
   const page = useLoad(load, [load]);

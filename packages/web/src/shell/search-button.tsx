@@ -1,7 +1,7 @@
 import { Search } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import type { Trait } from "../declarations/destination.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 
 export function SearchButton({ traits }: { readonly traits: readonly Trait[] }) {
   const [isOpen, setOpen] = useState(false);

@@ -4,6 +4,7 @@ import { loadAllTasks } from "@touchmark/tasks/domains";
 import { bestMatches, type PickerOption, searchOptions } from "@touchmark/tasks/forms";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
+import type { Trait } from "../declarations/destination.ts";
 import { isInChannel } from "../network/chains.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useOptions } from "../records/pickers.tsx";
@@ -15,7 +16,6 @@ import { Combobox } from "../ui/forms/combobox.tsx";
 import { capitalize } from "../ui/text.ts";
 import { findTasks, taskPath, useTaskFilter } from "../views/task-pages.ts";
 import { accountPages, isShownTo, menuPages } from "./destinations.ts";
-import type { Trait } from "../declarations/destination.ts";
 
 const TASKS_MAX = 5;
 
@@ -28,9 +28,7 @@ export function SearchDialog({
 }) {
   const [[text, setText], { route }, isMine] = [useState(""), useLocation(), useTaskFilter()];
   const [tasks, records] = [useLoad(loadAllTasks, []), useOptions(searchOptions, text)];
-  const pages = [...menuPages(), ...accountPages()].filter(
-    (it) => text !== "" || isShownTo(traits, it),
-  );
+  const pages = [...menuPages(), ...accountPages()].filter((it) => text !== "" || isShownTo(traits, it));
   const found = text.trim() === "" ? [] : findTasks(valueOfLoad(tasks)?.filter(isMine) ?? [], text);
   // Records arrive last, so they come last. Otherwise the options would move while the user chooses one.
   const options = [

@@ -3,8 +3,8 @@ import { signal } from "@preact/signals";
 import { findTown, townsOf } from "@touchmark/tasks/overview";
 import type { Town } from "@touchmark/tasks/shop";
 import { useMemo } from "preact/hooks";
-import { countryOptions } from "../records/countries.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { countryOptions } from "../records/countries.ts";
 import { Select, TextField } from "../ui/forms/fields.tsx";
 
 const COUNTRY = "touchmark.delivery-country";

@@ -3,11 +3,10 @@ import type { Rating as RatingRecord } from "@touchmark/state";
 import { averageStars, distanceToMaker, loadRatings, type MakerQuote } from "@touchmark/tasks/shop";
 import { useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
-import { countryName } from "../records/countries.ts";
 import { valueOfLoad } from "../network/use-load.ts";
+import { countryName } from "../records/countries.ts";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { Rating } from "./reviews/rating.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Select } from "../ui/forms/fields.tsx";
@@ -16,6 +15,7 @@ import { formatCount } from "../ui/text.ts";
 import type { BuyProps } from "./buy-card.tsx";
 import { DeliveryDate } from "./delivery-date.tsx";
 import { TownField, useOrigin } from "./destination.tsx";
+import { Rating } from "./reviews/rating.tsx";
 
 const SORTS = [
   { value: "total", label: "Lowest price" },

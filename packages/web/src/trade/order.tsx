@@ -6,6 +6,7 @@ import { type AnyTask, goodsOfOrder, tasksIn } from "@touchmark/tasks";
 import * as production from "@touchmark/tasks/production";
 import * as trade from "@touchmark/tasks/trade";
 import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
+import type { Describe } from "../declarations/record-view.ts";
 import { Conversation } from "../messages/conversation.tsx";
 import { DesignLine } from "../records/design-image.tsx";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
@@ -14,6 +15,10 @@ import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
 import { StaffActions } from "../records/staff-actions.tsx";
 import { WarningNotices } from "../records/warnings.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
+import { Card } from "../ui/card.tsx";
+import type { DetailItems } from "../ui/details.tsx";
+import { humanize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
 import { OrderDocuments } from "./order-documents.tsx";
 import { NextStep } from "./order-next-step.tsx";
 import { OrderParts } from "./order-parts.tsx";
@@ -21,11 +26,6 @@ import { PendingDecisions } from "./order-proposals.tsx";
 import { OrderBadge, OrderSteps } from "./order-status.tsx";
 import { OrderTimeline } from "./order-timeline.tsx";
 import { isBuyerOrMaker, type OrderView, readOrderView } from "./order-view.ts";
-import { Card } from "../ui/card.tsx";
-import type { DetailItems } from "../ui/details.tsx";
-import { humanize } from "../ui/text.ts";
-import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
 import { ORDER_DOCUMENTS, ORDER_FRAME, ORDER_PAYMENT, ORDER_PROGRESS, ORDER_TASKS } from "./slots.ts";
 
 /** The production panel and the cards of proposals and documents have their own controls for these. */
@@ -42,7 +42,9 @@ const SHOWN_ELSEWHERE: readonly InboxAction[] = [
 
 function OrderTasks({ view, added }: { readonly view: OrderView; readonly added: readonly AnyTask[] }) {
   const { id, order, units, canSkipScans } = view;
-  const tasks = [...tasksIn(trade), ...added, ...tasksIn(production)].filter((it) => !it.inbox?.some((action) => SHOWN_ELSEWHERE.includes(action)));
+  const tasks = [...tasksIn(trade), ...added, ...tasksIn(production)].filter(
+    (it) => !it.inbox?.some((action) => SHOWN_ELSEWHERE.includes(action)),
+  );
   return (
     <RecordTasks
       tasks={tasks.filter((it) => canSkipScans || it !== trade.confirmOrder)}
@@ -117,7 +119,13 @@ function factsOf({ order, party: viewer }: OrderView): DetailItems {
 
 export const describe: Describe<"ordr"> = async (client, id, me) => {
   const view = await readOrderView(client, id, me?.id);
-const [tasks, frames, progress, payment, documents] = await Promise.all([ORDER_TASKS.load(), ORDER_FRAME.load(), ORDER_PROGRESS.render({ order: id }), ORDER_PAYMENT.render({ view }), ORDER_DOCUMENTS.render({ view })]);
+  const [tasks, frames, progress, payment, documents] = await Promise.all([
+    ORDER_TASKS.load(),
+    ORDER_FRAME.load(),
+    ORDER_PROGRESS.render({ order: id }),
+    ORDER_PAYMENT.render({ view }),
+    ORDER_DOCUMENTS.render({ view }),
+  ]);
   const { order } = view;
   const { buyer, maker, version } = order.terms;
   return {
@@ -171,6 +179,6 @@ const [tasks, frames, progress, payment, documents] = await Promise.all([ORDER_T
       </>
     ),
     bottom: view.party && <Conversation subject={id} others={isBuyerOrMaker(view) ? [] : [buyer, maker]} />,
-frame: frames.map((frameOf) => frameOf(view)).find((it) => it !== undefined),
+    frame: frames.map((frameOf) => frameOf(view)).find((it) => it !== undefined),
   };
 };

@@ -1,17 +1,17 @@
+import type { Describe } from "../declarations/record-view.ts";
 import { Conversation } from "../messages/conversation.tsx";
 import { DesignLine } from "../records/design-image.tsx";
 import { DocumentList } from "../records/document-list.tsx";
 import { ParticipantLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Notes } from "../records/payouts.tsx";
+import { Card } from "../ui/card.tsx";
+import { capitalize } from "../ui/text.ts";
+import { Time } from "../ui/time.tsx";
 import { RfqBids } from "./rfq-bids.tsx";
 import { RfqNextStep } from "./rfq-next-step.tsx";
 import { RfqBadge } from "./rfq-status.tsx";
 import { readRfqView } from "./rfq-view.ts";
-import { Card } from "../ui/card.tsx";
-import { capitalize } from "../ui/text.ts";
-import { Time } from "../ui/time.tsx";
-import type { Describe } from "../declarations/record-view.ts";
 
 export const describe: Describe<"rfq"> = async (client, id, me) => {
   const view = await readRfqView(client, id, me);

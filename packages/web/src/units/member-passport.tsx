@@ -5,15 +5,15 @@ import { idToText } from "@touchmark/core";
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";
+import { RECORD_ACTIONS } from "../declarations/slot.ts";
 import { addressOn } from "../network/address.ts";
 import { currentChain, isInChannel, mainChain } from "../network/chains.ts";
 import { subjectWithOwnScan } from "../network/own-scan.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { IdLookup } from "../passport/lookup.tsx";
 import { ModelButton } from "../passport/model-button.tsx";
 import { PassportPage } from "../passport/passport-page.tsx";
 import type { Site } from "../passport/site.ts";
-import { RECORD_ACTIONS } from "../declarations/slot.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
 
 function Passport({ subject }: { readonly subject: PassportSubject }) {
   const { api } = useClient();

@@ -7,7 +7,6 @@ import { Nfc } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
-import { hasWarnings, UnitWarnings, useAuthenticity } from "./unit-warnings.tsx";
 import { DesignImage } from "../records/design-image.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
@@ -19,8 +18,9 @@ import { Details } from "../ui/details.tsx";
 import { HandOverChip } from "./chip-controls.tsx";
 import { InspectionResult } from "./inspection-result.tsx";
 import { OfferPrice, SealBadge } from "./labels.tsx";
-import { UnitActions } from "./unit-actions.tsx";
 import { UNIT_ACTIONS, UNIT_FACTS, type UnitProps } from "./slots.ts";
+import { UnitActions } from "./unit-actions.tsx";
+import { hasWarnings, UnitWarnings, useAuthenticity } from "./unit-warnings.tsx";
 
 const RIGHTS = {
   both: "To own and to hold",
@@ -29,13 +29,18 @@ const RIGHTS = {
 } as const;
 
 export async function readHeldUnit(client: TaskClient, { unit, me }: UnitProps) {
-  const [seals, facts, actions] = await Promise.all([sealsOnUnits(client, [unit.id]), UNIT_FACTS.load(), UNIT_ACTIONS.render({ unit, me })]);
+  const [seals, facts, actions] = await Promise.all([
+    sealsOnUnits(client, [unit.id]),
+    UNIT_FACTS.load(),
+    UNIT_ACTIONS.render({ unit, me }),
+  ]);
   return { unit, me, seals, facts: facts.flatMap((factsOf) => factsOf(unit.record)), actions };
 }
 
 /** The list is not verified, so each card proves its unit before it offers an action on it. */
 export function UnitCard({ id, me }: { readonly id: Id<"unit">; readonly me: Me }) {
-  const read = async (client: TaskClient) => readHeldUnit(client, { unit: { id, record: await client.require(units, id) }, me });
+  const read = async (client: TaskClient) =>
+    readHeldUnit(client, { unit: { id, record: await client.require(units, id) }, me });
   return (
     <li class="card unit-card">
       <Read live read={read} inputs={[idToText("unit", id), me.roles.join()]}>
@@ -79,7 +84,7 @@ export function HeldUnit({ unit, me, seals, facts, actions }: Awaited<ReturnType
           ["Held by", !isDelivery && custodian && !isMe(me, custodian) && <ParticipantLink id={custodian} />],
           ["Inspection", quality !== "NONE" && <InspectionResult {...unit} />],
           ["Seal", sealBadges],
-...facts,
+          ...facts,
           ["Offered to", offer && !isMe(me, offer.to) && <ParticipantLink id={offer.to} />],
           ["Offer", !isDelivery && offer && RIGHTS[offer.what]],
           ["Price", !isDelivery && offer && record.status === "LIVE" && <OfferPrice price={offer.price} />],

@@ -2,6 +2,8 @@ import { ignoreDenial } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { unitCertificates, units } from "@touchmark/state";
 import { namedUnits } from "@touchmark/tasks";
+import { Certificates, Certify } from "../certification/certificate.tsx";
+import type { Describe } from "../declarations/record-view.ts";
 import { DesignLink, DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { NamedLink } from "../records/record-link.tsx";
@@ -12,8 +14,6 @@ import { lines } from "../ui/details.tsx";
 import { Time } from "../ui/time.tsx";
 import { QualityBadge } from "./labels.tsx";
 import { HeldUnit, readHeldUnit } from "./unit-card.tsx";
-import { Certificates, Certify } from "../certification/certificate.tsx";
-import type { Describe } from "../declarations/record-view.ts";
 
 export const describe: Describe<"unit"> = async (client, id, me) => {
   const record = await client.get(units, id).catch(ignoreDenial);

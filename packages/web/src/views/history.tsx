@@ -7,6 +7,7 @@ import type { TaskClient } from "@touchmark/tasks";
 import { describeEvent, statusOfRecord } from "@touchmark/tasks/views";
 import { useState } from "preact/hooks";
 import { useLiveRead } from "../account/reads.tsx";
+import { declaredKind } from "../declarations/registry.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { cached } from "../records/cache.ts";
 import { NamedLink } from "../records/record-link.tsx";
@@ -16,7 +17,6 @@ import { Card } from "../ui/card.tsx";
 import { Loading } from "../ui/states.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
-import { declaredKind } from "../declarations/registry.ts";
 
 const PAGE_EVENTS = 10;
 const RELATED_MAX = 50;
@@ -77,9 +77,7 @@ export function Related({ of, entity }: { readonly of: string; readonly entity: 
         {({ id, status }) => (
           <p key={id} class="row-between small">
             <NamedLink id={id} />
-            {status && (
-              <RecordStatus status={declaredKind(id)?.statusNames?.[status] ?? status} />
-            )}
+            {status && <RecordStatus status={declaredKind(id)?.statusNames?.[status] ?? status} />}
           </p>
         )}
       </ShowMore>

@@ -4,6 +4,7 @@ import { findTask } from "@touchmark/tasks/domains";
 import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
 import { Bell, CircleCheck } from "lucide-preact";
 import { signedInPage } from "../account/signed-in.tsx";
+import { allDeclared, findDeclared } from "../declarations/registry.ts";
 import { recordHref } from "../records/ids.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
@@ -14,7 +15,6 @@ import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { ownPageOf } from "./task-pages.ts";
 import { useInbox } from "./use-inbox.ts";
-import { allDeclared, findDeclared } from "../declarations/registry.ts";
 import "../records/trade.css";
 
 type LinkedItem = InboxItem & {
@@ -26,13 +26,13 @@ const SUMMARY_ITEMS = 4;
 
 async function withLinks(client: TaskClient, item: InboxItem): Promise<LinkedItem> {
   const isDecidedOnPage = allDeclared((it) => it.decidedOnPage).includes(item.action);
-const suggestions = isDecidedOnPage ? [] : await inboxSuggestions(item);
+  const suggestions = isDecidedOnPage ? [] : await inboxSuggestions(item);
   const tasks = suggestions.map(async (it) => {
     const task = ownPageOf(it.task) ? undefined : await findTask(it.task);
     return task === undefined ? [] : [{ task, fixed: suggestedEntries(task, it) }];
   });
   const link = findDeclared((it) => it.inboxLinks, item.action);
-const href = (await link?.(item.record, client)) ?? recordHref(item.record);
+  const href = (await link?.(item.record, client)) ?? recordHref(item.record);
   return { ...item, href, tasks: (await Promise.all(tasks)).flat() };
 }
 

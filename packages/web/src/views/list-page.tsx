@@ -6,6 +6,7 @@ import { kindOf } from "@touchmark/tasks";
 import { ListX } from "lucide-preact";
 import type { ComponentType } from "preact";
 import { useRoute } from "preact-iso";
+import { findDeclared } from "../declarations/registry.ts";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY, EVERYONE } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
@@ -15,7 +16,6 @@ import { RecordStatus } from "../records/record-status.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { capitalize, humanize } from "../ui/text.ts";
-import { findDeclared } from "../declarations/registry.ts";
 
 /** A kind without a declaration has the columns of its `list` command. */
 function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {

@@ -6,10 +6,10 @@ import { useState } from "preact/hooks";
 import { useWorkplace } from "../account/account.ts";
 import { provideNewKey } from "../account/machine-keys.ts";
 import { useLiveRead } from "../account/reads.tsx";
+import type { RecordView } from "../declarations/record-view.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { Loaded } from "../ui/states.tsx";
-import type { RecordView } from "../declarations/record-view.ts";
 
 interface ActionProps {
   readonly id: string;

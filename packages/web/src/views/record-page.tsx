@@ -14,6 +14,9 @@ import { Download, Waypoints } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
+import type { RecordView } from "../declarations/record-view.ts";
+import { declaredKind } from "../declarations/registry.ts";
+import { RECORD_ACTIONS } from "../declarations/slot.ts";
 import { LookupStatus } from "../explorer/lookup-failure.tsx";
 import { ProofBadge } from "../explorer/status-badge.tsx";
 import { currentChain } from "../network/chains.ts";
@@ -38,9 +41,6 @@ import { ErrorNotice } from "../ui/states.tsx";
 import { capitalize, humanize } from "../ui/text.ts";
 import { History, Related } from "./history.tsx";
 import { RecordActions } from "./record-actions.tsx";
-import type { RecordView } from "../declarations/record-view.ts";
-import { declaredKind } from "../declarations/registry.ts";
-import { RECORD_ACTIONS } from "../declarations/slot.ts";
 import "./record-page.css";
 
 interface RecordProps {
@@ -129,7 +129,10 @@ export function RecordPage() {
   useMenuItem(back.href);
   const load = useLiveRead(async (client: TaskClient) => {
     if (!isValid) return undefined;
-const [record, actions] = await Promise.all([readRecordDetails(client, id), RECORD_ACTIONS.render({ id })]);
+    const [record, actions] = await Promise.all([
+      readRecordDetails(client, id),
+      RECORD_ACTIONS.render({ id }),
+    ]);
     const declared = record && (await describe?.(client, id, me));
     return record && { record, declared, actions, name: declared?.name ?? (await recordTitle(client, id)) };
   });

@@ -1,9 +1,9 @@
 import type { AnyTask } from "@touchmark/tasks";
 import { bestMatches, isTaskFor, isTaskForStaff } from "@touchmark/tasks/forms";
 import { useMe, useWorkplace } from "../account/account.ts";
+import { findDeclared } from "../declarations/registry.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
-import { findDeclared } from "../declarations/registry.ts";
 
 /** Undefined if the task has the default form. */
 export function ownPageOf(task: string): string | undefined {

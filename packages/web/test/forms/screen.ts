@@ -14,14 +14,14 @@ import * as account from "../../src/account/account.ts";
 import * as actions from "../../src/account/action.tsx";
 import * as chips from "../../src/account/chips.ts";
 import * as machineKeys from "../../src/account/machine-keys.ts";
+import { registerDomains } from "../../src/declarations/registry.ts";
+import { DOMAINS } from "../../src/domains.ts";
 import * as models from "../../src/models/examine-model.ts";
 import { selectChain, servedChain } from "../../src/network/chains.ts";
 import * as network from "../../src/network/network.ts";
 import { LoadTracker, type TrackedLoad, useLoad } from "../../src/network/use-load.ts";
 import * as controls from "../../src/tasks/task-controls.tsx";
 import * as fields from "../../src/tasks/task-fields.tsx";
-import { registerDomains } from "../../src/declarations/registry.ts";
-import { DOMAINS } from "../../src/domains.ts";
 
 const WINDOW_PROPERTIES = ["document", "location", "history", "localStorage", "sessionStorage"] as const;
 

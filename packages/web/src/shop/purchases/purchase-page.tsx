@@ -12,21 +12,23 @@ import {
   type OrderedPart,
   orderPriceLines,
 } from "@touchmark/tasks/shop";
+import { isPurchase } from "@touchmark/tasks/shop";
 import type { ComponentChildren } from "preact";
 import { useHasMessages } from "../../account/account.ts";
 import { useLiveRead } from "../../account/reads.tsx";
-import { countryName } from "../../records/countries.ts";
+import type { RecordView } from "../../declarations/record-view.ts";
 import { Conversation } from "../../messages/conversation.tsx";
 import { valueOfLoad } from "../../network/use-load.ts";
+import { countryName } from "../../records/countries.ts";
 import { DesignImage } from "../../records/design-image.tsx";
 import { DocumentButton } from "../../records/document-button.tsx";
 import { DesignLink, ParticipantLink, ParticipantName } from "../../records/links.tsx";
 import { AmountRow } from "../../records/payouts.tsx";
 import { PreviewColour } from "../../records/preview-colour.ts";
 import { WarningNotices } from "../../records/warnings.tsx";
-import { OrderReview } from "../reviews/order-review.tsx";
 import { PendingDecisions } from "../../trade/order-proposals.tsx";
 import { OrderStatus } from "../../trade/order-status.tsx";
+import { isBuyerOrMaker, type OrderView } from "../../trade/order-view.ts";
 import { Card } from "../../ui/card.tsx";
 import { Details } from "../../ui/details.tsx";
 import { Disclosure } from "../../ui/disclosure.tsx";
@@ -36,11 +38,9 @@ import { type Step, Steps } from "../../ui/steps.tsx";
 import { capitalize } from "../../ui/text.ts";
 import { Time } from "../../ui/time.tsx";
 import { usePolling } from "../../ui/use-polling.ts";
+import { OrderReview } from "../reviews/order-review.tsx";
 import { NextAction } from "./next-action.tsx";
 import { type Delivery, type PurchaseView, readDelivery } from "./purchase-view.ts";
-import { isPurchase } from "@touchmark/tasks/shop";
-import { isBuyerOrMaker, type OrderView } from "../../trade/order-view.ts";
-import type { RecordView } from "../../declarations/record-view.ts";
 import "./purchases.css";
 
 interface ViewProps {
