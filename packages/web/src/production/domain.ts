@@ -42,7 +42,6 @@ export const productionDomain: Domain = {
   ],
   partyPages: [
     { entity: lots, pages: ["/lists/lots"] },
-
     // An inspector has no role, but owns an instrument, which is a machine.
     { entity: machines, pages: ["/workshop"] },
   ],

@@ -8,11 +8,11 @@ import {
   addressLines,
   arrivalTime,
   describeSize,
+  isPurchase,
   makerReceipts,
   type OrderedPart,
   orderPriceLines,
 } from "@touchmark/tasks/shop";
-import { isPurchase } from "@touchmark/tasks/shop";
 import type { ComponentChildren } from "preact";
 import { useHasMessages } from "../../account/account.ts";
 import { useLiveRead } from "../../account/reads.tsx";
