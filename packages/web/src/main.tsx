@@ -4,6 +4,8 @@ import "./styles/components.css";
 import { render } from "preact";
 import { currentClient, loadAccount } from "./account/account.ts";
 import { addDevnetChannels } from "./channels/devnet-channels.ts";
+import { registerDomains } from "./declarations/registry.ts";
+import { DOMAINS } from "./domains.ts";
 import { selectChainOfAddress } from "./network/address.ts";
 import { isInChannel, watchSavedChannels } from "./network/chains.ts";
 import { loadNetwork } from "./network/network.ts";
@@ -17,6 +19,7 @@ async function start(root: Element): Promise<void> {
   try {
     applyTheme();
     await loadNetwork();
+    registerDomains(DOMAINS);
     watchSavedChannels();
     // The main chain's pages must work while the devnet's channel is still starting.
     await addDevnetChannels().catch(() => undefined);

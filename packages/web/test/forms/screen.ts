@@ -14,6 +14,8 @@ import * as account from "../../src/account/account.ts";
 import * as actions from "../../src/account/action.tsx";
 import * as chips from "../../src/account/chips.ts";
 import * as machineKeys from "../../src/account/machine-keys.ts";
+import { registerDomains } from "../../src/declarations/registry.ts";
+import { DOMAINS } from "../../src/domains.ts";
 import * as models from "../../src/models/examine-model.ts";
 import { selectChain, servedChain } from "../../src/network/chains.ts";
 import * as network from "../../src/network/network.ts";
@@ -37,6 +39,7 @@ export class Screen {
 
   /** Acts as the client's participant until the test ends. */
   static async open(client: TaskClient): Promise<Screen> {
+    registerDomains(DOMAINS);
     const screen = new Screen();
     screen.replaceBrowser();
     screen.watchForms();
