@@ -10,6 +10,7 @@ import {
   PARAMETERS,
   registry,
   type TimerDefinition,
+  type EventDefinition,
 } from "@touchmark/state";
 
 const INTRODUCTION = `# Operations reference
@@ -52,17 +53,20 @@ function outcomeOf({ description, codes, events }: Operation | TimerDefinition):
   return [description, code(...codes), code(...events.map((it) => it.name))];
 }
 
-/** An event is listed under the module whose operations have the nearest numbers at or below its own. */
-function ownerOf(event: number): Module | undefined {
+/** Of the modules that emit an event, the one whose operations have the nearest numbers at or below its own. */
+function ownerOf(event: EventDefinition): Module | undefined {
   const start = (module: Module) => Math.min(...Object.values(module.operations).map((it) => it.number));
-  return MODULES.toSorted((a, b) => start(a) - start(b)).findLast((it) => start(it) <= event);
+  const emitters = MODULES.filter(({ operations, timers }: Module) =>
+    [...Object.values(operations), ...timers].some((it) => it.events.includes(event)),
+  ).sort((a, b) => start(a) - start(b));
+  return emitters.findLast((it) => start(it) <= event.number) ?? emitters[0];
 }
 
 function sectionOf({ name, refusals }: Manifest): readonly string[] {
   const module: Module | undefined = MODULES.find((it) => it.name === name);
   const operations = registry.operations.filter((it) => module?.operations[it.name] === it);
   const timers = registry.timers.filter((it) => module?.timers.includes(it));
-  const events = registry.events.filter((it) => ownerOf(it.number)?.name === name);
+  const events = registry.events.filter((it) => ownerOf(it)?.name === name);
   const tables = [
     ...table(
       ["Operation", "Number", "Fields", "Sender", "Description", "Codes", "Events"],

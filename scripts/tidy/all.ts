@@ -1,4 +1,5 @@
 import { checkCycles } from "./cycles.ts";
+import { checkDomains } from "./domains.ts";
 import { checkImports } from "./imports.ts";
 import { checkManifests } from "./manifests.ts";
 import { checkPurity } from "./purity.ts";
@@ -10,6 +11,7 @@ import { checkWords } from "./words.ts";
 const RULES: readonly Rule[] = [
   checkImports,
   checkCycles,
+  checkDomains,
   checkManifests,
   checkPurity,
   checkWords,

@@ -9,7 +9,7 @@ import { importsOf } from "./imports.ts";
 import { tokensOf } from "./tokens.ts";
 import { type Finding, isPackageSource, isTypeScript, type Tree, type TreeFile } from "./tree.ts";
 
-const ENTRY_POINT = /^packages\/[^/]+\/src\/(?:index|domains|internal|main)\.ts$/;
+const ENTRY_POINT = /^packages\/[^/]+\/src\/(?:index|domains|manifests|internal|main|module-api)\.ts$/;
 /** The number of path segments in `packages/NAME/src`. */
 const SOURCE_ROOT_DEPTH = 3;
 

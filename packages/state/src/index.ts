@@ -1,6 +1,7 @@
 export { BANK_OPERATIONS, payerOf, resolveActor, resolveOwnActor, resolveReader } from "./engine/actor.ts";
 export * from "./engine/admission.ts";
 export * from "./engine/certificates.ts";
+export * from "./domains.ts";
 export * from "./engine/chain-format.ts";
 export * from "./engine/channel-genesis.ts";
 export { type CustomModule, isCustomModule } from "./engine/custom-module.ts";
@@ -221,7 +222,19 @@ export * from "./records/all.ts";
 export { CUSTOM_EVENT_BYTES_MAX, isCustomNumber, routeOf } from "./records/custom.ts";
 export * from "./records/fields.ts";
 export * from "./records/manifest.ts";
+export {
+  type DurationParameter,
+  type LimitName,
+  type NumberParameter,
+  type Parameter,
+  parameterValueSchema,
+  RAISED_LIMIT_FIELDS,
+  STORAGE_LIMIT_MIB_MAX,
+  type StoredParameter,
+} from "./records/parameter-definitions.ts";
 export * from "./records/parameters.ts";
+export * from "./records/purchasing.ts";
+export * from "./records/rfqs.ts";
 export { Snapshot } from "./snapshot/export.ts";
 export {
   ENTRY_KEY_BYTES_MAX,

@@ -2,6 +2,11 @@ import { Height, idSchema, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { createRegistry } from "../src/engine/registry.ts";
 import { MODULES } from "../src/modules/all.ts";
+import * as contracts from "../src/modules/contracts/records.ts";
+import * as rewards from "../src/modules/rewards/records.ts";
+import * as purchasing from "../src/records/purchasing.ts";
+import * as reviews from "../src/records/reputation.ts";
+import * as rfqs from "../src/records/rfqs.ts";
 import * as records from "../src/records/all.ts";
 import { assertUnique } from "../src/records/manifest.ts";
 import { keyOf, keyspace, storeKey } from "../src/store/keyspace.ts";
@@ -41,9 +46,10 @@ test("L-1 a store key is the two-byte keyspace number followed by the encoded ke
 });
 
 test("L-1 every keyspace that a records file exports is listed in a manifest", () => {
-  const exported = Object.values<unknown>(records).filter(
-    (it) => typeof it === "object" && it !== null && "number" in it && "key" in it,
-  );
+  const files = [records, contracts, purchasing, reviews, rewards, rfqs];
+  const exported = files
+    .flatMap((it) => Object.values<unknown>(it))
+    .filter((it) => typeof it === "object" && it !== null && "number" in it && "key" in it);
   expect(exported.length).toBeGreaterThan(40);
   for (const it of exported) expect(records.KEYSPACES).toContain(it);
 });

@@ -49,6 +49,7 @@ import {
   type TimerDefinition,
   type TimerName,
   type Via,
+  type Lease,
 } from "./module.ts";
 import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
@@ -58,6 +59,7 @@ import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
 import type { Transaction } from "./transaction.ts";
 import { latestVersion, versionOfNumber } from "./version-numbers.ts";
+import type { Unit } from "../records/units.ts";
 
 /** A change reaches the timer queue only if its transaction or timer succeeds, so a preview never reads the queue. */
 interface TimerChange {
@@ -391,6 +393,10 @@ export class RunContext implements Context {
 
   operationOf(number: number): Operation | undefined {
     return this.registry.operations.find((it) => it.number === number && it.since <= this.version);
+  }
+
+  leaseOf(unit: Unit): Lease | undefined {
+    return this.registry.leaseOf?.(this, unit);
   }
 
   parameterNameOf(number: number): ParameterName | undefined {

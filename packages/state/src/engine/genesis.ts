@@ -60,7 +60,6 @@ import {
   type ParameterValue,
   parameterOf,
   parameters,
-  parameterValueSchema,
 } from "../records/parameters.ts";
 import { createAccount, createCurrency, newCurrency } from "../records/payments.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA } from "../store/keyspace.ts";
@@ -79,6 +78,7 @@ import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
 import { SUPPORTED_VERSION, versions } from "./versions.ts";
+import { parameterValueSchema } from "../records/parameter-definitions.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;

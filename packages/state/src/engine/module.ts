@@ -31,6 +31,9 @@ import type { StaffRole } from "../store/staff-roles.ts";
 import type { CertificateVerifier } from "./certificates.ts";
 import type { Refusal } from "./refusal.ts";
 import { type Named, schemaOf } from "./registry.ts";
+import type { Unit } from "../records/units.ts";
+import type { Manifest } from "../records/manifest.ts";
+import type { Parameter } from "../records/parameter-definitions.ts";
 
 const NO_EPOCH = Epoch.of(0);
 
@@ -171,6 +174,8 @@ export interface Context {
   operationOf(number: number): Operation | undefined;
   /** Undefined for a parameter of a later ledger version, for the same reason. */
   parameterNameOf(number: number): ParameterName | undefined;
+  /** Undefined if no service contract is offered or running for the unit. */
+  leaseOf(unit: Unit): Lease | undefined;
 }
 
 /** An event that operations and timers emit into receipts, for indexers and clients. */
@@ -274,10 +279,39 @@ export function timer<const F extends Fields, E extends EventDefinition = never>
 
 /**
  * A module's behaviour. Operations are keyed by name so that the `Op` type can be derived from them. Its
- * keyspaces and refusal codes are declared in its manifest in `records/`.
+ * keyspaces and refusal codes are declared in its manifest.
  */
 export interface Module {
   readonly name: string;
   readonly operations: Readonly<Record<string, Operation>>;
   readonly timers: readonly TimerDefinition[];
+  /** Answers `Context.leaseOf`. At most one module defines it. */
+  leaseOf?(ctx: Context, unit: Unit): Lease | undefined;
+}
+
+/** SC-5, SC-12: the facts about a unit's service contract that the rules of other domains need. */
+export interface Lease {
+  readonly customer: Id<"acct">;
+  /** The contract has started, and a meter sets its charges. */
+  readonly isMetered: boolean;
+  readonly hasOutage: boolean;
+}
+
+/** A business area, declared in `modules/NAME/domain.ts`. Every module belongs to exactly one. */
+export interface Domain<Name extends string = string, Modules extends readonly Module[] = readonly Module[]> {
+  readonly name: Name;
+  /** A network can do without it, so no required domain may depend on it. */
+  readonly isOptional: boolean;
+  /** The domains whose code it imports, directly or through a shared library. `pnpm check` verifies the list. */
+  readonly dependsOn: readonly string[];
+  readonly modules: Modules;
+  readonly manifests: readonly Manifest[];
+  readonly parameters: Readonly<Record<string, Parameter>>;
+}
+
+/** Keeps the types of the name and the modules, from which `DomainName`, `Op` and `EventOf` are derived. */
+export function domain<Name extends string, const Modules extends readonly Module[]>(
+  declaration: Domain<Name, Modules>,
+): Domain<Name, Modules> {
+  return declaration;
 }

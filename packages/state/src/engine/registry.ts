@@ -59,6 +59,7 @@ export interface Registry {
   readonly eventSchema: Schema<Named>;
   /** L-10: timers are state entries, so the state root commits to them. */
   readonly timerSpace: Keyspace<TimerKey, TimerEntry>;
+  readonly leaseOf: Module["leaseOf"];
 }
 
 const timerKey = tuple({ due: Nanos.schema, id: digestSchema });
@@ -118,6 +119,8 @@ export function createRegistry(modules: readonly Module[], laterVersions = LATER
   assertDistinct(operations, "operation");
   assertDistinct(timers, "timer");
   assertDistinct(events, "event");
+  const [leaseOf, second] = modules.flatMap((it) => it.leaseOf ?? []);
+  assert(second === undefined, "only one module may define leaseOf");
   const timerSchema = schemaOf(timers);
   const timerEntry = tuple({
     timer: timerSchema,
@@ -137,6 +140,7 @@ export function createRegistry(modules: readonly Module[], laterVersions = LATER
     timerSchema,
     eventSchema: schemaOf(events),
     timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerEntry, "operator"),
+    leaseOf,
   };
 }
 

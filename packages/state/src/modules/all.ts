@@ -16,72 +16,11 @@ import { versions, withdrawn } from "../engine/versions.ts";
 import { KEYSPACES, setCustomManifests } from "../records/all.ts";
 import { parameters } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
-import { arbitrationModule } from "./arbitration/module.ts";
-import { certificationModule } from "./certification/module.ts";
-import { channelsModule } from "./channels/module.ts";
-import { contractsModule } from "./contracts/module.ts";
-import { designsModule } from "./designs/module.ts";
-import { fabricationModule } from "./fabrication/module.ts";
-import { filesModule } from "./files/module.ts";
-import { financeModule } from "./finance/module.ts";
-import { governanceModule } from "./governance/module.ts";
-import { gtinsModule } from "./gtins/module.ts";
-import { identityModule } from "./identity/module.ts";
-import { kitsModule } from "./kits/module.ts";
-import { licencesModule } from "./licences/module.ts";
-import { materialsModule } from "./materials/module.ts";
-import { metersModule } from "./meters/module.ts";
-import { ordersModule } from "./orders/module.ts";
-import { paymentsModule } from "./payments/module.ts";
-import { purchasingModule } from "./purchasing/module.ts";
-import { recallsModule } from "./recalls/module.ts";
-import { remanufactureModule } from "./remanufacture/module.ts";
-import { reviewsModule } from "./reviews/module.ts";
-import { rewardsModule } from "./rewards/module.ts";
-import { rfqsModule } from "./rfqs/module.ts";
-import { sealsModule } from "./seals/module.ts";
-import { unitsModule } from "./units/module.ts";
-import { warrantiesModule } from "./warranties/module.ts";
+import { DOMAINS } from "../domains.ts";
 
-/**
- * Every module of the ledger. A directory under `modules/` may import only the ones listed before it here:
- *
- * identity, payments, unit-lifecycle, file-lifecycle, certification, materials, arbitration, designs, kits,
- * licences, files, reputation, job-lifecycle, invoice-lifecycle, orders, rfqs, finance, fabrication, units,
- * gtins, meters, seals, recalls, remanufacture, warranties, contracts, rewards, reviews, channels,
- * purchasing, governance.
- *
- * The `-lifecycle` directories and `reputation` have no operations. They hold the transitions that several
- * modules trigger. Any module may import any file in `records/`.
- */
-export const MODULES = [
-  identityModule,
-  certificationModule,
-  materialsModule,
-  arbitrationModule,
-  designsModule,
-  kitsModule,
-  licencesModule,
-  filesModule,
-  paymentsModule,
-  ordersModule,
-  rfqsModule,
-  rewardsModule,
-  financeModule,
-  sealsModule,
-  contractsModule,
-  fabricationModule,
-  unitsModule,
-  metersModule,
-  recallsModule,
-  governanceModule,
-  remanufactureModule,
-  warrantiesModule,
-  channelsModule,
-  gtinsModule,
-  reviewsModule,
-  purchasingModule,
-] as const;
+type BuiltInModule = (typeof DOMAINS)[number]["modules"][number];
+
+export const MODULES: readonly BuiltInModule[] = DOMAINS.flatMap<BuiltInModule>((it) => it.modules);
 
 type KindsOf<Ops extends Readonly<Record<string, Operation>>> = {
   readonly [Name in keyof Ops]: readonly [number: number, fields: Ops[Name]["fields"]];
@@ -90,7 +29,7 @@ type KindsOf<Ops extends Readonly<Record<string, Operation>>> = {
 type OpsOf<M> = M extends Module ? VariantOf<KindsOf<M["operations"]>> : never;
 
 /** Any operation of the ledger with its fields, as written when building a transaction. */
-export type Op = OpsOf<(typeof MODULES)[number]>;
+export type Op = OpsOf<BuiltInModule>;
 
 export const registry: Registry = createRegistry(MODULES);
 

@@ -1,37 +1,8 @@
-/** Lists every module's manifest and derives the ledger-wide tables. Conflicts fail at startup. */
+/** Exports the records that domains share, and derives the ledger-wide tables. Conflicts fail at startup. */
 
-import { billsManifest } from "./bills.ts";
-import { certificatesManifest } from "./certificates.ts";
-import { certificationManifest } from "./certification.ts";
-import { channelsManifest } from "./channels.ts";
-import { contractsManifest } from "../modules/contracts/records.ts";
 import type { CustomRefusalCode } from "./custom.ts";
-import { designsManifest } from "./designs.ts";
-import { engineManifest } from "./engine.ts";
-import { fabricationManifest } from "./fabrication.ts";
-import { filesManifest } from "./files.ts";
-import { financeManifest } from "./finance.ts";
-import { arbitrationManifest, governanceManifest } from "./governance.ts";
-import { gtinsManifest } from "./gtins.ts";
-import { identityManifest, messagesManifest, serversManifest } from "./identity.ts";
-import { kitsManifest } from "./kits.ts";
-import { licencesManifest } from "./licences.ts";
 import { assertUnique, type Entity, isLinked, type Manifest } from "./manifest.ts";
-import { materialsManifest } from "./materials.ts";
-import { metersManifest } from "./meters.ts";
-import { ordersManifest } from "./orders.ts";
-import { paymentsManifest } from "./payments.ts";
-import { purchasingManifest } from "./purchasing.ts";
-import { rateCardsManifest } from "./rate-cards.ts";
-import { recallsManifest } from "./recalls.ts";
-import { remanufactureManifest } from "./remanufacture.ts";
-import { reputationManifest, reviewsManifest } from "./reputation.ts";
-import { rewardsManifest } from "../modules/rewards/records.ts";
-import { rfqsManifest } from "./rfqs.ts";
-import { sealsManifest } from "./seals.ts";
-import { staffManifest } from "./staff.ts";
-import { unitsManifest } from "./units.ts";
-import { warrantiesManifest } from "./warranties.ts";
+import { ALL_MANIFESTS } from "../manifests.ts";
 
 export * from "./bills.ts";
 export * from "./certificates.ts";
@@ -50,56 +21,17 @@ export * from "./materials.ts";
 export * from "./meters.ts";
 export * from "./orders.ts";
 export * from "./payments.ts";
-export * from "./purchasing.ts";
 export * from "./rate-cards.ts";
 export * from "./recalls.ts";
 export * from "./remanufacture.ts";
 export * from "./reputation.ts";
-export * from "./rfqs.ts";
 export * from "./seals.ts";
 export * from "./staff.ts";
 export * from "./units.ts";
 export * from "./warranties.ts";
 
-const ALL = [
-  engineManifest,
-  identityManifest,
-  serversManifest,
-  staffManifest,
-  certificationManifest,
-  certificatesManifest,
-  materialsManifest,
-  arbitrationManifest,
-  designsManifest,
-  kitsManifest,
-  licencesManifest,
-  filesManifest,
-  paymentsManifest,
-  ordersManifest,
-  rateCardsManifest,
-  rfqsManifest,
-  financeManifest,
-  billsManifest,
-  fabricationManifest,
-  unitsManifest,
-  gtinsManifest,
-  reviewsManifest,
-  metersManifest,
-  sealsManifest,
-  remanufactureManifest,
-  warrantiesManifest,
-  contractsManifest,
-  recallsManifest,
-  governanceManifest,
-  reputationManifest,
-  rewardsManifest,
-  channelsManifest,
-  messagesManifest,
-  purchasingManifest,
-] as const;
-
 type CodesOf<M> = M extends Manifest ? keyof M["refusals"] : never;
-export type RefusalCode = CodesOf<(typeof ALL)[number]> | CustomRefusalCode;
+export type RefusalCode = CodesOf<(typeof ALL_MANIFESTS)[number]> | CustomRefusalCode;
 
 /** L-1: numbers of removed keyspaces. They are never assigned again, so old entries cannot be misread. */
 export const RETIRED_NUMBERS: readonly number[] = [27, 28, 104, 143];
@@ -143,7 +75,7 @@ export let {
   keyspaces: KEYSPACES,
   numbers: KEYSPACE_NUMBERS,
   entities: ENTITIES,
-} = tablesOf(ALL);
+} = tablesOf(ALL_MANIFESTS);
 
 /** Changes nothing if a manifest conflicts with another. */
 export function setCustomManifests(custom: readonly Manifest[]): void {
@@ -153,7 +85,7 @@ export function setCustomManifests(custom: readonly Manifest[]): void {
     keyspaces: KEYSPACES,
     numbers: KEYSPACE_NUMBERS,
     entities: ENTITIES,
-  } = tablesOf([...ALL, ...custom]));
+  } = tablesOf([...ALL_MANIFESTS, ...custom]));
 }
 
 /** A value computed from the ledger-wide tables or the registry. It is computed again if the modules change. */

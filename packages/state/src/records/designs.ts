@@ -506,13 +506,8 @@ export const designsManifest = {
     contests,
     lapsedContests,
     remixApprovals,
-    partNumbers,
-    partShares,
-    partSources,
-    partOutputs,
-    partMappings,
   ],
-  commands: { design: "Register designs, versions and remixes", part: "Register, share and map parts" },
+  commands: { design: "Register designs, versions and remixes" },
   refusals: {
     CLAIM_TOO_RECENT: [400, "Claim is too recent", "Wait a second and register again."],
     INVALID_SHARES: [401, "Shares are invalid", "Divide 10,000 basis points among distinct payees."],
@@ -525,6 +520,14 @@ export const designsManifest = {
     ],
     LINEAGE_TOO_LARGE: [405, "Version has too many ancestors", "Use parents that have fewer ancestors."],
     CURRENCY_MISMATCH: [406, "Currency differs from the design version's", "Use the version's currency."],
+  },
+} as const satisfies Manifest;
+
+export const partsManifest = {
+  name: "parts",
+  keyspaces: [partNumbers, partShares, partSources, partOutputs, partMappings],
+  commands: { part: "Register, share and map parts" },
+  refusals: {
     PART_EXISTS: [
       3100,
       "You already have a part with this number and revision",

@@ -192,17 +192,26 @@ export const creditRecords = keyspace(
   membersAnd(keyParties("The participant", (id) => [id])),
 );
 
-export const financeManifest = {
-  name: "finance",
-  keyspaces: [invoices, receivables, advances, creditRecords],
+export const invoicesManifest = {
+  name: "invoices",
+  keyspaces: [invoices, receivables, creditRecords],
   commands: {
     invoice: "View and pay the invoices of orders with payment terms",
     receivable: "Sell, pledge or pass on your part of an invoice",
-    advance: "Borrow against an order that is in escrow",
   },
   refusals: {
     IN_DEFAULT: [1600, "Participant has an invoice in default", "Pay it before taking on new debt."],
     RECEIVABLE_PLEDGED: [1601, "Receivable is pledged", "Repay the loan first."],
+  },
+} as const satisfies Manifest;
+
+export const financeManifest = {
+  name: "finance",
+  keyspaces: [advances],
+  commands: {
+    advance: "Borrow against an order that is in escrow",
+  },
+  refusals: {
     RECEIVABLE_OFFERED: [1602, "Receivable is already on offer", "Cancel that offer first."],
     AMOUNT_NOT_COVERED: [
       1603,

@@ -1,6 +1,6 @@
 /**
  * A manifest declares a module's data: its keyspaces, entities and refusal codes. The state store, the node's
- * API, the client and the CLI derive their tables from the manifests listed in `all.ts`.
+ * API, the client and the CLI derive their tables from the manifests listed in `manifests.ts`.
  */
 import { assert, type Id, type IdKind } from "@touchmark/core";
 import type { Keyspace } from "../store/keyspace.ts";

@@ -366,5 +366,10 @@ export const unitsManifest = {
       "Transfer custody first. Two units that are assembled need the same custodian.",
     ],
     ASSEMBLY_TOO_DEEP: [803, "Assembly is nested too deeply", "Use fewer levels of parts."],
+    UNIT_UNDER_CONTRACT: [
+      1500,
+      "Unit is under a service contract",
+      "Cancel the offer, or wait until the contract is closed.",
+    ],
   },
 } as const satisfies Manifest;

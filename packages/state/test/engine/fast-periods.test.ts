@@ -6,12 +6,12 @@ import {
   PARAMETER_NAMES,
   type ParameterName,
   parameterOf,
-  type StoredParameter,
-  WAITING_PERIODS,
 } from "../../src/records/parameters.ts";
 import { enact, open, ready, rotate } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
+import type { StoredParameter } from "../../src/records/parameter-definitions.ts";
 
+const WAITING_PERIODS = PARAMETER_NAMES.filter((it) => parameterOf(it).isWaitingPeriod);
 /** Durations that only cap how long something may last. */
 const UPPER_LIMITS: readonly DurationName[] = [
   "window",

@@ -1,5 +1,5 @@
 /** Service contracts: power by the hour and rentals. See docs/spec/modules/contracts.md. */
-import type { Module } from "../../engine/module.ts";
+import type { Module, Context, Lease } from "../../engine/module.ts";
 import { accept, cancel, offer, offerExpires } from "./agreement.ts";
 import {
   acceptReturn,
@@ -12,6 +12,18 @@ import {
   rulingTermEnds,
 } from "./closing.ts";
 import { fund, reportOutage, restore, terminate } from "./periods.ts";
+import type { Unit } from "../../records/units.ts";
+import { contracts } from "./records.ts";
+
+function leaseOf(ctx: Context, unit: Unit): Lease | undefined {
+  if (unit.contract === undefined) return undefined;
+  const { terms, status, account } = ctx.require(contracts, unit.contract);
+  return {
+    customer: terms.customer,
+    isMetered: terms.meter !== undefined && status !== "OFFERED",
+    hasOutage: account?.outageSince !== undefined,
+  };
+}
 
 export const contractsModule = {
   name: "contracts",
@@ -29,4 +41,5 @@ export const contractsModule = {
     "contract.rule": rule,
   },
   timers: [offerExpires, refundablePeriodEnds, returnEnds, reviewEnds, rulingTermEnds],
+  leaseOf,
 } as const satisfies Module;

@@ -193,11 +193,6 @@ export const contractsManifest = {
   keyspaces: [contracts, contractStatements, rightsOfUse],
   commands: { contract: "Rent out units, or sell their use by the hour" },
   refusals: {
-    UNIT_UNDER_CONTRACT: [
-      1500,
-      "Unit is under a service contract",
-      "Cancel the offer, or wait until the contract is closed.",
-    ],
     CONTRACT_TERMS_INVALID: [
       1501,
       "Contract terms are inconsistent",

@@ -1,6 +1,5 @@
 import type { Module } from "../../engine/module.ts";
 import { appeal, contest, contestLapses, resolve } from "./contests.ts";
-import { mapParts, registerParts, setBill, shareParts, unmapPart } from "./parts.ts";
 import { accept, assign, confirmAuthorship, offer, rescind } from "./transfers.ts";
 import {
   addRepresentation,
@@ -33,11 +32,6 @@ export const designsModule = {
     "design.resolve": resolve,
     "design.appeal": appeal,
     "design.confirm": confirmAuthorship,
-    "part.register": registerParts,
-    "part.setBill": setBill,
-    "part.share": shareParts,
-    "part.map": mapParts,
-    "part.unmap": unmapPart,
   },
   timers: [claimLapses, offerExpires, contestLapses],
 } as const satisfies Module;

@@ -4,7 +4,6 @@ import { reportMissing } from "./expiry.ts";
 import { grant, restrict, revoke, setFee } from "./permissions.ts";
 import { accept, challenge, release, request, requestEnds, rule } from "./requests.ts";
 import { attach, register, registerTelemetry, rekey, remove, replace } from "./storage.ts";
-import { registerPart } from "./unlisted-parts.ts";
 
 /** File records, key custody and access. See docs/spec/modules/files.md. */
 export const filesModule = {
@@ -27,7 +26,6 @@ export const filesModule = {
     "file.challenge": challenge,
     "file.rule": rule,
     "custodian.setKey": setKey,
-    "design.registerPart": registerPart,
   },
   timers: [requestEnds],
 } as const satisfies Module;

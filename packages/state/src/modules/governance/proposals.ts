@@ -49,9 +49,6 @@ import {
   type ParameterName,
   parameterOf,
   parameters,
-  parameterValueSchema,
-  RAISED_LIMIT_FIELDS,
-  type StoredParameter,
 } from "../../records/parameters.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
 import { closeObject, ESSENTIAL_OBJECTS, openObject, updateParticipant } from "../identity/guards.ts";
@@ -90,6 +87,11 @@ import {
   validatorDropped,
   validatorLeaving,
 } from "./validators.ts";
+import {
+  parameterValueSchema,
+  RAISED_LIMIT_FIELDS,
+  type StoredParameter,
+} from "../../records/parameter-definitions.ts";
 
 // G-5: executes the action of a passed proposal, validating it against the state at execution time.
 

@@ -8,7 +8,6 @@ import * as delegations from "./delegations.ts";
 import * as devices from "./devices.ts";
 import * as equipment from "./equipment.ts";
 import { reportCondition } from "./machine-conditions.ts";
-import { setMessageKey } from "./message-keys.ts";
 import { setNotifier } from "./notifications.ts";
 import * as keys from "./participant-keys.ts";
 import * as participants from "./participants.ts";
@@ -32,7 +31,6 @@ export const identityModule = {
     "participant.rotate": keys.rotateKey,
     "participant.setRecoveryKey": keys.setRecoveryKey,
     "participant.setRecoveryCode": setRecoveryCode,
-    "participant.setMessageKey": setMessageKey,
     "participant.recover": keys.recover,
     "participant.object": keys.raiseObjection,
     "participant.recoverSecond": keys.recoverSecond,

@@ -3,7 +3,6 @@ import { Duration, digestSchema, durationBetween, type Id, must } from "@touchma
 import { requireDistinct, requireWithin } from "../../engine/checks.ts";
 import { type Context, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { contracts } from "../contracts/records.ts";
 import { keys, publicKey } from "../../records/identity.ts";
 import {
   faultsOf,
@@ -46,9 +45,8 @@ function requireMeterCertifier(ctx: Context, id: Id<"unit">): void {
   requireAuthorised(ctx, id);
   for (const party of [owner, custodian]) requireIndependent(ctx, ctx.acting, party);
   // SC-5: a new total or device sets the customer's bill.
-  const contract = unit.contract && ctx.require(contracts, unit.contract);
-  if (contract?.terms.meter !== undefined && contract.status !== "OFFERED")
-    requireAppointed(ctx, [contract.terms.customer]);
+  const lease = ctx.leaseOf(unit);
+  if (lease?.isMetered === true) requireAppointed(ctx, [lease.customer]);
 }
 
 function valueFor(values: MeterValues, meter: Meter): number | undefined {

@@ -12,12 +12,10 @@ import {
   withdrawOffer,
 } from "./placement.ts";
 import { approve, note, propose } from "./proposals.ts";
-import { buy, leaveAfterCheck } from "./purchases.ts";
-import { setCard, withdrawCard } from "./rate-cards.ts";
 import { dispute, leave, productionEnds, rule, rulingTakesEffect, rulingTermEnds } from "./settlement.ts";
 import { confirm, deliver, ship, windowEnds } from "./shipping.ts";
 
-/** Offers, rate cards, orders, escrow, settlement and disputes. See docs/spec/modules/orders.md. */
+/** Offers, orders, escrow, settlement and disputes. See docs/spec/modules/orders.md. */
 export const ordersModule = {
   name: "orders",
   operations: {
@@ -38,10 +36,6 @@ export const ordersModule = {
     "order.note": note,
     "order.useLicence": useLicence,
     "order.leave": leave,
-    "rateCard.set": setCard,
-    "rateCard.withdraw": withdrawCard,
-    "order.buy": buy,
-    "order.leaveAfterCheck": leaveAfterCheck,
   },
   timers: [offerEnds, acceptanceEnds, productionEnds, windowEnds, rulingTermEnds, rulingTakesEffect],
 } as const satisfies Module;

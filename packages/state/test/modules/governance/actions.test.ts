@@ -12,7 +12,6 @@ import {
   type ParameterName,
   type ParameterValue,
   parameters,
-  type StoredParameter,
 } from "../../../src/records/parameters.ts";
 import { currencies } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
@@ -21,6 +20,7 @@ import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { toyRegistry } from "../../support/toy.ts";
 import { enact, open, pass, proposalOf, READY_AFTER, ready, rotate, statusOf } from "./support.ts";
+import type { StoredParameter } from "../../../src/records/parameter-definitions.ts";
 
 function set(name: ParameterName, value: StoredParameter): Action {
   return { kind: "params.set", parameter: PARAMETERS[name].number, value };

@@ -20,6 +20,7 @@ import { balances } from "../../../src/records/payments.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawAssembly } from "./bills.ts";
 import { CLASSES, UNIT } from "./materials.ts";
+import type { partsModule } from "../../../src/modules/parts/module.ts";
 
 interface Content {
   readonly contentDigest: Digest;
@@ -192,7 +193,7 @@ function contest(world: World): WalkAction | undefined {
   return world.by(contester, { kind: "design.contest", version, bond, reason: world.digest() });
 }
 
-type DesignOperation = keyof (typeof designsModule)["operations"];
+type DesignOperation = keyof (typeof designsModule)["operations"] | keyof (typeof partsModule)["operations"];
 
 export const designActions: ActionTable<Exclude<DesignOperation, `part.${string}`> | "arbiter.reject"> = {
   "design.claim": [4, claim],

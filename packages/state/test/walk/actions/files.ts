@@ -210,7 +210,7 @@ export function advanceChallenge(world: World): WalkAction | undefined {
   });
 }
 
-export const fileActions: ActionTable<keyof (typeof filesModule)["operations"]> = {
+export const fileActions: ActionTable<keyof (typeof filesModule)["operations"] | "design.registerPart"> = {
   "custodian.setKey": [
     0.7,
     (world) => world.by(world.anyParticipant(), { kind: "custodian.setKey", key: world.prng.bytes(32) }),

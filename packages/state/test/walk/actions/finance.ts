@@ -16,6 +16,7 @@ import { type Order, orderProposals, orders } from "../../../src/records/orders.
 import { balances } from "../../../src/records/payments.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawLateInterest, orderActions, pickBuyer } from "./orders.ts";
+import type { invoicesModule } from "../../../src/modules/invoices/module.ts";
 
 const LARGE_MARGIN = 50;
 
@@ -230,7 +231,9 @@ export function advanceFinance(world: World): WalkAction | undefined {
   return { ...orderActions, ...financeActions }[world.pick(STEPS)][1](world);
 }
 
-export const financeActions: ActionTable<keyof (typeof financeModule)["operations"]> = {
+export const financeActions: ActionTable<
+  keyof (typeof financeModule)["operations"] | keyof (typeof invoicesModule)["operations"]
+> = {
   "invoice.pay": [2, pay],
   "receivable.offer": [10, offer],
   "receivable.accept": [14, accept],

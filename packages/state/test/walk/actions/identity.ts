@@ -19,6 +19,7 @@ import { auditorGrants, managedAccounts } from "../../../src/records/staff.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { machineActions } from "./machines.ts";
+import type { messagesModule } from "../../../src/modules/messages/module.ts";
 
 const REGISTRAR_GRANTED_ROLES: readonly Role[] = [
   "designer",
@@ -354,7 +355,9 @@ function isSuspendable(world: World, it: Participant, id: Id<"acct">): boolean {
   return it.status === "VERIFIED" && it.registrar !== undefined && !isSame(it.registrar, id) && !isBarred;
 }
 
-export const identityActions: ActionTable<keyof (typeof identityModule)["operations"]> = {
+export const identityActions: ActionTable<
+  keyof (typeof identityModule)["operations"] | keyof (typeof messagesModule)["operations"]
+> = {
   ...machineActions,
   "participant.register": [2, registration],
   "participant.admit": [1, admission],

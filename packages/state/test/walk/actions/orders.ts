@@ -24,6 +24,7 @@ import { rateCards } from "../../../src/records/rate-cards.ts";
 import { type Keyspace, SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { acknowledgementOf } from "./recalls.ts";
+import type { rateCardsModule } from "../../../src/modules/shop/module.ts";
 
 type Agreement = Offer["agreement"];
 type OrderEntry = Entry<Id<"ordr">, Order>;
@@ -392,7 +393,10 @@ function approve(world: World): WalkAction | undefined {
   });
 }
 
-export const orderActions: ActionTable<keyof (typeof ordersModule)["operations"]> = {
+export const orderActions: ActionTable<
+  | keyof (typeof ordersModule)["operations"]
+  | Exclude<keyof (typeof rateCardsModule)["operations"], "design.registerPart">
+> = {
   "offer.publish": [2, publishOffer],
   "offer.withdraw": [
     0.3,

@@ -8,6 +8,8 @@ import { type Violation, violationsNamed } from "../invariants.ts";
 import { isSame } from "../world.ts";
 import type { Attempt } from "./attackers.ts";
 import { changesOf, createdIn, idsIn, names, recordsOf, type Step } from "./step.ts";
+import { shipments } from "../../../src/records/purchasing.ts";
+import { contracts } from "../../../src/modules/contracts/records.ts";
 
 type Acct = Id<"acct">;
 
@@ -67,7 +69,7 @@ function* goodsLost(step: Step): Iterable<string> {
   const isOffered = (offer?: { readonly to: Acct; readonly until: Nanos }) =>
     offer !== undefined && isSame(offer.to, signer) && now <= offer.until;
   const isShipped = (id: Uint8Array) =>
-    changesOf(step, records.shipments).some(
+    changesOf(step, shipments).some(
       ({ old }) => old?.endedAt === undefined && isSame(old?.receiver, signer) && names(old?.items, id),
     );
   yield* losses(
@@ -137,7 +139,7 @@ function* forgedGrants(step: Step): Iterable<string> {
     "offer of a remedy": createdIn(step, records.remedyOffers).map(
       ([key]) => before.find(records.recalls, key.recall)?.issuer,
     ),
-    shipment: createdIn(step, records.shipments).flatMap(([, it]) =>
+    shipment: createdIn(step, shipments).flatMap(([, it]) =>
       it.items.map(({ goods }) =>
         goods.kind === "unit" ? unitOwner(before, goods.id) : step.after.find(records.lots, goods.id)?.owner,
       ),
@@ -196,7 +198,7 @@ export class ConsentOracle {
         ...this.defaults(step, records.coreDeposits, (it) => it.dispute?.arbiter),
         ...this.defaults(step, records.warrantyClaims, (it) => it.arbiters[0]),
         ...this.defaults(step, records.orders, (it) => it.terms.backupArbiter),
-        ...this.defaults(step, records.contracts, (it) => it.terms.arbiter),
+        ...this.defaults(step, contracts, (it) => it.terms.arbiter),
       ]),
     ];
   }

@@ -31,8 +31,8 @@ function fault(area: Area, finding: string, handlers: RegExp, wrap: Wrap): Hosti
     const run: Operation["run"] = (ctx, fields) => it.run(wrap(ctx), fields);
     return handlers.test(it.name) ? { ...it, run } : it;
   };
-  const modules = MODULES.map(({ name, operations, timers }: Module) => ({
-    name,
+  const modules = MODULES.map(({ operations, timers, ...rest }: Module) => ({
+    ...rest,
     operations: Object.fromEntries(Object.values(operations).map((it) => [it.name, wrapped(it)])),
     timers: timers.map(wrapped),
   }));

@@ -9,6 +9,7 @@ import { isRecord } from "../mutations.ts";
 import { isSame } from "../world.ts";
 import { designOwner, unitOwner } from "./consents.ts";
 import { changesOf, createdIn, names, type Step } from "./step.ts";
+import { shipments } from "../../../src/records/purchasing.ts";
 
 type Acct = Id<"acct">;
 type Subject = records.RecallSubject;
@@ -81,7 +82,7 @@ function defectsOf(step: Step): readonly Subject[] {
     ...changesOf(step, records.batches).flatMap(({ key: id, old, next }) =>
       old?.verdict !== "FAIL" && next?.verdict === "FAIL" ? [{ kind: "lot", id } as const] : [],
     ),
-    ...changesOf(step, records.shipments).flatMap(({ old, next }) =>
+    ...changesOf(step, shipments).flatMap(({ old, next }) =>
       old?.breach === undefined && next?.breach !== undefined ? next.items.map((it) => it.goods) : [],
     ),
   ];

@@ -1,0 +1,14 @@
+import { domain } from "../../engine/module.ts";
+import { certificationModule } from "./module.ts";
+import { certificationManifest } from "../../records/certification.ts";
+import { certificatesManifest } from "../../records/certificates.ts";
+import { certificationParameters } from "./parameters.ts";
+
+export const certificationDomain = domain({
+  name: "certification",
+  isOptional: false,
+  dependsOn: ["identity", "payments"],
+  modules: [certificationModule],
+  manifests: [certificationManifest, certificatesManifest],
+  parameters: certificationParameters,
+});

@@ -1,0 +1,13 @@
+import { domain } from "../../engine/module.ts";
+import { channelsModule } from "./module.ts";
+import { channelsManifest } from "../../records/channels.ts";
+import { channelsParameters } from "./parameters.ts";
+
+export const channelsDomain = domain({
+  name: "channels",
+  isOptional: true,
+  dependsOn: ["files", "identity", "payments"],
+  modules: [channelsModule],
+  manifests: [channelsManifest],
+  parameters: channelsParameters,
+});

@@ -1,0 +1,17 @@
+import { domain } from "../../engine/module.ts";
+import { designsModule } from "./module.ts";
+import { kitsModule } from "../kits/module.ts";
+import { licencesModule } from "../licences/module.ts";
+import { designsManifest } from "../../records/designs.ts";
+import { kitsManifest } from "../../records/kits.ts";
+import { licencesManifest } from "../../records/licences.ts";
+import { designsParameters } from "./parameters.ts";
+
+export const designsDomain = domain({
+  name: "designs",
+  isOptional: false,
+  dependsOn: ["identity", "payments"],
+  modules: [designsModule, kitsModule, licencesModule],
+  manifests: [designsManifest, kitsManifest, licencesManifest],
+  parameters: designsParameters,
+});

@@ -1,0 +1,12 @@
+import { domain } from "../../engine/module.ts";
+import { financeModule } from "./module.ts";
+import { financeManifest } from "../../records/finance.ts";
+
+export const financeDomain = domain({
+  name: "finance",
+  isOptional: true,
+  dependsOn: ["identity", "invoices", "payments", "trade"],
+  modules: [financeModule],
+  manifests: [financeManifest],
+  parameters: {},
+});

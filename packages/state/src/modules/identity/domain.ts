@@ -1,0 +1,14 @@
+import { domain } from "../../engine/module.ts";
+import { identityModule } from "./module.ts";
+import { identityManifest, serversManifest } from "../../records/identity.ts";
+import { staffManifest } from "../../records/staff.ts";
+import { identityParameters } from "./parameters.ts";
+
+export const identityDomain = domain({
+  name: "identity",
+  isOptional: false,
+  dependsOn: [],
+  modules: [identityModule],
+  manifests: [identityManifest, serversManifest, staffManifest],
+  parameters: identityParameters,
+});

@@ -1,0 +1,13 @@
+import type { Module } from "../../engine/module.ts";
+import { matures, pay, recourseEnds } from "../finance/payments.ts";
+import { waive } from "../finance/receivables.ts";
+
+/** The payment and default of invoices. See docs/spec/modules/finance.md. */
+export const invoicesModule = {
+  name: "invoices",
+  operations: {
+    "invoice.pay": pay,
+    "receivable.waive": waive,
+  },
+  timers: [matures, recourseEnds],
+} as const satisfies Module;

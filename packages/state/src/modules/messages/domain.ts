@@ -1,0 +1,12 @@
+import { domain } from "../../engine/module.ts";
+import { messagesModule } from "./module.ts";
+import { messagesManifest } from "../../records/identity.ts";
+
+export const messagesDomain = domain({
+  name: "messages",
+  isOptional: false,
+  dependsOn: ["identity"],
+  modules: [messagesModule],
+  manifests: [messagesManifest],
+  parameters: {},
+});

@@ -1,0 +1,11 @@
+import type { Module } from "../../engine/module.ts";
+import { setMessageKey } from "../identity/message-keys.ts";
+
+/** The keys that encrypt messages. The messages themselves are not on the ledger. */
+export const messagesModule = {
+  name: "messages",
+  operations: {
+    "participant.setMessageKey": setMessageKey,
+  },
+  timers: [],
+} as const satisfies Module;

@@ -1,0 +1,15 @@
+import type { Module } from "../../engine/module.ts";
+import { mapParts, registerParts, setBill, shareParts, unmapPart } from "../designs/parts.ts";
+
+/** A company's parts, their bills and its suppliers' numbers. */
+export const partsModule = {
+  name: "parts",
+  operations: {
+    "part.register": registerParts,
+    "part.setBill": setBill,
+    "part.share": shareParts,
+    "part.map": mapParts,
+    "part.unmap": unmapPart,
+  },
+  timers: [],
+} as const satisfies Module;

@@ -1,0 +1,15 @@
+import { domain } from "../../engine/module.ts";
+import { materialsModule } from "../materials/module.ts";
+import { fabricationModule } from "../fabrication/module.ts";
+import { materialsManifest } from "../../records/materials.ts";
+import { fabricationManifest } from "../../records/fabrication.ts";
+import { productionParameters } from "./parameters.ts";
+
+export const productionDomain = domain({
+  name: "production",
+  isOptional: false,
+  dependsOn: ["certification", "designs", "identity", "payments", "trade"],
+  modules: [materialsModule, fabricationModule],
+  manifests: [materialsManifest, fabricationManifest],
+  parameters: productionParameters,
+});

@@ -1,0 +1,12 @@
+import { domain } from "../../engine/module.ts";
+import { purchasingModule } from "./module.ts";
+import { purchasingManifest } from "../../records/purchasing.ts";
+
+export const purchasingDomain = domain({
+  name: "purchasing",
+  isOptional: false,
+  dependsOn: ["files", "identity", "payments", "production"],
+  modules: [purchasingModule],
+  manifests: [purchasingManifest],
+  parameters: {},
+});

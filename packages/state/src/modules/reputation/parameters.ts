@@ -1,0 +1,6 @@
+import { count } from "../../records/parameter-definitions.ts";
+
+/** Numbers 130 to 139. */
+export const reputationParameters = {
+  reputationMinValue: count(130, 100, [0, Number.MAX_SAFE_INTEGER]),
+} as const;

@@ -1,0 +1,12 @@
+import { domain } from "../../engine/module.ts";
+import { rewardsModule } from "./module.ts";
+import { rewardsManifest } from "./records.ts";
+
+export const rewardsDomain = domain({
+  name: "rewards",
+  isOptional: true,
+  dependsOn: ["identity", "payments"],
+  modules: [rewardsModule],
+  manifests: [rewardsManifest],
+  parameters: {},
+});

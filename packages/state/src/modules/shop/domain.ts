@@ -1,0 +1,15 @@
+import { domain } from "../../engine/module.ts";
+import { rateCardsModule } from "./module.ts";
+import { reviewsModule } from "../reviews/module.ts";
+import { rateCardsManifest } from "../../records/rate-cards.ts";
+import { reviewsManifest } from "../../records/reputation.ts";
+import { shopParameters } from "./parameters.ts";
+
+export const shopDomain = domain({
+  name: "shop",
+  isOptional: true,
+  dependsOn: ["designs", "files", "identity", "payments", "trade"],
+  modules: [rateCardsModule, reviewsModule],
+  manifests: [rateCardsManifest, reviewsManifest],
+  parameters: shopParameters,
+});

@@ -1,0 +1,17 @@
+import type { Module } from "../../engine/module.ts";
+import { buy, leaveAfterCheck } from "../orders/purchases.ts";
+import { setCard, withdrawCard } from "../orders/rate-cards.ts";
+import { registerPart } from "../files/unlisted-parts.ts";
+
+/** Rate cards, orders at their prices, and buyers' own parts. See docs/spec/modules/orders.md. */
+export const rateCardsModule = {
+  name: "rateCards",
+  operations: {
+    "rateCard.set": setCard,
+    "rateCard.withdraw": withdrawCard,
+    "order.buy": buy,
+    "order.leaveAfterCheck": leaveAfterCheck,
+    "design.registerPart": registerPart,
+  },
+  timers: [],
+} as const satisfies Module;

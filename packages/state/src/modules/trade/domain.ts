@@ -1,0 +1,17 @@
+import { domain } from "../../engine/module.ts";
+import { ordersModule } from "../orders/module.ts";
+import { rfqsModule } from "../rfqs/module.ts";
+import { ordersManifest } from "../../records/orders.ts";
+import { rfqsManifest } from "../../records/rfqs.ts";
+import { reputationManifest } from "../../records/reputation.ts";
+import { tradeParameters } from "./parameters.ts";
+import { reputationParameters } from "../reputation/parameters.ts";
+
+export const tradeDomain = domain({
+  name: "trade",
+  isOptional: false,
+  dependsOn: ["certification", "designs", "files", "identity", "payments"],
+  modules: [ordersModule, rfqsModule],
+  manifests: [ordersManifest, rfqsManifest, reputationManifest],
+  parameters: { ...tradeParameters, ...reputationParameters },
+});

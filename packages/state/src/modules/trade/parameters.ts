@@ -1,0 +1,14 @@
+import { DAY, HOUR, MINUTE } from "@touchmark/core";
+import { BPS } from "../../records/designs.ts";
+import { count, duration, waitingPeriod } from "../../records/parameter-definitions.ts";
+
+/** Numbers 90 to 119, shared with the shop. */
+export const tradeParameters = {
+  deadlineMax: duration(90, 730n * DAY, [DAY, 1_460n * DAY]),
+  windowMin: waitingPeriod(91, 48n * HOUR, [HOUR, 7n * DAY]),
+  windowMax: duration(92, 30n * DAY, [7n * DAY, 90n * DAY]),
+  rulingTerm: waitingPeriod(93, 14n * DAY, [DAY, 60n * DAY]),
+  settlementDelay: waitingPeriod(94, 72n * HOUR, [HOUR, 14n * DAY]),
+  lateBpsMax: count(95, BPS, [0, BPS]),
+  revealMin: waitingPeriod(96, 10n * MINUTE, [MINUTE, DAY]),
+} as const;

@@ -1,0 +1,17 @@
+import { domain } from "../../engine/module.ts";
+import { unitsModule } from "./module.ts";
+import { sealsModule } from "../seals/module.ts";
+import { gtinsModule } from "../gtins/module.ts";
+import { unitsManifest } from "../../records/units.ts";
+import { sealsManifest } from "../../records/seals.ts";
+import { gtinsManifest } from "../../records/gtins.ts";
+import { unitsParameters } from "./parameters.ts";
+
+export const unitsDomain = domain({
+  name: "units",
+  isOptional: false,
+  dependsOn: ["certification", "designs", "identity", "payments", "trade"],
+  modules: [unitsModule, sealsModule, gtinsModule],
+  manifests: [unitsManifest, sealsManifest, gtinsManifest],
+  parameters: unitsParameters,
+});
