@@ -18,6 +18,10 @@ This page lists every operation, timer, event, refusal code and parameter of the
 
 - An operation accepts the participant's current key, sessions and delegations, unless **Sender** lists other keys. Keys and governance cannot be delegated (L-8).
 - An *always allowed* operation is open to suspended participants and cannot be withdrawn.
+- **Staff** lists the [roles](../guide/how-to/staff.md) that may send the operation for their company.
+- **Session** is *daily* if the web app's session covers it, *bank* if an issuer's server does, and *scoped* if it needs its own session.
+- An **Essential** operation still works when the storage budget is used up. *Basic* ones and *renewals* get a part of that reserve (L-57).
+- A *disposal* gives away, destroys or promises goods, so it never runs under a cost cap (I-21).
 - A field marked *duration* is a length of time, such as \`30d\` (W-30).
 - **Codes** omits the [engine's codes](#engine), which apply to every operation.`;
 
@@ -40,12 +44,18 @@ function fieldsOf({ fields }: { readonly fields: Fields }): string {
   return names.join(", ") || "–";
 }
 
-function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed }: Operation): string {
+function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed, isDisposal }: Operation): string {
   const notes = [
     ...(by === DEFAULT_VIA ? [] : [`via ${by.join(", ")}`]),
     ...(alwaysAllowed ? ["always allowed"] : []),
+    ...(isDisposal ? ["disposal"] : []),
   ];
   return notes.length === 0 ? who : `${who} (${notes.join("; ")})`;
+}
+
+function rightsOf({ rights: { staff, withApproval = [], session, essential } }: Operation): Row {
+  const roles = [...staff, ...withApproval.map((it) => `${it} (with approval)`)];
+  return [roles.join(", ") || "–", session, essential === true ? "yes" : essential || "–"];
 }
 
 function outcomeOf({ description, codes, events }: Operation | TimerDefinition): Row {
@@ -65,8 +75,26 @@ function sectionOf({ name, refusals }: Manifest): readonly string[] {
   const events = registry.events.filter((it) => ownerOf(it.number)?.name === name);
   const tables = [
     ...table(
-      ["Operation", "Number", "Fields", "Sender", "Description", "Codes", "Events"],
-      operations.map((it) => [code(it.name), it.number, fieldsOf(it), senderOf(it), ...outcomeOf(it)]),
+      [
+        "Operation",
+        "Number",
+        "Fields",
+        "Sender",
+        "Staff",
+        "Session",
+        "Essential",
+        "Description",
+        "Codes",
+        "Events",
+      ],
+      operations.map((it) => [
+        code(it.name),
+        it.number,
+        fieldsOf(it),
+        senderOf(it),
+        ...rightsOf(it),
+        ...outcomeOf(it),
+      ]),
     ),
     ...table(
       ["Timer", "Number", "Fields", "Description", "Codes", "Events"],

@@ -5,7 +5,6 @@ import { memoryStore, type StepToSign, TaskClient, type TaskClientOptions } from
 import {
   activeSessions,
   createSession,
-  DAILY_OPERATION_NAMES,
   revokeSession,
   sessionCovers,
   sessionOfKey,
@@ -28,7 +27,7 @@ async function start() {
     const signer = webCryptoSigner(key);
     const { session } = await createSession(connect(), {
       signer,
-      operations: DAILY_OPERATION_NAMES,
+      operations: sessionOperations("daily"),
       limits: [{ currency: "EUR", amount: Amount.of(LIMIT) }],
       validFor: Duration.of(DAY),
       mayRead: true,
@@ -104,7 +103,7 @@ test("the daily scope covers no step that needs the participant's key, and nothi
     "file.remove",
     "pay.redeem",
   ])
-    expect(DAILY_OPERATION_NAMES).not.toContain(name);
+    expect(sessionOperations("daily")).not.toContain(name);
   const activeIds = async () => (await activeSessions(connect())).map((it) => it.id);
   expect(await activeIds()).toContainEqual(session);
   await revokeSession(connect(), { session });

@@ -17,6 +17,7 @@ const fields = { count: tm.integer(0, 9) };
 const posted = tm.event("note.posted", 30000, fields, "members");
 const post = tm.operation({
   name: "note.post", number: 30000, fields, who: "Anyone", description: "Post a note.",
+  rights: { staff: [], session: "scoped", essential: false },
   codes: [NOTE_EMPTY], events: [posted],
   run(ctx, { count }) {
     tm.check(count > 0, NOTE_EMPTY);

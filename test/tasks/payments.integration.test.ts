@@ -10,6 +10,7 @@ import { lockWithdrawal, startBankServer } from "./support/withdrawals.ts";
 /** It shows no summary of its own. */
 const payUnconfirmed = task({
   name: "pay.unconfirmed",
+  operations: ["pay.transfer"],
   title: "Pay without a summary",
   summary: "Pay without a summary",
   examples: ["ben 5"],

@@ -1,4 +1,4 @@
-export { BANK_OPERATIONS, payerOf, resolveActor, resolveOwnActor, resolveReader } from "./engine/actor.ts";
+export { payerOf, resolveActor, resolveOwnActor, resolveReader } from "./engine/actor.ts";
 export * from "./engine/admission.ts";
 export * from "./engine/certificates.ts";
 export * from "./engine/chain-format.ts";
@@ -204,6 +204,7 @@ export { earlyBidBonus } from "./modules/rfqs/bonus.ts";
 export * from "./modules/rfqs/eligibility.ts";
 export { termsOfBid } from "./modules/rfqs/lifecycle.ts";
 export { bidCommitment } from "./modules/rfqs/module.ts";
+export * from "./modules/rights.ts";
 export {
   type ChipReading,
   type ChipResponse,

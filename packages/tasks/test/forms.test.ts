@@ -1,6 +1,6 @@
 import { ClientError, InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import { STAFF_RIGHTS, STAFF_ROLES, type StaffRole } from "@touchmark/state";
+import { registry, roleCovers, STAFF_ROLES, type StaffRole } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { loadAllTasks } from "../src/domains.ts";
 import { ROWS } from "../src/fields/rows.ts";
@@ -13,7 +13,6 @@ import {
   isTaskForStaff,
   joinRow,
   splitRow,
-  staffOperationOf,
 } from "../src/forms/index.ts";
 
 const tasks = await loadAllTasks();
@@ -67,22 +66,14 @@ test.each<[string, StaffRole | undefined, string, string]>([
   expect(offered).toEqual([true, false]);
 });
 
-test("each operation of a staff role has a task, unless it is only a step or a variant of one", () => {
-  const rights = STAFF_ROLES.filter((it) => it !== "integration").map((it) => STAFF_RIGHTS[it]);
-  const [all, offered] = [
-    new Set(rights.flatMap((it) => [...it.sends, ...it.requests])),
-    tasks.map(staffOperationOf),
-  ];
-  expect([...all].filter((it) => !offered.includes(it)).sort()).toEqual([
+test("each operation of a staff role has a task, unless the runtime or a server sends it", () => {
+  const roles = STAFF_ROLES.filter((it) => it !== "integration");
+  const declared = new Set<string>(tasks.flatMap((it) => it.operations));
+  const names = registry.operations.map((it) => it.name);
+  expect(names.filter((it) => roleCovers(roles, it) && !declared.has(it))).toEqual([
     "approval.request",
     "delegation.addDevice",
     "delegation.removeDevice",
-    "delegation.renewDevices",
-    "design.registerPart",
-    "job.produceBatch",
-    "offer.take",
-    "order.useLicence",
-    "rfq.commit",
   ]);
 });
 

@@ -7,11 +7,11 @@ import { DAY, type Id, toId } from "@touchmark/core";
 import { shortEntryId } from "@touchmark/integrations";
 import {
   allowanceOf,
-  BANK_OPERATIONS,
   budgetLevel,
   CLIENT_LEVEL_MAX,
   holds,
   participants,
+  sessionOperations,
 } from "@touchmark/state";
 import { payInReference, payoutDigest } from "@touchmark/tasks/payments";
 import { onTestFinished } from "vitest";
@@ -37,7 +37,7 @@ import { PAYER_IBAN, PAYER_NAME } from "../../support/bank-files.ts";
 /** Mia starts with 100 EUR, and the issuer's server has a session. */
 export function bankLedger(): Ledger {
   const ledger = fundedLedger({ Mia: 10_000 });
-  const ops = BANK_OPERATIONS.map((it) => ledger.registry.operation(it).number);
+  const ops = sessionOperations("bank").map((it) => ledger.registry.operation(it).number);
   sendOk(ledger, "Iss", { ...sessionGrant(ledger, ledger.id("Iss"), "server", 30n * DAY), ops, limits: [] });
   return ledger;
 }

@@ -12,6 +12,7 @@ import type { RunOptions, RunResult } from "../../../packages/cli/test/support/t
 import { scratchDirectory, storyHome, TestDevnet, wordsOf } from "../../support/devnet.ts";
 import { createSampleFiles } from "../../support/guides/sample-files.ts";
 import { requireBoundTerms } from "./bound-terms.ts";
+import { expectDeclaredOperations } from "./declared-operations.ts";
 import { type Attempt, repeatUntilFinished } from "./signed-once.ts";
 
 export interface StoryOptions {
@@ -43,6 +44,8 @@ function exampleLine(task: AnyTask, replacements: Readonly<Fields>): string {
 export class Story extends TestDevnet {
   /** The names of the tasks whose example has passed. */
   readonly covered = new Set<string>();
+  /** The transactions of the latest call of `interrupted`. */
+  private executed: readonly Transaction[] = [];
 
   /** Starts a new devnet, and changes to an empty working directory, until the test ends. */
   static async start({ validators = 1 }: StoryOptions = {}): Promise<Story> {
@@ -121,6 +124,7 @@ export class Story extends TestDevnet {
   /** Runs the task's first help example with `interrupted`. `replacements` maps its placeholders to real values. */
   async example<T = Fields>(task: AnyTask, replacements: Readonly<Fields> = {}): Promise<T> {
     const result = await this.interrupted<T>(exampleLine(task, replacements));
+    expectDeclaredOperations(task, this.executed);
     this.covered.add(task.name);
     return result;
   }
@@ -149,6 +153,7 @@ export class Story extends TestDevnet {
       return attempt;
     });
     requireBoundTerms(line, attempts);
+    this.executed = attempts.flatMap((it) => it.executed);
     return JSON.parse(out.trim().split("\n").at(-1) ?? "");
   }
 

@@ -3,7 +3,7 @@ import { InputError, systemTimer } from "@touchmark/client";
 import { createDirectory } from "@touchmark/client/native";
 import { equalBytes } from "@touchmark/core";
 import { BANK_DECIMALS } from "@touchmark/standards/bank";
-import { BANK_OPERATIONS, currencies } from "@touchmark/state";
+import { currencies, sessionOperations } from "@touchmark/state";
 import { memoryStore } from "@touchmark/tasks";
 import type { EventLog } from "../server/event-log.ts";
 import type { Integration, ServerContext } from "../server/integration.ts";
@@ -60,7 +60,7 @@ export const bankTransfers: Integration = {
     if (config.keys().length === 0) return () => undefined;
     const settings = requireBankSettings(config);
     return async (server) => {
-      await requireSessionFor(server, ...BANK_OPERATIONS);
+      await requireSessionFor(server, ...sessionOperations("bank"));
       const bank = await openBank(server, settings);
       const worker = new BankWorker(bank);
       server.events.addReader({ doneSeq: () => bank.store.eventSeq });

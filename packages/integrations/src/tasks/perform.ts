@@ -21,9 +21,6 @@ import { requireUploadSize, type Uploads } from "./uploads.ts";
 /** The only provided field for which the server has a value. It receives a file. */
 const DESTINATION = "destination";
 
-/** They hold a file's key, encrypted to a recipient that could use it even if the company never signs. */
-const KEY_OPERATIONS: readonly Op["kind"][] = ["file.rekey", "file.grant", "file.release"];
-
 interface TaskCall {
   readonly task: AnyTask;
   readonly caller: string;
@@ -129,7 +126,7 @@ function describeStop({ ops, preview: result, refusal }: DryRunStop) {
 }
 
 async function describeUnsigned(client: TaskClient, { ops }: StepToSign) {
-  if (ops.some((it) => KEY_OPERATIONS.includes(it.kind))) throw notServed();
+  if (ops.some((it) => registry.operation(it.kind).carriesFileKey)) throw notServed();
   const result = await preview(client, ops, { sender: await companyKey(client), for: undefined });
   const unsigned = {
     chainId: client.chainId,

@@ -30,7 +30,8 @@ import {
 } from "../records/identity.ts";
 import { type ApprovalRequest, managedAccounts } from "../records/staff.ts";
 import type { StateView } from "../store/keyspace.ts";
-import { ADMINISTRATOR_OPERATIONS, roleCovers, type StaffRole } from "../store/staff-roles.ts";
+import { staffAccess } from "../store/rights.ts";
+import type { StaffRole } from "../store/staff-roles.ts";
 import { isSameId } from "./checks.ts";
 import type { Payer } from "./limits/quota.ts";
 import { DEFAULT_VIA, type Operation, type Via } from "./module.ts";
@@ -51,48 +52,6 @@ export interface Actor {
   readonly staffRoles: readonly StaffRole[] | undefined;
   /** I-22: the request that the transaction has approved. */
   readonly approval: ApprovalRequest | undefined;
-}
-
-/** Operations that a machine key may sign on behalf of the machine's owner. */
-export const MACHINE_KEY_OPERATIONS: ReadonlySet<string> = new Set([
-  "job.start",
-  "job.step",
-  "job.produce",
-  "job.produceBatch",
-  "unit.condition",
-  "seal.prove",
-  "file.request",
-  "file.registerTelemetry",
-  "machine.reportCondition",
-  "meter.submit",
-]);
-
-const NON_DELEGABLE_GROUPS =
-  /^(?:participant|session|delegation|credential|proposal|currency|validator|params)\./;
-/** These decide which machine keys act for a participant. Such a key would outlive the scope. */
-const NON_DELEGABLE_OPERATIONS: ReadonlySet<string> = new Set([
-  "machine.register",
-  "machine.rotate",
-  "machine.offer",
-  "machine.accept",
-]);
-
-/** BK-11: the scope of the session with which an issuer's server signs. */
-export const BANK_OPERATIONS: readonly string[] = [
-  "currency.mint",
-  "currency.lock",
-  "currency.honour",
-  "currency.refund",
-];
-
-/** L-8: sessions and delegations cannot manage keys or take part in governance, whatever their scope. */
-export function isDelegable(operation: string): boolean {
-  // I-16: the new account has no authority, and the ledger limits the rate.
-  if (operation === "participant.admit") return true;
-  if (BANK_OPERATIONS.includes(operation)) return true;
-  // I-31: their handlers accept only the company's key and its administrators.
-  if (ADMINISTRATOR_OPERATIONS.includes(operation)) return true;
-  return !NON_DELEGABLE_GROUPS.test(operation) && !NON_DELEGABLE_OPERATIONS.has(operation);
 }
 
 type ActorCode = Extract<
@@ -373,7 +332,6 @@ export function checkPermission(
   if (via !== "session" && via !== "delegation") return undefined;
   // A session may always revoke itself, because that grants it nothing.
   if (via === "session" && operation.name === "session.revoke") return undefined;
-  if (!isDelegable(operation.name)) return "NOT_PERMITTED";
   if (session !== undefined) {
     if (!isAllowedVia("session", operation)) return "NOT_PERMITTED";
     if (!isInScope(state.get(sessions, session), operation, fields)) return "OUT_OF_SCOPE";
@@ -382,12 +340,11 @@ export function checkPermission(
   const isAllowed =
     staffRoles === undefined
       ? isInScope(from && to && state.get(delegations, { from, to }), operation, fields)
-      : roleCovers(staffRoles, operation.name);
+      : staffAccess(staffRoles, operation.rights) !== "denied";
   return isAllowed ? undefined : "OUT_OF_SCOPE";
 }
 
 function isAllowedVia(via: Via, operation: Operation): boolean {
-  if (via === "machine" && !MACHINE_KEY_OPERATIONS.has(operation.name)) return false;
   return (operation.by ?? DEFAULT_VIA).includes(via);
 }
 

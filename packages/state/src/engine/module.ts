@@ -27,6 +27,7 @@ import type { RefusalCode } from "../records/all.ts";
 import type { ParameterName, ParameterValue } from "../records/parameters.ts";
 import type { ApprovalRequest, Outflow } from "../records/staff.ts";
 import type { Keyspace, Visibility } from "../store/keyspace.ts";
+import type { Rights } from "../store/rights.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { CertificateVerifier } from "./certificates.ts";
 import type { Refusal } from "./refusal.ts";
@@ -218,6 +219,13 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   readonly who: string;
   /** The keys that may sign the operation. Defaults to DEFAULT_VIA. */
   readonly by?: readonly Via[];
+  readonly rights: Rights;
+  /** I-21: it gives away, destroys or promises goods, so it never runs under a cost cap. */
+  readonly isDisposal?: boolean;
+  /** I-23: it costs nothing, and many requests or sign-ins must not push payments out of the staff log. */
+  readonly isUnlogged?: boolean;
+  /** Its fields hold a file's key, which the recipient could use even if the operation is never signed. */
+  readonly carriesFileKey?: boolean;
   /** L-18: suspended participants can run the operation, and governance cannot disable it. */
   readonly alwaysAllowed?: boolean;
   /** L-18: the first ledger version that supports the operation. Defaults to 1. */

@@ -104,9 +104,25 @@ function isExtended({ fields }: Entry): boolean {
   return Object.values(fields).some((it) => it.maxVersion > 1);
 }
 
+/** `by` decides which keys may sign, so rights that contradict it would mislead. */
+function assertRights({ name, by, rights }: Operation): void {
+  // A custom module may be written in JavaScript.
+  assert(rights !== undefined, `operation ${name} must declare its rights`);
+  const { staff, withApproval = [], session } = rights;
+  assert(
+    (by?.includes("session") ?? true) === (session !== "never"),
+    `operation ${name} must have the session class "never" exactly if "by" excludes sessions`,
+  );
+  assert(
+    (by?.includes("delegation") ?? true) || staff.length + withApproval.length === 0,
+    `operation ${name} has staff roles, so "by" must include delegations`,
+  );
+}
+
 function operationsOf(module: Module): readonly Operation[] {
   return Object.entries(module.operations).map(([name, operation]) => {
     assert(name === operation.name, `operation ${operation.name} must be listed under its own name`);
+    assertRights(operation);
     return operation;
   });
 }

@@ -24,7 +24,7 @@ import {
   staffActions,
   staffLog,
 } from "../records/staff.ts";
-import { DISPOSALS, rightsOf } from "../store/staff-roles.ts";
+import { staffAccess } from "../store/rights.ts";
 import type { Actor } from "./actor.ts";
 import type { Context, Operation } from "./module.ts";
 import { check, refuse } from "./refusal.ts";
@@ -47,9 +47,6 @@ export type StaffEffect =
 /** The kinds of new record that get a list of actions. Other records get one when an operation names them. */
 export const TRACKED_ID_KINDS: readonly string[] = ["ordr", "pord", "ship", "rfq", "job", "file"];
 
-/** These cost nothing, and many requests or sign-ins must not push payments out of the log. */
-const UNLOGGED_OPERATIONS = /^(?:pay\.cap|approval\.\w+|delegation\.\w+Devices?)$/;
-
 /** The encoding of the operations in an approval request. The approval itself is one more operation. */
 export function requestedOperations(registry: Pick<Registry, "operationSchema">): Schema<readonly Named[]> {
   return list(registry.operationSchema, 0, OPS_MAX - 1);
@@ -63,15 +60,17 @@ export function finishStaffTransaction(
   effects: readonly StaffEffect[],
 ): void {
   const cost = totalOutflow(effects);
-  const { requests } = rightsOf(must(staffRoles, "the roles of a staff member"));
+  const roles = must(staffRoles, "the roles of a staff member");
+  const operations = ops.map((it) => registry.operation(it.kind));
+  const needsApproval = operations.some((it) => staffAccess(roles, it.rights) === "withApproval");
   for (const cap of effects.filter((it) => it.kind === "cap")) {
     const all = effects.map((it) => (it.kind === "onlyUnderCap" ? it.effect : it));
-    check(isMeasured(ops, all, [...requests, ...DISPOSALS]), "COST_UNKNOWN");
+    check(!needsApproval && isMeasured(all) && !operations.some((it) => it.isDisposal), "COST_UNKNOWN");
     const total = totalOutflow(all);
     check(isWithin(total, cap.cost), "COST_ABOVE_CAP", { ...total });
   }
   if (approval === undefined) {
-    if (!isMeasured(ops, effects, requests) || !chargeLimit(ctx, delegate, cost))
+    if (needsApproval || !isMeasured(effects) || !chargeLimit(ctx, delegate, cost))
       refuse("APPROVAL_NEEDED", { ...cost });
   } else {
     requireAsRequested(registry, approval, ops.slice(1), cost);
@@ -88,18 +87,14 @@ export function finishStaffTransaction(
     for (const record of [...(objects?.(op) ?? []), ...created])
       addAction(ctx, record, { ...who, operation });
   }
-  const last = ops.findLast((it) => !UNLOGGED_OPERATIONS.test(it.kind))?.kind;
+  const last = operations.findLast((it) => it.isUnlogged !== true);
   if (last === undefined) return;
-  const entry = { ...who, operation: registry.operation(last).number, cost, txid: ctx.cause };
+  const entry = { ...who, operation: last.number, cost, txid: ctx.cause };
   ctx.put(staffLog, ctx.acting, [...(ctx.get(staffLog, ctx.acting) ?? []), entry].slice(-STAFF_LOG_MAX));
 }
 
-function isMeasured(
-  ops: readonly Named[],
-  effects: readonly StaffEffect[],
-  unmeasured: readonly string[],
-): boolean {
-  return !ops.some((op) => unmeasured.includes(op.kind)) && !effects.some((it) => it.kind === "unmeasured");
+function isMeasured(effects: readonly StaffEffect[]): boolean {
+  return !effects.some((it) => it.kind === "unmeasured");
 }
 
 function addAction(ctx: Context, record: Uint8Array, action: StaffAction): void {

@@ -1,7 +1,6 @@
 import { addNanos, Duration, type Id, must, type Nanos, SECOND, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { isDelegable, MACHINE_KEY_OPERATIONS } from "../../src/engine/actor.ts";
-import { MODULES } from "../../src/modules/all.ts";
+import { registry } from "../../src/modules/all.ts";
 import {
   delegations,
   keys,
@@ -11,6 +10,7 @@ import {
   type Scope,
   sessions,
 } from "../../src/records/identity.ts";
+import { isDelegable } from "../support/delegable.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, free, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";
@@ -113,17 +113,17 @@ test("L-7 an active machine's key can sign only the machine operations", () => {
   expect(codeOf(ledger.sendAny({ by: "machine", ops: [op], for: ledger.id("Cy") }))).toBe("NOT_DELEGATED");
   ledger.plant(machines, id, { ...machine, status: "SUSPENDED" });
   expect(codeOf(ledger.sendAny({ by: "machine", ops: [op] }))).toBe("UNKNOWN_SENDER");
-  expect([...MACHINE_KEY_OPERATIONS]).toEqual([
+  expect(registry.operations.filter((it) => it.by?.includes("machine")).map((it) => it.name)).toEqual([
     "job.start",
     "job.step",
     "job.produce",
-    "job.produceBatch",
     "unit.condition",
     "seal.prove",
     "file.request",
-    "file.registerTelemetry",
-    "machine.reportCondition",
     "meter.submit",
+    "machine.reportCondition",
+    "file.registerTelemetry",
+    "job.produceBatch",
   ]);
 });
 
@@ -212,26 +212,10 @@ test("L-8 `for` is refused without an accepted, current delegation, from a sessi
 });
 
 test("L-8 key, permission, governance and currency operations cannot be delegated", () => {
-  const never = [
-    "participant.rotate",
-    "session.grant",
-    "delegation.offer",
-    "credential.issue",
-    "proposal.vote",
-  ];
-  expect(
-    [
-      ...never,
-      "currency.burn",
-      "machine.register",
-      "machine.rotate",
-      "machine.offer",
-      "machine.accept",
-      "validator.ready",
-    ].filter(isDelegable),
-  ).toEqual([]);
-  const names = MODULES.flatMap((it) => Object.keys(it.operations));
-  expect(names.filter(isDelegable)).toContain("pay.transfer");
+  const delegated = registry.operations
+    .filter(({ by }) => by === undefined || by.includes("session") || by.includes("delegation"))
+    .map((it) => it.name);
+  expect(delegated.filter((it) => !isDelegable(it))).toEqual(["session.revoke"]);
   const ledger = fundedLedger({ Iss: 10 });
   plantSession(ledger, "Iss", scopeOf(ledger, { ops: [502] }));
   const burn = { kind: "currency.burn", currency: "EUR", amount: amount(1) };

@@ -1,7 +1,6 @@
 import { DAY, HOUR, MILLISECOND, MINUTE, must, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { budgetUsage, raisedLimits, stateUsage } from "../../src/engine/limits/budgets.ts";
-import { BASIC_OPERATIONS, ESSENTIAL_OPERATIONS } from "../../src/engine/limits/essential-operations.ts";
 import { type Op, registry } from "../../src/modules/all.ts";
 import { accountUsage } from "../../src/records/identity.ts";
 import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
@@ -257,9 +256,14 @@ describe("the state quota", () => {
 });
 
 describe("essential transactions", () => {
-  test("L-57 every listed operation exists", () => {
-    const names = new Set(registry.operations.map((it) => it.name));
-    expect([...ESSENTIAL_OPERATIONS, ...BASIC_OPERATIONS].filter((it) => !names.has(it))).toEqual([]);
+  test("L-57 an always-allowed operation is essential, unless programs send it routinely", () => {
+    const routine = registry.operations.filter((it) => it.alwaysAllowed && it.rights.essential !== true);
+    expect(routine.map((it) => it.name)).toEqual([
+      "file.reportMissing",
+      "meter.submit",
+      "contract.fund",
+      "channel.anchor",
+    ]);
   });
 
   test("L-57 a used-up budget blocks no settlement, refund, dispute, recall, reveal, revocation, objection or vote", () => {

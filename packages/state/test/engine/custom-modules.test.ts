@@ -14,6 +14,7 @@ import { SnapshotImport } from "../../src/snapshot/import.ts";
 import { storeKey } from "../../src/store/keyspace.ts";
 import { MemoryStore } from "../../src/store/store.ts";
 import { Ledger } from "../support/ledger.ts";
+import { TEST_RIGHTS } from "../support/rights.ts";
 import { runStoryFile } from "../testing.ts";
 
 afterEach(() => setCustomModules([]));
@@ -49,6 +50,7 @@ function tips(changes: Partial<typeof DEFAULTS> = {}): tm.CustomModule {
     number,
     fields: { to: tm.acct, amount: tm.Amount.schema },
     who: "Anyone",
+    rights: TEST_RIGHTS,
     description: "Give a tip.",
     codes: tm.DEBIT_CODES,
     events: [given, ...tm.MONEY_EVENTS],

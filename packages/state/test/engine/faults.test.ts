@@ -17,6 +17,7 @@ import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { outage } from "../support/outage.ts";
 import { digestOf } from "../support/parties.ts";
+import { TEST_RIGHTS } from "../support/rights.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -262,6 +263,7 @@ function brokenStakes(): tm.CustomModule {
     number: 30_000,
     fields: { other: hold },
     who: "Anyone",
+    rights: TEST_RIGHTS,
     description: "Stake money.",
     codes: tm.DEBIT_CODES,
     run(ctx, { other }) {

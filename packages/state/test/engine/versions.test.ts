@@ -11,6 +11,7 @@ import { PARAMETER_NAMES, parameterOf } from "../../src/records/parameters.ts";
 import { keyspace, SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { open } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
+import { TEST_RIGHTS } from "../support/rights.ts";
 
 /** A version that exists only here. It takes over the higher numbers of the real codes and parameters. */
 const WITH_VERSION_2 = [{ version: 2, handler: 1_200, record: 200 }];
@@ -36,6 +37,7 @@ function ledgerRunning(body: (ctx: Context) => void) {
     number: 1,
     fields: { box: tuple(grown) },
     who: "Anyone",
+    rights: TEST_RIGHTS,
     description: "–",
     codes: newCodes,
     events: [oldEvent, newEvent],

@@ -1,5 +1,4 @@
 import { DAY, MINUTE, must, Nanos, toId } from "@touchmark/core";
-import { isDelegable } from "../../src/engine/actor.ts";
 import { budgetUsage, stateUsage } from "../../src/engine/limits/budgets.ts";
 import { DEFAULT_VIA, type Module, type Operation, type Via } from "../../src/engine/module.ts";
 import { createRegistry, type Named } from "../../src/engine/registry.ts";
@@ -8,6 +7,7 @@ import { MODULES, registry } from "../../src/modules/all.ts";
 import { parameters } from "../../src/records/parameters.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { later, machineRegistration, sendOk, sessionGrant } from "../modules/identity/world.ts";
+import { isDelegable } from "../support/delegable.ts";
 import { Ledger, type Sent } from "../support/ledger.ts";
 import { type Coverage, ENVELOPE } from "../support/transition-table.ts";
 import { SAMPLES } from "../wire/samples/all.ts";

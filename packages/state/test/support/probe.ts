@@ -5,6 +5,7 @@ import { MODULES } from "../../src/modules/all.ts";
 import type { RefusalCode } from "../../src/records/all.ts";
 import { codeOf, type Ledger } from "./ledger.ts";
 import { digestOf } from "./parties.ts";
+import { TEST_RIGHTS } from "./rights.ts";
 
 type Body = (ctx: Context) => void;
 
@@ -24,6 +25,7 @@ export function probeRegistry(
     number: 65_000,
     fields: { body: digestSchema },
     who: "a test",
+    rights: TEST_RIGHTS,
     description: "–",
     codes,
     events,

@@ -3,6 +3,7 @@ import { operation, timer } from "../../src/engine/module.ts";
 import { refuse } from "../../src/engine/refusal.ts";
 import { createRegistry } from "../../src/engine/registry.ts";
 import { keyspace } from "../../src/store/keyspace.ts";
+import { TEST_RIGHTS } from "./rights.ts";
 
 /** A minimal module for testing the engine's timers, quotas and checks. */
 const small = integer(0, 100);
@@ -37,6 +38,7 @@ const set = operation({
   number: 1,
   fields: timed,
   who: "anyone",
+  rights: TEST_RIGHTS,
   description: "due > now",
   codes: [],
   events: [],
@@ -50,6 +52,7 @@ const cancel = operation({
   number: 2,
   fields: timed,
   who: "anyone",
+  rights: TEST_RIGHTS,
   description: "–",
   codes: [],
   events: [],
@@ -63,6 +66,7 @@ const fail = operation({
   number: 3,
   fields: {},
   who: "anyone",
+  rights: TEST_RIGHTS,
   description: "never",
   codes: ["SAME_PARTY"],
   events: [],
@@ -76,6 +80,7 @@ const read = operation({
   number: 7,
   fields: {},
   who: "anyone",
+  rights: TEST_RIGHTS,
   description: "always refuses, after many reads",
   codes: ["SAME_PARTY"],
   events: [],
@@ -90,6 +95,7 @@ const undeclared = operation({
   number: 4,
   fields: {},
   who: "anyone",
+  rights: TEST_RIGHTS,
   description: "refuses with an undeclared code",
   codes: [],
   events: [],
@@ -103,6 +109,7 @@ const future = operation({
   number: 5,
   fields: {},
   who: "anyone",
+  rights: TEST_RIGHTS,
   description: "requires version 2",
   codes: [],
   events: [],
@@ -117,6 +124,7 @@ const exit = operation({
   number: 6,
   fields: {},
   who: "anyone",
+  rights: { ...TEST_RIGHTS, essential: true },
   description: "always allowed",
   codes: [],
   events: [],

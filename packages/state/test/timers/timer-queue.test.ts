@@ -31,6 +31,7 @@ import { PARAMETERS } from "../../src/records/parameters.ts";
 import { keyspace } from "../../src/store/keyspace.ts";
 import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
+import { TEST_RIGHTS } from "../support/rights.ts";
 import { timerIdOf } from "./reference-timers.ts";
 
 afterEach(() => vi.restoreAllMocks());
@@ -99,6 +100,7 @@ const set = operation({
   number: 1,
   fields: { from: slotSchema, to: slotSchema, until: optional(Nanos.schema) },
   who: "anyone",
+  rights: TEST_RIGHTS,
   description: "replaces or cancels the timers of a range of slots",
   codes: [],
   events: [],

@@ -9,7 +9,6 @@ import {
   type Nanos,
   validate,
 } from "@touchmark/core";
-import { isDelegable } from "../../src/engine/actor.ts";
 import type { Named, Registry } from "../../src/engine/registry.ts";
 import { certificates } from "../../src/records/certificates.ts";
 import { accreditations, audits, programmes, standards } from "../../src/records/certification.ts";
@@ -29,6 +28,7 @@ import { seals } from "../../src/records/seals.ts";
 import { managedAccounts } from "../../src/records/staff.ts";
 import { units } from "../../src/records/units.ts";
 import type { Keyspace } from "../../src/store/keyspace.ts";
+import { isDelegable } from "../support/delegable.ts";
 import { signerOf } from "./keys.ts";
 import { isSame, type World } from "./world.ts";
 

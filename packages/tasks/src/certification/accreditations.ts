@@ -25,6 +25,8 @@ import { ownStandardField } from "./standards.ts";
 
 export const createAccreditation = task({
   name: "certification.accreditation.create",
+  operations: ["accreditation.grant"],
+  audience: ["standards"],
   title: "Accredit a participant",
   summary: "Accredit a certifier, auditor or laboratory for your standard",
   examples: ["ben --standard DEV-1 --office lab --as bureau"],
@@ -111,6 +113,8 @@ function sanction(action: "suspend" | "revoke", statuses: readonly Accreditation
 
 export const suspendAccreditation = task({
   name: "certification.accreditation.suspend",
+  operations: ["accreditation.suspend"],
+  audience: ["standards"],
   title: "Suspend the accreditation",
   summary: "Suspend an accreditation, which flags its certificates",
   ...sanction("suspend", ["ACTIVE"]),
@@ -119,6 +123,8 @@ export const suspendAccreditation = task({
 
 export const revokeAccreditation = task({
   name: "certification.accreditation.revoke",
+  operations: ["accreditation.revoke"],
+  audience: ["standards"],
   title: "Revoke the accreditation",
   summary: "Revoke an accreditation permanently, which flags its certificates",
   ...sanction("revoke", ["ACTIVE", "SUSPENDED", "EXPIRED"]),
@@ -127,6 +133,8 @@ export const revokeAccreditation = task({
 
 export const reinstateAccreditation = task({
   name: "certification.accreditation.reinstate",
+  operations: ["accreditation.reinstate"],
+  audience: ["standards"],
   title: "Reinstate the accreditation",
   summary: "Lift the suspension of an accreditation",
   examples: ["ben --standard DEV-1 --as bureau"],

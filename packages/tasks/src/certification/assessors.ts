@@ -8,6 +8,8 @@ const input = { assessor: field.participant("Assessor", "A laboratory, auditor o
 
 export const appointAssessor = task({
   name: "certification.assessor.appoint",
+  operations: ["assessor.appoint"],
+  audience: ["participant"],
   title: "Appoint an assessor",
   summary: "Let a laboratory, auditor or certifier assess your programmes, designs, machines and goods",
   details:
@@ -20,6 +22,8 @@ export const appointAssessor = task({
 
 export const dismissAssessor = task({
   name: "certification.assessor.dismiss",
+  operations: ["assessor.dismiss"],
+  audience: ["participant"],
   title: "Dismiss an assessor",
   summary: "End the appointment of a laboratory, auditor or certifier",
   details:

@@ -75,6 +75,8 @@ export async function issueCertificate(
 
 export const createCertificate = task({
   name: "certification.certificate.create",
+  operations: ["certificate.issue"],
+  audience: ["standards", "certifier"],
   title: "Issue a certificate",
   summary: "Certify that something passed or failed a standard, as an accredited certifier or laboratory",
   details: "A separate task certifies a machine together with its encryption key.",
@@ -142,6 +144,8 @@ async function producersOf(
 
 export const acceptCertificate = task({
   name: "certification.certificate.accept",
+  operations: ["certificate.accept"],
+  audience: ["designer", "maker", "supplier"],
   title: "Accept the certificate",
   summary: "Accept a certificate of your product or machine, so that its certifier can recall it",
   examples: ["cert1k3v9x2mq --as mia"],
@@ -174,6 +178,8 @@ export const acceptCertificate = task({
 
 export const revokeCertificate = task({
   name: "certification.certificate.revoke",
+  operations: ["certificate.revoke"],
+  audience: ["standards", "certifier"],
   title: "Revoke the certificate",
   summary: "Revoke a certificate permanently, as its issuer or the standards body",
   examples: ['cert1k3v9x2mq --reason "Wrong sample" --as certifier'],

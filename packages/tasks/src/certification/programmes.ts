@@ -43,6 +43,8 @@ function programmeField(statuses: Statuses, office?: Office) {
 
 export const createProgramme = task({
   name: "certification.programme.create",
+  operations: ["programme.apply"],
+  audience: ["maker", "supplier"],
   title: "Apply for a programme",
   summary: "Apply for certification of your production of a material",
   examples: ["PETG --standard DEV-1 --capacity 500kg --as sue"],
@@ -84,6 +86,8 @@ export const createProgramme = task({
 
 export const createAudit = task({
   name: "certification.audit.create",
+  operations: ["audit.record"],
+  audience: ["auditor"],
   title: "Record an audit",
   summary: "Record the audit of a programme, as an accredited auditor",
   examples: ["PETG --verdict pass --report audit.pdf --as auditor"],
@@ -158,6 +162,8 @@ const auditField = field
 
 export const certifyProgramme = task({
   name: "certification.programme.certify",
+  operations: ["programme.certify"],
+  audience: ["standards", "certifier"],
   title: "Certify the programme",
   summary: "Certify a programme that passed its audit, as an accredited certifier",
   examples: ["PETG --as certifier"],
@@ -185,6 +191,8 @@ export const certifyProgramme = task({
 
 export const amendProgramme = task({
   name: "certification.programme.amend",
+  operations: ["programme.amend"],
+  audience: ["standards", "certifier"],
   title: "Change the capacity",
   summary: "Change the capacity of a programme that you certified",
   details: "An increase needs a new passed audit.",
@@ -231,6 +239,8 @@ function sanction(action: "suspend" | "revoke") {
 
 export const suspendProgramme = task({
   name: "certification.programme.suspend",
+  operations: ["programme.suspend"],
+  audience: ["standards", "certifier"],
   title: "Suspend the programme",
   summary: "Stop new lots under a programme until it is reinstated",
   ...sanction("suspend"),
@@ -242,6 +252,8 @@ export const suspendProgramme = task({
 
 export const revokeProgramme = task({
   name: "certification.programme.revoke",
+  operations: ["programme.revoke"],
+  audience: ["standards", "certifier"],
   title: "Revoke the programme",
   summary: "Revoke a programme permanently",
   ...sanction("revoke"),
@@ -253,6 +265,8 @@ export const revokeProgramme = task({
 
 export const reinstateProgramme = task({
   name: "certification.programme.reinstate",
+  operations: ["programme.reinstate"],
+  audience: ["standards", "certifier"],
   title: "Reinstate the programme",
   summary: "Lift the suspension of a programme",
   examples: ["PETG --as certifier"],

@@ -29,6 +29,8 @@ function reportEdition(message: string, result: ReturnType<typeof published>): T
 
 export const createStandard = task({
   name: "certification.standard.create",
+  operations: ["standard.publish"],
+  audience: ["standards"],
   title: "Publish a standard",
   summary: "Publish a standard, as a standards body",
   examples: ["AM-100 --document am-100.pdf --as bureau"],
@@ -56,6 +58,8 @@ export const createStandard = task({
 
 export const reviseStandard = task({
   name: "certification.standard.revise",
+  operations: ["standard.supersede"],
+  audience: ["standards"],
   title: "Publish a new edition",
   summary: "Publish a new edition of your standard",
   details: "Programmes and accreditations stay with their edition. The new one needs its own.",
@@ -81,6 +85,8 @@ export const reviseStandard = task({
 
 export const retireStandard = task({
   name: "certification.standard.retire",
+  operations: ["standard.withdraw"],
+  audience: ["standards"],
   title: "Retire the edition",
   summary: "Retire an edition of your standard",
   examples: ["AM-100 --as bureau"],

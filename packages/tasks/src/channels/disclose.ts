@@ -168,6 +168,7 @@ const makerOfUnit = memberField(
 
 export const disclose = task({
   name: "channel.disclose",
+  operations: ["channel.disclose"],
   title: "Disclose",
   summary: "Prove one unit, lot or certificate of a channel to outsiders",
   details:

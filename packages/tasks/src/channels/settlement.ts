@@ -93,6 +93,7 @@ function divisionOf({ pay, accept, byDeposits, byBalances }: Values<typeof SETTL
 
 export const settleChannel = task({
   name: "channel.settle",
+  operations: ["channel.settle", "channel.rule"],
   title: "Divide the pool",
   summary: "Divide the pool of a closed channel",
   details:
@@ -149,6 +150,7 @@ export const settleChannel = task({
 
 export const claimChannelPool = task({
   name: "channel.claim",
+  operations: ["channel.claim"],
   title: "Claim your balance",
   summary: "Prove the members' balances in a closed channel",
   details:

@@ -59,6 +59,7 @@ type TransferInput = Values<typeof TRANSFER_FIELDS> & { readonly channel: Id<"ch
 
 export const depositToChannel = task({
   name: "channel.deposit",
+  operations: ["channel.deposit"],
   title: "Deposit",
   summary: "Move your money from the main chain into a channel",
   details: DETAILS,
@@ -72,6 +73,7 @@ export const depositToChannel = task({
 
 export const withdrawFromChannel = task({
   name: "channel.withdraw",
+  operations: ["channel.withdraw"],
   title: "Withdraw",
   summary: "Move your money from a channel to your main-chain account",
   details: DETAILS,

@@ -24,6 +24,7 @@ import {
 
 export const returnContractUnit = task({
   name: "trade.contract.return",
+  operations: ["contract.return"],
   title: "Return the unit",
   summary: "Declare that you have returned the unit after the term",
   details: "A metered contract needs a final reading from after the term first.",
@@ -75,6 +76,7 @@ async function closingLines(client: TaskClient, contract: Contract, award: numbe
 
 export const closeContract = task({
   name: "trade.contract.close",
+  operations: ["contract.acceptReturn"],
   title: "Accept the return",
   summary: "Accept the returned unit and release the deposit",
   examples: ["BIKE-1 --as mia"],
@@ -123,6 +125,7 @@ function disputant({ status }: Contract): ContractParty {
 
 export const disputeContract = task({
   name: "trade.contract.dispute",
+  operations: ["contract.dispute"],
   title: "Open a dispute",
   summary: "Ask the arbiter to decide on the deposit",
   details: "The customer can dispute before the return, and the provider after it.",
@@ -156,6 +159,8 @@ export const disputeContract = task({
 
 export const ruleOnContract = task({
   name: "trade.contract.rule",
+  operations: ["contract.rule"],
+  audience: ["arbiter"],
   title: "Rule on the dispute",
   summary: "Rule on a disputed contract and close it",
   examples: ['BIKE-1 --winner provider --award 60 --reason "Cost of repair" --as arbiter'],

@@ -184,6 +184,7 @@ async function warningNotes(client: TaskClient, unit: Id<"unit">): Promise<reado
 
 export const createContract = task({
   name: "trade.contract.create",
+  operations: ["contract.offer"],
   title: "Offer a contract",
   summary: "Offer a customer the use of your unit, by the hour or as a rental",
   details: "You keep ownership, and cannot sell, pledge or scrap the unit until the contract ends.",
@@ -245,6 +246,7 @@ export function isFreeForContract({ status, contract, lien }: Unit): boolean {
 
 export const cancelContract = task({
   name: "trade.contract.cancel",
+  operations: ["contract.cancel"],
   title: "Cancel the offer",
   summary: "Cancel a contract that you have offered",
   examples: ["BIKE-1 --as mia"],
@@ -256,6 +258,7 @@ export const cancelContract = task({
 
 export const rejectContract = task({
   name: "trade.contract.reject",
+  operations: ["contract.cancel"],
   title: "Reject the offer",
   summary: "Reject a contract that is offered to you",
   examples: ["BIKE-1 --as cy"],
@@ -275,6 +278,7 @@ const FUNDS_HINT = "The default covers up to three periods at the cap";
 
 export const acceptContract = task({
   name: "trade.contract.accept",
+  operations: ["contract.accept"],
   title: "Accept the contract",
   summary: "Accept a contract, pay its deposit and take custody of the unit",
   examples: ["BIKE-1 --funds 24 --as cy"],
@@ -323,6 +327,7 @@ export const acceptContract = task({
 
 export const fundContract = task({
   name: "trade.contract.fund",
+  operations: ["contract.fund"],
   title: "Add funds",
   summary: "Add funds, which extends the right of use",
   examples: ["BIKE-1 --amount 36 --as cy"],
@@ -353,6 +358,7 @@ export const fundContract = task({
 
 export const reportOutage = task({
   name: "trade.contract.outage",
+  operations: ["contract.reportOutage"],
   title: "Report an outage",
   summary: "Report that the unit cannot be used, to earn the availability credit",
   examples: ["BIKE-1 --as cy"],
@@ -364,6 +370,7 @@ export const reportOutage = task({
 
 export const endOutage = task({
   name: "trade.contract.restore",
+  operations: ["contract.restore"],
   title: "End the outage",
   summary: "Report that an outage is over",
   details: "A provider that has custody of the unit must hand it back first.",
@@ -380,6 +387,7 @@ export const endOutage = task({
 /** SC-8: `isFinal` is false if the other party still has to agree. */
 export const terminateContract = task({
   name: "trade.contract.terminate",
+  operations: ["contract.terminate"],
   title: "End early",
   summary: "End a contract early, with the current period",
   details:

@@ -24,6 +24,8 @@ import { designField, isOwner, versionReport } from "./design-fields.ts";
 
 export const createContest = task({
   name: "design.contest.create",
+  operations: ["design.contest"],
+  audience: ["designer", "maker"],
   title: "Contest the authorship",
   summary: "Claim that you are the real author of a design",
   details: "You deposit a bond. The design's royalties are withheld until an arbiter decides.",
@@ -84,6 +86,8 @@ function contestedField(
 
 export const ruleOnContest = task({
   name: "design.contest.rule",
+  operations: ["design.resolve"],
+  audience: ["arbiter"],
   title: "Rule on the contest",
   summary: "Decide a contest, as its arbiter",
   details:
@@ -177,6 +181,8 @@ async function losersOf(client: TaskClient, id: Id<"vers">, { ruling, contester 
 
 export const appealContest = task({
   name: "design.contest.appeal",
+  operations: ["design.appeal"],
+  audience: ["designer", "maker"],
   title: "Appeal",
   summary: "Take the ruling on a contest to a second arbiter",
   details:

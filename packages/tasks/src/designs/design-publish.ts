@@ -61,6 +61,8 @@ function publishedReport({ design, version, file }: PublishedDesign, message: st
 
 export const createDesign = task({
   name: "design.create",
+  operations: ["design.register", "file.attach", "design.claim", "file.setFee", "file.restrict"],
+  audience: ["designer"],
   title: "Publish a design",
   summary: "Publish a design file in the catalogue",
   details:
@@ -107,6 +109,15 @@ async function confirmTerms(client: TaskClient, { metadata, fields }: Draft, acc
 
 export const reviseDesign = task({
   name: "design.revise",
+  operations: [
+    "design.revise",
+    "design.retire",
+    "file.attach",
+    "design.claim",
+    "file.setFee",
+    "file.restrict",
+  ],
+  audience: ["designer"],
   title: "New version",
   summary: "Publish a new version of your design",
   details: "Values that you leave out are those of the newest version. Licences are for one version only.",
@@ -291,6 +302,8 @@ async function inherit(client: TaskClient, id: Id<"vers">, input: DraftInput): P
 
 export const addDesignFile = task({
   name: "design.add-file",
+  operations: ["design.addRepresentation", "file.attach", "design.claim", "file.setFee", "file.restrict"],
+  audience: ["designer"],
   title: "Add a file",
   summary: "Add the same model in another file format",
   details:

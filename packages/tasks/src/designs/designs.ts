@@ -14,6 +14,8 @@ import { requirePriceCovers } from "./design-royalties.ts";
 
 export const repriceDesign = task({
   name: "design.reprice",
+  operations: ["design.reprice"],
+  audience: ["designer"],
   title: "Change royalty",
   summary: "Change the royalty per unit for new orders",
   examples: ['"Wheel hub" --price 3 --as ada'],
@@ -36,6 +38,8 @@ export const repriceDesign = task({
 
 export const retireDesign = task({
   name: "design.retire",
+  operations: ["design.retire"],
+  audience: ["designer"],
   title: "Retire",
   summary: "Stop new orders and remixes of a version, permanently",
   examples: ['"Wheel hub" --as ada'],
@@ -60,6 +64,8 @@ export const retireDesign = task({
 
 export const approveRemix = task({
   name: "design.approve-remix",
+  operations: ["design.approveRemix"],
+  audience: ["designer"],
   title: "Approve remix",
   summary: "Let a designer remix a design whose remixes need your approval",
   examples: ['"Wheel hub" --designer ben --as ada'],
@@ -94,6 +100,8 @@ export const approveRemix = task({
 
 export const assignShare = task({
   name: "design.assign",
+  operations: ["design.assign"],
+  audience: ["designer"],
   title: "Assign your share",
   summary: "Give your share of a version's royalties to another participant",
   examples: ['"Wheel hub" --to ben --as ada'],
@@ -132,6 +140,8 @@ export const assignShare = task({
 /** D-11. */
 export const confirmAuthorship = task({
   name: "design.confirm",
+  operations: ["design.confirm"],
+  audience: ["designer"],
   title: "Show me as an author",
   summary: "Agree to be shown as an author of a version that names you",
   details: "You receive your royalties without this, but passports do not name you.",

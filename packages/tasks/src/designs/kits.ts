@@ -22,6 +22,8 @@ async function withDigest(file: FileInput): Promise<HashedFile> {
 
 export const createKit = task({
   name: "design.kit.create",
+  operations: ["kit.publish", "file.attach"],
+  audience: ["maker"],
   title: "Publish a kit",
   summary: "Publish the machine settings of a passed test job",
   details:
@@ -125,6 +127,8 @@ export const OWN_KIT = field
 
 export const repriceKit = task({
   name: "design.kit.reprice",
+  operations: ["kit.reprice"],
+  audience: ["maker"],
   title: "Change the fee",
   summary: "Change a kit's fee for new orders",
   examples: ['"Wheel hub" --fee 0.30 --as mia'],
@@ -138,6 +142,8 @@ export const repriceKit = task({
 
 export const retireKit = task({
   name: "design.kit.retire",
+  operations: ["kit.retire"],
+  audience: ["maker"],
   title: "Retire the kit",
   summary: "Retire a kit, which makes its settings free to use",
   examples: ['"Wheel hub" --as mia'],

@@ -76,6 +76,8 @@ function licenceReport(licence: Id<"licn">, message: string, subject: string, ho
 
 export const grantLicence = task({
   name: "design.licence.grant",
+  operations: ["licence.grant"],
+  audience: ["designer"],
   title: "Grant licence",
   summary: "Let a maker download and make your design",
   examples: ['"Wheel hub" --to mia --qty 10 --as ada'],
@@ -105,6 +107,8 @@ export const grantLicence = task({
 
 export const grantKitLicence = task({
   name: "design.licence.grant-kit",
+  operations: ["licence.grant"],
+  audience: ["maker"],
   title: "Grant a kit licence",
   summary: "Let a maker download the files of your kit",
   examples: ['"Wheel hub" --to max --as mia'],
@@ -126,6 +130,8 @@ export const grantKitLicence = task({
 /** RM-1. */
 export const grantRemanufacture = task({
   name: "design.licence.grant-remanufacture",
+  operations: ["licence.grantRemanufacture"],
+  audience: ["designer"],
   title: "Grant a remanufacturing licence",
   summary: "Let a maker remanufacture used units of your design",
   details: "The maker can download the design's files, but cannot make new units.",
@@ -156,6 +162,8 @@ export const grantRemanufacture = task({
 
 export const takeLicence = task({
   name: "design.licence.take",
+  operations: ["licence.take"],
+  audience: ["maker"],
   title: "Take a licence",
   summary: "Take a licence for a design whose policy is licensed",
   details:
@@ -226,6 +234,8 @@ const HOLDER = field
 
 export const revokeLicence = task({
   name: "design.licence.revoke",
+  operations: ["licence.revoke"],
+  audience: ["designer", "maker"],
   title: "Revoke the licence",
   summary: "End a licence for your design or kit, or one that you hold",
   details:

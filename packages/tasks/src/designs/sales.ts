@@ -29,6 +29,8 @@ function formatPrice(client: TaskClient, price: Price): Promise<string> {
 
 export const createDesignSale = task({
   name: "design.sale.create",
+  operations: ["design.offer", "file.rekey"],
+  audience: ["designer"],
   title: "Sell the design",
   summary: "Offer to sell a design with all its versions",
   details:
@@ -96,6 +98,8 @@ async function requireOffer(client: TaskClient, id: Id<"dsgn">) {
 
 export const acceptDesignSale = task({
   name: "design.sale.accept",
+  operations: ["design.accept", "file.rekey"],
+  audience: ["designer"],
   title: "Buy the design",
   summary: "Buy a design that was offered to you",
   details:
@@ -160,6 +164,8 @@ function endOffer(party: Party) {
 
 export const cancelDesignSale = task({
   name: "design.sale.cancel",
+  operations: ["design.rescind"],
+  audience: ["designer"],
   title: "Cancel the sale",
   summary: "Cancel your offer to sell a design",
   examples: ['"Wheel hub" --as ada'],
@@ -170,6 +176,8 @@ export const cancelDesignSale = task({
 
 export const rejectDesignSale = task({
   name: "design.sale.reject",
+  operations: ["design.rescind"],
+  audience: ["designer"],
   title: "Reject the offer",
   summary: "Reject a design that was offered to you",
   examples: ['"Wheel hub" --as ben'],

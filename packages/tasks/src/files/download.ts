@@ -6,6 +6,8 @@ import { fileFields } from "./file-field.ts";
 
 export const downloadFile = task({
   name: "file.download",
+  operations: ["file.request"],
+  audience: ["verified"],
   title: "Download a file",
   summary: "Download, decrypt and verify a file",
   details:

@@ -39,6 +39,8 @@ async function isChallengeable(_: FileRecord, { client }: Viewer, file: Id<"file
 
 export const challengeFile = task({
   name: "file.challenge",
+  operations: ["file.challenge"],
+  audience: ["verified"],
   title: "Challenge the file",
   summary: "Ask an arbiter to confirm that a licensed file is unavailable or wrong",
   details: "If the arbiter agrees, you get the access fee back and may leave your order without penalty.",
@@ -91,6 +93,8 @@ async function challengeableRequest(client: TaskClient, file: Id<"file">): Promi
 
 export const ruleOnFile = task({
   name: "file.rule",
+  operations: ["file.rule"],
+  audience: ["arbiter"],
   title: "Rule on the challenge",
   summary: "Decide a challenge, as its arbiter",
   details: "The file is fetched first, and you see the result before you confirm.",

@@ -77,6 +77,8 @@ function fileReport(file: Id<"file">, message: string): TaskReport {
 
 export const grantFile = task({
   name: "file.grant",
+  operations: ["file.grant"],
+  audience: ["verified"],
   title: "Grant access",
   summary: "Let participants read your encrypted file",
   details: "They need no licence and pay no fee.",
@@ -100,6 +102,8 @@ export const grantFile = task({
 
 export const revokeFileGrant = task({
   name: "file.revoke",
+  operations: ["file.revoke"],
+  audience: ["verified"],
   title: "Revoke access",
   summary: "End a participant's grant",
   details:
@@ -119,6 +123,8 @@ export const revokeFileGrant = task({
 
 export const restrictFile = task({
   name: "file.restrict",
+  operations: ["file.restrict"],
+  audience: ["verified"],
   title: "Restrict access",
   summary: "Require a certificate from licence holders",
   examples: ['"Wheel hub" --makers DEV-1 --as ada', '"Wheel hub" --none --as ada'],
@@ -161,6 +167,8 @@ export const restrictFile = task({
 
 export const setFileFee = task({
   name: "file.fee",
+  operations: ["file.setFee"],
+  audience: ["verified"],
   title: "Set the access fee",
   summary: "Set the fee that a licence holder pays once to read the file",
   details: "You receive a fee when its challenge period ends.",
@@ -191,6 +199,8 @@ async function isPublished(client: TaskClient, { id, record }: FileRef): Promise
 
 export const removeFile = task({
   name: "file.remove",
+  operations: ["file.remove"],
+  audience: ["verified"],
   title: "Remove",
   summary: "Delete a file from every node, and free its storage quota",
   examples: ["file1… --as ada"],

@@ -322,6 +322,8 @@ function requireFileOrAll(file: Id<"file"> | undefined, all: boolean): void {
 
 export const rekeyFile = task({
   name: "file.rekey",
+  operations: ["file.rekey"],
+  audience: ["verified"],
   title: "Renew key shares",
   summary: "Share the keys of your files among the current validators",
   details:
@@ -341,6 +343,8 @@ export const rekeyFile = task({
 
 export const reencryptFile = task({
   name: "file.reencrypt",
+  operations: ["file.replace"],
+  audience: ["verified"],
   title: "Encrypt again",
   summary: "Encrypt a file again under a new key",
   details:

@@ -26,6 +26,8 @@ async function requireAwaited(client: TaskClient, id: Id<"freq">): Promise<void>
 
 export const releaseFileKey = task({
   name: "file.release",
+  operations: ["file.release", "file.accept"],
+  audience: ["verified"],
   title: "Release the key",
   summary: "Give a waiting reader the key of your file that has no custodians",
   details:

@@ -67,6 +67,8 @@ export const WITHOUT_CUSTODIANS = field
 
 export const createFile = task({
   name: "file.create",
+  operations: ["file.register"],
+  audience: ["verified"],
   title: "Store a file",
   summary: "Encrypt a file and store it on the network",
   details:

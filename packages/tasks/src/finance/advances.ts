@@ -31,6 +31,8 @@ const fixes = { WRONG_STATUS: "finance.advance.show" };
 
 export const createAdvance = task({
   name: "finance.advance.create",
+  operations: ["advance.request"],
+  audience: ["maker"],
   title: "Request an advance",
   summary: "Ask a financier for money now, against your share of an accepted order",
   details: "Settlement repays the financier first. If the order fails, you still owe the repayment.",
@@ -101,6 +103,8 @@ function advanceField(party: "maker" | "financier", status: Advance["status"]) {
 
 export const acceptAdvance = task({
   name: "finance.advance.accept",
+  operations: ["advance.fund"],
+  audience: ["financier"],
   title: "Pay the advance",
   summary: "Pay a requested advance, as its financier",
   examples: ['"Wheel hub" --as financier'],
@@ -133,6 +137,8 @@ export const acceptAdvance = task({
 
 export const cancelAdvance = task({
   name: "finance.advance.cancel",
+  operations: ["advance.cancel"],
+  audience: ["maker"],
   title: "Cancel the request",
   summary: "Cancel your request for an advance",
   examples: ['"Wheel hub" --as mia'],
@@ -144,6 +150,8 @@ export const cancelAdvance = task({
 
 export const rejectAdvance = task({
   name: "finance.advance.reject",
+  operations: ["advance.cancel"],
+  audience: ["financier"],
   title: "Reject the request",
   summary: "Reject a request for an advance, as its financier",
   examples: ['"Wheel hub" --as financier'],
@@ -166,6 +174,8 @@ async function awaitsConsent(
 /** FI-13: lets buyer and maker agree on the order's pending proposal. */
 export const consentToChange = task({
   name: "finance.advance.consent",
+  operations: ["advance.consent"],
+  audience: ["financier"],
   title: "Consent to the proposal",
   summary: "Allow the pending proposal to change, cancel or settle an order that you financed",
   examples: ['"Wheel hub" --as financier'],
@@ -202,6 +212,8 @@ export const consentToChange = task({
 
 export const repayAdvance = task({
   name: "finance.advance.repay",
+  operations: ["advance.repay"],
+  audience: ["maker"],
   title: "Repay the advance",
   summary: "Repay an advance before its order ends, as the maker",
   examples: ['"Wheel hub" --as mia'],

@@ -12,6 +12,7 @@ export function isOwed({ status }: Invoice): boolean {
 
 export const payInvoice = task({
   name: "finance.invoice.pay",
+  operations: ["invoice.pay"],
   title: "Pay the invoice",
   summary: "Pay all or part of an invoice, as its debtor",
   details:

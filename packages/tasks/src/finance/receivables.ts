@@ -154,6 +154,7 @@ const OFFER_OUTCOME = {
 
 export const transferReceivable = task({
   name: "finance.receivable.transfer",
+  operations: ["receivable.offer"],
   title: "Pay a supplier",
   summary: "Pay a supplier with all or part of your receivable",
   details: "Once it accepts, the supplier is paid by the invoice's debtor, and can pass on parts in turn.",
@@ -165,6 +166,7 @@ export const transferReceivable = task({
 
 export const sellReceivable = task({
   name: "finance.receivable.sell",
+  operations: ["receivable.offer"],
   title: "Sell the receivable",
   summary: "Offer to sell all or part of your receivable",
   details: "The buyer pays the price and becomes the holder in one step.",
@@ -176,6 +178,7 @@ export const sellReceivable = task({
 
 export const pledgeReceivable = task({
   name: "finance.receivable.pledge",
+  operations: ["receivable.offer"],
   title: "Pledge the receivable",
   summary: "Offer all or part of your receivable to a financier as security for a loan",
   details: "The financier receives the repayment out of the debtor's payments, and you receive the rest.",
@@ -194,6 +197,7 @@ export const pledgeReceivable = task({
 /** The ledger refuses the acceptance if the holder or a term differs from the proven offer that was confirmed. */
 export const acceptReceivable = task({
   name: "finance.receivable.accept",
+  operations: ["receivable.accept"],
   title: "Accept the offer",
   summary: "Accept a receivable that is offered to you, and pay its price",
   details: "The summary shows the terms and the debtor's record of defaults, both verified.",
@@ -244,6 +248,7 @@ export const acceptReceivable = task({
 
 export const cancelReceivableOffer = task({
   name: "finance.receivable.cancel-offer",
+  operations: ["receivable.rescind"],
   title: "Cancel the offer",
   summary: "Cancel your offer of a receivable",
   examples: ['"Wheel hub" --as mia'],
@@ -254,6 +259,7 @@ export const cancelReceivableOffer = task({
 
 export const rejectReceivable = task({
   name: "finance.receivable.reject",
+  operations: ["receivable.rescind"],
   title: "Reject the offer",
   summary: "Reject a receivable that is offered to you",
   examples: ['"Wheel hub" --as financier'],
@@ -265,6 +271,7 @@ export const rejectReceivable = task({
 
 export const redeemReceivable = task({
   name: "finance.receivable.redeem",
+  operations: ["receivable.redeem"],
   title: "Repay the loan",
   summary: "Repay the loan on a pledged receivable early",
   examples: ['"Wheel hub" --as mia'],
@@ -288,6 +295,7 @@ export const redeemReceivable = task({
 
 export const claimRecourse = task({
   name: "finance.receivable.claim",
+  operations: ["receivable.claimRecourse"],
   title: "Claim recourse",
   summary: "After a default, claim recourse from the participant that sold or pledged you a receivable",
   details: "The receivable returns to that participant, and you get an invoice against it.",
@@ -332,6 +340,7 @@ export const claimRecourse = task({
 
 export const waiveReceivable = task({
   name: "finance.receivable.waive",
+  operations: ["receivable.waive"],
   title: "Waive the claim",
   summary: "Give up your claim on an invoice in default",
   details: "Use it to write the debt off, or after the debtor has paid you in another way.",

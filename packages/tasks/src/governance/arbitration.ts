@@ -65,6 +65,7 @@ export async function describeDraw(client: TaskClient, draw: ArbiterDraw): Promi
 
 export const rejectArbiter = task({
   name: "governance.arbiter.reject",
+  operations: ["arbiter.reject"],
   title: "Reject the arbiter",
   summary: "Reject the arbiter that was drawn for a case against you",
   details: "You can reject one draw.",

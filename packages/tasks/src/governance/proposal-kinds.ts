@@ -112,6 +112,8 @@ export const proposeLimits = proposalTask({
 
 export const proposeSpending = task({
   name: "governance.proposal.create.spend",
+  operations: ["proposal.open"],
+  audience: ["operator"],
   title: "Pay from the community fund",
   summary: "Pay from the community fund",
   details: "This opens a proposal, which members can veto. You must operate a validator.",

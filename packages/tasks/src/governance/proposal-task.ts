@@ -36,6 +36,8 @@ export function proposalTask<const F extends Fields>(
 export function proposalTask(kind: ProposalKind<Record<string, Field<unknown, boolean>>>): AnyTask {
   return task({
     name: `governance.proposal.create.${kind.verb}`,
+    operations: ["proposal.open"],
+    audience: ["operator"],
     title: kind.title,
     summary: kind.summary,
     details: "This opens a proposal, which counts as your vote in favour. You must operate a validator.",

@@ -52,6 +52,8 @@ export const PROPOSAL_HINT =
 
 export const voteOnProposal = task({
   name: "governance.proposal.vote",
+  operations: ["proposal.vote", "proposal.memberVote"],
+  audience: ["verified"],
   title: "Vote",
   summary: "Vote on a proposal",
   details:

@@ -76,6 +76,8 @@ const applicationField = field.text("Application", "Its id in the list of applic
 
 export const approveApplication = task({
   name: "participant.application.approve",
+  operations: ["participant.register", "participant.grant"],
+  audience: ["registrar"],
   title: "Approve the application",
   summary: "Register and verify an applicant from your server's queue, as a registrar",
   details: "Only the roles that you name are granted. The server tells the applicant by email.",
@@ -105,6 +107,8 @@ export const approveApplication = task({
 
 export const rejectApplication = task({
   name: "participant.application.reject",
+  operations: [],
+  audience: ["registrar"],
   title: "Reject the application",
   summary: "Reject an application and erase it from your server, as a registrar",
   examples: ['3f9c… --reason "The register number is unknown." --as registrar'],

@@ -151,6 +151,8 @@ async function companyClient(client: TaskClient, { approval }: { readonly approv
 
 export const approveRequest = task({
   name: "participant.approval.approve",
+  operations: ["approval.approve"],
+  audience: ["verified"],
   title: "Approve",
   summary: "Approve a staff member's request, which takes effect at once",
   examples: ["aprq1… --as ada"],
@@ -171,6 +173,8 @@ export const approveRequest = task({
 
 export const rejectRequest = task({
   name: "participant.approval.reject",
+  operations: ["approval.reject"],
+  audience: ["verified"],
   title: "Reject",
   summary: "Reject a staff member's request, or withdraw your own",
   examples: ["aprq1… --as ada"],

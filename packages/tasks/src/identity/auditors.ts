@@ -46,6 +46,8 @@ const companyField = field.participant("Company").flag("participant").positional
 
 export const grantAuditorAccess = task({
   name: "participant.auditor.grant",
+  operations: ["auditor.grant"],
+  audience: ["verified"],
   title: "Give an auditor access",
   summary: "Let an auditor read some of your records for a limited time",
   details: "The auditor cannot act for you, and stays independent. This replaces its earlier access.",
@@ -78,6 +80,8 @@ export const grantAuditorAccess = task({
 
 export const acceptAuditorAccess = task({
   name: "participant.auditor.accept",
+  operations: ["auditor.accept"],
+  audience: ["verified"],
   title: "Accept access as an auditor",
   summary: "Accept the read access that a company has given you",
   examples: ["sue --as ben"],
@@ -89,6 +93,8 @@ export const acceptAuditorAccess = task({
 
 export const revokeAuditorAccess = task({
   name: "participant.auditor.revoke",
+  operations: ["auditor.revoke"],
+  audience: ["verified"],
   title: "Revoke the auditor's access",
   summary: "End an auditor's access to your records",
   examples: ["ben --as sue"],
@@ -100,6 +106,8 @@ export const revokeAuditorAccess = task({
 
 export const leaveAudit = task({
   name: "participant.auditor.leave",
+  operations: ["auditor.revoke"],
+  audience: ["verified"],
   title: "Give up your access",
   summary: "End your own access to the records of a company that you audit",
   examples: ["sue --as ben"],

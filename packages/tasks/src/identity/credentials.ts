@@ -9,6 +9,8 @@ import { suggest, task } from "../runtime/task.ts";
 
 export const createCredential = task({
   name: "participant.credential.create",
+  operations: ["credential.issue"],
+  audience: ["registrar", "standards", "certifier", "auditor"],
   title: "Issue a credential",
   summary: "Record a statement about a participant",
   examples: ['mia vat.pdf --type "VAT number" --expires 365d --as registrar'],
@@ -57,6 +59,8 @@ export const createCredential = task({
 
 export const revokeCredential = task({
   name: "participant.credential.revoke",
+  operations: ["credential.revoke"],
+  audience: ["registrar", "standards", "certifier", "auditor"],
   title: "Revoke the credential",
   summary: "Revoke a credential that you issued",
   examples: ["cred1… --as registrar"],

@@ -6,55 +6,6 @@ import { hasSessionEnded } from "../records/session-proofs.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { operationNamed } from "./scopes.ts";
 
-/**
- * No spending limit bounds an operation that gives away or destroys a design, unit, lot or file, that grants a
- * licence, changes a royalty, chooses a bid, rules on a dispute or certifies. Those are left out, so they need the
- * participant's key. `file.grant` stays, because an order shares its documents with it.
- */
-const DAILY_OPERATIONS: Readonly<Record<string, readonly string[]>> = {
-  design: ["claim", "register", "revise", "addRepresentation", "approveRemix", "accept", "registerPart"],
-  kit: ["publish"],
-  licence: ["take"],
-  file: ["register", "attach", "grant", "revoke", "restrict", "setFee", "request", "challenge"],
-  offer: ["publish", "withdraw", "take"],
-  order: [
-    "place",
-    "accept",
-    "decline",
-    "withdraw",
-    "ship",
-    "deliver",
-    "confirm",
-    "dispute",
-    "note",
-    "useLicence",
-    "buy",
-    "leaveAfterCheck",
-  ],
-  rateCard: ["set", "withdraw"],
-  rfq: ["publish", "bid", "commit", "reveal", "cancel"],
-  reward: ["claim"],
-  review: ["create", "reply"],
-  invoice: ["pay"],
-  receivable: ["accept", "rescind", "redeem"],
-  advance: ["fund", "cancel", "repay"],
-  job: ["open", "produce", "declare", "inspect", "close"],
-  lot: ["register", "split", "merge", "accept"],
-  unit: ["accept", "install", "note"],
-  meter: ["submit"],
-  seal: ["provision", "bind", "prove", "attest", "reportClone"],
-  contract: ["fund", "reportOutage", "restore"],
-  code: ["use"],
-  approval: ["request", "reject"],
-  notification: ["set"],
-  pay: ["transfer"],
-  warranty: ["claim", "answer", "dispute"],
-};
-
-export const DAILY_OPERATION_NAMES: readonly string[] = Object.entries(DAILY_OPERATIONS).flatMap(
-  ([noun, verbs]) => verbs.map((verb) => `${noun}.${verb}`),
-);
-
 /** A transaction must reach a block before the session ends, because nodes reject the key after that. */
 const SIGNING_MARGIN_MINUTES = 2n;
 

@@ -16,6 +16,8 @@ function participantArgument(label: string) {
 
 export const createDelegation = task({
   name: "participant.delegation.create",
+  operations: ["delegation.offer"],
+  audience: ["verified"],
   title: "Offer a delegation",
   summary: "Let another participant act for you, within limits",
   examples: ["ben --allow pay.transfer --limit 100EUR --expires 30d --as cy"],
@@ -45,6 +47,8 @@ export const createDelegation = task({
 
 export const acceptDelegation = task({
   name: "participant.delegation.accept",
+  operations: ["delegation.accept"],
+  audience: ["verified"],
   title: "Accept the delegation",
   summary: "Accept the delegation that a participant offered you",
   examples: ["cy --as ben"],
@@ -104,6 +108,8 @@ export async function delegationsWith(client: TaskClient, other: Id<"acct">) {
 
 export const revokeDelegations = task({
   name: "participant.delegation.revoke",
+  operations: ["delegation.revoke"],
+  audience: ["verified"],
   title: "End a delegation",
   summary: "End the delegations between you and a participant",
   examples: ["ben --as cy"],

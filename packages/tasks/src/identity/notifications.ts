@@ -7,6 +7,8 @@ import { task } from "../runtime/task.ts";
 
 export const enableNotifications = task({
   name: "participant.notification.enable",
+  operations: ["notification.set"],
+  audience: ["participant"],
   title: "Turn on emails",
   summary: "Get an email from your registrar when something waits for you",
   details:
@@ -32,6 +34,8 @@ export const enableNotifications = task({
 
 export const disableNotifications = task({
   name: "participant.notification.disable",
+  operations: ["notification.set"],
+  audience: ["participant"],
   title: "Turn off emails",
   summary: "Stop the emails about your inbox, and your registrar's view of it",
   details: "The registrar still writes to you if someone tries to recover your account.",

@@ -40,6 +40,8 @@ async function activeMachineIds(client: TaskClient, owner: Id<"acct">): Promise<
 /** Signed with the current key or the recovery key. Does nothing if the new key is already the current one. */
 export const rotateKey = task({
   name: "participant.rotate",
+  operations: ["participant.rotate", "delegation.revokeAll"],
+  audience: ["participant"],
   title: "Replace your key",
   summary: "Replace your key with a new one",
   details:
@@ -107,6 +109,8 @@ export const rotateKey = task({
 
 export const setRecoveryKey = task({
   name: "participant.set-recovery-key",
+  operations: ["participant.setRecoveryKey"],
+  audience: ["verified"],
   title: "Create a recovery key",
   summary: "Create a recovery key, which can replace a lost or stolen key",
   details: "It becomes active after the period in the parameter recoveryKeyDelay.",
@@ -147,6 +151,8 @@ export async function requestRecovery(
 
 export const recoverAccount = task({
   name: "participant.recover",
+  operations: ["participant.recover", "participant.recoverSecond"],
+  audience: ["registrar"],
   title: "Recover an account",
   summary: "Give an account a new key, as a registrar",
   details:
@@ -189,6 +195,8 @@ export const recoverAccount = task({
 /** The ledger never has a pending recovery and a pending recovery key at the same time. */
 export const objectToKeyChange = task({
   name: "participant.object",
+  operations: ["participant.object"],
+  audience: ["participant"],
   title: "Object to the key change",
   summary: "Object to a recovery or a new recovery key that you did not ask for",
   examples: ["--as dana"],

@@ -71,6 +71,8 @@ async function confirmRoles(
 
 export const grantRoles = task({
   name: "participant.grant-role",
+  operations: ["participant.grant"],
+  audience: ["registrar"],
   title: "Grant roles",
   summary: "Grant roles, as a registrar",
   examples: ["cy designer --as registrar"],
@@ -96,6 +98,8 @@ export const grantRoles = task({
 
 export const revokeRoles = task({
   name: "participant.revoke-role",
+  operations: ["participant.withdraw"],
+  audience: ["registrar"],
   title: "Revoke roles",
   summary: "Revoke roles, as a registrar",
   examples: ["cy designer --as registrar"],
@@ -115,6 +119,8 @@ export const revokeRoles = task({
 /** I-5: only a participant's own registrar decides on its suspension. */
 export const suspendParticipant = task({
   name: "participant.suspend",
+  operations: ["participant.suspend"],
+  audience: ["registrar"],
   title: "Suspend",
   summary: "Suspend a participant that you registered",
   details: "The suspension lasts for the period in the parameter suspensionTerm.",
@@ -141,6 +147,8 @@ export const suspendParticipant = task({
 
 export const reinstateParticipant = task({
   name: "participant.reinstate",
+  operations: ["participant.reinstate"],
+  audience: ["registrar"],
   title: "Reinstate",
   summary: "End a suspension that you imposed",
   examples: ["dana --as registrar"],
@@ -162,6 +170,8 @@ export const reinstateParticipant = task({
 /** I-1. */
 export const verifyParticipant = task({
   name: "participant.verify",
+  operations: ["participant.verify"],
+  audience: ["registrar"],
   title: "Verify",
   summary: "Verify a customer or a participant that registered itself, as a registrar",
   details:
@@ -182,6 +192,8 @@ const otherField = field.participant("Other participant").positional();
 /** I-4. */
 export const affiliateParticipants = task({
   name: "participant.affiliate",
+  operations: ["participant.affiliate"],
+  audience: ["verified"],
   title: "Record an affiliation",
   summary: "Record that two participants are not independent, as a registrar",
   examples: ["alice bob --as registrar"],
@@ -199,6 +211,8 @@ export const affiliateParticipants = task({
 
 export const separateParticipants = task({
   name: "participant.separate",
+  operations: ["participant.separate"],
+  audience: ["registrar"],
   title: "End an affiliation",
   summary: "End the affiliation of two participants, as a registrar",
   examples: ["alice bob --as registrar"],
@@ -218,6 +232,8 @@ export const separateParticipants = task({
 
 export const closeAccount = task({
   name: "participant.close",
+  operations: ["participant.close"],
+  audience: ["participant"],
   title: "Close your account",
   summary: "Close your account permanently",
   details: "The account must have no money and no unfinished records.",

@@ -70,6 +70,8 @@ const ERASURE_NOTES = [
 
 export const erasePersonalData = task({
   name: "participant.erase",
+  operations: [],
+  audience: ["participant"],
   title: "Erase my personal data",
   summary: "Erase your name, email address and passkeys from the registrars' servers",
   details: ERASURE_NOTES.join(" "),

@@ -32,6 +32,8 @@ export async function checkRecoveryCode(client: TaskClient, id: Id<"acct">, code
 
 export const setRecoveryCode = task({
   name: "participant.set-recovery-code",
+  operations: ["participant.setRecoveryCode"],
+  audience: ["participant"],
   title: "Replace your recovery code",
   summary:
     "Replace your recovery code as a private customer, and choose whether your bank account can recover",

@@ -156,6 +156,8 @@ export async function registerApplicant(client: TaskClient, run: Run, input: App
 
 export const approveRegistration = task({
   name: "participant.approve",
+  operations: ["participant.register", "participant.grant"],
+  audience: ["registrar"],
   title: "Approve a request file",
   summary: "Register and verify an applicant who sent a request file, as a registrar",
   examples: ["dana.json --role designer --as registrar"],

@@ -40,6 +40,9 @@ function unusableKey(): InputError {
 
 export const appointServer = task({
   name: "participant.staff.appoint-server",
+  operations: ["delegation.appoint", "delegation.update", "delegation.renewDevices"],
+  offeredWith: "delegation.invite",
+  audience: ["verified"],
   title: "Appoint an integration server",
   summary: "Let an integration server act for your company, within a limit",
   details:

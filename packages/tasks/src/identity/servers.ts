@@ -15,6 +15,8 @@ function parseServerUrl(text: string): string {
 
 export const setServer = task({
   name: "participant.set-server",
+  operations: ["participant.setServer"],
+  audience: ["registrar", "issuer"],
   title: "Publish your server's address",
   summary: "Publish the address of a registrar's or an issuer's integration server",
   examples: ["https://registrar.example.org --as registrar"],

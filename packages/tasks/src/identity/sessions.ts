@@ -14,6 +14,8 @@ const SCOPE_FIELDS = scopeFields("1d");
 
 export const createSession = task({
   name: "participant.session.create",
+  operations: ["session.grant"],
+  audience: ["participant"],
   title: "Create a session",
   summary: "Create a temporary key with limited rights, for a script or a device",
   examples: ["till --allow pay.transfer --limit 50EUR --expires 8h --as cy"],
@@ -53,6 +55,8 @@ export const createSession = task({
 
 export const revokeSession = task({
   name: "participant.session.revoke",
+  operations: ["session.revoke"],
+  audience: ["participant"],
   title: "Revoke the session",
   summary: "End a session",
   examples: ["till --as cy"],

@@ -206,6 +206,8 @@ export async function confirmStaffTerms(
 
 export const inviteStaff = task({
   name: "participant.staff.invite",
+  operations: ["delegation.invite"],
+  audience: ["verified"],
   title: "Invite a staff member",
   summary: "Let a person work for your company with their own account, roles and a limit",
   examples: ["ben --role finance --limit 100 --period 30d --as cy"],
@@ -228,6 +230,8 @@ export const inviteStaff = task({
 
 export const acceptStaffInvitation = task({
   name: "participant.staff.accept",
+  operations: ["delegation.accept"],
+  audience: ["participant"],
   title: "Accept the invitation",
   summary: "Join the staff of a company that has invited you",
   examples: ["cy --as ben"],
@@ -254,6 +258,8 @@ export const acceptStaffInvitation = task({
 
 export const appointStaff = task({
   name: "participant.staff.appoint",
+  operations: ["delegation.appoint"],
+  audience: ["verified"],
   title: "Create a managed account",
   summary: "Create an account and a key that can only work for your company",
   details: "It needs no registrar. An administrator can do this within its bounds.",
@@ -290,6 +296,8 @@ const APPOINTEES_END = "Everyone whom they appointed loses access too.";
 
 export const changeStaff = task({
   name: "participant.staff.change",
+  operations: ["delegation.update", "delegation.renewDevices"],
+  audience: ["verified"],
   title: "Change the appointment",
   summary: "Change a staff member's roles, limit, bounds or end date",
   details: "Anything that you leave out stays as it is. What they have spent still counts.",
@@ -337,6 +345,8 @@ export const changeStaff = task({
 
 export const removeStaff = task({
   name: "participant.staff.remove",
+  operations: ["delegation.dismiss"],
+  audience: ["verified"],
   title: "Remove the staff member",
   summary: "End a person's work for your company, with their access and their open requests",
   examples: ["ben --as cy"],
@@ -354,6 +364,8 @@ export const removeStaff = task({
 
 export const removeAllStaff = task({
   name: "participant.staff.remove-all",
+  operations: ["delegation.revokeAll"],
+  audience: ["verified"],
   title: "Remove everyone",
   summary: "End the access of all staff, servers, delegates and auditors, for example after a theft",
   examples: ["--as cy"],

@@ -156,6 +156,8 @@ async function planBills(client: TaskClient, rows: readonly Row[], replaces: boo
 
 export const importBills = task({
   name: "import.bills",
+  operations: ["part.setBill"],
+  audience: ["designer", "maker", "supplier"],
   title: "Import bills",
   summary: "Set the bills of your parts from a CSV file",
   details: detailsOf(BILLS, "Each row is one line. A bill is imported completely or not at all."),
@@ -216,6 +218,8 @@ async function planSubstitutes(client: TaskClient, rows: readonly Row[]): Promis
 
 export const importSubstitutes = task({
   name: "import.substitutes",
+  operations: ["part.setBill"],
+  audience: ["designer", "maker", "supplier"],
   title: "Import substitutes",
   summary: "Add substitutes to the lines of your bills from a CSV file",
   details: detailsOf(SUBSTITUTES, "Import the bills first."),

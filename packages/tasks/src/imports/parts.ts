@@ -71,6 +71,8 @@ async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan
 
 export const importParts = task({
   name: "import.parts",
+  operations: ["part.register"],
+  audience: ["designer", "maker", "supplier"],
   title: "Import parts",
   summary: "Register the parts in a CSV file",
   details: detailsOf(PARTS, "List a part's newest revision last."),
@@ -137,6 +139,8 @@ async function planSources(client: TaskClient, rows: readonly Row[]): Promise<Pl
 
 export const importSupplierParts = task({
   name: "import.supplier-parts",
+  operations: ["part.map"],
+  audience: ["designer", "maker", "supplier"],
   title: "Import suppliers' parts",
   summary: "Map your parts to suppliers' part numbers from a CSV file",
   details: detailsOf(SUPPLIER_PARTS, "Each row names an outside supplier or a member of the network."),

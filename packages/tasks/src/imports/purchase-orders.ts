@@ -196,6 +196,8 @@ async function planOrders(client: TaskClient, rows: readonly Row[]): Promise<Pla
 
 export const importPurchaseOrders = task({
   name: "import.purchase-orders",
+  operations: ["purchase.create"],
+  audience: ["designer", "maker", "supplier"],
   title: "Import purchase orders",
   summary: "Record your purchase orders from a CSV file",
   details: detailsOf(

@@ -105,6 +105,8 @@ const STOCK_INPUT = {
 
 export const importOpeningStock = task({
   name: "import.stock",
+  operations: ["lot.import"],
+  audience: ["designer", "maker", "supplier"],
   title: "Import opening stock",
   summary: "Record your opening stock from a CSV file",
   details: detailsOf(
@@ -123,6 +125,8 @@ export const importOpeningStock = task({
 
 export const importSerials = task({
   name: "import.serials",
+  operations: ["lot.import"],
+  audience: ["designer", "maker", "supplier"],
   title: "Import serial numbers",
   summary: "Record serialised stock from a list of serial numbers",
   details: detailsOf(SERIALS, "Each row adds one piece to your stock."),

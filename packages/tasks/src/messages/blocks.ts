@@ -34,6 +34,8 @@ async function setBlocked(client: TaskClient, run: Run, id: Id<"acct">, isBlocke
 export const blockSender = task({
   name: "message.block",
   isLocal: true,
+  operations: [],
+  audience: ["participant"],
   title: "Block a sender",
   summary: "Refuse further messages from a participant",
   details: "The delivery address of an order still arrives.",
@@ -46,6 +48,8 @@ export const blockSender = task({
 export const unblockSender = task({
   name: "message.unblock",
   isLocal: true,
+  operations: [],
+  audience: ["participant"],
   title: "Unblock a sender",
   summary: "Accept messages from a blocked participant again",
   examples: ["cy --as mia"],

@@ -40,6 +40,8 @@ export function inParts(items: readonly SignedPlaintext[]): readonly (readonly S
 export const showToArbiter = task({
   name: "message.disclose",
   isLocal: true,
+  operations: [],
+  audience: ["participant"],
   title: "Show the messages to the arbiter",
   summary: "Show the signed messages of a disputed order to its arbiter",
   details:

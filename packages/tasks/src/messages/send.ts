@@ -13,6 +13,9 @@ const SUBJECT = "Subject";
 export const sendMessage = task({
   name: "message.send",
   isLocal: true,
+  operations: [],
+  offeredWith: "order.note",
+  audience: ["participant"],
   title: "Send a message",
   summary: "Send a signed and encrypted message",
   details:

@@ -3,6 +3,8 @@ import { ensureUsableMessageKey } from "./keys.ts";
 
 export const setUpMessages = task({
   name: "message.set-up",
+  operations: ["participant.setMessageKey"],
+  audience: ["participant"],
   title: "Set up messages",
   summary: "Register the keys with which others encrypt messages to you",
   details: "The keys derive from your participant key. Signing in to the web app also registers them.",

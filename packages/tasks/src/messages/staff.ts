@@ -45,6 +45,8 @@ export async function shareOrderKeys(
 
 export const shareOrderMessages = task({
   name: "message.share",
+  operations: [],
+  audience: ["verified"],
   title: "Share order messages with staff",
   summary: "Let the staff who handle your orders read and write their messages",
   details:

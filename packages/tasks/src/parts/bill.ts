@@ -73,6 +73,8 @@ function linesField(label: string, hint: string, structure = BILL_LINE) {
 
 export const setBill = task({
   name: "part.bill.set",
+  operations: ["part.setBill"],
+  audience: ["designer", "maker", "supplier"],
   title: "Set the bill",
   summary: "Replace the list of what goes into your part",
   details:

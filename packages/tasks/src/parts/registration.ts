@@ -68,6 +68,8 @@ const NAME = partTextField("Name", "What the part is", PART_NAME_BYTES_MAX).opti
 
 export const createPart = task({
   name: "part.create",
+  operations: ["part.register"],
+  audience: ["designer", "maker", "supplier"],
   title: "New part",
   summary: "Register a part under your own number",
   details: "A part needs no file and is not listed in the shop. Its number, name and unit cannot change.",
@@ -123,6 +125,8 @@ async function billToCopy(client: TaskClient, id: Id<"vers">) {
 
 export const revisePart = task({
   name: "part.revise",
+  operations: ["part.register", "part.setBill"],
+  audience: ["designer", "maker", "supplier"],
   title: "New revision",
   summary: "Register a new revision of your part",
   details:
@@ -155,6 +159,8 @@ export const revisePart = task({
 
 export const retirePart = task({
   name: "part.retire",
+  operations: ["design.retire"],
+  audience: ["designer", "maker", "supplier"],
   title: "Retire",
   summary: "Stop new production of a revision of your part",
   examples: ["BRK-100@A --as mia"],

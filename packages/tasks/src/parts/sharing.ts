@@ -12,6 +12,8 @@ import { describeSource } from "./part-page.ts";
 
 export const sharePart = task({
   name: "part.share",
+  operations: ["part.share"],
+  audience: ["designer", "maker", "supplier"],
   title: "Share",
   summary: "Let another company find your parts, and optionally make them",
   details: "To withdraw the consent to make a part, share it again without that consent.",
@@ -66,6 +68,8 @@ function sourceOf({ to, outside }: Values<typeof MAPPING>): PartSource {
 
 export const mapPart = task({
   name: "part.map",
+  operations: ["part.map"],
+  audience: ["designer", "maker", "supplier"],
   title: "Add a supplier",
   summary: "Record which supplier's part you buy as your own part",
   details: "Lots of a member's part then count as your part in your bills.",
@@ -79,6 +83,8 @@ export const mapPart = task({
 
 export const unmapPart = task({
   name: "part.unmap",
+  operations: ["part.unmap"],
+  audience: ["designer", "maker", "supplier"],
   title: "Remove a supplier",
   summary: "Remove a mapping from your part to a supplier's part",
   examples: ["SCREW-M4 --to sue/SK4012 --as mia"],

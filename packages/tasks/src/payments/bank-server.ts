@@ -4,7 +4,7 @@ import type { AsyncSigner } from "@touchmark/client/keys";
 import { formatDecimal } from "@touchmark/client/text";
 import { equalBytes, portableVerifier, type Schema, toJson, type ValueOf } from "@touchmark/core";
 import { epcQrPayload, inGroups } from "@touchmark/standards/bank-identifiers";
-import { BANK_OPERATIONS, currencies, registry } from "@touchmark/state";
+import { currencies, registry, sessionOperations } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import { callServer, serverOf } from "../records/servers.ts";
 import { verifySession } from "../records/session-proofs.ts";
@@ -61,7 +61,7 @@ export async function verifyPayInDetails(
   const isSigned =
     session !== undefined &&
     equalBytes(session.grantor, issuer) &&
-    BANK_OPERATIONS.every((it) => session.ops.includes(registry.operation(it).number)) &&
+    sessionOperations("bank").every((it) => session.ops.includes(registry.operation(it).number)) &&
     portableVerifier.verify({ algorithm: "ed25519", publicKey: session.key, message, signature });
   if (isMine && isCurrent && isSigned) return;
   throw new InputError(

@@ -22,6 +22,8 @@ import { MONEY_FIELDS } from "./payments.ts";
 
 export const attestReserves = task({
   name: "pay.currency.attest",
+  operations: ["currency.attest"],
+  audience: ["attestor"],
   title: "Attest the reserves",
   summary: "Confirm the issuer's total reserves, as the attestor",
   details: "The issuer can mint until the supply reaches this amount.",
@@ -60,6 +62,8 @@ function requireCreditId(text: string): Digest {
 
 export const approveCredit = task({
   name: "pay.currency.approve",
+  operations: ["currency.approve"],
+  audience: ["attestor"],
   title: "Approve a bank credit",
   summary: "Let the issuer mint a bank credit above the daily limit, as the attestor",
   examples: ["cy 25000 EUR --credit 3f9a… --as attestor"],
@@ -87,6 +91,8 @@ export const approveCredit = task({
 
 export const setMinimumWithdrawal = task({
   name: "pay.currency.set-minimum",
+  operations: ["currency.setMinimum"],
+  audience: ["issuer"],
   title: "Set the minimum withdrawal",
   summary: "Set the smallest amount that can be withdrawn, as the issuer",
   examples: ["5 EUR --as bank"],
@@ -97,6 +103,8 @@ export const setMinimumWithdrawal = task({
 
 export const mintMoney = task({
   name: "pay.currency.mint",
+  operations: ["currency.mint"],
+  audience: ["issuer"],
   title: "Mint money",
   summary: "Create money in a participant's account, as the issuer",
   examples: ["cy 500 EUR --as bank"],
@@ -130,6 +138,8 @@ export const mintMoney = task({
 
 export const burnMoney = task({
   name: "pay.currency.burn",
+  operations: ["currency.burn"],
+  audience: ["issuer"],
   title: "Burn money",
   summary: "Destroy money in your own account, as the issuer",
   examples: ["500 EUR --as bank"],
@@ -153,6 +163,8 @@ const BALANCE_FIELDS = {
 
 export const freezeBalance = task({
   name: "pay.currency.freeze",
+  operations: ["pay.freeze"],
+  audience: ["issuer"],
   title: "Freeze a balance",
   summary: "Stop debits and pending withdrawals of a participant's balance, as the issuer",
   examples: ["ben EUR --legal-order court-order.pdf --as bank"],
@@ -182,6 +194,8 @@ export const freezeBalance = task({
 
 export const unfreezeBalance = task({
   name: "pay.currency.unfreeze",
+  operations: ["pay.unfreeze"],
+  audience: ["issuer"],
   title: "Unfreeze a balance",
   summary: "Allow debits of a frozen balance again, as the issuer",
   examples: ["ben EUR --as bank"],

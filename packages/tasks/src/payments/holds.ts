@@ -13,6 +13,8 @@ import { MONEY_FIELDS, requireFunds } from "./payments.ts";
 
 export const createHold = task({
   name: "pay.hold.create",
+  operations: ["pay.hold"],
+  audience: ["verified"],
   title: "Set money aside",
   summary: "Set money aside for a payee, to be released later",
   examples: ["mia 50.00 EUR --releaser ivo --expires 14d --as cy"],
@@ -61,6 +63,8 @@ async function requirePaymentHold(client: TaskClient, id: Id<"hold">) {
 
 export const releaseHold = task({
   name: "pay.hold.release",
+  operations: ["pay.post"],
+  audience: ["verified"],
   title: "Release",
   summary: "Pay held money to its payee, as the releaser",
   examples: ["hold1… 20.00 --as ivo"],
@@ -101,6 +105,8 @@ function mayCancel({ payer, owner, until }: Hold, { isMe, now }: Viewer): boolea
 
 export const cancelHold = task({
   name: "pay.hold.cancel",
+  operations: ["pay.void"],
+  audience: ["verified"],
   title: "Return to the payer",
   summary: "Return held money to its payer, as the payee or the releaser",
   examples: ["hold1… --as mia"],

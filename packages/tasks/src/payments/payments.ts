@@ -37,6 +37,8 @@ export async function requireFunds(client: TaskClient, amount: number, currency:
 
 export const transferMoney = task({
   name: "pay.transfer",
+  operations: ["pay.transfer"],
+  audience: ["participant"],
   title: "Send money",
   summary: "Send money to another participant",
   examples: ["ben 12.50 EUR --as cy"],

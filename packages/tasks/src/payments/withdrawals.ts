@@ -38,6 +38,8 @@ async function requireAvailable(client: TaskClient, amount: number, currency: st
 
 export const withdrawMoney = task({
   name: "pay.withdraw",
+  operations: ["pay.redeem"],
+  audience: ["participant"],
   title: "Withdraw",
   summary: "Send money from your balance to a bank account",
   details:
@@ -91,6 +93,8 @@ async function requireWithdrawal(client: TaskClient, id: Id<"hold">) {
 
 export const honourRedemption = task({
   name: "pay.currency.honour",
+  operations: ["currency.honour"],
+  audience: ["issuer"],
   title: "Mark as paid",
   summary: "Confirm that the bank has paid a withdrawal, as the issuer",
   details:
@@ -121,6 +125,8 @@ export const honourRedemption = task({
 
 export const refundRedemption = task({
   name: "pay.currency.refund",
+  operations: ["currency.refund"],
+  audience: ["issuer"],
   title: "Refund the withdrawal",
   summary: "Return the money of a withdrawal to its holder's balance, as the issuer",
   examples: ["hold1… --as bank"],

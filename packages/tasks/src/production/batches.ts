@@ -219,6 +219,8 @@ async function declareOp(client: TaskClient, run: Run, input: BatchInput, output
 
 export const createBatch = task({
   name: "production.batch.create",
+  operations: ["batch.declare", "job.produceBatch", "job.close", "licence.take", "job.step"],
+  audience: ["designer", "maker", "supplier"],
   title: "Record a batch",
   summary: "Record a batch of a part or design that you made",
   details:
@@ -260,6 +262,8 @@ export const createBatch = task({
 
 export const importLot = task({
   name: "production.lot.import",
+  operations: ["lot.import", "licence.take"],
+  audience: ["designer", "maker", "supplier"],
   title: "Import stock",
   summary: "Record opening stock, or goods from outside the network",
   details: "Another company's part needs its consent. A design needs the licence and royalties of making it.",
@@ -319,6 +323,8 @@ async function findSampleLot(client: TaskClient, batch: Id<"lot">): Promise<Id<"
 
 export const inspectBatch = task({
   name: "production.batch.inspect",
+  operations: ["batch.inspect"],
+  audience: ["verified"],
   title: "Inspect a sample",
   summary: "Give a batch a verdict from a sample",
   details:

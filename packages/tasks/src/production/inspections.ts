@@ -339,6 +339,8 @@ async function recordInspections(
 
 export const inspectUnits = task({
   name: "unit.inspect",
+  operations: ["job.inspect"],
+  audience: ["verified"],
   title: "Record an inspection",
   summary: "Record measurements, and compare them with the design's tolerances",
   details:

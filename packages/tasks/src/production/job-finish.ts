@@ -63,6 +63,9 @@ export async function recordMissingSteps(client: TaskClient, run: Run, job: Id<"
 
 export const recordStep = task({
   name: "production.job.step",
+  operations: ["job.step"],
+  offeredWith: "job.open",
+  audience: ["maker"],
   title: "Record a step",
   summary: "Record a process step of a running job, with the machine's key",
   examples: ['"Wheel hub" print --took 2h --as mia'],
@@ -207,6 +210,8 @@ async function stepsAfter(
 
 export const finishJob = task({
   name: "production.job.finish",
+  operations: ["job.produce", "job.close", "job.step"],
+  audience: ["maker"],
   title: "Finish the job",
   summary: "Record the units that a job made, and close it",
   details:

@@ -93,6 +93,8 @@ async function reportJob(client: TaskClient, id: Id<"job">, past: string, next: 
 
 export const createJob = task({
   name: "production.job.create",
+  operations: ["job.open", "licence.take", "order.useLicence"],
+  audience: ["maker"],
   title: "Create a job",
   summary: "Create a job for a machine that holds its own key",
   details: "The job reserves its material. The machine then starts and finishes the job itself.",
@@ -114,6 +116,8 @@ async function start(client: TaskClient, run: Run, job: Id<"job">, content: Dige
 
 export const startJob = task({
   name: "production.job.start",
+  operations: ["job.open", "job.start", "licence.take", "order.useLicence"],
+  audience: ["maker"],
   title: "Start a job",
   summary: "Create a job for an order, for stock or as a test, and start it",
   details:
@@ -156,6 +160,8 @@ export const startJob = task({
 
 export const acknowledgeJobRecalls = task({
   name: "production.job.acknowledge-recall",
+  operations: ["job.acknowledgeRecalls"],
+  audience: ["maker"],
   title: "Acknowledge the recall",
   summary: "Continue a job whose material has been recalled",
   details: "The job's units are recalled too. To stop instead, cancel the job.",
@@ -174,6 +180,8 @@ const END_DETAILS = "Unused material and money are released. Units that were mad
 
 export const closeJob = task({
   name: "production.job.close",
+  operations: ["job.close"],
+  audience: ["maker"],
   title: "Close the job",
   summary: "Close a job that has made at least one unit",
   details: END_DETAILS,
@@ -186,6 +194,8 @@ export const closeJob = task({
 
 export const cancelJob = task({
   name: "production.job.cancel",
+  operations: ["job.abort"],
+  audience: ["maker"],
   title: "Cancel the job",
   summary: "Cancel a job",
   details: END_DETAILS,

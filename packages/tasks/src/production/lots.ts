@@ -99,6 +99,8 @@ export async function describeLot(client: TaskClient, id: Id<"lot">): Promise<st
 
 export const createLot = task({
   name: "production.lot.create",
+  operations: ["lot.register"],
+  audience: ["supplier"],
   title: "Register a lot",
   summary: "Register a lot of material that you produced, as a supplier",
   examples: ["ABS 25kg --shelf-life 730d --as sue"],
@@ -174,6 +176,7 @@ async function namedPositions(client: TaskClient, lot: Id<"lot">, serials: reado
 
 export const splitLot = task({
   name: "production.lot.split",
+  operations: ["lot.split"],
   title: "Split the lot",
   summary: "Split new lots off a lot",
   examples: ["ABS 5kg 2.5kg --as sue"],
@@ -220,6 +223,7 @@ async function parseMergedLots(entries: readonly Entry[], context: FieldContext)
 
 export const mergeLots = task({
   name: "production.lot.merge",
+  operations: ["lot.merge"],
   title: "Merge lots",
   summary: "Merge lots of one material and programme into a new lot",
   examples: ["ABS --as sue"],
@@ -251,6 +255,7 @@ export const mergeLots = task({
 
 export const writeOffLot = task({
   name: "production.lot.write-off",
+  operations: ["lot.lose"],
   title: "Write off material",
   summary: "Write off material that was lost, spoiled or destroyed",
   details:
@@ -279,6 +284,7 @@ export const writeOffLot = task({
 /** Returns the offered lot, which is a new one if only a part is offered. */
 export const transferLot = task({
   name: "production.lot.transfer",
+  operations: ["lot.offer", "lot.split"],
   title: "Transfer",
   summary: "Offer a lot, or a part of it, to another participant",
   examples: ["ABS --quantity 5kg --to max --price 9.00 --as sue"],
@@ -321,6 +327,7 @@ export const transferLot = task({
 
 export const acceptLot = task({
   name: "production.lot.accept",
+  operations: ["lot.accept"],
   title: "Accept the lot",
   summary: "Accept a lot that is offered to you, and pay its price",
   examples: ["ABS --as max"],
@@ -344,6 +351,7 @@ export const acceptLot = task({
 
 export const rejectLot = task({
   name: "production.lot.reject",
+  operations: ["lot.rescind"],
   title: "Reject the lot",
   summary: "Reject a lot that is offered to you",
   examples: ["ABS --as max"],
@@ -355,6 +363,7 @@ export const rejectLot = task({
 
 export const cancelLotTransfer = task({
   name: "production.lot.cancel-transfer",
+  operations: ["lot.rescind"],
   title: "Cancel the transfer",
   summary: "Cancel your offer of a lot",
   examples: ["ABS --as sue"],
@@ -365,6 +374,7 @@ export const cancelLotTransfer = task({
 
 export const quarantineLot = task({
   name: "production.lot.quarantine",
+  operations: ["lot.quarantine"],
   title: "Put in quarantine",
   summary: "Stop a lot from being used or shipped until you release it",
   examples: ["LOT-2031 --as mia"],
@@ -376,6 +386,7 @@ export const quarantineLot = task({
 
 export const releaseLot = task({
   name: "production.lot.release",
+  operations: ["lot.release"],
   title: "Release",
   summary: "Release a lot from quarantine",
   examples: ["LOT-2031 --as mia"],
@@ -401,6 +412,7 @@ function isUnused({ status, parents, transferred, left, registered, reserved }: 
 
 export const cancelLot = task({
   name: "production.lot.cancel",
+  operations: ["lot.withdraw"],
   title: "Cancel the registration",
   summary: "Cancel an unused lot that you registered by mistake",
   examples: ["ABS --as sue"],
@@ -436,6 +448,8 @@ function certifiedLotField(isBlocked: boolean) {
 
 export const blockLot = task({
   name: "production.lot.block",
+  operations: ["lot.block"],
+  audience: ["standards", "certifier"],
   title: "Block the lot",
   summary: "Block a lot, as the certifier of its programme",
   details: "The lot cannot be used or transferred, and units made from it are no longer reported as genuine.",
@@ -474,6 +488,8 @@ export const blockLot = task({
 
 export const unblockLot = task({
   name: "production.lot.unblock",
+  operations: ["lot.unblock"],
+  audience: ["standards", "certifier"],
   title: "Unblock the lot",
   summary: "Unblock a lot, as its certifier or the standards body",
   examples: ["lot1k3v9x2mq --as certifier"],

@@ -66,6 +66,8 @@ async function keyFields(client: TaskClient, makeKey: NewMachineKey, serial: str
 
 export const createMachine = task({
   name: "production.machine.create",
+  operations: ["machine.register"],
+  audience: ["verified"],
   title: "Register a machine",
   summary: "Register a machine and create its key",
   details: "The key is stored on this computer. The region defaults to your country.",
@@ -156,6 +158,8 @@ async function requireIdle(client: TaskClient, id: Id<"mach">, party: "owner" | 
 
 export const updateMachine = task({
   name: "production.machine.update",
+  operations: ["machine.update"],
+  audience: ["verified"],
   title: "Update the machine",
   summary: "Change a machine's location or capabilities",
   details: "A list replaces all of its earlier values. Everything that you leave out stays.",
@@ -173,6 +177,8 @@ export const updateMachine = task({
 
 export const rotateMachineKey = task({
   name: "production.machine.rotate",
+  operations: ["machine.rotate"],
+  audience: ["verified"],
   title: "Replace the key",
   summary: "Replace a machine's key with a new one",
   details: "The current key stops working, also on the machine itself.",
@@ -188,6 +194,8 @@ export const rotateMachineKey = task({
 
 export const suspendMachine = task({
   name: "production.machine.suspend",
+  operations: ["machine.suspend"],
+  audience: ["verified"],
   title: "Suspend the machine",
   summary: "Stop a machine's key from working until you resume it",
   examples: ["SLS-7 --as mia"],
@@ -198,6 +206,8 @@ export const suspendMachine = task({
 
 export const resumeMachine = task({
   name: "production.machine.resume",
+  operations: ["machine.resume"],
+  audience: ["verified"],
   title: "Resume the machine",
   summary: "Resume a suspended machine",
   examples: ["SLS-7 --as mia"],
@@ -208,6 +218,8 @@ export const resumeMachine = task({
 
 export const retireMachine = task({
   name: "production.machine.retire",
+  operations: ["machine.retire"],
+  audience: ["verified"],
   title: "Retire the machine",
   summary: "Retire a machine permanently",
   examples: ["SLS-7 --as max"],
@@ -223,6 +235,8 @@ export const retireMachine = task({
 
 export const transferMachine = task({
   name: "production.machine.transfer",
+  operations: ["machine.offer"],
+  audience: ["verified"],
   title: "Transfer the machine",
   summary: "Offer a machine to another participant",
   examples: ["SLS-7 --to max --as mia"],
@@ -241,6 +255,8 @@ export const transferMachine = task({
 /** Replaces the key in the same transaction, because the previous owner knows the old one. */
 export const acceptMachine = task({
   name: "production.machine.accept",
+  operations: ["machine.accept", "machine.rotate"],
+  audience: ["verified"],
   title: "Accept the machine",
   summary: "Accept a machine that is offered to you, and give it a new key",
   details: "The previous owner's copy of the key stops working. The machine's calibration ends.",
@@ -258,6 +274,8 @@ export const acceptMachine = task({
 
 export const rejectMachine = task({
   name: "production.machine.reject",
+  operations: ["machine.rescind"],
+  audience: ["verified"],
   title: "Reject the machine",
   summary: "Reject a machine that is offered to you",
   examples: ["SLS-7 --as max"],
@@ -269,6 +287,8 @@ export const rejectMachine = task({
 
 export const cancelMachineTransfer = task({
   name: "production.machine.cancel-transfer",
+  operations: ["machine.rescind"],
+  audience: ["verified"],
   title: "Cancel the transfer",
   summary: "Cancel your offer of a machine",
   examples: ["SLS-7 --as mia"],
@@ -288,6 +308,8 @@ const validForField = field.deadline("Valid for").default("365d");
 
 export const calibrateMachine = task({
   name: "production.machine.calibrate",
+  operations: ["machine.calibrate"],
+  audience: ["auditor"],
   title: "Record a calibration",
   summary: "Record a calibration, as an accredited auditor",
   examples: ["ivo-gauge --valid-for 400d --as auditor"],
@@ -311,6 +333,8 @@ export const calibrateMachine = task({
 
 export const certifyMachine = task({
   name: "production.machine.certify",
+  operations: ["certificate.issue"],
+  audience: ["certifier"],
   title: "Certify the machine",
   summary: "Certify a machine and its encryption key, as an accredited certifier",
   details:

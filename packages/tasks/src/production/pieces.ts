@@ -199,6 +199,7 @@ export async function positionsOf(
 /** Returns the units. */
 export const convertPieces = task({
   name: "production.lot.convert",
+  operations: ["piece.convert"],
   title: "Convert pieces to units",
   summary: "Turn pieces of a serialised batch into units",
   details:

@@ -138,6 +138,8 @@ async function importQif(client: TaskClient, input: QifImportInput, run: Run) {
 
 export const inspectJob = task({
   name: "production.job.inspect",
+  operations: ["job.inspect"],
+  audience: ["verified"],
   title: "Import inspection results",
   summary: "Import inspection results from a QIF file",
   details:

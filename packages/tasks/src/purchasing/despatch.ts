@@ -250,6 +250,7 @@ async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run)
 
 export const despatchShipment = task({
   name: "shipment.despatch",
+  operations: ["shipment.despatch"],
   title: "Despatch goods",
   summary: "Send parts, lots or units to another company",
   details:

@@ -77,6 +77,7 @@ const currencyField = field
 
 export const createPurchase = task({
   name: "purchase.create",
+  operations: ["purchase.create"],
   title: "Place a purchase order",
   summary: "Order parts from a supplier, without escrow",
   details:
@@ -160,6 +161,7 @@ export const createPurchase = task({
 
 export const confirmPurchase = task({
   name: "purchase.confirm",
+  operations: ["purchase.confirm"],
   title: "Confirm the purchase order",
   summary: "Confirm a purchase order, as its supplier",
   examples: ["PO1001 --as sue"],
@@ -214,6 +216,7 @@ const openPurchase = purchaseField((it, viewer) => isParty(it, viewer) && isPurc
 
 export const changePurchase = task({
   name: "purchase.change",
+  operations: ["purchase.propose"],
   title: "Propose a change",
   summary: "Propose other quantities, prices or dates for a purchase order",
   details:
@@ -250,6 +253,7 @@ export const changePurchase = task({
 
 export const acceptPurchaseChange = task({
   name: "purchase.accept-change",
+  operations: ["purchase.agree"],
   title: "Accept the change",
   summary: "Agree to the other party's change of a purchase order",
   examples: ["PO1001 --as sue"],
@@ -273,6 +277,7 @@ export const acceptPurchaseChange = task({
 
 export const rejectPurchaseChange = task({
   name: "purchase.reject-change",
+  operations: ["purchase.propose"],
   title: "Drop the change",
   summary: "Reject a proposed change of a purchase order, or withdraw your own",
   examples: ["PO1001 --as mia"],
@@ -291,6 +296,7 @@ export const rejectPurchaseChange = task({
 
 export const cancelPurchase = task({
   name: "purchase.cancel",
+  operations: ["purchase.cancel"],
   title: "Cancel the purchase order",
   summary: "Withdraw or decline a purchase order that is not confirmed",
   examples: ["PO1003 --as mia"],
@@ -305,6 +311,7 @@ export const cancelPurchase = task({
 
 export const closePurchase = task({
   name: "purchase.close",
+  operations: ["purchase.close"],
   title: "Close the purchase order",
   summary: "End a confirmed purchase order before everything is delivered",
   details: "Shipments in transit can still be received, and are paid as agreed.",
@@ -337,6 +344,7 @@ function deliveriesOf(order: PurchaseOrder, named: readonly LineInput[] | undefi
 
 export const receivePurchase = task({
   name: "purchase.receive",
+  operations: ["purchase.receive"],
   title: "Receive the goods",
   summary: "Add a delivery from a supplier outside the network to your stock",
   examples: ["PO1002 --line R100K=300 --batch A077 --as mia"],

@@ -59,6 +59,7 @@ function shipmentField(where: (shipment: Shipment, viewer: Viewer) => boolean) {
 
 export const handOverShipment = task({
   name: "shipment.hand-over",
+  operations: ["shipment.handOver"],
   title: "Hand over to a carrier",
   summary: "Record that you have handed a shipment to a carrier",
   examples: ["DN-1 carl --as max"],
@@ -74,6 +75,7 @@ export const handOverShipment = task({
 
 export const takeBackShipment = task({
   name: "shipment.take-back",
+  operations: ["shipment.takeBack"],
   title: "Take the shipment back",
   summary: "End a shipment that was not received by its deadline",
   examples: ["DN-2 --as max"],
@@ -96,6 +98,7 @@ async function parseReading(text: string, name: string) {
 
 export const reportBreach = task({
   name: "shipment.report-breach",
+  operations: ["shipment.reportBreach"],
   title: "Report a breach",
   summary: "Submit a data logger's signed reading that is outside a shipment's limits",
   examples: ["DN-2 reading.json --as mia"],
@@ -240,6 +243,7 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
 /** Returns the receiver's new lots. */
 export const receiveShipment = task({
   name: "shipment.receive",
+  operations: ["shipment.receive"],
   title: "Receive the shipment",
   summary: "Accept a shipment, except what is missing, damaged or rejected",
   details:

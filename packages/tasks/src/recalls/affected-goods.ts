@@ -163,6 +163,8 @@ function planQuarantine({ stock }: Impact): Plan | InputError {
 
 export const quarantineAffected = task({
   name: "service.recall.quarantine",
+  operations: ["lot.quarantine"],
+  audience: ["certifier", "designer", "maker", "supplier"],
   title: "Quarantine affected stock",
   summary: "Put all your lots that contain defective goods in quarantine",
   examples: ["HEAT-88 --as mia"],
@@ -246,6 +248,8 @@ async function duplicateNotes(
 
 export const recallAffected = task({
   name: "service.recall.affected",
+  operations: ["recall.open"],
+  audience: ["certifier", "designer", "maker", "supplier"],
   title: "Recall affected goods",
   summary: "Recall all your products that are defective or contain defective goods",
   details:

@@ -31,6 +31,8 @@ async function refundOf(client: TaskClient, recall: Id<"rcll">): Promise<Remedy 
 
 export const offerRemedy = task({
   name: "service.recall.offer",
+  operations: ["recall.offerRemedy"],
+  audience: ["certifier", "designer", "maker", "supplier"],
   title: "Offer a remedy",
   summary: "Offer the owner of a recalled unit a repair, a replacement or a refund",
   examples: ['"May crack in frost" HOSE-CLAMP-2 --repair repair.pdf --as sue'],
@@ -194,6 +196,8 @@ const CONSEQUENCES: Readonly<Record<Remedy["kind"], string>> = {
 
 export const acceptRemedy = task({
   name: "service.recall.accept",
+  operations: ["recall.acceptRemedy"],
+  audience: ["participant"],
   title: "Accept the remedy",
   summary: "Accept the remedy for your recalled unit",
   details: "A unit gets one remedy per recall. Only a repair removes the warning from its passport.",

@@ -176,6 +176,8 @@ export function requireRecallReason(reason: string): void {
 
 export const createRecall = task({
   name: "service.recall.create",
+  operations: ["recall.open"],
+  audience: ["certifier", "designer", "maker", "supplier"],
   title: "Open a recall",
   summary: "Recall what you made or certified, and everything that was made from it",
   details:
@@ -270,6 +272,8 @@ export const OWN_RECALL = field
 
 export const fundRecall = task({
   name: "service.recall.fund",
+  operations: ["recall.fund"],
+  audience: ["certifier", "designer", "maker", "supplier"],
   title: "Fund refunds",
   summary: "Escrow refunds that the owners of recalled units can claim",
   details: "An open fund is topped up, and keeps its deadline if that is later.",
@@ -317,6 +321,8 @@ export const fundRecall = task({
 
 export const cancelRecall = task({
   name: "service.recall.cancel",
+  operations: ["recall.withdraw"],
+  audience: ["certifier", "designer", "maker", "supplier"],
   title: "Cancel the recall",
   summary: "Cancel your recall",
   examples: [`${EXAMPLE} --as sue`],

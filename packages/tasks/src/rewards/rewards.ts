@@ -67,6 +67,7 @@ function checkTerms({ rates, cap, budget, attestors, regions }: FieldsOf<"reward
 
 export const createReward = task({
   name: "finance.reward.create",
+  operations: ["reward.open"],
   title: "Fund a reward programme",
   summary: "Fund a reward programme",
   details:
@@ -241,6 +242,7 @@ async function requireIndependentOfAttestors(client: TaskClient, { attestors }: 
 
 export const claimRewards = task({
   name: "finance.reward.claim",
+  operations: ["reward.claim"],
   title: "Claim a reward",
   summary: "Claim rewards for work that you have recorded",
   details:
@@ -320,6 +322,8 @@ async function claimLine(client: TaskClient, id: Id<"rwcl">): Promise<SummaryLin
 
 export const acceptRewardClaims = task({
   name: "finance.reward.accept",
+  operations: ["reward.approve"],
+  audience: ["verified"],
   title: "Accept",
   summary: "Accept claims as an attestor, which pays them",
   details: "The ledger has checked its own records. Check that the work was really done.",
@@ -342,6 +346,8 @@ export const acceptRewardClaims = task({
 
 export const rejectRewardClaim = task({
   name: "finance.reward.reject",
+  operations: ["reward.reject"],
+  audience: ["verified"],
   title: "Reject",
   summary: "Reject a claim as an attestor",
   details: "The same work cannot be claimed again from the programme.",

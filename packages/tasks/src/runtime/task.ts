@@ -5,6 +5,7 @@
 import type { InboxAction } from "@touchmark/api";
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
 import { assert, type Json, toJson } from "@touchmark/core";
+import type { Op, Role } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import { DryRunStop } from "./dry-run.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
@@ -55,6 +56,18 @@ interface TaskOutcome<F, Result> {
 export interface AnyTask {
   /** The words of the command, such as "finance.receivable.sell". */
   readonly name: string;
+  /**
+   * The operations that it can submit, the main one first. The list omits the steps that many tasks share: storing,
+   * sharing and opening files, message keys, approvals and relaying. Tests verify it, and it never restricts signing.
+   */
+  readonly operations: readonly Op["kind"][];
+  /** Staff are offered the task if they may send this operation. The default is the main operation. */
+  readonly offeredWith?: Op["kind"];
+  /**
+   * Who is offered the task. The default is every business that trades. An operator votes in governance, a business is
+   * verified, and a participant may be a customer.
+   */
+  readonly audience?: readonly (Role | "operator" | "verified" | "participant")[];
   /** The label of its button and the title of its form, such as "Sell the receivable". */
   readonly title: string;
   /** One line of help, without a full stop. */

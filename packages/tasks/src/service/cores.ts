@@ -40,6 +40,7 @@ function depositField(where: (deposit: CoreDeposit, viewer: Viewer) => boolean) 
 
 export const returnCore = task({
   name: "service.core.return",
+  operations: ["core.return"],
   title: "Return a used unit",
   summary: "Give a used unit to the seller, to get your deposit back",
   examples: ["WHEEL-HUB-2 --core WHEEL-HUB-1 --as cy"],
@@ -84,6 +85,7 @@ export const returnCore = task({
 
 export const refundCoreDeposit = task({
   name: "service.core.refund",
+  operations: ["core.refund", "unit.accept"],
   title: "Refund the deposit",
   summary: "Take custody of a returned core, and refund its deposit",
   details: "You can also refund a deposit for which no core was returned.",
@@ -126,6 +128,7 @@ export const refundCoreDeposit = task({
 
 export const disputeCore = task({
   name: "service.core.dispute",
+  operations: ["core.dispute"],
   title: "Dispute the core",
   summary: "Claim the deposit, because the core did not arrive or is unusable",
   details: "Your description is stored encrypted, for the buyer and the arbiter.",
@@ -150,6 +153,8 @@ export const disputeCore = task({
 
 export const ruleOnCore = task({
   name: "service.core.rule",
+  operations: ["core.rule"],
+  audience: ["arbiter"],
   title: "Rule on the core",
   summary: "Decide a dispute about a core",
   examples: ['WHEEL-HUB-2 --uphold --note "The carrier confirms it" --as arbiter'],

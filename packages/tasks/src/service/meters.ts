@@ -102,6 +102,8 @@ function parseDeviceKey(text: string): Uint8Array {
 
 export const bindMeter = task({
   name: "service.meter.bind",
+  operations: ["meter.bind"],
+  audience: ["certifier"],
   title: "Bind a device",
   summary: "Bind a meter device to a unit, or replace its device, as a certifier",
   details: "The unit's owner must authorise you first. The unit's totals carry forward.",
@@ -208,6 +210,7 @@ export async function checkedReading(client: TaskClient, reading: SignedReading)
 
 export const submitReading = task({
   name: "service.meter.submit",
+  operations: ["meter.submit"],
   title: "Sign a reading",
   summary: "Sign a reading with the unit's device key, and submit it",
   details: "The device key must be in your key store. Any participant or session can send the transaction.",
@@ -228,6 +231,7 @@ export const submitReading = task({
 /** N-303: submits the oldest reading first. */
 export const relayReadings = task({
   name: "service.meter.relay",
+  operations: ["meter.submit"],
   title: "Submit readings",
   summary: "Submit readings that devices have signed",
   details:
@@ -260,6 +264,8 @@ export const relayReadings = task({
 
 export const certifyTotals = task({
   name: "service.meter.certify",
+  operations: ["meter.certify"],
+  audience: ["certifier"],
   title: "Certify totals",
   summary: "Correct a unit's totals, or establish usage that is unknown, as a certifier",
   details: "The unit's owner must authorise you first. The evidence is public.",
@@ -291,6 +297,7 @@ export const certifyTotals = task({
 
 export const refreshLimits = task({
   name: "service.meter.refresh",
+  operations: ["meter.refresh"],
   title: "Apply its limits",
   summary: "Apply an installed part's limits to its assemblies",
   details: "Needed only if the part was installed before its design had a service plan.",

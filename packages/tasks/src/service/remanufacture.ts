@@ -154,6 +154,8 @@ async function chooseLicence(client: TaskClient, version: Id<"vers">) {
 
 export const remanufactureUnit = task({
   name: "unit.remanufacture",
+  operations: ["unit.remanufacture"],
+  audience: ["maker"],
   title: "Remanufacture",
   summary: "Record that you restored a used unit to its original specification",
   details:
@@ -218,6 +220,7 @@ function refurbishment(
 ) {
   return task({
     ...help,
+    operations: ["unit.refurbish"],
     details: `The passport labels it as ${work}, and you owe a warranty of at most half the design's term. You must own the unit, or have its owner's authorisation to service it.`,
     examples: ["WHEEL-HUB-1 --warranty 90d --as mia"],
     input: { ...unitInHandFields("maker"), ...workFields(defaultTerm) },
@@ -265,6 +268,8 @@ export async function recyclableMaterial(
 
 export const recycleUnit = task({
   name: "unit.recycle",
+  operations: ["unit.recycle"],
+  audience: ["supplier"],
   title: "Recycle",
   summary: "Retire a unit, and register the material recovered from it",
   details:

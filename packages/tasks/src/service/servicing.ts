@@ -129,6 +129,8 @@ function plannedMeters({
 
 export const declareServicePlan = task({
   name: "service.plan",
+  operations: ["service.plan"],
+  audience: ["designer"],
   title: "Declare a service plan",
   summary: "Declare a design version's meters, service intervals, life limits and warranty",
   details: `The meters are ${METERS.join(", ")}. A plan cannot be changed.`,
@@ -191,6 +193,7 @@ const OWN_UNITS = unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it.ow
 
 export const authoriseService = task({
   name: "service.authorise",
+  operations: ["service.authorise"],
   title: "Authorise",
   summary: "Let a workshop service your units, or a certifier bind their meters",
   details: "It covers the parts inside the units. Also name the spare parts that a workshop may install.",
@@ -218,6 +221,7 @@ export const authoriseService = task({
 
 export const revokeService = task({
   name: "service.revoke",
+  operations: ["service.revoke"],
   title: "Revoke",
   summary: "End an authorisation to work on your units",
   examples: ["PUMP-1 --from max --as mia"],
@@ -273,6 +277,7 @@ async function workshopCertificates(client: TaskClient, unit: Id<"unit">, work: 
 /** The reading is in the same transaction, so that the removed parts have an up-to-date total. */
 export const recordService = task({
   name: "service.record",
+  operations: ["service.record", "meter.submit"],
   title: "Record service",
   summary: "Record work on a unit, and exchange its parts",
   details:
@@ -334,6 +339,7 @@ export const recordService = task({
 
 export const reportDamage = task({
   name: "service.report-damage",
+  operations: ["service.reportDamage"],
   title: "Report damage",
   summary: "Report damage or an incident, which requires an inspection",
   details:

@@ -68,6 +68,8 @@ export async function claimableWarranties(
 
 export const createWarrantyClaim = task({
   name: "service.warranty.create",
+  operations: ["warranty.claim"],
+  audience: ["participant"],
   title: "Claim under warranty",
   summary: "Claim under the warranty of a unit that you own",
   details: "If the warrantor does not answer in time, the warranty is publicly recorded as not honoured.",
@@ -123,6 +125,7 @@ const REMEDIES = { repair: "repair", replace: "replacement", refund: "refund", r
 
 export const answerWarrantyClaim = task({
   name: "service.warranty.answer",
+  operations: ["warranty.answer"],
   title: "Answer the claim",
   summary: "Answer a claim under a warranty that you owe",
   details: "The arbiter's fee is held until the claim ends. A rejection needs a note or a report.",
@@ -170,6 +173,8 @@ export const answerWarrantyClaim = task({
 
 export const closeWarrantyClaim = task({
   name: "service.warranty.close",
+  operations: ["warranty.close"],
+  audience: ["participant"],
   title: "Close the claim",
   summary: "Accept the answer to your claim, or cancel a claim that has no answer",
   details: "Close a claim only after a promised repair or replacement has been delivered.",
@@ -188,6 +193,8 @@ export const closeWarrantyClaim = task({
 
 export const disputeWarrantyAnswer = task({
   name: "service.warranty.dispute",
+  operations: ["warranty.dispute"],
+  audience: ["participant"],
   title: "Dispute the answer",
   summary: "Take a rejection, or a remedy that was not delivered, to the arbiter",
   details: "The side that loses pays the arbiter's fee.",
@@ -215,6 +222,8 @@ export const disputeWarrantyAnswer = task({
 
 export const ruleOnWarrantyClaim = task({
   name: "service.warranty.rule",
+  operations: ["warranty.rule"],
+  audience: ["arbiter"],
   title: "Rule on the claim",
   summary: "Decide a disputed warranty claim",
   examples: ['WHEEL-HUB-1 --uphold --note "A casting defect" --as arbiter'],

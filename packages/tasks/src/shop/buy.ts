@@ -78,6 +78,8 @@ type Source = { readonly own: OwnGoods } | { readonly own?: undefined; readonly 
 
 export const buyPart = task({
   name: "shop.buy",
+  operations: ["order.buy", "file.remove", "design.registerPart"],
+  audience: ["participant"],
   title: "Buy a part",
   summary: "Have a design or your own file made and delivered, at a rate card's price",
   details:

@@ -152,6 +152,8 @@ async function fileNotes(client: TaskClient, { terms: { version } }: Order): Pro
 
 export const acceptPurchase = task({
   name: "shop.accept",
+  operations: ["order.accept", "licence.take", "order.useLicence"],
+  audience: ["maker"],
   title: "Accept the order",
   summary: "Accept an order on your rate card",
   details:
@@ -177,6 +179,8 @@ const VOLUME_UNVERIFIED =
 
 export const checkPurchaseFile = task({
   name: "shop.check-file",
+  operations: ["file.request"],
+  audience: ["maker"],
   title: "Check the file",
   summary: "Measure the file of an order that you have accepted, and check its price",
   details: "The file is downloaded and measured on this computer, in the unit that the price was based on.",
@@ -213,6 +217,8 @@ export function mayLeavePurchase(
 
 export const leavePurchase = task({
   name: "shop.leave",
+  operations: ["order.leaveAfterCheck"],
+  audience: ["maker"],
   title: "Cancel without penalty",
   summary: "Cancel an order soon after accepting it, because its file is not as stated",
   details: "The buyer is refunded, and you get your deposit back. Your public record counts the order.",
@@ -241,6 +247,8 @@ export const leavePurchase = task({
 
 export const markPurchaseMade = task({
   name: "shop.made",
+  operations: ["job.declare", "licence.take", "order.useLicence"],
+  audience: ["maker"],
   title: "Mark as made",
   summary: "Declare that you have made the units of an order on your rate card",
   details:
@@ -291,6 +299,8 @@ export const markPurchaseMade = task({
 
 export const shipPurchase = task({
   name: "shop.ship",
+  operations: ["order.ship"],
+  audience: ["maker"],
   title: "Mark as shipped",
   summary: "Tell the buyer that the parcel is on its way",
   details:
@@ -327,6 +337,8 @@ export const shipPurchase = task({
 
 export const receivePurchase = task({
   name: "shop.receive",
+  operations: ["order.confirm", "unit.accept", "seal.prove"],
+  audience: ["participant"],
   title: "I received it",
   summary: "Confirm that your order has arrived, which pays the maker",
   details: "If you do nothing, the maker is paid at the deadline that the order shows.",
@@ -343,6 +355,8 @@ export const receivePurchase = task({
 
 export const reportPurchaseProblem = task({
   name: "shop.report",
+  operations: ["order.dispute", "order.note"],
+  audience: ["participant"],
   title: "Report a problem",
   summary: "Stop the payment for an order that is lost, damaged or wrong, and let an arbiter decide",
   details:

@@ -249,6 +249,8 @@ async function confirmCard(client: TaskClient, card: RateCard): Promise<void> {
 
 export const setRateCard = task({
   name: "shop.card.set",
+  operations: ["rateCard.set"],
+  audience: ["maker"],
   title: "Publish your prices",
   summary: "Publish a rate card, or change one of yours",
   details:
@@ -279,6 +281,8 @@ export const setRateCard = task({
 
 export const withdrawRateCard = task({
   name: "shop.card.withdraw",
+  operations: ["rateCard.withdraw"],
+  audience: ["maker"],
   title: "Stop taking orders",
   summary: "Withdraw a rate card",
   details: "Existing orders are not affected. To take orders again, publish the card again.",

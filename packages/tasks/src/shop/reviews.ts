@@ -151,6 +151,8 @@ async function hasReview(client: TaskClient, order: Id<"ordr">): Promise<boolean
 
 export const createReview = task({
   name: "shop.review.create",
+  operations: ["review.create"],
+  audience: ["participant"],
   title: "Publish review",
   summary: "Rate the maker of a completed order",
   examples: ['ordr1… --stars 5 --text "Fits perfectly" --as cy'],
@@ -194,6 +196,8 @@ async function ownText(client: TaskClient, order: Id<"ordr">): Promise<Id<"file"
 
 export const replyToReview = task({
   name: "shop.review.reply",
+  operations: ["review.reply", "file.remove"],
+  audience: ["maker"],
   title: "Reply",
   summary: "Reply in public to the review of an order",
   examples: ['ordr1… --text "Thank you" --as mia'],
@@ -224,6 +228,8 @@ export const replyToReview = task({
 
 export const withdrawReviewText = task({
   name: "shop.review.withdraw",
+  operations: ["file.remove"],
+  audience: ["participant"],
   title: "Withdraw your text",
   summary: "Delete the text of your review or reply. The rating stays",
   examples: ["ordr1… --as cy"],

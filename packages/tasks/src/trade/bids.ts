@@ -107,6 +107,8 @@ async function requestedVersion(context: FieldContext): Promise<Id<"vers">> {
 
 export const createBid = task({
   name: "trade.bid.create",
+  operations: ["rfq.bid", "rfq.commit", "rfq.reveal"],
+  audience: ["maker"],
   title: "Place a bid",
   summary: "Bid on an RFQ, or lower your open bid",
   details:
@@ -328,6 +330,8 @@ export interface RevealedBid {
 
 export const revealBid = task({
   name: "trade.bid.reveal",
+  operations: ["rfq.reveal"],
+  audience: ["maker"],
   title: "Reveal your bid",
   summary: "Reveal your sealed bid after bidding closes",
   details:

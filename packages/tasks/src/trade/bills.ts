@@ -310,6 +310,8 @@ function planInstalls(
 
 export const assembleOrder = task({
   name: "order.assemble",
+  operations: ["unit.install"],
+  audience: ["maker"],
   title: "Install the parts",
   summary: "Install the parts that an order's units need, as its maker",
   details: "Repeat this when more parts arrive.",

@@ -41,6 +41,8 @@ const QTY_MAX = 1_000_000;
 
 export const createOffer = task({
   name: "trade.offer.create",
+  operations: ["offer.publish"],
+  audience: ["maker"],
   title: "Publish the offer",
   summary: "Publish your price for making a design",
   details:
@@ -187,6 +189,8 @@ async function advertisedMachine(
 
 export const cancelOffer = task({
   name: "trade.offer.cancel",
+  operations: ["offer.withdraw"],
+  audience: ["maker"],
   title: "Cancel the offer",
   summary: "Cancel your offer",
   details: "Unused bonds return to you. Existing orders are not affected.",

@@ -44,6 +44,8 @@ async function outcomeOf(client: TaskClient, id: Id<"ordr">): Promise<Pick<Order
 /** Offers custody of the units to the carrier or, without one, to the buyer. */
 export const shipOrder = task({
   name: "order.ship",
+  operations: ["order.ship"],
+  audience: ["maker"],
   title: "Ship the order",
   summary: "Ship a finished order, as its maker",
   details: "The inspections, certificates and seals that the terms require must be in place.",
@@ -142,6 +144,8 @@ function isOfferedTo({ offer }: Unit, party: Id<"acct">): boolean {
 /** The carrier takes the units if it has not yet, offers them to the buyer and reports the delivery. */
 export const deliverOrder = task({
   name: "order.deliver",
+  operations: ["order.deliver", "unit.offer", "unit.accept"],
+  audience: ["carrier"],
   title: "Mark as delivered",
   summary: "Hand an order to its buyer, as its carrier",
   details: "This starts the buyer's review window.",
@@ -212,6 +216,7 @@ async function confirmationOf(
 export const receiveOrder = task({
   name: "order.receive",
   usesChips: true,
+  operations: ["seal.prove", "unit.accept", "order.confirm"],
   title: "Receive the order",
   summary: "Accept the units of your order and release the payment",
   details: "Every seal is scanned first. A cloned or tampered seal stops the payment.",
@@ -348,6 +353,7 @@ export async function confirmRelease(
 
 export const confirmOrder = task({
   name: "order.confirm",
+  operations: ["order.confirm"],
   title: "Pay without scanning",
   summary: "Release the payment for a delivered order without scanning its seals",
   details: "Receiving an order usually releases the payment.",

@@ -102,6 +102,7 @@ async function submitStatement(
 
 export const noteOrder = task({
   name: "order.note",
+  operations: ["order.note"],
   title: "Add a note",
   summary: "Add a message or evidence to an order",
   details: PRIVACY,
@@ -120,6 +121,7 @@ export const noteOrder = task({
 
 export const disputeOrder = task({
   name: "order.dispute",
+  operations: ["order.dispute", "order.note"],
   title: "Open a dispute",
   summary: "Ask the arbiter to decide on a delivered order, as its buyer",
   details: `First take custody of the units without releasing the payment. ${PRIVACY}`,
@@ -231,6 +233,8 @@ const disputedOrder = orderField(ORDER_ACTIONS.rule, {
 
 export const ruleOnOrder = task({
   name: "order.rule",
+  operations: ["order.rule", "order.note"],
+  audience: ["arbiter"],
   title: "Rule on the dispute",
   summary: "Decide a dispute, as its arbiter",
   details: `Without a winner, both sides share your fee. ${PRIVACY}`,
@@ -387,6 +391,7 @@ function kindOfChange(change: OrderChange): OrderProposal["kind"] {
 
 export const proposeOrderChange = task({
   name: "order.propose",
+  operations: ["order.propose"],
   title: "Propose a change",
   summary: "Propose to amend, cancel or settle an order",
   details:
@@ -522,6 +527,7 @@ export async function describeProposal(
 
 export const approveOrderChange = task({
   name: "order.approve",
+  operations: ["order.approve"],
   title: "Approve",
   summary: "Agree to the other side's proposal, or apply the arbiter's ruling now",
   examples: ['"Wheel hub" --as mia'],

@@ -114,6 +114,7 @@ type OrderInput = Values<typeof orderFields>;
 
 export const createOrder = task({
   name: "order.create",
+  operations: ["order.place", "offer.take"],
   title: "Place the order",
   summary: "Order units of a design from a maker",
   details:
@@ -297,6 +298,8 @@ const placedOrder = orderField(ORDER_ACTIONS.accept, {
 
 export const acceptOrder = task({
   name: "order.accept",
+  operations: ["order.accept", "licence.take", "order.useLicence"],
+  audience: ["maker"],
   title: "Accept the order",
   summary: "Accept an order, as its maker",
   details:
@@ -443,6 +446,8 @@ async function findReleasingRequest(client: TaskClient, order: Order): Promise<I
 /** F-7: the maker cancels without penalty, because an arbiter upheld its challenge of the design's or kit's file. */
 export const leaveOrder = task({
   name: "order.leave",
+  operations: ["order.leave"],
+  audience: ["maker"],
   title: "Leave without penalty",
   summary: "Cancel an accepted order whose design file is unusable, as its maker",
   details:
@@ -499,6 +504,8 @@ function endPlacedOrder(action: OrderAction, operation: "order.decline" | "order
 
 export const rejectOrder = task({
   name: "order.reject",
+  operations: ["order.decline"],
+  audience: ["maker"],
   title: "Reject the order",
   summary: "Reject an order, as its maker",
   examples: ['"Wheel hub" --as mia'],
@@ -511,6 +518,7 @@ export const rejectOrder = task({
 
 export const cancelOrder = task({
   name: "order.cancel",
+  operations: ["order.withdraw"],
   title: "Cancel the order",
   summary: "Cancel your order before the maker accepts it",
   details: "After that, you can only propose to cancel it, and the maker must agree.",

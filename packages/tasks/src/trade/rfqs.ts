@@ -145,6 +145,7 @@ function machineTagsFor(process: string | undefined, material: string | undefine
 
 export const createRfq = task({
   name: "trade.rfq.create",
+  operations: ["rfq.publish"],
   title: "Request quotes",
   summary: "Ask makers to bid for an order",
   details:
@@ -321,6 +322,7 @@ function ownRfqField(status: Rfq["status"]) {
 
 export const chooseBid = task({
   name: "trade.rfq.choose",
+  operations: ["rfq.choose"],
   title: "Choose a bid",
   summary: "Choose the winner of an RFQ that gives you time to choose",
   examples: ['"Wheel hub" --maker mia --as cy'],
@@ -372,6 +374,7 @@ export const chooseBid = task({
 
 export const cancelRfq = task({
   name: "trade.rfq.cancel",
+  operations: ["rfq.cancel"],
   title: "Cancel the request",
   summary: "Cancel your RFQ before bidding closes",
   details: "If there are bids, the bidders share your deposit.",

@@ -17,6 +17,7 @@ const liveAndOwned = wherePrivate((it, { isMe }) => it.status === "LIVE" && isMe
 
 export const installUnit = task({
   name: "unit.install",
+  operations: ["unit.install"],
   title: "Install as a part",
   summary: "Install a unit as a part of another",
   examples: ["WHEEL-HUB-1 --into WHEEL-HUB-2 --slot front --as cy"],
@@ -41,6 +42,7 @@ export const installUnit = task({
 
 export const removeUnit = task({
   name: "unit.remove",
+  operations: ["unit.remove"],
   title: "Remove a part",
   summary: "Take a part out of its assembly",
   examples: ["WHEEL-HUB-1 --as cy"],
@@ -75,6 +77,7 @@ async function confirmDisposal(client: TaskClient, id: Id<"unit">, { serial, chi
 
 export const scrapUnit = task({
   name: "unit.scrap",
+  operations: ["unit.scrap"],
   title: "Scrap",
   summary: "Scrap a defective unit. An open order then needs a replacement",
   examples: ["WHEEL-HUB-1 --how recycled --as mia"],
@@ -95,6 +98,7 @@ export const scrapUnit = task({
 
 export const retireUnit = task({
   name: "unit.retire",
+  operations: ["unit.retire"],
   title: "Retire",
   summary: "Retire a unit at the end of its life",
   examples: ["WHEEL-HUB-1 --how recycled --as cy"],

@@ -32,6 +32,8 @@ async function confirmInvalidation(
 
 export const confirmCompanyPrefix = task({
   name: "unit.gtin.confirm-prefix",
+  operations: ["gtin.confirmPrefix"],
+  audience: ["registrar"],
   title: "Confirm a company prefix",
   summary: "Confirm a participant's GS1 Company Prefix, as a registrar",
   details:
@@ -66,6 +68,8 @@ export const confirmCompanyPrefix = task({
 
 export const revokeCompanyPrefix = task({
   name: "unit.gtin.revoke-prefix",
+  operations: ["gtin.revokePrefix"],
+  audience: ["registrar"],
   title: "Revoke a company prefix",
   summary: "Revoke a company prefix that you confirmed in error",
   details: "Every GTIN under the prefix stops resolving. Confirming the same holder again restores them.",

@@ -40,6 +40,7 @@ async function requireFailed(client: TaskClient, id: Id<"unit">) {
 
 export const reworkUnit = task({
   name: "unit.rework",
+  operations: ["unit.rework"],
   title: "Record rework",
   summary: "Record the rework of a unit that failed inspection",
   details: "The buyer and the design's owner can read the description.",
@@ -67,6 +68,7 @@ const BOTH_MUST_CONCEDE = "The design's owner and the buyer must both accept, wi
 
 export const concedeUnit = task({
   name: "unit.concede",
+  operations: ["unit.concede"],
   title: "Accept the deviation",
   summary: "Accept a unit although it failed inspection",
   details: BOTH_MUST_CONCEDE,
@@ -108,6 +110,8 @@ const WITNESSED_UNIT = unitFields({
 
 export const addUnitNote = task({
   name: "unit.note",
+  operations: ["unit.note"],
+  audience: ["verified"],
   title: "Add a note",
   summary: "Add a note to a unit's digital thread",
   examples: ['WHEEL-HUB-1 --note "Serviced" --public --as cy'],
@@ -138,6 +142,8 @@ export const addUnitNote = task({
 
 export const fingerprintUnit = task({
   name: "unit.fingerprint",
+  operations: ["unit.fingerprint"],
+  audience: ["verified"],
   title: "Add a fingerprint",
   summary: "Record a scan that identifies the physical unit",
   examples: ["WHEEL-HUB-1 --scan surface.png --as mia"],

@@ -49,6 +49,7 @@ const AUTHORIZATION_FIELDS = {
 
 export const authorizeGtin = task({
   name: "unit.gtin.authorize",
+  operations: ["gtin.authorize"],
   title: "Authorise a manufacturer",
   summary: "Let a contract manufacturer assign one of your GTINs",
   examples: ["9521234000013 max --as mia"],
@@ -63,6 +64,7 @@ export const authorizeGtin = task({
 
 export const deauthorizeGtin = task({
   name: "unit.gtin.deauthorize",
+  operations: ["gtin.deauthorize"],
   title: "End an authorisation",
   summary: "Stop a manufacturer from assigning one of your GTINs",
   details: "The units and lots that it has assigned keep the GTIN.",
@@ -118,6 +120,7 @@ async function planUnit(client: TaskClient, gtin: string, unit: Id<"unit">, chos
 
 export const assignUnitGtins = task({
   name: "unit.gtin.assign",
+  operations: ["gtin.assignUnits"],
   title: "Assign a GTIN",
   summary: "Give units that you made or own a GTIN",
   details:
@@ -182,6 +185,7 @@ const LOT_FIELD = field
 
 export const assignLotGtin = task({
   name: "unit.gtin.assign-lot",
+  operations: ["gtin.assignLot"],
   title: "Assign a GTIN to a lot",
   summary: "Give a lot that you supplied or own a GTIN",
   examples: ["9525678000028 PETG --batch 2027-03 --as sue"],
@@ -213,6 +217,7 @@ export const assignLotGtin = task({
 
 export const unassignUnitGtin = task({
   name: "unit.gtin.unassign",
+  operations: ["gtin.unassignUnit"],
   title: "Remove the GTIN",
   summary: "Remove your GTIN from a unit",
   details: "Labels with the GTIN and this serial number stop resolving, until you assign it again.",
@@ -229,6 +234,7 @@ export const unassignUnitGtin = task({
 
 export const unassignLotGtin = task({
   name: "unit.gtin.unassign-lot",
+  operations: ["gtin.unassignLot"],
   title: "Remove the GTIN of a lot",
   summary: "Remove your GTIN from a lot",
   examples: ["9525678000028/2027-03 --as sue"],

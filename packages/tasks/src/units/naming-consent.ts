@@ -4,6 +4,7 @@ import { task } from "../runtime/task.ts";
 
 export const setNamingConsent = task({
   name: "unit.naming-consent",
+  operations: ["passport.consent"],
   title: "Be named in passports",
   summary: "Let your customers' open passports name you as a supplier",
   details:

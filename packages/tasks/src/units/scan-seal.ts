@@ -11,6 +11,8 @@ const NOT_GENUINE_ADVICE = "Do not accept the item as genuine.";
 
 export const scanSeal = task({
   name: "unit.seal.scan",
+  operations: ["seal.prove"],
+  audience: ["participant"],
   title: "Scan a seal",
   summary: "Challenge a unit's chip, and check that the item is genuine",
   examples: ["WHEEL-HUB-1 --as cy"],

@@ -63,6 +63,8 @@ const UNSOLD_UNITS = unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it
 /** The client's store keeps the codes until the task has reported them. */
 export const createCodes = task({
   name: "unit.code.create",
+  operations: ["code.register"],
+  audience: ["maker"],
   title: "Issue codes",
   summary: "Create a scratch-off code for each of your unsold units",
   details: "The codes are shown once. Print each one under a scratch-off layer, and then delete them.",
@@ -132,6 +134,8 @@ export function signCodeUse(chain: ChainHasher, input: CodeInput, nonce: Uint8Ar
 
 export const checkCode = task({
   name: "unit.code.check",
+  operations: ["code.use"],
+  audience: ["participant"],
   title: "Check a scratch-off code",
   summary: "Check a scratch-off code, and record its first use",
   details:
@@ -196,6 +200,8 @@ function ignoreLostRace(error: unknown): void {
 
 export const assignMarket = task({
   name: "unit.assign-market",
+  operations: ["unit.assignMarket"],
+  audience: ["maker"],
   title: "Assign a market",
   summary: "State the market for which your unsold units are intended",
   details: "An order can also set the market of its units. A market cannot be changed.",

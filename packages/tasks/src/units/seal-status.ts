@@ -24,6 +24,7 @@ const SHOW_SEAL = { WRONG_STATUS: "unit.seal.show" };
 
 export const reportSeal = task({
   name: "unit.seal.report",
+  operations: ["seal.report"],
   title: "Report the seal",
   summary: "Report a unit's seal as suspect, against a bond",
   examples: ['WHEEL-HUB-1 --reason "The chip was glued on" --as cy'],
@@ -55,6 +56,8 @@ export const reportSeal = task({
 
 export const ruleOnSeal = task({
   name: "unit.seal.rule",
+  operations: ["seal.clear"],
+  audience: ["arbiter"],
   title: "Rule on the seal",
   summary: "Decide whether a suspect seal is genuine, as an arbiter",
   examples: ["WHEEL-HUB-1 --finding genuine --as arbiter"],
@@ -101,6 +104,7 @@ function ownSealFields(...statuses: readonly Seal["status"][]) {
 
 export const suspendSeal = task({
   name: "unit.seal.suspend",
+  operations: ["seal.suspend"],
   title: "Suspend the seal",
   summary: "Suspend a seal, as its unit's owner or its issuer",
   examples: ["WHEEL-HUB-1 --as cy"],
@@ -116,6 +120,7 @@ export const suspendSeal = task({
 
 export const resumeSeal = task({
   name: "unit.seal.resume",
+  operations: ["seal.resume"],
   title: "Resume the seal",
   summary: "Reactivate a suspended seal",
   examples: ["WHEEL-HUB-1 --as cy"],
@@ -131,6 +136,7 @@ export const resumeSeal = task({
 
 export const retireSeal = task({
   name: "unit.seal.retire",
+  operations: ["seal.retire"],
   title: "Retire the seal",
   summary: "Retire a seal permanently, which frees its slot",
   examples: ["WHEEL-HUB-1 --as cy"],

@@ -38,6 +38,8 @@ const UID_FIELD = field
 /** SE-1. */
 export const registerTag = task({
   name: "unit.ntag.register",
+  operations: ["seal.provision"],
+  audience: ["sealIssuer"],
   title: "Register an NFC tag",
   summary: "Register a tag as a blank seal, as a seal issuer",
   details:
@@ -69,6 +71,7 @@ export const registerTag = task({
 /** SE-3. */
 export const attachTag = task({
   name: "unit.ntag.attach",
+  operations: ["seal.bind"],
   title: "Attach an NFC tag",
   summary: "Attach a registered tag to a unit",
   examples: ["04DE5F1EACC040 WHEEL-HUB-1 --as mia"],
@@ -154,6 +157,7 @@ async function submitSignedTap(client: TaskClient, { seal, url }: SealTap, purpo
 
 export const activateByTap = task({
   name: "unit.ntag.activate",
+  operations: ["seal.attest"],
   title: "Activate the seal",
   summary: "Confirm with a tap that a new tag is on the right unit",
   examples: ["tap.txt --as ivo"],
@@ -172,6 +176,7 @@ export const activateByTap = task({
 
 export const receiveByTap = task({
   name: "unit.ntag.receive",
+  operations: ["seal.attest"],
   title: "Confirm receipt",
   summary: "Confirm the receipt of a unit with a tap, as its buyer",
   details: "Take custody first. The order settles once you have tapped every seal of its units.",

@@ -37,6 +37,8 @@ type ChipSource = readonly SealChip[] | ((name: string) => Promise<SealChip>);
 
 export const createSeals = task({
   name: "unit.seal.create",
+  operations: ["seal.provision"],
+  audience: ["sealIssuer"],
   title: "Issue seals",
   summary: "Create software chips and register them as blank seals, as a seal issuer",
   details: "Give the chip files to a maker. Copying a file clones its chip.",
@@ -109,6 +111,7 @@ const CHIPS_FIELD = field.provided<readonly SealChip[]>("Chips", () => "given").
 
 export const attachSeals = task({
   name: "unit.seal.attach",
+  operations: ["seal.bind", "seal.prove"],
   title: "Attach seals",
   summary: "Attach a blank seal to each unit",
   details: "The seals are also activated if the order leaves that to the maker.",
@@ -182,6 +185,7 @@ export const attachSeals = task({
 
 export const activateSeals = task({
   name: "unit.seal.activate",
+  operations: ["seal.prove"],
   title: "Scan and activate",
   summary: "Confirm that new seals are on the right units, by scanning their chips",
   examples: ['--order "Wheel hub" --as ivo'],

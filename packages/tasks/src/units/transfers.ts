@@ -16,6 +16,7 @@ const whereOwned = (fits: (unit: Unit) => boolean) =>
 
 export const transferUnit = task({
   name: "unit.transfer",
+  operations: ["unit.offer"],
   title: "Transfer",
   summary: "Offer a unit to another participant",
   examples: ["WHEEL-HUB-1 --to ben --price 12.50 --as cy"],
@@ -68,6 +69,7 @@ const OFFERED_UNIT = unitFields({
 
 export const acceptUnit = task({
   name: "unit.accept",
+  operations: ["unit.accept", "lot.accept"],
   title: "Accept",
   summary: "Accept a unit that is offered to you, and pay its price",
   examples: ["WHEEL-HUB-1 --as ben"],
@@ -99,6 +101,7 @@ export const acceptUnit = task({
 
 export const rejectUnit = task({
   name: "unit.reject",
+  operations: ["unit.rescind"],
   title: "Reject the transfer",
   summary: "Reject a unit that is offered to you",
   examples: ["WHEEL-HUB-1 --as ben"],
@@ -110,6 +113,7 @@ export const rejectUnit = task({
 
 export const cancelUnitTransfer = task({
   name: "unit.cancel-transfer",
+  operations: ["unit.rescind"],
   title: "Cancel the transfer",
   summary: "Cancel your offer of a unit",
   examples: ["WHEEL-HUB-1 --as cy"],
@@ -125,6 +129,7 @@ export const cancelUnitTransfer = task({
 
 export const pledgeUnit = task({
   name: "unit.pledge",
+  operations: ["unit.pledge"],
   title: "Pledge",
   summary: "Pledge a unit to a financier as collateral",
   examples: ["WHEEL-HUB-1 --to financier --as cy"],
@@ -142,6 +147,7 @@ export const pledgeUnit = task({
 
 export const releaseUnit = task({
   name: "unit.release",
+  operations: ["unit.release"],
   title: "Release the pledge",
   summary: "Release a unit that is pledged to you",
   examples: ["WHEEL-HUB-1 --as financier"],
@@ -152,6 +158,8 @@ export const releaseUnit = task({
 
 export const regulariseUnit = task({
   name: "unit.regularise",
+  operations: ["unit.regularise"],
+  audience: ["maker"],
   title: "Pay the royalties",
   summary: "Pay the royalties of a unit whose order failed, so that you can sell it",
   examples: ["WHEEL-HUB-1 --as mia"],
@@ -171,6 +179,7 @@ export const regulariseUnit = task({
 
 export const flagUnit = task({
   name: "unit.flag",
+  operations: ["unit.flag"],
   title: "Report missing",
   summary: "Flag your unit as stolen or lost. Its passport then shows a warning, and it cannot be sold",
   examples: ["WHEEL-HUB-1 stolen --as cy"],
@@ -184,6 +193,7 @@ export const flagUnit = task({
 
 export const unflagUnit = task({
   name: "unit.unflag",
+  operations: ["unit.unflag"],
   title: "Report as found",
   summary: "Clear a unit's stolen or lost flag",
   examples: ["WHEEL-HUB-1 --as cy"],

@@ -3,11 +3,10 @@ import { buildTransaction, InputError, ignoreDenial, op } from "@touchmark/clien
 import { type AsyncSigner, newWebCryptoKey, webCryptoSigner } from "@touchmark/client/keys";
 import { parseMoney } from "@touchmark/client/text";
 import { DAY, Duration, HOUR, idToText } from "@touchmark/core";
-import { currencies } from "@touchmark/state";
+import { currencies, sessionOperations } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import {
   createSession,
-  DAILY_OPERATION_NAMES,
   enableNotifications,
   revokeSession,
   type ScopeInput,
@@ -92,7 +91,7 @@ export async function signIn(
       const signer = webCryptoSigner(session);
       await createSession(client, {
         ...limits,
-        operations: DAILY_OPERATION_NAMES,
+        operations: sessionOperations("daily"),
         operationsText: DAILY_WORK,
         signer,
         mayRead: true,

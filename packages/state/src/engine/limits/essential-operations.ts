@@ -5,90 +5,11 @@ import type { Named, Registry } from "../registry.ts";
 import { type Envelope, operationsHeaderOf, type Transaction } from "../transaction.ts";
 import type { ReserveShare } from "./budgets.ts";
 
-/** Always allowed, but sent by programs so often that they would use up the reserve. */
-const ROUTINE_OPERATIONS: ReadonlySet<string> = new Set([
-  "meter.submit",
-  "channel.anchor",
-  "file.reportMissing",
-  "contract.fund",
-]);
-
-/** The essential operations that are not always allowed, by purpose. */
-export const ESSENTIAL_OPERATIONS: ReadonlySet<string> = new Set([
-  // Settlement and refunds.
-  "order.propose",
-  "rfq.choose",
-  "rfq.cancel",
-  "reward.approve",
-  "receivable.redeem",
-  "advance.repay",
-  "advance.consent",
-  "participant.close",
-  // Disputes.
-  "design.contest",
-  "seal.report",
-  "evidence.deposit",
-  "evidence.submit",
-  // The documents of disputes and recalls.
-  "file.register",
-  "file.grant",
-  // Recalls.
-  "recall.open",
-  "recall.fund",
-  "recall.offerRemedy",
-  "recall.withdraw",
-  "lot.block",
-  "unit.flag",
-  // Revocation of keys.
-  "participant.rotate",
-  "participant.setMessageKey",
-  "participant.setRecoveryKey",
-  "participant.setRecoveryCode",
-  "participant.recover",
-  "participant.recoverSecond",
-  "session.revoke",
-  "notification.set",
-  "machine.rotate",
-  "machine.suspend",
-  "machine.retire",
-  "seal.suspend",
-  "seal.retire",
-  "file.replace",
-  // Revocation of rights.
-  "participant.suspend",
-  "participant.withdraw",
-  "credential.revoke",
-  "accreditation.suspend",
-  "accreditation.revoke",
-  "programme.suspend",
-  "programme.revoke",
-  "certificate.revoke",
-  "licence.revoke",
-  "offer.withdraw",
-  "design.rescind",
-  "file.revoke",
-  "gtin.revokePrefix",
-  "gtin.deauthorize",
-  "pay.freeze",
-  // A server adds this to any transaction.
-  "pay.cap",
-]);
-
-/**
- * A participant must be able to pay and to sign in to the web app. A program can send these without end, so they
- * get only half of the reserve, and only one at a time. The other half remains for disputes and revocations.
- */
-export const BASIC_OPERATIONS: ReadonlySet<string> = new Set([
-  "pay.transfer",
-  "contract.fund",
-  "session.grant",
-]);
-
 /** The size limit of an essential transaction with several operations. A single one is limited by its format. */
 const ESSENTIAL_BYTES_MAX = 8 * 1_024;
 
-function isEssentialOperation({ name, alwaysAllowed }: Operation): boolean {
-  return ESSENTIAL_OPERATIONS.has(name) || (alwaysAllowed === true && !ROUTINE_OPERATIONS.has(name));
+function isEssentialOperation({ rights }: Operation): boolean {
+  return rights.essential === true;
 }
 
 /** L-9: whether the transaction is one essential operation, alone or after its approval. Its format bounds its work. */
@@ -101,8 +22,8 @@ export function isSingleEssential(registry: Registry, ops: readonly Named[]): bo
 
 function shareOfSingle(operation: Operation): ReserveShare {
   if (isEssentialOperation(operation)) return "all";
-  if (operation.name === "delegation.renewDevices") return "renewals";
-  return BASIC_OPERATIONS.has(operation.name) ? "half" : "none";
+  if (operation.rights.essential === "renewal") return "renewals";
+  return operation.rights.essential === "basic" ? "half" : "none";
 }
 
 export function reserveShareOf(

@@ -15,6 +15,7 @@ const reject = operation({
   number: 1180,
   fields: { case: arbitrationCase },
   who: "The side that did not file the case or the appeal",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Reject the arbiter that was drawn for a case, within the `drawRejectionTerm` parameter. Another is drawn when that period ends, and cannot be rejected.",
   events: [rejected],

@@ -74,6 +74,7 @@ export const issue = operation({
     encryptionKey: optional(encryptionKeySchema),
   },
   who: "An accredited certifier or laboratory that the subject's owner or producer has appointed",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Certify that a design version, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn. The failure of a lot or unit marks everything that came from it. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
   codes: [
@@ -118,6 +119,7 @@ export const revoke = operation({
   number: 231,
   fields: { certificate: certificateId, reason: digestSchema },
   who: "The certificate's issuer or the standards body",
+  rights: { staff: [], session: "scoped", essential: true },
   description: "Revoke a certificate permanently, and remove the marks of its failure.",
   events: [certificateRevoked, recallWithdrawn, ...MARK_EVENTS],
   objects: (fields) => [fields.certificate],

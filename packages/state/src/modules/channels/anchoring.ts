@@ -131,6 +131,7 @@ export const anchor = operation({
     }),
   },
   who: "Any participant, on either chain",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Record a later final block of the other chain, or up to eight changes of its validator set. On the main chain, a recent block cancels a request to close the channel. A recovery of the main chain takes effect once more than two thirds of the members have sent it.",
   codes: [...PROOF_CODES, "ANCHOR_NOT_NEW", "RECOVERY_CONFLICT", "NOT_A_MEMBER"],

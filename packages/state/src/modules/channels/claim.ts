@@ -52,6 +52,7 @@ export const claim = operation({
   number: 2042,
   fields: { ...poolFields, certificate: chainCertificate, ...provenFields },
   who: "A current or former member of the closed channel, on the main chain",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Prove every member's balance in one currency, at the anchored block or a later one. Without an agreement or a ruling, the pool is divided by the latest balances proven. A channel that has forked has no claims.",
   codes: ["MAIN_CHAIN_ONLY", "NOT_A_MEMBER", "ANCHOR_NOT_NEW", ...PROOF_CODES],

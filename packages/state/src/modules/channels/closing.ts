@@ -65,6 +65,7 @@ export const close = operation({
   number: 2030,
   fields: { channel: channelId, approves: boolean },
   who: "A member of the channel, on the main chain",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Vote to close the channel, or withdraw your vote. The channel closes when every member has voted.",
   codes: ["MAIN_CHAIN_ONLY", "NOT_A_MEMBER"],
@@ -111,6 +112,7 @@ export const requestClose = operation({
   number: 2031,
   fields: { channel: channelId },
   who: "A current or former member of the channel, on the main chain",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Request the closure of a channel whose latest anchored block is older than its anchor timeout. It closes after the `channelGrace` parameter, unless a recent block is anchored first.",
   codes: ["MAIN_CHAIN_ONLY", "NOT_A_MEMBER", "STILL_WAITING"],
@@ -144,6 +146,7 @@ export const reportFork = operation({
   number: 2032,
   fields: { channel: channelId, certificate: chainCertificate, other: optional(chainCertificate) },
   who: "Any participant, on the main chain",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Close a channel at once with two certificates of its anchored validator set that give different results for one height. Omit `other` if the certificate conflicts with the anchored block.",
   codes: ["MAIN_CHAIN_ONLY", "CERTIFICATE_INVALID", "NO_FORK"],
@@ -171,6 +174,7 @@ export const confirmClosure = operation({
   number: 2033,
   fields: { record: channels.value, certificate: chainCertificate, proof: stateProof },
   who: "Any participant, in the channel",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Prove that the main chain has closed this channel. Its bridged currencies are paused, because the pool no longer backs them.",
   codes: ["CHANNEL_ONLY", ...PROOF_CODES],

@@ -49,6 +49,7 @@ export const disclose = operation({
     file: optional(fileId),
   },
   who: "A member of the channel, on the main chain",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Publish the public entry of one of the channel's units, lots or certificates, with its proof. `file` is an unencrypted file of yours with further proofs, which anyone can then read. A proof from a later height replaces the earlier disclosure.",
   codes: ["MAIN_CHAIN_ONLY", "NOT_A_MEMBER", ...PROOF_CODES],

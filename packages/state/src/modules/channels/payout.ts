@@ -166,6 +166,7 @@ export const settle = operation({
   number: 2040,
   fields: payoutFields,
   who: "A member of the closed channel, on the main chain",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Agree to a division of the whole pool among current and former members, replacing your earlier proposal. The pool is paid out when every member agrees to the same division.",
   codes: ["MAIN_CHAIN_ONLY", "NOT_A_MEMBER", "PAYOUTS_INVALID"],
@@ -193,6 +194,7 @@ export const rule = operation({
   number: 2041,
   fields: payoutFields,
   who: "The channel's arbiter, on the main chain",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Divide the whole pool of a closed channel among its current and former members. You can rule after the members' time to agree (the `payoutAgreementTerm` parameter), for the period in `rulingTerm`.",
   codes: ["MAIN_CHAIN_ONLY", "PAYOUTS_INVALID", "STILL_WAITING"],

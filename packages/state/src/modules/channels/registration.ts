@@ -68,6 +68,7 @@ export const register = operation({
   number: 2000,
   fields: { registration: channelRegistration },
   who: "A verified participant, on the main chain",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Register a channel by its genesis digest, first validator set and terms. It opens when each of those validators has been claimed with `channel.join`.",
   codes: ["MAIN_CHAIN_ONLY", "CHANNEL_TERMS_INVALID"],
@@ -98,6 +99,7 @@ export const join = operation({
   number: 2001,
   fields: { channel: channelId, validator: publicKey, proof: binary(SIGNATURE_BYTES) },
   who: "A verified participant that holds the validator key, on the main chain",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Accept a channel's terms and claim one of its validator keys. You are a member while that key is in the anchored validator set. Founding members must be independent of the channel's arbiter.",
   codes: ["MAIN_CHAIN_ONLY"],

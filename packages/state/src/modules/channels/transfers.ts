@@ -101,6 +101,7 @@ export const deposit = operation({
   number: 2020,
   fields: sendFields,
   who: "A member of the channel, on the main chain",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Lock your money in the channel's pool, to be minted to your account in the channel. It can be refunded if it has not arrived by `deadline`, which the `transferTermMax` parameter limits.",
   codes: [...DEBIT_CODES, "MAIN_CHAIN_ONLY", "NOT_A_MEMBER", "NOT_BRIDGED"],
@@ -119,6 +120,7 @@ export const withdraw = operation({
   number: 2021,
   fields: sendFields,
   who: "A member, in the channel",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Burn your money in the channel, to be released from the pool to your main-chain account. It can be refunded if it has not arrived by `deadline`, which the `transferTermMax` parameter limits.",
   codes: [...DEBIT_CODES, "CHANNEL_ONLY", "NOT_A_MEMBER", "NOT_BRIDGED"],
@@ -163,6 +165,7 @@ export const payOut = operation({
   number: 2022,
   fields: { account: acct },
   who: "Any participant, in the channel",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Withdraw the free balances of a removed member to its main-chain account. Use it for money that reached the member after its removal, such as a released escrow.",
   codes: ["CHANNEL_ONLY", "NOT_A_MEMBER"],
@@ -200,6 +203,7 @@ export const receive = operation({
   name: "channel.receive",
   number: 2023,
   fields: { ...provenFields, transfer: tuple({ ...transferFields, sentAt: Nanos.schema }) },
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Apply a deposit in the channel, or a withdrawal on the main chain, with a proof that the other chain sent it. A transfer applies once, and only until its deadline. The currency must not be paused, nor the recipient frozen.",
   codes: [...PROOF_CODES, "NOT_A_MEMBER", "NOT_BRIDGED", "CURRENCY_PAUSED", "FROZEN", "POOL_EXCEEDED"],
@@ -249,6 +253,7 @@ export const acknowledge = operation({
   name: "channel.acknowledge",
   number: 2024,
   fields: provenFields,
+  rights: { staff: [], session: "scoped", essential: true },
   description: "Mark a transfer as delivered, with a proof that the other chain has applied it.",
   codes: PROOF_CODES,
   events: [transferDelivered],
@@ -265,6 +270,7 @@ export const refund = operation({
   name: "channel.refund",
   number: 2025,
   fields: { ...provenFields, head: headProof },
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Return the money of a transfer that can no longer be applied. Prove, under one state root of the other chain, that it has not applied the transfer and that its time is past the deadline.",
   codes: [...PROOF_CODES, "STILL_WAITING", "POOL_EXCEEDED"],

@@ -104,6 +104,7 @@ export const offer = operation({
   number: 1500,
   fields: { ...contractTermsFields, acceptBy: Nanos.schema },
   who: "The unit's owner",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Offer a customer the use of a LIVE unit that you or the customer hold. The arbiter's fee is held from your balance. The unit cannot be sold, pledged, scrapped or taken apart until the contract is cancelled or closed.",
   codes: [
@@ -148,6 +149,7 @@ export const cancel = operation({
   number: 1501,
   fields: contractField,
   who: "The provider or the customer",
+  rights: { staff: [], session: "scoped", essential: true },
   description: "Withdraw or decline a contract that has not been accepted.",
   events: [statusChanged],
   alwaysAllowed: true,
@@ -192,6 +194,7 @@ export const accept = operation({
   number: 1502,
   fields: { ...contractField, funds: Amount.schema, reading: optional(countSchema) },
   who: "The customer",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Accept a contract, take custody of its unit and start the first period. The deposit, the arbiter's fee and `funds`, which must cover one period at the cap, go into escrow. `reading` must be the meter's total from a recent signed reading.",
   codes: [

@@ -97,6 +97,7 @@ export const returnUnit = operation({
   number: 1507,
   fields: contractField,
   who: "The customer",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Declare that you have returned the unit after the term. A metered contract needs a recent reading from after the term, and all usage up to it is billed.",
   codes: ["CONTRACT_READING_MISSING"],
@@ -118,6 +119,7 @@ export const acceptReturn = operation({
   number: 1508,
   fields: contractField,
   who: "The provider",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Accept the returned unit and close the contract, also if the return is disputed. Arrears are paid from the deposit, and the rest of the escrow goes back to the customer.",
   events: CLOSING_EVENTS,
@@ -160,6 +162,7 @@ export const dispute = operation({
   number: 1509,
   fields: { ...contractField, digest: digestSchema },
   who: "The customer before the return, or the provider after it",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Ask the arbiter to decide on the deposit. `digest` identifies your statement. The customer disputes if it cannot get a final reading, and the provider if the unit is missing or damaged.",
   events: [billed, statusChanged],
@@ -200,6 +203,7 @@ export const rule = operation({
     digest: digestSchema,
   },
   who: "The contract's arbiter",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Close a disputed contract. The provider receives the arrears and `award`, which is at most the deposit plus the cap for periods without readings. `feeFrom` pays your fee. If `isReturned`, custody passes to the provider. `digest` identifies your reasons.",
   codes: ["AWARD_TOO_HIGH"],

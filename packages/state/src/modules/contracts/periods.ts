@@ -183,6 +183,7 @@ export const fund = operation({
   number: 1503,
   fields: { ...contractField, amount: Amount.schema },
   who: "The customer",
+  rights: { staff: ["finance", "integration"], session: "daily", essential: "basic" },
   description:
     "Add funds to a running contract. They extend the right of use, and end a suspension once they cover the arrears and the current period. Unused funds return when the contract is closed.",
   codes: DEBIT_CODES,
@@ -211,6 +212,7 @@ export const reportOutage = operation({
   number: 1504,
   fields: contractField,
   who: "The customer",
+  rights: { staff: [], session: "daily", essential: true },
   description:
     "Report that the unit of an ACTIVE contract cannot be used. The availability credit accrues until either party reports that it is restored.",
   events: [outageReported],
@@ -231,6 +233,7 @@ export const restore = operation({
   number: 1505,
   fields: contractField,
   who: "The customer, or the provider unless it has custody of the unit",
+  rights: { staff: [], session: "daily", essential: true },
   description: "Report that an outage is over.",
   codes: ["PROVIDER_HAS_CUSTODY"],
   events: [restored],
@@ -266,6 +269,7 @@ export const terminate = operation({
   number: 1506,
   fields: contractField,
   who: "The provider or the customer",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "End the term with the current period. The provider can do so alone while the contract is SUSPENDED, and the customer once an outage has lasted a whole period. Otherwise both must send this in the same period.",
   events: [terminationRequested],

@@ -244,6 +244,7 @@ export const contest = operation({
   number: 411,
   fields: { version: versionId, bond: Amount.schema, reason: digestSchema },
   who: "Any verified participant",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Challenge the authorship of a version. Its royalties are withheld until the contest ends. An arbiter is drawn after the `caseAnswerTerm` parameter. The contester must be independent of the design's owner. `bond` must be at least the `contestBond` parameter, doubled for each dismissed contest of the version and for each of your own that no arbiter decided.",
   codes: [...HOLDING_CODES, "BOND_TOO_LOW"],
@@ -295,6 +296,7 @@ export const resolve = operation({
   number: 412,
   fields: { version: versionId, upheld: boolean, reason: digestSchema },
   who: "The contest's arbiter",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Decide a contest or its appeal before the deadline. A first ruling takes effect after the `appealTerm` parameter, and a ruling on an appeal at once. An upheld contest retires the version, and the contester receives its authorship, the withheld royalties and the bond, but none of its files.",
   events: [contestRuled, contestUpheld, contestDismissed, royaltiesPaid],
@@ -317,6 +319,7 @@ export const appeal = operation({
   number: 413,
   fields: { version: versionId, reason: digestSchema },
   who: "The contester if the contest was dismissed, and otherwise the design's owner or an author",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Appeal the first ruling on a contest, within the `appealTerm` parameter. An arbiter that is independent of the first one is drawn, and its ruling is final. If no arbiter decides the appeal, the first ruling stands.",
   events: [contestAppealed, drawStarted],

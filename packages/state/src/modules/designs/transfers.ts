@@ -58,6 +58,7 @@ export const offer = operation({
   number: 407,
   fields: { design: designId, to: acct, price: priceSchema, until: Nanos.schema },
   who: "The design's owner",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Offer a design to another participant, for a price or for free. The design cannot be changed until the offer is accepted, rescinded or expires.",
   codes: ["SAME_PARTY", "AMOUNT_ZERO"],
@@ -84,6 +85,7 @@ export const accept = operation({
     offeredAt: trailing(Nanos.schema),
   },
   who: "The offer's receiver",
+  rights: { staff: [], session: "daily", essential: false },
   description:
     "Accept an offered design and pay for it in one step. `head` (the newest version), `current` (the number of available versions) and `price` must match the design and the offer. With `offeredAt`, the offer must be the one made at that time, so its files are unchanged.",
   // AMOUNT_ZERO is not listed, because `design.offer` refuses a price of zero.
@@ -118,6 +120,7 @@ export const rescind = operation({
   number: 409,
   fields: { design: designId },
   who: "The design's owner or the offer's receiver",
+  rights: { staff: [], session: "scoped", essential: true },
   description: "Cancel a pending offer of a design. The owner keeps the design.",
   events: [rescinded, offerLapsed],
   objects: (fields) => [fields.design],
@@ -139,6 +142,7 @@ export const assign = operation({
   number: 406,
   fields: { version: versionId, to: acct },
   who: "An author of the version",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Assign the author's whole share of a version to another participant, who receives its future royalties. Allowed in any version status.",
   codes: ["SAME_PARTY"],
@@ -172,6 +176,7 @@ export const confirmAuthorship = operation({
   number: 414,
   fields: { version: versionId },
   who: "An author that the version's registration named",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Agree to be shown as an author of a version, for example in passports. Royalties are paid without this.",
   events: [authorConfirmed],

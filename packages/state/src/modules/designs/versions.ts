@@ -170,6 +170,7 @@ export const register = operation({
   number: 401,
   fields: versionFields,
   who: "The designer that claimed the content",
+  rights: { staff: [], session: "daily", essential: false },
   description: `Register a new design with its first version. ${VERSION_PRECONDITIONS}`,
   codes: VERSION_CODES,
   events: [registered],
@@ -188,6 +189,7 @@ export const revise = operation({
   number: 402,
   fields: { design: designId, ...versionFields },
   who: "The design's owner",
+  rights: { staff: [], session: "daily", essential: false },
   description: `Add a version to a design that is not on offer. A listed design cannot get a private version. ${VERSION_PRECONDITIONS}`,
   codes: VERSION_CODES,
   events: [registered, offerLapsed],
@@ -306,6 +308,7 @@ export const reprice = operation({
   number: 403,
   fields: { version: versionId, price: Amount.schema },
   who: "The design's owner",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Change the price of a LIVE version and recompute how its royalties are divided. The price must cover what its ancestors charge. Existing orders keep their price.",
   codes: ["PARENT_TERMS_UNMET"],
@@ -326,6 +329,7 @@ export const addRepresentation = operation({
   number: 404,
   fields: { version: versionId, digest: digestSchema, salt: digestSchema },
   who: "The design's owner",
+  rights: { staff: [], session: "daily", essential: false },
   description:
     "Add another file format of a LIVE version's content, up to 8 in total. Requires a `design.claim` for `digest` that is more than one second old.",
   codes: ["CLAIM_TOO_RECENT", "LIST_FULL"],
@@ -349,6 +353,7 @@ export const approveRemix = operation({
   number: 405,
   fields: remixApprovalFields,
   who: "The design's owner",
+  rights: { staff: [], session: "daily", essential: false },
   description:
     "Allow a designer to derive from a LIVE version whose `remix` setting is `approval`, for as long as you own the design. `isWithdrawn` ends the approval, and leaves existing remixes unchanged.",
   events: [remixApproved, offerLapsed],
@@ -377,6 +382,7 @@ export const retire = operation({
   number: 410,
   fields: { version: versionId },
   who: "The design's owner",
+  rights: { staff: [], withApproval: ["integration"], session: "scoped", essential: false },
   description:
     "Retire a LIVE version so that it can no longer be ordered, made or derived from. Existing orders are still fulfilled.",
   events: [retired, offerLapsed],
@@ -424,6 +430,7 @@ export const claim = operation({
   number: 400,
   fields: { claim: digestSchema },
   who: "A designer",
+  rights: { staff: [], session: "daily", essential: false },
   description:
     "Publish a salted digest of content before registering it, so that nobody can copy the registration and submit it first. The claim cannot be submitted twice. The `claimTerm` parameter sets how long it is valid.",
   events: [claimed],

@@ -37,6 +37,11 @@ export const convertPiece = operation({
   number: 3170,
   fields: { lot: lotId, position: piecePosition, serial: serialText, siblings: pieceSiblings },
   who: "The owner of the lot",
+  rights: {
+    staff: ["production", "warehouse", "quality", "integration"],
+    session: "scoped",
+    essential: false,
+  },
   description:
     "Turn a piece of an OPEN lot into a unit. No job may have reserved any of the lot. `siblings` proves the serial number against the batch's root. The maker must have no unit with that serial number.",
   codes: [...PIECE_CODES, "LOT_RESERVED"],

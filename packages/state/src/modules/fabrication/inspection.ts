@@ -59,6 +59,7 @@ export const inspect = operation({
     stated: trailing(tuple({ verdict: choice(["PASS", "FAIL"]), digest: digestSchema })),
   },
   who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory that it has appointed",
+  rights: { staff: ["production", "quality", "integration"], session: "daily", essential: false },
   description:
     "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance and you report no `defect`, which is a public description. To keep both off the ledger, give the verdict in `stated` instead. The maker must still own the unit and must not have shipped it.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "MEASUREMENTS_MISMATCH"],
@@ -185,6 +186,7 @@ export const inspectBatch = operation({
     sampleLot: trailing(lotId),
   },
   who: "The batch's maker, or an independent accredited laboratory that it has appointed and that owns a sample lot",
+  rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: false },
   description:
     "Give a batch a verdict from a sample. A batch can pass only while its first lot is in stock. A version with tolerances needs a calibrated instrument. A failure is final. It puts the first lot in quarantine, and marks everything that came from the batch.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "SAMPLE_INVALID"],

@@ -110,6 +110,7 @@ const open = operation({
     passport: trailing(passportKind),
   },
   who: "A maker",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Open a job for an order, for stock or as a test on one of the maker's active fabricators. Material and licence quota are reserved. The lots must be of the design's materials, if it lists any, and `acknowledged` must list their open recalls. A stock job also holds its royalties and kit fees, and is refused if they exceed `maxPerUnit`.",
   codes: [
@@ -207,6 +208,7 @@ const close = operation({
   number: 705,
   fields: { job: jobId },
   who: "The job's maker",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Complete a running job that has made at least one unit. Unused reservations are released and test units are scrapped.",
   events: END_EVENTS,
@@ -223,6 +225,7 @@ const abort = operation({
   number: 706,
   fields: { job: jobId },
   who: "The job's maker",
+  rights: { staff: ["production", "integration"], session: "scoped", essential: true },
   description:
     "Abort an open or running job. Units already made remain, except test units, which are scrapped. Unused reservations are released.",
   events: END_EVENTS,
@@ -238,6 +241,7 @@ const acknowledgeRecalls = operation({
   number: 710,
   fields: { job: jobId, marks: countSchema },
   who: "The job's maker",
+  rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: false },
   description:
     "Let an open or running job consume its lots despite their recalls. `marks` is the number of marks that the lots have ever had. The job's units are recalled all the same. A block cannot be acknowledged.",
   codes: ["LOT_RECALLED"],
@@ -270,6 +274,7 @@ const start = operation({
   number: 701,
   fields: { job: jobId, content: digestSchema },
   who: "The job's machine",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Start an open job before its deadline. `content` is the digest of the machine's input file, which must be the version's content or one of its other registered formats.",
   codes: ["CONTENT_MISMATCH"],
@@ -300,6 +305,7 @@ const step = operation({
     to: Nanos.schema,
   },
   who: "The job's machine",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Record a process step of a running job, with digests of its parameters and telemetry. The end time `to` must not be in the future, allowing for clock skew.",
   events: [stepRecorded],
@@ -328,6 +334,7 @@ export const produce = operation({
     consumed: lotQuantities,
   },
   who: "The job's maker or its machine",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Create units in a running job whose required steps are done. The maker must not have used the serial numbers before. The material consumed per piece, counting `scrap`, must be within the design's bounds.",
   codes: [...OUTPUT_CODES, ...PRODUCTION_CODES],
@@ -358,6 +365,7 @@ const declare = operation({
     acknowledged: acknowledgedRecalls,
   },
   who: "The maker of a rate-card order",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Create units for a rate-card order on your own word, without a machine. `consumed` names the lots that you used, so that their recalls reach the units. The units use licence quota and owe royalties like any other unit, and their job is completed at once. Refused if the design, the licence or the order requires the records of a machine or of lots.",
   codes: [

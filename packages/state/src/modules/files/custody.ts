@@ -16,6 +16,7 @@ export const setKey = operation({
   number: 1120,
   fields: { key: encryptionKeySchema },
   who: "Any participant, or its validator",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Register or replace the X25519 key to which new key shares for you are encrypted. Keep the previous private key: existing shares stay encrypted to it.",
   events: [keySet],

@@ -30,6 +30,7 @@ export const reportMissing = operation({
   number: 1109,
   fields: { files: list(fileId, 1, REPORTED_FILES_MAX) },
   who: "The key of a current validator",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Report customers' files that are still not uploaded after twice the `uploadTerm` parameter. A file is removed once more than two thirds of the validators have reported it. Other files are ignored. A node sends the operation by itself.",
   events: [removed],

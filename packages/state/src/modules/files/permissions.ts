@@ -55,6 +55,14 @@ export const grant = operation({
   number: 1104,
   fields: { ...grantFields, copy: trailing(grantedKey) },
   who: "The file's owner",
+  // Daily work, because an order shares its documents with it.
+  rights: {
+    staff: ["integration"],
+    withApproval: ["buyer", "production", "quality"],
+    session: "daily",
+    essential: true,
+  },
+  carriesFileKey: true,
   description:
     "Let a participant read an encrypted file without a licence, fee or restriction. For a file without custodians, `copy` carries its key. Repeating a grant replaces only that copy. The grant ends when the file's owner changes.",
   codes: ["NOT_ENCRYPTED", "LIST_FULL"],
@@ -74,6 +82,7 @@ export const revoke = operation({
   number: 1105,
   fields: grantFields,
   who: "The file's owner",
+  rights: { staff: ["integration"], session: "daily", essential: true },
   description: "End a grant. Requests that the grantee has already made stay valid until they expire.",
   events: [revoked],
   objects: (fields) => [fields.file],
@@ -90,6 +99,7 @@ export const restrict = operation({
   number: 1106,
   fields: restrictionFields,
   who: "The file's owner",
+  rights: { staff: [], session: "daily", essential: false },
   description:
     "Require licence holders to have a machine that is certified to a standard. With `machine`, the key is released only to the encryption key in that certificate. Omit `restriction` to lift it.",
   codes: ["NOT_ENCRYPTED"],
@@ -108,6 +118,7 @@ export const setFee = operation({
   number: 1107,
   fields: feeFields,
   who: "The file's owner",
+  rights: { staff: [], session: "daily", essential: false },
   description:
     "Set the fee that a licence holder pays at its first request for the file. Omit `fee` to charge nothing.",
   codes: ["NOT_ENCRYPTED", "AMOUNT_ZERO"],

@@ -202,6 +202,7 @@ export const request = operation({
   number: 1110,
   fields: { file: fileId, reason: accessReason, recipient: encryptionKeySchema, fee: accessFee },
   who: "The file's owner, a grantee, a licence holder or its machine, or the arbiter of a case about the file",
+  rights: { staff: ["production", "quality", "integration"], session: "daily", essential: false },
   description:
     "Ask the custodians to release the key of an encrypted file to the X25519 key `recipient`. They answer for 15 minutes. If the file has no custodians, the request waits for `file.release`. A licence holder's first request must state the file's access fee in `fee`, which is then held for the `challengeTerm` parameter.",
   codes: ["NOT_ENCRYPTED", ...ENTITLEMENT_CODES, "FEE_NOT_AGREED", ...HOLDING_CODES],
@@ -257,6 +258,7 @@ export const accept = operation({
   number: 1113,
   fields: { request: fileRequestId },
   who: "The file's owner",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
     "Agree to a request for a file without custodians, within the `challengeTerm` parameter. The requester must still be entitled. The first acceptance restarts that period. Send `file.release` only after this operation is final.",
   codes: ["NOT_ENTITLED"],
@@ -281,6 +283,8 @@ export const release = operation({
   number: 790,
   fields: { request: fileRequestId, encrypted: releasedKey },
   who: "The file's owner",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
+  carriesFileKey: true,
   description:
     "Answer a request that you have accepted with `file.accept`, within the `challengeTerm` parameter. `encrypted` is the file's key, encrypted to the request's recipient. The challenge period of a first request starts now.",
   events: [keyReleased],
@@ -308,6 +312,7 @@ export const challenge = operation({
   number: 1111,
   fields: { request: fileRequestId, digest: digestSchema },
   who: "The participant that made the request",
+  rights: { staff: ["production", "integration"], session: "daily", essential: true },
   description:
     "Claim, before the challenge period of your first request ends, that the file is unavailable or differs from its digest. An arbiter that is independent of you and the owner is drawn after the `caseAnswerTerm` parameter. It has the `rulingTerm` parameter to rule.",
   events: [challenged, drawStarted],
@@ -338,6 +343,7 @@ export const rule = operation({
   number: 1112,
   fields: { request: fileRequestId, upheld: boolean, digest: digestSchema },
   who: "The challenge's arbiter",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Decide a challenge before its deadline. To uphold it you must first have requested the file, unless it was released only to a certified machine. The requester then gets the fee back and may leave its orders with `order.leave`. Otherwise the file's owner receives the fee.",
   codes: ["NOT_EXAMINED"],

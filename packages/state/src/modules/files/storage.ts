@@ -114,6 +114,12 @@ export const register = operation({
   number: 1100,
   fields: registrationFields,
   who: "Any verified participant or admitted customer",
+  // Essential for the documents of disputes and recalls.
+  rights: {
+    staff: ["buyer", "production", "warehouse", "quality", "integration"],
+    session: "daily",
+    essential: true,
+  },
   description:
     "Register a file, so that nodes accept its bytes. `size` and `digest` describe the stored bytes. The size counts against the `storageQuotaMiB` parameter. An encrypted file also has the digest of its plaintext and one key share per custodian, and a copy of the key for its owner. Without shares, only the owner can release the key.",
   codes: ["STORAGE_QUOTA", "CUSTOMER_STORAGE_FULL", ...CUSTODY_CODES],
@@ -139,6 +145,7 @@ export const registerTelemetry = operation({
   number: 2160,
   fields: registrationFields,
   who: "A machine of a verified participant",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Like `file.register`, for the machine's owner, which owns the file. One machine's files are limited by the `machineStorageMiB` parameter, and cannot use the last tenth of the owner's quota.",
   codes: ["MACHINE_STORAGE_QUOTA", ...CUSTODY_CODES],
@@ -162,6 +169,7 @@ export const remove = operation({
   number: 1101,
   fields: { file: fileId },
   who: "The file's owner",
+  rights: { staff: [], withApproval: ["integration"], session: "scoped", essential: false },
   description:
     "Remove a file with its key shares and grants, and free its storage quota. The file must not be attached, except to an unlisted part, or be part of a disputed order, and no request for it may be open to a challenge or awaiting a ruling.",
   codes: ["FILE_IN_USE"],
@@ -250,6 +258,7 @@ export const attach = operation({
   number: 1102,
   fields: { file: fileId, subject: fileSubject, role: attachmentRole },
   who: "The owner of both the file and the version or kit",
+  rights: { staff: [], withApproval: ["integration"], session: "daily", essential: false },
   description:
     "Attach a file to a design version or kit, whose owner then controls it. The digest of the file's plaintext must be the one on record for `role`. The file replaces any other with the same role and digest. The version must not be contested or on offer.",
   codes: ["ATTACHMENT_MISMATCH", "LIST_FULL"],
@@ -279,6 +288,8 @@ export const rekey = operation({
   number: 1103,
   fields: { file: fileId, ...custodyFields },
   who: "The file's owner",
+  rights: { staff: [], session: "scoped", essential: false },
+  carriesFileKey: true,
   description:
     "Replace the key shares and the owner's copy of the key of an encrypted file, for example after the validators changed. The key and the stored bytes stay the same. The file's design must not be on offer.",
   codes: ["NOT_ENCRYPTED", "CUSTODIANS_FIXED", ...CUSTODY_CODES],
@@ -305,6 +316,7 @@ export const replace = operation({
   number: 1108,
   fields: { file: fileId, replacement: fileId },
   who: "The owner of both files",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Give an encrypted file the bytes and the key of `replacement`, which has the same contents under another key. The file keeps its id, grants, fee and access log. `replacement` is removed, and nodes delete the old bytes. The file must not be challenged, contested, on offer or part of a disputed order.",
   codes: ["NOT_ENCRYPTED", "REPLACEMENT_MISMATCH", "CUSTODIANS_FIXED"],

@@ -45,6 +45,7 @@ export const request = operation({
     lateInterest: lateInterestSchema,
   },
   who: "The order's maker, with its own key",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Ask a financier to pay you `amount` now, against `repayment` out of your share of an accepted order. The order must have no payment terms and no other advance. The financier can then read the order.",
   codes: ["NOT_IN_ESCROW", "AMOUNT_ZERO", "AMOUNT_NOT_COVERED", "IN_DEFAULT"],
@@ -75,6 +76,7 @@ export const cancel = operation({
   number: 1631,
   fields: { advance: advanceId },
   who: "The advance's maker or financier",
+  rights: { staff: ["finance", "integration"], session: "daily", essential: true },
   description: "Withdraw or decline a request for an advance. The maker can then make another request.",
   events: [advanceCancelled],
   alwaysAllowed: true,
@@ -89,6 +91,7 @@ export const fund = operation({
   number: 1632,
   fields: { advance: advanceId },
   who: "The advance's financier",
+  rights: { staff: ["finance", "integration"], session: "daily", essential: false },
   description:
     "Pay a requested advance to the maker. The order must not be disputed. You must be independent of the maker, the inspector and both arbiters.",
   codes: HOLDING_CODES,
@@ -117,6 +120,7 @@ export const consent = operation({
   number: 1633,
   fields: { advance: advanceId, proposal: orderProposal },
   who: "The financier of a funded advance",
+  rights: { staff: [], withApproval: ["finance", "integration"], session: "scoped", essential: true },
   description:
     "Consent to the order's pending proposal by repeating it. The consent lapses with the proposal. Whatever the order then fails to repay becomes an invoice against the maker.",
   codes: ["TERMS_CHANGED"],
@@ -139,6 +143,7 @@ export const repay = operation({
   number: 1634,
   fields: { advance: advanceId },
   who: "The advance's maker",
+  rights: { staff: ["finance", "integration"], session: "daily", essential: true },
   description:
     "Repay a funded advance in full before the order ends. Changes to the order then no longer need the financier's consent.",
   codes: HOLDING_CODES,

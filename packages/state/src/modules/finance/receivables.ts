@@ -87,6 +87,7 @@ export const offer = operation({
   number: 1610,
   fields: { receivable: receivableId, to: acct, ...receivableTermsFields, until: Nanos.schema },
   who: "The receivable's holder",
+  rights: { staff: [], withApproval: ["finance", "integration"], session: "scoped", essential: false },
   description:
     "Offer `amount` of a receivable to one participant, before the invoice matures. Less than the whole amount is split off into a new receivable at once. Without `repayment` this is a sale, and the price may be zero. With it, this is a pledge for a loan of `price`. An offer with recourse must be signed with your own key.",
   codes: [
@@ -128,6 +129,7 @@ export const rescind = operation({
   number: 1611,
   fields: { receivable: receivableId },
   who: "The receivable's holder or the recipient of its offer",
+  rights: { staff: ["finance", "integration"], session: "daily", essential: true },
   description: "Withdraw or decline the offer of a receivable. A split that the offer made is not undone.",
   events: [receivableRescinded],
   alwaysAllowed: true,
@@ -147,6 +149,7 @@ export const accept = operation({
   number: 1612,
   fields: { receivable: receivableId, from: acct, ...receivableTermsFields },
   who: "The verified recipient of the offer. For a pledge, a financier",
+  rights: { staff: ["finance", "integration"], session: "daily", essential: false },
   description:
     "Accept the offer of a receivable by repeating its holder and terms, and pay the price. A sale makes you the holder and ends any recourse against earlier sellers. To accept recourse, you must be independent of the debtor.",
   codes: ["TERMS_CHANGED", ...HOLDING_CODES],
@@ -184,6 +187,7 @@ export const redeem = operation({
   number: 1613,
   fields: { receivable: receivableId },
   who: "The receivable's holder",
+  rights: { staff: ["finance", "integration"], session: "daily", essential: true },
   description: "Pay the financier of a pledge what it is still owed, which ends the pledge.",
   codes: HOLDING_CODES,
   events: [receivableRedeemed],
@@ -212,6 +216,7 @@ export const claimRecourse = operation({
   number: 1614,
   fields: { receivable: receivableId },
   who: "The participant that bought the receivable, or lent against it, with recourse",
+  rights: { staff: ["finance", "integration"], session: "scoped", essential: true },
   description:
     "After a default, and within the `recourseTerm` parameter, return the receivable to the participant that sold or pledged it to you. You receive an invoice against that participant for the unpaid amount or the rest of the repayment, due after the `repaymentTerm` parameter.",
   codes: ["NO_RECOURSE", "RECEIVABLE_PLEDGED"],
@@ -249,6 +254,7 @@ export const waive = operation({
   number: 1615,
   fields: { receivable: receivableId },
   who: "The receivable's holder or, if it is pledged, the financier",
+  rights: { staff: [], withApproval: ["finance", "integration"], session: "scoped", essential: false },
   description:
     "Give up your claim on an invoice in default, for example after a settlement off the chain. A holder's waiver reduces the debt. A financier's waiver only ends the pledge.",
   codes: ["RECEIVABLE_PLEDGED"],

@@ -451,6 +451,7 @@ export const openProposal = operation({
   number: 1000,
   fields: { action: actionSchema, closesAt: Nanos.schema },
   who: "A current validator that is not suspended for misbehaviour",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Open a proposal and vote for it. Its action must be valid now, and no pending proposal may apply the same kind of action to the same item. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
   codes: ["NOT_A_VALIDATOR", ...EXECUTION_CODES],
@@ -511,6 +512,7 @@ export const vote = operation({
   number: 1001,
   fields: { proposal: proposalId, approves: boolean },
   who: "A current validator that is not suspended for misbehaviour",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Vote on a proposal, or change your vote. Voting is open until the proposal closes or, if it has passed, until it executes.",
   codes: ["NOT_A_VALIDATOR"],
@@ -534,6 +536,7 @@ export const memberVote = operation({
   number: 1002,
   fields: { proposal: proposalId, approves: boolean },
   who: "A participant verified before the proposal opened, once per legal entity",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Vote as a verified participant on a proposal about the community fund or the list of arbiters. The proposal is vetoed if more of these votes are against it than for it.",
   codes: ["NOT_VETOABLE", "MEMBER_TOO_NEW"],

@@ -173,6 +173,7 @@ export const declareValidatorReady = operation({
   number: 1010,
   fields: { key: publicKey },
   who: "The participant that operates the joining validator, or the joining key itself",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Declare a joining validator ready, so that it enters the set in the next epoch. Its lane must have run for 5 minutes, so that any transaction it missed has expired.",
   codes: ["NOT_YET_VALID"],
@@ -198,6 +199,7 @@ export const rotateValidatorKey = operation({
   number: 1011,
   fields: { key: publicKey, newKey: publicKey, proof: binary(SIGNATURE_BYTES) },
   who: "The participant that operates the validator",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Replace an active validator's key without a vote. The new key joins like any new validator and takes over in the epoch after it is ready. A validator can rotate 32 times in a row, and regains one rotation per week.",
   codes: ["ALREADY_VALIDATOR", "STILL_WAITING"],
@@ -233,6 +235,7 @@ export const setRecoveryKey = operation({
   number: 1012,
   fields: { recoveryKey: publicKey, endorsement: binary(SIGNATURE_BYTES) },
   who: "A validator key",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Register the offline key that signs for this validator if the chain loses its quorum. A validator key can do this only once. Its node sends the operation by itself.",
   codes: ["KEY_INVALID", "KEY_USED", "POSSESSION_UNPROVEN"],
@@ -272,6 +275,7 @@ export const setNextSecret = operation({
   number: 1013,
   fields: { digest: digestSchema },
   who: "A validator key",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Announce that this validator's node holds a new ledger secret. The secret changes after the block in which all validators, except suspended ones, have announced the same digest. A node sends the operation by itself.",
   events: [nextSecretSet],
@@ -362,6 +366,7 @@ export const depositEvidence = operation({
   number: 1020,
   fields: { batch: signedBatch },
   who: "Any participant",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Deposit a validator's signed batch for an hour, so that a conflicting batch can be submitted in a second transaction. Replaces your earlier deposit against that validator.",
   codes: ["EVIDENCE_UNSIGNED"],
@@ -436,6 +441,7 @@ export const submitEvidence = operation({
   number: 1021,
   fields: { proof: evidenceSchema },
   who: "Any participant",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Submit signed proof of misbehaviour: two conflicting batches, two conflicting votes, or one invalid batch. The offender is suspended, or dropped if it has not joined the validator set yet.",
   codes: ["EVIDENCE_INVALID", "EVIDENCE_UNSIGNED"],

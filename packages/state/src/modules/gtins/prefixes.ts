@@ -59,6 +59,7 @@ export const confirmPrefix = operation({
   number: 2100,
   fields: confirmationFields,
   who: "A registrar that is independent of the holder",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Confirm that GS1 has licensed a company prefix to a verified participant. It must not overlap another prefix. Confirming it again replaces the holder, and only assignments of the new holder and of `predecessors` stay valid. Only the registrar that confirmed it can do that, while it has the role.",
   codes: ["PREFIX_OVERLAP"],
@@ -84,6 +85,7 @@ export const revokePrefix = operation({
   number: 2101,
   fields: { prefix: prefixSchema },
   who: "The registrar that confirmed the prefix, or any registrar once that one has lost the role",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Revoke a company prefix that was confirmed in error. Every assignment under it becomes invalid, and the rightful holder can use the same serial and batch numbers.",
   events: [prefixRevoked],
@@ -130,6 +132,7 @@ export const authorize = operation({
   number: 2102,
   fields: authorizationFields,
   who: "The holder of the GTIN's company prefix",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Let a contract manufacturer assign one of your GTINs to units and lots. Repeating it changes nothing.",
   codes: ["PREFIX_UNCONFIRMED", "SAME_PARTY"],
@@ -151,6 +154,7 @@ export const deauthorize = operation({
   number: 2103,
   fields: authorizationFields,
   who: "The brand that authorised the manufacturer",
+  rights: { staff: [], session: "scoped", essential: true },
   description: "End a manufacturer's right to assign a GTIN. Its earlier assignments stay valid.",
   events: [deauthorized],
   run(ctx, { gtin, manufacturer }) {

@@ -32,6 +32,12 @@ export const request = operation({
   number: 2801,
   fields: approvalRequestFields,
   who: "A staff member, acting for its company",
+  rights: {
+    staff: ["buyer", "production", "finance", "warehouse", "quality", "integration"],
+    session: "daily",
+    essential: false,
+  },
+  isUnlogged: true,
   description:
     "Ask the company's approvers to run the encoded `operations`, which may cost at most `cost`. The request expires after 7 days.",
   events: [requested],
@@ -94,6 +100,8 @@ export const approve = operation({
   number: 2802,
   fields: { approval: approvalId },
   who: "The company, or an approver that is independent of the requester, with its own key",
+  rights: { staff: ["approver"], session: "never", essential: false },
+  isUnlogged: true,
   description:
     "Approve a pending request. This must be the first operation of its transaction, followed by exactly the requested operations. They run with the requester's role, and their cost counts against the approver's limit.",
   events: [approved],
@@ -124,6 +132,12 @@ export const reject = operation({
   number: 2803,
   fields: { approval: approvalId },
   who: "The company, an approver or the requester",
+  rights: {
+    staff: ["buyer", "production", "finance", "approver", "warehouse", "quality", "integration"],
+    session: "daily",
+    essential: false,
+  },
+  isUnlogged: true,
   description: "Reject or withdraw a pending request.",
   events: [rejected],
   run(ctx, { approval: id }) {

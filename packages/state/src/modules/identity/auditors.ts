@@ -41,6 +41,7 @@ export const grant = operation({
   number: 780,
   fields: { auditor: acct, ...auditTermsFields },
   who: "The company, with its own key",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Let a verified participant read your records in these `areas` for up to 365 days, once it has accepted. This replaces an earlier grant. You can have 16 auditors.",
   codes: ["SAME_PARTY"],
@@ -67,6 +68,7 @@ export const accept = operation({
   number: 781,
   fields: { company: acct },
   who: "The auditor",
+  rights: { staff: [], session: "never", essential: false },
   description: "Accept a company's grant of read access. You can audit 16 companies at a time.",
   events: [accepted],
   by: ["key"],
@@ -90,6 +92,7 @@ export const revoke = operation({
   number: 782,
   fields: pairFields,
   who: "The company or the auditor",
+  rights: { staff: [], session: "never", essential: true },
   description: "End an auditor's read access at once.",
   events: [revoked],
   alwaysAllowed: true,

@@ -44,6 +44,7 @@ export const issue = operation({
   number: 160,
   fields: { subject: acct, type: text(1, 64), digest: digestSchema, until: optional(Nanos.schema) },
   who: "A registrar, certifier, standards body or auditor",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Issue a credential about another participant, recorded by type and document digest. The subject's account must not be closed. The optional expiry, `until`, must be in the future.",
   codes: ["SAME_PARTY"],
@@ -66,6 +67,7 @@ export const revoke = operation({
   number: 161,
   fields: { credential: idSchema("cred") },
   who: "The credential's issuer, even after losing its role",
+  rights: { staff: [], session: "never", essential: true },
   description: "Revoke a credential that is valid and has not expired.",
   events: [credentialRevoked],
   by: ["key"],

@@ -57,6 +57,7 @@ export const setRecoveryCode = operation({
   number: 2601,
   fields: { recoveryCode: publicKey, byBank: boolean },
   who: "An admitted customer",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Replace the public key of your recovery code. `byBank` confirms that the bank account that first paid in for you is yours, so that a later payment from it can also confirm a new key.",
   events: [recoveryCodeSet],

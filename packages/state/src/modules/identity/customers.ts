@@ -30,6 +30,8 @@ export const admitCustomer = operation({
     recoveryCode: trailing(publicKey),
   },
   who: "A registrar, with its key or a session",
+  // I-16: a session may sign, because the new account has no authority and the ledger limits the rate.
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Admit a private customer with a new key and a proof of possession. `digest` is a salted digest of the personal data, and `recoveryCode` the public key of the customer's recovery code. The account has no name and small quotas. The `admissionsPerHour` parameter limits each registrar.",
   codes: ["ADMISSION_LIMIT"],

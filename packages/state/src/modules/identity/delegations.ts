@@ -76,6 +76,7 @@ export const offer = operation({
   number: 150,
   fields: { to: acct, ...scopeFields },
   who: "The delegating participant",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Offer another participant the right to act for you within a scope. The delegation expires at `until`. The `sessionMax` parameter limits how far ahead that can be. You can have 16 delegations, one per delegate.",
   codes: ["SAME_PARTY"],
@@ -124,6 +125,7 @@ export const accept = operation({
   number: 151,
   fields: { from: acct, delegation: idSchema("dlgt") },
   who: "The delegate",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Accept a delegation that was offered to you and has not expired. You can be on the staff of 8 companies.",
   events: [delegationAccepted],
@@ -145,6 +147,7 @@ export const revoke = operation({
   number: 152,
   fields: { from: acct, to: acct },
   who: "Either party to the delegation",
+  rights: { staff: [], session: "never", essential: true },
   description: "Remove a delegation, whether offered or accepted.",
   events: [delegationRevoked],
   // A suspended participant's delegates can still send the always-allowed operations, some of which pay money.
@@ -161,6 +164,7 @@ export const revokeAll = operation({
   number: 3306,
   fields: {},
   who: "The delegating participant",
+  rights: { staff: [], session: "never", essential: true },
   description: "End the access of all your staff, delegates and auditors.",
   events: [delegationRevoked],
   alwaysAllowed: true,

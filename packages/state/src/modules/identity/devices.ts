@@ -63,6 +63,8 @@ export const addDevice = operation({
   number: 3303,
   fields: deviceFields,
   who: MANAGER,
+  rights: { staff: ["administrator"], session: "scoped", essential: false },
+  isUnlogged: true,
   description:
     "Add a new key, with a proof of possession, to a managed account. A fifth device replaces the one that expires first.",
   events: [added],
@@ -79,6 +81,8 @@ export const removeDevice = operation({
   number: 3304,
   fields: { key: publicKey },
   who: MANAGER,
+  rights: { staff: ["administrator"], session: "scoped", essential: true },
+  isUnlogged: true,
   description: "Remove a key from a managed account permanently.",
   events: [removed],
   alwaysAllowed: true,
@@ -98,6 +102,8 @@ export const renewDevices = operation({
   number: 3305,
   fields: { keys: keyList, until: Nanos.schema },
   who: MANAGER,
+  rights: { staff: ["administrator"], session: "scoped", essential: "renewal" },
+  isUnlogged: true,
   description:
     "Set the expiry of up to 512 device keys, even if they have expired. Several keys can be renewed for at most an hour. Keys that no longer belong to the company's staff are skipped.",
   events: [],

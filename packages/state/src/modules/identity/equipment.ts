@@ -69,6 +69,7 @@ export const register = operation({
     parent: optional(mach),
   },
   who: "A verified participant, who becomes the owner",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Register a machine with a new key and a proof of possession. You can register each model and serial number only once. The optional `parent` must be a machine that you own and have not retired.",
   events: [machineRegistered],
@@ -108,6 +109,7 @@ export const update = operation({
   number: 121,
   fields: { machine: mach, ...locationFields },
   who: "The owner",
+  rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description: "Change the site, region and tags of a machine that is not retired.",
   events: [machineUpdated],
   objects: ({ machine }) => [machine],
@@ -122,6 +124,7 @@ export const rotate = operation({
   number: 122,
   fields: { machine: mach, key: publicKey, proof: proofSchema },
   who: "The owner",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Replace a machine's key with a new key, given a proof of possession. The machine must have no unfinished job.",
   codes: ["MACHINE_BUSY"],
@@ -142,6 +145,7 @@ export const suspend = operation({
   number: 123,
   fields: { machine: mach },
   who: "The owner",
+  rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: true },
   description: "Suspend an active machine. Its key cannot be used until the machine is resumed.",
   events: [machineSuspended],
   objects: ({ machine }) => [machine],
@@ -158,6 +162,8 @@ export const resume = operation({
   number: 124,
   fields: { machine: mach },
   who: "The owner",
+  // The company may have suspended the machine because its key was stolen.
+  rights: { staff: [], withApproval: ["quality", "integration"], session: "scoped", essential: false },
   description: "Resume a suspended machine.",
   events: [machineResumed],
   objects: ({ machine }) => [machine],
@@ -174,6 +180,7 @@ export const retire = operation({
   number: 125,
   fields: { machine: mach },
   who: "The owner",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Retire a machine permanently and cancel any offer to transfer it. The machine must have no unfinished job.",
   codes: ["MACHINE_BUSY"],
@@ -193,6 +200,7 @@ export const calibrate = operation({
   number: 129,
   fields: { machine: mach, standard: idSchema("stnd"), until: Nanos.schema, digest: digestSchema },
   who: "An auditor accredited for the standard",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Record a machine's calibration. You must be independent of the owner. The new expiry, `until`, must be later than the current one. The `calibrationMax` parameter limits how far ahead it can be.",
   codes: ["NOT_ACCREDITED"],
@@ -229,6 +237,7 @@ export const offer = operation({
   number: 126,
   fields: { machine: mach, to: acct },
   who: "The owner",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Offer to transfer a machine to another participant. The machine must have no unfinished job and no other pending offer.",
   codes: ["SAME_PARTY", "MACHINE_BUSY"],
@@ -250,6 +259,7 @@ export const accept = operation({
   number: 127,
   fields: { machine: mach },
   who: "The verified recipient of the offer",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Accept a machine offered to you. It must have no unfinished job. Its parent and calibration are cleared, but it keeps its key until you rotate it.",
   codes: ["MACHINE_BUSY"],
@@ -277,6 +287,7 @@ export const rescind = operation({
   number: 128,
   fields: { machine: mach },
   who: "The owner or the recipient of the offer",
+  rights: { staff: [], session: "scoped", essential: false },
   description: "Cancel or decline an offer to transfer a machine.",
   events: [machineRescinded],
   objects: ({ machine }) => [machine],

@@ -18,6 +18,7 @@ export const reportCondition = operation({
   number: 2150,
   fields: conditionFields,
   who: "A machine",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Report a warning or a fault of the signing machine, or its return to normal. `observedAt` must not be in the future, allowing for clock skew. The report does not change the machine's status.",
   events: [conditionReported],

@@ -17,6 +17,7 @@ export const setMessageKey = operation({
   number: 2500,
   fields: messageKeyFields,
   who: "The participant, with its current key or its recovery key",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Register the keys that sign and encrypt your messages. They are in use until your participant key is replaced. Earlier message keys stay on record.",
   codes: ["KEY_INVALID"],

@@ -14,6 +14,7 @@ export const setNotifier = operation({
   number: 2804,
   fields,
   who: "The participant",
+  rights: { staff: [], session: "daily", essential: true },
   description:
     "Let a registrar see the kind and deadline of each item in your inbox, and nothing else. This replaces any earlier grant. Without `registrar`, it ends the grant.",
   events: [notifierSet],

@@ -65,6 +65,7 @@ export const rotateKey = operation({
   number: 108,
   fields: { key: publicKey, proof: proofSchema },
   who: "The participant, with its current key or its recovery key",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Replace your signing key with a new key, given a proof of possession. All sessions are revoked, and a pending recovery key is discarded. The recovery key also revokes all your delegations. For the period in the `rotationObjection` parameter, the old key can still send `participant.object`, but nothing else.",
   events: [keyRotated, delegationRevoked],
@@ -118,6 +119,7 @@ export const setRecoveryKey = operation({
   number: 109,
   fields: { key: publicKey, proof: proofSchema },
   who: "The participant",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Name a new recovery key, given a proof of possession. It activates after a delay (the `recoveryKeyDelay` parameter) unless you object. Refused while another recovery key is pending or a recovery is in progress.",
   events: [recoveryKeyPending],
@@ -237,6 +239,7 @@ export const recover = operation({
   number: 110,
   fields: { participant: acct, key: publicKey, proof: proofSchema, codeProof: trailing(proofSchema) },
   who: "A registrar other than the participant",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Start recovering a participant's account with a new key. A second registrar must confirm it within the `recoveryCooldown` parameter. Refused during another recovery, and for a period after it (`recoveryCooldown`). For an admitted customer, its recovery code (`codeProof`) or a payment from its known bank account must confirm the key.",
   codes: ["SAME_PARTY", "COOLDOWN", "RECOVERY_UNPROVEN"],
@@ -268,6 +271,7 @@ export const raiseObjection = operation({
   number: 111,
   fields: { to: choice(OBJECTION_TARGETS) },
   who: "The participant, with its current, previous or recovery key",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Object to a pending recovery key or to a recovery of your account. The pending key is discarded, or the recovery ends.",
   events: [objected, recoveryStopped],
@@ -300,6 +304,7 @@ export const recoverSecond = operation({
   number: 112,
   fields: { participant: acct, key: publicKey },
   who: "A second registrar, independent of the first and other than the participant",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Confirm a recovery, naming the same key as the first registrar. The key takes effect after a delay (the `recoveryDelay` parameter) unless the participant objects.",
   codes: ["SAME_PARTY", "KEY_MISMATCH"],

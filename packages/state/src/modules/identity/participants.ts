@@ -84,6 +84,7 @@ export const registerParticipant = operation({
     country: countryCode,
   },
   who: "A registrar, or the new key itself if the `selfRegistration` parameter is 1",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Register a participant with a new key and a proof of possession. It is verified if a registrar registers it, and unverified if it registers itself.",
   codes: ["REGISTRATION_CLOSED"],
@@ -115,6 +116,7 @@ export const verifyParticipant = operation({
   number: 101,
   fields: { participant: acct },
   who: "A registrar",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Verify a self-registered participant and become its registrar, or verify a customer that you admitted. You must be independent of the participant.",
   events: [participantVerified],
@@ -211,6 +213,7 @@ export const grantRole = operation({
   number: 102,
   fields: { participant: acct, role: roleSchema, until: optional(Nanos.schema) },
   who: "A registrar",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Grant the role designer, maker, supplier, carrier, financier or auditor, optionally until a given time. The participant must be verified and independent of you.",
   codes: ["ROLE_NOT_GRANTABLE"],
@@ -230,6 +233,7 @@ export const withdrawRole = operation({
   number: 103,
   fields: { participant: acct, role: roleSchema },
   who: "The registrar that granted the role, or the participant's registrar",
+  rights: { staff: [], session: "never", essential: true },
   description: "Withdraw a designer, maker, supplier, carrier, financier or auditor role from a participant.",
   codes: ["ROLE_NOT_GRANTABLE"],
   events: [roleWithdrawn],
@@ -325,6 +329,7 @@ export const affiliate = operation({
   number: 104,
   fields: { participant: acct, other: acct, consent: optional(consentSchema) },
   who: "Either participant with the other's consent, or a registrar",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Record two participants as affiliates, so that they no longer count as independent. Unless you are a third-party registrar, include a `consent` that the other participant signed and that expires within 7 days.",
   codes: ["SAME_PARTY", "CONSENT_UNPROVEN"],
@@ -380,6 +385,7 @@ export const separate = operation({
   number: 105,
   fields: { participant: acct, other: acct },
   who: "A registrar other than the two participants",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "End the affiliation between two participants. Unless you alone recorded it, it ends only when an independent registrar has sent this too.",
   events: [separated],
@@ -465,6 +471,7 @@ export const suspendParticipant = operation({
   number: 106,
   fields: { participant: acct },
   who: "The participant's registrar",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Suspend a verified or admitted participant, except an arbiter, for the period in the `suspensionTerm` parameter and revoke its sessions. You cannot suspend it again until the same period has passed after the scheduled end.",
   codes: ["COOLDOWN"],
@@ -493,6 +500,7 @@ export const reinstateParticipant = operation({
   number: 107,
   fields: { participant: acct },
   who: "The participant's registrar",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Lift a participant's suspension early. A suspension imposed or confirmed by a proposal can only be lifted by a proposal.",
   events: [participantReinstated],
@@ -539,6 +547,7 @@ export const closeParticipant = operation({
   number: 113,
   fields: {},
   who: "The participant",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Close your account permanently and revoke its delegations. You must have no balances, unfinished records, validator or recovery in progress. No other record, such as a hold payable to you, may depend on the account.",
   codes: ["STILL_OPEN"],

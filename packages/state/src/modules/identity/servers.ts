@@ -30,6 +30,7 @@ export const setServer = operation({
   number: 2900,
   fields: { url: optional(serverUrl) },
   who: "A registrar or an issuer",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Publish the address of your integration server, where customers sign up or get their bank details. Without `url`, remove it.",
   codes: ["TOO_MANY_SERVERS"],

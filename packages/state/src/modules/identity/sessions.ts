@@ -58,6 +58,7 @@ export const grant = operation({
   number: 140,
   fields: { key: publicKey, ...sessionScopeFields, read: optional(boolean), proof: proofSchema },
   who: "The participant",
+  rights: { staff: [], session: "never", essential: "basic" },
   description:
     "Grant a temporary key limited to the listed operations, objects and spending limits. With `read`, the key can also sign in to a node and read everything that you can read. The key must be new, with a proof of possession. It expires at `until`. The `sessionMax` parameter limits how far ahead that can be.",
   events: [sessionGranted],
@@ -81,6 +82,7 @@ export const revoke = operation({
   number: 141,
   fields: { session: sess },
   who: "The grantor, or the session itself regardless of its scope",
+  rights: { staff: [], session: "scoped", essential: true },
   description: "Revoke a session that has not ended yet.",
   events: [sessionRevoked],
   by: ["key", "session"],

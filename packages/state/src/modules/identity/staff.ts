@@ -105,6 +105,7 @@ export const invite = operation({
   number: 2800,
   fields: { to: acct, ...termsFields, ...personField },
   who: "The company, with its own key",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Offer a participant a delegation as a staff member. Its roles decide what it can send and read. It can spend `limit` in any `period`, and needs an approval above that. The period must be at least an hour. Neither it nor the delegation can last more than 730 days. `administers` sets an administrator's bounds. `person` is a digest of the member's sign-on id.",
   codes: ["SAME_PARTY"],
@@ -121,6 +122,7 @@ export const appoint = operation({
   number: 3300,
   fields: { ...termsFields, key: publicKey, proof: proofSchema, keyUntil: Nanos.schema, ...personField },
   who: "A verified company with its own key, or an administrator within its bounds",
+  rights: { staff: ["administrator"], session: "scoped", essential: false },
   description:
     "Create a managed account on the company's staff, with the terms of `delegation.invite`. Its first device has a new key with a proof of possession, and expires at `keyUntil`. The account cannot be an approver.",
   codes: ["ADMINISTRATOR_LIMIT"],
@@ -145,6 +147,7 @@ export const update = operation({
   number: 3301,
   fields: { to: acct, ...termsFields, ...personField },
   who: "The company with its own key, or the administrator that appointed the member",
+  rights: { staff: ["administrator"], session: "scoped", essential: false },
   description:
     "Replace a staff member's terms. What it has spent still counts. Without `person`, the earlier value stays. An appointee stays within its administrator's bounds. A member that stops being an administrator loses its appointees.",
   codes: ["ADMINISTRATOR_LIMIT"],
@@ -165,6 +168,7 @@ export const dismiss = operation({
   number: 3302,
   fields: { to: acct },
   who: "The company with its own key, or the administrator that appointed the member",
+  rights: { staff: ["administrator"], session: "scoped", essential: true },
   description:
     "Remove a staff member. A managed account ends permanently, and so do an administrator's appointees.",
   events: [delegationRevoked],

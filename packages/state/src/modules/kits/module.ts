@@ -59,6 +59,7 @@ const publish = operation({
   number: 430,
   fields: { job: idSchema("job"), reportDigest: digestSchema, fee: Amount.schema },
   who: "A maker",
+  rights: { staff: [], session: "daily", essential: false },
   description:
     "Publish the settings of a completed test job as a kit with a per-unit fee. The job needs a passed inspection and no failed one, you must be the first maker that used the settings in a job, and no other kit for the version may have them.",
   codes: ["TEST_NOT_PASSED", "SETTINGS_COPIED"],
@@ -115,6 +116,7 @@ const reprice = operation({
   number: 431,
   fields: { kit: kitId, fee: Amount.schema },
   who: "The kit's author",
+  rights: { staff: [], session: "scoped", essential: false },
   description: "Change the fee of a live kit. Existing orders keep their fee.",
   events: [kitRepriced],
   objects: (fields) => [fields.kit],
@@ -131,6 +133,7 @@ const retire = operation({
   number: 432,
   fields: { kit: kitId },
   who: "The kit's author",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Retire a live kit, which makes its settings free to use. Existing orders that name the kit still pay its fee.",
   events: [kitRetired],

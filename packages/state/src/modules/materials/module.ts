@@ -115,6 +115,7 @@ export const register = operation({
   number: 300,
   fields: registrationFields,
   who: "A supplier",
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
   description:
     "Register a lot of material that has already been produced. If you name a programme, it must be yours, active, match the class and unit, and have enough capacity left.",
   codes: [...CAPACITY_CODES, "QUANTITY_ZERO"],
@@ -161,6 +162,13 @@ const lose = operation({
   number: 306,
   fields: { lot: lotId, ...portionFields },
   who: "The owner",
+  rights: {
+    staff: ["integration"],
+    withApproval: ["production", "warehouse", "quality"],
+    session: "scoped",
+    essential: false,
+  },
+  isDisposal: true,
   description:
     "Write off some of the unreserved quantity of a lot whose status is OPEN, BLOCKED or QUARANTINED. The programme's capacity is not restored. The labels of the pieces show the write-off only if `positions` names them.",
   codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
@@ -185,6 +193,8 @@ export const withdraw = operation({
   number: 307,
   fields: { lot: lotId },
   who: "The participant that registered the lot",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
+  isDisposal: true,
   description:
     "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no recall or failed certificate. A batch cannot be withdrawn. Allowed for a limited time after registration (the `lotWithdrawal` parameter).",
   codes: ["LOT_RESERVED", "LOT_ALREADY_USED"],
@@ -230,6 +240,11 @@ const split = operation({
   number: 301,
   fields: { lot: lotId, quantities: list(Quantity.schema, 1, PARTS_MAX), positions: portionFields.positions },
   who: "The owner",
+  rights: {
+    staff: ["production", "warehouse", "quality", "integration"],
+    session: "daily",
+    essential: false,
+  },
   description:
     "Split new lots off an OPEN or QUARANTINED lot. They inherit its status, its programme, its recalls and its passed and failed certificates. The quantities must be positive and fit within the unreserved quantity. `positions` names the pieces of the first new lot.",
   codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
@@ -251,6 +266,7 @@ const merge = operation({
   number: 302,
   fields: { lots: list(lotId, 2, PARENTS_MAX), digest: digestSchema },
   who: "The owner of all the lots",
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
   description:
     "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every failed certificate and recall, and the earliest production and best-before dates.",
   codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
@@ -346,6 +362,7 @@ const block = operation({
   number: 308,
   fields: { lot: lotId, reason: digestSchema },
   who: "The certifier of the lot's programme",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Block a lot, even an EXHAUSTED one, and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged. The block spreads like a recall: no job can use a lot that it reaches, and no unit that it reaches is reported as genuine.",
   codes: ["RECALL_LIMIT", "NOT_ACCREDITED"],
@@ -378,6 +395,7 @@ const unblock = operation({
   fields: { lot: lotId },
   // The standards body is included so that an absent certifier cannot leave a lot blocked forever.
   who: "The certifier of the lot's programme, or the standards body",
+  rights: { staff: [], session: "scoped", essential: false },
   description: "Unblock a blocked lot, and remove this block from everything that was made from it.",
   codes: ["NOT_ACCREDITED"],
   events: [lotUnblocked, recallWithdrawn, markAdded, markCleared, offerLapsed],
@@ -415,6 +433,13 @@ const offer = operation({
   number: 303,
   fields: { lot: lotId, to: acct, price: priceSchema, until: Nanos.schema },
   who: "The owner",
+  rights: {
+    staff: ["integration"],
+    withApproval: ["production", "warehouse", "quality"],
+    session: "scoped",
+    essential: false,
+  },
+  isDisposal: true,
   description:
     "Offer an OPEN lot to another participant, optionally for a price. No job may have reserved any of it. The offer expires at `until`. The `deadlineMax` parameter limits how far ahead that can be.",
   codes: ["LOT_RESERVED", "SAME_PARTY", "AMOUNT_ZERO"],
@@ -460,6 +485,7 @@ export const accept = operation({
   number: 304,
   fields: { lot: lotId, quantity: Quantity.schema, price: priceSchema, acknowledged: recallAcknowledgement },
   who: "The recipient of the offer",
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
   description:
     "Accept a lot offered to you, paying its price in the same step. The quantity and price must match the offer. A lot with a recall or a quality warning needs `acknowledged`.",
   // AMOUNT_ZERO cannot occur, because `lot.offer` refuses a zero price.
@@ -487,6 +513,7 @@ const rescind = operation({
   number: 305,
   fields: { lot: lotId },
   who: "The owner or the recipient of the offer",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
   description: "Cancel or decline an offer. The lot stays with its owner.",
   events: [lotRescinded, offerLapsed],
   objects: (fields) => [fields.lot],
@@ -508,6 +535,11 @@ const quarantine = operation({
   number: 3140,
   fields: { lot: lotId },
   who: "The owner",
+  rights: {
+    staff: ["production", "warehouse", "quality", "integration"],
+    session: "scoped",
+    essential: false,
+  },
   description:
     "Put an OPEN lot in quarantine. It can be split or written off, but not merged, transferred or consumed, even by a job that has reserved it.",
   events: [lotQuarantined, offerLapsed],
@@ -523,6 +555,7 @@ const release = operation({
   number: 3141,
   fields: { lot: lotId },
   who: "The owner",
+  rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: false },
   description: "Release a lot from quarantine. Its recalls, its block and its batch's verdict remain.",
   events: [quarantineEnded],
   objects: (fields) => [fields.lot],

@@ -77,6 +77,7 @@ export const bind = operation({
   number: 1201,
   fields: { unit: unitId, key: publicKey, values: meterValues },
   who: CERTIFIER,
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Bind a device's Ed25519 key to a unit, or replace its device. `values` are what the device shows now. Totals carry forward, and a first device raises them to its values. The time since the previous reading counts as unmetered.",
   codes: ["METER_MISMATCH", "SERVICE_NOT_AUTHORISED", "NOT_APPOINTED"],
@@ -134,6 +135,7 @@ export const submit = operation({
   number: 1202,
   fields: signedReadingFields,
   who: "Anyone who has the device's signature, including a machine",
+  rights: { staff: ["integration"], session: "daily", essential: false },
   description:
     "Submit a reading that the unit's device signed. The device time must be later than the previous one and not in the future, allowing for clock skew. No value may fall, or rise faster than its maximum rate.",
   codes: ["METER_NOT_BOUND", "READING_UNSIGNED", "METER_MISMATCH", "METER_ROLLBACK", "METER_TOO_FAST"],
@@ -199,6 +201,7 @@ export const certify = operation({
   number: 1203,
   fields: { unit: unitId, totals: meterValues, evidence: digestSchema },
   who: CERTIFIER,
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Certify a unit's totals, to correct a wrong reading or to establish a life that is unknown. Its parts inherit an increase, but not a decrease. A part whose own life is unknown needs its own certification.",
   codes: ["SERVICE_NOT_AUTHORISED", "NOT_APPOINTED"],

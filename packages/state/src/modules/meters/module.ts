@@ -47,6 +47,7 @@ const plan = operation({
   number: 1200,
   fields: { version: versionId, ...servicePlanFields },
   who: "The design's owner",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Declare a design version's meters, service intervals, life limits, condition bounds and warranty period. A version has one plan, which never changes. It also applies to units that already exist, except that the warranty period binds only makers that commit later.",
   codes: ["INVALID_BOUNDS"],
@@ -82,6 +83,7 @@ const refresh = operation({
   number: 1204,
   fields: { unit: unitId },
   who: "Anyone",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
     "Apply an installed part's life limits to the assemblies above it. Needed only if the part was installed before its design version had a service plan.",
   objects: (fields) => [fields.unit],
@@ -114,6 +116,7 @@ const authorise = operation({
   number: 1210,
   fields: { unit: unitId, organisation: acct, until: Nanos.schema },
   who: "The unit's owner",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Let a verified organisation service a unit and its parts, or let a certifier bind and certify their meters. The authorisation ends at `until`, or when the unit's owner changes.",
   codes: ["SAME_PARTY", "LIST_FULL"],
@@ -134,6 +137,7 @@ const revoke = operation({
   number: 1211,
   fields: { unit: unitId, organisation: acct },
   who: "The unit's owner",
+  rights: { staff: [], session: "scoped", essential: true },
   description: "End an organisation's authorisation to work on a unit.",
   events: [serviceAuthorised],
   alwaysAllowed: true,
@@ -179,6 +183,7 @@ const record = operation({
   number: 1212,
   fields: serviceFields,
   who: "The unit's owner or an organisation that it authorised, certified as the service plan requires",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
     "Record work on a unit, and remove and install the listed parts on the owner's behalf. An inspection or overhaul clears a required inspection. Maintenance or an overhaul restarts the service intervals.",
   codes: [...new Set([...SERVICER_CODES, "CONTENT_MISMATCH" as const, ...install.codes, ...remove.codes])],
@@ -207,6 +212,7 @@ const reportDamage = operation({
   number: 1213,
   fields: { unit: unitId, reason: inspectionReason, evidence: digestSchema, needsInspection: boolean },
   who: "The unit's owner or custodian, or an organisation that the owner authorised",
+  rights: { staff: ["quality", "integration"], session: "scoped", essential: false },
   description:
     "Report damage or an incident, such as a hard landing. With `needsInspection`, the unit and any part removed from it cannot be installed or certified until they are inspected.",
   codes: ["SERVICE_NOT_AUTHORISED"],

@@ -340,6 +340,7 @@ export const place = operation({
     ...maxDuesField,
   },
   who: "Any verified participant, as the buyer",
+  rights: { staff: ["buyer", "integration"], session: "daily", essential: false },
   description:
     "Place an order with a maker. The total is held in escrow and refunded if the maker does not accept by `acceptBy`. All parties must be independent of each other, and `unitPrice` must cover royalties and fees. With `parent`, the units are parts for one of the buyer's own orders. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
   codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...HOLDING_CODES, ...SUB_ORDER_CODES, "IN_DEFAULT"],
@@ -359,6 +360,8 @@ export const accept = operation({
   number: 611,
   fields: { order: orderId, licence: optional(licenceId) },
   who: "The order's maker",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  isDisposal: true,
   description:
     "Accept a placed order before its `acceptBy` deadline. The maker's bond (a security deposit) is held, and the units are reserved on `licence`. An order for an unlisted part grants its own licence. Buyer and maker must still be independent of the other parties.",
   codes: OPEN_ORDER_CODES,
@@ -381,6 +384,7 @@ export const useLicence = operation({
   number: 622,
   fields: { order: orderId, licence: licenceId },
   who: "The order's maker",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Attach a licence to an accepted order and reserve quota for the units that no job has planned yet. The order must have no usable quota left from an earlier licence.",
   codes: RESERVE_QUOTA_CODES,
@@ -413,6 +417,7 @@ export const decline = operation({
   number: 612,
   fields: { order: orderId },
   who: "The order's maker",
+  rights: { staff: ["production", "integration"], session: "daily", essential: true },
   description: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
   events: CANCELLATION_EVENTS,
   alwaysAllowed: true,
@@ -429,6 +434,7 @@ export const withdraw = operation({
   number: 613,
   fields: { order: orderId },
   who: "The order's buyer",
+  rights: { staff: ["buyer", "integration"], session: "daily", essential: true },
   description: "Cancel an order that the maker has not accepted. The buyer is refunded in full.",
   events: CANCELLATION_EVENTS,
   alwaysAllowed: true,
@@ -517,6 +523,7 @@ export const publish = operation({
     maxOrders: trailing(integer(1, OFFER_QTY_MAX)),
   },
   who: "A maker",
+  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description:
     "Publish an offer to make units at a fixed price. It expires at `until`. If `firm` is set, orders are accepted automatically. A firm offer reserves `qty` units on `licence`, and holds one bond per unit, up to `maxOrders` bonds. It closes when they are used up. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
   codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...OPEN_ORDER_CODES],
@@ -548,6 +555,7 @@ export const withdrawOffer = operation({
   number: 601,
   fields: { offer: offerId },
   who: "The offer's maker",
+  rights: { staff: ["production", "integration"], session: "daily", essential: true },
   description:
     "Close an open offer, and return its unused bonds and licence quota. Existing orders are not affected.",
   events: [offerClosed],
@@ -589,6 +597,7 @@ export const take = operation({
     ...parentField,
   },
   who: "Any verified participant, as the buyer",
+  rights: { staff: ["buyer", "integration"], session: "daily", essential: false },
   description:
     "Place an order on an open offer. A firm offer is accepted at once. Refused if the version's price or the kit's fee has changed since the offer was published.",
   codes: TAKE_OFFER_CODES,

@@ -163,6 +163,12 @@ export const propose = operation({
   number: 619,
   fields: { order: orderId, proposal: orderProposal },
   who: "The order's buyer or maker",
+  rights: {
+    staff: [],
+    withApproval: ["buyer", "production", "integration"],
+    session: "scoped",
+    essential: true,
+  },
   description:
     "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the order's status changes. A settlement states the sum of the units' `partChanges`. If the buyer proposes a larger escrow, the difference is held meanwhile. A larger invoice needs its own key.",
   codes: HOLDING_CODES,
@@ -184,6 +190,12 @@ export const approve = operation({
   number: 620,
   fields: { order: orderId, proposal: orderProposal },
   who: "The buyer or maker that did not make the proposal. Either one can approve a ruling",
+  rights: {
+    staff: [],
+    withApproval: ["buyer", "production", "integration"],
+    session: "scoped",
+    essential: true,
+  },
   description:
     "Approve the pending proposal or the arbiter's ruling by repeating it in `proposal`. It takes effect at once. An amendment is validated like a new order, and the escrow is adjusted to the new total. With a funded advance, its financier must have consented, except to a ruling or to a settlement that repays it in full.",
   codes: [
@@ -254,6 +266,7 @@ export const note = operation({
   number: 621,
   fields: { order: orderId, digest: digestSchema },
   who: "Any party named in the order",
+  rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
   description: "Record the digest of a document about the order.",
   events: [noted],
   objects: (fields) => [fields.order],

@@ -95,6 +95,7 @@ export const setCard = operation({
   number: 2300,
   fields: { card: optional(rateCardId), ...rateCardFields },
   who: "A maker",
+  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description:
     "Publish a rate card or, with `card`, replace one of your own, even a withdrawn one. Each change raises the card's revision. Existing orders are not affected.",
   codes: ["INVALID_BOUNDS", "BOND_TOO_LOW", "PENALTY_TOO_HIGH"],
@@ -133,6 +134,7 @@ export const withdrawCard = operation({
   number: 2301,
   fields: { card: rateCardId },
   who: "The card's maker",
+  rights: { staff: ["production", "integration"], session: "daily", essential: true },
   description: "Stop taking orders on a rate card. Existing orders are not affected.",
   events: [cardWithdrawn],
   alwaysAllowed: true,

@@ -242,6 +242,7 @@ export const dispute = operation({
   number: 617,
   fields: { order: orderId, digest: digestSchema },
   who: "The order's buyer",
+  rights: { staff: ["buyer", "integration"], session: "daily", essential: true },
   description:
     "Dispute a delivered order before the buyer's review window ends, or a rate-card order from its shipping onwards. The `rulingTerm` parameter sets how long the arbiter then has to rule.",
   events: [statusChanged, disputed],
@@ -322,6 +323,7 @@ export const rule = operation({
   number: 618,
   fields: { order: orderId, ruling: rulingSchema, digest: digestSchema },
   who: "The order's arbiter or, if it has not ruled in time, only the backup arbiter",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Rule on a disputed order: list the units that the buyer need not pay for, and divide the maker's earnings, the bond and the arbiter's fee. The ruling cannot be replaced and takes effect after the `settlementDelay` parameter.",
   codes: ["INVALID_VOID_UNITS"],
@@ -463,6 +465,7 @@ export const leave = operation({
   number: 623,
   fields: { order: orderId, request: fileRequestId },
   who: "The order's maker",
+  rights: { staff: ["production", "integration"], session: "scoped", essential: true },
   description:
     "Cancel an accepted order without penalty, because an arbiter upheld your challenge of a file of its design or kit, or the file's owner did not release its key. The refund must be later than your commitment to the order, and you must not have opened a job for it. The buyer is refunded and you get the bond back.",
   codes: ["NO_RULING"],

@@ -57,6 +57,7 @@ export const ship = operation({
   number: 614,
   fields: { order: orderId },
   who: "The order's maker",
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: true },
   description:
     "Ship a READY order by offering custody of its units to the carrier or, without one, the buyer. Required inspections, certificates and seals must be in place, and each unit's parts must match the bill of materials. Third-party payments due on shipping are made.",
   codes: ["RELEASE_UNMET"],
@@ -119,6 +120,7 @@ export const deliver = operation({
   number: 615,
   fields: { order: orderId },
   who: "The order's carrier",
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: true },
   description:
     "Report a shipped order as delivered, which starts the buyer's review window. The carrier must have custody of every unit that the buyer has not accepted.",
   events: [statusChanged, paid],
@@ -142,6 +144,7 @@ export const confirm = operation({
     acknowledged: acknowledgedUnits,
   },
   who: "The order's buyer",
+  rights: { staff: ["buyer", "integration"], session: "daily", essential: true },
   description:
     "Confirm a delivered order within its review window. The order settles and all units are paid for. `acknowledged` must list each unit that has a warning.",
   codes: ["WARNING_UNACKNOWLEDGED"],

@@ -78,6 +78,7 @@ export const attest = operation({
   number: 500,
   fields: attestation,
   who: "The currency's attestor",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Attest the reserves behind a currency, which sets the limit for minting. You must be independent of the issuer. The attestation expires at `until`, which must be within the `attestationMax` parameter from now. `dailyLimit` changes how much bank credits can mint in a day without your approval.",
   events: [attested],
@@ -98,6 +99,7 @@ export const approveCredit = operation({
   number: 2702,
   fields: approval,
   who: "The currency's attestor",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Let the issuer mint one bank credit beyond the daily limit, for exactly this recipient and amount. It replaces an earlier approval of that credit.",
   events: [approved],
@@ -127,6 +129,7 @@ export const mint = operation({
   number: 501,
   fields: { currency: currencyCode, to: acct, amount: Amount.schema, credit: trailing(bankCredit) },
   who: "The currency's issuer",
+  rights: { staff: [], session: "bank", essential: false },
   description:
     "Mint money into an account. The currency must not be paused, and the new supply must be covered by an unexpired attestation of reserves. If `credit` names the bank credit that pays for the money, that credit can be minted only once, and above the daily limit only with the attestor's approval. A session must name a credit.",
   codes: [
@@ -167,6 +170,7 @@ export const burn = operation({
   number: 502,
   fields: { currency: currencyCode, amount: Amount.schema },
   who: "The currency's issuer",
+  rights: { staff: [], session: "never", essential: false },
   description: "Destroy money that is in your own account and not on hold, reducing the supply.",
   codes: DEBIT_CODES,
   events: [burned],
@@ -184,6 +188,7 @@ export const setMinimum = operation({
   number: 2703,
   fields: moneyFields,
   who: "The currency's issuer",
+  rights: { staff: [], session: "never", essential: false },
   description: "Set the smallest amount that can be redeemed. Open redemptions are unaffected.",
   events: [minimumSet],
   by: ["key"],

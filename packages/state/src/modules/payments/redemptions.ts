@@ -77,6 +77,7 @@ export const redeem = operation({
   number: 524,
   fields: { currency: currencyCode, amount: Amount.schema, payout: digestSchema },
   who: "The account holder",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Ask the issuer to pay money out to a bank account. `payout` is a salted digest of the IBAN and its holder's name. The money is put on hold, and returned to you if the issuer does not lock it in time (the `redemptionTerm` parameter).",
   codes: [...DEBIT_CODES, "BRIDGED_CURRENCY", "WITHDRAWAL_TOO_SMALL", "TOO_MANY_WITHDRAWALS"],
@@ -105,6 +106,7 @@ export const lock = operation({
   number: 2700,
   fields: { hold: holdId, lock: lockId, atBank: trailing(boolean) },
   who: "The currency's issuer",
+  rights: { staff: [], session: "bank", essential: true },
   description:
     "Lock a redemption before you instruct the bank to pay it. It then no longer expires. A redemption can be locked only once. `lock` is a random value that identifies this attempt. If the holder's balance is frozen, the lock is refused unless `atBank` states that the bank already has the payment.",
   codes: ["HOLD_OWNED", "REDEMPTION_LOCKED", "FROZEN"],
@@ -132,6 +134,7 @@ export const honour = operation({
   number: 503,
   fields: { hold: holdId },
   who: "The currency's issuer",
+  rights: { staff: [], session: "bank", essential: true },
   description:
     "Confirm that the bank has paid a locked redemption. The held money is destroyed, reducing the supply.",
   codes: ["HOLD_OWNED", "REDEMPTION_NOT_LOCKED"],
@@ -155,6 +158,7 @@ export const refund = operation({
   number: 2701,
   fields: { hold: holdId, lock: optional(lockId) },
   who: "The currency's issuer",
+  rights: { staff: [], session: "bank", essential: true },
   description:
     "Return a redemption's money to its holder, because you decline it or the bank has rejected the payment. If the redemption is locked, `lock` must be the value that locked it.",
   codes: ["HOLD_OWNED", "REDEMPTION_LOCKED", "REDEMPTION_NOT_LOCKED"],

@@ -70,6 +70,7 @@ export const transfer = operation({
   number: 520,
   fields: { to: acct, currency: currencyCode, amount: Amount.schema },
   who: "The account holder",
+  rights: { staff: ["finance", "integration"], session: "daily", essential: "basic" },
   description:
     "Transfer money to another participant. You need enough money that is not on hold, your account must not be frozen and the currency must not be paused.",
   codes: [...money.DEBIT_CODES, "SAME_PARTY"],
@@ -107,6 +108,9 @@ export const cap = operation({
   number: 3340,
   fields: { cost: approvalRequestFields.cost },
   who: "An integration server, acting for its company",
+  // Essential, because a server adds it to any transaction.
+  rights: { staff: ["integration"], session: "scoped", essential: true },
+  isUnlogged: true,
   description:
     "Refuse this transaction if it costs the company more than `cost`, or anything at all without `cost`.",
   events: [],
@@ -118,6 +122,7 @@ export const hold = operation({
   number: 521,
   fields: { currency: currencyCode, amount: Amount.schema, releaser: acct, payee: acct, until: Nanos.schema },
   who: "The payer",
+  rights: { staff: ["finance", "integration"], session: "scoped", essential: false },
   description:
     "Set money aside for a payee, to be paid out by the participant named in `releaser`. Whatever is left returns to you at `until`, which must be within the `holdMax` parameter from now.",
   codes: [...money.DEBIT_CODES, "SAME_PARTY"],
@@ -154,6 +159,7 @@ export const post = operation({
   number: 522,
   fields: { hold: idSchema("hold"), amount: Amount.schema },
   who: "The participant that the hold names as `releaser`",
+  rights: { staff: ["finance", "integration"], session: "scoped", essential: true },
   description: "Pay all or part of a hold to its payee before the hold expires.",
   codes: ["HOLD_OWNED", "NOT_RELEASER", "AMOUNT_ZERO", "INSUFFICIENT_FUNDS"],
   events: [holdPosted],
@@ -180,6 +186,7 @@ export const voidHold = operation({
   number: 523,
   fields: { hold: idSchema("hold") },
   who: "The payee, a releaser other than the payer, or the payer after expiry",
+  rights: { staff: [], withApproval: ["finance", "integration"], session: "scoped", essential: true },
   description: "Return the money left in a hold to the payer.",
   codes: ["HOLD_OWNED", "NOT_RELEASER", "HOLD_NOT_DUE"],
   events: [holdReleased],
@@ -212,6 +219,7 @@ export const freeze = operation({
   number: 525,
   fields: { currency: currencyCode, account: acct, order: digestSchema },
   who: "The currency's issuer",
+  rights: { staff: [], session: "never", essential: true },
   description:
     "Freeze an account in your currency, citing the digest of a legal order. The account can no longer be debited, and its redemptions cannot be locked. Credits and other holds are unaffected.",
   codes: ["FROZEN"],
@@ -231,6 +239,7 @@ export const unfreeze = operation({
   number: 526,
   fields: { currency: currencyCode, account: acct },
   who: "The currency's issuer",
+  rights: { staff: [], session: "never", essential: false },
   description: "Unfreeze a frozen account in your currency.",
   codes: ["NOT_FROZEN"],
   events: [accountUnfrozen],

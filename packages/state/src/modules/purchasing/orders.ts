@@ -144,6 +144,7 @@ export const create = operation({
     lines: list(tuple({ ...lineTermsFields, received: Quantity.schema }), 1, PURCHASE_LINES_MAX),
   },
   who: "A verified participant, as the buyer",
+  rights: { staff: ["buyer", "integration"], session: "scoped", essential: false },
   description:
     "Place a purchase order. Payment on the ledger needs your own key or a staff member within its limit, and no invoice in default. An order with an outside supplier is confirmed at once, and can start with received quantities.",
   codes: ["REFERENCE_USED", "PURCHASE_TERMS", "LINE_EXCEEDED", "QUANTITY_ZERO", "SAME_PARTY", "IN_DEFAULT"],
@@ -180,6 +181,9 @@ export const confirm = operation({
   number: 3241,
   fields: { purchase: purchaseOrderId },
   who: "The supplier",
+  // PO-1: a confirmed order lets staff despatch stock, whatever its prices.
+  rights: { staff: ["integration"], withApproval: ["production"], session: "scoped", essential: false },
+  isDisposal: true,
   description: "Confirm a purchase order as it was placed. A proposed change stays open.",
   events: [confirmed],
   objects,
@@ -227,6 +231,12 @@ export const propose = operation({
   number: 3242,
   fields: { purchase: purchaseOrderId, revision: countSchema, change: optional(purchaseChange) },
   who: "The buyer or the supplier",
+  rights: {
+    staff: ["integration"],
+    withApproval: ["buyer", "production"],
+    session: "scoped",
+    essential: false,
+  },
   description:
     "Propose new lines for the current `revision` of an open purchase order, replacing any earlier proposal. Without `change`, withdraw or reject the proposal. With an outside supplier, the change applies at once.",
   codes: CHANGE_CODES,
@@ -261,6 +271,12 @@ export const agree = operation({
   number: 3243,
   fields: { purchase: purchaseOrderId, revision: countSchema },
   who: "The party that did not propose the change",
+  rights: {
+    staff: ["integration"],
+    withApproval: ["buyer", "production"],
+    session: "scoped",
+    essential: false,
+  },
   description:
     "Agree to the change that is proposed in the order's current `revision`. This also confirms the order.",
   codes: CHANGE_CODES,
@@ -288,6 +304,7 @@ export const cancel = operation({
   number: 3244,
   fields: { purchase: purchaseOrderId },
   who: "The buyer or the supplier",
+  rights: { staff: ["buyer", "production", "integration"], session: "scoped", essential: true },
   description: "Withdraw or decline a purchase order that is not confirmed.",
   events: [purchaseEnded],
   alwaysAllowed: true,
@@ -302,6 +319,7 @@ export const close = operation({
   number: 3245,
   fields: { purchase: purchaseOrderId },
   who: "The buyer or the supplier",
+  rights: { staff: ["buyer", "integration"], session: "scoped", essential: true },
   description:
     "Close a confirmed purchase order, so that nothing more is despatched. Shipments in transit can still be received, and are paid as agreed.",
   events: [purchaseEnded],

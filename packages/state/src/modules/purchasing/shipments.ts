@@ -194,6 +194,7 @@ export const despatch = operation({
     caseCodes: trailing(ssccBlocksSchema),
   },
   who: "The verified owner of the goods. For a purchase order, its supplier",
+  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
     "Send quantities of OPEN lots, and units that you hold and could sell, to a verified participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line.",
   codes: [
@@ -252,6 +253,7 @@ export const handOver = operation({
   number: 3221,
   fields: { shipment: shipmentId, carrier: acct },
   who: "The latest carrier, or the sender if there is none",
+  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
   description: "Record that you have handed the shipment to a carrier, which can then read it.",
   codes: ["SAME_PARTY", "LIST_FULL"],
   events: [handedOver],
@@ -282,6 +284,11 @@ export const reportBreach = operation({
   number: 3222,
   fields: { ...readingFields, signature: binary(SIGNATURE_BYTES) },
   who: "The sender, the receiver or a carrier",
+  rights: {
+    staff: ["buyer", "production", "warehouse", "quality", "integration"],
+    session: "scoped",
+    essential: true,
+  },
   description:
     "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The goods get a permanent warning, and the receiver decides whether to accept them.",
   codes: ["READING_UNSIGNED", "NOT_A_BREACH"],
@@ -325,6 +332,7 @@ export const takeBack = operation({
   number: 3223,
   fields: { shipment: shipmentId },
   who: "The sender",
+  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: true },
   description:
     "End a shipment that was not received by its deadline, or 14 days later if its logger has reported no breach. The goods can be used again. After a breach, its lots are in quarantine.",
   events: [takenBack],

@@ -39,6 +39,7 @@ export const registerCode = operation({
   number: 1310,
   fields: { unit: unitId, key: binary(32) },
   who: "The unit's maker, while it owns and holds the unit",
+  rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description: "Register the Ed25519 public key of a unit's scratch-off code. A unit can only ever have one.",
   events: [codeRegistered],
   objects: (fields) => [fields.unit],
@@ -64,11 +65,11 @@ export const useCode = operation({
   number: 1311,
   fields: { ...useFields, signature: binary(SIGNATURE_BYTES) },
   who: "Any participant, as a relayer for the holder of the code",
+  rights: { staff: ["integration"], session: "daily", essential: false },
   description:
     "Record the first use of a unit's scratch-off code. The code signs the unit, a random nonce and optionally the country where it is checked.",
   codes: ["CODE_INVALID", "CODE_USED"],
   events: [codeUsed],
-  by: ["key", "session", "delegation", "machine"],
   objects: (fields) => [fields.unit],
   verifiesChip: true,
   run(ctx, { unit, nonce, country, signature }) {
@@ -90,6 +91,7 @@ export const assignMarket = operation({
   number: 1312,
   fields: { unit: unitId, market: text(1, 32) },
   who: "The unit's maker, while it owns and holds the unit",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
     "State the market for which a unit is intended, such as `EU` or `US,CA`, if its order did not. The index reports sales and scans elsewhere.",
   events: [marketAssigned],

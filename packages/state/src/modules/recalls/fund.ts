@@ -106,6 +106,7 @@ export const fund = operation({
     includesProducts: productCoverage,
   },
   who: "The recall's issuer",
+  rights: { staff: [], withApproval: ["quality", "integration"], session: "scoped", essential: true },
   description:
     "Escrow a refund of `perUnit` for each of `units` units. What is left returns at `until`. To add to a fund, repeat its currency and `perUnit` with the same or a later deadline. A product made from a recalled lot needs an offer, unless you set `includesProducts`.",
   codes: [...DEBIT_CODES, "TERMS_CHANGED"],

@@ -53,6 +53,7 @@ const open = operation({
     certificates: list(certificateId, 0, RECALL_UNITS_MAX),
   },
   who: "The designer, maker or supplier of the source, or an accredited certifier whose certificate that producer has accepted",
+  rights: { staff: ["quality", "integration"], session: "scoped", essential: true },
   description:
     "Recall a design version, a job, a lot, a machine's output over a past period, or up to 64 units. The ledger then marks everything that was made from it, and charges your storage budget for each step. Your name and the reason are public.",
   codes: ["NOT_ACCREDITED", "RECALL_LIMIT"],
@@ -103,6 +104,7 @@ const withdraw = operation({
   number: 1303,
   fields: { recall: recallId },
   who: "The recall's issuer",
+  rights: { staff: [], withApproval: ["quality", "integration"], session: "scoped", essential: true },
   description:
     "Withdraw a recall permanently, and remove its marks. Not allowed while its refund fund is open.",
   codes: ["RECALL_FUNDED"],

@@ -78,6 +78,7 @@ export const offerRemedy = operation({
   number: 1305,
   fields: { recall: recallId, unit: unitId, remedy: recallRemedy, until: Nanos.schema },
   who: "The recall's issuer",
+  rights: { staff: [], withApproval: ["quality", "integration"], session: "scoped", essential: true },
   description:
     "Offer the owner of a recalled unit a repair, a replacement that you own, or a refund. The offer replaces any earlier one for the unit, and expires at `until`. Offering a refund adds its amount to the fund, and the offer expires with the fund at the latest.",
   codes: [...REMEDY_CODES, "REMEDY_NOT_OFFERED", ...HOLDING_CODES],
@@ -172,6 +173,8 @@ export const acceptRemedy = operation({
   number: 1306,
   fields: { recall: recallId, unit: unitId, remedy: recallRemedy, ...partChangesField },
   who: "The unit's owner",
+  rights: { staff: ["integration"], session: "scoped", essential: true },
+  isDisposal: true,
   description:
     "Accept the offered remedy, once per unit and recall. A refund needs no offer if the unit is paid for, its job made its last unit before the recall opened, and it belongs to the recall's source. For a replacement, repeat the offer's `partChanges`. Only a repair clears the recall from the unit.",
   codes: [...REMEDY_CODES, "REMEDY_NOT_OFFERED", "SAME_PARTY", "TERMS_CHANGED"],

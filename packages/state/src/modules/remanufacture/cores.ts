@@ -136,6 +136,8 @@ export const returnCore = operation({
   number: 1410,
   fields: { deposit: coreDepositId, unit: unitId },
   who: "The buyer that paid the deposit",
+  rights: { staff: ["integration"], session: "scoped", essential: true },
+  isDisposal: true,
   description:
     "Return a LIVE unit of the same design, which you own and hold, before the deposit's deadline. The seller becomes its owner at once and is offered custody. The deposit is refunded after the `coreReviewTerm` parameter unless the seller disputes the core.",
   codes: [...IN_HAND_CODES, "CORE_MISMATCH"],
@@ -167,6 +169,7 @@ export const refund = operation({
   number: 1411,
   fields: { deposit: coreDepositId },
   who: "The seller",
+  rights: { staff: [], withApproval: ["integration"], session: "scoped", essential: true },
   description: "Refund an open core deposit now, whether or not a core was returned.",
   events: [ended],
   alwaysAllowed: true,
@@ -184,6 +187,7 @@ export const dispute = operation({
   number: 1412,
   fields: { deposit: coreDepositId, digest: digestSchema },
   who: "The seller",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Claim, before the review period ends, that a returned core did not arrive or is unusable. An arbiter that is independent of both sides is drawn after the `caseAnswerTerm` parameter. It has the `rulingTerm` parameter to rule.",
   events: [disputed, drawStarted],
@@ -212,6 +216,7 @@ export const rule = operation({
   number: 1413,
   fields: { deposit: coreDepositId, upheld: boolean, digest: digestSchema },
   who: "The dispute's arbiter",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Decide a dispute about a core before its deadline. If it is upheld, the seller receives the deposit. Otherwise the buyer is refunded. The seller keeps the core in both cases.",
   events: [ended],

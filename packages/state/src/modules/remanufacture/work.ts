@@ -73,6 +73,7 @@ export const grant = operation({
     until: Nanos.schema,
   },
   who: "The design's owner",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Grant a licence to remanufacture `quota` units of a version in each `period`, counted from now. The version may be retired. The licence gives access to the version's files, and no right to make new units.",
   events: [licenceGranted],
@@ -186,6 +187,7 @@ export const remanufacture = operation({
     warranty: warrantyTerms,
   },
   who: "A maker that owns and holds the unit, and has a remanufacturing licence for its version",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
     "Record that a LIVE unit was restored to its original specification. Every characteristic must be within tolerance, measured with your own calibrated instrument. The licence's royalty is paid, and you owe a new warranty of at least the full term. History and meter totals are unchanged.",
   codes: [
@@ -223,6 +225,7 @@ export const refurbish = operation({
   number: 1402,
   fields: { unit: unitId, work: refurbishment, digest: digestSchema, warranty: warrantyTerms },
   who: "The unit's owner, or a service organisation that the owner has authorised",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
     "Record that a LIVE, unflagged unit was reconditioned or repaired, and label it so. No licence is needed, and the inspection result is unchanged. You owe a warranty that is shorter than the full term. Earlier warranties continue.",
   codes: ["SERVICE_NOT_AUTHORISED", "UNIT_FLAGGED", "AMOUNT_ZERO", "WARRANTY_TERM"],

@@ -79,6 +79,7 @@ const create = operation({
   number: 2901,
   fields: { order: orderId, stars: starsSchema, text: optional(fileId) },
   who: "The buyer of a settled order",
+  rights: { staff: ["buyer", "integration"], session: "daily", essential: false },
   description:
     "Rate the order's maker with 1 to 5 stars, once. `text` is an unencrypted file that becomes public. You must be independent of the maker.",
   codes: ["ALREADY_REVIEWED", "REVIEW_FILE_INVALID"],
@@ -112,6 +113,7 @@ const reply = operation({
   number: 2902,
   fields: { order: orderId, text: fileId },
   who: "The maker of a reviewed order",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Reply to the order's review, or replace your reply. `text` is an unencrypted file that becomes public.",
   codes: ["REVIEW_FILE_INVALID"],

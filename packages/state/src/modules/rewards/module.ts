@@ -93,6 +93,7 @@ const open = operation({
   number: 1700,
   fields: rewardTermsFields,
   who: "Any verified participant, as the funder",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Open a reward programme and put its budget on hold until `until`. The terms cannot change. The attestors must be verified participants. A rate for local production needs at least one region.",
   codes: [...HOLDING_CODES, "REWARD_TERMS_INVALID"],
@@ -151,6 +152,7 @@ const claim = operation({
   number: 1701,
   fields: { reward: rewardId, work: rewardWork, service: optional(serviceId) },
   who: "The verified participant that did the work, if it is independent of every attestor",
+  rights: { staff: [], session: "daily", essential: false },
   description:
     "Claim a reward for work that the ledger recorded since the programme opened. The amount is reserved until an attestor decides or the programme's `reviewTerm` ends. Each unit or kit can be claimed once per activity, up to the cap for your legal entity. For a repair, `service` can name the service record that proves it.",
   codes: [
@@ -218,6 +220,7 @@ const approve = operation({
   number: 1702,
   fields: { claim: rewardClaimId },
   who: "One of the programme's attestors",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Approve a pending claim before its deadline, which pays the claimant. The claimant must still be verified and independent of you.",
   events: [paid],
@@ -260,6 +263,7 @@ const reject = operation({
   number: 1703,
   fields: { claim: rewardClaimId, reason: text(1, 256) },
   who: "One of the programme's attestors",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Reject a pending claim before its deadline. Its amount is no longer reserved. The same work cannot be claimed again from this programme.",
   events: [denied],

@@ -295,6 +295,7 @@ export const choose = operation({
   number: 665,
   fields: { bid: bidId },
   who: "The RFQ's buyer",
+  rights: { staff: ["buyer", "integration"], session: "scoped", essential: true },
   description:
     "Award the RFQ to a bid, after bidding and any reveal period have ended and before the RFQ's `chooseBy` deadline. If that bid can no longer become an order, it is dropped and the buyer can choose another.",
   events: DECISION_EVENTS,

@@ -113,6 +113,7 @@ const publish = operation({
     ...maxDuesField,
   },
   who: "Any verified participant, as the buyer",
+  rights: { staff: ["buyer", "integration"], session: "daily", essential: false },
   description:
     "Publish a request for quotes. The ledger holds the buyer's money for the most expensive possible order, plus a deposit equal to the order's bond. The deadlines for bidding, revealing, choosing and delivery must follow in that sequence. An optional `bonus` for the winner is also held. It shrinks with the time that the winning bid took. Refused if the royalties exceed `maxDuesPerUnit`.",
   codes: [
@@ -180,6 +181,7 @@ export const cancel = operation({
   number: 666,
   fields: { rfq: rfqId, isFree: trailing(boolean) },
   who: "The RFQ's buyer",
+  rights: { staff: ["buyer", "integration"], session: "daily", essential: true },
   description:
     "Cancel an RFQ before bidding closes. Bidders get their deposits back and share the buyer's deposit. With `isFree`, it is refused if there is a bid.",
   codes: ["TERMS_CHANGED"],
@@ -320,6 +322,8 @@ const placeBid = operation({
   number: 661,
   fields: { rfq: rfqId, ...quoteFields, ...resourceFields, ...maxDuesField },
   who: "Any eligible maker that is independent of the buyer and of the other bidders",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  isDisposal: true,
   description:
     "Place or improve an open bid before bidding closes. With the first bid, a deposit equal to the order's bond is held. A later bid must lower the price by at least the RFQ's minimum step, `tick`. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
   codes: [...BID_CODES, "QUOTE_OUT_OF_BOUNDS", "BID_NOT_IMPROVED"],
@@ -370,6 +374,8 @@ export const commit = operation({
   number: 662,
   fields: { rfq: rfqId, commitment: digestSchema, ...resourceFields, ...maxDuesField },
   who: "Any eligible maker that is independent of the buyer and of the other bidders",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  isDisposal: true,
   description:
     "Submit a sealed bid as a digest of its price and date before bidding closes. A deposit equal to the bond is held. Each bidder can commit once. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
   codes: BID_CODES,
@@ -391,6 +397,8 @@ export const reveal = operation({
   number: 663,
   fields: { bid: bidId, ...quoteFields, salt: saltSchema },
   who: "The bidder",
+  rights: { staff: ["production", "integration"], session: "daily", essential: true },
+  isDisposal: true,
   description:
     "Reveal a sealed bid after bidding closes and before the RFQ's `revealsBy` deadline. The deposit is forfeited if the price or date is outside the RFQ's limits. The reveal period ends early once every bid is revealed.",
   codes: ["REVEAL_MISMATCH", "TOO_EARLY"],

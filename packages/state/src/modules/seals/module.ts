@@ -70,6 +70,7 @@ const provision = operation({
   number: 900,
   fields: { uid: uidSchema, chip: chipSchema, response: optional(chipResponseSchema) },
   who: "A seal issuer",
+  rights: { staff: [], session: "daily", essential: false },
   description:
     "Register a chip whose UID and key are new. `response` is the chip's signature over the issuer and UID. For a chip without a key, name its verifiers and the participant who may bind it, all independent of each other.",
   codes: ["UID_USED", "PROFILE_MISMATCH", "PROOF_INVALID", "CHIP_TAMPERED", "THRESHOLD_TOO_HIGH"],
@@ -130,6 +131,7 @@ export const bind = operation({
   number: 901,
   fields: { seal: sealId, unit: unitId, slot: slotName, response: optional(chipResponseSchema) },
   who: "The unit's owner, who must also have custody",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Attach a provisioned seal to a free slot (a named position) on a unit that is not in delivery. The chip signs the unit and slot. The seal must then be activated with `seal.prove`.",
   codes: [
@@ -200,6 +202,7 @@ const suspend = operation({
   number: 907,
   fields: { seal: sealId },
   who: "The unit's owner or the seal's issuer",
+  rights: { staff: [], session: "scoped", essential: true },
   description: "Suspend an active seal. Not allowed while its unit is in delivery.",
   codes: ["UNIT_IN_DELIVERY"],
   events: [suspended],
@@ -218,6 +221,7 @@ const resume = operation({
   number: 908,
   fields: { seal: sealId },
   who: "The seal's issuer if it suspended the seal and still has its role, and otherwise the unit's owner",
+  rights: { staff: [], session: "scoped", essential: false },
   description: "Reactivate a suspended seal. Not allowed while its unit is in delivery.",
   codes: ["UNIT_IN_DELIVERY"],
   events: [resumed],
@@ -240,6 +244,7 @@ const retire = operation({
   number: 909,
   fields: { seal: sealId },
   who: "The unit's owner or the seal's issuer",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Retire a seal and free its slot. A SUSPECT or TAMPERED seal marks its unit permanently. Not allowed while a `seal.report` is undecided or the unit is in delivery. An issuer cannot retire the seal of a unit with an open order.",
   codes: ["UNIT_IN_DELIVERY"],

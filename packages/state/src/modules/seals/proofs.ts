@@ -256,6 +256,11 @@ export const prove = operation({
   number: 902,
   fields: { ...challengeFields, response: chipResponseSchema },
   who: "Any participant",
+  rights: {
+    staff: ["production", "warehouse", "quality", "integration"],
+    session: "daily",
+    essential: false,
+  },
   description:
     "Submit a chip's response to a challenge from a recent block, to check a seal, activate it or prove receipt. A response that shows tampering or a clone marks the seal accordingly.",
   codes: [
@@ -350,6 +355,7 @@ export const attest = operation({
   number: 903,
   fields: { ...challengeFields, by: acct, counter: countSchema, tampered: boolean },
   who: "One of the seal's verifiers",
+  rights: { staff: [], session: "daily", essential: false },
   description:
     "Report what a chip without its own key returned for a challenge. When enough verifiers report the same values before the challenge expires (the `proofAge` parameter), they count as a proof.",
   codes: [...PROOF_CODES, "PROFILE_MISMATCH"],
@@ -454,6 +460,7 @@ export const reportClone = operation({
   number: 904,
   fields: { seal: sealId, first: evidenceSchema, second: evidenceSchema },
   who: "Any participant",
+  rights: { staff: [], session: "daily", essential: true },
   description:
     "Prove that a bound chip was cloned by submitting two different signed messages with the same counter. The seal becomes suspect. The counter must exceed that of any earlier clone report.",
   codes: ["PROFILE_MISMATCH", "PROOF_INVALID", "EVIDENCE_INVALID"],
@@ -493,6 +500,7 @@ export const report = operation({
   number: 905,
   fields: { seal: sealId, currency: currencyCode, digest: digestSchema },
   who: "The unit's owner or custodian, the seal's issuer, or the buyer of a shipped or delivered order",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Report an active seal as suspect. The reporter deposits a bond (the `reportBond` parameter), and an arbiter has a limited time to decide (the `caseTerm` parameter).",
   codes: HOLDING_CODES,
@@ -521,6 +529,7 @@ export const clear = operation({
   number: 906,
   fields: { seal: sealId, isGenuine: boolean, digest: digestSchema },
   who: "An arbiter appointed by governance",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Decide whether a suspect seal is genuine. A genuine seal becomes active and the reporter loses the bond. Otherwise the seal is retired. The arbiter must be independent of the reporter, the unit's owner and maker, and those who issued and attached the seal.",
   events: [cleared, sealRetired, caseEnded],

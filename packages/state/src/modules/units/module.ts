@@ -135,6 +135,13 @@ const offer = operation({
     ...coreChargeField,
   },
   who: "The owner for ownership, the custodian for custody",
+  rights: {
+    staff: ["integration"],
+    withApproval: ["production", "warehouse"],
+    session: "scoped",
+    essential: false,
+  },
+  isDisposal: true,
   description:
     "Offer ownership, custody or both of a unit that is not installed in another. The offer expires at `until`. To transfer ownership or charge a price, the unit must be LIVE and not flagged or pledged. A sale can require a core deposit with `coreCharge`.",
   codes: ["SAME_PARTY", "AMOUNT_ZERO", ...SELLABLE_CODES],
@@ -172,6 +179,7 @@ export const accept = operation({
     ...partChangesField,
   },
   who: "The offer's receiver",
+  rights: { staff: ["buyer", "warehouse", "integration"], session: "daily", essential: true },
   description:
     "Accept an offered unit, and pay its price if the offer has one. `what`, `price` and `coreCharge` must match the offer. `partChanges`, if set, must match the unit. Taking ownership of a recalled unit needs `acknowledged`. When a buyer accepts an order's last unit, the order is delivered.",
   // AMOUNT_ZERO is not listed, because `unit.offer` refuses a price of zero.
@@ -218,6 +226,7 @@ const rescind = operation({
   number: 802,
   fields: { unit: unitId },
   who: "The offer's sender or receiver, or the unit's owner",
+  rights: { staff: ["integration"], session: "scoped", essential: true },
   description:
     "Cancel a pending offer of a unit. While the unit's order is being delivered, the maker cannot cancel an offer that the maker made, and only the buyer can cancel an offer made to the buyer.",
   events: [rescinded, offerLapsed],
@@ -277,6 +286,7 @@ export const install = operation({
   number: 803,
   fields: installFields,
   who: "The owner of both units",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Install a LIVE unit in a free slot of another unit with the same custodian. Neither may be offered or pledged. A recalled part needs `acknowledged`. An unsold assembly must then be inspected again.",
   codes: [
@@ -344,6 +354,7 @@ export const remove = operation({
   number: 804,
   fields: { unit: unitId },
   who: "The unit's owner",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
     "Remove a part from a top-level assembly that is not offered, pledged or in delivery. An unsold assembly must then be inspected again.",
   codes: ["UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"],
@@ -382,6 +393,7 @@ const rework = operation({
   number: 805,
   fields: { unit: unitId, digest: digestSchema },
   who: "The unit's owner, or its maker while it has custody",
+  rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: false },
   description:
     "Record the rework of a failed unit, which must then be inspected again. Not allowed while the unit is in delivery.",
   events: [reworked],
@@ -420,6 +432,7 @@ const concede = operation({
   number: 806,
   fields: { unit: unitId, digest: digestSchema },
   who: "The design's owner and the buyer. Without an open order, the unit's owner acts as the buyer",
+  rights: { staff: ["quality", "integration"], session: "scoped", essential: false },
   description:
     "Accept a failed unit despite the deviation that `digest` identifies. The unit's quality becomes CONCESSION once the design's owner and the buyer have both accepted the same digest.",
   events: [conceded],
@@ -445,6 +458,7 @@ const regularise = operation({
   number: 807,
   fields: { unit: unitId },
   who: "The unit's maker",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
     "Pay the royalties and kit fee that are still due on a unit that the buyer did not pay for. The unit becomes LIVE and can be sold.",
   codes: HOLDING_CODES,
@@ -472,6 +486,13 @@ const scrap = operation({
   number: 808,
   fields: { unit: unitId, how: disposal },
   who: "The unit's owner",
+  rights: {
+    staff: ["integration"],
+    withApproval: ["production", "warehouse", "quality"],
+    session: "scoped",
+    essential: true,
+  },
+  isDisposal: true,
   description:
     "Scrap a unit that is not pledged or in delivery. Unpaid royalties are cancelled, its parts become separate units and its seals are retired. If its order is still open, the maker must make a replacement.",
   codes: ["UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"],
@@ -494,6 +515,8 @@ export const retire = operation({
   number: 809,
   fields: { unit: unitId, how: disposal },
   who: "The unit's owner",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
+  isDisposal: true,
   description:
     "Retire a LIVE unit at the end of its life. It must not be flagged or pledged. Its parts become separate units and its seals are retired.",
   codes: SELLABLE_CODES,
@@ -522,6 +545,7 @@ const flag = operation({
   number: 810,
   fields: { unit: unitId, flag: choice(["stolen", "lost"]) },
   who: "The unit's owner",
+  rights: { staff: ["integration"], session: "scoped", essential: true },
   description: "Flag a unit as stolen or lost. A flagged unit cannot be sold or installed.",
   events: [flagged],
   objects: (fields) => [fields.unit],
@@ -537,6 +561,7 @@ const unflag = operation({
   number: 811,
   fields: { unit: unitId },
   who: "The unit's owner",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
   description: "Clear a unit's stolen or lost flag.",
   events: [flagged],
   objects: (fields) => [fields.unit],
@@ -552,6 +577,7 @@ const pledge = operation({
   number: 812,
   fields: { unit: unitId, to: acct },
   who: "The unit's owner",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Pledge a LIVE, unflagged unit to a financier as collateral. A pledged unit cannot be sold, installed or scrapped.",
   codes: [...SELLABLE_CODES, "SAME_PARTY"],
@@ -571,6 +597,7 @@ const release = operation({
   number: 813,
   fields: { unit: unitId },
   who: "The lien holder, or the unit's owner if the holder's account is closed",
+  rights: { staff: [], session: "scoped", essential: true },
   description: "Release the lien on a pledged unit.",
   events: [released],
   alwaysAllowed: true,
@@ -606,6 +633,7 @@ const condition = operation({
     digest: digestSchema,
   },
   who: "A machine of type `reader`, such as a sensor, owned by the unit's custodian",
+  rights: { staff: [], session: "never", essential: false },
   description:
     "Record the minimum and maximum of a condition, such as temperature, over a past period. The unit must not be retired or scrapped.",
   codes: ["INVALID_BOUNDS", "MACHINE_UNSUITABLE"],
@@ -642,6 +670,7 @@ const fingerprint = operation({
   number: 815,
   fields: { unit: unitId, fingerprint: digestSchema },
   who: "The unit's custodian or maker, or a certifier that its maker or owner has appointed",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
     "Add a new physical fingerprint to a unit, up to 4 in total. The unit must not be retired or scrapped.",
   codes: ["LIST_FULL", "NOT_APPOINTED"],
@@ -663,6 +692,11 @@ const note = operation({
   number: 816,
   fields: { unit: unitId, digest: digestSchema, corrects: optional(countSchema) },
   who: "The unit's custodian or maker, or a certifier that its maker or owner has appointed",
+  rights: {
+    staff: ["buyer", "production", "warehouse", "quality", "integration"],
+    session: "daily",
+    essential: false,
+  },
   description:
     "Add a note to a unit's digital thread. To correct an earlier event, set `corrects` to that event's index.",
   codes: ["NOT_APPOINTED"],
@@ -683,6 +717,7 @@ const consent = operation({
   number: 730,
   fields: { isGiven: boolean },
   who: "Any participant",
+  rights: { staff: [], session: "scoped", essential: false },
   description:
     "Give or withdraw your consent to be named in other makers' open passports. It applies to the lots that you register from now on, and to your units that are installed from now on.",
   events: [consentChanged],

@@ -216,6 +216,7 @@ const claim = operation({
   number: 1450,
   fields: { unit: unitId, warranty: countSchema, digest: digestSchema },
   who: "The unit's owner",
+  rights: { staff: ["buyer", "integration"], session: "daily", essential: true },
   description:
     "Claim under the unit's warranty with the number `warranty`, before it ends. The unit may be installed in an assembly. You can have one open claim per unit. The warrantor has the `claimAnswerTerm` parameter to answer.",
   codes: ["NO_WARRANTY", "SAME_PARTY"],
@@ -252,6 +253,12 @@ const answer = operation({
   number: 1451,
   fields: { claim: warrantyClaimId, remedy: remedySchema, refund: priceSchema, digest: digestSchema },
   who: "The warrantor",
+  rights: {
+    staff: [],
+    withApproval: ["production", "quality", "integration"],
+    session: "daily",
+    essential: true,
+  },
   description:
     "Answer an open claim with a remedy, or reject it with the remedy `none`. A refund is paid at once. The arbiter's fee is held until the claimant accepts the answer, or the `claimReviewTerm` parameter passes.",
   codes: ["REMEDY_MISMATCH", ...DEBIT_CODES],
@@ -276,6 +283,7 @@ const close = operation({
   number: 1452,
   fields: { claim: warrantyClaimId },
   who: "The claimant",
+  rights: { staff: [], withApproval: ["buyer", "integration"], session: "scoped", essential: true },
   description: "Accept the warrantor's answer, or withdraw a claim that has no answer yet.",
   events: [claimEnded],
   alwaysAllowed: true,
@@ -293,6 +301,7 @@ const dispute = operation({
   number: 1453,
   fields: { claim: warrantyClaimId },
   who: "The claimant",
+  rights: { staff: ["buyer", "integration"], session: "daily", essential: true },
   description:
     "Take an answered claim to the warranty's arbiter, because it was rejected or the remedy was not delivered. The arbiter's fee is held. If no named arbiter is still eligible and independent of both sides, one is drawn.",
   codes: HOLDING_CODES,
@@ -323,6 +332,7 @@ const rule = operation({
   number: 1454,
   fields: { claim: warrantyClaimId, upheld: boolean, digest: digestSchema },
   who: "The claim's arbiter or, if it has not ruled in time, only the backup arbiter",
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Decide a disputed claim. If it is upheld, the warranty is recorded as unhonoured and the warrantor pays your fee. Otherwise the answer stands and the claimant pays it.",
   events: [claimEnded],

@@ -19,13 +19,14 @@ import {
 import { DEBIT_CODES, multiplyAmount, takeHold } from "../../../src/modules/payments/money.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { kits } from "../../../src/records/kits.ts";
+import { TEST_RIGHTS } from "../../support/rights.ts";
 
 /**
  * Stub operations that call the royalty, kit fee and quota functions directly, without the checks of orders
  * and jobs. Their numbers are far from those of real operations.
  */
 const count = integer(0, Number.MAX_SAFE_INTEGER);
-const common = { who: "maker", description: "Test stub.", since: 1 } as const;
+const common = { who: "maker", rights: TEST_RIGHTS, description: "Test stub.", since: 1 } as const;
 
 /** Pays royalties for a number of units, using the version's current table. */
 const pay = operation({

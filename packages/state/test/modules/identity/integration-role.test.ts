@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { isDelegable } from "../../../src/engine/actor.ts";
 import { reserveShareOf } from "../../../src/engine/limits/essential-operations.ts";
 import { DEFAULT_VIA } from "../../../src/engine/module.ts";
 import { registry } from "../../../src/modules/all.ts";
-import { roleCovers, STAFF_RIGHTS } from "../../../src/store/staff-roles.ts";
+import { roleCovers } from "../../../src/modules/rights.ts";
+import { staffAccess } from "../../../src/store/rights.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { FileFixture } from "../files/file-fixture.ts";
@@ -46,7 +46,7 @@ const DENIED = {
 
 test("I-20 each operation that can be delegated is either in the integration role or listed as denied", () => {
   const uncovered = registry.operations
-    .filter(({ name, by = DEFAULT_VIA }) => isDelegable(name) && by.includes("delegation"))
+    .filter(({ by = DEFAULT_VIA }) => by.includes("delegation"))
     .map((it) => it.name)
     .filter((it) => !roleCovers(["integration"], it));
   const denied = Object.entries(DENIED).flatMap(([noun, verbs]) =>
@@ -67,7 +67,8 @@ test("I-21 an integration needs an approval to release money or claims that no l
     "recall.offerRemedy",
     "core.refund",
   ];
-  expect(STAFF_RIGHTS.integration.requests).toEqual(expect.arrayContaining(unmeasured));
+  for (const name of unmeasured)
+    expect(staffAccess(["integration"], registry.operation(name).rights), name).toBe("withApproval");
 });
 
 test("I-20 attack: a stolen server key cannot give away or replace the file of a published design", () => {
@@ -85,7 +86,7 @@ test("I-20 attack: a stolen server key cannot give away or replace the file of a
 });
 
 test("I-20 no staff member alone can restore the key of a suspended machine", () => {
-  expect(Object.values(STAFF_RIGHTS).flatMap((it) => it.sends)).not.toContain("machine.resume");
+  expect(registry.operation("machine.resume").rights.staff).toEqual([]);
 });
 
 test("L-57 a recall with a cost cap is still essential", () => {

@@ -1,6 +1,5 @@
 import { DAY, Duration, HOUR, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { MACHINE_KEY_OPERATIONS } from "../../../src/engine/actor.ts";
 import { registry } from "../../../src/index.ts";
 import { machines, sessions } from "../../../src/records/identity.ts";
 import { readAll } from "../../../src/store/store.ts";
@@ -242,7 +241,7 @@ test("I-6 a thief's machine cannot pay after a rotation, and the new key can ret
 
 test("L-8 the only operation of a machine key that can debit is file.request, which refuses a machine's fee", () => {
   const debiting = registry.operations.filter(
-    (it) => MACHINE_KEY_OPERATIONS.has(it.name) && it.codes?.includes("INSUFFICIENT_FUNDS"),
+    (it) => it.by?.includes("machine") && it.codes?.includes("INSUFFICIENT_FUNDS"),
   );
   expect(debiting.map((it) => it.name)).toEqual(["file.request"]);
 });

@@ -1,11 +1,9 @@
 import { DAY, HOUR, must, type Nanos, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { isDelegable } from "../../../src/engine/actor.ts";
-import { DEFAULT_VIA } from "../../../src/engine/module.ts";
 import { KEYSPACE_DEFINITIONS, registry } from "../../../src/modules/all.ts";
 import { delegations, SPENDING_STEPS } from "../../../src/records/identity.ts";
 import { approvalRequests, employers, staffActions, staffLog } from "../../../src/records/staff.ts";
-import { STAFF_RIGHTS, STAFF_ROLES } from "../../../src/store/staff-roles.ts";
+import { rightsOf, STAFF_ROLES } from "../../../src/store/staff-roles.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
@@ -79,17 +77,12 @@ describe("appointment", () => {
     for (const by of [session, "Ada"]) expect(cy.code(by, cy.pay(1))).toBe("APPROVAL_NEEDED");
   });
 
-  test("I-20 the roles name only operations that can be delegated, and keyspaces and events that exist", () => {
+  test("I-20 the roles name only keyspaces and events that exist", () => {
     const keyspaces = KEYSPACE_DEFINITIONS.map((it) => it.name);
     const nouns = registry.events.map((it) => it.name.split(".")[0]);
-    for (const { sends, requests, reads, events } of Object.values(STAFF_RIGHTS)) {
-      for (const name of [...sends, ...requests]) {
-        expect(isDelegable(name), name).toBe(true);
-        expect(registry.operation(name).by ?? DEFAULT_VIA, name).toContain("delegation");
-      }
-      expect(reads.filter((it) => !keyspaces.includes(it))).toEqual([]);
-      expect(events.filter((it) => !nouns.includes(it))).toEqual([]);
-    }
+    const { reads, events } = rightsOf(STAFF_ROLES);
+    expect(reads.filter((it) => !keyspaces.includes(it))).toEqual([]);
+    expect(events.filter((it) => !nouns.includes(it))).toEqual([]);
   });
 
   test.each(STAFF_ROLES)(

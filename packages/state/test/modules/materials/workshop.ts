@@ -13,6 +13,7 @@ import {
   STOCK_CODES,
 } from "../../../src/modules/materials/stock.ts";
 import { lotId } from "../../../src/records/materials.ts";
+import { TEST_RIGHTS } from "../../support/rights.ts";
 
 const STOCK_EVENTS = [lotReserved, lotReleased, lotConsumed, offerLapsed];
 
@@ -24,6 +25,7 @@ const stockFields = { lot: lotId, quantity: Quantity.schema } as const;
 const common = {
   fields: stockFields,
   who: "maker",
+  rights: TEST_RIGHTS,
   description: "Call the stock function of the same name.",
   codes: STOCK_CODES,
   events: STOCK_EVENTS,

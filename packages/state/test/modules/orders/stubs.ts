@@ -20,9 +20,11 @@ import { acct, type Machine, machines, openJobCounts } from "../../../src/record
 import { orderId, orders } from "../../../src/records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../../src/records/seals.ts";
 import { type Unit, unitId } from "../../../src/records/units.ts";
+import { TEST_RIGHTS } from "../../support/rights.ts";
 
 const common = {
   who: "Any participant",
+  rights: TEST_RIGHTS,
   description: "Test stub.",
   codes: ["QUANTITY_EXCEEDED"],
   events: [...ORDER_HOOK_EVENTS, ...CUSTODY_EVENTS],

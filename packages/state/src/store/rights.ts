@@ -1,0 +1,42 @@
+/** The rights that each operation declares. There are no defaults, so an undecided right does not compile. */
+import type { StaffRole } from "./staff-roles.ts";
+
+/** L-8: the sessions that may sign an operation. The ledger itself checks only `by` and the session's scope. */
+type SessionClass =
+  /**
+   * The browser's session lists it. No spending limit bounds an operation that gives away or destroys goods, designs
+   * or files, grants a licence, changes a royalty, chooses a bid, rules or certifies, so those are not daily work.
+   */
+  | "daily"
+  /** BK-11: the session of an issuer's server lists it. */
+  | "bank"
+  /** Only a session that was granted for this purpose lists it. */
+  | "scoped"
+  /** `by` excludes sessions, as it must for keys and governance. */
+  | "never";
+
+export interface Rights {
+  /**
+   * I-20: the roles that may send the operation within their limit. A company's own systems decide about its goods
+   * and documents, so `integration` needs no approval for those. Every API key of its server gets this role's rights.
+   */
+  readonly staff: readonly StaffRole[];
+  /** The roles that always need an approval, because no limit can measure what the operation gives away. */
+  readonly withApproval?: readonly StaffRole[];
+  readonly session: SessionClass;
+  /**
+   * L-57: whether it still works when the storage budget or quota is used up, as settlement, disputes, recalls and
+   * revocations must. Programs would use up that reserve with frequent operations. Payments and sign-ins are therefore
+   * "basic" and get half of it, a "renewal" of devices has its own share, and routine reports get none.
+   */
+  readonly essential: boolean | "basic" | "renewal";
+}
+
+/** I-20: an operation needs no approval if any of the roles may send it alone. */
+export function staffAccess(
+  roles: readonly StaffRole[],
+  { staff, withApproval }: Rights,
+): "alone" | "withApproval" | "denied" {
+  if (staff.some((it) => roles.includes(it))) return "alone";
+  return withApproval?.some((it) => roles.includes(it)) ? "withApproval" : "denied";
+}
