@@ -259,6 +259,13 @@ export {
   storeKeyPrefix,
   type Visibility,
 } from "./store/keyspace.ts";
-export * from "./store/staff-roles.ts";
+export {
+  APPOINTABLE_ROLES,
+  AUDIT_AREAS,
+  type AuditArea,
+  type RoleRights,
+  STAFF_ROLES,
+  type StaffRole,
+} from "./store/staff-roles.ts";
 export * from "./store/store.ts";
 export { allows, allowsListing, audienceOf, listAudienceOf } from "./store/visibility.ts";

@@ -84,9 +84,13 @@ function checkBehaviour(module: CustomModule, builtInEvents: ReadonlySet<EventDe
     assert(isOwn, `${name} must have the form NOUN.verb, with a noun from the manifest's commands`);
     checkNumber(name, number);
   }
-  // L-8: no spending limit applies to a machine's key.
-  for (const { name, by } of Object.values(module.operations))
+  for (const { name, by, rights } of Object.values(module.operations)) {
+    // The module may be written in JavaScript.
+    assert(rights !== undefined, `operation ${name} must declare its rights`);
+    assert(rights.session !== "bank", `operation ${name} must not have the session class "bank"`);
+    // L-8: no spending limit applies to a machine's key.
     assert(by?.includes("machine") !== true, `operation ${name} must not accept machine keys`);
+  }
   // L-50, L-53: these run outside the engine's protection, or would make a refund depend on the module's code.
   for (const { name, refund, isCritical } of module.timers)
     assert(

@@ -106,8 +106,6 @@ function isExtended({ fields }: Entry): boolean {
 
 /** `by` decides which keys may sign, so rights that contradict it would mislead. */
 function assertRights({ name, by, rights }: Operation): void {
-  // A custom module may be written in JavaScript.
-  assert(rights !== undefined, `operation ${name} must declare its rights`);
   const { staff, withApproval = [], session } = rights;
   assert(
     (by?.includes("session") ?? true) === (session !== "never"),

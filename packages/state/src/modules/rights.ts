@@ -1,6 +1,14 @@
-/** Answers questions about rights from the declarations of the ledger's operations. */
+/** Answers questions about rights from the declarations of the ledger's operations and manifests. */
+import { derived, MANIFESTS } from "../records/all.ts";
 import { type Rights, staffAccess } from "../store/rights.ts";
-import type { StaffRole } from "../store/staff-roles.ts";
+import {
+  AUDIT_READS,
+  type AuditArea,
+  type RoleRights,
+  STAFF_READS,
+  type StaffArea,
+  type StaffRole,
+} from "../store/staff-roles.ts";
 import { registry } from "./all.ts";
 
 /** Whether any of the roles may send the operation, alone or with an approval. */
@@ -11,4 +19,31 @@ export function roleCovers(roles: readonly StaffRole[], operation: string): bool
 /** The names of the operations in a session class. */
 export function sessionOperations(session: Rights["session"]): readonly string[] {
   return registry.operations.filter((it) => it.rights.session === session).map((it) => it.name);
+}
+
+function combined(parts: readonly (Partial<RoleRights> | undefined)[]): RoleRights {
+  return { reads: parts.flatMap((it) => it?.reads ?? []), events: parts.flatMap((it) => it?.events ?? []) };
+}
+
+/** A node checks these rights for every record that it serves. There is one entry for each set of areas. */
+const rightsByAreas = derived(() => new Map<string, RoleRights>());
+
+function rightsIn(areas: readonly StaffArea[]): RoleRights {
+  const distinct = [...new Set(areas)].sort((a, b) => (a < b ? -1 : 1));
+  const key = distinct.join();
+  const rights =
+    rightsByAreas().get(key) ??
+    combined(distinct.flatMap((area) => MANIFESTS.map((it) => it.staffAreas?.[area])));
+  rightsByAreas().set(key, rights);
+  return rights;
+}
+
+/** I-20: the records and events that a staff member with these roles may read. */
+export function rightsOf(roles: readonly StaffRole[]): RoleRights {
+  return rightsIn(roles.flatMap((it) => STAFF_READS[it]));
+}
+
+/** I-29: an auditor's rights, added to those that it has as a staff member. */
+export function auditRights(areas: readonly AuditArea[], staff: RoleRights | undefined): RoleRights {
+  return combined([staff, rightsIn(areas.flatMap((it) => AUDIT_READS[it]))]);
 }

@@ -166,4 +166,5 @@ export const billsManifest = {
       "Complete the part before you install it.",
     ],
   },
+  staffAreas: { orders: { reads: ["subOrders"] }, goods: { reads: ["bills", "fixedBills"] } },
 } as const satisfies Manifest;

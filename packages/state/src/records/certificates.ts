@@ -43,4 +43,5 @@ export const certificatesManifest = {
   keyspaces: [certificates],
   commands: { certificate: "Issue certificates against a standard" },
   refusals: {},
+  staffAreas: { goods: { reads: ["certificates"], events: ["certificate"] } },
 } as const satisfies Manifest;

@@ -292,4 +292,8 @@ export const certificationManifest = {
       "Ask the producer or owner to appoint you. For a meter under a contract, ask the customer.",
     ],
   },
+  staffAreas: {
+    goods: { reads: ["usedCapacity", "audits", "assessors"], events: ["assessor"] },
+    company: { reads: ["failedAudits"], events: ["programme", "audit"] },
+  },
 } as const satisfies Manifest;

@@ -224,4 +224,8 @@ export const contractsManifest = {
       "Hand the unit back to the customer first.",
     ],
   },
+  staffAreas: {
+    accounts: { reads: ["contracts", "contractStatements"], events: ["contract"] },
+    company: { reads: ["rightsOfUse"] },
+  },
 } as const satisfies Manifest;

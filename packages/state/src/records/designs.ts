@@ -537,4 +537,21 @@ export const designsManifest = {
       "Remove that mapping first.",
     ],
   },
+  staffAreas: {
+    goods: {
+      reads: [
+        "claims",
+        "designs",
+        "designVersions",
+        "contentDigests",
+        "partNumbers",
+        "partShares",
+        "partSources",
+        "partOutputs",
+        "partMappings",
+      ],
+      events: ["design", "part"],
+    },
+    company: { reads: ["designOffers", "versionReaders", "contests", "remixApprovals"] },
+  },
 } as const satisfies Manifest;

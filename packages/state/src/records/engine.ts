@@ -127,4 +127,5 @@ export const engineManifest = {
       "Tell a validator's operator, whose log has the details. Sending the same operation again will probably fail too.",
     ],
   },
+  staffAreas: { orders: { reads: ["allowanceUsage", "budgetUsage", "stateUsage", "raisedLimits"] } },
 } as const satisfies Manifest;

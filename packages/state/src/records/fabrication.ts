@@ -163,4 +163,5 @@ export const fabricationManifest = {
       "See `reason` in the error details, and open a job with `job.open`.",
     ],
   },
+  staffAreas: { goods: { reads: ["jobs", "publicJobs"], events: ["job"] } },
 } as const satisfies Manifest;

@@ -582,4 +582,12 @@ export const filesManifest = {
       "The machine's owner must remove files, such as old telemetry. The validators can raise the parameter machineStorageMiB.",
     ],
   },
+  staffAreas: {
+    goods: {
+      reads: ["files", "fileCustody", "fileDigests", "ciphertexts", "storageUsage", "fileRequestCounts"],
+      events: ["file"],
+    },
+    workshop: { reads: ["fileGrants", "fileRequests", "firstRequests"] },
+    company: { reads: ["fileGrantees", "partReaders", "disputedOrderCounts", "machineStorageUsage"] },
+  },
 } as const satisfies Manifest;

@@ -226,4 +226,11 @@ export const financeManifest = {
       "Ask the financier to consent to the proposal, or have the maker repay the advance.",
     ],
   },
+  staffAreas: {
+    accounts: {
+      reads: ["invoices", "receivables", "advances"],
+      events: ["invoice", "receivable", "advance"],
+    },
+    company: { reads: ["creditRecords"] },
+  },
 } as const satisfies Manifest;

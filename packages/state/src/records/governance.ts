@@ -375,4 +375,5 @@ export const arbitrationManifest = {
   keyspaces: [arbiterDraws, disputeExtensions],
   commands: { arbiter: "See or reject the arbiter that was drawn for a case" },
   refusals: {},
+  staffAreas: { orders: { reads: ["arbiterDraws"], events: ["arbiter"] } },
 } as const satisfies Manifest;

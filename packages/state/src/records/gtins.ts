@@ -196,4 +196,8 @@ export const gtinsManifest = {
       "If that GTIN is wrong, ask its brand to remove it.",
     ],
   },
+  staffAreas: {
+    goods: { reads: ["gtinUnits"] },
+    workshop: { reads: ["gtinAuthorizations", "lotGtins", "gtinLots"], events: ["gtin"] },
+  },
 } as const satisfies Manifest;

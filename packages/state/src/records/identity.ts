@@ -612,6 +612,13 @@ export const identityManifest = {
       "Empty its balances and end its unfinished records and any validator, arbiter or currency duties.",
     ],
   },
+  staffAreas: {
+    orders: { reads: ["accountUsage"] },
+    goods: { reads: ["openJobCounts"] },
+    workshop: { reads: ["machineConditions"], events: ["machine"] },
+    company: { reads: ["credentials"] },
+    staff: { reads: ["delegations"], events: ["delegation"] },
+  },
 } as const satisfies Manifest;
 
 // I-25: the public addresses of the registrars' and issuers' integration servers.

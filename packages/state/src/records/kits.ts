@@ -57,4 +57,5 @@ export const kitsManifest = {
       "Test and publish settings of your own.",
     ],
   },
+  staffAreas: { goods: { reads: ["kits"] }, workshop: { events: ["kit"] } },
 } as const satisfies Manifest;

@@ -109,4 +109,5 @@ export const licencesManifest = {
     LICENCE_EXHAUSTED: [441, "Licence has too little quota left", "Make fewer units or get another licence."],
     LICENCE_GRANT_REQUIRED: [442, "Version needs a licence from its owner", "Ask the owner to grant one."],
   },
+  staffAreas: { goods: { reads: ["licences"], events: ["licence"] } },
 } as const satisfies Manifest;

@@ -4,6 +4,7 @@
  */
 import { assert, type Id, type IdKind } from "@touchmark/core";
 import type { Keyspace } from "../store/keyspace.ts";
+import type { RoleRights, StaffArea } from "../store/staff-roles.ts";
 
 export interface Manifest {
   readonly name: string;
@@ -13,6 +14,8 @@ export interface Manifest {
   readonly commands: Readonly<Record<string, string>>;
   /** L-6: numbers appear in receipts and are never reused. N-72: the API serves the message and advice. */
   readonly refusals: Readonly<Record<string, readonly [number: number, message: string, advice: string]>>;
+  /** I-20: the private keyspaces and events that staff and auditors may read, by area. */
+  readonly staffAreas?: Readonly<Partial<Record<StaffArea, Partial<RoleRights>>>>;
 }
 
 interface EntityOptions<Field = string> {

@@ -410,4 +410,11 @@ export const materialsManifest = {
       "Check the current terms, then repeat the request if you accept them.",
     ],
   },
+  staffAreas: {
+    workshop: {
+      reads: ["lots", "lotReferences", "batchDetails", "batchNumbers", "serialRanges", "usedSerials"],
+      events: ["lot", "batch", "piece"],
+    },
+    company: { reads: ["pieceSeeds"] },
+  },
 } as const satisfies Manifest;

@@ -374,4 +374,9 @@ export const metersManifest = {
       "Include a valid certificate under the required standard for one of your machines.",
     ],
   },
+  staffAreas: {
+    goods: { reads: ["unitUsage", "services"] },
+    workshop: { events: ["service", "meter"] },
+    company: { reads: ["serviceAuthorisations"] },
+  },
 } as const satisfies Manifest;

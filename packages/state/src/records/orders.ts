@@ -408,4 +408,11 @@ export const ordersManifest = {
     INVALID_VOID_UNITS: [606, "A unit is repeated or not in the order", "List each voided unit once."],
     ALREADY_PAID: [607, "Inspection fee has already been paid", "Leave the fee unchanged."],
   },
+  staffAreas: {
+    orders: {
+      reads: ["orders", "orderDocuments", "orderProposals", "orderOutcomes", "orderBonuses"],
+      events: ["order"],
+    },
+    goods: { reads: ["offers", "offerSales"], events: ["offer"] },
+  },
 } as const satisfies Manifest;

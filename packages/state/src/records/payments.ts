@@ -314,4 +314,9 @@ export const paymentsManifest = {
     TOO_MANY_WITHDRAWALS: [2705, "Too many withdrawals are open", "Wait until the bank has paid one."],
     CREDIT_NOT_APPROVED: [2706, "Bank credit exceeds the daily limit", "Ask the attestor to approve it."],
   },
+  staffAreas: {
+    funds: { reads: ["balances", "accountCurrencies", "holds"] },
+    accounts: { events: ["pay", "currency"] },
+    company: { reads: ["freezes", "openRedemptions", "supplies"] },
+  },
 } as const satisfies Manifest;

@@ -319,4 +319,10 @@ export const purchasingManifest = {
       "Send a reading that was taken in transit and is outside a limit.",
     ],
   },
+  staffAreas: {
+    orders: {
+      reads: ["purchaseOrders", "purchaseReferences", "shipments", "shipmentReferences", "usedSsccs"],
+      events: ["purchase", "shipment"],
+    },
+  },
 } as const satisfies Manifest;

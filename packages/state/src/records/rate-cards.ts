@@ -154,4 +154,5 @@ export const rateCardsManifest = {
       "Compute the price from the card again. See `field` and `expected` in the error details.",
     ],
   },
+  staffAreas: { company: { reads: ["ordersLeft"], events: ["rateCard"] } },
 } as const satisfies Manifest;

@@ -498,4 +498,10 @@ export const recallsManifest = {
       "See `reason` in the error details. Try again later, or withdraw a recall.",
     ],
   },
+  staffAreas: {
+    goods: {
+      reads: ["remedyOffers", "recallSources", "recallConsents", "jobPeriods", "jobAcknowledgements"],
+      events: ["recall"],
+    },
+  },
 } as const satisfies Manifest;

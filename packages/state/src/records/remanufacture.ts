@@ -114,4 +114,10 @@ export const remanufactureManifest = {
     UNIT_HAS_PARTS: [1403, "Unit still has installed parts", "Remove the parts first."],
     CORE_MISMATCH: [1404, "Core is of another design", "Return a unit of the design that you bought."],
   },
+  staffAreas: {
+    goods: {
+      reads: ["unitMaterials", "unitConditions", "recycledContent", "coreDeposits"],
+      events: ["core"],
+    },
+  },
 } as const satisfies Manifest;

@@ -59,6 +59,7 @@ export const reputationManifest = {
   keyspaces: [reputations, reputationPairs],
   commands: {},
   refusals: {},
+  staffAreas: { company: { reads: ["reputation"] } },
 } as const satisfies Manifest;
 
 // Buyers' reviews of makers. The ledger holds the rating, and the text is a public file.
@@ -130,4 +131,5 @@ export const reviewsManifest = {
       "Use an unencrypted file of your own, of at most 16 KiB.",
     ],
   },
+  staffAreas: { orders: { reads: ["orderReviews"], events: ["review"] } },
 } as const satisfies Manifest;

@@ -226,4 +226,10 @@ export const rewardsManifest = {
       "Claim again if a pending claim is rejected or lapses.",
     ],
   },
+  staffAreas: {
+    company: {
+      reads: ["rewards", "rewardClaims", "claimedWork", "rewardTotals", "firstKits"],
+      events: ["reward"],
+    },
+  },
 } as const satisfies Manifest;

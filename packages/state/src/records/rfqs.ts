@@ -200,4 +200,5 @@ export const rfqsManifest = {
     ],
     TOO_EARLY: [665, "Bidding is still open", "Reveal the bid after the RFQ closes."],
   },
+  staffAreas: { bidding: { reads: ["rfqs", "bids"], events: ["rfq"] } },
 } as const satisfies Manifest;

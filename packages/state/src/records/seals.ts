@@ -204,4 +204,5 @@ export const sealsManifest = {
     RESPONSE_MALLEATED: [912, "Response is an altered copy of an earlier one", "Find out who altered it."],
     PURPOSE_MISMATCH: [913, "Challenge was made for another purpose", "Repeat it for this operation."],
   },
+  staffAreas: { goods: { reads: ["seals", "sealCases", "sealUids"], events: ["seal"] } },
 } as const satisfies Manifest;

@@ -274,4 +274,10 @@ export const staffManifest = {
       "Ask another approver, or approve it with the company's own key.",
     ],
   },
+  staffAreas: {
+    orders: { reads: ["staffActions"] },
+    accounts: { reads: ["staffLog"] },
+    approvals: { reads: ["approvalRequests"], events: ["approval"] },
+    staff: { reads: ["managedAccounts"] },
+  },
 } as const satisfies Manifest;

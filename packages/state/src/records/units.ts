@@ -367,4 +367,5 @@ export const unitsManifest = {
     ],
     ASSEMBLY_TOO_DEEP: [803, "Assembly is nested too deeply", "Use fewer levels of parts."],
   },
+  staffAreas: { goods: { reads: ["units", "unitDetails", "unitSerials", "hiddenParts"], events: ["unit"] } },
 } as const satisfies Manifest;

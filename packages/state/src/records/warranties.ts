@@ -160,4 +160,7 @@ export const warrantiesManifest = {
       "Give an amount if the remedy is `refund`, and only then.",
     ],
   },
+  staffAreas: {
+    goods: { reads: ["unitWarranties", "warrantyClaims", "openWarrantyClaims"], events: ["warranty"] },
+  },
 } as const satisfies Manifest;

@@ -29,11 +29,12 @@ const DEFAULTS = {
   linkIndex: 30_000,
   code: "TIP_TOO_SMALL",
   eventFields: {} as Fields,
+  access: {} as Partial<Pick<ReturnType<typeof tm.operation>, "by" | "rights">>,
 };
 
 /** `tip.give` pays 1 directly, and 2 from an escrow of `amount`, whose remainder it refunds. */
 function tips(changes: Partial<typeof DEFAULTS> = {}): tm.CustomModule {
-  const { noun, number, operation, space, path, idKind, linkIndex, code, eventFields } = {
+  const { noun, number, operation, space, path, idKind, linkIndex, code, eventFields, access } = {
     ...DEFAULTS,
     ...changes,
   };
@@ -51,6 +52,7 @@ function tips(changes: Partial<typeof DEFAULTS> = {}): tm.CustomModule {
     fields: { to: tm.acct, amount: tm.Amount.schema },
     who: "Anyone",
     rights: TEST_RIGHTS,
+    ...access,
     description: "Give a tip.",
     codes: tm.DEBIT_CODES,
     events: [given, ...tm.MONEY_EVENTS],
@@ -90,7 +92,7 @@ test("N-471 no built-in module uses a custom number, and custom numbers belong t
   expect(versionOfNumber("handler", CUSTOM_NUMBERS.last, [{ version: 2, handler: 1, record: 1 }])).toBe(1);
 });
 
-test.each([
+test.each<[Partial<typeof DEFAULTS>, string]>([
   [{ number: 2_999 }, "has number 2999, expected one from 30000 to 31999"],
   [{ space: 0x8006 }, "keyspace tips has number 32774"],
   [{ linkIndex: 99 }, "the link index of tips has number 99"],
@@ -102,6 +104,9 @@ test.each([
   [{ code: "CUSTOM_30001" }, "CUSTOM_30001 is not a valid refusal code"],
   [{ eventFields: { unit: tm.idSchema("unit") } }, "must not have a field named unit"],
   [{ eventFields: { note: tm.text(0, 5_000) } }, "must fit in 2048 bytes"],
+  [{ access: { by: ["session", "machine"] } }, "must not accept machine keys"],
+  [{ access: { rights: { ...TEST_RIGHTS, session: "never" } } }, 'exactly if "by" excludes sessions'],
+  [{ access: { by: ["session"], rights: { ...TEST_RIGHTS, staff: ["buyer"] } } }, "must include delegations"],
 ])("N-471 invalid module %# is rejected and changes nothing", (changes, message) => {
   const before = allNumbers();
   expect(() => setCustomModules([tips(changes)])).toThrow(message);

@@ -1,9 +1,10 @@
 import { DAY, HOUR, must, type Nanos, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { KEYSPACE_DEFINITIONS, registry } from "../../../src/modules/all.ts";
+import { rightsOf } from "../../../src/modules/rights.ts";
 import { delegations, SPENDING_STEPS } from "../../../src/records/identity.ts";
 import { approvalRequests, employers, staffActions, staffLog } from "../../../src/records/staff.ts";
-import { rightsOf, STAFF_ROLES } from "../../../src/store/staff-roles.ts";
+import { STAFF_ROLES } from "../../../src/store/staff-roles.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
