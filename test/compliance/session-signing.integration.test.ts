@@ -103,6 +103,10 @@ test("the daily scope covers no step that needs the participant's key, and nothi
     "order.approve",
     "file.remove",
     "pay.redeem",
+    "certificate.issue",
+    "part.share",
+    "purchase.create",
+    "shipment.despatch",
   ])
     expect(sessionOperations("daily")).not.toContain(name);
   const activeIds = async () => (await activeSessions(connect())).map((it) => it.id);

@@ -1,4 +1,7 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import * as certification from "@touchmark/tasks/certification";
+import { describeApproval, pendingApprovals } from "@touchmark/tasks/identity";
 import { expect } from "vitest";
 import { taskStories } from "./support/story.ts";
 
@@ -32,6 +35,24 @@ taskStories("certification", {
     expect(await shown()).toMatchObject({ record: { status: "ACTIVE" } });
     await story.example(certification.revokeAccreditation);
     expect(await shown()).toMatchObject({ record: { status: "REVOKED" } });
+  },
+
+  async "a certifier's employee issues a certificate without the company's key"(story) {
+    await story.run("participant staff appoint tester --role quality --as certifier");
+    const company = await story.as("certifier");
+    const issuer = await company.me();
+    rmSync(join(story.home, "keys", "certifier.json"));
+    const asStaff = "--as tester --for certifier";
+    const { certificate = "" } = await story.interrupted(
+      `certification certificate create machine mia-printer --verdict pass --report report.pdf ${asStaff}`,
+    );
+    expect(await story.json(`certification certificate show ${certificate} ${asStaff}`)).toMatchObject({
+      record: { verdict: "PASS" },
+    });
+    await story.attempt(`certification certificate revoke ${certificate} --reason Mistake ${asStaff} --yes`);
+    const requests = await pendingApprovals(company, issuer);
+    const summaries = await Promise.all(requests.map((it) => describeApproval(company, it.record)));
+    expect(summaries[0]?.lines).toContainEqual({ label: "certificate", value: `"${certificate}"` });
   },
 
   async "a programme is audited, certified, amended, suspended and revoked"(story) {

@@ -1,7 +1,7 @@
 /** Deciding the requests of a company's staff (I-22). */
 
 import { InputError, op } from "@touchmark/client";
-import { decode, equalBytes, type Id, idToText, isRejection } from "@touchmark/core";
+import { decode, equalBytes, type Id, idToText, isRejection, toJson } from "@touchmark/core";
 import {
   type ApprovalRequest,
   approvalRequests,
@@ -96,11 +96,22 @@ async function describeOperation(client: TaskClient, it: Op): Promise<string> {
       return `Offer to ${it.proposal.kind} ${await order(it.order)}`;
     case "order.approve":
       return `Agree to ${it.proposal.kind} ${await order(it.order)}`;
-    default: {
-      const [purpose = it.kind] = registry.operation(it.kind).description.split(/\.(?: |$)/);
-      return purpose.replaceAll("`", "");
-    }
+    default:
+      return purposeOf(it);
   }
+}
+
+function purposeOf({ kind }: Op): string {
+  const [purpose = kind] = registry.operation(kind).description.split(/\.(?: |$)/);
+  return purpose.replaceAll("`", "");
+}
+
+/** A purpose alone would hide who gets a royalty or an accreditation. JSON quotes the requester's text. */
+function fieldLines(it: Op): Summary["lines"] {
+  const fields: Readonly<Record<string, unknown>> = Object(toJson(registry.operationSchema, it));
+  return Object.entries(fields)
+    .filter(([name, value]) => name !== "kind" && value !== undefined && value !== null)
+    .map(([name, value]) => ({ label: operationInWords(name), value: JSON.stringify(value) }));
 }
 
 /** A change to an order costs nothing now, but decides who gets its escrow, so the approver must see the outcome. */
@@ -123,6 +134,7 @@ export async function describeApproval(client: TaskClient, request: ApprovalRequ
   );
   const unknown = [{ label: "Outcome", value: "Cannot be shown" }];
   const outcomes = await Promise.all(ops.map((it) => orElse(outcomeLines(client, it), unknown)));
+  const unexplained = ops.filter((it, at) => steps[at] === purposeOf(it) && outcomes[at]?.length === 0);
   return {
     title: steps.join(". ") || "An invalid request",
     lines: [
@@ -131,6 +143,7 @@ export async function describeApproval(client: TaskClient, request: ApprovalRequ
         ? { label: "The company pays", value: "Nothing now" }
         : await moneyLine(client, "The company pays at most", cost.amount, cost.currency),
       ...outcomes.flat(),
+      ...unexplained.flatMap(fieldLines),
     ],
   };
 }

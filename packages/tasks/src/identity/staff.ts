@@ -43,7 +43,7 @@ export const STAFF_ROLE_TEXTS: Readonly<Record<StaffRole, string>> = {
   approver: "Approves or rejects what other staff cannot do alone",
   viewer: "Reads orders, production and accounts, and changes nothing",
   warehouse: "Receives, labels and despatches goods",
-  quality: "Inspects, quarantines and recalls goods",
+  quality: "Inspects, certifies, quarantines and recalls goods",
   administrator: "Appoints and removes staff, within bounds",
   integration: "Does everyday business for the company's own systems",
 };

@@ -67,7 +67,7 @@ export const publishStandard = operation({
   number: 200,
   fields: { code: standardCode, ...versionFields },
   who: "A standards body",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description: "Publish a standard under an unused code. The code belongs to you permanently.",
   events: [standardPublished],
   run(ctx, { code, version, digest, auditMaxAge }) {
@@ -82,7 +82,7 @@ export const supersedeStandard = operation({
   number: 201,
   fields: { standard: standardId, ...versionFields },
   who: "The standards body that published the standard",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description:
     "Replace the current version of a standard with a higher version. Existing programmes continue under the old one.",
   codes: ["VERSION_NOT_HIGHER"],
@@ -103,7 +103,7 @@ export const withdrawStandard = operation({
   number: 202,
   fields: { standard: standardId },
   who: "The standards body that published the standard",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description:
     "Withdraw a current or superseded version of a standard. No new accreditations, programmes or certificates can use it.",
   events: [standardWithdrawn],
@@ -181,7 +181,7 @@ export const grant = operation({
   number: 210,
   fields: grantFields,
   who: "The standards body that published the standard",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description:
     "Accredit a certifier, auditor or laboratory until `until`, which must be within the `accreditationMax` parameter from now. The holder must be verified, independent of you and not already accredited for this. Certifiers and auditors need the role of that name.",
   codes: ["STANDARD_NOT_CURRENT"],
@@ -238,7 +238,7 @@ export const suspend = operation({
   number: 211,
   fields: { accreditation: accreditationId, reason: digestSchema },
   who: "The standards body that published the standard",
-  rights: { staff: [], session: "scoped", essential: true },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
   description: "Suspend an active accreditation. Certificates issued under it get the status FLAGGED.",
   events: [accreditationSuspended],
   objects: (fields) => [fields.accreditation],
@@ -255,7 +255,7 @@ export const reinstate = operation({
   number: 212,
   fields: { accreditation: accreditationId },
   who: "The standards body that published the standard",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description:
     "Lift the suspension of an accreditation. If it has expired in the meantime, it stays expired but its certificates are no longer FLAGGED.",
   events: [accreditationReinstated],
@@ -277,7 +277,7 @@ export const revoke = operation({
   number: 213,
   fields: { accreditation: accreditationId, reason: digestSchema },
   who: "The standards body that published the standard",
-  rights: { staff: [], session: "scoped", essential: true },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
   description:
     "Revoke an accreditation permanently, even if it has expired. Certificates issued under it get the status FLAGGED.",
   events: [accreditationRevoked],

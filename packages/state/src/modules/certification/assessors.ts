@@ -21,7 +21,7 @@ export const appoint = operation({
   number: 233,
   fields: { assessor: acct },
   who: "Any participant",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description:
     "Let a verified laboratory, auditor or certifier assess your programmes, designs, machines and goods, and correct the meters of your contracts. It still needs its accreditation or role.",
   codes: ["SAME_PARTY"],
@@ -40,7 +40,7 @@ export const dismiss = operation({
   number: 234,
   fields: { assessor: acct },
   who: "The participant that appointed the assessor",
-  rights: { staff: [], session: "scoped", essential: true },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
   description:
     "End an appointment. For 90 days, the assessor can still report a failure, except of later goods. A certifier keeps its programmes.",
   events: [dismissed],

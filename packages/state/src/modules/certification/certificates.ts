@@ -74,7 +74,7 @@ export const issue = operation({
     encryptionKey: optional(encryptionKeySchema),
   },
   who: "An accredited certifier or laboratory that the subject's owner or producer has appointed",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: ["quality"], session: "scoped", essential: false },
   description:
     "Certify that a design version, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn. The failure of a lot or unit marks everything that came from it. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
   codes: [
@@ -96,8 +96,11 @@ export const issue = operation({
     requireConsent(ctx, subject, result);
     requireDistinct(values.map((it) => it.code));
     check(until === undefined || until > ctx.now, "DEADLINE_PASSED");
-    if (encryptionKey !== undefined)
+    if (encryptionKey !== undefined) {
       check(subject.kind === "machine" && isUsableEncryptionKey(encryptionKey), "KEY_INVALID");
+      // I-21: other companies' restricted files are released to this key.
+      ctx.requireApproval();
+    }
     const certificate = ctx.newId("cert");
     const statement = { subject, standard, issuer, verdict: result, values, digest, until, encryptionKey };
     const issuedAt = ctx.now;
@@ -119,7 +122,8 @@ export const revoke = operation({
   number: 231,
   fields: { certificate: certificateId, reason: digestSchema },
   who: "The certificate's issuer or the standards body",
-  rights: { staff: [], session: "scoped", essential: true },
+  // Revoking a failure removes its marks, so it needs a second person.
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
   description: "Revoke a certificate permanently, and remove the marks of its failure.",
   events: [certificateRevoked, recallWithdrawn, ...MARK_EVENTS],
   objects: (fields) => [fields.certificate],

@@ -113,7 +113,7 @@ export const apply = operation({
   number: 220,
   fields: applicationFields,
   who: "A verified producer",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: ["quality"], session: "scoped", essential: false },
   description:
     "Apply for certification to produce a class of material under a current standard. The `programmeMax` parameter limits both the length of the period and how far ahead it starts. The application lapses if it is not certified in time (the `applicationTerm` parameter).",
   codes: ["STANDARD_NOT_CURRENT", "QUANTITY_ZERO"],
@@ -183,7 +183,7 @@ export const certify = operation({
   number: 222,
   fields: { programme: programmeId, audit: auditId },
   who: "An accredited certifier that the producer has appointed",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description:
     "Certify a programme application under a current standard. Requires a passed audit no older than the standard's `auditMaxAge`, and no later failed audit. Certifier, auditor and producer must be independent of each other.",
   codes: [...AUDIT_CODES, "STANDARD_NOT_CURRENT", "NOT_APPOINTED"],
@@ -215,7 +215,7 @@ export const amend = operation({
   number: 223,
   fields: { programme: programmeId, capacity: Quantity.schema, audit: optional(auditId) },
   who: "The programme's certifier or the standards body",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description:
     "Change the capacity of an active or suspended programme, never below the amount used. An increase requires a passed audit recorded after the certification and any earlier increase.",
   codes: [...AUDIT_CODES, "AUDIT_NOT_NEW", "AUDIT_MISSING", "CAPACITY_BELOW_USED"],
@@ -247,7 +247,7 @@ export const suspend = operation({
   number: 224,
   fields: { programme: programmeId, reason: digestSchema },
   who: "The programme's certifier or the standards body",
-  rights: { staff: [], session: "scoped", essential: true },
+  rights: { staff: ["quality"], session: "scoped", essential: true },
   description:
     "Suspend an active programme, so that no lots can be registered against it. The standards body can also take over a certifier's suspension, which the certifier then cannot lift.",
   events: [programmeSuspended],
@@ -269,7 +269,7 @@ export const reinstate = operation({
   number: 225,
   fields: { programme: programmeId },
   who: "The certifier that suspended the programme, or the standards body",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description: "Reactivate a suspended programme. A certifier must still be accredited.",
   codes: ["NOT_ACCREDITED"],
   events: [programmeReinstated],
@@ -293,7 +293,7 @@ export const revoke = operation({
   number: 226,
   fields: { programme: programmeId, reason: digestSchema },
   who: "The programme's certifier or the standards body",
-  rights: { staff: [], session: "scoped", essential: true },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
   description:
     "Revoke an active or suspended programme permanently. A certifier whose accreditation is suspended or revoked cannot do this.",
   codes: ["NOT_ACCREDITED"],
@@ -324,7 +324,7 @@ export const recordAudit = operation({
   number: 221,
   fields: { programme: programmeId, verdict, digest: digestSchema },
   who: "An accredited auditor that the producer or its certifier has appointed",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: ["quality"], session: "scoped", essential: false },
   description:
     "Record the result of auditing a programme that is applied for, active or suspended. You must be independent of the producer.",
   codes: ["NOT_ACCREDITED", "NOT_APPOINTED"],

@@ -49,7 +49,7 @@ export const registerParts = operation({
   number: 3100,
   fields: { parts: list(partSchema, 1, PARTS_PER_OPERATION_MAX), currency: currencyCode },
   who: "A maker, supplier or designer",
-  rights: { staff: ["buyer", "production", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
   description:
     "Register up to 256 parts or revisions of parts. Each number and revision must be new for the sender. A part has no file and earns no royalty. `currency` applies to its warranty and remanufacturing fees.",
   codes: ["PART_EXISTS"],
@@ -139,7 +139,7 @@ export const mapParts = operation({
   number: 3102,
   fields: { mappings: list(tuple(mappingFields), 1, PARTS_PER_OPERATION_MAX) },
   who: "The owner of the parts",
-  rights: { staff: ["buyer", "production", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
   description:
     "Record where parts are bought: as another company's version with the same unit, or under an outside supplier's number. Lots of that version then count as the part in the sender's bills. Repeating a mapping changes nothing.",
   codes: ["SAME_PARTY", "LIST_FULL", "PART_UNIT_MISMATCH", "ALREADY_MAPPED"],
@@ -174,7 +174,7 @@ export const unmapPart = operation({
   number: 3103,
   fields: mappingFields,
   who: "The part's owner",
-  rights: { staff: ["buyer", "production", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
   description: "Remove one of a part's sources.",
   events: [unmapped],
   objects: (fields) => [fields.version],
@@ -198,7 +198,7 @@ export const setBill = operation({
   number: 3120,
   fields: { version: versionId, lines: billLines },
   who: "The part's owner",
-  rights: { staff: ["integration"], session: "scoped", essential: false },
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Replace a part's bill of materials with up to 256 lines. This is possible until the part's first job, escrow order, offer or RFQ.",
   codes: [...BILL_CODES, "BILL_FIXED"],

@@ -201,7 +201,7 @@ export const produceBatch = operation({
   number: 3142,
   fields: { job: jobId, ...productionFields },
   who: "The job's maker or its machine",
-  rights: { staff: ["production", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Create a batch in a running stock job whose required steps are done. The maker must not have used the number for this version. Material, licence quota and royalties are counted as for units. With `programme`, the batch uses that programme's capacity.",
   codes: [...OUTPUT_CODES, ...PRODUCTION_CODES, ...CAPACITY_CODES],
@@ -283,7 +283,7 @@ export const declareBatch = operation({
     acknowledged: acknowledgedRecalls,
   },
   who: "A maker, or a company that may make the part",
-  rights: { staff: ["production", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Create a batch on your own word, without a machine. Its job is completed at once, and counts material, licence quota and royalties like any stock job. Refused if the version or the licence requires a machine's records.",
   codes: [
@@ -354,7 +354,7 @@ export const importStock = operation({
   number: 3144,
   fields: { rows: list(importRow, 1, IMPORT_ROWS_MAX) },
   who: "A maker, or a company that may make the parts",
-  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
   description:
     "Record opening stock, or goods from outside the network, as one batch per row. Another owner's version needs its consent, or the licence and royalties of making it. A row is skipped if its `reference` has already imported the same version and quantity.",
   codes: [...IMPORT_CODES, "PIECES_MISMATCH"],

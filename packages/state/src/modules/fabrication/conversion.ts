@@ -39,7 +39,7 @@ export const convertPiece = operation({
   who: "The owner of the lot",
   rights: {
     staff: ["production", "warehouse", "quality", "integration"],
-    session: "scoped",
+    session: "daily",
     essential: false,
   },
   description:

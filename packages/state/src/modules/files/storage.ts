@@ -258,7 +258,7 @@ export const attach = operation({
   number: 1102,
   fields: { file: fileId, subject: fileSubject, role: attachmentRole },
   who: "The owner of both the file and the version or kit",
-  rights: { staff: [], withApproval: ["integration"], session: "daily", essential: false },
+  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description:
     "Attach a file to a design version or kit, whose owner then controls it. The digest of the file's plaintext must be the one on record for `role`. The file replaces any other with the same role and digest. The version must not be contested or on offer.",
   codes: ["ATTACHMENT_MISMATCH", "LIST_FULL"],

@@ -362,7 +362,7 @@ const block = operation({
   number: 308,
   fields: { lot: lotId, reason: digestSchema },
   who: "The certifier of the lot's programme",
-  rights: { staff: [], session: "scoped", essential: true },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
   description:
     "Block a lot, even an EXHAUSTED one, and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged. The block spreads like a recall: no job can use a lot that it reaches, and no unit that it reaches is reported as genuine.",
   codes: ["RECALL_LIMIT", "NOT_ACCREDITED"],
@@ -395,7 +395,7 @@ const unblock = operation({
   fields: { lot: lotId },
   // The standards body is included so that an absent certifier cannot leave a lot blocked forever.
   who: "The certifier of the lot's programme, or the standards body",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description: "Unblock a blocked lot, and remove this block from everything that was made from it.",
   codes: ["NOT_ACCREDITED"],
   events: [lotUnblocked, recallWithdrawn, markAdded, markCleared, offerLapsed],
@@ -513,7 +513,7 @@ const rescind = operation({
   number: 305,
   fields: { lot: lotId },
   who: "The owner or the recipient of the offer",
-  rights: { staff: ["integration"], session: "scoped", essential: false },
+  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
   description: "Cancel or decline an offer. The lot stays with its owner.",
   events: [lotRescinded, offerLapsed],
   objects: (fields) => [fields.lot],
@@ -537,7 +537,7 @@ const quarantine = operation({
   who: "The owner",
   rights: {
     staff: ["production", "warehouse", "quality", "integration"],
-    session: "scoped",
+    session: "daily",
     essential: false,
   },
   description:
@@ -555,7 +555,7 @@ const release = operation({
   number: 3141,
   fields: { lot: lotId },
   who: "The owner",
-  rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["production", "quality", "integration"], session: "daily", essential: false },
   description: "Release a lot from quarantine. Its recalls, its block and its batch's verdict remain.",
   events: [quarantineEnded],
   objects: (fields) => [fields.lot],

@@ -144,6 +144,7 @@ export const create = operation({
     lines: list(tuple({ ...lineTermsFields, received: Quantity.schema }), 1, PURCHASE_LINES_MAX),
   },
   who: "A verified participant, as the buyer",
+  // PO-2: not daily work, because no session's limit bounds what the order commits the buyer to.
   rights: { staff: ["buyer", "integration"], session: "scoped", essential: false },
   description:
     "Place a purchase order. Payment on the ledger needs your own key or a staff member within its limit, and no invoice in default. An order with an outside supplier is confirmed at once, and can start with received quantities.",
@@ -304,7 +305,7 @@ export const cancel = operation({
   number: 3244,
   fields: { purchase: purchaseOrderId },
   who: "The buyer or the supplier",
-  rights: { staff: ["buyer", "production", "integration"], session: "scoped", essential: true },
+  rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: true },
   description: "Withdraw or decline a purchase order that is not confirmed.",
   events: [purchaseEnded],
   alwaysAllowed: true,

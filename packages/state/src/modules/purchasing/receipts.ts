@@ -159,7 +159,8 @@ export const receive = operation({
     differences: list(difference, 0, SHIPMENT_ITEMS_MAX),
   },
   who: "The receiver",
-  rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "scoped", essential: false },
+  // Daily work, because it pays only what the buyer has already committed to.
+  rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "daily", essential: false },
   description:
     "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine.",
   codes: ["QUANTITY_EXCEEDED", ...PIECE_CODES, ...ACCEPTANCE_CODES, "UNIT_FLAGGED"],
@@ -224,7 +225,7 @@ export const receiveOutside = operation({
     ),
   },
   who: "The buyer",
-  rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "daily", essential: false },
   description:
     "Receive goods from a supplier outside the network. Each delivery is imported as a batch with this `number`, as in `lot.import`. The part must be yours, or shared with you for making.",
   codes: ["LINE_MISMATCH", "LINE_EXCEEDED", "QUANTITY_ZERO", "JOB_REQUIRED"],

@@ -253,7 +253,7 @@ export const handOver = operation({
   number: 3221,
   fields: { shipment: shipmentId, carrier: acct },
   who: "The latest carrier, or the sender if there is none",
-  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
   description: "Record that you have handed the shipment to a carrier, which can then read it.",
   codes: ["SAME_PARTY", "LIST_FULL"],
   events: [handedOver],
@@ -286,7 +286,7 @@ export const reportBreach = operation({
   who: "The sender, the receiver or a carrier",
   rights: {
     staff: ["buyer", "production", "warehouse", "quality", "integration"],
-    session: "scoped",
+    session: "daily",
     essential: true,
   },
   description:
@@ -332,7 +332,7 @@ export const takeBack = operation({
   number: 3223,
   fields: { shipment: shipmentId },
   who: "The sender",
-  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: true },
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: true },
   description:
     "End a shipment that was not received by its deadline, or 14 days later if its logger has reported no breach. The goods can be used again. After a breach, its lots are in quarantine.",
   events: [takenBack],

@@ -63,7 +63,7 @@ export const acceptCertificate = operation({
   number: 232,
   fields: { certificate: certificateId },
   who: "The designer, maker or supplier of the certificate's subject, or a machine's owner",
-  rights: { staff: [], session: "scoped", essential: false },
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description: "Accept a certificate permanently. Its certifier can then recall the subject, as you can.",
   events: [certificateAccepted],
   objects: (fields) => [fields.certificate],

@@ -70,7 +70,7 @@ const provision = operation({
   number: 900,
   fields: { uid: uidSchema, chip: chipSchema, response: optional(chipResponseSchema) },
   who: "A seal issuer",
-  rights: { staff: [], session: "daily", essential: false },
+  rights: { staff: ["production"], session: "daily", essential: false },
   description:
     "Register a chip whose UID and key are new. `response` is the chip's signature over the issuer and UID. For a chip without a key, name its verifiers and the participant who may bind it, all independent of each other.",
   codes: ["UID_USED", "PROFILE_MISMATCH", "PROOF_INVALID", "CHIP_TAMPERED", "THRESHOLD_TOO_HIGH"],

@@ -257,7 +257,7 @@ export const prove = operation({
   fields: { ...challengeFields, response: chipResponseSchema },
   who: "Any participant",
   rights: {
-    staff: ["production", "warehouse", "quality", "integration"],
+    staff: ["buyer", "production", "warehouse", "quality", "integration"],
     session: "daily",
     essential: false,
   },

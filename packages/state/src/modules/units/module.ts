@@ -226,7 +226,7 @@ const rescind = operation({
   number: 802,
   fields: { unit: unitId },
   who: "The offer's sender or receiver, or the unit's owner",
-  rights: { staff: ["integration"], session: "scoped", essential: true },
+  rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "scoped", essential: true },
   description:
     "Cancel a pending offer of a unit. While the unit's order is being delivered, the maker cannot cancel an offer that the maker made, and only the buyer can cancel an offer made to the buyer.",
   events: [rescinded, offerLapsed],

@@ -1,9 +1,11 @@
 import { DAY, type Id, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { certificateStatus } from "../../../src/modules/certification/standing.ts";
+import { certificates } from "../../../src/records/certificates.ts";
 import { machines } from "../../../src/records/identity.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { keyOf } from "../../support/parties.ts";
+import { Company } from "../identity/staff-world.ts";
 import { CertificationWorld, idIn, nanos, plantParticipant, plantSameLegalEntity, REASON } from "./world.ts";
 
 function statusOf(world: CertificationWorld, id: Id<"cert">): string | undefined {
@@ -20,6 +22,20 @@ test("Q-4 a certificate from a certifier or laboratory is stored with its lot", 
   expect(record.findings).toEqual([failed]);
   expect([byLab, byCertifier, failed].map((id) => statusOf(world, id))).toEqual(["VALID", "VALID", "VALID"]);
   world.expectInvariants();
+});
+
+test("I-20 a certifier's employee issues a certificate without the company's key", () => {
+  const world = new CertificationWorld();
+  const issue = world.certificateOp(world.register(100), "FAIL");
+  const certifier = new Company(world.ledger, "Cert")
+    .appoint("Cert", "tester", "quality")
+    .appoint("Cert", "dock", "warehouse")
+    .appoint("Cert", "server", "integration");
+  for (const by of ["dock", "server"]) expect(certifier.code(by, issue)).toBe("OUT_OF_SCOPE");
+  const certificate = idIn(certifier.send("tester", [issue]), "certificate.issued", "cert", "certificate");
+  expect(world.view.get(certificates, certificate)?.issuer).toEqual(certifier.id);
+  const revoke = { kind: "certificate.revoke", certificate, reason: REASON };
+  expect(certifier.code("tester", revoke)).toBe("APPROVAL_NEEDED");
 });
 
 test("Q-4 issuing requires a certifier or laboratory accreditation and a standard that is not withdrawn", () => {
@@ -75,6 +91,9 @@ test("Q-4 the issuer must be independent of a machine's owner, and the subject m
   const certificateFor = (subject: ReturnType<typeof world.certificateOp>["subject"] | object) =>
     ({ ...world.certificateOp(world.register(1)), subject }) as ReturnType<typeof world.certificateOp>;
   expect(world.code("Otto", certificateFor({ kind: "machine", id }))).toBe("ok");
+  const withKey = { ...certificateFor({ kind: "machine", id }), encryptionKey: new Uint8Array(32).fill(9) };
+  const laboratory = new Company(world.ledger, "Otto").appoint("Otto", "tester", "quality");
+  expect(laboratory.code("tester", withKey), "staff name a key only with approval").toBe("APPROVAL_NEEDED");
   plantSameLegalEntity(world.ledger, "Otto", "Mia");
   expect(world.code("Otto", certificateFor({ kind: "machine", id }))).toBe("NOT_INDEPENDENT");
   for (const kind of ["version", "kit", "unit", "machine", "lot"])

@@ -16,14 +16,16 @@ export const BOUNDS = {
   cap: { currency: "EUR", amount: amount(100) },
 } as const;
 
-/** The staff of the company Cy. Limits are in minor units of EUR per day. */
+/** The staff of a company. Limits are in minor units of EUR per day. */
 export class Company {
   readonly ledger: Ledger;
   readonly id: Id<"acct">;
+  private readonly name: string;
 
-  constructor(ledger: Ledger) {
+  constructor(ledger: Ledger, name = "Cy") {
+    this.name = name;
     this.ledger = ledger;
-    this.id = ledger.id("Cy");
+    this.id = ledger.id(this.name);
   }
 
   inviteOp(name: string, role: StaffRole, limit?: number) {
@@ -77,20 +79,25 @@ export class Company {
   }
 
   hire(name: string, role: StaffRole, limit?: number): this {
-    const offered = this.ledger.send("Cy", this.inviteOp(name, role, limit));
+    const offered = this.ledger.send(this.name, this.inviteOp(name, role, limit));
     const delegation = idIn(offered, "delegation.offered", "dlgt", "delegation");
     sendOk(this.ledger, name, { kind: "delegation.accept", from: this.id, delegation });
     return this;
   }
 
   remove(name: string): this {
-    sendOk(this.ledger, "Cy", { kind: "delegation.revoke", from: this.id, to: this.ledger.id(name) });
+    sendOk(this.ledger, this.name, { kind: "delegation.revoke", from: this.id, to: this.ledger.id(name) });
     return this;
   }
 
   /** The company's own key sends directly, and every other key for the company. */
   send(by: string, ops: readonly Named[], time?: Nanos): Receipt {
-    return this.ledger.sendAny({ by, for: by === "Cy" ? undefined : this.id, ops, ...(time && { time }) });
+    return this.ledger.sendAny({
+      by,
+      for: by === this.name ? undefined : this.id,
+      ops,
+      ...(time && { time }),
+    });
   }
 
   code(by: string, ...ops: readonly Named[]): string {
