@@ -1,6 +1,6 @@
 import { getInbox, type Inbox, type InboxAction, type InboxItem } from "@touchmark/api";
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { hasRole, participants, registry, type StaffRole } from "@touchmark/state";
+import { hasRole, participants, type StaffRole } from "@touchmark/state";
 import { serverOf } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
 
@@ -28,9 +28,19 @@ export async function applicationItems(
   }));
 }
 
-/** These departments read many records on which they cannot act. They get their own operations, and these prefixes. */
+/** The starts of the actions of each department that reads many records on which it cannot act. */
 const DEPARTMENT_ACTIONS: Readonly<Partial<Record<StaffRole | "auditor", readonly string[]>>> = {
-  warehouse: ["shipment.", "purchase.despatch", "order.receive", "shop.ship", "lot.", "recall."],
+  warehouse: [
+    "shipment.",
+    "purchase.despatch",
+    "order.receive",
+    "order.ship",
+    "order.deliver",
+    "shop.ship",
+    "lot.",
+    "unit.accept",
+    "recall.",
+  ],
   quality: [
     "order.inspect",
     "unit.replace",
@@ -39,13 +49,11 @@ const DEPARTMENT_ACTIONS: Readonly<Partial<Record<StaffRole | "auditor", readonl
     "warranty.answer",
     "recall.",
   ],
-  finance: ["invoice.", "receivable.", "advance.", "hold."],
+  finance: ["invoice.", "receivable.", "advance.", "hold.", "contract.fund"],
 };
 
 /** Whether an item of a company's inbox is work for staff in this role. */
 function concernsStaff(action: InboxAction, role: StaffRole | "auditor"): boolean {
-  const senders = registry.operations.find((it) => it.name === action)?.rights.staff ?? [];
-  if (senders.some((it) => it === role)) return true;
   return DEPARTMENT_ACTIONS[role]?.some((it) => action.startsWith(it)) ?? true;
 }
 
