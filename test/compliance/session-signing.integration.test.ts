@@ -1,11 +1,11 @@
 import { op, Submitter } from "@touchmark/client";
 import { type AsyncSigner, newWebCryptoKey, webCryptoSigner } from "@touchmark/client/keys";
 import { Amount, DAY, Duration, must } from "@touchmark/core";
+import { sessionOperations } from "@touchmark/state";
 import { memoryStore, type StepToSign, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import {
   activeSessions,
   createSession,
-  DAILY_OPERATION_NAMES,
   revokeSession,
   sessionCovers,
   sessionOfKey,
@@ -28,7 +28,7 @@ async function start() {
     const signer = webCryptoSigner(key);
     const { session } = await createSession(connect(), {
       signer,
-      operations: DAILY_OPERATION_NAMES,
+      operations: sessionOperations("daily"),
       limits: [{ currency: "EUR", amount: Amount.of(LIMIT) }],
       validFor: Duration.of(DAY),
       mayRead: true,
@@ -103,8 +103,12 @@ test("the daily scope covers no step that needs the participant's key, and nothi
     "order.approve",
     "file.remove",
     "pay.redeem",
+    "certificate.issue",
+    "part.share",
+    "purchase.create",
+    "shipment.despatch",
   ])
-    expect(DAILY_OPERATION_NAMES).not.toContain(name);
+    expect(sessionOperations("daily")).not.toContain(name);
   const activeIds = async () => (await activeSessions(connect())).map((it) => it.id);
   expect(await activeIds()).toContainEqual(session);
   await revokeSession(connect(), { session });

@@ -1,4 +1,4 @@
-export { BANK_OPERATIONS, payerOf, resolveActor, resolveOwnActor, resolveReader } from "./engine/actor.ts";
+export { payerOf, resolveActor, resolveOwnActor, resolveReader } from "./engine/actor.ts";
 export * from "./engine/admission.ts";
 export * from "./engine/certificates.ts";
 export * from "./domains.ts";
@@ -195,6 +195,7 @@ export { earlyBidBonus } from "./modules/rfqs/bonus.ts";
 export * from "./modules/rfqs/eligibility.ts";
 export { termsOfBid } from "./modules/rfqs/lifecycle.ts";
 export { bidCommitment } from "./modules/rfqs/module.ts";
+export * from "./modules/rights.ts";
 export {
   type ChipReading,
   type ChipResponse,
@@ -261,6 +262,13 @@ export {
   storeKeyPrefix,
   type Visibility,
 } from "./store/keyspace.ts";
-export * from "./store/staff-roles.ts";
+export {
+  APPOINTABLE_ROLES,
+  AUDIT_AREAS,
+  type AuditArea,
+  type RoleRights,
+  STAFF_ROLES,
+  type StaffRole,
+} from "./store/staff-roles.ts";
 export * from "./store/store.ts";
 export { allows, allowsListing, audienceOf, listAudienceOf } from "./store/visibility.ts";

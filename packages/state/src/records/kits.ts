@@ -70,4 +70,5 @@ export const kitsManifest = {
       "Test and publish settings of your own.",
     ],
   },
+  staffAreas: { goods: { reads: ["kits"] }, workshop: { events: ["kit"] } },
 } as const satisfies Manifest;

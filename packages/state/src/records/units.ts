@@ -373,4 +373,5 @@ export const unitsManifest = {
       "Cancel the offer, or wait until the contract is closed.",
     ],
   },
+  staffAreas: { goods: { reads: ["units", "unitDetails", "unitSerials", "hiddenParts"], events: ["unit"] } },
 } as const satisfies Manifest;
