@@ -22,13 +22,13 @@ import { materialsManifest } from "./records/materials.ts";
 import { metersManifest } from "./records/meters.ts";
 import { ordersManifest } from "./records/orders.ts";
 import { paymentsManifest } from "./records/payments.ts";
-import { purchasingManifest } from "./records/purchasing.ts";
+import { purchasingManifest } from "./modules/purchasing/records.ts";
 import { rateCardsManifest } from "./records/rate-cards.ts";
 import { recallsManifest } from "./records/recalls.ts";
 import { remanufactureManifest } from "./records/remanufacture.ts";
-import { reputationManifest, reviewsManifest } from "./records/reputation.ts";
+import { reputationManifest } from "./records/reputation.ts";
 import { rewardsManifest } from "./modules/rewards/records.ts";
-import { rfqsManifest } from "./records/rfqs.ts";
+import { rfqsManifest } from "./modules/trade/rfq-records.ts";
 import { sealsManifest } from "./records/seals.ts";
 import { staffManifest } from "./records/staff.ts";
 import { unitsManifest } from "./records/units.ts";
@@ -51,6 +51,7 @@ import { reputationParameters } from "./modules/reputation/parameters.ts";
 import { governanceParameters } from "./modules/governance/parameters.ts";
 import { filesParameters } from "./modules/files/parameters.ts";
 import { channelsParameters } from "./modules/channels/parameters.ts";
+import { reviewsManifest } from "./modules/shop/reviews/records.ts";
 
 export const ALL_MANIFESTS = [
   engineManifest,

@@ -548,14 +548,11 @@ export const partsManifest = {
         "designs",
         "designVersions",
         "contentDigests",
-        "partNumbers",
-        "partShares",
-        "partSources",
-        "partOutputs",
-        "partMappings",
       ],
-      events: ["design", "part"],
+      events: ["design"],
     },
     company: { reads: ["designOffers", "versionReaders", "contests", "remixApprovals"] },
   },
+  staffAreas: {
+goods: { reads: ["partNumbers", "partShares", "partSources", "partOutputs", "partMappings"], events: ["part"] } },
 } as const satisfies Manifest;

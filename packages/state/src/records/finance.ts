@@ -218,6 +218,8 @@ export const invoicesManifest = {
     IN_DEFAULT: [1600, "Participant has an invoice in default", "Pay it before taking on new debt."],
     RECEIVABLE_PLEDGED: [1601, "Receivable is pledged", "Repay the loan first."],
   },
+  staffAreas: {
+accounts: { reads: ["invoices", "receivables"], events: ["invoice", "receivable"] }, company: { reads: ["creditRecords"] } },
 } as const satisfies Manifest;
 
 export const financeManifest = {
@@ -250,11 +252,5 @@ export const financeManifest = {
       "Ask the financier to consent to the proposal, or have the maker repay the advance.",
     ],
   },
-  staffAreas: {
-    accounts: {
-      reads: ["invoices", "receivables", "advances"],
-      events: ["invoice", "receivable", "advance"],
-    },
-    company: { reads: ["creditRecords"] },
-  },
+  staffAreas: { accounts: { reads: ["advances"], events: ["advance"] } },
 } as const satisfies Manifest;

@@ -70,5 +70,5 @@ export const kitsManifest = {
       "Test and publish settings of your own.",
     ],
   },
-  staffAreas: { goods: { reads: ["kits"] }, workshop: { events: ["kit"] } },
+  staffAreas: { company: { reads: ["firstKits"] }, goods: { reads: ["kits"] }, workshop: { events: ["kit"] } },
 } as const satisfies Manifest;

@@ -1,7 +1,7 @@
 /** State invariants of offers and orders. */
 
 import { bytesToHex, bytesToKey, type Id } from "@touchmark/core";
-import { isOrderEnded } from "../../src/modules/orders/lifecycle.ts";
+import { isOrderEnded } from "../../src/modules/trade/orders/lifecycle.ts";
 import { designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { licences } from "../../src/records/licences.ts";

@@ -2,8 +2,8 @@
 import { bytesToHex as hex, type Id } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
 import { isSameId } from "../../src/engine/checks.ts";
-import { pieceSecret, unitOfPiece } from "../../src/modules/materials/piece-tokens.ts";
-import { listPositions } from "../../src/modules/materials/positions.ts";
+import { pieceSecret, unitOfPiece } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
+import { listPositions } from "../../src/modules/lot-lifecycle/positions.ts";
 import {
   type Lot,
   lots,

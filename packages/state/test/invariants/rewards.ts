@@ -17,7 +17,7 @@ import {
   rewards,
   rewardTotals,
 } from "../../src/modules/rewards/records.ts";
-import { rfqs } from "../../src/records/rfqs.ts";
+import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";

@@ -1,7 +1,7 @@
 /** State invariants of units (U-2, U-3, U-5). */
 import { bytesToHex, type Id } from "@touchmark/core";
 import { isSameId } from "../../src/engine/checks.ts";
-import { isOrderOpen } from "../../src/modules/orders/hooks.ts";
+import { isOrderOpen } from "../../src/modules/trade/orders/hooks.ts";
 import { isEndOfLife } from "../../src/modules/unit-lifecycle/transitions.ts";
 import { sealSlots, seals } from "../../src/records/seals.ts";
 import {

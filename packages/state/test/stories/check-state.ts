@@ -22,7 +22,7 @@ import { parameters } from "../../src/records/parameters.ts";
 import * as payments from "../../src/records/payments.ts";
 import { coreDeposits, recycledContent, unitConditions } from "../../src/records/remanufacture.ts";
 import { rewards } from "../../src/modules/rewards/records.ts";
-import * as rfqs from "../../src/records/rfqs.ts";
+import * as rfqs from "../../src/modules/trade/rfq-records.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 import { unhonouredWarranties, warrantyClaims } from "../../src/records/warranties.ts";

@@ -27,7 +27,7 @@ import { lots } from "../../src/records/materials.ts";
 import { offers, orders } from "../../src/records/orders.ts";
 import { type RateCard, rateCards } from "../../src/records/rate-cards.ts";
 import { rewardClaims, rewards } from "../../src/modules/rewards/records.ts";
-import { bids, rfqs } from "../../src/records/rfqs.ts";
+import { bids, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 import { decodeStored, type Keyspace, numberOfKey } from "../../src/store/keyspace.ts";

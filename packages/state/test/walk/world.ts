@@ -20,7 +20,7 @@ import {
 import type { Chain } from "../../src/engine/module.ts";
 import type { Op } from "../../src/modules/all.ts";
 import { possessionDigest } from "../../src/modules/identity/key-registry.ts";
-import type { PieceTree } from "../../src/modules/materials/piece-tokens.ts";
+import type { PieceTree } from "../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { hasRole, type Participant, participants, type Role } from "../../src/records/identity.ts";
 import {
   type ParameterName,

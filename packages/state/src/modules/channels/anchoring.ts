@@ -20,7 +20,7 @@ import { channelAnchors, channelId, channels, validatorKeys } from "../../record
 import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
-import { acceptsClaims, requireSide, type Side } from "./guards.ts";
+import { acceptsClaims, requireSide, type Side } from "../channel-lifecycle/guards.ts";
 import { CertifiedState, headProof, PROOF_CODES, requireSignedBy, withProven } from "./proofs.ts";
 import { MEMBER_EVENTS, updateMembers } from "./registration.ts";
 

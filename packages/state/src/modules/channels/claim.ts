@@ -17,9 +17,9 @@ import {
 import { currencyCode } from "../../records/fields.ts";
 import { balances } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { acceptsClaims, requireChannel } from "./guards.ts";
+import { acceptsClaims, requireChannel } from "../channel-lifecycle/guards.ts";
 import { requireUnpaid } from "./payout.ts";
-import { netOf } from "./pool.ts";
+import { netOf } from "../channel-lifecycle/pool.ts";
 import { CertifiedState, PROOF_CODES } from "./proofs.ts";
 
 const poolFields = { channel: channelId, currency: currencyCode } as const;

@@ -18,7 +18,7 @@ import {
 import { fileId } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
 import { requireOwnFile } from "../files/permissions.ts";
-import { requireLive, requireMember } from "./guards.ts";
+import { requireLive, requireMember } from "../channel-lifecycle/guards.ts";
 import { CertifiedState, PROOF_CODES } from "./proofs.ts";
 import { memberAccounts } from "./registration.ts";
 

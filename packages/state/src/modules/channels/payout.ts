@@ -29,8 +29,8 @@ import { acct } from "../../records/identity.ts";
 import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
 import { removeDependent } from "../identity/guards.ts";
 import { credit, moneyFields, payeeOrFund } from "../payments/money.ts";
-import { isUnanimous, requireChannel, requireMember } from "./guards.ts";
-import { poolOf } from "./pool.ts";
+import { isUnanimous, requireChannel, requireMember } from "../channel-lifecycle/guards.ts";
+import { poolOf } from "../channel-lifecycle/pool.ts";
 import { memberAccounts } from "./registration.ts";
 
 const BASES = ["empty", "agreement", "ruling", "default"] as const;

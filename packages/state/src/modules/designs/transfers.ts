@@ -23,10 +23,10 @@ import { acct } from "../../records/identity.ts";
 import { priceSchema } from "../../records/materials.ts";
 import { either, named } from "../../store/visibility.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
-import { checkTransferOffer, isSamePrice, payPrice } from "../materials/module.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 import { offerExpires, offerLapsed, requireDesign, requireNotPart, requireOwnDesign } from "./versions.ts";
+import { checkTransferOffer, isSamePrice, payPrice } from "../payments/offers.ts";
 
 const shareAssigned = event(
   "design.shareAssigned",

@@ -55,10 +55,10 @@ import {
   startDraw,
 } from "../arbitration/draws.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
-import { isSamePrice } from "../materials/module.ts";
 import { HOLDING_CODES, payeeOrFund, postHold, releaseHold, takeHold } from "../payments/money.ts";
 import { awaitsRelease, ENTITLEMENT_CODES, requireEntitled } from "./entitlement.ts";
 import { requireOwnFile } from "./permissions.ts";
+import { isSamePrice } from "../payments/offers.ts";
 
 const about = { request: fileRequestId, file: fileId, requester: acct } as const;
 const readers = readersOf(fileRequests, "request");

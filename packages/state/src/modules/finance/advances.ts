@@ -1,4 +1,4 @@
-/** FI-12, FI-13: a maker borrows against its share of an order. `orders/financing.ts` repays the advance. */
+/** FI-12, FI-13: a maker borrows against its share of an order. `trade/orders/financing.ts` repays it. */
 import { Amount, equalBytes, type Id } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, operation } from "../../engine/module.ts";
@@ -15,10 +15,10 @@ import {
   advanceRequested,
 } from "../invoice-lifecycle/events.ts";
 import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
-import { cancelAdvanceRequest, endAdvance, loanFields } from "../orders/financing.ts";
-import { changeOrder, replaceOrder, requireOrder, requireOwnOrder } from "../orders/lifecycle.ts";
-import { ORDER_PROPOSAL_STATUSES, proposalDigest } from "../orders/proposals.ts";
-import { makerShare } from "../orders/terms.ts";
+import { cancelAdvanceRequest, endAdvance, loanFields } from "../trade/orders/financing.ts";
+import { changeOrder, replaceOrder, requireOrder, requireOwnOrder } from "../trade/orders/lifecycle.ts";
+import { ORDER_PROPOSAL_STATUSES, proposalDigest } from "../trade/orders/proposals.ts";
+import { makerShare } from "../trade/orders/terms.ts";
 import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { requireNotFrozen } from "./receivables.ts";
 

@@ -1,6 +1,6 @@
 import type { Module } from "../../engine/module.ts";
-import { matures, pay, recourseEnds } from "../finance/payments.ts";
-import { waive } from "../finance/receivables.ts";
+import { matures, pay, recourseEnds } from "./payments.ts";
+import { waive } from "./waivers.ts";
 
 /** The payment and default of invoices. See docs/spec/modules/finance.md. */
 export const invoicesModule = {

@@ -1,5 +1,5 @@
 import type { Module } from "../../engine/module.ts";
-import { setMessageKey } from "../identity/message-keys.ts";
+import { setMessageKey } from "./message-keys.ts";
 
 /** The keys that encrypt messages. The messages themselves are not on the ledger. */
 export const messagesModule = {

@@ -1,5 +1,5 @@
 import type { Module } from "../../engine/module.ts";
-import { mapParts, registerParts, setBill, shareParts, unmapPart } from "../designs/parts.ts";
+import { mapParts, registerParts, setBill, shareParts, unmapPart } from "./parts.ts";
 
 /** A company's parts, their bills and its suppliers' numbers. */
 export const partsModule = {

@@ -1,6 +1,6 @@
 import { domain } from "../../engine/module.ts";
-import { materialsModule } from "../materials/module.ts";
-import { fabricationModule } from "../fabrication/module.ts";
+import { materialsModule } from "./materials/module.ts";
+import { fabricationModule } from "./fabrication/module.ts";
 import { materialsManifest } from "../../records/materials.ts";
 import { fabricationManifest } from "../../records/fabrication.ts";
 import { productionParameters } from "./parameters.ts";

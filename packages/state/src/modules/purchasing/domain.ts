@@ -1,6 +1,6 @@
 import { domain } from "../../engine/module.ts";
 import { purchasingModule } from "./module.ts";
-import { purchasingManifest } from "../../records/purchasing.ts";
+import { purchasingManifest } from "./records.ts";
 
 export const purchasingDomain = domain({
   name: "purchasing",

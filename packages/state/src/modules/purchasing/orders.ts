@@ -24,7 +24,7 @@ import {
   purchaseTermsFields,
   purchaseTotal,
   tradeReference,
-} from "../../records/purchasing.ts";
+} from "./records.ts";
 import { named } from "../../store/visibility.ts";
 import { closeObject, openObject, requireVerified } from "../identity/guards.ts";
 import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";

@@ -3,7 +3,7 @@ import { Amount, Duration, type Id, must } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import type { PaymentTerms } from "../../records/finance.ts";
 import { currencies } from "../../records/payments.ts";
-import type { PurchaseOrder } from "../../records/purchasing.ts";
+import type { PurchaseOrder } from "./records.ts";
 import { staffOf } from "../../records/staff.ts";
 import { requireOwnKey } from "../identity/guards.ts";
 import { countLateInterest, issueInvoice, requireNoDefault } from "../invoice-lifecycle/transitions.ts";

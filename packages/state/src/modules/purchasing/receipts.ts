@@ -22,14 +22,14 @@ import {
   shipmentItemFields,
   shipments,
   shortfallFields,
-} from "../../records/purchasing.ts";
+} from "./records.ts";
 import { recallAcknowledgement } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
-import { IMPORT_EVENTS, importLot } from "../fabrication/batches.ts";
+import { IMPORT_EVENTS, importLot } from "../production/fabrication/batches.ts";
 import { closeObject } from "../identity/guards.ts";
 import { invoiceIssued } from "../invoice-lifecycle/events.ts";
-import { takePositions } from "../materials/pieces.ts";
+import { takePositions } from "../lot-lifecycle/pieces.ts";
 import {
   ACCEPTANCE_CODES,
   changeOwner,
@@ -37,7 +37,7 @@ import {
   requireAcceptable,
   SPLIT_EVENTS,
   splitOff,
-} from "../materials/stock.ts";
+} from "../lot-lifecycle/stock.ts";
 import { transferred } from "../payments/transfers.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted as unitAccepted } from "../unit-lifecycle/events.ts";

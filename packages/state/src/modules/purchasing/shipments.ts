@@ -47,12 +47,12 @@ import {
   toSsccBlocks,
   tradeReference,
   usedSsccs,
-} from "../../records/purchasing.ts";
+} from "./records.ts";
 import { unitId } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
 import { requireOwnFile } from "../files/permissions.ts";
 import { closeObject, openObject, requireRole, requireVerified } from "../identity/guards.ts";
-import { requireFewRanges, SHIPPED_RANGES_MAX } from "../materials/pieces.ts";
+import { requireFewRanges, SHIPPED_RANGES_MAX } from "../lot-lifecycle/pieces.ts";
 import {
   offerLapsed as lotOfferLapsed,
   PIECE_CODES,
@@ -61,7 +61,7 @@ import {
   STOCK_CODES,
   setLotStatus,
   splitOff,
-} from "../materials/stock.ts";
+} from "../lot-lifecycle/stock.ts";
 import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import { offerLapsed } from "../unit-lifecycle/events.ts";
 import { markAdded } from "../unit-lifecycle/recall-events.ts";

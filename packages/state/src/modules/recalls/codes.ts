@@ -15,7 +15,7 @@ import { type ChainHasher, type Context, chainDigest, operation } from "../../en
 import { check } from "../../engine/refusal.ts";
 import { codeNonce, scratchCodes } from "../../records/recalls.ts";
 import { type Unit, unitId, units } from "../../records/units.ts";
-import { isInDelivery } from "../orders/hooks.ts";
+import { isInDelivery } from "../trade/orders/hooks.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { codeRegistered, codeUsed, marketAssigned } from "../unit-lifecycle/recall-events.ts";
 import { isEndOfLife, isHeldBy } from "../unit-lifecycle/transitions.ts";

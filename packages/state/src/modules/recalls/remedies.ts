@@ -21,7 +21,7 @@ import {
   subjectsOfSource,
 } from "../../records/recalls.ts";
 import { partChangesField, type Unit, unitId, units } from "../../records/units.ts";
-import { hasPosition } from "../materials/positions.ts";
+import { hasPosition } from "../lot-lifecycle/positions.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted, offerLapsed } from "../unit-lifecycle/events.ts";

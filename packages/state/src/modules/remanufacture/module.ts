@@ -6,7 +6,7 @@ import { check } from "../../engine/refusal.ts";
 import { materialQuantities, unitMaterials } from "../../records/remanufacture.ts";
 import { unitId } from "../../records/units.ts";
 import { requireRole } from "../identity/guards.ts";
-import { addRecycledLot, lotRegistered } from "../materials/module.ts";
+import { addRecycledLot, lotRegistered } from "../production/materials/module.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { recycled } from "../unit-lifecycle/later-life-events.ts";
 import { MARK_EVENTS } from "../unit-lifecycle/recall-events.ts";

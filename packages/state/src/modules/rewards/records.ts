@@ -218,7 +218,7 @@ export const rewardsManifest = {
   },
   staffAreas: {
     company: {
-      reads: ["rewards", "rewardClaims", "claimedWork", "rewardTotals", "firstKits"],
+      reads: ["rewards", "rewardClaims", "claimedWork", "rewardTotals"],
       events: ["reward"],
     },
   },

@@ -1,6 +1,6 @@
 import { domain } from "../../engine/module.ts";
-import { metersModule } from "../meters/module.ts";
-import { warrantiesModule } from "../warranties/module.ts";
+import { metersModule } from "./meters/module.ts";
+import { warrantiesModule } from "./warranties/module.ts";
 import { metersManifest } from "../../records/meters.ts";
 import { warrantiesManifest } from "../../records/warranties.ts";
 import { serviceParameters } from "./parameters.ts";

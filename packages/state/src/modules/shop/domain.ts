@@ -1,9 +1,9 @@
 import { domain } from "../../engine/module.ts";
 import { rateCardsModule } from "./module.ts";
-import { reviewsModule } from "../reviews/module.ts";
+import { reviewsModule } from "./reviews/module.ts";
 import { rateCardsManifest } from "../../records/rate-cards.ts";
-import { reviewsManifest } from "../../records/reputation.ts";
 import { shopParameters } from "./parameters.ts";
+import { reviewsManifest } from "./reviews/records.ts";
 
 export const shopDomain = domain({
   name: "shop",

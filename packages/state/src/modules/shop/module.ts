@@ -1,7 +1,7 @@
 import type { Module } from "../../engine/module.ts";
-import { buy, leaveAfterCheck } from "../orders/purchases.ts";
-import { setCard, withdrawCard } from "../orders/rate-cards.ts";
-import { registerPart } from "../files/unlisted-parts.ts";
+import { buy, leaveAfterCheck } from "./purchases.ts";
+import { setCard, withdrawCard } from "./rate-cards.ts";
+import { registerPart } from "./own-parts.ts";
 
 /** Rate cards, orders at their prices, and buyers' own parts. See docs/spec/modules/orders.md. */
 export const rateCardsModule = {

@@ -1,8 +1,8 @@
 import { domain } from "../../engine/module.ts";
-import { ordersModule } from "../orders/module.ts";
-import { rfqsModule } from "../rfqs/module.ts";
+import { ordersModule } from "./orders/module.ts";
+import { rfqsModule } from "./rfqs/module.ts";
 import { ordersManifest } from "../../records/orders.ts";
-import { rfqsManifest } from "../../records/rfqs.ts";
+import { rfqsManifest } from "./rfq-records.ts";
 import { reputationManifest } from "../../records/reputation.ts";
 import { tradeParameters } from "./parameters.ts";
 import { reputationParameters } from "../reputation/parameters.ts";

@@ -1,7 +1,7 @@
 import { domain } from "../../engine/module.ts";
 import { unitsModule } from "./module.ts";
-import { sealsModule } from "../seals/module.ts";
-import { gtinsModule } from "../gtins/module.ts";
+import { sealsModule } from "./seals/module.ts";
+import { gtinsModule } from "./gtins/module.ts";
 import { unitsManifest } from "../../records/units.ts";
 import { sealsManifest } from "../../records/seals.ts";
 import { gtinsManifest } from "../../records/gtins.ts";

@@ -1,7 +1,7 @@
 import { DAY } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
-import { PAY_IN_FULL } from "../../../src/modules/orders/settlement.ts";
+import { PAY_IN_FULL } from "../../../src/modules/trade/orders/settlement.ts";
 import { versionReaders } from "../../../src/records/designs.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";

@@ -1,7 +1,7 @@
 import { Amount, DAY, Duration, HOUR, type Id, must, Nanos } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
-import { meterReadingDigest } from "../../../src/modules/meters/reading-digest.ts";
+import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { contractStatements, contracts, rightsOfUse } from "../../../src/modules/contracts/records.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { contractViolations } from "../../invariants/contracts.ts";

@@ -1,6 +1,6 @@
 import { must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { findLiveKit } from "../../../src/modules/kits/module.ts";
+import { findLiveKit } from "../../../src/modules/designs/kits/module.ts";
 import { kits } from "../../../src/records/kits.ts";
 import { amount, free } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -8,14 +8,14 @@ import {
   royaltiesWithheld,
   royaltyPerUnit,
 } from "../../../src/modules/designs/royalty-split.ts";
-import { feePaid, postKitFee } from "../../../src/modules/kits/module.ts";
+import { feePaid, postKitFee } from "../../../src/modules/designs/kits/module.ts";
 import {
   RESERVE_QUOTA_CODES,
   releaseQuota,
   reserveQuota,
   USE_QUOTA_CODES,
   useQuota,
-} from "../../../src/modules/licences/module.ts";
+} from "../../../src/modules/designs/licences/module.ts";
 import { DEBIT_CODES, multiplyAmount, takeHold } from "../../../src/modules/payments/money.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { kits } from "../../../src/records/kits.ts";

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { initialStateOf } from "../../../src/engine/genesis.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
 import { registry } from "../../../src/modules/all.ts";
-import { releasesMaker } from "../../../src/modules/orders/settlement.ts";
+import { releasesMaker } from "../../../src/modules/trade/orders/settlement.ts";
 import { designOffers, designVersions } from "../../../src/records/designs.ts";
 import { VALIDATORS_MAX } from "../../../src/records/engine.ts";
 import {

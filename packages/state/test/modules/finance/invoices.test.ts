@@ -1,7 +1,7 @@
 import { DAY, Duration, must, SECOND } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { businessTime } from "../../../src/engine/timers/outages.ts";
-import { amountDue } from "../../../src/modules/finance/interest.ts";
+import { amountDue } from "../../../src/modules/invoices/interest.ts";
 import { creditRecords, invoices, receivables } from "../../../src/records/finance.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import { currencies } from "../../../src/records/payments.ts";

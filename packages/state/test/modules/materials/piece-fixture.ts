@@ -5,8 +5,8 @@ import {
   patternSerial,
   pieceSecret,
   unitOfPiece,
-} from "../../../src/modules/materials/piece-tokens.ts";
-import { toPositions } from "../../../src/modules/materials/positions.ts";
+} from "../../../src/modules/lot-lifecycle/piece-tokens.ts";
+import { toPositions } from "../../../src/modules/lot-lifecycle/positions.ts";
 import { pageStart, piecePageKey, proveLabel } from "../../../src/modules/unit-lifecycle/piece-pages.ts";
 import { type Pieces, pieceLabels, piecePlaces, pieceSeeds } from "../../../src/records/materials.ts";
 import { digestOf } from "../../support/parties.ts";

@@ -11,7 +11,7 @@ import {
   releaseLot,
   reserveLot,
   STOCK_CODES,
-} from "../../../src/modules/materials/stock.ts";
+} from "../../../src/modules/lot-lifecycle/stock.ts";
 import { lotId } from "../../../src/records/materials.ts";
 import { TEST_RIGHTS } from "../../support/rights.ts";
 

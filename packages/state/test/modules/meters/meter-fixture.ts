@@ -13,7 +13,7 @@ import {
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Named } from "../../../src/engine/registry.ts";
-import { meterReadingDigest } from "../../../src/modules/meters/reading-digest.ts";
+import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import {
   faultsOf,

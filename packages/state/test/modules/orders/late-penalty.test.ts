@@ -1,6 +1,6 @@
 import { DAY, type Id } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { PAY_IN_FULL } from "../../../src/modules/orders/settlement.ts";
+import { PAY_IN_FULL } from "../../../src/modules/trade/orders/settlement.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { digestOf } from "../../support/parties.ts";

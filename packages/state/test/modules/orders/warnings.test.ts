@@ -1,6 +1,6 @@
 import { DAY, HOUR, type Id, Quantity, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { PAY_IN_FULL } from "../../../src/modules/orders/settlement.ts";
+import { PAY_IN_FULL } from "../../../src/modules/trade/orders/settlement.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import type { RecallSource } from "../../../src/records/recalls.ts";
 import { BillFixture } from "../bills/bill-fixture.ts";

@@ -5,7 +5,7 @@ import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts
 import { type DespatchItem, loggerReadingDigest } from "../../../src/modules/purchasing/shipments.ts";
 import { creditRecords } from "../../../src/records/finance.ts";
 import { lots, type Positions } from "../../../src/records/materials.ts";
-import { purchaseOrders, shipments } from "../../../src/records/purchasing.ts";
+import { purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";

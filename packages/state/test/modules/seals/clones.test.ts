@@ -1,7 +1,7 @@
 import { Height, Prng, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { createRegistry, type Registry } from "../../../src/engine/registry.ts";
-import { prove } from "../../../src/modules/seals/proofs.ts";
+import { prove } from "../../../src/modules/units/seals/proofs.ts";
 import { seals } from "../../../src/records/seals.ts";
 import { modulesWith } from "../../walk/planted-faults/faults.ts";
 import { orderStubRegistry, orderStubs } from "../orders/stubs.ts";

@@ -1,6 +1,6 @@
 import { bytesToKey, DAY, type Id, Quantity } from "@touchmark/core";
-import { PieceTree, patternSerial } from "../../../src/modules/materials/piece-tokens.ts";
-import { listPositions } from "../../../src/modules/materials/positions.ts";
+import { PieceTree, patternSerial } from "../../../src/modules/lot-lifecycle/piece-tokens.ts";
+import { listPositions } from "../../../src/modules/lot-lifecycle/positions.ts";
 import { type BillLine, bills, versionsOfLine } from "../../../src/records/bills.ts";
 import { programmes } from "../../../src/records/certification.ts";
 import { designVersions, partMappings, partShares } from "../../../src/records/designs.ts";

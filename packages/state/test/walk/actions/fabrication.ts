@@ -1,6 +1,6 @@
 import { DAY, type Digest, type Id, must, Quantity, toDigest } from "@touchmark/core";
 import { materialsOf } from "../../../src/modules/bills/matching.ts";
-import type { fabricationModule } from "../../../src/modules/fabrication/module.ts";
+import type { fabricationModule } from "../../../src/modules/production/fabrication/module.ts";
 import { bills } from "../../../src/records/bills.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { CHARACTERISTICS_MAX, designVersions, type Version } from "../../../src/records/designs.ts";

@@ -1,9 +1,9 @@
 import { Amount, DAY, type Id } from "@touchmark/core";
 import { businessTime } from "../../../src/engine/timers/outages.ts";
 import { ADVANCE_ORDER_STATUSES } from "../../../src/modules/finance/advances.ts";
-import { amountDue } from "../../../src/modules/finance/interest.ts";
+import { amountDue } from "../../../src/modules/invoices/interest.ts";
 import type { financeModule } from "../../../src/modules/finance/module.ts";
-import { makerShare } from "../../../src/modules/orders/terms.ts";
+import { makerShare } from "../../../src/modules/trade/orders/terms.ts";
 import {
   type Advance,
   advances,

@@ -1,4 +1,4 @@
-import type { gtinsModule } from "../../../src/modules/gtins/module.ts";
+import type { gtinsModule } from "../../../src/modules/units/gtins/module.ts";
 import {
   companyPrefixes,
   gtinAuthorizations,

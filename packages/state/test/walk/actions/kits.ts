@@ -1,4 +1,4 @@
-import type { kitsModule } from "../../../src/modules/kits/module.ts";
+import type { kitsModule } from "../../../src/modules/designs/kits/module.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { kits } from "../../../src/records/kits.ts";
 import type { ActionTable } from "../world.ts";

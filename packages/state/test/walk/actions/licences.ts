@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import type { licencesModule } from "../../../src/modules/licences/module.ts";
+import type { licencesModule } from "../../../src/modules/designs/licences/module.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { type Licence, licences } from "../../../src/records/licences.ts";
 import type { ActionTable, WalkAction, World } from "../world.ts";

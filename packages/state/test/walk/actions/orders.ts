@@ -1,7 +1,7 @@
 import { Amount, DAY, Duration, equalBytes, type Id, must, Nanos, toId } from "@touchmark/core";
 import { isIndependent } from "../../../src/modules/identity/guards.ts";
-import type { ordersModule } from "../../../src/modules/orders/module.ts";
-import { proposalDigest } from "../../../src/modules/orders/proposals.ts";
+import type { ordersModule } from "../../../src/modules/trade/orders/module.ts";
+import { proposalDigest } from "../../../src/modules/trade/orders/proposals.ts";
 import { designVersions, type Version } from "../../../src/records/designs.ts";
 import { fileRequests, files } from "../../../src/records/files.ts";
 import type { LateInterest, PaymentTerms } from "../../../src/records/finance.ts";

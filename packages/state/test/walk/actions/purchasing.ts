@@ -12,7 +12,7 @@ import {
   type Shipment,
   type ShipmentItem,
   shipments,
-} from "../../../src/records/purchasing.ts";
+} from "../../../src/modules/purchasing/records.ts";
 import { recallCounts } from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
 import { signerOf } from "../keys.ts";

@@ -1,4 +1,4 @@
-import type { reviewsModule } from "../../../src/modules/reviews/module.ts";
+import type { reviewsModule } from "../../../src/modules/shop/reviews/module.ts";
 import { files } from "../../../src/records/files.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { type ActionTable, isSame, type World } from "../world.ts";

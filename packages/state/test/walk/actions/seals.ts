@@ -2,13 +2,13 @@ import { type Digest, Height, type Id } from "@touchmark/core";
 import { blocks } from "../../../src/engine/limits/block-ring.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
-import { type ChipResponse, counterDigest } from "../../../src/modules/seals/chip.ts";
+import { type ChipResponse, counterDigest } from "../../../src/modules/units/seals/chip.ts";
 import {
   bindingDigest,
   deviceAttestationContext,
   type sealsModule,
-} from "../../../src/modules/seals/module.ts";
-import { challengeDigest, type ProofPurpose } from "../../../src/modules/seals/proofs.ts";
+} from "../../../src/modules/units/seals/module.ts";
+import { challengeDigest, type ProofPurpose } from "../../../src/modules/units/seals/proofs.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { type Chip, type Seal, seals } from "../../../src/records/seals.ts";

@@ -8,7 +8,7 @@ import { type Violation, violationsNamed } from "../invariants.ts";
 import { isSame } from "../world.ts";
 import type { Attempt } from "./attackers.ts";
 import { changesOf, createdIn, idsIn, names, recordsOf, type Step } from "./step.ts";
-import { shipments } from "../../../src/records/purchasing.ts";
+import { shipments } from "../../../src/modules/purchasing/records.ts";
 import { contracts } from "../../../src/modules/contracts/records.ts";
 
 type Acct = Id<"acct">;

@@ -9,7 +9,7 @@ import { isRecord } from "../mutations.ts";
 import { isSame } from "../world.ts";
 import { designOwner, unitOwner } from "./consents.ts";
 import { changesOf, createdIn, names, type Step } from "./step.ts";
-import { shipments } from "../../../src/records/purchasing.ts";
+import { shipments } from "../../../src/modules/purchasing/records.ts";
 
 type Acct = Id<"acct">;
 type Subject = records.RecallSubject;

@@ -6,7 +6,7 @@ import { delegations, type Scope, sessions } from "../../../src/records/identity
 import { type Licence, licences } from "../../../src/records/licences.ts";
 import { batches, lotProducers, lots } from "../../../src/records/materials.ts";
 import { balances, currencies, holds, supplies } from "../../../src/records/payments.ts";
-import { purchaseOrders, shipments } from "../../../src/records/purchasing.ts";
+import { purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
 import { coreDeposits, recycledContent, unitMaterials } from "../../../src/records/remanufacture.ts";
 import { warrantyClaims } from "../../../src/records/warranties.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";

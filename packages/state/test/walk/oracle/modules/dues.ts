@@ -4,7 +4,7 @@ import type { Named } from "../../../../src/engine/registry.ts";
 import { designVersions } from "../../../../src/records/designs.ts";
 import { kits } from "../../../../src/records/kits.ts";
 import { offers, orders } from "../../../../src/records/orders.ts";
-import { bids, rfqs } from "../../../../src/records/rfqs.ts";
+import { bids, rfqs } from "../../../../src/modules/trade/rfq-records.ts";
 import { show } from "../encoding.ts";
 import { type Execution, findById } from "../stakes.ts";
 import { awardOf } from "./rfqs.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { Named } from "../../../../src/engine/registry.ts";
-import { type Bid, bids, type Rfq, rfqs } from "../../../../src/records/rfqs.ts";
+import { type Bid, bids, type Rfq, rfqs } from "../../../../src/modules/trade/rfq-records.ts";
 import { show } from "../encoding.ts";
 import type { ModelBid } from "../model.ts";
 import {

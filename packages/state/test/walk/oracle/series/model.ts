@@ -1,6 +1,6 @@
 /** The oracle's records of parts, batches, purchase orders and shipments. */
 import type { Positions } from "../../../../src/records/materials.ts";
-import type { LineTerms, PurchaseOrder, Shipment } from "../../../../src/records/purchasing.ts";
+import type { LineTerms, PurchaseOrder, Shipment } from "../../../../src/modules/purchasing/records.ts";
 import { show } from "../encoding.ts";
 
 interface ModelBatch {

@@ -1,6 +1,6 @@
 /** PO-1 to PO-6: the oracle's model of purchase orders. */
 import { must } from "@touchmark/core";
-import type { LineTerms } from "../../../../src/records/purchasing.ts";
+import type { LineTerms } from "../../../../src/modules/purchasing/records.ts";
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
 import { addInvoice } from "../modules/finance.ts";

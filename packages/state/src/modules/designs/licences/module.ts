@@ -1,0 +1,314 @@
+/**
+ * Licences (D-10): the right to make a number of units of a version (the quota), and to request the key
+ * to its files (F-6). A licence starts ACTIVE and ends REVOKED or EXPIRED. Units
+ * already reserved can be made after it ends.
+ */
+
+import { boolean, equalBytes, type Id, idSchema, Nanos, optional } from "@touchmark/core";
+import { requireActing, requireWithin } from "../../../engine/checks.ts";
+import { type Context, event, type Module, operation, timer } from "../../../engine/module.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
+import type { RefusalCode } from "../../../records/all.ts";
+import {
+  designs,
+  designVersions,
+  isUnlisted,
+  type Version,
+  versionId,
+  versionReaders,
+} from "../../../records/designs.ts";
+import { countSchema } from "../../../records/fields.ts";
+import { acct, machines } from "../../../records/identity.ts";
+import { kits } from "../../../records/kits.ts";
+import { type Licence, licenceId, licenceSubject, licences } from "../../../records/licences.ts";
+import { orders } from "../../../records/orders.ts";
+import { readersOf } from "../../../store/visibility.ts";
+import { requireAvailableVersion, requireNotOffered } from "../versions.ts";
+import { closeObject, openObject, requireNotClosed, requireRole } from "../../identity/guards.ts";
+
+/** `taken` is true if the grantee issued the licence itself with `licence.take`. */
+export const granted = event(
+  "licence.granted",
+  450,
+  {
+    licence: licenceId,
+    subject: licenceSubject,
+    grantor: acct,
+    grantee: acct,
+    taken: boolean,
+    quota: countSchema,
+    until: Nanos.schema,
+  },
+  readersOf(licences, "licence"),
+);
+/** `by` is absent if the licence expired. */
+export const licenceEnded = event(
+  "licence.ended",
+  452,
+  { licence: licenceId, by: optional(acct) },
+  readersOf(licences, "licence"),
+);
+
+const licenceExpires = timer({
+  name: "licence.expires",
+  number: 450,
+  fields: { licence: licenceId },
+  description: "Expire an active licence. Units that are already reserved can still be made.",
+  events: [licenceEnded],
+  run(ctx, { licence: id }) {
+    endLicence(ctx, id, ctx.require(licences, id), undefined);
+  },
+});
+
+function endLicence(ctx: Context, id: Id<"licn">, licence: Licence, by: Id<"acct"> | undefined): void {
+  ctx.put(licences, id, { ...licence, status: by === undefined ? "EXPIRED" : "REVOKED" });
+  closeObject(ctx, creatorOf(licence));
+  ctx.emit(licenceEnded, { licence: id, by });
+}
+
+export function revokeLicence(ctx: Context, id: Id<"licn">, licence: Licence, by: Id<"acct">): void {
+  ctx.cancelTimer(licenceExpires, licence.until, { licence: id });
+  endLicence(ctx, id, licence, by);
+}
+
+/** A licence counts towards its creator's limit of open objects, so nobody can use up another's limit. */
+function creatorOf({ taken, grantor, grantee }: Licence): Id<"acct"> {
+  return taken ? grantee : grantor;
+}
+
+/** The current licensor. It differs from the grantor if the design has been sold. */
+function licensorOf(ctx: Context, { subject }: Pick<Licence, "subject">): Id<"acct"> {
+  if (subject.kind === "kit") return ctx.require(kits, subject.id).author;
+  return ctx.require(designs, ctx.require(designVersions, subject.id).design).owner;
+}
+
+type NewLicence = Omit<Licence, "used" | "reserved" | "status">;
+
+export function addLicence(ctx: Context, licence: NewLicence): Id<"licn"> {
+  const { subject, grantor, grantee, taken, quota, until } = licence;
+  requireWithin(ctx, until, "deadlineMax");
+  const record: Licence = { ...licence, used: 0, reserved: 0, status: "ACTIVE" };
+  openObject(ctx, creatorOf(record));
+  const id = ctx.newId("licn");
+  ctx.setTimer(licenceExpires, until, { licence: id });
+  ctx.put(licences, id, record);
+  // D-13: a taken licence is for a listed version, which every maker can read.
+  if (!taken && !isUnlisted(ctx, licence.version))
+    ctx.put(versionReaders, { version: licence.version, reader: grantee }, true);
+  ctx.emit(granted, { licence: id, subject, grantor, grantee, taken, quota, until });
+  return id;
+}
+
+const grant = operation({
+  name: "licence.grant",
+  number: 450,
+  fields: {
+    subject: licenceSubject,
+    grantee: acct,
+    machine: optional(idSchema("mach")),
+    order: optional(idSchema("ordr")),
+    quota: countSchema,
+    /** Allowances for scrap and for test units. Neither counts against the quota. */
+    scrap: countSchema,
+    tests: countSchema,
+    until: Nanos.schema,
+  },
+  who: "The design's owner, or the kit's author",
+  rights: { staff: [], withApproval: ["integration"], session: "scoped", essential: false },
+  description:
+    "Grant a licence to make `quota` units of a version, optionally for one machine or order. It expires at `until`. A licence for a kit only gives access to the kit's files.",
+  codes: ["QUANTITY_ZERO", "LICENCE_MISMATCH"],
+  events: [granted],
+  objects: (fields) => [fields.subject.id],
+  run(ctx, { subject, grantee, machine, order, quota, scrap, tests, until }) {
+    const grantor = ctx.acting;
+    check(equalBytes(licensorOf(ctx, { subject }), grantor), "NOT_YOURS");
+    requireNotClosed(ctx, grantee);
+    if (machine !== undefined) ctx.require(machines, machine);
+    if (order !== undefined) ctx.require(orders, order);
+    const counts = { quota, scrapLeft: scrap, testLeft: tests };
+    const hasUnits = quota > 0 || tests > 0;
+    const version = subject.kind === "kit" ? requireLiveKitVersion(ctx, subject.id) : subject.id;
+    if (subject.kind === "kit") check(!hasUnits && scrap === 0, "LICENCE_MISMATCH");
+    else check(hasUnits, "QUANTITY_ZERO");
+    const { design } = requireLicensable(ctx, version, order);
+    if (subject.kind === "version") requireNotOffered(ctx, design);
+    const restrictions = { machine, order, until };
+    addLicence(ctx, { subject, version, grantor, grantee, taken: false, ...counts, ...restrictions });
+  },
+});
+
+/** D-5: a retired version can still be licensed for an existing order, so that the maker can deliver. */
+function requireLicensable(ctx: Context, id: Id<"vers">, order: Id<"ordr"> | undefined): Version {
+  const isOrdered = order !== undefined && equalBytes(ctx.require(orders, order).terms.version, id);
+  return isOrdered ? ctx.require(designVersions, id) : requireAvailableVersion(ctx, id);
+}
+
+function requireLiveKitVersion(ctx: Context, id: Id<"kit">): Id<"vers"> {
+  const { status, version } = ctx.require(kits, id);
+  check(status === "LIVE", "WRONG_STATUS", { expected: "LIVE" });
+  return version;
+}
+
+const take = operation({
+  name: "licence.take",
+  number: 451,
+  fields: { version: versionId, order: optional(idSchema("ordr")), quota: countSchema, until: Nanos.schema },
+  who: "A maker",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  description:
+    "Issue yourself a licence to make units for stock or for an order that you accepted. The version's `policy` must be `licensed`. The licence also lets you request the design file.",
+  codes: ["LICENCE_GRANT_REQUIRED", "LICENCE_MISMATCH", "QUANTITY_ZERO"],
+  events: [granted],
+  objects: ({ version, order }) => (order === undefined ? [version] : [version, order]),
+  run(ctx, { version: id, order, quota, until }) {
+    const grantee = ctx.acting;
+    requireRole(ctx, grantee, "maker");
+    const version = requireLicensable(ctx, id, order);
+    check(version.policy === "licensed", "LICENCE_GRANT_REQUIRED");
+    if (order !== undefined) requireOwnOrder(ctx, order, id);
+    check(quota > 0, "QUANTITY_ZERO");
+    const { owner: grantor } = ctx.require(designs, version.design);
+    const subject = { kind: "version", id } as const;
+    const restrictions = { machine: undefined, order, until };
+    // Scrap and test units pay no royalties, so only the owner can grant them.
+    const counts = { quota, scrapLeft: 0, testLeft: 0 };
+    addLicence(ctx, { subject, version: id, grantor, grantee, taken: true, ...counts, ...restrictions });
+  },
+});
+
+function requireOwnOrder(ctx: Context, id: Id<"ordr">, version: Id<"vers">): void {
+  const { terms, status } = ctx.require(orders, id);
+  requireActing(ctx, terms.maker);
+  check(equalBytes(terms.version, version), "LICENCE_MISMATCH");
+  check(status === "ACCEPTED" || status === "MAKING", "WRONG_STATUS", { expected: "ACCEPTED or MAKING" });
+}
+
+const revoke = operation({
+  name: "licence.revoke",
+  number: 453,
+  fields: { licence: licenceId },
+  who: "The design's owner, the kit's author or the grantee",
+  rights: { staff: [], withApproval: ["integration"], session: "scoped", essential: true },
+  description:
+    "End an active licence. Units that are already reserved can still be made. A design's new owner stops those too, and can do so after the licence has ended.",
+  events: [licenceEnded],
+  objects: (fields) => [fields.licence],
+  run(ctx, { licence: id }) {
+    const licence = ctx.require(licences, id);
+    const licensor = licensorOf(ctx, licence);
+    requireActing(ctx, licensor, licence.grantee);
+    const isNewOwner = equalBytes(licensor, ctx.acting) && !equalBytes(licensor, licence.grantor);
+    // R-4: even if nothing is reserved now, a bid can reserve units after the licence has ended.
+    const stops = isNewOwner && !licence.isStopped;
+    check(licence.status === "ACTIVE" || stops, "WRONG_STATUS", { expected: "ACTIVE" });
+    if (licence.status === "ACTIVE") revokeLicence(ctx, id, licence, ctx.acting);
+    if (stops) ctx.put(licences, id, { ...ctx.require(licences, id), isStopped: true });
+  },
+});
+
+export const licencesModule = {
+  name: "licences",
+  operations: {
+    "licence.grant": grant,
+    "licence.take": take,
+    "licence.revoke": revoke,
+  },
+  timers: [licenceExpires],
+} as const satisfies Module;
+
+// Licence quota accounting. A job or order reserves quota first and later uses or releases it, so two jobs
+// never consume the same licensed unit. Reservations outlive the licence.
+
+export const RESERVE_QUOTA_CODES: readonly RefusalCode[] = ["LICENCE_MISMATCH", "LICENCE_EXHAUSTED"];
+/** Using quota can fail, because scrap is not reserved in advance. */
+export const USE_QUOTA_CODES: readonly RefusalCode[] = ["LICENCE_EXHAUSTED"];
+
+/** `machine` is absent when an order reserves quota, because no job exists yet. */
+export interface QuotaRequest {
+  readonly maker: Id<"acct">;
+  readonly version: Id<"vers">;
+  readonly machine?: Id<"mach"> | undefined;
+  readonly order?: Id<"ordr"> | undefined;
+  /** Test jobs use the licence's `testLeft` allowance instead of its quota. */
+  readonly test: boolean;
+  /** R-4: true for an RFQ's winning bid. Its licence may have ended after bidding, unless it was stopped. */
+  readonly isAward?: true | undefined;
+}
+
+export function isLicenceFree({ policy }: Pick<Version, "policy">): boolean {
+  return policy === "open";
+}
+
+function quotaLeft({ quota, used, reserved }: Licence): number {
+  return quota - used - reserved;
+}
+
+/** D-10: the design's owner, if the licence is stopped. A grantor that owns the design again is bound again. */
+export function stoppingOwner(ctx: Context, licence: Licence): Id<"acct"> | undefined {
+  if (!licence.isStopped) return undefined;
+  const owner = licensorOf(ctx, licence);
+  return equalBytes(owner, licence.grantor) ? undefined : owner;
+}
+
+export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest, units: number): void {
+  const licence = ctx.require(licences, id);
+  check(equalBytes(licence.grantee, request.maker), "NOT_YOURS");
+  if (request.isAward !== true) {
+    check(licence.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
+    check(ctx.now <= licence.until, "DEADLINE_PASSED");
+  }
+  check(licenceCovers(licence, request), "LICENCE_MISMATCH");
+  const left = request.test ? licence.testLeft : quotaLeft(licence);
+  // L-38: a buyer reserves quota by approving an amendment, and must not learn how much the maker has left.
+  const isGrantee = ctx.via !== "timer" && equalBytes(ctx.acting, licence.grantee);
+  if (units > left) refuse("LICENCE_EXHAUSTED", isGrantee ? { left, units } : { units });
+  check(stoppingOwner(ctx, licence) === undefined, "WRONG_STATUS", {
+    reason: "the design's new owner stopped the licence, so get a new one",
+  });
+  if (request.test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft - units });
+  else ctx.put(licences, id, { ...licence, reserved: licence.reserved + units });
+}
+
+/** A kit licence only gives access to files, so it never covers a request. */
+export function licenceCovers({ subject, version, machine, order }: Licence, request: QuotaRequest): boolean {
+  return (
+    subject.kind === "version" &&
+    equalBytes(version, request.version) &&
+    (machine === undefined || request.machine === undefined || equalBytes(machine, request.machine)) &&
+    (order === undefined || (request.order !== undefined && equalBytes(order, request.order)))
+  );
+}
+
+interface QuotaRelease {
+  readonly units: number;
+  readonly test: boolean;
+}
+
+/** Returns unused reserved quota. Never refuses, so it is safe in timers and for ended licences. */
+export function releaseQuota(ctx: Context, id: Id<"licn">, { units, test }: QuotaRelease): void {
+  const licence = ctx.require(licences, id);
+  if (test) ctx.put(licences, id, { ...licence, testLeft: licence.testLeft + units });
+  else ctx.put(licences, id, { ...licence, reserved: licence.reserved - units });
+}
+
+interface QuotaUsage {
+  readonly made: number;
+  readonly scrapped: number;
+  readonly test: boolean;
+}
+
+/** Converts reserved quota to used quota. Scrap beyond `scrapLeft` is charged to unreserved quota. */
+export function useQuota(ctx: Context, id: Id<"licn">, { made, scrapped, test }: QuotaUsage): void {
+  const licence = ctx.require(licences, id);
+  const freeScrap = Math.min(scrapped, licence.scrapLeft);
+  const excessScrap = scrapped - freeScrap;
+  const left = test ? licence.testLeft : quotaLeft(licence);
+  if (excessScrap > left) refuse("LICENCE_EXHAUSTED", { left, units: excessScrap });
+  const scrapLeft = licence.scrapLeft - freeScrap;
+  if (test) ctx.put(licences, id, { ...licence, scrapLeft, testLeft: licence.testLeft - excessScrap });
+  else {
+    const used = licence.used + made + excessScrap;
+    ctx.put(licences, id, { ...licence, scrapLeft, used, reserved: licence.reserved - made });
+  }
+}

@@ -1,0 +1,366 @@
+/** The three ways to create a batch: a machine's job (BA-2), a declaration (BA-3) and an import (BA-4). */
+import {
+  Amount,
+  boolean,
+  DAY,
+  type Id,
+  idSchema,
+  list,
+  Nanos,
+  optional,
+  Quantity,
+  type TupleOf,
+  text,
+  tuple,
+  type ValueOf,
+  ZERO_DIGEST,
+} from "@touchmark/core";
+import { isSameId, requireActing } from "../../../engine/checks.ts";
+import { type Context, event, operation } from "../../../engine/module.ts";
+import { check } from "../../../engine/refusal.ts";
+import { programmeId, programmes } from "../../../records/certification.ts";
+import { designVersions, mayMakePart, unitOfVersion, versionId } from "../../../records/designs.ts";
+import {
+  type Job,
+  jobId,
+  jobs,
+  type LotQuantities,
+  lotQuantities,
+  passportOf,
+} from "../../../records/fabrication.ts";
+import { acct } from "../../../records/identity.ts";
+import { licences } from "../../../records/licences.ts";
+import {
+  BATCH_CLASS,
+  BATCH_NUMBER_BYTES_MAX,
+  type Batch,
+  batchDetails,
+  batches,
+  batchNumber,
+  batchNumbers,
+  batchOrigin,
+  IMPORT_ROWS_MAX,
+  lotId,
+  lotReference,
+  lotReferences,
+  lots,
+  piecesSchema,
+  supplierText,
+} from "../../../records/materials.ts";
+import { acknowledgedRecalls } from "../../../records/recalls.ts";
+import { passportKind } from "../../../records/units.ts";
+import { named } from "../../../store/visibility.ts";
+import { CAPACITY_CODES, drawCapacity } from "../../certification/programmes.ts";
+import { recordJobStart } from "../../job-lifecycle/periods.ts";
+import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
+import { serialiseBatch } from "../../lot-lifecycle/pieces.ts";
+import {
+  addLot,
+  lotQuarantined,
+  lotReserved,
+  newProvenance,
+  offerLapsed,
+  PIECE_CODES,
+  quarantineLot,
+  requireLotDates,
+  requirePositiveQuantity,
+} from "../../lot-lifecycle/stock.ts";
+import { HOLDING_CODES } from "../../payments/money.ts";
+import { linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
+import { machineRequirement } from "./job-requirement.ts";
+import {
+  OUTPUT_CODES,
+  OUTPUT_EVENTS,
+  PRODUCTION_CODES,
+  recordOutput,
+  recordProduction,
+  reportToOwner,
+  requireActiveJob,
+} from "./output.ts";
+import {
+  holdRoyalties,
+  NEW_JOB,
+  type Plan,
+  planOf,
+  requireJobSize,
+  reserveLicence,
+  reserveLots,
+} from "./plans.ts";
+
+const batchMade = event(
+  "batch.made",
+  3142,
+  {
+    lot: lotId,
+    maker: acct,
+    version: versionId,
+    job: optional(jobId),
+    number: batchNumber,
+    quantity: Quantity.schema,
+    origin: batchOrigin,
+    supplier: optional(supplierText),
+  },
+  named("maker"),
+);
+
+const batchFields = {
+  quantity: Quantity.schema,
+  number: batchNumber,
+  bestBefore: optional(Nanos.schema),
+  pieces: optional(piecesSchema),
+} as const;
+
+const productionFields = {
+  ...batchFields,
+  number: text(1, BATCH_NUMBER_BYTES_MAX),
+  scrap: Quantity.schema,
+  consumed: lotQuantities,
+  programme: optional(programmeId),
+} as const;
+
+const termsFields = {
+  version: versionId,
+  licence: optional(idSchema("licn")),
+  maxPerUnit: optional(Amount.schema),
+} as const;
+
+type NewBatch = TupleOf<typeof batchFields> &
+  Pick<Batch, "version" | "origin" | "passport"> & {
+    readonly job: Id<"job"> | undefined;
+    readonly programme?: Id<"prog"> | undefined;
+    readonly producedAt?: Nanos | undefined;
+    readonly supplier?: string | undefined;
+  };
+
+/** BA-2: a batch has a class of material only if it uses the capacity of a programme for that class. */
+function drawClass(ctx: Context, { programme, quantity }: NewBatch, unit: string): string {
+  if (programme === undefined) return BATCH_CLASS;
+  const goods = { class: ctx.require(programmes, programme).class, unit, quantity };
+  drawCapacity(ctx, programme, goods);
+  return goods.class;
+}
+
+function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
+  const { version, quantity, number, origin, passport, job, programme, supplier, pieces } = batch;
+  const [maker, lot] = [ctx.acting, ctx.newId("lot")];
+  const dates = { producedAt: batch.producedAt ?? ctx.now, bestBefore: batch.bestBefore };
+  requirePositiveQuantity(quantity);
+  requireLotDates(ctx, dates);
+  const unit = unitOfVersion(ctx.require(designVersions, version));
+  const material = { class: drawClass(ctx, batch, unit), unit, programme, digest: ZERO_DIGEST };
+  check(pieces === undefined || unit === "pcs", "WRONG_STATUS", {
+    reason: "the part is not counted in pieces",
+  });
+  const positions = pieces && serialiseBatch(ctx, lot, version, quantity, pieces);
+  addLot(
+    ctx,
+    quantity,
+    { ...newProvenance(ctx), ...material, ...dates, version, batch: lot, positions },
+    lot,
+  );
+  const madeOn = Nanos.of(ctx.now - (ctx.now % DAY));
+  ctx.put(batches, lot, {
+    version,
+    maker,
+    number,
+    madeOn,
+    origin,
+    verdict: "NONE",
+    passport,
+    root: pieces?.root,
+  });
+  const previous = ctx.get(batchNumbers, { maker, version, number });
+  if (number !== "") ctx.put(batchNumbers, { maker, version, number }, lot);
+  ctx.put(batchDetails, lot, { job, supplier, previous });
+  ctx.emit(batchMade, { lot, maker, version, job, number, quantity, origin, supplier });
+  // BA-5: unlike a unit, a lot has copies of all its version's marks, so that they reach what is made from it.
+  linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
+  if (job !== undefined) linkInput(ctx, { kind: "job", id: job }, { kind: "lot", id: lot });
+  // BA-4: the labels of both batches show the same number, so they can be the same goods.
+  if (previous !== undefined) linkInput(ctx, { kind: "lot", id: previous }, { kind: "lot", id: lot });
+  return lot;
+}
+
+function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof productionFields>): void {
+  const { maker, version } = job;
+  const previous = ctx.get(batchNumbers, { maker, version, number: fields.number });
+  check(previous === undefined || ctx.require(batches, previous).origin === "imported", "DUPLICATE", {
+    number: fields.number,
+  });
+  recordProduction(ctx, id, job, fields);
+  const origin = job.machine === undefined ? "declared" : "machine";
+  addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
+}
+
+function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): readonly Uint8Array[] {
+  return [...consumed.map((it) => it.lot), ...(programme === undefined ? [] : [programme])];
+}
+
+export const produceBatch = operation({
+  name: "job.produceBatch",
+  number: 3142,
+  fields: { job: jobId, ...productionFields },
+  who: "The job's maker or its machine",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  description:
+    "Create a batch in a running stock job whose required steps are done. The maker must not have used the number for this version. Material, licence quota and royalties are counted as for units. With `programme`, the batch uses that programme's capacity.",
+  codes: [...OUTPUT_CODES, ...PRODUCTION_CODES, ...CAPACITY_CODES],
+  events: [batchMade, ...OUTPUT_EVENTS],
+  by: ["key", "session", "delegation", "machine"],
+  objects: (fields) => [fields.job, ...inputsOf(fields)],
+  run(ctx, fields) {
+    const job = requireActiveJob(ctx, fields.job);
+    // Only a stock job has paid its royalties.
+    check(job.type === "stock", "WRONG_STATUS", { reason: "only a job for stock makes batches" });
+    makeBatch(ctx, fields.job, job, fields);
+  },
+});
+
+/** BA-3: the terms of a stock job, for a version that needs no machine's records. */
+function planWithoutMachine(ctx: Context, terms: TupleOf<typeof termsFields>, quantity: Quantity): Plan {
+  const { version, licence, maxPerUnit } = terms;
+  const plan = planOf(ctx, { kind: "stock", version, licence, maxPerUnit, kit: undefined }, undefined);
+  if (licence !== undefined) requireActing(ctx, ctx.require(licences, licence).grantee);
+  const reason = machineRequirement(ctx, version, licence);
+  check(reason === undefined, "JOB_REQUIRED", { reason: reason ?? "" });
+  requirePositiveQuantity(quantity);
+  requireJobSize(ctx, version, "stock", quantity);
+  return plan;
+}
+
+interface Declaration {
+  readonly quantity: Quantity;
+  readonly consumed: LotQuantities;
+  readonly passport: Job["passport"];
+  readonly acknowledged?: ValueOf<typeof acknowledgedRecalls>;
+}
+
+/** Reserves the quota and holds the royalties. The caller must record the whole quantity as the job's output. */
+function addDeclaredJob(
+  ctx: Context,
+  plan: Plan,
+  { quantity, consumed, passport, acknowledged }: Declaration,
+) {
+  const [maker, id] = [ctx.acting, ctx.newId("job")];
+  reserveLicence(ctx, plan, { maker, version: plan.version, test: false }, id, quantity);
+  const job: Job = {
+    ...NEW_JOB,
+    ...plan,
+    maker,
+    type: "stock",
+    machine: undefined,
+    lots: consumed.map((it) => ({ lot: it.lot, reserved: it.quantity })),
+    qty: quantity,
+    made: 0,
+    royaltyHold: undefined,
+    settingsDigest: ZERO_DIGEST,
+    passport,
+    openedAt: ctx.now,
+    dueBy: ctx.now,
+    status: "COMPLETED",
+  };
+  ctx.put(jobs, id, job);
+  recordJobStart(ctx, id);
+  linkJob(ctx, id, acknowledged);
+  // The output empties the hold, so the stored job never names it.
+  return { id, job: { ...job, royaltyHold: holdRoyalties(ctx, id, plan, quantity) } };
+}
+
+const IMPORT_CODES = [
+  ...new Set([...OUTPUT_CODES, ...RESERVE_QUOTA_CODES, ...HOLDING_CODES]),
+  "JOB_REQUIRED",
+  "TERMS_CHANGED",
+] as const;
+export const IMPORT_EVENTS = [batchMade, lotQuarantined, ...OUTPUT_EVENTS] as const;
+
+export const declareBatch = operation({
+  name: "batch.declare",
+  number: 3143,
+  fields: {
+    ...termsFields,
+    ...productionFields,
+    passport: optional(passportKind),
+    acknowledged: acknowledgedRecalls,
+  },
+  who: "A maker, or a company that may make the part",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  description:
+    "Create a batch on your own word, without a machine. Its job is completed at once, and counts material, licence quota and royalties like any stock job. Refused if the version or the licence requires a machine's records.",
+  codes: [
+    ...IMPORT_CODES,
+    ...PIECE_CODES,
+    ...MARKED_LOT_CODES,
+    ...CAPACITY_CODES,
+    "MATERIAL_MISMATCH",
+    "MASS_OUT_OF_BOUNDS",
+  ],
+  events: [batchMade, lotReserved, offerLapsed, ...OUTPUT_EVENTS],
+  objects: (fields) => [fields.version, ...inputsOf(fields)],
+  run(ctx, fields) {
+    const plan = planWithoutMachine(ctx, fields, fields.quantity);
+    reserveLots(ctx, fields.version, fields.consumed);
+    const { id, job } = addDeclaredJob(ctx, plan, fields);
+    makeBatch(ctx, id, job, fields);
+  },
+});
+
+const importRow = tuple({
+  ...termsFields,
+  ...batchFields,
+  reference: optional(lotReference),
+  supplier: optional(supplierText),
+  producedAt: optional(Nanos.schema),
+  isQuarantined: boolean,
+});
+type ImportRow = ValueOf<typeof importRow>;
+
+/** BA-4: a design needs a job for its quota and royalties, and pieces need one to become units. */
+function jobOfImport(ctx: Context, row: ImportRow): Id<"job"> | undefined {
+  const plan = planWithoutMachine(ctx, row, row.quantity);
+  if (mayMakePart(ctx, row.version, ctx.acting) && row.pieces === undefined) {
+    reportToOwner(ctx, row.version, row.quantity);
+    return undefined;
+  }
+  const output = { quantity: row.quantity, scrap: 0, consumed: [] };
+  const { id, job } = addDeclaredJob(ctx, plan, { ...output, passport: "restricted" });
+  recordOutput(ctx, id, job, output);
+  return id;
+}
+
+/** BA-4: returns the new lot, or the lot that the row's reference has already imported. */
+export function importLot(ctx: Context, row: ImportRow): Id<"lot"> {
+  const key = row.reference === undefined ? undefined : { owner: ctx.acting, reference: row.reference };
+  const earlier = key && ctx.get(lotReferences, key);
+  if (key !== undefined && earlier !== undefined) {
+    const { version, registered } = ctx.require(lots, earlier);
+    check(isSameId(version, row.version) && registered === row.quantity, "DUPLICATE", {
+      reference: key.reference,
+    });
+    return earlier;
+  }
+  const lot = addBatch(ctx, {
+    ...row,
+    job: jobOfImport(ctx, row),
+    origin: "imported",
+    passport: "restricted",
+  });
+  if (key !== undefined) ctx.put(lotReferences, key, lot);
+  if (row.isQuarantined) quarantineLot(ctx, lot);
+  return lot;
+}
+
+export const importStock = operation({
+  name: "lot.import",
+  number: 3144,
+  fields: { rows: list(importRow, 1, IMPORT_ROWS_MAX) },
+  who: "A maker, or a company that may make the parts",
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
+  description:
+    "Record opening stock, or goods from outside the network, as one batch per row. Another owner's version needs its consent, or the licence and royalties of making it. A row is skipped if its `reference` has already imported the same version and quantity.",
+  codes: [...IMPORT_CODES, "PIECES_MISMATCH"],
+  events: IMPORT_EVENTS,
+  objects: ({ rows }) => rows.map((it) => it.version),
+  run(ctx, { rows }) {
+    for (const row of rows) importLot(ctx, row);
+  },
+});

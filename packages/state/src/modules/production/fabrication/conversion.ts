@@ -1,0 +1,84 @@
+/** PC-4: a piece of a serialised batch becomes a unit. */
+import { must, Quantity } from "@touchmark/core";
+import { event, operation } from "../../../engine/module.ts";
+import { check } from "../../../engine/refusal.ts";
+import { jobs } from "../../../records/fabrication.ts";
+import { acct } from "../../../records/identity.ts";
+import {
+  batchDetails,
+  batches,
+  lotId,
+  piecePosition,
+  pieceSeeds,
+  pieceSiblings,
+  unitPositions,
+} from "../../../records/materials.ts";
+import { serialText, unitId, units } from "../../../records/units.ts";
+import { named } from "../../../store/visibility.ts";
+import { pieceSecret, unitOfPiece, verifyPieces } from "../../lot-lifecycle/piece-tokens.ts";
+import { movePieces } from "../../lot-lifecycle/pieces.ts";
+import { offerLapsed, PIECE_CODES, removeFromLot, requireOpenLot } from "../../lot-lifecycle/stock.ts";
+import { made as unitMade } from "../../unit-lifecycle/events.ts";
+import { warrantyStarted } from "../../unit-lifecycle/later-life-events.ts";
+import { markAdded } from "../../unit-lifecycle/recall-events.ts";
+import { linkInput } from "../../unit-lifecycle/recalls.ts";
+import { startWarrantyOnConversion } from "../../unit-lifecycle/warranties.ts";
+import { createUnit } from "./new-units.ts";
+
+const converted = event(
+  "piece.converted",
+  3170,
+  { lot: lotId, owner: acct, position: piecePosition, into: unitId },
+  named("owner"),
+);
+
+export const convertPiece = operation({
+  name: "piece.convert",
+  number: 3170,
+  fields: { lot: lotId, position: piecePosition, serial: serialText, siblings: pieceSiblings },
+  who: "The owner of the lot",
+  rights: {
+    staff: ["production", "warehouse", "quality", "integration"],
+    session: "daily",
+    essential: false,
+  },
+  description:
+    "Turn a piece of an OPEN lot into a unit. No job may have reserved any of the lot. `siblings` proves the serial number against the batch's root. The maker must have no unit with that serial number.",
+  codes: [...PIECE_CODES, "LOT_RESERVED"],
+  events: [converted, unitMade, markAdded, offerLapsed, warrantyStarted],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot: id, position, serial, siblings }) {
+    const lot = requireOpenLot(ctx, id);
+    const { batch, owner, bestBefore, findings } = lot;
+    check(batch !== undefined && lot.positions !== undefined, "PIECES_MISMATCH", {
+      reason: "the lot has no serial numbers",
+    });
+    // A reservation names no positions, so it could be for this piece.
+    check(lot.reserved === 0, "LOT_RESERVED");
+    const positions = [{ first: position, last: position }];
+    removeFromLot(ctx, id, lot, { quantity: Quantity.of(1), positions }, "consumed");
+    movePieces(ctx, batch, positions, id, "UNIT");
+
+    const { hasher } = ctx.chain;
+    const { seed, root } = ctx.require(pieceSeeds, batch);
+    const secret = pieceSecret(hasher, seed, position);
+    const isProven = verifyPieces(hasher, root, { first: position, pieces: [{ secret, serial }], siblings });
+    check(isProven, "PIECES_MISMATCH", { reason: "the serial number is not this piece's" });
+
+    const { passport, madeOn, verdict } = ctx.require(batches, batch);
+    const job = must(ctx.require(batchDetails, batch).job, "the job of a serialised batch");
+    const unit = unitOfPiece(hasher, { batch, position, secret });
+    const fields = {
+      ...{ serial, batch, passport, madeOn, bestBefore, findings, owner },
+      custodian: owner,
+      quality: verdict,
+      isVerdictStated: verdict !== "NONE",
+      fingerprints: [],
+    };
+    createUnit(ctx, job, ctx.require(jobs, job), fields, unit);
+    ctx.put(unitPositions, unit, position);
+    linkInput(ctx, { kind: "lot", id }, { kind: "unit", id: unit });
+    startWarrantyOnConversion(ctx, unit, ctx.require(units, unit));
+    ctx.emit(converted, { lot: id, owner, position, into: unit });
+  },
+});

@@ -1,0 +1,239 @@
+/** Inspections of units (J-5) and of batches (BA-6). */
+
+import {
+  digestSchema,
+  equalBytes,
+  type Id,
+  idSchema,
+  integer,
+  optional,
+  text,
+  trailing,
+  tuple,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { isSameId, requireActing } from "../../../engine/checks.ts";
+import { type Context, event, operation } from "../../../engine/module.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
+import { type Characteristic, designVersions, perCharacteristic } from "../../../records/designs.ts";
+import { jobs } from "../../../records/fabrication.ts";
+import { choice, countSchema, measureSchema } from "../../../records/fields.ts";
+import { acct, machines } from "../../../records/identity.ts";
+import { batches, lotId, lots } from "../../../records/materials.ts";
+import { orders } from "../../../records/orders.ts";
+import { defectText, type Unit, unitId, units } from "../../../records/units.ts";
+import { named } from "../../../store/visibility.ts";
+import { requireAppointed } from "../../certification/assessors.ts";
+import { requireAccredited, requireIndependent } from "../../identity/guards.ts";
+import { changeJob, extendJobThread } from "../../job-lifecycle/transitions.ts";
+import { lotQuarantined, quarantineLot } from "../../lot-lifecycle/stock.ts";
+import { isInDelivery, unitsInspected } from "../../trade/orders/hooks.ts";
+import { ORDER_HOOK_EVENTS } from "../../trade/orders/lifecycle.ts";
+import { recordVerdict } from "../../reputation/counters.ts";
+import { changeUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
+import { inspected } from "../../unit-lifecycle/events.ts";
+import { markAdded } from "../../unit-lifecycle/recall-events.ts";
+import { openQualityNotice } from "../../unit-lifecycle/recall-spread.ts";
+import { requireNotInTransit } from "../../unit-lifecycle/transitions.ts";
+
+// J-5: the inspector submits measurements and the ledger computes the verdict from the design's tolerances. A
+// reported defect fails the unit regardless. A failed unit stays FAIL until it is reworked or its deviation is
+// accepted (U-4).
+
+export const measurements = perCharacteristic(tuple({ code: text(1, 32), value: measureSchema }));
+
+export const inspect = operation({
+  name: "job.inspect",
+  number: 704,
+  fields: {
+    unit: unitId,
+    instrument: idSchema("mach"),
+    values: measurements,
+    /** Digest of the full inspection report. */
+    digest: digestSchema,
+    /** The standard for which an independent laboratory is accredited. */
+    standard: optional(idSchema("stnd")),
+    defect: trailing(defectText),
+    /** F-15: replaces `values` and `defect` with a verdict, and the salted digest of a document that has them. */
+    stated: trailing(tuple({ verdict: choice(["PASS", "FAIL"]), digest: digestSchema })),
+  },
+  who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory that it has appointed",
+  rights: { staff: ["production", "quality", "integration"], session: "daily", essential: false },
+  description:
+    "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance and you report no `defect`, which is a public description. To keep both off the ledger, give the verdict in `stated` instead. The maker must still own the unit and must not have shipped it.",
+  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "MEASUREMENTS_MISMATCH"],
+  events: [inspected, ...ORDER_HOOK_EVENTS],
+  objects: (fields) => [fields.unit],
+  run(ctx, { unit: id, instrument, values, digest, standard, defect, stated }) {
+    const unit = ctx.require(units, id);
+    const inspector = ctx.acting;
+    const role = requireInspector(ctx, unit, standard);
+    requireInspectable(ctx, unit);
+    requireNotInTransit(unit);
+    requireCalibrated(ctx, instrument);
+    const { characteristics } = ctx.require(designVersions, unit.version);
+    const { verdict: byTolerances, measured } = compareMeasurements(stated ? [] : characteristics, values);
+    check(stated === undefined || defect === undefined, "MEASUREMENTS_MISMATCH");
+    const verdict = stated?.verdict ?? (defect === undefined ? byTolerances : "FAIL");
+    if (role === "lab") requireAppointed(ctx, [unit.maker], verdict, unit.madeOn);
+    changeUnit(ctx, id, { quality: verdict, isVerdictStated: stated !== undefined });
+    const job = ctx.require(jobs, unit.job);
+    changeJob(ctx, unit.job, verdict === "PASS" ? { passed: job.passed + 1 } : { failed: job.failed + 1 });
+    const eventFields = {
+      job: unit.job,
+      unit: id,
+      inspector,
+      instrument,
+      verdict,
+      digest,
+      values: measured,
+      defect,
+      confidential: stated?.digest,
+    };
+    emitUnitEvent(ctx, inspected, eventFields);
+    extendJobThread(ctx, inspected, eventFields);
+    if (!equalBytes(inspector, unit.maker)) recordVerdict(ctx, unit.maker, inspector, verdict);
+    unitsInspected(ctx, unit.order, inspector);
+  },
+});
+
+function requireInspectable(ctx: Context, { status, owner, maker, quality, order }: Unit): void {
+  check(isSameId(owner, maker) && (status === "MADE" || status === "LIVE"), "WRONG_STATUS", {
+    reason: "the unit has left its maker or is out of service",
+  });
+  check(quality === "NONE" || quality === "PASS", "WRONG_STATUS", {
+    reason: "the unit failed or has a concession",
+  });
+  // The verdict cannot change while the unit is being delivered.
+  check(!isInDelivery(ctx, order), "WRONG_STATUS", { reason: "the unit is being delivered" });
+}
+
+/** Checks who may inspect. An inspector named in the order was checked for independence at placement. */
+function requireInspector(
+  ctx: Context,
+  { order, maker }: Pick<Unit, "order" | "maker">,
+  standard: Id<"stnd"> | undefined,
+): "party" | "lab" {
+  const appointed = order === undefined ? undefined : ctx.require(orders, order).terms.inspector;
+  if (equalBytes(appointed ?? maker, ctx.acting)) return "party";
+  // L-95: only the maker and laboratories learn whether the order names an inspector.
+  if (!equalBytes(maker, ctx.acting)) requireAccredited(ctx, standard ?? refuse("NOT_ACCREDITED"), "lab");
+  check(appointed === undefined, "NOT_YOURS");
+  requireIndependent(ctx, maker, ctx.acting);
+  return "lab";
+}
+
+export function requireCalibrated(ctx: Context, id: Id<"mach">): void {
+  const { owner, kind, status, calibratedUntil } = ctx.require(machines, id);
+  requireActing(ctx, owner);
+  const isUsable = kind === "instrument" && status === "ACTIVE";
+  check(isUsable && calibratedUntil !== undefined && ctx.now <= calibratedUntil, "NOT_CALIBRATED");
+}
+
+/** Returns the verdict, and the values in the order of the characteristics. */
+export function compareMeasurements(
+  characteristics: readonly Characteristic[],
+  values: ValueOf<typeof measurements>,
+): { readonly verdict: "PASS" | "FAIL"; readonly measured: readonly number[] } {
+  const byCode = new Map(values.map((it) => [it.code, it.value]));
+  check(byCode.size === values.length && byCode.size === characteristics.length, "MEASUREMENTS_MISMATCH");
+  const results = characteristics.map(({ code, lower, upper }) => {
+    const value = byCode.get(code) ?? refuse("MEASUREMENTS_MISMATCH", { missing: code });
+    return { value, isWithin: lower <= value && value <= upper };
+  });
+  return {
+    verdict: results.every((it) => it.isWithin) ? "PASS" : "FAIL",
+    measured: results.map((it) => it.value),
+  };
+}
+
+const sample = tuple({
+  size: integer(1, Number.MAX_SAFE_INTEGER),
+  defective: countSchema,
+  /** The most defective pieces with which the batch passes. */
+  acceptanceNumber: countSchema,
+});
+const verdictSchema = choice(["PASS", "FAIL"]);
+
+const batchInspected = event(
+  "batch.inspected",
+  3143,
+  {
+    lot: lotId,
+    maker: acct,
+    inspector: acct,
+    instrument: optional(idSchema("mach")),
+    verdict: verdictSchema,
+    sample: optional(sample),
+    digest: digestSchema,
+  },
+  named("maker", "inspector"),
+);
+
+export const inspectBatch = operation({
+  name: "batch.inspect",
+  number: 3145,
+  fields: {
+    batch: lotId,
+    /** F-15: a stated verdict keeps the defect rate off the ledger. */
+    result: variant({ counted: [1, { sample }], stated: [2, { verdict: verdictSchema }] }),
+    instrument: optional(idSchema("mach")),
+    standard: optional(idSchema("stnd")),
+    /** Digest of the full inspection report. */
+    digest: digestSchema,
+    /** A laboratory's own lot, which the maker split off the batch's first lot. */
+    sampleLot: trailing(lotId),
+  },
+  who: "The batch's maker, or an independent accredited laboratory that it has appointed and that owns a sample lot",
+  rights: { staff: ["production", "quality", "integration"], session: "daily", essential: false },
+  description:
+    "Give a batch a verdict from a sample. A batch can pass only while its first lot is in stock. A version with tolerances needs a calibrated instrument. A failure is final. It puts the first lot in quarantine, and marks everything that came from the batch.",
+  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "SAMPLE_INVALID"],
+  events: [batchInspected, markAdded, lotQuarantined],
+  objects: (fields) => [fields.batch],
+  run(ctx, { batch: id, result, instrument, standard, digest, sampleLot }) {
+    const batch = ctx.require(batches, id);
+    const { maker } = batch;
+    const role = requireInspector(ctx, { order: undefined, maker }, standard);
+    if (role === "lab") requireSampleLot(ctx, id, sampleLot);
+    const { status } = ctx.require(lots, id);
+    // BA-6: the maker could otherwise draw samples until one passes.
+    check(batch.verdict !== "FAIL", "WRONG_STATUS", { reason: "the batch has already failed" });
+    if (instrument !== undefined) requireCalibrated(ctx, instrument);
+    else check(ctx.require(designVersions, batch.version).characteristics.length === 0, "NOT_CALIBRATED");
+    const verdict = result.kind === "stated" ? result.verdict : verdictOfSample(result.sample);
+    if (role === "lab") requireAppointed(ctx, [maker], verdict, batch.madeOn);
+    // BA-6: the maker could otherwise prevent a failure by emptying the first lot.
+    if (verdict === "PASS")
+      check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });
+    const failure =
+      verdict === "FAIL" ? openQualityNotice(ctx, "failure", ctx.acting, [{ kind: "lot", id }]) : undefined;
+    ctx.put(batches, id, { ...batch, verdict, failure });
+    const counted = result.kind === "counted" ? result.sample : undefined;
+    ctx.emit(batchInspected, {
+      lot: id,
+      maker,
+      inspector: ctx.acting,
+      instrument,
+      verdict,
+      sample: counted,
+      digest,
+    });
+    if (verdict === "FAIL" && status !== "QUARANTINED" && status !== "EXHAUSTED") quarantineLot(ctx, id);
+  },
+});
+
+/** BA-6: a batch's id is on every label, but only its maker can split a lot off its first lot. */
+function requireSampleLot(ctx: Context, batch: Id<"lot">, id: Id<"lot"> | undefined): void {
+  const { owner, parents } = ctx.require(lots, id ?? refuse("NOT_YOURS"));
+  requireActing(ctx, owner);
+  const isFromFirstLot = parents.some((it) => equalBytes(it, batch));
+  check(isFromFirstLot, "NOT_YOURS");
+}
+
+/** The size is not compared with the batch's, which a laboratory could otherwise find by trial. */
+function verdictOfSample({ size, defective, acceptanceNumber }: ValueOf<typeof sample>): "PASS" | "FAIL" {
+  check(defective <= size && acceptanceNumber < size, "SAMPLE_INVALID");
+  return defective <= acceptanceNumber ? "PASS" : "FAIL";
+}

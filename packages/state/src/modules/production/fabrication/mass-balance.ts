@@ -1,0 +1,56 @@
+/** Checks the lots of a job against the bill of its version. */
+import type { Id } from "@touchmark/core";
+import { requireActing } from "../../../engine/checks.ts";
+import type { Context } from "../../../engine/module.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
+import { type BillLines, bills } from "../../../records/bills.ts";
+import { mappedPart, ownerOfVersion } from "../../../records/designs.ts";
+import type { LotQuantities } from "../../../records/fabrication.ts";
+import { lots } from "../../../records/materials.ts";
+import { acceptedBy, findImbalance, type Supply, suppliedBy } from "../../bills/matching.ts";
+import { fixBill } from "../../designs/bills.ts";
+
+function lotLines(ctx: Context, version: Id<"vers">): BillLines {
+  return ctx.get(bills, version)?.lines.filter((it) => !it.isInstalled) ?? [];
+}
+
+function ownSupplies(ctx: Context, version: Id<"vers">, quantities: LotQuantities): readonly Supply[] {
+  const billOwner = ownerOfVersion(ctx, version);
+  return quantities.map(({ lot, quantity }) => {
+    const record = ctx.require(lots, lot);
+    requireActing(ctx, record.owner);
+    const mapped = billOwner && record.version && mappedPart(ctx, billOwner, record.version);
+    return { class: record.class, unit: record.unit, version: record.version, mapped, quantity };
+  });
+}
+
+/** Every new job calls this, even if it has no lots, because it also fixes the bill (BM-7). */
+export function requireLotsInBill(ctx: Context, version: Id<"vers">, reserved: LotQuantities): void {
+  const supplies = ownSupplies(ctx, version, reserved);
+  const lines = lotLines(ctx, version);
+  // J-1: a recall of a lot must also reach the units of designs that list no materials.
+  check(lines.length === 0 || supplies.every(acceptedBy(lines)), "MATERIAL_MISMATCH");
+  fixBill(ctx, version);
+}
+
+/** BM-6: requires the consumption to be within the bill's bounds for `output` base units, including scrap. */
+export function checkMass(ctx: Context, version: Id<"vers">, consumed: LotQuantities, output: number): void {
+  checkBounds(ctx, lotLines(ctx, version), ownSupplies(ctx, version, consumed), output);
+}
+
+/** J-7: the bounds apply only to the materials that the maker records. */
+export function checkDeclaredMass(
+  ctx: Context,
+  version: Id<"vers">,
+  consumed: LotQuantities,
+  output: number,
+): void {
+  const supplies = ownSupplies(ctx, version, consumed);
+  checkBounds(ctx, lotLines(ctx, version).filter(suppliedBy(supplies)), supplies, output);
+}
+
+function checkBounds(ctx: Context, lines: BillLines, supplies: readonly Supply[], output: number): void {
+  if (lines.length === 0) return;
+  const imbalance = findImbalance(lines, supplies, output, (steps) => ctx.chargeSteps(steps));
+  if (imbalance !== undefined) refuse("MASS_OUT_OF_BOUNDS", { imbalance });
+}

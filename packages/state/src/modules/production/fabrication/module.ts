@@ -1,0 +1,445 @@
+/**
+ * The life cycle of a job (J-1, J-6). A job makes units for an order, for stock or as a test. Opening it
+ * reserves its material, its licence quota and, for stock, its royalties, so that no other job can use them.
+ *
+ *   open → OPEN → start → RUNNING → close → COMPLETED, or abort → ABORTED
+ *   declare → COMPLETED
+ */
+
+import {
+  addNanos,
+  digestSchema,
+  equalBytes,
+  type Id,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  Quantity,
+  text,
+  trailing,
+  ZERO_DIGEST,
+} from "@touchmark/core";
+import { fromNow, includesId, isSameId, requireActing, requireWithin } from "../../../engine/checks.ts";
+import { type Context, type Module, operation, timer } from "../../../engine/module.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
+import { designVersions, unitOfVersion } from "../../../records/designs.ts";
+import {
+  JOB_UNITS_MAX,
+  type Job,
+  jobId,
+  jobQuantity,
+  jobs,
+  lotQuantities,
+} from "../../../records/fabrication.ts";
+import { countSchema } from "../../../records/fields.ts";
+import { machines } from "../../../records/identity.ts";
+import { kits } from "../../../records/kits.ts";
+import { orders } from "../../../records/orders.ts";
+import { acknowledgedRecalls } from "../../../records/recalls.ts";
+import { passportKind, serialText } from "../../../records/units.ts";
+import { adjustJobCount, openObject, requireOwnMachine } from "../../identity/guards.ts";
+import { recordJobStart } from "../../job-lifecycle/periods.ts";
+import {
+  changeJob,
+  declared,
+  END_EVENTS,
+  emitJobEvent,
+  endJob,
+  isJobOpen,
+  JOB_OVERDUE,
+  opened,
+  recallsAcknowledged,
+  started,
+  stepRecorded,
+} from "../../job-lifecycle/transitions.ts";
+import { recordSettingsUse } from "../../designs/kits/module.ts";
+import { RESERVE_QUOTA_CODES, USE_QUOTA_CODES, useQuota } from "../../designs/licences/module.ts";
+import { recordMaterialShares } from "../../lot-lifecycle/shares.ts";
+import {
+  consumeLot,
+  lotConsumed,
+  offerLapsed as lotOfferLapsed,
+  lotReserved,
+  PIECE_CODES,
+  STOCK_CODES,
+} from "../../lot-lifecycle/stock.ts";
+import { jobEnded, unitsMade } from "../../trade/orders/hooks.ts";
+import { ORDER_HOOK_EVENTS } from "../../trade/orders/lifecycle.ts";
+import { HOLDING_CODES } from "../../payments/money.ts";
+import { made as unitMade } from "../../unit-lifecycle/events.ts";
+import { markAdded } from "../../unit-lifecycle/recall-events.ts";
+import { acknowledgeMarks, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
+import { declareBatch, importStock, produceBatch } from "./batches.ts";
+import { convertPiece } from "./conversion.ts";
+import { inspect, inspectBatch } from "./inspection.ts";
+import { jobRequirement } from "./job-requirement.ts";
+import { checkDeclaredMass } from "./mass-balance.ts";
+import { createUnit, newUnit } from "./new-units.ts";
+import {
+  OUTPUT_CODES,
+  OUTPUT_EVENTS,
+  PRODUCTION_CODES,
+  recordProduction,
+  requireActiveJob,
+  requireBindingLicence,
+} from "./output.ts";
+import {
+  holdRoyalties,
+  NEW_JOB,
+  orderPlan,
+  type Purpose,
+  planOf,
+  purposeSchema,
+  requireJobSize,
+  reserveLicence,
+  reserveLots,
+} from "./plans.ts";
+
+const open = operation({
+  name: "job.open",
+  number: 700,
+  fields: {
+    purpose: purposeSchema,
+    machine: idSchema("mach"),
+    lots: lotQuantities,
+    qty: jobQuantity,
+    settingsDigest: digestSchema,
+    dueBy: Nanos.schema,
+    acknowledged: acknowledgedRecalls,
+    passport: trailing(passportKind),
+  },
+  who: "A maker",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  description:
+    "Open a job for an order, for stock or as a test on one of the maker's active fabricators. Material and licence quota are reserved. The lots must be of the design's materials, if it lists any, and `acknowledged` must list their open recalls. A stock job also holds its royalties and kit fees, and is refused if they exceed `maxPerUnit`.",
+  codes: [
+    ...STOCK_CODES,
+    ...RESERVE_QUOTA_CODES,
+    ...HOLDING_CODES,
+    ...MARKED_LOT_CODES,
+    "MACHINE_UNSUITABLE",
+    "MATERIAL_MISMATCH",
+    "KIT_MISMATCH",
+    "TERMS_CHANGED",
+  ],
+  events: [opened, markAdded, lotReserved, lotOfferLapsed, ...ORDER_HOOK_EVENTS],
+  objects: ({ purpose, machine, lots }) => [subjectOf(purpose), machine, ...lots.map((it) => it.lot)],
+  run(ctx, { purpose, machine, lots, qty, settingsDigest, dueBy, acknowledged, passport }) {
+    const maker = ctx.acting;
+    const equipment = requireOwnMachine(ctx, machine);
+    check(equipment.status === "ACTIVE" && equipment.kind === "fabricator", "MACHINE_UNSUITABLE");
+    requireWithin(ctx, dueBy, "deadlineMax");
+    const job = ctx.newId("job");
+    const plan = planOf(ctx, purpose, settingsDigest);
+    if (plan.kit !== undefined) {
+      const tested = ctx.require(kits, plan.kit);
+      check(equalBytes(tested.settingsDigest, settingsDigest), "KIT_MISMATCH");
+      check(tested.machineModel === equipment.model, "MACHINE_UNSUITABLE");
+    }
+    const { order, version, kit } = plan;
+    const type = purpose.kind;
+    const request = { maker, version, machine, order, test: type === "test" };
+    requireJobSize(ctx, version, type, qty);
+    reserveLicence(ctx, plan, request, job, qty);
+    reserveLots(ctx, version, lots);
+    openObject(ctx, maker);
+    adjustJobCount(ctx, machine, 1);
+    recordSettingsUse(ctx, settingsDigest);
+    ctx.setTimer(JOB_OVERDUE, dueBy, { job });
+    const royaltyHold = purpose.kind === "stock" ? holdRoyalties(ctx, job, plan, qty) : undefined;
+    ctx.put(jobs, job, {
+      ...NEW_JOB,
+      maker,
+      type,
+      ...plan,
+      machine,
+      lots: lots.map(({ lot, quantity }) => ({ lot, reserved: quantity })),
+      qty,
+      made: 0,
+      royaltyHold,
+      settingsDigest,
+      passport,
+      openedAt: ctx.now,
+      dueBy,
+      status: "OPEN",
+    });
+    emitJobEvent(ctx, opened, { job, maker, type, order, version, kit, machine, qty, settingsDigest, dueBy });
+    linkJob(ctx, job, acknowledged);
+  },
+});
+
+function subjectOf(purpose: Purpose): Uint8Array {
+  return purpose.kind === "order" ? purpose.order : purpose.version;
+}
+
+function finishJob(ctx: Context, id: Id<"job">, { order }: Job, status: "COMPLETED" | "ABORTED"): void {
+  endJob(ctx, id, status, jobEnded(ctx, order, id));
+}
+
+function requireOwnJob(ctx: Context, id: Id<"job">): Job {
+  const job = ctx.require(jobs, id);
+  requireActing(ctx, job.maker);
+  check(isJobOpen(job), "WRONG_STATUS", { reason: "the job has ended" });
+  return job;
+}
+
+const overdue = timer({
+  ...JOB_OVERDUE,
+  number: 700,
+  description:
+    "End a job at its deadline. It is completed if all units were made and aborted otherwise. Unused reservations are released and test units are scrapped.",
+  events: END_EVENTS,
+  run(ctx, { job: id }) {
+    const job = ctx.require(jobs, id);
+    finishJob(ctx, id, job, job.made === job.qty ? "COMPLETED" : "ABORTED");
+  },
+  postpone(ctx, { job: id }, by) {
+    const job = ctx.require(jobs, id);
+    const dueBy = addNanos(job.dueBy, by);
+    ctx.put(jobs, id, { ...job, dueBy });
+    return dueBy;
+  },
+  refund: (ctx, { job }) => finishJob(ctx, job, ctx.require(jobs, job), "ABORTED"),
+});
+
+const close = operation({
+  name: "job.close",
+  number: 705,
+  fields: { job: jobId },
+  who: "The job's maker",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  description:
+    "Complete a running job that has made at least one unit. Unused reservations are released and test units are scrapped.",
+  events: END_EVENTS,
+  objects: (fields) => [fields.job],
+  run(ctx, { job: id }) {
+    const job = requireOwnJob(ctx, id);
+    check(job.made > 0, "WRONG_STATUS", { reason: "the job has made no units, so finish or cancel it" });
+    finishJob(ctx, id, job, "COMPLETED");
+  },
+});
+
+const abort = operation({
+  name: "job.abort",
+  number: 706,
+  fields: { job: jobId },
+  who: "The job's maker",
+  rights: { staff: ["production", "integration"], session: "scoped", essential: true },
+  description:
+    "Abort an open or running job. Units already made remain, except test units, which are scrapped. Unused reservations are released.",
+  events: END_EVENTS,
+  alwaysAllowed: true,
+  objects: (fields) => [fields.job],
+  run(ctx, { job: id }) {
+    finishJob(ctx, id, requireOwnJob(ctx, id), "ABORTED");
+  },
+});
+
+const acknowledgeRecalls = operation({
+  name: "job.acknowledgeRecalls",
+  number: 710,
+  fields: { job: jobId, marks: countSchema },
+  who: "The job's maker",
+  rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: false },
+  description:
+    "Let an open or running job consume its lots despite their recalls. `marks` is the number of marks that the lots have ever had. The job's units are recalled all the same. A block cannot be acknowledged.",
+  codes: ["LOT_RECALLED"],
+  events: [recallsAcknowledged],
+  objects: (fields) => [fields.job],
+  run(ctx, { job, marks }) {
+    requireOwnJob(ctx, job);
+    acknowledgeMarks(ctx, job, marks);
+    emitJobEvent(ctx, recallsAcknowledged, { job, marks });
+  },
+});
+
+// Running a job. Only the machine's own key can report the start and the process steps (J-3). `job.produce`
+// creates the units (J-4). It consumes the job's reserved material and licence quota.
+
+type MachineJob = Job & { readonly machine: Id<"mach"> };
+
+/** Requires a job in the given status that runs on the machine whose key signed the transaction. */
+function requireMachineJob(ctx: Context, id: Id<"job">, status: Job["status"]): MachineJob {
+  const job = ctx.require(jobs, id);
+  const { machine } = job;
+  if (machine === undefined || !isSameId(machine, ctx.machine)) return refuse("NOT_YOURS");
+  check(job.status === status, "WRONG_STATUS", { expected: status });
+  check(ctx.now <= job.dueBy, "DEADLINE_PASSED");
+  return { ...job, machine };
+}
+
+const start = operation({
+  name: "job.start",
+  number: 701,
+  fields: { job: jobId, content: digestSchema },
+  who: "The job's machine",
+  rights: { staff: [], session: "never", essential: false },
+  description:
+    "Start an open job before its deadline. `content` is the digest of the machine's input file, which must be the version's content or one of its other registered formats.",
+  codes: ["CONTENT_MISMATCH"],
+  events: [started],
+  by: ["machine"],
+  objects: (fields) => [fields.job],
+  run(ctx, { job: id, content }) {
+    const { version, machine } = requireMachineJob(ctx, id, "OPEN");
+    const { contentDigest, representations, part } = ctx.require(designVersions, version);
+    const matchesVersion = includesId([contentDigest, ...representations], content);
+    // A part has no file.
+    check(matchesVersion || part !== undefined, "CONTENT_MISMATCH");
+    changeJob(ctx, id, { status: "RUNNING", region: ctx.require(machines, machine).region });
+    recordJobStart(ctx, id);
+    emitJobEvent(ctx, started, { job: id, machine, content });
+  },
+});
+
+const step = operation({
+  name: "job.step",
+  number: 702,
+  fields: {
+    job: jobId,
+    step: text(1, 32),
+    paramsDigest: digestSchema,
+    telemetryRoot: digestSchema,
+    from: Nanos.schema,
+    to: Nanos.schema,
+  },
+  who: "The job's machine",
+  rights: { staff: [], session: "never", essential: false },
+  description:
+    "Record a process step of a running job, with digests of its parameters and telemetry. The end time `to` must not be in the future, allowing for clock skew.",
+  events: [stepRecorded],
+  by: ["machine"],
+  objects: (fields) => [fields.job],
+  run(ctx, { job: id, step: name, paramsDigest, telemetryRoot, from, to }) {
+    const { version, machine, stepsDone } = requireMachineJob(ctx, id, "RUNNING");
+    const isValidPeriod = from <= to && to <= fromNow(ctx, "skew");
+    check(isValidPeriod, "DEADLINE_OUT_OF_BOUNDS", {
+      reason: "the period is reversed or outside its limits",
+    });
+    const { requiredSteps } = ctx.require(designVersions, version);
+    if (requiredSteps.includes(name) && !stepsDone.includes(name))
+      changeJob(ctx, id, { stepsDone: [...stepsDone, name] });
+    emitJobEvent(ctx, stepRecorded, { job: id, machine, step: name, paramsDigest, telemetryRoot, from, to });
+  },
+});
+
+export const produce = operation({
+  name: "job.produce",
+  number: 703,
+  fields: {
+    job: jobId,
+    units: list(newUnit, 0, JOB_UNITS_MAX),
+    scrap: integer(0, JOB_UNITS_MAX),
+    consumed: lotQuantities,
+  },
+  who: "The job's maker or its machine",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  description:
+    "Create units in a running job whose required steps are done. The maker must not have used the serial numbers before. The material consumed per piece, counting `scrap`, must be within the design's bounds.",
+  codes: [...OUTPUT_CODES, ...PRODUCTION_CODES],
+  events: [...OUTPUT_EVENTS, unitMade, ...ORDER_HOOK_EVENTS],
+  by: ["key", "session", "delegation", "machine"],
+  objects: ({ job, consumed }) => [job, ...consumed.map((it) => it.lot)],
+  run(ctx, { job: id, units: newUnits, scrap, consumed }) {
+    const job = requireActiveJob(ctx, id);
+    const version = ctx.require(designVersions, job.version);
+    check(unitOfVersion(version) === "pcs", "WRONG_STATUS", { reason: "the part is not counted in pieces" });
+    const count = newUnits.length;
+    recordProduction(ctx, id, job, { quantity: count, scrap, consumed });
+    const ids = newUnits.map((unit) => createUnit(ctx, id, job, unit));
+    recordMaterialShares(ctx, job.version, { units: ids, scrap, consumed });
+    if (job.type === "test") changeJob(ctx, id, { tested: [...job.tested, ...ids] });
+    if (count > 0) unitsMade(ctx, job.order, ids);
+  },
+});
+
+const declare = operation({
+  name: "job.declare",
+  number: 2400,
+  fields: {
+    order: idSchema("ordr"),
+    serials: list(serialText, 1, JOB_UNITS_MAX),
+    passport: trailing(passportKind),
+    consumed: trailing(lotQuantities),
+    acknowledged: acknowledgedRecalls,
+  },
+  who: "The maker of a rate-card order",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  description:
+    "Create units for a rate-card order on your own word, without a machine. `consumed` names the lots that you used, so that their recalls reach the units. The units use licence quota and owe royalties like any other unit, and their job is completed at once. Refused if the design, the licence or the order requires the records of a machine or of lots.",
+  codes: [
+    ...new Set([...RESERVE_QUOTA_CODES, ...USE_QUOTA_CODES, ...STOCK_CODES]),
+    ...MARKED_LOT_CODES,
+    ...PIECE_CODES,
+    "JOB_REQUIRED",
+    "MATERIAL_MISMATCH",
+    "MASS_OUT_OF_BOUNDS",
+  ],
+  events: [declared, unitMade, markAdded, lotReserved, lotOfferLapsed, lotConsumed, ...ORDER_HOOK_EVENTS],
+  objects: ({ order, consumed = [] }) => [order, ...consumed.map((it) => it.lot)],
+  run(ctx, { order, serials, passport, consumed = [], acknowledged }) {
+    const [maker, qty, id] = [ctx.acting, serials.length, ctx.newId("job")];
+    const ordered = ctx.require(orders, order);
+    // L-38: this comes first, so that only the maker learns anything about the order.
+    requireActing(ctx, ordered.terms.maker);
+    const reason = jobRequirement(ctx, ordered);
+    check(reason === undefined, "JOB_REQUIRED", { reason: reason ?? "" });
+    const plan = orderPlan(ctx, order);
+    const { version, licence } = plan;
+    reserveLicence(ctx, plan, { maker, version, order, test: false }, id, qty);
+    if (licence !== undefined) {
+      requireBindingLicence(ctx, plan, licence);
+      useQuota(ctx, licence, { made: qty, scrapped: 0, test: false });
+    }
+    reserveLots(ctx, version, consumed);
+    checkDeclaredMass(ctx, version, consumed, qty);
+    for (const it of consumed) consumeLot(ctx, id, it);
+    const job: Job = {
+      ...NEW_JOB,
+      ...plan,
+      maker,
+      type: "order",
+      machine: undefined,
+      lots: consumed.map(({ lot }) => ({ lot, reserved: Quantity.of(0) })),
+      qty,
+      made: qty,
+      royaltyHold: undefined,
+      settingsDigest: ZERO_DIGEST,
+      passport,
+      openedAt: ctx.now,
+      dueBy: ctx.now,
+      status: "COMPLETED",
+    };
+    ctx.put(jobs, id, job);
+    recordJobStart(ctx, id);
+    emitJobEvent(ctx, declared, { job: id, maker, order, version, units: qty });
+    linkJob(ctx, id, acknowledged);
+    const ids = serials.map((serial) =>
+      createUnit(ctx, id, job, { serial, fingerprints: [], bestBefore: undefined }),
+    );
+    jobEnded(ctx, order, id);
+    unitsMade(ctx, order, ids);
+  },
+});
+
+export const fabricationModule = {
+  name: "fabrication",
+  operations: {
+    "job.open": open,
+    "job.start": start,
+    "job.step": step,
+    "job.produce": produce,
+    "job.declare": declare,
+    "job.produceBatch": produceBatch,
+    "piece.convert": convertPiece,
+    "batch.declare": declareBatch,
+    "lot.import": importStock,
+    "batch.inspect": inspectBatch,
+    "job.inspect": inspect,
+    "job.acknowledgeRecalls": acknowledgeRecalls,
+    "job.close": close,
+    "job.abort": abort,
+  },
+  timers: [overdue],
+} as const satisfies Module;

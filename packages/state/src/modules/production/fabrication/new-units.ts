@@ -1,0 +1,76 @@
+import { DAY, digestSchema, type Id, list, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
+import { EMPTY_THREAD } from "../../../engine/digital-thread.ts";
+import type { Context } from "../../../engine/module.ts";
+import { check } from "../../../engine/refusal.ts";
+import { designVersions } from "../../../records/designs.ts";
+import { type Job, passportOf } from "../../../records/fabrication.ts";
+import { orders } from "../../../records/orders.ts";
+import { FINGERPRINTS_MAX, serialText, type Unit, unitSerials } from "../../../records/units.ts";
+import { addUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
+import { made as unitMade } from "../../unit-lifecycle/events.ts";
+import { linkNewUnit } from "../../unit-lifecycle/recalls.ts";
+
+export const newUnit = tuple({
+  serial: serialText,
+  fingerprints: list(digestSchema, 0, FINGERPRINTS_MAX),
+  bestBefore: optional(Nanos.schema),
+});
+type NewUnit = ValueOf<typeof newUnit>;
+
+const INITIAL_UNIT_STATE: Readonly<Record<Job["type"], Pick<Unit, "royalty" | "status">>> = {
+  order: { royalty: "DUE", status: "MADE" },
+  stock: { royalty: "PAID", status: "LIVE" },
+  test: { royalty: "VOID", status: "MADE" },
+};
+
+export function createUnit(
+  ctx: Context,
+  id: Id<"job">,
+  job: Job,
+  { serial, ...submitted }: NewUnit & Partial<Unit>,
+  unit = ctx.newId("unit"),
+): Id<"unit"> {
+  const { maker, order, version, kit } = job;
+  check(ctx.get(unitSerials, { maker, serial }) === undefined, "DUPLICATE", { serial });
+  ctx.put(unitSerials, { maker, serial }, unit);
+  const design = ctx.require(designVersions, version);
+  addUnit(ctx, unit, {
+    passport: passportOf(ctx, job),
+    madeOn: Nanos.of(ctx.now - (ctx.now % DAY)),
+    isTest: job.type === "test",
+    matchesBill: design.hasBill ? false : undefined,
+    job: id,
+    order,
+    version,
+    kit,
+    maker,
+    serial,
+    batch: undefined,
+    owner: maker,
+    custodian: maker,
+    quality: "NONE",
+    isVerdictStated: false,
+    concession: undefined,
+    parent: undefined,
+    slot: undefined,
+    children: [],
+    height: 0,
+    market: order === undefined ? "" : ctx.require(orders, order).terms.market,
+    flag: "none",
+    findings: [],
+    partProblems: [],
+    flagHandle: undefined,
+    counterHandle: undefined,
+    lastChallenge: undefined,
+    compromisedSeal: undefined,
+    unsealedSlots: [],
+    lien: undefined,
+    offer: undefined,
+    ...EMPTY_THREAD,
+    ...INITIAL_UNIT_STATE[job.type],
+    ...submitted,
+  });
+  emitUnitEvent(ctx, unitMade, { unit, job: id, order, version, maker, serial });
+  linkNewUnit(ctx, unit, id, version);
+  return unit;
+}

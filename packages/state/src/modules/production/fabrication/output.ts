@@ -1,0 +1,149 @@
+/** J-4: the material, licence quota and royalties that units and batches use. */
+
+import { bytesToKey, type Id, Quantity } from "@touchmark/core";
+import { isSameId, requireActing } from "../../../engine/checks.ts";
+import { type Context, event } from "../../../engine/module.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
+import {
+  designVersions,
+  mayMakePart,
+  ownerOfVersion,
+  PART_MAKERS_MAX,
+  partOutputs,
+  versionId,
+} from "../../../records/designs.ts";
+import { type Job, jobs, type LotQuantities } from "../../../records/fabrication.ts";
+import { acct } from "../../../records/identity.ts";
+import { licences } from "../../../records/licences.ts";
+import { orders } from "../../../records/orders.ts";
+import { named } from "../../../store/visibility.ts";
+import { royaltiesPaid, royaltiesWithheld } from "../../designs/royalty-split.ts";
+import { recordJobOutput } from "../../job-lifecycle/periods.ts";
+import { changeJob, emitJobEvent, payDues, produced } from "../../job-lifecycle/transitions.ts";
+import { feePaid } from "../../designs/kits/module.ts";
+import { USE_QUOTA_CODES, useQuota } from "../../designs/licences/module.ts";
+import { addQuantities, consumeLot, lotConsumed, PIECE_CODES, STOCK_CODES } from "../../lot-lifecycle/stock.ts";
+import { markAdded } from "../../unit-lifecycle/recall-events.ts";
+import { requireUsableLot } from "../../unit-lifecycle/recalls.ts";
+import { checkMass } from "./mass-balance.ts";
+import { hasConsentForOrder } from "./plans.ts";
+
+const partMade = event(
+  "part.made",
+  3104,
+  { version: versionId, owner: acct, maker: acct, quantity: Quantity.schema },
+  named("owner", "maker"),
+);
+
+export const OUTPUT_CODES = [...new Set([...STOCK_CODES, ...USE_QUOTA_CODES])] as const;
+export const OUTPUT_EVENTS = [
+  produced,
+  partMade,
+  markAdded,
+  lotConsumed,
+  royaltiesPaid,
+  royaltiesWithheld,
+  feePaid,
+] as const;
+/** The further codes of `recordProduction`. */
+export const PRODUCTION_CODES = [
+  ...PIECE_CODES,
+  "LOT_RECALLED",
+  "LOT_BLOCKED",
+  "STEPS_MISSING",
+  "MASS_OUT_OF_BOUNDS",
+] as const;
+
+interface Output {
+  readonly quantity: number;
+  readonly scrap: number;
+  readonly consumed: LotQuantities;
+}
+
+/** Checks the output against the job's quantity and the version's steps and bill, and records it. */
+export function recordProduction(ctx: Context, id: Id<"job">, job: Job, output: Output): void {
+  const { quantity, scrap, consumed } = output;
+  const total = addQuantities(Quantity.of(quantity), Quantity.of(scrap));
+  if (total === 0) refuse("QUANTITY_ZERO");
+  const open = job.qty - job.made;
+  if (quantity > open) refuse("QUANTITY_EXCEEDED", { open, count: quantity });
+  const { requiredSteps, part } = ctx.require(designVersions, job.version);
+  if (part !== undefined && job.licence === undefined) requireConsent(ctx, job);
+  if (job.licence !== undefined) requireBindingLicence(ctx, job, job.licence);
+  for (const name of requiredSteps) check(job.stepsDone.includes(name), "STEPS_MISSING");
+  checkMass(ctx, job.version, consumed, total);
+  recordOutput(ctx, id, job, output);
+}
+
+/** PT-3: a licence states its quantity. A consent does not, so it must still be in force. */
+function requireConsent(ctx: Context, { order, version, maker }: Job): void {
+  const hasConsent =
+    order === undefined
+      ? mayMakePart(ctx, version, maker)
+      : hasConsentForOrder(ctx, ctx.require(orders, order));
+  check(hasConsent, "NOT_YOURS", { reason: "the part's owner has withdrawn its consent" });
+}
+
+/** D-10: a design's seller could otherwise reserve any quantity before the sale, which its buyer could never stop. */
+export function requireBindingLicence(ctx: Context, { order }: Pick<Job, "order">, id: Id<"licn">): void {
+  const { status, isStopped, grantor, version } = ctx.require(licences, id);
+  const hasEnded = order === undefined ? status !== "ACTIVE" : isStopped;
+  check(!hasEnded || isSameId(ownerOfVersion(ctx, version), grantor), "NOT_YOURS", {
+    reason: "the licence has ended, and the design has a new owner",
+  });
+}
+
+export function recordOutput(
+  ctx: Context,
+  id: Id<"job">,
+  job: Job,
+  { quantity, scrap, consumed }: Output,
+): void {
+  const { licence, type } = job;
+  if (licence !== undefined)
+    useQuota(ctx, licence, { made: quantity, scrapped: scrap, test: type === "test" });
+  changeJob(ctx, id, {
+    lots: consume(ctx, id, job, consumed),
+    made: job.made + quantity,
+    scrapped: addQuantities(Quantity.of(job.scrapped), Quantity.of(scrap)),
+  });
+  for (const { lot } of consumed) requireUsableLot(ctx, id, lot);
+  emitJobEvent(ctx, produced, { job: id, units: quantity, scrap });
+  if (type === "stock") payDues(ctx, job, job.royaltyHold, quantity);
+  if (quantity === 0) return;
+  recordJobOutput(ctx, id);
+  reportToOwner(ctx, job.version, quantity);
+}
+
+/** PT-3: tells a part's owner how much another company has made or imported. */
+export function reportToOwner(ctx: Context, version: Id<"vers">, quantity: number): void {
+  const owner = ctx.require(designVersions, version).part && ownerOfVersion(ctx, version);
+  const maker = ctx.acting;
+  if (owner === undefined || isSameId(owner, maker)) return;
+  const outputs = ctx.get(partOutputs, version) ?? [];
+  const before = outputs.find((it) => isSameId(it.maker, maker));
+  const total = { maker, quantity: Quantity.of(Math.min(Quantity.max, (before?.quantity ?? 0) + quantity)) };
+  ctx.put(partOutputs, version, [total, ...outputs.filter((it) => it !== before)].slice(0, PART_MAKERS_MAX));
+  ctx.emit(partMade, { version, owner, maker, quantity: Quantity.of(quantity) });
+}
+
+export function requireActiveJob(ctx: Context, id: Id<"job">): Job {
+  const job = ctx.require(jobs, id);
+  requireActing(ctx, job.maker);
+  check(ctx.machine === undefined || isSameId(job.machine, ctx.machine), "NOT_YOURS");
+  check(job.status === "RUNNING", "WRONG_STATUS", { expected: "RUNNING" });
+  check(ctx.now <= job.dueBy, "DEADLINE_PASSED");
+  return job;
+}
+
+/** Consumes only this job's reservations. Returns what remains reserved. */
+function consume(ctx: Context, id: Id<"job">, { lots }: Job, consumed: LotQuantities): Job["lots"] {
+  const left = new Map(lots.map(({ lot, reserved }) => [bytesToKey(lot), reserved]));
+  for (const { lot, quantity, positions } of consumed) {
+    const reserved = left.get(bytesToKey(lot)) ?? 0;
+    if (quantity > reserved) refuse("QUANTITY_EXCEEDED", { reserved, quantity });
+    consumeLot(ctx, id, { lot, quantity, positions });
+    left.set(bytesToKey(lot), Quantity.of(reserved - quantity));
+  }
+  return lots.map(({ lot, reserved }) => ({ lot, reserved: left.get(bytesToKey(lot)) ?? reserved }));
+}

@@ -1,0 +1,156 @@
+/** J-1: the prices and licence of a new job, and its reservations. */
+import {
+  Amount,
+  bytesToKey,
+  type Digest,
+  type Id,
+  idSchema,
+  optional,
+  type ValueOf,
+  variant,
+} from "@touchmark/core";
+import { isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
+import { EMPTY_THREAD } from "../../../engine/digital-thread.ts";
+import type { Context } from "../../../engine/module.ts";
+import { check } from "../../../engine/refusal.ts";
+import { designVersions, mayMakePart, ownerOfVersion, partShares, versionId } from "../../../records/designs.ts";
+import { JOB_UNITS_MAX, type Job, type LotQuantities, STOCK_PIECES_MAX } from "../../../records/fabrication.ts";
+import { kits } from "../../../records/kits.ts";
+import { licences } from "../../../records/licences.ts";
+import { type Order, orders } from "../../../records/orders.ts";
+import { royaltyPerUnit } from "../../designs/royalty-split.ts";
+import { requireAvailableVersion } from "../../designs/versions.ts";
+import { requireRole, requireVerified } from "../../identity/guards.ts";
+import { findLiveKit } from "../../designs/kits/module.ts";
+import { isLicenceFree, licenceCovers, type QuotaRequest, reserveQuota } from "../../designs/licences/module.ts";
+import { reserveLot } from "../../lot-lifecycle/stock.ts";
+import { jobOpened } from "../../trade/orders/hooks.ts";
+import { addAmounts, multiplyAmount, takeHold } from "../../payments/money.ts";
+import { requireLotsInBill } from "./mass-balance.ts";
+
+/** An order job takes its version, kit and licence from the order. */
+export const purposeSchema = variant({
+  order: [1, { order: idSchema("ordr") }],
+  stock: [
+    2,
+    {
+      version: versionId,
+      kit: optional(idSchema("kit")),
+      licence: optional(idSchema("licn")),
+      maxPerUnit: optional(Amount.schema),
+    },
+  ],
+  test: [3, { version: versionId, licence: optional(idSchema("licn")) }],
+});
+export type Purpose = ValueOf<typeof purposeSchema>;
+
+/** The version, prices and licence of a job, resolved before anything is reserved. */
+export type Plan = Pick<
+  Job,
+  "order" | "version" | "priceSeq" | "currency" | "table" | "kit" | "fee" | "licence"
+>;
+
+export const NEW_JOB = {
+  ...EMPTY_THREAD,
+  scrapped: 0,
+  stepsDone: [],
+  tested: [],
+  passed: 0,
+  failed: 0,
+  region: undefined,
+} as const satisfies Partial<Job>;
+
+/** A job without a machine has no settings. */
+export function planOf(ctx: Context, purpose: Purpose, settings: Digest | undefined): Plan {
+  if (purpose.kind === "order") {
+    const order = ctx.require(orders, purpose.order);
+    requireActing(ctx, order.terms.maker);
+    if (order.terms.kit === undefined && settings !== undefined) requireNoKitFeeOwed(ctx, order, settings);
+    return orderPlan(ctx, purpose.order);
+  }
+  const { version: id, licence } = purpose;
+  const hasConsent = mayMakePart(ctx, id, ctx.acting);
+  if (hasConsent) requireVerified(ctx, ctx.acting);
+  else requireRole(ctx, ctx.acting, "maker");
+  const version = requireAvailableVersion(ctx, id);
+  check((licence === undefined) === (hasConsent || isLicenceFree(version)), "LICENCE_MISMATCH");
+  const { priceSeq, currency, table } = version;
+  const plan = { order: undefined, version: id, priceSeq, currency, table, licence };
+  // Test units can never be sold, so they owe nothing.
+  if (purpose.kind === "test") return { ...plan, kit: undefined, fee: Amount.of(0) };
+  const kit = settings && findLiveKit(ctx, id, settings);
+  check(kit === purpose.kit || isSameId(kit, purpose.kit), "KIT_MISMATCH");
+  const fee = kit === undefined ? Amount.of(0) : ctx.require(kits, kit).fee;
+  // J-1: the designer or the kit's author could otherwise raise the price after the maker has read it.
+  const amount = addAmounts(royaltyPerUnit(table), fee);
+  check(amount <= (purpose.maxPerUnit ?? amount), "TERMS_CHANGED", { amount, currency });
+  return { ...plan, kit, fee };
+}
+
+/** Uses the prices fixed in the order, regardless of later changes to the version, kit or licence. */
+export function orderPlan(ctx: Context, id: Id<"ordr">): Plan {
+  const order = ctx.require(orders, id);
+  const { version, priceSeq, currency, table, kit, fee } = order.terms;
+  // J-1: an order can be accepted without a licence, but its jobs need one unless the design is licence-free.
+  if (order.licence === undefined && !hasConsentForOrder(ctx, order))
+    check(isLicenceFree(ctx.require(designVersions, version)), "LICENCE_MISMATCH");
+  return { order: id, version, priceSeq, currency, table, kit, fee, licence: order.licence };
+}
+
+/**
+ * PT-3: a part's owner cannot stop its own order by withdrawing its consent. Any other buyer may be the maker's
+ * accomplice, so its order needs a consent that is in force.
+ */
+export function hasConsentForOrder(
+  ctx: Context,
+  { terms: { version, maker, buyer }, committedAt }: Order,
+): boolean {
+  if (mayMakePart(ctx, version, maker)) return true;
+  const withdrawnAt = ctx.get(partShares, { version, with: maker })?.withdrawnAt;
+  const hadConsent = withdrawnAt !== undefined && committedAt !== undefined && committedAt <= withdrawnAt;
+  return hadConsent && isSameId(ownerOfVersion(ctx, version), buyer);
+}
+
+/** Omitting a kit from the order does not avoid its fee, unless the price was fixed before the kit existed. */
+function requireNoKitFeeOwed(ctx: Context, { terms, placedAt, committedAt }: Order, settings: Digest): void {
+  const kit = findLiveKit(ctx, terms.version, settings);
+  // A bid or a firm offer fixes the price before the order is placed.
+  const pricedAt = committedAt !== undefined && committedAt < placedAt ? committedAt : placedAt;
+  check(kit === undefined || ctx.require(kits, kit).publishedAt >= pricedAt, "KIT_MISMATCH");
+}
+
+export function requireJobSize(ctx: Context, version: Id<"vers">, type: Job["type"], qty: number): void {
+  // A part can be measured in milligrams.
+  if (type === "stock" && ctx.require(designVersions, version).part !== undefined) return;
+  const max = type === "stock" ? STOCK_PIECES_MAX : JOB_UNITS_MAX;
+  check(qty <= max, "QUANTITY_EXCEEDED", { max });
+}
+
+export function reserveLicence(
+  ctx: Context,
+  { licence, order }: Plan,
+  request: QuotaRequest,
+  job: Id<"job">,
+  qty: number,
+): void {
+  const covered = order === undefined ? 0 : jobOpened(ctx, order, job, qty);
+  if (licence === undefined) return;
+  const record = ctx.require(licences, licence);
+  requireActing(ctx, record.grantee);
+  check(licenceCovers(record, request), "LICENCE_MISMATCH");
+  if (qty > covered) reserveQuota(ctx, licence, request, qty - covered);
+}
+
+export function reserveLots(ctx: Context, version: Id<"vers">, lots: LotQuantities): void {
+  requireDistinct(lots.map((it) => bytesToKey(it.lot)));
+  requireLotsInBill(ctx, version, lots);
+  for (const it of lots) reserveLot(ctx, { ...it, owner: ctx.acting });
+}
+
+/** Holds the royalties and kit fees of a stock job. They are paid as the units are made. */
+export function holdRoyalties(ctx: Context, job: Id<"job">, plan: Plan, qty: number): Id<"hold"> | undefined {
+  const { currency, table, fee } = plan;
+  const amount = multiplyAmount(addAmounts(royaltyPerUnit(table), fee), qty);
+  if (amount === 0) return undefined;
+  return takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id: job } });
+}

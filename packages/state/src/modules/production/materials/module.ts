@@ -1,0 +1,540 @@
+/**
+ * Lots of material (B-1, B-2): registration, loss, withdrawal, splitting, merging, blocking, quarantine
+ * and transfers.
+ */
+
+import { bytesToKey, compareBytes, type Digest, digestSchema, durationBetween, type Id, list, must, Nanos, optional, Quantity } from "@touchmark/core";
+import { includesId, isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
+import { type Context, event, type Module, operation } from "../../../engine/module.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
+import { className, type Programme, programmeId, programmes, unitName } from "../../../records/certification.ts";
+import { BPS } from "../../../records/designs.ts";
+import { acct } from "../../../records/identity.ts";
+import { CERTIFICATES_MAX, type Lot, lotId, lotProducers, lots, PARENTS_MAX, PARTS_MAX, PRODUCERS_MAX, portionFields, priceSchema } from "../../../records/materials.ts";
+import { lotBlocks, recallAcknowledgement } from "../../../records/recalls.ts";
+import type { MaterialQuantity } from "../../../records/remanufacture.ts";
+import { either, named, readersOf } from "../../../store/visibility.ts";
+import { requireOverseer } from "../../certification/guards.ts";
+import {
+  CAPACITY_CODES,
+  drawCapacity,
+  requireGoodStanding,
+  returnCapacity,
+} from "../../certification/programmes.ts";
+import { closeObject, requireRole } from "../../identity/guards.ts";
+import { HOLDING_CODES } from "../../payments/money.ts";
+import { transferred } from "../../payments/transfers.ts";
+import { voidLabels } from "../../unit-lifecycle/piece-labels.ts";
+import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../unit-lifecycle/recall-events.ts";
+import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
+import { endRecall, openRecall } from "../../unit-lifecycle/recall-spread.ts";
+import { linkInput } from "../../unit-lifecycle/recalls.ts";
+import { movePieces, requireFewRanges } from "../../lot-lifecycle/pieces.ts";
+import { unitePositions } from "../../lot-lifecycle/positions.ts";
+import { recycledBpsOf } from "../../lot-lifecycle/shares.ts";
+import {
+  ACCEPTANCE_CODES,
+  addLot,
+  addQuantities,
+  changeOwner,
+  type LotAttributes,
+  lotQuarantined,
+  newProvenance,
+  offerExpires,
+  offerLapsed,
+  PIECE_CODES,
+  quarantineEnded,
+  quarantineLot,
+  removeFromLot,
+  requireAcceptable,
+  requireLot,
+  requireLotDates,
+  requireOpenLot,
+  requireOwnLot,
+  requirePositiveQuantity,
+  requireUnreserved,
+  SPLIT_EVENTS,
+  setLotStatus,
+  splitOff,
+  ZERO,
+} from "../../lot-lifecycle/stock.ts";
+import { checkTransferOffer, payPrice, isSamePrice } from "../../payments/offers.ts";
+
+/** `by` is the owner, the recipient, or the certifier that blocked the lot. */
+const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct, owner: acct }, named("by", "owner"));
+const registrationFields = {
+  class: className,
+  unit: unitName,
+  quantity: Quantity.schema,
+  programme: optional(programmeId),
+  producedAt: Nanos.schema,
+  bestBefore: optional(Nanos.schema),
+  digest: digestSchema,
+} as const;
+export const lotRegistered = event(
+  "lot.registered",
+  300,
+  { lot: lotId, owner: acct, ...registrationFields },
+  named("owner"),
+);
+const lotLost = event("lot.lost", 307, { lot: lotId, owner: acct, ...portionFields }, named("owner"));
+const lotWithdrawn = event(
+  "lot.withdrawn",
+  308,
+  { lot: lotId, programme: optional(programmeId), quantity: Quantity.schema },
+  readersOf(lots, "lot"),
+);
+
+export const register = operation({
+  name: "lot.register",
+  number: 300,
+  fields: registrationFields,
+  who: "A supplier",
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
+  description:
+    "Register a lot of material that has already been produced. If you name a programme, it must be yours, active, match the class and unit, and have enough capacity left.",
+  codes: [...CAPACITY_CODES, "QUANTITY_ZERO"],
+  events: [lotRegistered],
+  objects: ({ programme }) => (programme === undefined ? [] : [programme]),
+  run(ctx, fields) {
+    const { quantity, programme, producedAt, bestBefore } = fields;
+    const owner = ctx.acting;
+    requireRole(ctx, owner, "supplier");
+    requirePositiveQuantity(quantity);
+    requireLotDates(ctx, fields);
+    if (programme !== undefined) drawCapacity(ctx, programme, fields);
+    const { class: materialClass, unit, digest } = fields;
+    const description = { class: materialClass, unit, programme, producedAt, bestBefore, digest };
+    const lot = addLot(ctx, quantity, { ...description, ...newProvenance(ctx) });
+    ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
+  },
+});
+
+/** RM-8: registers the material recovered from a unit. Emits `lotRegistered` and MARK_EVENTS. */
+export function addRecycledLot(
+  ctx: Context,
+  recycledFrom: Id<"unit">,
+  { class: materialClass, in: unit, quantity }: MaterialQuantity,
+  digest: Digest,
+): Id<"lot"> {
+  requirePositiveQuantity(quantity);
+  const owner = ctx.acting;
+  const dates = { producedAt: ctx.now, bestBefore: undefined };
+  const description = { class: materialClass, unit, programme: undefined, ...dates, digest };
+  const lot = addLot(ctx, quantity, {
+    ...description,
+    ...newProvenance(ctx),
+    recycledBps: BPS,
+    recycledFrom,
+  });
+  ctx.emit(lotRegistered, { lot, owner, quantity, ...description });
+  linkInput(ctx, { kind: "unit", id: recycledFrom }, { kind: "lot", id: lot });
+  return lot;
+}
+
+const lose = operation({
+  name: "lot.lose",
+  number: 306,
+  fields: { lot: lotId, ...portionFields },
+  who: "The owner",
+  rights: {
+    staff: ["integration"],
+    withApproval: ["production", "warehouse", "quality"],
+    session: "scoped",
+    essential: false,
+  },
+  isDisposal: true,
+  description:
+    "Write off some of the unreserved quantity of a lot whose status is OPEN, BLOCKED or QUARANTINED. The programme's capacity is not restored. The labels of the pieces show the write-off only if `positions` names them.",
+  codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
+  events: [lotLost, offerLapsed],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot: id, ...portion }) {
+    const lot = requireOwnLot(ctx, id);
+    // Blocked material may have to be destroyed, so BLOCKED is allowed. An OFFERED lot must not change.
+    check(["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status), "WRONG_STATUS", {
+      expected: "OPEN, BLOCKED or QUARANTINED",
+    });
+    const positions = removeFromLot(ctx, id, lot, portion, "lost");
+    movePieces(ctx, lot.batch, positions, id, "LOST");
+    // PC-9: a quantity alone does not identify the unfit pieces, and their labels would give it to the supplier.
+    if (lot.batch && positions && portion.positions) voidLabels(ctx, lot.batch, positions);
+    ctx.emit(lotLost, { lot: id, owner: lot.owner, quantity: portion.quantity, positions });
+  },
+});
+
+export const withdraw = operation({
+  name: "lot.withdraw",
+  number: 307,
+  fields: { lot: lotId },
+  who: "The participant that registered the lot",
+  rights: { staff: ["integration"], session: "scoped", essential: false },
+  isDisposal: true,
+  description:
+    "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no recall or failed certificate. A batch cannot be withdrawn. Allowed for a limited time after registration (the `lotWithdrawal` parameter).",
+  codes: ["LOT_RESERVED", "LOT_ALREADY_USED"],
+  events: [lotWithdrawn, offerLapsed],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot: id }) {
+    const lot = requireOpenLot(ctx, id);
+    check(lot.reserved === 0, "LOT_RESERVED");
+    // A lot that is recalled or failed a test cannot be withdrawn, or the owner could register it again with a clean record.
+    const isOriginal = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
+    check(countsOf(ctx, { kind: "lot", id }).open === 0, "LOT_ALREADY_USED");
+    check(isOriginal && lot.batch === undefined && lot.left === lot.registered, "LOT_ALREADY_USED");
+    const age = durationBetween(lot.registeredAt, ctx.now);
+    check(age <= ctx.parameter("lotWithdrawal"), "DEADLINE_PASSED");
+    const { programme, registered: quantity } = lot;
+    if (programme !== undefined) returnCapacity(ctx, programme, quantity);
+    ctx.put(lots, id, { ...lot, status: "WITHDRAWN" });
+    closeObject(ctx, lot.owner);
+    ctx.emit(lotWithdrawn, { lot: id, programme, quantity });
+  },
+});
+
+// B-2: splitting and merging conserve mass and never improve certification. A merged lot keeps the passed
+// certificates that all sources share, and every failed one (`findings`). All sources must have the same
+// programme, so its certifier can still block the result.
+
+/** Emitted for the new lot, followed by one `lot.movedInto` per source lot. */
+const lotMerged = event(
+  "lot.merged",
+  302,
+  { lot: lotId, owner: acct, quantity: Quantity.schema, digest: digestSchema },
+  named("owner"),
+);
+const lotMovedInto = event(
+  "lot.movedInto",
+  314,
+  { lot: lotId, into: lotId, quantity: Quantity.schema },
+  readersOf(lots, "lot"),
+);
+
+const split = operation({
+  name: "lot.split",
+  number: 301,
+  fields: { lot: lotId, quantities: list(Quantity.schema, 1, PARTS_MAX), positions: portionFields.positions },
+  who: "The owner",
+  rights: {
+    staff: ["production", "warehouse", "quality", "integration"],
+    session: "daily",
+    essential: false,
+  },
+  description:
+    "Split new lots off an OPEN or QUARANTINED lot. They inherit its status, its programme, its recalls and its passed and failed certificates. The quantities must be positive and fit within the unreserved quantity. `positions` names the pieces of the first new lot.",
+  codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
+  events: [...SPLIT_EVENTS, offerLapsed],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot: id, quantities, positions }) {
+    const lot = requireOwnLot(ctx, id);
+    if (lot.status !== "QUARANTINED" || lot.isBlocked) requireOpenLot(ctx, id);
+    for (const quantity of quantities) requirePositiveQuantity(quantity);
+    requireUnreserved(lot, quantities.reduce(addQuantities, ZERO));
+    for (const [index, quantity] of quantities.entries()) {
+      splitOff(ctx, id, { quantity, positions: index === 0 ? positions : undefined });
+    }
+  },
+});
+
+const merge = operation({
+  name: "lot.merge",
+  number: 302,
+  fields: { lots: list(lotId, 2, PARENTS_MAX), digest: digestSchema },
+  who: "The owner of all the lots",
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
+  description:
+    "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every failed certificate and recall, and the earliest production and best-before dates.",
+  codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
+  events: [lotMerged, lotMovedInto, markAdded, offerLapsed],
+  objects: (fields) => fields.lots,
+  run(ctx, { lots: ids, digest }) {
+    requireDistinct(ids.map(bytesToKey));
+    const parts = ids.map((id) => ({ id, lot: requireOpenLot(ctx, id) }));
+    const sources = parts.map((it) => ({ ...it.lot, producers: ctx.require(lotProducers, it.id) }));
+    const attributes = mergeAttributes(ctx.acting, sources);
+    const quantity = parts.reduce((sum, it) => addQuantities(sum, it.lot.left), ZERO);
+    for (const it of parts) removeFromLot(ctx, it.id, it.lot, { quantity: it.lot.left }, "moved");
+    const lot = addLot(ctx, quantity, { ...attributes, parents: ids, digest });
+    movePieces(ctx, attributes.batch, attributes.positions, lot);
+    ctx.emit(lotMerged, { lot, owner: ctx.acting, quantity, digest });
+    for (const it of parts) ctx.emit(lotMovedInto, { lot: it.id, into: lot, quantity: it.lot.left });
+    for (const id of ids) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
+  },
+});
+
+function mergeAttributes(
+  owner: Id<"acct">,
+  parts: readonly (Lot & LotAttributes)[],
+): Omit<LotAttributes, "parents" | "digest"> {
+  const first = must(parts[0], "the first lot to merge");
+  const others = parts.slice(1);
+  for (const lot of parts) check(lot.reserved === 0, "LOT_RESERVED");
+  for (const lot of others) check(isSameMaterial(first, lot), "LOTS_MISMATCH");
+  const commonCertificates = first.certificates.filter((id) =>
+    others.every((it) => includesId(it.certificates, id)),
+  );
+  const findings = parts.flatMap((it) => it.findings);
+  const bestBeforeDates = parts.flatMap((it) => (it.bestBefore === undefined ? [] : [it.bestBefore]));
+  return {
+    owner,
+    version: first.version,
+    batch: first.batch,
+    positions: first.positions && requireFewRanges(unitePositions(...parts.map((it) => it.positions ?? []))),
+    class: first.class,
+    unit: first.unit,
+    programme: first.programme,
+    // Certifiers must be independent of a lot's producers. Listing the owner as one stops the owner's
+    // laboratory from certifying the mixture, even after it is sold.
+    producers: union([owner, ...parts.flatMap((it) => it.producers)], PRODUCERS_MAX),
+    suppliers: union(
+      parts.flatMap((it) => it.suppliers),
+      PRODUCERS_MAX,
+    ),
+    certificates: union(commonCertificates, CERTIFICATES_MAX),
+    findings: union(findings, CERTIFICATES_MAX),
+    producedAt: parts.map((it) => it.producedAt).reduce(earlier),
+    bestBefore: bestBeforeDates.length === 0 ? undefined : bestBeforeDates.reduce(earlier),
+    recycledBps: recycledBpsOf(parts.map(({ left, recycledBps }) => ({ quantity: left, recycledBps }))),
+  };
+}
+
+function isSameMaterial(a: Lot, b: Lot): boolean {
+  const isSameProgramme = a.programme === b.programme || isSameId(a.programme, b.programme);
+  const isSameBatch = a.batch === b.batch || isSameId(a.batch, b.batch);
+  return a.class === b.class && a.unit === b.unit && isSameProgramme && isSameBatch;
+}
+
+/** Returns the distinct ids, sorted. Refuses with LIST_FULL if there are more than `max`. */
+function union<T extends Uint8Array>(ids: readonly T[], max: number): readonly T[] {
+  const byKey = new Map(ids.map((id) => [bytesToKey(id), id]));
+  if (byKey.size > max) refuse("LIST_FULL", { max });
+  return [...byKey.values()].sort(compareBytes);
+}
+
+function earlier(a: Nanos, b: Nanos): Nanos {
+  return a < b ? a : b;
+}
+
+const BLOCK_PARTIES = either(named("by"), readersOf(lots, "lot"));
+const lotBlocked = event("lot.blocked", 309, { lot: lotId, by: acct, reason: digestSchema }, BLOCK_PARTIES);
+const lotUnblocked = event("lot.unblocked", 310, { lot: lotId, by: acct }, BLOCK_PARTIES);
+
+/** RC-15: a block spreads as a recall with this notice. */
+const BLOCK_NOTICE = {
+  as: "certifier",
+  cause: "block",
+  version: undefined,
+  reason: "Material blocked by its certifier",
+} as const;
+
+/** A lot without a programme has no certifier, so it cannot be blocked. */
+function programmeOf(ctx: Context, { programme }: Lot): Programme {
+  return programme === undefined ? refuse("NOT_YOURS") : ctx.require(programmes, programme);
+}
+
+const block = operation({
+  name: "lot.block",
+  number: 308,
+  fields: { lot: lotId, reason: digestSchema },
+  who: "The certifier of the lot's programme",
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
+  description:
+    "Block a lot, even an EXHAUSTED one, and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged. The block spreads like a recall: no job can use a lot that it reaches, and no unit that it reaches is reported as genuine.",
+  codes: ["RECALL_LIMIT", "NOT_ACCREDITED"],
+  events: [lotBlocked, recallOpened, markAdded, lotRescinded, offerLapsed],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot: id, reason }) {
+    const lot = requireLot(ctx, id);
+    const { certifier, standard } = programmeOf(ctx, lot);
+    requireActing(ctx, certifier);
+    requireRole(ctx, ctx.acting, "certifier");
+    requireGoodStanding(ctx, standard);
+    check(!lot.isBlocked && lot.status !== "WITHDRAWN", "WRONG_STATUS", {
+      reason: "the lot is already blocked or withdrawn",
+    });
+    // Cancel any offer, so that the recipient cannot accept a blocked lot unknowingly.
+    if (lot.offer !== undefined) {
+      ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
+      ctx.emit(lotRescinded, { lot: id, by: ctx.acting, owner: lot.owner });
+    }
+    const status = lot.status === "OPEN" || lot.status === "OFFERED" ? "BLOCKED" : lot.status;
+    ctx.put(lots, id, { ...lot, offer: undefined, isBlocked: true, status });
+    ctx.emit(lotBlocked, { lot: id, by: ctx.acting, reason });
+    ctx.put(lotBlocks, id, openRecall(ctx, { kind: "lot", id }, { ...BLOCK_NOTICE, notice: reason }));
+  },
+});
+
+const unblock = operation({
+  name: "lot.unblock",
+  number: 309,
+  fields: { lot: lotId },
+  // The standards body is included so that an absent certifier cannot leave a lot blocked forever.
+  who: "The certifier of the lot's programme, or the standards body",
+  rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
+  description: "Unblock a blocked lot, and remove this block from everything that was made from it.",
+  codes: ["NOT_ACCREDITED"],
+  events: [lotUnblocked, recallWithdrawn, markAdded, markCleared, offerLapsed],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot: id }) {
+    const lot = requireLot(ctx, id);
+    const programme = programmeOf(ctx, lot);
+    if (requireOverseer(ctx, programme) === "certifier") requireGoodStanding(ctx, programme.standard);
+    check(lot.isBlocked, "WRONG_STATUS", { reason: "the lot is not blocked" });
+    ctx.put(lots, id, { ...lot, isBlocked: false, status: lot.status === "BLOCKED" ? "OPEN" : lot.status });
+    ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });
+    endRecall(ctx, ctx.require(lotBlocks, id), ctx.acting);
+    ctx.remove(lotBlocks, id);
+  },
+});
+
+// B-3: transferring a lot to another owner, with or without payment. Money and goods change hands atomically.
+// The recipient repeats the quantity and price when accepting, so the terms cannot change unnoticed.
+
+const lotOffered = event(
+  "lot.offered",
+  303,
+  { lot: lotId, owner: acct, to: acct, quantity: Quantity.schema, price: priceSchema, until: Nanos.schema },
+  named("owner", "to"),
+);
+const lotAccepted = event(
+  "lot.accepted",
+  304,
+  { lot: lotId, from: acct, to: acct, quantity: Quantity.schema, price: priceSchema },
+  named("from", "to"),
+);
+
+const offer = operation({
+  name: "lot.offer",
+  number: 303,
+  fields: { lot: lotId, to: acct, price: priceSchema, until: Nanos.schema },
+  who: "The owner",
+  rights: {
+    staff: ["integration"],
+    withApproval: ["production", "warehouse", "quality"],
+    session: "scoped",
+    essential: false,
+  },
+  isDisposal: true,
+  description:
+    "Offer an OPEN lot to another participant, optionally for a price. No job may have reserved any of it. The offer expires at `until`. The `deadlineMax` parameter limits how far ahead that can be.",
+  codes: ["LOT_RESERVED", "SAME_PARTY", "AMOUNT_ZERO"],
+  events: [lotOffered, offerLapsed],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot: id, to, price, until }) {
+    const lot = requireOpenLot(ctx, id);
+    check(lot.reserved === 0, "LOT_RESERVED");
+    // BA-1: the buyer's open passports would show this id, which leads to the name of the batch's maker.
+    check(!isSameId(lot.batch, id), "WRONG_STATUS", { reason: "split the goods off the batch's first lot" });
+    checkTransferOffer(ctx, to, price, until);
+    ctx.setTimer(offerExpires, until, { lot: id });
+    ctx.put(lots, id, { ...lot, offer: { to, price, until }, status: "OFFERED" });
+    ctx.emit(lotOffered, { lot: id, owner: lot.owner, to, quantity: lot.left, price, until });
+  },
+});
+
+export const accept = operation({
+  name: "lot.accept",
+  number: 304,
+  fields: { lot: lotId, quantity: Quantity.schema, price: priceSchema, acknowledged: recallAcknowledgement },
+  who: "The recipient of the offer",
+  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
+  description:
+    "Accept a lot offered to you, paying its price in the same step. The quantity and price must match the offer. A lot with a recall or a quality warning needs `acknowledged`.",
+  // AMOUNT_ZERO cannot occur, because `lot.offer` refuses a zero price.
+  codes: ["TERMS_CHANGED", ...ACCEPTANCE_CODES, ...HOLDING_CODES],
+  events: [lotAccepted, markAdded, transferred, offerLapsed],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot: id, quantity, price, acknowledged }) {
+    const lot = requireLot(ctx, id);
+    const { offer: terms, owner: from } = lot;
+    requireActing(ctx, from, terms?.to);
+    if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
+    const to = ctx.acting;
+    requireActing(ctx, terms.to);
+    check(quantity === lot.left && isSamePrice(price, terms.price), "TERMS_CHANGED");
+    requireAcceptable(ctx, id, lot, acknowledged);
+    payPrice(ctx, from, price);
+    ctx.cancelTimer(offerExpires, terms.until, { lot: id });
+    changeOwner(ctx, id, to);
+    ctx.emit(lotAccepted, { lot: id, from, to, quantity, price });
+  },
+});
+
+const rescind = operation({
+  name: "lot.rescind",
+  number: 305,
+  fields: { lot: lotId },
+  who: "The owner or the recipient of the offer",
+  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
+  description: "Cancel or decline an offer. The lot stays with its owner.",
+  events: [lotRescinded, offerLapsed],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot: id }) {
+    const lot = requireLot(ctx, id);
+    const { offer: terms, owner } = lot;
+    requireActing(ctx, owner, terms?.to);
+    if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
+    ctx.cancelTimer(offerExpires, terms.until, { lot: id });
+    ctx.put(lots, id, { ...lot, offer: undefined, status: "OPEN" });
+    ctx.emit(lotRescinded, { lot: id, by: ctx.acting, owner });
+  },
+});
+
+// BA-7: quarantine is the owner's own decision, so it does not spread.
+
+const quarantine = operation({
+  name: "lot.quarantine",
+  number: 3140,
+  fields: { lot: lotId },
+  who: "The owner",
+  rights: {
+    staff: ["production", "warehouse", "quality", "integration"],
+    session: "daily",
+    essential: false,
+  },
+  description:
+    "Put an OPEN lot in quarantine. It can be split or written off, but not merged, transferred or consumed, even by a job that has reserved it.",
+  events: [lotQuarantined, offerLapsed],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot }) {
+    requireOpenLot(ctx, lot);
+    quarantineLot(ctx, lot);
+  },
+});
+
+const release = operation({
+  name: "lot.release",
+  number: 3141,
+  fields: { lot: lotId },
+  who: "The owner",
+  rights: { staff: ["production", "quality", "integration"], session: "daily", essential: false },
+  description: "Release a lot from quarantine. Its recalls, its block and its batch's verdict remain.",
+  events: [quarantineEnded],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot }) {
+    const { owner, status } = ctx.require(lots, lot);
+    requireActing(ctx, owner);
+    check(status === "QUARANTINED", "WRONG_STATUS", { expected: "QUARANTINED" });
+    setLotStatus(ctx, lot, "OPEN");
+    ctx.emit(quarantineEnded, { lot, owner });
+  },
+});
+
+export const materialsModule = {
+  name: "materials",
+  operations: {
+    "lot.register": register,
+    "lot.split": split,
+    "lot.merge": merge,
+    "lot.offer": offer,
+    "lot.accept": accept,
+    "lot.rescind": rescind,
+    "lot.lose": lose,
+    "lot.withdraw": withdraw,
+    "lot.block": block,
+    "lot.unblock": unblock,
+    "lot.quarantine": quarantine,
+    "lot.release": release,
+  },
+  timers: [offerExpires],
+} as const satisfies Module;

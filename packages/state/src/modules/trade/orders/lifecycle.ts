@@ -1,0 +1,475 @@
+/**
+ * The order state machine (A-3). docs/spec/modules/orders.md has the diagram.
+ *
+ * Every status except SETTLED and CANCELLED expires at `until`, so an open order has exactly one timer and
+ * funds are never locked indefinitely. All updates go through `changeOrder` or `replaceOrder`, which keep
+ * that timer in sync.
+ */
+
+import {
+  Amount,
+  addNanos,
+  boolean,
+  type Digest,
+  Duration,
+  digestSchema,
+  equalBytes,
+  type Id,
+  must,
+  Nanos,
+  optional,
+  trailing,
+} from "@touchmark/core";
+import { requireActing } from "../../../engine/checks.ts";
+import { addToCounter } from "../../../engine/counter.ts";
+import { type Context, event, type TimerName } from "../../../engine/module.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
+import { bps, versionId } from "../../../records/designs.ts";
+import { jobs } from "../../../records/fabrication.ts";
+import { choice, countSchema, currencyCode } from "../../../records/fields.ts";
+import { disputedOrderCounts } from "../../../records/files.ts";
+import { invoiceId } from "../../../records/finance.ts";
+import { acct } from "../../../records/identity.ts";
+import {
+  type CancellationReason,
+  chargesSchema,
+  ORDER_STATUSES,
+  type Order,
+  type OrderDocument,
+  offerId,
+  offers,
+  orderDocuments,
+  orderId,
+  orderOutcomes,
+  orderProposals,
+  orders,
+  PARTY_DOCUMENTS_MAX,
+  type Terms,
+} from "../../../records/orders.ts";
+import { holds } from "../../../records/payments.ts";
+import { either, named, readersOf } from "../../../store/visibility.ts";
+import { royaltiesPaid, royaltiesWithheld } from "../../designs/royalty-split.ts";
+import { addDependent, closeObject, openObject, removeDependent } from "../../identity/guards.ts";
+import { ORDER_FINANCE_EVENTS } from "../../invoice-lifecycle/events.ts";
+import { ABORT_EVENTS, endJob } from "../../job-lifecycle/transitions.ts";
+import { feePaid } from "../../designs/kits/module.ts";
+import { licenceEnded, releaseQuota } from "../../designs/licences/module.ts";
+import { moveHold, postHold, releaseHold, takeHold } from "../../payments/money.ts";
+import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../../unit-lifecycle/events.ts";
+import { warrantyStarted } from "../../unit-lifecycle/later-life-events.ts";
+import { bonusPaid, refundBonus } from "./bonus.ts";
+import { closeAdvance } from "./financing.ts";
+import { endPartLicence } from "./part-licences.ts";
+
+const fields = { order: orderId } as const;
+/** Timer names only. The handlers are defined next to the related operations. */
+export const TIMERS = {
+  acceptanceEnds: { name: "order.acceptanceEnds", fields },
+  productionEnds: { name: "order.productionEnds", fields },
+  windowEnds: { name: "order.windowEnds", fields },
+  rulingTermEnds: { name: "order.rulingTermEnds", fields },
+  rulingTakesEffect: { name: "order.rulingTakesEffect", fields },
+} as const;
+
+const TIMER_BY_STATUS = {
+  PLACED: TIMERS.acceptanceEnds,
+  ACCEPTED: TIMERS.productionEnds,
+  MAKING: TIMERS.productionEnds,
+  READY: TIMERS.productionEnds,
+  SHIPPED: TIMERS.productionEnds,
+  DELIVERED: TIMERS.windowEnds,
+  DISPUTED: TIMERS.rulingTermEnds,
+  RULED: TIMERS.rulingTakesEffect,
+  SETTLED: undefined,
+  CANCELLED: undefined,
+} as const satisfies Readonly<Record<Order["status"], TimerName<typeof fields> | undefined>>;
+
+export function isOrderEnded({ status }: Pick<Order, "status">): boolean {
+  return status === "SETTLED" || status === "CANCELLED";
+}
+
+/** An order past its deadline is refused even if its timer is still queued (L-11). */
+export function requireOrder(ctx: Context, id: Id<"ordr">, ...statuses: readonly Order["status"][]): Order {
+  const order = ctx.require(orders, id);
+  if (!statuses.includes(order.status)) refuse("WRONG_STATUS", { status: order.status });
+  check(order.until === undefined || ctx.now <= order.until, "DEADLINE_PASSED");
+  return order;
+}
+
+/** L-95: like `requireOrder`, but first refuses a sender that the order does not name. */
+export function requireOwnOrder(
+  ctx: Context,
+  id: Id<"ordr">,
+  ...statuses: readonly Order["status"][]
+): Order {
+  const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = ctx.require(orders, id).terms;
+  requireActing(ctx, buyer, maker, inspector, carrier, arbiter, backupArbiter);
+  return requireOrder(ctx, id, ...statuses);
+}
+
+/** Stores a new order. Its parties cannot close their accounts while it is open (I-12). */
+export function addOrder(ctx: Context, id: Id<"ordr">, order: Order): void {
+  openObject(ctx, order.terms.buyer);
+  retainParties(ctx, order.terms);
+  ctx.put(orders, id, order);
+  setTimer(ctx, id, order);
+}
+
+/** The parties other than the buyer. An RFQ has no maker yet. */
+type NamedParties = Pick<Terms, "arbiter" | "backupArbiter" | "inspector" | "carrier" | "lines"> & {
+  readonly maker?: Id<"acct">;
+};
+
+function partiesOf(terms: NamedParties): readonly Id<"acct">[] {
+  const { maker, arbiter, backupArbiter, inspector, carrier, lines } = terms;
+  const others = [maker, inspector, carrier].filter((it) => it !== undefined);
+  return [arbiter, backupArbiter, ...others, ...lines.map((it) => it.payee)];
+}
+
+/** I-12: prevents the named parties from closing their accounts, until `releaseParties`. */
+export function retainParties(ctx: Context, terms: NamedParties): void {
+  for (const party of partiesOf(terms)) addDependent(ctx, party);
+}
+
+export function releaseParties(ctx: Context, terms: NamedParties): void {
+  for (const party of partiesOf(terms)) removeDependent(ctx, party);
+}
+
+function setTimer(ctx: Context, id: Id<"ordr">, { status, until }: Order): void {
+  const timer = TIMER_BY_STATUS[status];
+  if (timer !== undefined && until !== undefined) ctx.setTimer(timer, until, { order: id });
+}
+
+/** The fields that `changeOrder` can set. The terms change only through an amendment. */
+type Change = Partial<Omit<Order, "terms" | "proposal">>;
+
+/** Applies a change to the stored order. A new status discards any proposal to amend, cancel or settle it. */
+export function changeOrder(ctx: Context, id: Id<"ordr">, change: Change): Order {
+  const before = ctx.require(orders, id);
+  const isSameStatus = (change.status ?? before.status) === before.status;
+  return replaceOrder(ctx, id, {
+    ...before,
+    ...change,
+    proposal: isSameStatus ? before.proposal : undefined,
+  });
+}
+
+export function replaceOrder(ctx: Context, id: Id<"ordr">, after: Order): Order {
+  const before = ctx.require(orders, id);
+  const [last, next] = [TIMER_BY_STATUS[before.status], TIMER_BY_STATUS[after.status]];
+  ctx.put(orders, id, after);
+  if (before.proposal !== undefined && after.proposal === undefined) dropProposal(ctx, id, before);
+  if (last !== next || before.until !== after.until) {
+    if (last !== undefined && before.until !== undefined) ctx.cancelTimer(last, before.until, { order: id });
+    setTimer(ctx, id, after);
+  }
+  if (before.status !== after.status) {
+    if (before.status === "DISPUTED") countDispute(ctx, before.terms, -1);
+    if (after.status === "DISPUTED") countDispute(ctx, after.terms, 1);
+    const { buyer, maker } = after.terms;
+    ctx.emit(statusChanged, { order: id, buyer, maker, status: after.status, until: after.until });
+  }
+  return after;
+}
+
+function dropProposal(ctx: Context, id: Id<"ordr">, { proposal }: Order): void {
+  ctx.remove(orderProposals, id);
+  refundHold(ctx, proposal?.hold);
+}
+
+/** F-11: the files of a disputed order's version and kit are evidence, so they keep their bytes. */
+function countDispute(ctx: Context, { version, kit }: Terms, change: 1 | -1): void {
+  addToCounter(ctx, disputedOrderCounts, { kind: "version", id: version }, change);
+  if (kit !== undefined) addToCounter(ctx, disputedOrderCounts, { kind: "kit", id: kit }, change);
+}
+
+/** Ends the order and returns its previous record. The caller must pay out the holds listed there. */
+export function endOrder(ctx: Context, id: Id<"ordr">, status: "SETTLED" | "CANCELLED"): Order {
+  const before = ctx.require(orders, id);
+  const { terms, licence, quota } = before;
+  const cleared = { escrow: undefined, reserve: undefined, bond: undefined, until: undefined };
+  changeOrder(ctx, id, { ...cleared, status, jobs: [], quota: 0 });
+  if (licence !== undefined && quota > 0) releaseQuota(ctx, licence, { units: quota, test: false });
+  endPartLicence(ctx, before);
+  // A settled order's jobs have made all their units, so they are left to close normally.
+  if (status === "CANCELLED") for (const job of before.jobs) endJob(ctx, job, "ABORTED", 0);
+  closeObject(ctx, terms.buyer);
+  releaseParties(ctx, terms);
+  return before;
+}
+
+/** A-12: like `endOrder`, and records why the order was cancelled. */
+export function cancelOrder(ctx: Context, id: Id<"ordr">, reason: CancellationReason): Order {
+  ctx.put(orderOutcomes, id, { kind: "cancelled", at: ctx.now, reason });
+  refundBonus(ctx, id);
+  const order = endOrder(ctx, id, "CANCELLED");
+  closeAdvance(ctx, order, Amount.of(0));
+  return order;
+}
+
+/** L-53: the `refund` of every order timer. Its events are CANCELLATION_EVENTS. */
+export function refundOrder(ctx: Context, { order: id }: { readonly order: Id<"ordr"> }): void {
+  const { escrow, reserve, bond } = cancelOrder(ctx, id, "refunded");
+  for (const hold of [escrow, reserve, bond]) refundHold(ctx, hold);
+}
+
+/** L-54: the `postpone` of every timer of an accepted order. */
+export function postponeOrder(
+  ctx: Context,
+  { order: id }: { readonly order: Id<"ordr"> },
+  by: Duration,
+): Nanos {
+  const order = ctx.require(orders, id);
+  const { terms, tendered, status } = order;
+  const until = addNanos(must(order.until, "the deadline of an open order"), by);
+  // The late penalty pauses too. Once every unit is tendered it is final, so the due date must stay.
+  const dates =
+    tendered.length < terms.qty
+      ? { dueAt: addNanos(terms.dueAt, by) }
+      : status === "SHIPPED" && { lateMax: Duration.of(terms.lateMax + by) };
+  // Approving an earlier amendment would restore the old due date.
+  const isAmending = ctx.get(orderProposals, id)?.kind === "amend";
+  if (isAmending) dropProposal(ctx, id, order);
+  const proposal = isAmending ? undefined : order.proposal;
+  const purchase =
+    order.purchase?.checkUntil === undefined
+      ? {}
+      : { purchase: { ...order.purchase, checkUntil: addNanos(order.purchase.checkUntil, by) } };
+  ctx.put(orders, id, { ...order, terms: { ...terms, ...dates }, proposal, until, ...purchase });
+  return until;
+}
+
+/** Records a document of the acting party. The limit is per party, so no party can displace another's evidence. */
+export function addDocument(
+  ctx: Context,
+  id: Id<"ordr">,
+  purpose: OrderDocument["purpose"],
+  digest: Digest,
+): void {
+  const before = ctx.get(orderDocuments, id) ?? [];
+  const own = before.filter(({ by }) => equalBytes(by, ctx.acting));
+  const dropped = own.length < PARTY_DOCUMENTS_MAX ? undefined : own.find((it) => it.purpose === "note");
+  ctx.put(orderDocuments, id, [
+    ...before.filter((it) => it !== dropped),
+    { by: ctx.acting, purpose, digest },
+  ]);
+}
+
+/** The number of ordered units that are neither made nor planned by an open job. */
+export function unplannedUnits(ctx: Context, { terms, units: made, jobs: open }: Order): number {
+  const planned = open.reduce((sum, id) => {
+    const job = ctx.require(jobs, id);
+    return sum + job.qty - job.made;
+  }, 0);
+  return terms.qty - made.length - planned;
+}
+
+// Helpers for an order's three holds: the escrow, the buyer's reserve for the arbiter's fee, and the maker's
+// bond. A hold with no money does not exist, so each helper accepts an absent hold.
+
+interface OrderHold {
+  readonly payer: Id<"acct">;
+  readonly currency: string;
+  readonly amount: Amount;
+  /** An existing hold of the same payer to draw from. If absent, the payer's free balance is debited. */
+  readonly from?: Id<"hold"> | undefined;
+}
+
+export function holdForOrder(
+  ctx: Context,
+  id: Id<"ordr"> | Id<"offr">,
+  { payer, currency, amount, from }: OrderHold,
+): Id<"hold"> | undefined {
+  if (amount === 0) return undefined;
+  const owner = { kind: "object", id } as const;
+  return from === undefined
+    ? takeHold(ctx, { payer, currency, amount, owner })
+    : moveHold(ctx, from, amount, { payer, owner });
+}
+
+export function holdBalance(ctx: Context, hold: Id<"hold"> | undefined): Amount {
+  return (hold === undefined ? undefined : ctx.get(holds, hold)?.left) ?? Amount.of(0);
+}
+
+export function payFromHold(
+  ctx: Context,
+  hold: Id<"hold"> | undefined,
+  to: Id<"acct">,
+  amount: Amount,
+): void {
+  if (amount > 0) postHold(ctx, must(hold, "the hold for a non-zero payment"), to, amount);
+}
+
+export function refundHold(ctx: Context, hold: Id<"hold"> | undefined): void {
+  if (hold !== undefined && holdBalance(ctx, hold) > 0) releaseHold(ctx, hold);
+}
+
+interface Payment {
+  readonly payee: Id<"acct">;
+  readonly amount: Amount;
+  readonly what: "inspection" | "line";
+}
+
+export function payThirdParty(ctx: Context, id: Id<"ordr">, { payee, amount, what }: Payment): Order {
+  const order = ctx.require(orders, id);
+  if (amount === 0) return order;
+  const { escrow, terms } = order;
+  payFromHold(ctx, escrow, payee, amount);
+  ctx.emit(paid, { order: id, payee, currency: terms.currency, amount, what, fromBond: Amount.of(0) });
+  return holdBalance(ctx, escrow) > 0 ? order : changeOrder(ctx, id, { escrow: undefined });
+}
+
+const deal = {
+  version: versionId,
+  currency: currencyCode,
+  unitPrice: Amount.schema,
+  qty: countSchema,
+} as const;
+const parties = { order: orderId, buyer: acct, maker: acct } as const;
+
+export const published = event(
+  "offer.published",
+  600,
+  { offer: offerId, maker: acct, ...deal, firm: boolean, until: Nanos.schema },
+  readersOf(offers, "offer"),
+);
+/** `left` is the quantity that was not taken. */
+export const offerClosed = event(
+  "offer.closed",
+  601,
+  { offer: offerId, maker: acct, left: countSchema },
+  named("maker"),
+);
+
+export const placed = event(
+  "order.placed",
+  610,
+  {
+    ...parties,
+    ...deal,
+    /** The total in escrow (A-3). It excludes the arbiter's fee, which is held separately. */
+    escrow: Amount.schema,
+    dueAt: Nanos.schema,
+    offer: optional(offerId),
+    /** N-48: naming the third parties lets each of them list its orders. */
+    inspector: optional(acct),
+    carrier: optional(acct),
+    arbiter: acct,
+    backupArbiter: acct,
+  },
+  readersOf(orders, "order"),
+);
+/** `until` is the deadline of the new status. */
+export const statusChanged = event(
+  "order.statusChanged",
+  611,
+  { ...parties, status: choice(ORDER_STATUSES), until: optional(Nanos.schema) },
+  readersOf(orders, "order"),
+);
+/** A payment to a third party, or of a defaulting maker's bond to the buyer. */
+export const paid = event(
+  "order.paid",
+  612,
+  {
+    order: orderId,
+    payee: acct,
+    currency: currencyCode,
+    amount: Amount.schema,
+    what: choice(["inspection", "line", "arbiter", "default"]),
+    /** The part of `amount` that the maker's bond pays. The buyer's escrow or reserve pays the rest. */
+    fromBond: Amount.schema,
+  },
+  either(named("payee"), readersOf(orders, "order")),
+);
+export const disputed = event(
+  "order.disputed",
+  613,
+  {
+    order: orderId,
+    /** Absent if a suspect seal or a missed deadline caused the dispute. */
+    by: optional(acct),
+    digest: optional(digestSchema),
+  },
+  readersOf(orders, "order"),
+);
+/** `voided` is the number of units that the buyer need not pay for. The order record lists them. */
+export const ruled = event(
+  "order.ruled",
+  614,
+  { order: orderId, by: acct, voided: countSchema, buyerBps: bps, digest: digestSchema },
+  readersOf(orders, "order"),
+);
+export const proposed = event(
+  "order.proposed",
+  615,
+  { order: orderId, by: acct, digest: digestSchema },
+  readersOf(orders, "order"),
+);
+export const amended = event(
+  "order.amended",
+  616,
+  {
+    order: orderId,
+    ...deal,
+    /** The new escrow total. */
+    escrow: Amount.schema,
+    dueAt: Nanos.schema,
+  },
+  readersOf(orders, "order"),
+);
+export const noted = event(
+  "order.noted",
+  617,
+  { order: orderId, by: acct, digest: digestSchema },
+  readersOf(orders, "order"),
+);
+/** A-9: how the price of the units was divided. The rest of the escrow was refunded to the buyer. */
+export const settled = event(
+  "order.settled",
+  618,
+  {
+    ...parties,
+    currency: currencyCode,
+    /** The number of units that the buyer paid for, and the number that it did not. */
+    units: countSchema,
+    voided: countSchema,
+    gross: Amount.schema,
+    fund: Amount.schema,
+    royalties: Amount.schema,
+    kitFee: Amount.schema,
+    /** The late-delivery penalty, refunded to the buyer. */
+    penalty: Amount.schema,
+    /** The maker's share. */
+    earned: Amount.schema,
+    /** The part of the maker's bond paid to the buyer. */
+    forfeited: Amount.schema,
+    /** FI-2: set if `earned` is owed under payment terms, and was not paid from the escrow. */
+    invoice: trailing(invoiceId),
+    /** A-16: the shipping and tax that the maker received besides `earned`. */
+    charges: trailing(chargesSchema),
+  },
+  readersOf(orders, "order"),
+);
+
+/** The events, from any module, that callers of `settle`, `endOrder` and hooks.ts must declare. */
+export const SETTLEMENT_EVENTS = [
+  statusChanged,
+  paid,
+  settled,
+  royaltiesPaid,
+  royaltiesWithheld,
+  feePaid,
+  bonusPaid,
+  licenceEnded,
+  ...PAY_UNITS_EVENTS,
+  warrantyStarted,
+  ...VOID_UNIT_EVENTS,
+  ...ORDER_FINANCE_EVENTS,
+] as const;
+export const CANCELLATION_EVENTS = [
+  statusChanged,
+  licenceEnded,
+  ...ABORT_EVENTS,
+  ...ORDER_FINANCE_EVENTS,
+] as const;
+export const ORDER_HOOK_EVENTS = [...SETTLEMENT_EVENTS, disputed] as const;

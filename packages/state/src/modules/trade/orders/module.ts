@@ -1,0 +1,41 @@
+import type { Module } from "../../../engine/module.ts";
+import {
+  accept,
+  acceptanceEnds,
+  decline,
+  offerEnds,
+  place,
+  publish,
+  take,
+  useLicence,
+  withdraw,
+  withdrawOffer,
+} from "./placement.ts";
+import { approve, note, propose } from "./proposals.ts";
+import { dispute, leave, productionEnds, rule, rulingTakesEffect, rulingTermEnds } from "./settlement.ts";
+import { confirm, deliver, ship, windowEnds } from "./shipping.ts";
+
+/** Offers, orders, escrow, settlement and disputes. See docs/spec/modules/orders.md. */
+export const ordersModule = {
+  name: "orders",
+  operations: {
+    "offer.publish": publish,
+    "offer.withdraw": withdrawOffer,
+    "offer.take": take,
+    "order.place": place,
+    "order.accept": accept,
+    "order.decline": decline,
+    "order.withdraw": withdraw,
+    "order.ship": ship,
+    "order.deliver": deliver,
+    "order.confirm": confirm,
+    "order.dispute": dispute,
+    "order.rule": rule,
+    "order.propose": propose,
+    "order.approve": approve,
+    "order.note": note,
+    "order.useLicence": useLicence,
+    "order.leave": leave,
+  },
+  timers: [offerEnds, acceptanceEnds, productionEnds, windowEnds, rulingTermEnds, rulingTakesEffect],
+} as const satisfies Module;

@@ -1,0 +1,279 @@
+/**
+ * A-8: buyer and maker can agree to settle, cancel or amend an order. One proposes and the other approves the
+ * identical proposal before the order changes status.
+ *
+ * An arbiter's ruling counts as a proposal too: it takes effect at once if either party approves it.
+ */
+
+import {
+  Amount,
+  concatBytes,
+  type Digest,
+  digestSchema,
+  encode,
+  equalBytes,
+  type Id,
+  type Nanos,
+} from "@touchmark/core";
+import { requireActing } from "../../../engine/checks.ts";
+import { type ChainHasher, type Context, chainDigest, operation } from "../../../engine/module.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
+import type { RefusalCode } from "../../../records/all.ts";
+import {
+  type Amendment,
+  type Order,
+  type OrderProposal,
+  orderId,
+  orderProposal,
+  orderProposals,
+  orders,
+  type Terms,
+} from "../../../records/orders.ts";
+import { units } from "../../../records/units.ts";
+import { requireOwnKey, requireVerified } from "../../identity/guards.ts";
+import { requireNoDefault } from "../../invoice-lifecycle/transitions.ts";
+import { releaseQuota, reserveQuota } from "../../designs/licences/module.ts";
+import { addToHold, HOLDING_CODES, moveHold, releaseHold } from "../../payments/money.ts";
+import { recallAcknowledged } from "../../unit-lifecycle/recall-events.ts";
+import { dropAdvanceRequest, requireConsent } from "./financing.ts";
+import { updateProductionStatus } from "./hooks.ts";
+import {
+  addDocument,
+  amended,
+  CANCELLATION_EVENTS,
+  cancelOrder,
+  holdBalance,
+  holdForOrder,
+  noted,
+  proposed,
+  refundHold,
+  releaseParties,
+  replaceOrder,
+  requireOwnOrder,
+  retainParties,
+  SETTLEMENT_EVENTS,
+  unplannedUnits,
+} from "./lifecycle.ts";
+import { raisePartQuota } from "./part-licences.ts";
+import { checkTerms, requireBuyer } from "./placement.ts";
+import { checkVoidUnits, settle, settlementOf } from "./settlement.ts";
+import { deferredTotal, escrowTotal, finalDeadline } from "./terms.ts";
+import { requireUnitsAcknowledged } from "./warnings.ts";
+
+const AMENDMENT_CODES: readonly RefusalCode[] = [
+  "ALREADY_PAID",
+  "QUANTITY_EXCEEDED",
+  "PRICE_TOO_LOW",
+  "PENALTY_TOO_HIGH",
+  "TERMS_INCOMPLETE",
+  "LICENCE_EXHAUSTED",
+  "IN_DEFAULT",
+  ...HOLDING_CODES,
+];
+
+/** Applies an approved amendment. The escrow and the licence reservation are adjusted in the same step. */
+function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
+  const order = ctx.require(orders, id);
+  const { terms: before } = order;
+  // Suspended participants may approve in order to exit an order, but not to amend it.
+  requireBuyer(ctx, before);
+  requireVerified(ctx, before.maker);
+  const terms: Terms = { ...before, ...change };
+  // Payments to third parties (`lines`) can always change, because none is paid until the order ships.
+  const changesFee = change.inspectionFee !== before.inspectionFee;
+  check(!(order.isInspectionPaid && changesFee), "ALREADY_PAID");
+  // A-15: such a payment leaves the escrow before settlement, so no ruling could refund it.
+  check(order.purchase === undefined || change.lines.length === 0, "WRONG_STATUS", {
+    reason: "a rate-card order has no payments to third parties",
+  });
+  checkTerms(ctx, terms);
+  const missing = unplannedUnits(ctx, { ...order, terms });
+  if (missing < 0) refuse("QUANTITY_EXCEEDED", { missing });
+  // FI-3: a larger invoice is new debt, and a session's limit would cover only the escrow.
+  if (deferredTotal(terms) > deferredTotal(before)) {
+    if (equalBytes(terms.buyer, ctx.acting)) requireOwnKey(ctx);
+    requireNoDefault(ctx, terms.buyer);
+  }
+  retainParties(ctx, terms);
+  releaseParties(ctx, before);
+  const escrow = adjustEscrow(ctx, id, order, terms);
+  if (terms.qty > before.qty) raisePartQuota(ctx, order, terms.qty - before.qty);
+  const quota = adjustQuota(ctx, id, order, terms);
+  replaceOrder(ctx, id, { ...order, terms, escrow, quota, proposal: undefined, until: finalDeadline(terms) });
+  dropAdvanceRequest(ctx, order);
+  const { version, currency, unitPrice, qty, dueAt } = terms;
+  ctx.emit(amended, { order: id, version, currency, unitPrice, qty, escrow: escrowTotal(terms), dueAt });
+  if (order.status === "MAKING") updateProductionStatus(ctx, id);
+}
+
+/** L-94: a buyer pays for its own amendment in advance, because the maker's approval must not debit it. */
+function fundAmendment(ctx: Context, id: Id<"ordr">, terms: Terms, change: Amendment): Order["escrow"] {
+  const { buyer: payer, currency } = terms;
+  if (!equalBytes(payer, ctx.acting)) return undefined;
+  const after = { ...terms, ...change };
+  // FI-3: no spending limit applies to the invoice.
+  if (deferredTotal(after) > deferredTotal(terms)) requireOwnKey(ctx);
+  const amount = Amount.of(Math.max(0, escrowTotal(after) - escrowTotal(terms)));
+  return holdForOrder(ctx, id, { payer, currency, amount });
+}
+
+function adjustEscrow(ctx: Context, id: Id<"ordr">, order: Order, after: Terms): Order["escrow"] {
+  const { terms, escrow } = order;
+  const [oldTotal, newTotal] = [escrowTotal(terms), escrowTotal(after)];
+  const { buyer: payer, currency } = terms;
+  const [amount, from] = [Amount.of(Math.max(0, newTotal - oldTotal)), order.proposal?.hold];
+  if (escrow === undefined) return holdForOrder(ctx, id, { payer, currency, amount, from });
+  if (from === undefined) addToHold(ctx, escrow, amount);
+  else moveHold(ctx, from, amount, escrow);
+  if (newTotal < oldTotal) releaseHold(ctx, escrow, Amount.of(oldTotal - newTotal));
+  return holdBalance(ctx, escrow) === 0 ? undefined : escrow;
+}
+
+function adjustQuota(ctx: Context, id: Id<"ordr">, { terms, licence, quota }: Order, after: Terms): number {
+  if (licence === undefined) return 0;
+  const added = after.qty - terms.qty;
+  const { maker, version } = terms;
+  if (added > 0) reserveQuota(ctx, licence, { maker, version, order: id, test: false }, added);
+  const released = Math.min(quota, Math.max(0, -added));
+  if (released > 0) releaseQuota(ctx, licence, { units: released, test: false });
+  return quota + Math.max(0, added) - released;
+}
+
+/** Shipped orders can be settled but not cancelled. */
+export const ORDER_PROPOSAL_STATUSES = {
+  settle: ["READY", "SHIPPED", "DELIVERED", "DISPUTED", "RULED"],
+  cancel: ["ACCEPTED", "MAKING", "READY"],
+  amend: ["ACCEPTED", "MAKING"],
+} as const satisfies Readonly<Record<OrderProposal["kind"], readonly Order["status"][]>>;
+
+/** The approver repeats the proposal, so that the proposer cannot replace it just before the approval. */
+export function proposalDigest(chain: ChainHasher, id: Id<"ordr">, proposal: OrderProposal): Digest {
+  return chainDigest(chain, "order-proposal", concatBytes(id, encode(orderProposal, proposal)));
+}
+
+function requireBuyerOrMaker(ctx: Context, id: Id<"ordr">, proposal: OrderProposal): Order {
+  const order = requireOwnOrder(ctx, id, ...ORDER_PROPOSAL_STATUSES[proposal.kind]);
+  const { buyer, maker } = order.terms;
+  requireActing(ctx, buyer, maker);
+  return order;
+}
+
+export const propose = operation({
+  name: "order.propose",
+  number: 619,
+  fields: { order: orderId, proposal: orderProposal },
+  who: "The order's buyer or maker",
+  rights: {
+    staff: [],
+    withApproval: ["buyer", "production", "integration"],
+    session: "scoped",
+    essential: true,
+  },
+  description:
+    "Propose to settle, cancel or amend an order, replacing any earlier proposal. The proposal lapses when the order's status changes. A settlement states the sum of the units' `partChanges`. If the buyer proposes a larger escrow, the difference is held meanwhile. A larger invoice needs its own key.",
+  codes: HOLDING_CODES,
+  events: [proposed],
+  objects: (fields) => [fields.order],
+  run(ctx, { order: id, proposal }) {
+    const order = requireBuyerOrMaker(ctx, id, proposal);
+    refundHold(ctx, order.proposal?.hold);
+    const hold = proposal.kind === "amend" ? fundAmendment(ctx, id, order.terms, proposal.terms) : undefined;
+    const digest = proposalDigest(ctx.chain, id, proposal);
+    replaceOrder(ctx, id, { ...order, proposal: { by: ctx.acting, digest, hold } });
+    ctx.put(orderProposals, id, proposal);
+    ctx.emit(proposed, { order: id, by: ctx.acting, digest });
+  },
+});
+
+export const approve = operation({
+  name: "order.approve",
+  number: 620,
+  fields: { order: orderId, proposal: orderProposal },
+  who: "The buyer or maker that did not make the proposal. Either one can approve a ruling",
+  rights: {
+    staff: [],
+    withApproval: ["buyer", "production", "integration"],
+    session: "scoped",
+    essential: true,
+  },
+  description:
+    "Approve the pending proposal or the arbiter's ruling by repeating it in `proposal`. It takes effect at once. An amendment is validated like a new order, and the escrow is adjusted to the new total. With a funded advance, its financier must have consented, except to a ruling or to a settlement that repays it in full.",
+  codes: [
+    "TERMS_CHANGED",
+    "INVALID_VOID_UNITS",
+    "CONSENT_MISSING",
+    "WARNING_UNACKNOWLEDGED",
+    ...AMENDMENT_CODES,
+  ],
+  events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, amended, recallAcknowledged],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.order],
+  run(ctx, { order: id, proposal }) {
+    const order = requireBuyerOrMaker(ctx, id, proposal);
+    requireApprovable(ctx, id, order, proposal);
+    applyProposal(ctx, id, order, proposal);
+  },
+});
+
+function requireApprovable(ctx: Context, id: Id<"ordr">, order: Order, proposal: OrderProposal): void {
+  const digest = proposalDigest(ctx.chain, id, proposal);
+  const { ruling: issued, proposal: pending } = order;
+  const isRuling =
+    issued !== undefined &&
+    equalBytes(digest, proposalDigest(ctx.chain, id, { kind: "settle", ruling: issued.ruling }));
+  if (isRuling) return;
+  if (pending === undefined || !equalBytes(pending.digest, digest)) refuse("TERMS_CHANGED");
+  check(!equalBytes(pending.by, ctx.acting), "NOT_YOURS");
+  if (proposal.kind === "settle") {
+    // The maker can change a unit's parts until it ships, while the order stays READY.
+    const changes = order.units.reduce((sum, it) => sum + (ctx.require(units, it).partChanges ?? 0), 0);
+    check(changes === (proposal.partChanges ?? 0), "TERMS_CHANGED", {
+      reason: `parts have changed, so propose again with partChanges ${changes}`,
+    });
+    requireUnitsAcknowledged(
+      ctx,
+      settlementOf(order, proposal.ruling, ctx.now).payable,
+      proposal.acknowledged,
+    );
+  }
+  if (order.advance !== undefined) requireConsent(ctx, order, earnedUnder(order, proposal, ctx.now));
+}
+
+/** The maker's share under a proposal to settle. Undefined for other proposals. */
+export function earnedUnder(order: Order, proposal: OrderProposal, now: Nanos): Amount | undefined {
+  return proposal.kind === "settle" ? settlementOf(order, proposal.ruling, now).division.earned : undefined;
+}
+
+function applyProposal(ctx: Context, id: Id<"ordr">, order: Order, proposal: OrderProposal): void {
+  switch (proposal.kind) {
+    case "settle":
+      checkVoidUnits(order, proposal.ruling);
+      settle(ctx, id, proposal.ruling);
+      return;
+    case "cancel": {
+      const { escrow, reserve, bond } = cancelOrder(ctx, id, "agreed");
+      for (const hold of [escrow, reserve, bond]) refundHold(ctx, hold);
+      return;
+    }
+    case "amend":
+      amend(ctx, id, proposal.terms);
+      return;
+  }
+}
+
+export const note = operation({
+  name: "order.note",
+  number: 621,
+  fields: { order: orderId, digest: digestSchema },
+  who: "Any party named in the order",
+  rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
+  description: "Record the digest of a document about the order.",
+  events: [noted],
+  objects: (fields) => [fields.order],
+  run(ctx, { order: id, digest }) {
+    const { buyer, maker, inspector, carrier, arbiter, backupArbiter } = ctx.require(orders, id).terms;
+    requireActing(ctx, buyer, maker, inspector, carrier, arbiter, backupArbiter);
+    addDocument(ctx, id, "note", digest);
+    ctx.emit(noted, { order: id, by: ctx.acting, digest });
+  },
+});

@@ -1,0 +1,86 @@
+/** BM-4: the orders and RFQs with which a maker buys the parts for one of its own orders, the parent. */
+import { equalBytes, type Id, trailing } from "@touchmark/core";
+import { isSameId, requireActing } from "../../../engine/checks.ts";
+import type { Context } from "../../../engine/module.ts";
+import { check } from "../../../engine/refusal.ts";
+import type { RefusalCode } from "../../../records/all.ts";
+import { bills, SUB_ORDERS_MAX, type SubOrder, subOrders } from "../../../records/bills.ts";
+import { designs, designVersions } from "../../../records/designs.ts";
+import { type Order, orderId, orders } from "../../../records/orders.ts";
+import { rfqs } from "../rfq-records.ts";
+import { suppliedBy } from "../../bills/matching.ts";
+import { isImpartial } from "../../identity/guards.ts";
+import { endJob } from "../../job-lifecycle/transitions.ts";
+import { isLicenceFree } from "../../designs/licences/module.ts";
+import { isComplete } from "../../unit-lifecycle/bills.ts";
+import { changeOrder, isOrderEnded, requireOwnOrder } from "./lifecycle.ts";
+
+export const parentField = { parent: trailing(orderId) } as const;
+
+export const SUB_ORDER_CODES: readonly RefusalCode[] = ["NOT_IN_BILL", "PARTS_ALREADY_ORDERED", "LIST_FULL"];
+
+/** The units that a sub-order has yet to settle. An RFQ has a deadline until it ends. */
+function openQuantity(ctx: Context, { rfq, order }: SubOrder): number {
+  if (order !== undefined) {
+    const record = ctx.require(orders, order);
+    return isOrderEnded(record) ? 0 : record.terms.qty;
+  }
+  const record = rfq && ctx.require(rfqs, rfq);
+  return record?.until === undefined ? 0 : record.agreement.qty;
+}
+
+/**
+ * Links a new order or RFQ, which must already be stored, to its parent. Only open sub-orders count towards the
+ * limit, so that a maker can replace parts that it has received, but cannot order the same parts twice.
+ */
+export function addSubOrder(ctx: Context, parent: Id<"ordr"> | undefined, entry: SubOrder): void {
+  if (parent === undefined) return;
+  const { terms } = requireOwnOrder(ctx, parent, "ACCEPTED", "MAKING", "READY");
+  requireActing(ctx, terms.maker);
+  const isSamePart = (it: { readonly version: Id<"vers"> }) => equalBytes(it.version, entry.version);
+  const lines = (ctx.get(bills, terms.version)?.lines ?? []).filter(suppliedBy([entry]));
+  const perUnit = lines.filter((it) => it.isInstalled).reduce((sum, it) => sum + it.max, 0);
+  check(perUnit > 0, "NOT_IN_BILL");
+  const earlier = ctx.get(subOrders, parent) ?? [];
+  check(earlier.length < SUB_ORDERS_MAX, "LIST_FULL", { max: SUB_ORDERS_MAX });
+  const open = earlier.filter(isSamePart).reduce((sum, it) => sum + openQuantity(ctx, it), 0);
+  const left = Math.max(0, perUnit * terms.qty - open);
+  check(openQuantity(ctx, entry) <= left, "PARTS_ALREADY_ORDERED", { left });
+  ctx.put(subOrders, parent, [...earlier, entry]);
+}
+
+/** Never refuses: a bid is binding even if the parent order has ended. */
+export function recordAward(ctx: Context, parent: Id<"ordr">, rfq: Id<"rfq">, order: Id<"ordr">): void {
+  const entries = ctx.require(subOrders, parent).map((it) => (isSameId(it.rfq, rfq) ? { ...it, order } : it));
+  ctx.put(subOrders, parent, entries);
+}
+
+/** BM-2: parts cannot change during delivery, so only a READY order needs to be examined. */
+export function lacksParts(ctx: Pick<Context, "get" | "require">, order: Order): boolean {
+  const { hasBill, status, units: made } = order;
+  return hasBill === true && status === "READY" && made.some((id) => !isComplete(ctx, id));
+}
+
+/**
+ * BM-5: whether the owner of a part's design may have kept the maker from getting that part. The owner can be the
+ * buyer or its friend, and would then gain the maker's bond (ADR 63).
+ */
+export function mayBeDeniedParts(ctx: Context, order: Order): boolean {
+  const { terms, status } = order;
+  const bill = ctx.get(bills, terms.version);
+  if (bill === undefined || (status === "READY" && !lacksParts(ctx, order))) return false;
+  // The ledger does not examine a deep or long bill, so the arbiter must.
+  if (bill.watched === undefined) return true;
+  return bill.watched.some(({ version, priceSeq }) => {
+    const part = ctx.require(designVersions, version);
+    if (part.status === "LIVE" && part.priceSeq === priceSeq && isLicenceFree(part)) return false;
+    return isImpartial(ctx, terms.maker, ctx.require(designs, part.design).owner, ctx.now);
+  });
+}
+
+/** BM-5: a job must not make further units once its order is disputed, because nobody would pay their royalties. */
+export function stopProduction(ctx: Context, id: Id<"ordr">, { status, jobs }: Order): void {
+  if (status !== "MAKING") return;
+  for (const job of jobs) endJob(ctx, job, "ABORTED", 0);
+  changeOrder(ctx, id, { jobs: [] });
+}

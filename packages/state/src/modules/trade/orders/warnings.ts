@@ -1,0 +1,66 @@
+/** how the warnings of an order's units affect its payment. */
+
+import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import type { Context } from "../../../engine/module.ts";
+import { jobs } from "../../../records/fabrication.ts";
+import type { AcknowledgedUnits, Order } from "../../../records/orders.ts";
+import { jobAcknowledgements, type RecallSubject, recalls, subjectsOfUnit } from "../../../records/recalls.ts";
+import { installedParts, unitEvents, units } from "../../../records/units.ts";
+import { isImpartial } from "../../identity/guards.ts";
+import { isMarked, isRepaired, marksOf } from "../../unit-lifecycle/recall-marks.ts";
+import { originatorOf } from "../../unit-lifecycle/recall-queue.ts";
+import { acknowledgementOfUnit, requireAcknowledged } from "../../unit-lifecycle/recalls.ts";
+
+export function hasWarnings(ctx: Context, order: Order): boolean {
+  return order.units.some((unit) => acknowledgementOfUnit(ctx, unit) !== undefined);
+}
+
+/** Refuses unless the list has the current number of each of these units that has a warning. */
+export function requireUnitsAcknowledged(
+  ctx: Context,
+  paid: Order["units"],
+  acknowledged: AcknowledgedUnits = [],
+): void {
+  const marks = new Map(acknowledged.map((it) => [bytesToKey(it.unit), it.marks]));
+  for (const unit of paid) requireAcknowledged(ctx, unit, marks.get(bytesToKey(unit)));
+}
+
+interface UsedInput {
+  readonly subject: RecallSubject;
+  readonly usedAt: Nanos;
+}
+
+/** The unit's parts and lots whose warnings the maker acknowledged. */
+function acknowledgedInputs(ctx: Context, unit: Id<"unit">, job: Id<"job">): readonly UsedInput[] {
+  const inputs: UsedInput[] = [];
+  for (const { unit: id } of installedParts(ctx, unit)) {
+    const usedAt = ctx.require(units, id).acknowledgedAt;
+    if (usedAt !== undefined) inputs.push({ subject: { kind: "unit", id }, usedAt });
+  }
+  for (const { lot } of ctx.require(jobs, job).lots) {
+    if (ctx.get(jobAcknowledgements, { job, lot }) === undefined) continue;
+    // Only its first event has the exact time at which the unit was made.
+    const usedAt = ctx.require(unitEvents, { unit, seq: 0 }).time;
+    inputs.push({ subject: { kind: "lot", id: lot }, usedAt });
+  }
+  return inputs;
+}
+
+/**
+ * Whether a mark voids the unit when no arbiter rules. The buyer or its accomplice can own the design or supply the
+ * material, so another party's mark counts only if the maker knowingly used material or a part that already had it.
+ */
+export function isVoidedByMark(ctx: Context, { terms }: Order, unit: Id<"unit">): boolean {
+  const record = ctx.require(units, unit);
+  const marks = subjectsOfUnit(unit, record).flatMap((it) => marksOf(ctx, it));
+  if (marks.length === 0) return false;
+  const inputs = acknowledgedInputs(ctx, unit, record.job);
+  return marks.some(({ recall, isInPart }) => {
+    if (!isInPart && isRepaired(ctx, recall, unit)) return false;
+    const originator = originatorOf(ctx, recall);
+    if (equalBytes(originator, terms.maker)) return true;
+    const { openedAt } = ctx.require(recalls, recall);
+    const wasKnown = inputs.some((it) => openedAt < it.usedAt && isMarked(ctx, recall, it.subject));
+    return wasKnown && isImpartial(ctx, terms.buyer, originator, ctx.now);
+  });
+}

@@ -1,0 +1,285 @@
+/** Seals: secure chips that link a physical unit to its record. See docs/spec/modules/seals.md. */
+
+import {
+  concatBytes,
+  type Digest,
+  encode,
+  equalBytes,
+  type Id,
+  optional,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import { requireActing } from "../../../engine/checks.ts";
+import { type ChainHasher, type Context, chainDigest, type Module, operation } from "../../../engine/module.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
+import { acct, participants } from "../../../records/identity.ts";
+import {
+  type Chip,
+  chipSchema,
+  type Seal,
+  sealCases,
+  sealId,
+  sealSlots,
+  seals,
+  sealUids,
+  uidSchema,
+} from "../../../records/seals.ts";
+import { slotName, UNIT_SEALS_MAX, type Unit, unitId, units } from "../../../records/units.ts";
+import { requireIndependent, requireRole } from "../../identity/guards.ts";
+import { addKey, possessionDigest } from "../../identity/key-registry.ts";
+import { isInDelivery, isOrderOpen } from "../../trade/orders/hooks.ts";
+import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
+import {
+  attached,
+  discarded,
+  provisioned,
+  resumed,
+  sealRetired,
+  suspended,
+} from "../../unit-lifecycle/events.ts";
+import { holdersOf, retireSeal } from "../../unit-lifecycle/transitions.ts";
+import { chipResponseSchema, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
+import { attest, attestationEnds, caseEnds, clear, prove, report, reportClone } from "./proofs.ts";
+
+// The life cycle of a seal: registering ("provisioning") the chip (SE-1), binding it to a unit (SE-3),
+// suspension and retirement (SE-7). A UID is a chip's factory-assigned id. A unit is "in delivery" from
+// shipping until its order ends.
+
+/** The data that a chip signs at provisioning to prove that it holds its key: the issuer and the UID. */
+export function deviceAttestationContext(issuer: Id<"acct">, uid: Uint8Array): Uint8Array {
+  return concatBytes(encode(acct, issuer), encode(uidSchema, uid));
+}
+
+type AttestedChip = Extract<Chip, { kind: "attested" }>;
+
+/**
+ * A chip without a key relies on `threshold` verifiers to vouch for it. They must be independent of each
+ * other and of the participant who binds the chip. Otherwise one party could fake a proof alone.
+ */
+function checkVerifiers(ctx: Context, { verifiers, threshold, binder }: AttestedChip): void {
+  check(threshold <= verifiers.length, "THRESHOLD_TOO_HIGH");
+  for (const [i, verifier] of verifiers.entries()) {
+    requireRole(ctx, verifier, "sealVerifier");
+    for (const other of [binder, ...verifiers.slice(i + 1)]) requireIndependent(ctx, verifier, other);
+  }
+}
+
+const provision = operation({
+  name: "seal.provision",
+  number: 900,
+  fields: { uid: uidSchema, chip: chipSchema, response: optional(chipResponseSchema) },
+  who: "A seal issuer",
+  rights: { staff: ["production"], session: "daily", essential: false },
+  description:
+    "Register a chip whose UID and key are new. `response` is the chip's signature over the issuer and UID. For a chip without a key, name its verifiers and the participant who may bind it, all independent of each other.",
+  codes: ["UID_USED", "PROFILE_MISMATCH", "PROOF_INVALID", "CHIP_TAMPERED", "THRESHOLD_TOO_HIGH"],
+  events: [provisioned],
+  run(ctx, { uid, chip, response }) {
+    const issuer = ctx.acting;
+    requireRole(ctx, issuer, "sealIssuer");
+    check(ctx.get(sealUids, uid) === undefined, "UID_USED");
+    const id = ctx.newId("seal");
+    let verified: VerifiedResponse | undefined;
+    if (chip.kind === "attested") {
+      check(response === undefined, "PROFILE_MISMATCH");
+      checkVerifiers(ctx, chip);
+    } else {
+      // I-2: the chip's key is registered like any other. Its signature proves that it holds the private key.
+      addKey(ctx, { algorithm: chip.algorithm, key: chip.key, record: { kind: "seal", id } });
+      const digest = possessionDigest(ctx.chain, "seal", chip.key, deviceAttestationContext(issuer, uid));
+      verified = verifyChipResponse(ctx, chip, digest, response);
+    }
+    const reading = verified?.reading;
+    if (reading?.tampered === true) refuse("CHIP_TAMPERED");
+    ctx.put(sealUids, uid, id);
+    ctx.put(seals, id, {
+      chip,
+      uid,
+      issuer,
+      unit: undefined,
+      slot: undefined,
+      boundBy: undefined,
+      counter: reading?.counter ?? 0,
+      counterHeight: ctx.height,
+      signature: verified?.signature,
+      challengeHeight: ctx.height,
+      lastProof: undefined,
+      receivedFor: undefined,
+      cloneCounter: undefined,
+      suspendedBy: undefined,
+      status: "PROVISIONED",
+    });
+    ctx.emit(provisioned, { seal: id, issuer, uid });
+  },
+});
+
+const bindingSchema = tuple({ seal: sealId, unit: unitId, slot: slotName });
+
+/** The digest that a chip signs when it is bound to a unit. */
+export function bindingDigest(chain: ChainHasher, binding: ValueOf<typeof bindingSchema>): Digest {
+  return chainDigest(chain, "seal-binding", encode(bindingSchema, binding));
+}
+
+/** A unit's seals are frozen from shipping until its order ends, because the buyer relies on them. */
+function requireNotInDelivery(ctx: Context, { order }: Unit): void {
+  check(!isInDelivery(ctx, order), "UNIT_IN_DELIVERY");
+}
+
+export const bind = operation({
+  name: "seal.bind",
+  number: 901,
+  fields: { seal: sealId, unit: unitId, slot: slotName, response: optional(chipResponseSchema) },
+  who: "The unit's owner, who must also have custody",
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  description:
+    "Attach a provisioned seal to a free slot (a named position) on a unit that is not in delivery. The chip signs the unit and slot. The seal must then be activated with `seal.prove`.",
+  codes: [
+    "SLOT_TAKEN",
+    "LIST_FULL",
+    "PROFILE_MISMATCH",
+    "PROOF_INVALID",
+    "COUNTER_STALE",
+    "CHIP_TAMPERED",
+    "UNIT_IN_DELIVERY",
+  ],
+  events: [attached],
+  objects: (fields) => [fields.seal, fields.unit],
+  verifiesChip: true,
+  run(ctx, { seal: id, unit: targetId, slot, response }) {
+    const seal = ctx.require(seals, id);
+    check(seal.status === "PROVISIONED", "WRONG_STATUS", { expected: "PROVISIONED" });
+    const unit = ctx.require(units, targetId);
+    const { owner, custodian } = holdersOf(ctx, unit);
+    const by = ctx.acting;
+    check(equalBytes(owner, by) && equalBytes(custodian, by), "NOT_YOURS");
+    check(seal.chip.kind !== "attested" || equalBytes(seal.chip.binder, by), "NOT_YOURS");
+    check(unit.status === "MADE" || unit.status === "LIVE", "WRONG_STATUS", { expected: "MADE or LIVE" });
+    requireNotInDelivery(ctx, unit);
+    const slots = ctx.get(sealSlots, targetId) ?? [];
+    check(!slots.some((it) => it.slot === slot), "SLOT_TAKEN");
+    // U-20: unsealed slots count too, which bounds their number.
+    const names = new Set([slot, ...slots.map((it) => it.slot), ...unit.unsealedSlots]);
+    check(names.size <= UNIT_SEALS_MAX, "LIST_FULL");
+    const digest = bindingDigest(ctx.chain, { seal: id, unit: targetId, slot });
+    const verified =
+      seal.chip.kind === "attested" && response === undefined
+        ? undefined
+        : verifyChipResponse(ctx, seal.chip, digest, response);
+    const reading = verified?.reading;
+    if (reading !== undefined && reading.counter <= seal.counter)
+      refuse("COUNTER_STALE", { counter: seal.counter });
+    if (reading?.tampered === true) refuse("CHIP_TAMPERED");
+    ctx.put(sealSlots, targetId, [...slots, { slot, seal: id }]);
+    const { counter } = reading ?? seal;
+    const counterState = { counter, counterHeight: ctx.height, signature: verified?.signature };
+    ctx.put(seals, id, { ...seal, ...counterState, unit: targetId, slot, boundBy: by, status: "BOUND" });
+    emitUnitEvent(ctx, attached, { seal: id, unit: targetId, slot, by });
+  },
+});
+
+interface OwnSeal {
+  readonly seal: Seal;
+  readonly unit: Id<"unit">;
+  readonly owner: Id<"acct">;
+  readonly order: Id<"ordr"> | undefined;
+}
+
+function requireOwnSeal(ctx: Context, id: Id<"seal">): OwnSeal {
+  const seal = ctx.require(seals, id);
+  const { unit, issuer } = seal;
+  if (unit === undefined) return refuse("WRONG_STATUS", { status: seal.status });
+  const record = ctx.require(units, unit);
+  const { owner } = holdersOf(ctx, record);
+  requireActing(ctx, owner, issuer);
+  if (!equalBytes(owner, ctx.acting)) requireRole(ctx, issuer, "sealIssuer");
+  requireNotInDelivery(ctx, record);
+  return { seal, unit, owner, order: record.order };
+}
+
+const suspend = operation({
+  name: "seal.suspend",
+  number: 907,
+  fields: { seal: sealId },
+  who: "The unit's owner or the seal's issuer",
+  rights: { staff: [], session: "scoped", essential: true },
+  description: "Suspend an active seal. Not allowed while its unit is in delivery.",
+  codes: ["UNIT_IN_DELIVERY"],
+  events: [suspended],
+  objects: (fields) => [fields.seal],
+  run(ctx, { seal: id }) {
+    const { seal, unit } = requireOwnSeal(ctx, id);
+    check(seal.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
+    const by = ctx.acting;
+    ctx.put(seals, id, { ...seal, suspendedBy: by, status: "SUSPENDED" });
+    emitUnitEvent(ctx, suspended, { seal: id, unit, by });
+  },
+});
+
+const resume = operation({
+  name: "seal.resume",
+  number: 908,
+  fields: { seal: sealId },
+  who: "The seal's issuer if it suspended the seal and still has its role, and otherwise the unit's owner",
+  rights: { staff: [], session: "scoped", essential: false },
+  description: "Reactivate a suspended seal. Not allowed while its unit is in delivery.",
+  codes: ["UNIT_IN_DELIVERY"],
+  events: [resumed],
+  objects: (fields) => [fields.seal],
+  run(ctx, { seal: id }) {
+    const { seal, unit } = requireOwnSeal(ctx, id);
+    const { suspendedBy, issuer } = seal;
+    if (suspendedBy === undefined) return refuse("WRONG_STATUS", { reason: "the seal is not suspended" });
+    const by = ctx.acting;
+    // SE-7: a suspension must not outlast the withdrawal of the issuer's role. An expired role stays in the list.
+    const isWithdrawn = !ctx.require(participants, issuer).roles.some((it) => it.role === "sealIssuer");
+    check(isWithdrawn || equalBytes(suspendedBy, issuer) === equalBytes(by, issuer), "NOT_YOURS");
+    ctx.put(seals, id, { ...seal, suspendedBy: undefined, status: "ACTIVE" });
+    emitUnitEvent(ctx, resumed, { seal: id, unit, by });
+  },
+});
+
+const retire = operation({
+  name: "seal.retire",
+  number: 909,
+  fields: { seal: sealId },
+  who: "The unit's owner or the seal's issuer",
+  rights: { staff: [], session: "scoped", essential: true },
+  description:
+    "Retire a seal and free its slot. A SUSPECT or TAMPERED seal marks its unit permanently. Not allowed while a `seal.report` is undecided or the unit is in delivery. An issuer cannot retire the seal of a unit with an open order.",
+  codes: ["UNIT_IN_DELIVERY"],
+  events: [sealRetired, discarded],
+  objects: (fields) => [fields.seal],
+  run(ctx, { seal: id }) {
+    const seal = ctx.require(seals, id);
+    if (seal.unit === undefined) {
+      requireActing(ctx, seal.issuer);
+      ctx.emit(discarded, { seal: id, by: ctx.acting });
+    } else {
+      const { owner, order } = requireOwnSeal(ctx, id);
+      // Otherwise an issuer colluding with the buyer could block shipping, and the maker would lose its bond.
+      check(equalBytes(owner, ctx.acting) || !isOrderOpen(ctx, order), "UNIT_IN_DELIVERY");
+    }
+    check(seal.status !== "RETIRED" && ctx.get(sealCases, id) === undefined, "WRONG_STATUS", {
+      reason: "the seal is retired or has an open case",
+    });
+    retireSeal(ctx, id);
+  },
+});
+
+export const sealsModule = {
+  name: "seals",
+  operations: {
+    "seal.provision": provision,
+    "seal.bind": bind,
+    "seal.prove": prove,
+    "seal.attest": attest,
+    "seal.reportClone": reportClone,
+    "seal.report": report,
+    "seal.clear": clear,
+    "seal.suspend": suspend,
+    "seal.resume": resume,
+    "seal.retire": retire,
+  },
+  timers: [attestationEnds, caseEnds],
+} as const satisfies Module;

@@ -1,0 +1,569 @@
+/**
+ * SE-4: challenge-response proofs that a seal's chip is present. The challenge covers a recent block hash,
+ * the requester and the purpose, so a response cannot be precomputed, stolen or used for something else.
+ *
+ * Replay protection needs no list of past challenges (ADR 18). A chip with a use counter must report a higher
+ * counter each time, and any other chip must respond to a newer block each time.
+ *
+ * SE-5: an "attested" chip has no signing key. It shares a secret with its verifiers, who report what it
+ * answered. Enough matching reports (attestations) count as a signature.
+ */
+
+import {
+  Amount,
+  binary,
+  boolean,
+  type Digest,
+  digestSchema,
+  durationBetween,
+  equalBytes,
+  Height,
+  type Id,
+  SIGNATURE_BYTES,
+  type TupleOf,
+  tuple,
+  type ValueOf,
+  variant,
+  withEncoded,
+} from "@touchmark/core";
+import { fromNow, includesId, isSameId, requireActing } from "../../../engine/checks.ts";
+import { blocks } from "../../../engine/limits/block-ring.ts";
+import { type ChainHasher, type Context, chainDigest, operation, timer } from "../../../engine/module.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
+import { postponeUntil } from "../../../engine/timers/outages.ts";
+import type { RefusalCode } from "../../../records/all.ts";
+import { countSchema, currencyCode } from "../../../records/fields.ts";
+import { arbiterRoster } from "../../../records/governance.ts";
+import { acct, hasRole, participants } from "../../../records/identity.ts";
+import { orderId, orders } from "../../../records/orders.ts";
+import { holds } from "../../../records/payments.ts";
+import { attestations, type Seal, sealCases, sealId, seals } from "../../../records/seals.ts";
+import { type Unit, units } from "../../../records/units.ts";
+import { SINGLETON_KEY } from "../../../store/keyspace.ts";
+import {
+  type Dispute,
+  deadlineExtended,
+  extendDispute,
+  requireArbiter,
+  resetExtensions,
+} from "../../arbitration/disputes.ts";
+import { hasOutsideArbiter } from "../../arbitration/draws.ts";
+import { canArbitrate } from "../../identity/arbiters.ts";
+import {
+  closeObject,
+  ESSENTIAL_OBJECTS,
+  isImpartial,
+  openObject,
+  requireIndependent,
+  requireRole,
+  requireVerified,
+} from "../../identity/guards.ts";
+import { isOrderOpen, sealProven, sealSuspected } from "../../trade/orders/hooks.ts";
+import { ORDER_HOOK_EVENTS, payFromHold, refundHold } from "../../trade/orders/lifecycle.ts";
+import { fundAccount, HOLDING_CODES, takeHold } from "../../payments/money.ts";
+import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
+import {
+  activated,
+  caseEnded,
+  cleared,
+  proven,
+  sealRetired,
+  suspected,
+  tampered,
+} from "../../unit-lifecycle/events.ts";
+import { activateSeal, holdersOf, retireSeal } from "../../unit-lifecycle/transitions.ts";
+import {
+  type ChipResponse,
+  chipResponseSchema,
+  counterDigest,
+  tryVerifyChipResponse,
+  type VerifiedResponse,
+  verifyChipResponse,
+} from "./chip.ts";
+
+export const purposeSchema = variant({
+  /** Check that the chip is present. */
+  check: [1, {}],
+  /** Confirm that the seal is on the right unit. */
+  activate: [2, {}],
+  /** The buyer's proof of receipt. Requires custody. */
+  receive: [3, { order: orderId }],
+});
+export type ProofPurpose = ValueOf<typeof purposeSchema>;
+
+/** The parameters of a challenge, shared by `seal.prove` and `seal.attest`. */
+const challengeFields = {
+  seal: sealId,
+  height: Height.schema,
+  salt: binary(16),
+  purpose: purposeSchema,
+} as const;
+type ChallengeRequest = TupleOf<typeof challengeFields>;
+
+const challengeSchema = tuple({ ...challengeFields, block: digestSchema, by: acct });
+
+/** The digest that the chip signs in a proof. */
+export function challengeDigest(chain: ChainHasher, challenge: ValueOf<typeof challengeSchema>): Digest {
+  return withEncoded(challengeSchema, challenge, (bytes) => chainDigest(chain, "seal-proof", bytes));
+}
+
+function freshChallenge(
+  ctx: Context,
+  { seal, height, salt, purpose }: ChallengeRequest,
+  by: Id<"acct">,
+): Digest {
+  const block = ctx.get(blocks, height);
+  const isFresh = block !== undefined && durationBetween(block.time, ctx.now) <= ctx.parameter("proofAge");
+  if (!isFresh) return refuse("CHALLENGE_EXPIRED");
+  return challengeDigest(ctx.chain, { seal, height, salt, purpose, block: block.hash, by });
+}
+
+const PROOF_CODES: readonly RefusalCode[] = ["CHALLENGE_EXPIRED", "COUNTER_STALE", "NOT_RECEIVED"];
+const PROOF_EVENTS = [proven, activated, tampered, suspected, ...ORDER_HOOK_EVENTS] as const;
+
+/** A BOUND or ACTIVE seal, which is the only kind that accepts proofs. */
+type LiveSeal = Seal & { readonly unit: Id<"unit"> };
+
+function isLive(seal: Seal): seal is LiveSeal {
+  return seal.unit !== undefined && (seal.status === "BOUND" || seal.status === "ACTIVE");
+}
+
+function requireLiveSeal(ctx: Context, id: Id<"seal">): LiveSeal {
+  const seal = ctx.require(seals, id);
+  return isLive(seal) ? seal : refuse("WRONG_STATUS", { status: seal.status });
+}
+
+/**
+ * Refuses a reuse of the seal's last signature (r, s). Only r is compared, because anyone can negate s to get
+ * a second valid signature (W-24).
+ */
+function requireUnusedSignature({ signature: last }: Seal, signature: Uint8Array): void {
+  const half = SIGNATURE_BYTES / 2;
+  if (last === undefined || !equalBytes(last.slice(0, half), signature.slice(0, half))) return;
+  refuse(equalBytes(last, signature) ? "RESPONSE_REPLAYED" : "RESPONSE_MALLEATED");
+}
+
+/**
+ * Refuses a replayed or late response. A lower counter proves a clone only if the challenge's block is newer
+ * than the block that recorded the last counter. Otherwise it may be an old response that arrived late.
+ */
+function checkFreshness(
+  seal: Seal,
+  height: Height,
+  { reading, signature }: VerifiedResponse,
+): "newer" | "cloned" {
+  if (signature !== undefined) requireUnusedSignature(seal, signature);
+  if (reading === undefined) check(height > seal.challengeHeight, "CHALLENGE_USED");
+  if (reading === undefined || reading.counter > seal.counter) return "newer";
+  // Two different signatures with the same counter always prove a clone.
+  const isDuplicateCounter = signature !== undefined && reading.counter === seal.counter;
+  if (!isDuplicateCounter && height <= seal.counterHeight) refuse("COUNTER_STALE", { counter: seal.counter });
+  return "cloned";
+}
+
+/** Applies an authenticated response to a fresh challenge. */
+function applyProof(
+  ctx: Context,
+  request: ChallengeRequest,
+  by: Id<"acct">,
+  verified: VerifiedResponse,
+): void {
+  const { seal: id, height } = request;
+  const seal = requireLiveSeal(ctx, id);
+  if (checkFreshness(seal, height, verified) === "cloned") {
+    markSuspect(ctx, id, by, true);
+    return;
+  }
+  const { reading, signature } = verified;
+  const { unit } = seal;
+  const counter = reading?.counter ?? seal.counter;
+  const challengeHeight = height > seal.challengeHeight ? height : seal.challengeHeight;
+  const updated = {
+    ...seal,
+    counter,
+    challengeHeight,
+    counterHeight: ctx.height,
+    signature,
+    lastProof: { at: ctx.now, by },
+  };
+  if (reading?.tampered === true) {
+    ctx.put(seals, id, { ...updated, status: "TAMPERED" });
+    emitUnitEvent(ctx, tampered, { seal: id, unit, by });
+    sealSuspected(ctx, ctx.require(units, unit).order, unit, "TAMPERED");
+    return;
+  }
+  ctx.put(seals, id, updated);
+  applyPurpose(ctx, request, by);
+}
+
+/** Marks the seal SUSPECT and notifies the order. Can emit `suspected` and `ORDER_HOOK_EVENTS`. */
+function markSuspect(ctx: Context, id: Id<"seal">, by: Id<"acct">, isCloned: boolean): void {
+  const seal = ctx.require(seals, id);
+  const { unit } = seal;
+  if (unit === undefined) return refuse("WRONG_STATUS", { reason: "the seal is not attached to a unit" });
+  ctx.put(seals, id, { ...seal, suspendedBy: undefined, status: "SUSPECT" });
+  emitUnitEvent(ctx, suspected, { seal: id, unit, by, isCloned });
+  sealSuspected(ctx, ctx.require(units, unit).order, unit, isCloned ? "CLONED" : "REPORTED");
+}
+
+function applyPurpose(ctx: Context, { seal: id, height, purpose }: ChallengeRequest, by: Id<"acct">): void {
+  const seal = requireLiveSeal(ctx, id);
+  const { unit } = seal;
+  if (purpose.kind === "activate") {
+    check(seal.status === "BOUND", "WRONG_STATUS", { expected: "BOUND" });
+    requireActivator(ctx, seal, by);
+    activateSeal(ctx, id, seal);
+    emitUnitEvent(ctx, activated, { seal: id, unit, by });
+    return;
+  }
+  check(seal.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
+  const order = purpose.kind === "receive" ? purpose.order : undefined;
+  if (order !== undefined) {
+    requireReceiver(ctx, unit, order, by);
+    ctx.put(seals, id, { ...seal, receivedFor: order });
+  }
+  emitUnitEvent(ctx, proven, { seal: id, unit, by, height, order });
+  if (order !== undefined) sealProven(ctx, order);
+}
+
+/** A receipt proof can release payment, so only the buyer can give it, and only with custody of the unit. */
+function requireReceiver(ctx: Context, id: Id<"unit">, order: Id<"ordr">, by: Id<"acct">): void {
+  const unit = ctx.require(units, id);
+  const isBuyer = equalBytes(ctx.require(orders, order).terms.buyer, by);
+  const belongsToOrder = isSameId(unit.order, order);
+  check(isBuyer && belongsToOrder && equalBytes(holdersOf(ctx, unit).custodian, by), "NOT_RECEIVED");
+}
+
+/** Always refuses. Uses PURPOSE_MISMATCH if the chip signed this challenge for another purpose. */
+function refuseResponse(ctx: Context, request: ChallengeRequest, response: ChipResponse): never {
+  const { chip, unit } = requireLiveSeal(ctx, request.seal);
+  const { order } = ctx.require(units, unit);
+  const purposes: readonly ProofPurpose[] = [
+    { kind: "check" },
+    { kind: "activate" },
+    ...(order === undefined ? [] : [{ kind: "receive", order } as const]),
+  ];
+  const matchesOtherPurpose = purposes.some((purpose) => {
+    if (purpose.kind === request.purpose.kind) return false;
+    const challenge = freshChallenge(ctx, { ...request, purpose }, ctx.acting);
+    return tryVerifyChipResponse(ctx, chip, challenge, response) !== undefined;
+  });
+  return refuse(matchesOtherPurpose ? "PURPOSE_MISMATCH" : "PROOF_INVALID");
+}
+
+export const prove = operation({
+  name: "seal.prove",
+  number: 902,
+  fields: { ...challengeFields, response: chipResponseSchema },
+  who: "Any participant",
+  rights: {
+    staff: ["buyer", "production", "warehouse", "quality", "integration"],
+    session: "daily",
+    essential: false,
+  },
+  description:
+    "Submit a chip's response to a challenge from a recent block, to check a seal, activate it or prove receipt. A response that shows tampering or a clone marks the seal accordingly.",
+  codes: [
+    ...PROOF_CODES,
+    "CHALLENGE_USED",
+    "RESPONSE_REPLAYED",
+    "RESPONSE_MALLEATED",
+    "PROFILE_MISMATCH",
+    "PURPOSE_MISMATCH",
+    "PROOF_INVALID",
+  ],
+  events: PROOF_EVENTS,
+  by: ["key", "session", "delegation", "machine"],
+  objects: (fields) => [fields.seal],
+  verifiesChip: true,
+  run(ctx, { seal, height, salt, purpose, response }) {
+    const request = { seal, height, salt, purpose };
+    const { chip } = requireLiveSeal(ctx, seal);
+    const by = ctx.acting;
+    const challenge = freshChallenge(ctx, request, by);
+    const verified =
+      tryVerifyChipResponse(ctx, chip, challenge, response) ?? refuseResponse(ctx, request, response);
+    applyProof(ctx, request, by, verified);
+  },
+});
+
+/**
+ * SE-3: checks who may activate a seal. An open order specifies that party. Otherwise it must be independent
+ * of the participant who bound the seal. Any holder of a unit could attach a new seal, so a seal that the
+ * maker did not bind also needs a certifier.
+ */
+function requireActivator(
+  ctx: Context,
+  { boundBy, unit: id }: Pick<Seal, "boundBy"> & { readonly unit: Id<"unit"> },
+  by: Id<"acct">,
+): void {
+  const { order, maker } = ctx.require(units, id);
+  if (order !== undefined && isOrderOpen(ctx, order)) {
+    const { activation, inspector, buyer } = ctx.require(orders, order).terms;
+    const activator = { inspector, buyer, maker }[activation];
+    check(isSameId(activator, by), "NOT_YOURS");
+    return;
+  }
+  if (boundBy === undefined) return;
+  if (equalBytes(boundBy, maker)) requireVerified(ctx, by);
+  else requireRole(ctx, by, "certifier");
+  requireIndependent(ctx, by, boundBy);
+}
+
+interface AttestationKey {
+  readonly seal: Id<"seal">;
+  readonly statement: Digest;
+}
+
+export const attestationEnds = timer({
+  name: "seal.attestationEnds",
+  number: 900,
+  fields: { seal: sealId, statement: digestSchema },
+  description: "Discard an attestation that too few verifiers confirmed in time (the `proofAge` parameter).",
+  run(ctx, key) {
+    removeAttestation(ctx, key);
+  },
+});
+
+function removeAttestation(ctx: Context, key: AttestationKey): void {
+  const { verifiers, until } = ctx.require(attestations, key);
+  ctx.cancelTimer(attestationEnds, until, key);
+  ctx.remove(attestations, key);
+  const [first] = verifiers;
+  if (first !== undefined) closeObject(ctx, first);
+}
+
+/** Adds the acting verifier to the statement. Returns the number of verifiers that have made it. */
+function addAttestation(ctx: Context, key: AttestationKey): number {
+  const before = ctx.get(attestations, key);
+  const verifier = ctx.acting;
+  if (before !== undefined) {
+    check(!includesId(before.verifiers, verifier), "DUPLICATE");
+    ctx.put(attestations, key, { ...before, verifiers: [...before.verifiers, verifier] });
+    return before.verifiers.length + 1;
+  }
+  // By this time the challenge has expired, so later attestations could not count.
+  const until = fromNow(ctx, "proofAge");
+  openObject(ctx, verifier);
+  ctx.put(attestations, key, { verifiers: [verifier], until });
+  ctx.setTimer(attestationEnds, until, key);
+  return 1;
+}
+
+export const attest = operation({
+  name: "seal.attest",
+  number: 903,
+  fields: { ...challengeFields, by: acct, counter: countSchema, tampered: boolean },
+  who: "One of the seal's verifiers",
+  rights: { staff: [], session: "daily", essential: false },
+  description:
+    "Report what a chip without its own key returned for a challenge. When enough verifiers report the same values before the challenge expires (the `proofAge` parameter), they count as a proof.",
+  codes: [...PROOF_CODES, "PROFILE_MISMATCH"],
+  events: PROOF_EVENTS,
+  objects: (fields) => [fields.seal],
+  run(ctx, { seal, height, salt, purpose, by, counter, tampered: isTampered }) {
+    const request = { seal, height, salt, purpose };
+    const { chip } = requireLiveSeal(ctx, seal);
+    check(chip.kind === "attested", "PROFILE_MISMATCH");
+    requireActing(ctx, ...chip.verifiers);
+    requireRole(ctx, ctx.acting, "sealVerifier");
+    const challenge = freshChallenge(ctx, request, by);
+    const reading = { counter, tampered: isTampered };
+    const key = { seal, statement: counterDigest(ctx.chain, challenge, reading) };
+    if (addAttestation(ctx, key) < chip.threshold) return;
+    removeAttestation(ctx, key);
+    applyProof(ctx, request, by, { reading, signature: undefined });
+  },
+});
+
+// SE-6: suspect seals. Two signatures with the same counter prove a clone by themselves. Any other report
+// opens a case and requires a bond, which the reporter loses if the seal turns out to be genuine.
+
+type CaseOutcome = "genuine" | "counterfeit" | "undecided";
+
+/** Closes the case. The reporter loses the bond if the seal was genuine and gets it back otherwise. */
+function endCase(ctx: Context, id: Id<"seal">, outcome: CaseOutcome): void {
+  const record = ctx.get(sealCases, id);
+  if (record === undefined) return;
+  const { by, bond, until } = record;
+  ctx.cancelTimer(caseEnds, until, { seal: id });
+  ctx.remove(sealCases, id);
+  resetExtensions(ctx, id);
+  closeObject(ctx, by);
+  if (bond === undefined) return;
+  const { currency, left: amount } = ctx.require(holds, bond);
+  const payee = outcome === "genuine" ? bondRecipient(ctx, id, by) : by;
+  if (outcome === "genuine") payFromHold(ctx, bond, payee, amount);
+  else refundHold(ctx, bond);
+  ctx.emit(caseEnded, { seal: id, by, payee, currency, amount });
+}
+
+/** A lost bond goes to the unit's owner, or to the fund if reporter and owner are not independent. */
+function bondRecipient(ctx: Context, id: Id<"seal">, by: Id<"acct">): Id<"acct"> {
+  const { unit } = ctx.require(seals, id);
+  const { owner } = holdersOf(ctx, ctx.require(units, unit ?? refuse("WRONG_STATUS")));
+  return isImpartial(ctx, owner, by, ctx.now) ? owner : fundAccount(ctx);
+}
+
+function disputeOf(ctx: Context, id: Id<"seal">): Dispute | undefined {
+  const { unit, status, issuer, boundBy } = ctx.require(seals, id);
+  if (status !== "SUSPECT" || unit === undefined) return undefined;
+  const record = ctx.require(units, unit);
+  const { owner } = holdersOf(ctx, record);
+  const related = [record.maker, issuer, boundBy].filter((it) => it !== undefined);
+  const { by } = ctx.require(sealCases, id);
+  // A report needs no arbiter, so it could otherwise block a unit for months on a chain that has none.
+  if (!hasOutsideArbiter(ctx, { filer: by, respondent: owner })) return undefined;
+  return { case: { kind: "seal", id }, sides: [owner, by], related, arbiter: undefined };
+}
+
+export const caseEnds = timer({
+  name: "seal.caseEnds",
+  number: 901,
+  fields: { seal: sealId },
+  description:
+    "Close a seal report that no arbiter decided in time (the `caseTerm` parameter). The seal becomes active and the reporter loses the bond. If the seal was retired meanwhile, the bond is returned.",
+  events: [cleared, caseEnded, deadlineExtended],
+  run(ctx, { seal: id }): void {
+    if (extendDispute(ctx, caseEnds, { seal: id }, disputeOf(ctx, id))) return;
+    const seal = ctx.require(seals, id);
+    const isRetired = seal.status === "RETIRED";
+    endCase(ctx, id, isRetired ? "undecided" : "genuine");
+    if (!isRetired) restore(ctx, id, seal, undefined);
+  },
+  postpone: (ctx, { seal }, by) => postponeUntil(ctx, sealCases, seal, by),
+  refund(ctx, { seal: id }) {
+    const seal = ctx.require(seals, id);
+    endCase(ctx, id, "undecided");
+    if (seal.status !== "RETIRED") restore(ctx, id, seal, undefined);
+  },
+});
+
+function restore(ctx: Context, id: Id<"seal">, seal: Seal, by: Id<"acct"> | undefined): void {
+  const { unit } = seal;
+  if (unit === undefined) return refuse("WRONG_STATUS", { reason: "the seal is not attached to a unit" });
+  activateSeal(ctx, id, { ...seal, unit });
+  emitUnitEvent(ctx, cleared, { seal: id, unit, by });
+}
+
+const evidenceSchema = tuple({ digest: digestSchema, response: chipResponseSchema });
+type Evidence = ValueOf<typeof evidenceSchema>;
+
+/** Verifies one piece of clone evidence. Returns its counter and the signed message. */
+function verifyEvidence(ctx: Context, { chip }: Seal, { digest, response }: Evidence) {
+  const reading = verifyChipResponse(ctx, chip, digest, response).reading ?? refuse("PROFILE_MISMATCH");
+  return { counter: reading.counter, message: counterDigest(ctx.chain, digest, reading) };
+}
+
+export const reportClone = operation({
+  name: "seal.reportClone",
+  number: 904,
+  fields: { seal: sealId, first: evidenceSchema, second: evidenceSchema },
+  who: "Any participant",
+  rights: { staff: [], session: "daily", essential: true },
+  description:
+    "Prove that a bound chip was cloned by submitting two different signed messages with the same counter. The seal becomes suspect. The counter must exceed that of any earlier clone report.",
+  codes: ["PROFILE_MISMATCH", "PROOF_INVALID", "EVIDENCE_INVALID"],
+  events: [suspected, caseEnded, ...ORDER_HOOK_EVENTS],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.seal],
+  verifiesChip: true,
+  run(ctx, { seal: id, first, second }) {
+    const seal = ctx.require(seals, id);
+    const isKnownClone = seal.status === "SUSPECT" && ctx.get(sealCases, id) === undefined;
+    const isAttached = seal.unit !== undefined && seal.status !== "TAMPERED" && seal.status !== "RETIRED";
+    check(isAttached && !isKnownClone, "WRONG_STATUS", {
+      reason: "the seal is not attached, or is a known clone",
+    });
+    const [a, b] = [verifyEvidence(ctx, seal, first), verifyEvidence(ctx, seal, second)];
+    check(a.counter === b.counter && !equalBytes(a.message, b.message), "EVIDENCE_INVALID");
+    // Evidence that was already reviewed cannot be reused to stall an order.
+    check(seal.cloneCounter === undefined || a.counter > seal.cloneCounter, "DUPLICATE");
+    ctx.put(seals, id, { ...seal, cloneCounter: a.counter });
+    endCase(ctx, id, "counterfeit");
+    markSuspect(ctx, id, ctx.acting, true);
+  },
+});
+
+function mayReport(ctx: Context, { issuer }: Seal, unit: Unit): boolean {
+  const { owner, custodian } = holdersOf(ctx, unit);
+  if (includesId([owner, custodian], ctx.acting)) return true;
+  if (equalBytes(issuer, ctx.acting) && hasRole(ctx.require(participants, issuer), "sealIssuer", ctx.now))
+    return true;
+  const order = unit.order === undefined ? undefined : ctx.require(orders, unit.order);
+  const isShipped = order?.status === "SHIPPED" || order?.status === "DELIVERED";
+  return isShipped && equalBytes(order.terms.buyer, ctx.acting);
+}
+
+export const report = operation({
+  name: "seal.report",
+  number: 905,
+  fields: { seal: sealId, currency: currencyCode, digest: digestSchema },
+  who: "The unit's owner or custodian, the seal's issuer, or the buyer of a shipped or delivered order",
+  rights: { staff: [], session: "scoped", essential: true },
+  description:
+    "Report an active seal as suspect. The reporter deposits a bond (the `reportBond` parameter), and an arbiter has a limited time to decide (the `caseTerm` parameter).",
+  codes: HOLDING_CODES,
+  events: [suspected, ...ORDER_HOOK_EVENTS],
+  objects: (fields) => [fields.seal],
+  run(ctx, { seal: id, currency, digest }) {
+    const seal = ctx.require(seals, id);
+    check(seal.status === "ACTIVE" && seal.unit !== undefined, "WRONG_STATUS", {
+      reason: "the seal is not active",
+    });
+    check(mayReport(ctx, seal, ctx.require(units, seal.unit)), "NOT_YOURS");
+    const by = ctx.acting;
+    const amount = Amount.of(ctx.parameter("reportBond"));
+    const until = fromNow(ctx, "caseTerm");
+    openObject(ctx, by, ESSENTIAL_OBJECTS);
+    const owner = { kind: "object", id } as const;
+    const bond = amount === 0 ? undefined : takeHold(ctx, { payer: by, currency, amount, owner });
+    ctx.put(sealCases, id, { by, bond, digest, until });
+    ctx.setTimer(caseEnds, until, { seal: id });
+    markSuspect(ctx, id, by, false);
+  },
+});
+
+export const clear = operation({
+  name: "seal.clear",
+  number: 906,
+  fields: { seal: sealId, isGenuine: boolean, digest: digestSchema },
+  who: "An arbiter appointed by governance",
+  rights: { staff: [], session: "scoped", essential: true },
+  description:
+    "Decide whether a suspect seal is genuine. A genuine seal becomes active and the reporter loses the bond. Otherwise the seal is retired. The arbiter must be independent of the reporter, the unit's owner and maker, and those who issued and attached the seal.",
+  events: [cleared, sealRetired, caseEnded],
+  alwaysAllowed: true,
+  objects: (fields) => [fields.seal],
+  run(ctx, { seal: id, isGenuine }) {
+    requireRosterArbiter(ctx);
+    const seal = ctx.require(seals, id);
+    const { unit, status } = seal;
+    if (status !== "SUSPECT" || unit === undefined) return refuse("WRONG_STATUS", { status });
+    const record = ctx.require(units, unit);
+    const reporter = ctx.get(sealCases, id)?.by;
+    const sides = [holdersOf(ctx, record).owner, record.maker, seal.issuer, seal.boundBy, reporter];
+    check(
+      canArbitrate(
+        ctx,
+        ctx.acting,
+        sides.filter((it) => it !== undefined),
+      ),
+      "NOT_INDEPENDENT",
+      {
+        reason: "the arbiter is not independent of the reporter and of all parties to the seal",
+      },
+    );
+    endCase(ctx, id, isGenuine ? "genuine" : "counterfeit");
+    if (isGenuine) restore(ctx, id, seal, ctx.acting);
+    else retireSeal(ctx, id);
+  },
+});
+
+function requireRosterArbiter(ctx: Context): void {
+  requireArbiter(ctx, ctx.acting);
+  const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
+  check(includesId(roster, ctx.acting) && canArbitrate(ctx, ctx.acting, []), "ROLE_MISSING", {
+    role: "arbiter",
+  });
+}
