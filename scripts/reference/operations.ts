@@ -2,6 +2,7 @@
 import { type Duration, durationToText, type Fields } from "@touchmark/core";
 import {
   DEFAULT_VIA,
+  type EventDefinition,
   MANIFESTS,
   type Manifest,
   MODULES,
@@ -10,7 +11,6 @@ import {
   PARAMETERS,
   registry,
   type TimerDefinition,
-  type EventDefinition,
 } from "@touchmark/state";
 
 const INTRODUCTION = `# Operations reference

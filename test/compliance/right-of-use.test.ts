@@ -1,8 +1,10 @@
+import { fetchRightOfUse, type RightOfUseCheck, verifyRightOfUse } from "@touchmark/client/contracts";
 import { newLedgerSecret } from "@touchmark/client/keys";
 import type { LightSource } from "@touchmark/client/light";
 import { Epoch, encode, equalBytes, Height, Nanos, toId } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { MemoryStore, participants, StateStore, storeKey } from "@touchmark/state";
+import { rightsOfUse } from "@touchmark/state/contracts";
 import { expect, test } from "vitest";
 import {
   CHAIN,
@@ -13,8 +15,6 @@ import {
 } from "../../packages/client/test/light/signed-chain.ts";
 import { Ledger } from "../../packages/state/test/support/ledger.ts";
 import { signerOf } from "../../packages/state/test/support/parties.ts";
-import { rightsOfUse } from "@touchmark/state/contracts";
-import { fetchRightOfUse, type RightOfUseCheck, verifyRightOfUse } from "@touchmark/client/contracts";
 
 const CRYPTO = { hasher: nativeHasher, verifier: nativeVerifier };
 const VALIDATORS = validatorsOf(1, 2, 3, 4);

@@ -23,10 +23,21 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
-import { advances, agreementSchema, decodeStored, ENTITIES, hasColumns, invoices, lots, offerTermsSchema, orders, services } from "@touchmark/state";
+import {
+  advances,
+  agreementSchema,
+  decodeStored,
+  ENTITIES,
+  hasColumns,
+  invoices,
+  lots,
+  offerTermsSchema,
+  orders,
+  services,
+} from "@touchmark/state";
+import { rewards } from "@touchmark/state/rewards";
 import { acceptStaffInvitation, inviteStaff } from "@touchmark/tasks/identity";
 import type { TestDevnet } from "./devnet.ts";
-import { rewards } from "@touchmark/state/rewards";
 
 export const ANONYMOUS = "anonymous";
 export const OPERATOR = "operator";

@@ -1,14 +1,14 @@
 import { ID_BYTES, idToText, toId } from "@touchmark/core";
 import { bids } from "@touchmark/state";
+import { rewardClaims } from "@touchmark/state/rewards";
 import { importParts } from "@touchmark/tasks/imports";
 import { setBill } from "@touchmark/tasks/parts";
 import { createPurchase } from "@touchmark/tasks/purchasing";
 import { expect, test } from "vitest";
+import { DOMAINS_WITH_READS } from "../src/tasks/domains.ts";
 import { inputOf } from "../src/tasks/input.ts";
 import { outputOf } from "../src/tasks/output.ts";
 import { readOperations } from "../src/tasks/reads.ts";
-import { rewardClaims } from "@touchmark/state/rewards";
-import { DOMAINS_WITH_READS } from "../src/tasks/domains.ts";
 
 const line = { part: "PIN-8", quantity: "500" };
 const order = { reference: "P1", lines: [line] };

@@ -1,7 +1,7 @@
+export * from "./domains.ts";
 export { payerOf, resolveActor, resolveOwnActor, resolveReader } from "./engine/actor.ts";
 export * from "./engine/admission.ts";
 export * from "./engine/certificates.ts";
-export * from "./domains.ts";
 export * from "./engine/chain-format.ts";
 export * from "./engine/channel-genesis.ts";
 export { type CustomModule, isCustomModule } from "./engine/custom-module.ts";
@@ -137,21 +137,20 @@ export {
   certificateStatusOf,
   isInGoodStanding,
 } from "./modules/certification/standing.ts";
+export { acceptsClaims } from "./modules/channel-lifecycle/guards.ts";
 export { ANCHOR_CHANGES_MAX } from "./modules/channels/anchoring.ts";
 export { moneyOwed } from "./modules/channels/claim.ts";
 export { anchorExpiry } from "./modules/channels/closing.ts";
-export { acceptsClaims } from "./modules/channel-lifecycle/guards.ts";
 export { payoutsByDeposits } from "./modules/channels/payout.ts";
 export { ANCHOR_TIMEOUT_MAX, channelJoinDigest, memberAccounts } from "./modules/channels/registration.ts";
 export { minContestBond } from "./modules/designs/contests.ts";
+export { licenceCovers } from "./modules/designs/licences/module.ts";
 export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
 export * from "./modules/event-types.ts";
-export { jobRequirement } from "./modules/production/fabrication/job-requirement.ts";
 export { awaitsRelease } from "./modules/files/entitlement.ts";
 export { REPORTED_FILES_MAX, uploadStage } from "./modules/files/expiry.ts";
 export { ADVANCE_ORDER_STATUSES } from "./modules/finance/advances.ts";
-export { amountDue } from "./modules/invoices/interest.ts";
 export { memberRequestDigest } from "./modules/governance/channel-members.ts";
 export * from "./modules/governance/consensus-messages.ts";
 export { newOperatorDigest } from "./modules/governance/operators.ts";
@@ -167,13 +166,28 @@ export {
   recoveryKeyBinding,
 } from "./modules/identity/key-registry.ts";
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";
-export { licenceCovers } from "./modules/designs/licences/module.ts";
+export { amountDue } from "./modules/invoices/interest.ts";
 export * from "./modules/lot-lifecycle/piece-tokens.ts";
 export * from "./modules/lot-lifecycle/positions.ts";
+export { proveEntry, verifyEntryProof } from "./modules/payments/balance-proofs.ts";
+export { jobRequirement } from "./modules/production/fabrication/job-requirement.ts";
+export type { ReceiptDifference } from "./modules/purchasing/receipts.ts";
+export * from "./modules/purchasing/records.ts";
+export { type DespatchItem, despatchItem, loggerReadingDigest } from "./modules/purchasing/shipments.ts";
+export { findTradeGaps, TRADE_GAP_CODES, type TradeGap, tradeGap } from "./modules/readiness.ts";
+export { codeUseDigest } from "./modules/recalls/codes.ts";
+export { NO_REPUTATION, reputationOf } from "./modules/reputation/counters.ts";
+export * from "./modules/rights.ts";
 export { meterReadingDigest, signedReadingFields } from "./modules/service/meters/reading-digest.ts";
+export * from "./modules/shop/reviews/records.ts";
 export { needsConsent } from "./modules/trade/orders/financing.ts";
 export { earnedUnder, ORDER_PROPOSAL_STATUSES } from "./modules/trade/orders/proposals.ts";
-export { PAY_IN_FULL, releasesMaker, settlementOf, shippingObstacles } from "./modules/trade/orders/settlement.ts";
+export {
+  PAY_IN_FULL,
+  releasesMaker,
+  settlementOf,
+  shippingObstacles,
+} from "./modules/trade/orders/settlement.ts";
 export {
   chargesOf,
   type Division,
@@ -185,27 +199,11 @@ export {
   priceCoversDues,
   royaltiesAndKitFee,
 } from "./modules/trade/orders/terms.ts";
-export { proveEntry, verifyEntryProof } from "./modules/payments/balance-proofs.ts";
-export type { ReceiptDifference } from "./modules/purchasing/receipts.ts";
-export { type DespatchItem, despatchItem, loggerReadingDigest } from "./modules/purchasing/shipments.ts";
-export { findTradeGaps, TRADE_GAP_CODES, type TradeGap, tradeGap } from "./modules/readiness.ts";
-export { codeUseDigest } from "./modules/recalls/codes.ts";
-export { NO_REPUTATION, reputationOf } from "./modules/reputation/counters.ts";
+export * from "./modules/trade/rfq-records.ts";
 export { earlyBidBonus } from "./modules/trade/rfqs/bonus.ts";
 export * from "./modules/trade/rfqs/eligibility.ts";
 export { termsOfBid } from "./modules/trade/rfqs/lifecycle.ts";
 export { bidCommitment } from "./modules/trade/rfqs/module.ts";
-export * from "./modules/rights.ts";
-export {
-  type ChipReading,
-  type ChipResponse,
-  chipResponseSchema,
-  counterDigest,
-  verifyChipResponse,
-} from "./modules/units/seals/chip.ts";
-export { bindingDigest, deviceAttestationContext } from "./modules/units/seals/module.ts";
-export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/units/seals/proofs.ts";
-export * from "./modules/shop/reviews/records.ts";
 export { isComplete } from "./modules/unit-lifecycle/bills.ts";
 export {
   isPassportEvent,
@@ -220,6 +218,15 @@ export { acknowledgementOfUnit, hasFailedInspection } from "./modules/unit-lifec
 export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";
 export { secondsUnmetered } from "./modules/unit-lifecycle/usage.ts";
 export { isClaimable } from "./modules/unit-lifecycle/warranties.ts";
+export {
+  type ChipReading,
+  type ChipResponse,
+  chipResponseSchema,
+  counterDigest,
+  verifyChipResponse,
+} from "./modules/units/seals/chip.ts";
+export { bindingDigest, deviceAttestationContext } from "./modules/units/seals/module.ts";
+export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/units/seals/proofs.ts";
 export * from "./records/all.ts";
 export { CUSTOM_EVENT_BYTES_MAX, isCustomNumber, routeOf } from "./records/custom.ts";
 export * from "./records/fields.ts";
@@ -235,8 +242,6 @@ export {
   type StoredParameter,
 } from "./records/parameter-definitions.ts";
 export * from "./records/parameters.ts";
-export * from "./modules/purchasing/records.ts";
-export * from "./modules/trade/rfq-records.ts";
 export { Snapshot } from "./snapshot/export.ts";
 export {
   ENTRY_KEY_BYTES_MAX,

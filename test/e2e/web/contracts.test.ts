@@ -1,10 +1,10 @@
+import { verifyRightOfUse } from "@touchmark/client/contracts";
 import { must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
 import { expect, test } from "vitest";
 import { actAs, visit } from "./support/browser.ts";
 import { card, downloaded, press, submitForm } from "./support/controls.ts";
 import { clientOf, uniqueName, webDevnet } from "./support/devnet.ts";
-import { verifyRightOfUse } from "@touchmark/client/contracts";
 
 const { actors } = await webDevnet();
 

@@ -1,6 +1,8 @@
+import { RIGHT_CHALLENGE_BYTES_MAX, verifyRightOfUse } from "@touchmark/client/contracts";
 import { writeDurably } from "@touchmark/client/native";
 import { shellQuote } from "@touchmark/client/text";
 import { idFromText, idToText, isRejection, MILLISECOND, Nanos, toJson } from "@touchmark/core";
+import { CONTRACT_PERIODS_MAX, contractStatements, contracts } from "@touchmark/state/contracts";
 import { formatDeadline, moneyLine, participantName, resolveUnit } from "@touchmark/tasks";
 import {
   CLOSING_TEXTS,
@@ -22,8 +24,6 @@ import { readJson } from "../terminal/files.ts";
 import { checkName, parseInteger, requiredOption } from "../terminal/flags.ts";
 import { recordJson } from "../terminal/output.ts";
 import { documentJson, printDocuments } from "../trade/order-show.ts";
-import { CONTRACT_PERIODS_MAX, contractStatements, contracts } from "@touchmark/state/contracts";
-import { RIGHT_CHALLENGE_BYTES_MAX, verifyRightOfUse } from "@touchmark/client/contracts";
 
 const CONTRACT_ARGUMENT = "The contract's id, or its unit's serial number";
 

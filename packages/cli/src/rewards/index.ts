@@ -1,10 +1,10 @@
 import { idToText } from "@touchmark/core";
+import { type Reward, rewardClaims, rewards } from "@touchmark/state/rewards";
 import { formatDeadline, participantName } from "@touchmark/tasks";
 import { type DescribedClaim, findReward, readRewardPage } from "@touchmark/tasks/rewards";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { recordJson } from "../terminal/output.ts";
-import { type Reward, rewardClaims, rewards } from "@touchmark/state/rewards";
 
 async function claimRow(cli: Invocation, { id, record, work }: DescribedClaim, { currency }: Reward) {
   const { claimant, amount, status, until, reason } = record;

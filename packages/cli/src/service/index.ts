@@ -3,8 +3,4 @@ import { addWarrantyCommands } from "./cases.ts";
 import { addMeterCommands } from "./meter.ts";
 import { addServiceCommands } from "./service.ts";
 
-export const addCommands = commands(
-  addMeterCommands,
-  addServiceCommands,
-  addWarrantyCommands,
-);
+export const addCommands = commands(addMeterCommands, addServiceCommands, addWarrantyCommands);

@@ -18,14 +18,14 @@ import {
   tuple,
 } from "@touchmark/core";
 import { chainDigest, type Keyspace, participants, storeKey, unitId } from "@touchmark/state";
+import { type RightOfUse, rightsOfUse } from "@touchmark/state/contracts";
 import { ClientError, InputError } from "../errors.ts";
 import type { AsyncSigner } from "../keys/keys.ts";
-import { timeToText } from "../text/time-text.ts";
 import { type LightSource, PORTABLE_CRYPTO } from "../light/light-client.ts";
 import { fetchProof, verifyProofFile } from "../light/proof-file.ts";
 import type { TrustPoint } from "../light/trust-point.ts";
 import type { LightCrypto } from "../light/trusted-set.ts";
-import { type RightOfUse, rightsOfUse } from "@touchmark/state/contracts";
+import { timeToText } from "../text/time-text.ts";
 
 export const RIGHT_CHALLENGE_BYTES_MAX = 128;
 

@@ -1,10 +1,12 @@
 /** The power-by-the-hour demo. A customer pays for the hours that a generator runs, and tries to pay for fewer. */
 
 import { InputError, op } from "@touchmark/client";
+import { verifyRightOfUse } from "@touchmark/client/contracts";
 import { newKey } from "@touchmark/client/keys";
 import { nativeSignerOf } from "@touchmark/client/native";
 import { Amount, DAY, Duration, equalBytes, type Id, Nanos, SECOND, type Signer } from "@touchmark/core";
 import { units } from "@touchmark/state";
+import { contracts } from "@touchmark/state/contracts";
 import type { TaskClient } from "@touchmark/tasks";
 import {
   acceptContract,
@@ -41,8 +43,6 @@ import {
 import { makeStock, publishProduct } from "../demos/products.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { fund } from "../faucet.ts";
-import { contracts } from "@touchmark/state/contracts";
-import { verifyRightOfUse } from "@touchmark/client/contracts";
 
 const PERIOD_SECONDS = 3n;
 const PERIOD = Duration.of(PERIOD_SECONDS * SECOND);

@@ -1,9 +1,10 @@
 /** A town pays for local production, a tested kit, a repair and recycling in its own currency, and rewards an early bid. */
 
 import { Amount, DAY, Duration, type Id } from "@touchmark/core";
+import { type RewardActivity, type RewardWork, rewards } from "@touchmark/state/rewards";
 import type { PublishedDesign } from "@touchmark/tasks/designs";
-import { acceptRewardClaims, claimRewards, createReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { recycleUnit } from "@touchmark/tasks/remanufacture";
+import { acceptRewardClaims, claimRewards, createReward, rejectRewardClaim } from "@touchmark/tasks/rewards";
 import { authoriseService, recordService } from "@touchmark/tasks/service";
 import { type Actors, sampleFile } from "../actors.ts";
 import { watchBalances } from "../demos/balances.ts";
@@ -22,7 +23,6 @@ import {
   issueCommunityCurrency,
   formatCommunityMoney as money,
 } from "./community-currency.ts";
-import { type RewardActivity, type RewardWork, rewards } from "@touchmark/state/rewards";
 
 const { code: ISAR } = COMMUNITY_CURRENCY;
 const BUDGET = 5_000;

@@ -32,6 +32,7 @@ import {
   parameters,
 } from "../records/parameters.ts";
 import type { ApprovalRequest, Outflow } from "../records/staff.ts";
+import type { Unit } from "../records/units.ts";
 import type { Keyspace } from "../store/keyspace.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { encodePooled } from "../store/pooled-encoding.ts";
@@ -44,12 +45,12 @@ import {
   type Context,
   chainDigestOfParts,
   type EventDefinition,
+  type Lease,
   type Operation,
   type SaltSource,
   type TimerDefinition,
   type TimerName,
   type Via,
-  type Lease,
 } from "./module.ts";
 import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
@@ -59,7 +60,6 @@ import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
 import type { Transaction } from "./transaction.ts";
 import { latestVersion, versionOfNumber } from "./version-numbers.ts";
-import type { Unit } from "../records/units.ts";
 
 /** A change reaches the timer queue only if its transaction or timer succeeds, so a preview never reads the queue. */
 interface TimerChange {

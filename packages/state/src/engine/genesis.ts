@@ -52,6 +52,7 @@ import {
   publicKey,
   roleSchema,
 } from "../records/identity.ts";
+import { parameterValueSchema } from "../records/parameter-definitions.ts";
 import {
   findParameterConflict,
   isParameterValue,
@@ -78,7 +79,6 @@ import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
 import { SUPPORTED_VERSION, versions } from "./versions.ts";
-import { parameterValueSchema } from "../records/parameter-definitions.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;

@@ -24,17 +24,17 @@ import {
 } from "@touchmark/core";
 import type { LedgerSecret } from "../merkle/ledger-secret.ts";
 import type { RefusalCode } from "../records/all.ts";
+import type { Manifest } from "../records/manifest.ts";
+import type { Parameter } from "../records/parameter-definitions.ts";
 import type { ParameterName, ParameterValue } from "../records/parameters.ts";
 import type { ApprovalRequest, Outflow } from "../records/staff.ts";
+import type { Unit } from "../records/units.ts";
 import type { Keyspace, Visibility } from "../store/keyspace.ts";
 import type { Rights } from "../store/rights.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { CertificateVerifier } from "./certificates.ts";
 import type { Refusal } from "./refusal.ts";
 import { type Named, schemaOf } from "./registry.ts";
-import type { Unit } from "../records/units.ts";
-import type { Manifest } from "../records/manifest.ts";
-import type { Parameter } from "../records/parameter-definitions.ts";
 
 const NO_EPOCH = Epoch.of(0);
 

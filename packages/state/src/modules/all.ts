@@ -1,4 +1,5 @@
 import type { VariantOf } from "@touchmark/core";
+import { DOMAINS } from "../domains.ts";
 import { type CustomModule, checkCustomModules } from "../engine/custom-module.ts";
 import { chainSpace } from "../engine/genesis.ts";
 import { ledgerHead } from "../engine/ledger-header.ts";
@@ -16,7 +17,6 @@ import { versions, withdrawn } from "../engine/versions.ts";
 import { KEYSPACES, setCustomManifests } from "../records/all.ts";
 import { parameters } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
-import { DOMAINS } from "../domains.ts";
 
 type BuiltInModule = (typeof DOMAINS)[number]["modules"][number];
 

@@ -1,8 +1,8 @@
 /** Exports the records that domains share, and derives the ledger-wide tables. Conflicts fail at startup. */
 
+import { ALL_MANIFESTS } from "../manifests.ts";
 import type { CustomRefusalCode } from "./custom.ts";
 import { assertUnique, type Entity, isLinked, type Manifest } from "./manifest.ts";
-import { ALL_MANIFESTS } from "../manifests.ts";
 
 export * from "./bills.ts";
 export * from "./certificates.ts";

@@ -543,16 +543,15 @@ export const partsManifest = {
   },
   staffAreas: {
     goods: {
-      reads: [
-        "claims",
-        "designs",
-        "designVersions",
-        "contentDigests",
-      ],
+      reads: ["claims", "designs", "designVersions", "contentDigests"],
       events: ["design"],
     },
     company: { reads: ["designOffers", "versionReaders", "contests", "remixApprovals"] },
   },
   staffAreas: {
-goods: { reads: ["partNumbers", "partShares", "partSources", "partOutputs", "partMappings"], events: ["part"] } },
+    goods: {
+      reads: ["partNumbers", "partShares", "partSources", "partOutputs", "partMappings"],
+      events: ["part"],
+    },
+  },
 } as const satisfies Manifest;

@@ -219,7 +219,9 @@ export const invoicesManifest = {
     RECEIVABLE_PLEDGED: [1601, "Receivable is pledged", "Repay the loan first."],
   },
   staffAreas: {
-accounts: { reads: ["invoices", "receivables"], events: ["invoice", "receivable"] }, company: { reads: ["creditRecords"] } },
+    accounts: { reads: ["invoices", "receivables"], events: ["invoice", "receivable"] },
+    company: { reads: ["creditRecords"] },
+  },
 } as const satisfies Manifest;
 
 export const financeManifest = {

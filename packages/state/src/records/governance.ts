@@ -35,8 +35,8 @@ import { VALIDATORS_MAX } from "./engine.ts";
 import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
 import { acct, participants, publicKey, roleSchema } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import type { ParameterName } from "./parameters.ts";
 import { parameterValueSchema, RAISED_LIMIT_FIELDS } from "./parameter-definitions.ts";
+import type { ParameterName } from "./parameters.ts";
 
 // G-2, G-5: the actions that can be proposed, with the threshold, delay and veto rule of each. Action numbers
 // are part of the wire format: never change or reuse one.

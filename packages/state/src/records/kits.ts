@@ -1,7 +1,7 @@
 import { Amount, digestSchema, idSchema, Nanos, text, tuple, type ValueOf } from "@touchmark/core";
 import { keyspace } from "../store/keyspace.ts";
-import { isAmong, canRead } from "../store/visibility.ts";
-import { isVersionParty, sharedIfListed, versionId, designVersions } from "./designs.ts";
+import { canRead, isAmong } from "../store/visibility.ts";
+import { designVersions, isVersionParty, sharedIfListed, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -70,5 +70,9 @@ export const kitsManifest = {
       "Test and publish settings of your own.",
     ],
   },
-  staffAreas: { company: { reads: ["firstKits"] }, goods: { reads: ["kits"] }, workshop: { events: ["kit"] } },
+  staffAreas: {
+    company: { reads: ["firstKits"] },
+    goods: { reads: ["kits"] },
+    workshop: { events: ["kit"] },
+  },
 } as const satisfies Manifest;

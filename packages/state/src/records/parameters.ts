@@ -1,4 +1,5 @@
 import { assert, Duration, integer, MINUTE, SECOND } from "@touchmark/core";
+import { ALL_PARAMETERS } from "../manifests.ts";
 import { keyspace, type StateView } from "../store/keyspace.ts";
 import { ENGINE_KEYSPACES } from "./engine.ts";
 import {
@@ -7,7 +8,6 @@ import {
   parameterValueSchema,
   type StoredParameter,
 } from "./parameter-definitions.ts";
-import { ALL_PARAMETERS } from "../manifests.ts";
 
 /** How long consensus remembers a transaction. A transaction valid for longer could run twice. */
 export const TIMESTAMP_TTL: Duration = Duration.of(5n * MINUTE);

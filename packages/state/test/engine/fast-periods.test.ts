@@ -1,6 +1,7 @@
 import { DAY, Duration, SECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import type { Action } from "../../src/records/governance.ts";
+import type { StoredParameter } from "../../src/records/parameter-definitions.ts";
 import {
   type DurationName,
   PARAMETER_NAMES,
@@ -9,7 +10,6 @@ import {
 } from "../../src/records/parameters.ts";
 import { enact, open, ready, rotate } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
-import type { StoredParameter } from "../../src/records/parameter-definitions.ts";
 
 const WAITING_PERIODS = PARAMETER_NAMES.filter((it) => parameterOf(it).isWaitingPeriod);
 /** Durations that only cap how long something may last. */

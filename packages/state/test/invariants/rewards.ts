@@ -1,14 +1,5 @@
 /** State invariants of reward programmes (RW-1 to RW-5) and of the bonus for early bids (RW-7, RW-8). */
 import { bytesToHex, equalBytes, type Id, must } from "@touchmark/core";
-import { designVersions } from "../../src/records/designs.ts";
-import { jobs } from "../../src/records/fabrication.ts";
-import { participants } from "../../src/records/identity.ts";
-import { kits } from "../../src/records/kits.ts";
-import { services } from "../../src/records/meters.ts";
-import { orderBonuses, orders } from "../../src/records/orders.ts";
-import { holds } from "../../src/records/payments.ts";
-import { jobPeriods } from "../../src/records/recalls.ts";
-import { unitConditions } from "../../src/records/remanufacture.ts";
 import {
   claimedWork,
   type Reward,
@@ -18,6 +9,15 @@ import {
   rewardTotals,
 } from "../../src/modules/rewards/records.ts";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
+import { designVersions } from "../../src/records/designs.ts";
+import { jobs } from "../../src/records/fabrication.ts";
+import { participants } from "../../src/records/identity.ts";
+import { kits } from "../../src/records/kits.ts";
+import { services } from "../../src/records/meters.ts";
+import { orderBonuses, orders } from "../../src/records/orders.ts";
+import { holds } from "../../src/records/payments.ts";
+import { jobPeriods } from "../../src/records/recalls.ts";
+import { unitConditions } from "../../src/records/remanufacture.ts";
 import { units } from "../../src/records/units.ts";
 import type { StateView } from "../../src/store/keyspace.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";

@@ -2,6 +2,7 @@
 import { Amount, addNanos, DAY, Duration, must, NANOSECOND } from "@touchmark/core";
 import type { GenesisBody } from "../../src/engine/genesis.ts";
 import { ROLES } from "../../src/records/identity.ts";
+import type { StoredParameter } from "../../src/records/parameter-definitions.ts";
 import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf } from "../support/genesis.ts";
@@ -11,7 +12,6 @@ import type { Coverage } from "../support/transition-table.ts";
 import { type Fail, StoryError } from "./literals.ts";
 import { Names } from "./names.ts";
 import type { Story } from "./parse.ts";
-import type { StoredParameter } from "../../src/records/parameter-definitions.ts";
 
 export interface Setup {
   readonly ledger: Ledger;

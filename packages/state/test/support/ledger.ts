@@ -27,6 +27,7 @@ import type { Transaction } from "../../src/engine/transaction.ts";
 import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
 import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
 import { keys, participants } from "../../src/records/identity.ts";
+import type { LimitName } from "../../src/records/parameter-definitions.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";
 import { viewOf, type Write } from "../../src/store/store.ts";
 import { referenceCertificates } from "./certificates.ts";
@@ -35,7 +36,6 @@ import { genesisBytesOf, genesisName, LATER_SECRETS, SECRET } from "./genesis.ts
 import { digestOf, keyOf } from "./parties.ts";
 import { SumCommitment } from "./sum-commitment.ts";
 import { type Coverage, noteBlock } from "./transition-table.ts";
-import type { LimitName } from "../../src/records/parameter-definitions.ts";
 
 export interface LedgerOptions {
   readonly genesis?: Partial<GenesisBody>;

@@ -15,9 +15,9 @@ import {
 import { expect, test } from "vitest";
 import { pauses } from "../../src/engine/timers/outages.ts";
 import type { Op } from "../../src/modules/all.ts";
+import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { orderOutcomes, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
-import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { readAll } from "../../src/store/store.ts";
 import { enact, open, pass, statusOf } from "../modules/governance/support.ts";
 import { load } from "../stories/files.ts";

@@ -4,6 +4,9 @@
  */
 import { bytesToHex, encode, equalBytes } from "@touchmark/core";
 import { validators } from "../../src/engine/validators.ts";
+import { contracts } from "../../src/modules/contracts/records.ts";
+import { rewardClaims, rewards } from "../../src/modules/rewards/records.ts";
+import { bids, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { certificates } from "../../src/records/certificates.ts";
 import { accreditations, programmes, standards } from "../../src/records/certification.ts";
 import {
@@ -14,7 +17,6 @@ import {
   receivedTransfers,
   sentTransfers,
 } from "../../src/records/channels.ts";
-import { contracts } from "../../src/modules/contracts/records.ts";
 import { designs, designVersions } from "../../src/records/designs.ts";
 import { jobs } from "../../src/records/fabrication.ts";
 import { fileRequests, files } from "../../src/records/files.ts";
@@ -26,8 +28,6 @@ import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { offers, orders } from "../../src/records/orders.ts";
 import { type RateCard, rateCards } from "../../src/records/rate-cards.ts";
-import { rewardClaims, rewards } from "../../src/modules/rewards/records.ts";
-import { bids, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { seals } from "../../src/records/seals.ts";
 import { units } from "../../src/records/units.ts";
 import { decodeStored, type Keyspace, numberOfKey } from "../../src/store/keyspace.ts";

@@ -10,6 +10,8 @@ import {
   validate,
 } from "@touchmark/core";
 import type { Named, Registry } from "../../src/engine/registry.ts";
+import { purchaseOrders, shipments } from "../../src/modules/purchasing/records.ts";
+import { bids, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { certificates } from "../../src/records/certificates.ts";
 import { accreditations, audits, programmes, standards } from "../../src/records/certification.ts";
 import { channels } from "../../src/records/channels.ts";
@@ -22,8 +24,6 @@ import { licences } from "../../src/records/licences.ts";
 import { lots } from "../../src/records/materials.ts";
 import { offers, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
-import { purchaseOrders, shipments } from "../../src/modules/purchasing/records.ts";
-import { bids, rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { seals } from "../../src/records/seals.ts";
 import { managedAccounts } from "../../src/records/staff.ts";
 import { units } from "../../src/records/units.ts";

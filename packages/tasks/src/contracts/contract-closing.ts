@@ -3,6 +3,7 @@
 import { op } from "@touchmark/client";
 import { durationInWords } from "@touchmark/client/text";
 import { Amount, type Digest, type Id } from "@touchmark/core";
+import { awardLimit, type Contract, contracts, periodEnd } from "@touchmark/state/contracts";
 import { field } from "../fields/field.ts";
 import { storeDocuments, textFile } from "../files/order-documents.ts";
 import { participantName } from "../records/names.ts";
@@ -20,7 +21,6 @@ import {
   SHOW_CONTRACT,
   withContractStatus,
 } from "./contracts.ts";
-import { awardLimit, type Contract, contracts, periodEnd } from "@touchmark/state/contracts";
 
 export const returnContractUnit = task({
   name: "trade.contract.return",

@@ -1,9 +1,21 @@
 /** Offering, accepting and running service contracts. `contract-closing.ts` ends them. */
 
 import { InputError, op } from "@touchmark/client";
+import { fetchRightOfUse, type VerifiedRight, verifyRightOfUse } from "@touchmark/client/contracts";
 import { shortId, timeToText } from "@touchmark/client/text";
 import { Amount, type Id, idToText, type Json, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import { METERS, type Unit } from "@touchmark/state";
+import {
+  CONTRACT_PERIODS_MAX,
+  type Contract,
+  type ContractAccount,
+  type ContractTerms,
+  contractReadingOf,
+  contracts,
+  fundsNeeded,
+  rightsOfUse,
+  terminatesAtOnce,
+} from "@touchmark/state/contracts";
 import { field } from "../fields/field.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
@@ -20,8 +32,6 @@ import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { chooseArbiter } from "../trade/arbiters.ts";
 import { describeContractTerms, nextContractTask, unitWarnings } from "./contract-page.ts";
-import { CONTRACT_PERIODS_MAX, type Contract, type ContractAccount, type ContractTerms, contractReadingOf, contracts, fundsNeeded, rightsOfUse, terminatesAtOnce } from "@touchmark/state/contracts";
-import { fetchRightOfUse, type VerifiedRight, verifyRightOfUse } from "@touchmark/client/contracts";
 
 /** With one period of funds, a contract would be suspended after every settlement. */
 const PREFUNDED_PERIODS_DEFAULT = 3;

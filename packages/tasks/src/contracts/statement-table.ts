@@ -1,7 +1,7 @@
 import { formatDecimal, formatMoney } from "@touchmark/client/text";
+import type { ContractTerms } from "@touchmark/state/contracts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { NumberedStatement } from "./contract-page.ts";
-import type { ContractTerms } from "@touchmark/state/contracts";
 
 export function statementColumns({ meter }: ContractTerms): readonly string[] {
   const usage = meter === undefined ? ["charge"] : [meter, "charge", `late ${meter}`, "late charge"];

@@ -1,7 +1,14 @@
 /** What an order's page shows about its advance. All of it is proven. */
 
 import { shortId } from "@touchmark/client/text";
-import { type Advance, advances, earnedUnder, needsConsent, type Order, type OrderProposal } from "@touchmark/state";
+import {
+  type Advance,
+  advances,
+  earnedUnder,
+  needsConsent,
+  type Order,
+  type OrderProposal,
+} from "@touchmark/state";
 import { type Found, participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";

@@ -3,12 +3,18 @@
 import { durationInWords } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { designs, kits, publicUnits } from "@touchmark/state";
+import {
+  type Reward,
+  type RewardActivity,
+  type RewardClaim,
+  type RewardWork,
+  rewardClaims,
+} from "@touchmark/state/rewards";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { type Reward, type RewardActivity, type RewardClaim, type RewardWork, rewardClaims } from "@touchmark/state/rewards";
 
 export const REWARD_ACTIVITY_NAMES: Readonly<Record<RewardActivity, string>> = {
   production: "Local production",

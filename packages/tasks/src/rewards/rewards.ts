@@ -3,6 +3,14 @@
 import { type FieldsOf, InputError, op } from "@touchmark/client";
 import { type Amount, equalBytes, type Id, idToText, toId } from "@touchmark/core";
 import { isIndependent, type Kit, kits, OPS_MAX, type PublicUnit, services } from "@touchmark/state";
+import {
+  REWARD_ACTIVITIES,
+  type Reward,
+  type RewardActivity,
+  type RewardWork,
+  rewardClaims,
+  rewards,
+} from "@touchmark/state/rewards";
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
 import { requireFunds } from "../payments/payments.ts";
@@ -17,7 +25,6 @@ import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { describeRewardTerms, describeWork, REWARD_ACTIVITY_NAMES, rewardRateLines } from "./reward-page.ts";
-import { REWARD_ACTIVITIES, type Reward, type RewardActivity, type RewardWork, rewardClaims, rewards } from "@touchmark/state/rewards";
 
 /** An ISO 3166 country or subdivision code. */
 const REGION_CODE = /^[A-Z]{2}(-[A-Z0-9]{1,3})?$/i;

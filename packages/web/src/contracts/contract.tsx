@@ -4,8 +4,8 @@ import { tasksIn } from "@touchmark/tasks";
 import * as tasks from "@touchmark/tasks/contracts";
 import {
   CLOSING_TEXTS,
-  type ContractPage as ContractView,
   type ContractParty,
+  type ContractPage as ContractView,
   readContractPage,
 } from "@touchmark/tasks/contracts";
 import { Download } from "lucide-preact";

@@ -16,6 +16,7 @@ import {
 import { ENGINE_KEYSPACES } from "../../records/engine.ts";
 import { countSchema, levelAt, rateUsage, withCharge } from "../../records/fields.ts";
 import { acct, keys, limitFor, type Participant, participants } from "../../records/identity.ts";
+import { type LimitName, RAISED_LIMIT_FIELDS } from "../../records/parameter-definitions.ts";
 import { PARAMETERS, parameters } from "../../records/parameters.ts";
 import { keyspace, type StateView } from "../../store/keyspace.ts";
 import { keyParties, membersAnd } from "../../store/visibility.ts";
@@ -32,7 +33,6 @@ import {
   type Payer,
   payerSchema,
 } from "./quota.ts";
-import { type LimitName, RAISED_LIMIT_FIELDS } from "../../records/parameter-definitions.ts";
 
 const KIB = 1_024;
 const MIB = KIB * KIB;

@@ -1,7 +1,7 @@
 import { domain } from "../../engine/module.ts";
-import { certificationModule } from "./module.ts";
-import { certificationManifest } from "../../records/certification.ts";
 import { certificatesManifest } from "../../records/certificates.ts";
+import { certificationManifest } from "../../records/certification.ts";
+import { certificationModule } from "./module.ts";
 import { certificationParameters } from "./parameters.ts";
 
 export const certificationDomain = domain({

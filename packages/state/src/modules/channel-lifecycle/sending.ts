@@ -3,7 +3,17 @@ import { equalBytes, type Id, Nanos, type TupleOf } from "@touchmark/core";
 import { fromNow, requireWithin } from "../../engine/checks.ts";
 import { type Context, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { type ChannelLink, channelInflows, channelOutboxes, channelParties, channelPools, PENDING_TRANSFERS_MAX, sentTransfers, type transferFields, transferKeyFields } from "../../records/channels.ts";
+import {
+  type ChannelLink,
+  channelInflows,
+  channelOutboxes,
+  channelParties,
+  channelPools,
+  PENDING_TRANSFERS_MAX,
+  sentTransfers,
+  type transferFields,
+  transferKeyFields,
+} from "../../records/channels.ts";
 import { acct } from "../../records/identity.ts";
 import { addDependent } from "../identity/guards.ts";
 import { balanceOf, changeSupply, debit, moneyFields } from "../payments/money.ts";
@@ -94,4 +104,3 @@ export function withdrawAll(ctx: Context, account: Id<"acct">): number {
   });
   return sent.length;
 }
-

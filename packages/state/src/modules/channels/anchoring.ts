@@ -19,8 +19,8 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { channelAnchors, channelId, channels, validatorKeys } from "../../records/channels.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
 import { acceptsClaims, requireSide, type Side } from "../channel-lifecycle/guards.ts";
+import { cancelCloseRequest, closeRequestCancelled } from "./closing.ts";
 import { CertifiedState, headProof, PROOF_CODES, requireSignedBy, withProven } from "./proofs.ts";
 import { MEMBER_EVENTS, updateMembers } from "./registration.ts";
 

@@ -18,8 +18,8 @@ import { currencyCode } from "../../records/fields.ts";
 import { balances } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { acceptsClaims, requireChannel } from "../channel-lifecycle/guards.ts";
-import { requireUnpaid } from "./payout.ts";
 import { netOf } from "../channel-lifecycle/pool.ts";
+import { requireUnpaid } from "./payout.ts";
 import { CertifiedState, PROOF_CODES } from "./proofs.ts";
 
 const poolFields = { channel: channelId, currency: currencyCode } as const;

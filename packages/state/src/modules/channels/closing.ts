@@ -18,8 +18,8 @@ import {
 import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { currencyPaused, pauseCurrency } from "../payments/currency.ts";
 import { isUnanimous, requireLink, requireLive, requireMember } from "../channel-lifecycle/guards.ts";
+import { currencyPaused, pauseCurrency } from "../payments/currency.ts";
 import { PAYOUT_EVENTS, startPayout } from "./payout.ts";
 import { CertifiedState, PROOF_CODES, requireSignedBy } from "./proofs.ts";
 import { endTransfer } from "./transfers.ts";

@@ -17,8 +17,8 @@ import {
 } from "../../records/channels.ts";
 import { fileId } from "../../records/files.ts";
 import { acct } from "../../records/identity.ts";
-import { requireOwnFile } from "../files/permissions.ts";
 import { requireLive, requireMember } from "../channel-lifecycle/guards.ts";
+import { requireOwnFile } from "../files/permissions.ts";
 import { CertifiedState, PROOF_CODES } from "./proofs.ts";
 import { memberAccounts } from "./registration.ts";
 

@@ -1,6 +1,6 @@
 import { domain } from "../../engine/module.ts";
-import { channelsModule } from "./module.ts";
 import { channelsManifest } from "../../records/channels.ts";
+import { channelsModule } from "./module.ts";
 import { channelsParameters } from "./parameters.ts";
 
 export const channelsDomain = domain({

@@ -27,10 +27,10 @@ import {
 import { choice } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
-import { removeDependent } from "../identity/guards.ts";
-import { credit, moneyFields, payeeOrFund } from "../payments/money.ts";
 import { isUnanimous, requireChannel, requireMember } from "../channel-lifecycle/guards.ts";
 import { poolOf } from "../channel-lifecycle/pool.ts";
+import { removeDependent } from "../identity/guards.ts";
+import { credit, moneyFields, payeeOrFund } from "../payments/money.ts";
 import { memberAccounts } from "./registration.ts";
 
 const BASES = ["empty", "agreement", "ruling", "default"] as const;

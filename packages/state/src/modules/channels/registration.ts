@@ -29,8 +29,8 @@ import { arbiterRoster } from "../../records/governance.ts";
 import { acct, participants, publicKey } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { addDependent, removeDependent, requireImpartial, requireVerified } from "../identity/guards.ts";
 import { requireChannel, requireLive, requireMainChain } from "../channel-lifecycle/guards.ts";
+import { addDependent, removeDependent, requireImpartial, requireVerified } from "../identity/guards.ts";
 
 /** Limits how long a member's money can be locked in a channel that has stopped. */
 export const ANCHOR_TIMEOUT_MAX = 90n * DAY;

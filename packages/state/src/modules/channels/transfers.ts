@@ -8,14 +8,41 @@ import { includesId } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { stateProof } from "../../merkle/proof.ts";
-import { channelId, channelOutboxes, channelParties, receivedTransfers, type SentTransfer, sentTransfers, type TransferKey, transferFields, transferKeyFields } from "../../records/channels.ts";
+import {
+  channelId,
+  channelOutboxes,
+  channelParties,
+  receivedTransfers,
+  type SentTransfer,
+  sentTransfers,
+  type TransferKey,
+  transferFields,
+  transferKeyFields,
+} from "../../records/channels.ts";
 import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
+import {
+  requireChannel,
+  requireLink,
+  requireMember,
+  requireSide,
+  type Side,
+} from "../channel-lifecycle/guards.ts";
+import {
+  eventFields,
+  holderOf,
+  memberOf,
+  recordInflow,
+  requireBridged,
+  requireOpenLink,
+  send,
+  type Transfer,
+  transferSent,
+  withdrawAll,
+} from "../channel-lifecycle/sending.ts";
 import { removeDependent } from "../identity/guards.ts";
 import { balanceOf, credit, DEBIT_CODES, moneyFields } from "../payments/money.ts";
-import { requireChannel, requireLink, requireMember, requireSide, type Side } from "../channel-lifecycle/guards.ts";
 import { CertifiedState, headProof, PROOF_CODES } from "./proofs.ts";
-import { type Transfer, eventFields, transferSent, memberOf, holderOf, requireBridged, recordInflow, send, requireOpenLink, withdrawAll } from "../channel-lifecycle/sending.ts";
 
 const transferReceived = event("channel.transferReceived", 2021, eventFields, channelParties);
 const transferDelivered = event("channel.transferDelivered", 2022, eventFields, channelParties);

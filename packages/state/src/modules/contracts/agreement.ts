@@ -3,12 +3,6 @@ import { Amount, Duration, durationToText, equalBytes, type Id, Nanos, optional 
 import { includesId, isSameId, requireActing, requireWithin } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import {
-  type ContractAccount,
-  type ContractTerms,
-  contracts,
-  contractTermsFields,
-} from "./records.ts";
 import { countSchema } from "../../records/fields.ts";
 import { arbiterRoster } from "../../records/governance.ts";
 import { currencies } from "../../records/payments.ts";
@@ -46,6 +40,7 @@ import {
   TIMERS,
 } from "./lifecycle.ts";
 import { readingOf, requireRecentReading, updateRightOfUse } from "./periods.ts";
+import { type ContractAccount, type ContractTerms, contracts, contractTermsFields } from "./records.ts";
 
 /** Why the prices contradict each other, if they do. */
 export function priceConflict(

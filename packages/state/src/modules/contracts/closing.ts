@@ -4,7 +4,6 @@ import { fromNow, requireActing } from "../../engine/checks.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
-import { type Contract, type ContractOutcome, contracts, rightsOfUse } from "./records.ts";
 import { choice } from "../../records/fields.ts";
 import { units } from "../../records/units.ts";
 import { type Dispute, deadlineExtended, extendDispute, requireArbiter } from "../arbitration/disputes.ts";
@@ -30,6 +29,7 @@ import {
   TIMERS,
 } from "./lifecycle.ts";
 import { periodEnds, requireRecentReading, writeStatement } from "./periods.ts";
+import { type Contract, type ContractOutcome, contracts, rightsOfUse } from "./records.ts";
 
 const CLOSING_EVENTS = [statusChanged, closed, contractEnded] as const;
 

@@ -1,7 +1,7 @@
 import { domain } from "../../engine/module.ts";
 import { contractsModule } from "./module.ts";
-import { contractsManifest } from "./records.ts";
 import { contractsParameters } from "./parameters.ts";
+import { contractsManifest } from "./records.ts";
 
 export const contractsDomain = domain({
   name: "contracts",

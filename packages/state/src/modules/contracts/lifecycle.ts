@@ -6,6 +6,12 @@ import { Amount, Duration, type Id, must, Nanos, optional } from "@touchmark/cor
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, type TimerName } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
+import { choice, countSchema, currencyCode } from "../../records/fields.ts";
+import { acct } from "../../records/identity.ts";
+import { unitId } from "../../records/units.ts";
+import { readersOf } from "../../store/visibility.ts";
+import { closeObject, removeDependent } from "../identity/guards.ts";
+import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import {
   CONTRACT_STATUSES,
   type Contract,
@@ -15,12 +21,6 @@ import {
   contractId,
   contracts,
 } from "./records.ts";
-import { choice, countSchema, currencyCode } from "../../records/fields.ts";
-import { acct } from "../../records/identity.ts";
-import { unitId } from "../../records/units.ts";
-import { readersOf } from "../../store/visibility.ts";
-import { closeObject, removeDependent } from "../identity/guards.ts";
-import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 
 export type ContractId = Id<"ctrt">;
 

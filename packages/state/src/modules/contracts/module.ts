@@ -1,5 +1,6 @@
 /** Service contracts: power by the hour and rentals. See docs/spec/modules/contracts.md. */
-import type { Module, Context, Lease } from "../../engine/module.ts";
+import type { Context, Lease, Module } from "../../engine/module.ts";
+import type { Unit } from "../../records/units.ts";
 import { accept, cancel, offer, offerExpires } from "./agreement.ts";
 import {
   acceptReturn,
@@ -12,7 +13,6 @@ import {
   rulingTermEnds,
 } from "./closing.ts";
 import { fund, reportOutage, restore, terminate } from "./periods.ts";
-import type { Unit } from "../../records/units.ts";
 import { contracts } from "./records.ts";
 
 function leaseOf(ctx: Context, unit: Unit): Lease | undefined {

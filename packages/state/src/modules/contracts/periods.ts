@@ -5,14 +5,6 @@ import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
 import { chargeRepeatedTimer } from "../../engine/limits/budgets.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import {
-  type Contract,
-  type ContractAccount,
-  type ContractTerms,
-  contractStatements,
-  contracts,
-  rightsOfUse,
-} from "./records.ts";
 import { meterStateOf, NO_UNIT_USAGE, unitUsage } from "../../records/meters.ts";
 import { holds } from "../../records/payments.ts";
 import { units } from "../../records/units.ts";
@@ -43,6 +35,14 @@ import {
   TIMERS,
   terminationRequested,
 } from "./lifecycle.ts";
+import {
+  type Contract,
+  type ContractAccount,
+  type ContractTerms,
+  contractStatements,
+  contracts,
+  rightsOfUse,
+} from "./records.ts";
 
 const NO_DOWNTIME = Duration.of(0n);
 

@@ -1,10 +1,10 @@
 import { domain } from "../../engine/module.ts";
-import { designsModule } from "./module.ts";
-import { kitsModule } from "./kits/module.ts";
-import { licencesModule } from "./licences/module.ts";
 import { designsManifest } from "../../records/designs.ts";
 import { kitsManifest } from "../../records/kits.ts";
 import { licencesManifest } from "../../records/licences.ts";
+import { kitsModule } from "./kits/module.ts";
+import { licencesModule } from "./licences/module.ts";
+import { designsModule } from "./module.ts";
 import { designsParameters } from "./parameters.ts";
 
 export const designsDomain = domain({

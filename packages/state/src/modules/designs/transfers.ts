@@ -24,9 +24,9 @@ import { priceSchema } from "../../records/materials.ts";
 import { either, named } from "../../store/visibility.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../identity/guards.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
+import { checkTransferOffer, isSamePrice, payPrice } from "../payments/offers.ts";
 import { transferred } from "../payments/transfers.ts";
 import { offerExpires, offerLapsed, requireDesign, requireNotPart, requireOwnDesign } from "./versions.ts";
-import { checkTransferOffer, isSamePrice, payPrice } from "../payments/offers.ts";
 
 const shareAssigned = event(
   "design.shareAssigned",

@@ -1,6 +1,6 @@
 import { domain } from "../../engine/module.ts";
-import { filesModule } from "./module.ts";
 import { filesManifest } from "../../records/files.ts";
+import { filesModule } from "./module.ts";
 import { filesParameters } from "./parameters.ts";
 
 export const filesDomain = domain({

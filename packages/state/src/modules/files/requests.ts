@@ -56,9 +56,9 @@ import {
 } from "../arbitration/draws.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
 import { HOLDING_CODES, payeeOrFund, postHold, releaseHold, takeHold } from "../payments/money.ts";
+import { isSamePrice } from "../payments/offers.ts";
 import { awaitsRelease, ENTITLEMENT_CODES, requireEntitled } from "./entitlement.ts";
 import { requireOwnFile } from "./permissions.ts";
-import { isSamePrice } from "../payments/offers.ts";
 
 const about = { request: fileRequestId, file: fileId, requester: acct } as const;
 const readers = readersOf(fileRequests, "request");

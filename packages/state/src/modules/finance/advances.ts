@@ -15,11 +15,11 @@ import {
   advanceRequested,
 } from "../invoice-lifecycle/events.ts";
 import { requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
+import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { cancelAdvanceRequest, endAdvance, loanFields } from "../trade/orders/financing.ts";
 import { changeOrder, replaceOrder, requireOrder, requireOwnOrder } from "../trade/orders/lifecycle.ts";
 import { ORDER_PROPOSAL_STATUSES, proposalDigest } from "../trade/orders/proposals.ts";
 import { makerShare } from "../trade/orders/terms.ts";
-import { HOLDING_CODES, transfer } from "../payments/money.ts";
 import { requireNotFrozen } from "./receivables.ts";
 
 /** The maker has accepted the order, and nobody disputes it. */

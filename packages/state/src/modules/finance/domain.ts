@@ -1,6 +1,6 @@
 import { domain } from "../../engine/module.ts";
-import { financeModule } from "./module.ts";
 import { financeManifest } from "../../records/finance.ts";
+import { financeModule } from "./module.ts";
 
 export const financeDomain = domain({
   name: "finance",

@@ -16,10 +16,19 @@ import {
 } from "../../records/finance.ts";
 import { acct } from "../../records/identity.ts";
 import { requireIndependent, requireNotClosed, requireRole, requireVerified } from "../identity/guards.ts";
-import { invoiceIssued, receivableOffered, receivablePledged, receivableRedeemed, receivableRescinded, receivableReturned, receivableSold, receivableSplit } from "../invoice-lifecycle/events.ts";
+import {
+  invoiceIssued,
+  receivableOffered,
+  receivablePledged,
+  receivableRedeemed,
+  receivableRescinded,
+  receivableReturned,
+  receivableSold,
+  receivableSplit,
+} from "../invoice-lifecycle/events.ts";
 import { issueInvoice, putReceivable, requireCreditworthy } from "../invoice-lifecycle/transitions.ts";
+import { requireFirstClaimant, requireInDefault } from "../invoices/waivers.ts";
 import { balanceOf, HOLDING_CODES, transfer } from "../payments/money.ts";
-import { requireInDefault, requireFirstClaimant } from "../invoices/waivers.ts";
 
 const objects = (fields: { readonly receivable: Id<"rcv"> }) => [fields.receivable];
 
@@ -223,4 +232,3 @@ export const claimRecourse = operation({
     ctx.emit(receivableReturned, { invoice, receivable: id, by, seller, claim });
   },
 });
-

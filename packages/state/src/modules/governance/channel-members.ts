@@ -19,13 +19,13 @@ import { acct, newParticipant, participants } from "../../records/identity.ts";
 import { createAccount } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { requireLink } from "../channel-lifecycle/guards.ts";
+import { transferSent, withdrawAll } from "../channel-lifecycle/sending.ts";
 import { requireNotClosed } from "../identity/guards.ts";
 import { addKey } from "../identity/key-registry.ts";
 import { confirmSuspension, endSuspension, participantRegistered } from "../identity/participants.ts";
 import { addArbiter } from "./arbiters.ts";
 import { dropFollowers } from "./followers.ts";
 import { admitKey, executeValidatorRemove } from "./validators.ts";
-import { transferSent, withdrawAll } from "../channel-lifecycle/sending.ts";
 
 const memberFields = { account: acct, participant: acct } as const;
 const memberAdded = event("member.added", 2060, memberFields, "public");

@@ -43,6 +43,11 @@ import {
 } from "../../records/governance.ts";
 import { acct, participants } from "../../records/identity.ts";
 import {
+  parameterValueSchema,
+  RAISED_LIMIT_FIELDS,
+  type StoredParameter,
+} from "../../records/parameter-definitions.ts";
+import {
   findParameterConflict,
   hasFastPeriods,
   isParameterValue,
@@ -87,11 +92,6 @@ import {
   validatorDropped,
   validatorLeaving,
 } from "./validators.ts";
-import {
-  parameterValueSchema,
-  RAISED_LIMIT_FIELDS,
-  type StoredParameter,
-} from "../../records/parameter-definitions.ts";
 
 // G-5: executes the action of a passed proposal, validating it against the state at execution time.
 

@@ -1,7 +1,7 @@
 import { domain } from "../../engine/module.ts";
-import { identityModule } from "./module.ts";
 import { identityManifest, serversManifest } from "../../records/identity.ts";
 import { staffManifest } from "../../records/staff.ts";
+import { identityModule } from "./module.ts";
 import { identityParameters } from "./parameters.ts";
 
 export const identityDomain = domain({

@@ -1,6 +1,6 @@
 import { domain } from "../../engine/module.ts";
-import { invoicesModule } from "./module.ts";
 import { invoicesManifest } from "../../records/finance.ts";
+import { invoicesModule } from "./module.ts";
 import { invoicesParameters } from "./parameters.ts";
 
 export const invoicesDomain = domain({

@@ -59,4 +59,3 @@ function writeOff(ctx: Context, id: Id<"rcv">, invoice: Id<"inv">): void {
   });
   closeIfNothingOwed(ctx, invoice);
 }
-

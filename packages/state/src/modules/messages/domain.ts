@@ -1,6 +1,6 @@
 import { domain } from "../../engine/module.ts";
-import { messagesModule } from "./module.ts";
 import { messagesManifest } from "../../records/identity.ts";
+import { messagesModule } from "./module.ts";
 
 export const messagesDomain = domain({
   name: "messages",

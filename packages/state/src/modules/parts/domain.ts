@@ -1,7 +1,7 @@
 import { domain } from "../../engine/module.ts";
-import { partsModule } from "./module.ts";
-import { partsManifest } from "../../records/designs.ts";
 import { billsManifest } from "../../records/bills.ts";
+import { partsManifest } from "../../records/designs.ts";
+import { partsModule } from "./module.ts";
 
 export const partsDomain = domain({
   name: "parts",

@@ -26,9 +26,9 @@ import { currencyCode } from "../../records/fields.ts";
 import { acct, hasRole } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
-import { changeUsage, requireNotClosed, requireVerified } from "../identity/guards.ts";
 import { BILL_CODES, storeBill } from "../designs/bills.ts";
 import { BLANK_VERSION } from "../designs/versions.ts";
+import { changeUsage, requireNotClosed, requireVerified } from "../identity/guards.ts";
 
 const ownedPart = { version: versionId, owner: acct } as const;
 const registered = event("part.registered", 3100, ownedPart, named("owner"));

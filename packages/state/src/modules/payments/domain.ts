@@ -1,6 +1,6 @@
 import { domain } from "../../engine/module.ts";
-import { paymentsModule } from "./module.ts";
 import { paymentsManifest } from "../../records/payments.ts";
+import { paymentsModule } from "./module.ts";
 import { paymentsParameters } from "./parameters.ts";
 
 export const paymentsDomain = domain({

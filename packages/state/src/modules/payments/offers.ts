@@ -31,4 +31,3 @@ export function payPrice(ctx: Context, seller: Id<"acct">, price: Price): void {
 export function isSamePrice(a: Price, b: Price): boolean {
   return a?.currency === b?.currency && a?.amount === b?.amount;
 }
-

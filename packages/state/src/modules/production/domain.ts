@@ -1,8 +1,8 @@
 import { domain } from "../../engine/module.ts";
-import { materialsModule } from "./materials/module.ts";
-import { fabricationModule } from "./fabrication/module.ts";
-import { materialsManifest } from "../../records/materials.ts";
 import { fabricationManifest } from "../../records/fabrication.ts";
+import { materialsManifest } from "../../records/materials.ts";
+import { fabricationModule } from "./fabrication/module.ts";
+import { materialsModule } from "./materials/module.ts";
 import { productionParameters } from "./parameters.ts";
 
 export const productionDomain = domain({

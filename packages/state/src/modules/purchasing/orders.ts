@@ -7,6 +7,10 @@ import { designVersions } from "../../records/designs.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
+import { named } from "../../store/visibility.ts";
+import { closeObject, openObject, requireVerified } from "../identity/guards.ts";
+import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
+import { commitBuyer } from "./payment.ts";
 import {
   hiddenPricesSchema,
   isPurchaseOpen,
@@ -25,10 +29,6 @@ import {
   purchaseTotal,
   tradeReference,
 } from "./records.ts";
-import { named } from "../../store/visibility.ts";
-import { closeObject, openObject, requireVerified } from "../identity/guards.ts";
-import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
-import { commitBuyer } from "./payment.ts";
 
 const ZERO = Quantity.of(0);
 

@@ -3,12 +3,12 @@ import { Amount, Duration, type Id, must } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import type { PaymentTerms } from "../../records/finance.ts";
 import { currencies } from "../../records/payments.ts";
-import type { PurchaseOrder } from "./records.ts";
 import { staffOf } from "../../records/staff.ts";
 import { requireOwnKey } from "../identity/guards.ts";
 import { countLateInterest, issueInvoice, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { payCommitment } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
+import type { PurchaseOrder } from "./records.ts";
 
 /** PO-2, FI-3: the acting buyer commits to `amount` more. No limit applies when it is paid. */
 export function commitBuyer(

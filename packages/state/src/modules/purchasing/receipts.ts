@@ -6,6 +6,30 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { mayMakePart } from "../../records/designs.ts";
 import { acct } from "../../records/identity.ts";
 import { batchNumber, lotId, lots, positionsSchema } from "../../records/materials.ts";
+import { recallAcknowledgement } from "../../records/recalls.ts";
+import { units } from "../../records/units.ts";
+import { named } from "../../store/visibility.ts";
+import { closeObject } from "../identity/guards.ts";
+import { invoiceIssued } from "../invoice-lifecycle/events.ts";
+import { takePositions } from "../lot-lifecycle/pieces.ts";
+import {
+  ACCEPTANCE_CODES,
+  changeOwner,
+  PIECE_CODES,
+  requireAcceptable,
+  SPLIT_EVENTS,
+  splitOff,
+} from "../lot-lifecycle/stock.ts";
+import { transferred } from "../payments/transfers.ts";
+import { IMPORT_EVENTS, importLot } from "../production/fabrication/batches.ts";
+import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { accepted as unitAccepted } from "../unit-lifecycle/events.ts";
+import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
+import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
+import { requireAcknowledged } from "../unit-lifecycle/recalls.ts";
+import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
+import { purchaseEnded, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
+import { payForReceipt } from "./payment.ts";
 import {
   itemIndex,
   itemReceiptFields,
@@ -23,30 +47,6 @@ import {
   shipments,
   shortfallFields,
 } from "./records.ts";
-import { recallAcknowledgement } from "../../records/recalls.ts";
-import { units } from "../../records/units.ts";
-import { named } from "../../store/visibility.ts";
-import { IMPORT_EVENTS, importLot } from "../production/fabrication/batches.ts";
-import { closeObject } from "../identity/guards.ts";
-import { invoiceIssued } from "../invoice-lifecycle/events.ts";
-import { takePositions } from "../lot-lifecycle/pieces.ts";
-import {
-  ACCEPTANCE_CODES,
-  changeOwner,
-  PIECE_CODES,
-  requireAcceptable,
-  SPLIT_EVENTS,
-  splitOff,
-} from "../lot-lifecycle/stock.ts";
-import { transferred } from "../payments/transfers.ts";
-import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import { accepted as unitAccepted } from "../unit-lifecycle/events.ts";
-import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
-import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
-import { requireAcknowledged } from "../unit-lifecycle/recalls.ts";
-import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
-import { purchaseEnded, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
-import { payForReceipt } from "./payment.ts";
 import {
   eventOf,
   requireShipment,

@@ -19,8 +19,6 @@ import {
   variant,
   where,
 } from "@touchmark/core";
-import { keyspace } from "../../store/keyspace.ts";
-import { canRead, isAmong, keyParties, recordParties } from "../../store/visibility.ts";
 import { unitName } from "../../records/certification.ts";
 import { versionId } from "../../records/designs.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
@@ -31,6 +29,8 @@ import { acct, publicKey } from "../../records/identity.ts";
 import { entity, type Manifest } from "../../records/manifest.ts";
 import { lotId, supplierText } from "../../records/materials.ts";
 import { unitId } from "../../records/units.ts";
+import { keyspace } from "../../store/keyspace.ts";
+import { canRead, isAmong, keyParties, recordParties } from "../../store/visibility.ts";
 
 export const purchaseOrderId = idSchema("pord");
 export const shipmentId = idSchema("ship");

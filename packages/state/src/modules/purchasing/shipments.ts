@@ -22,6 +22,26 @@ import { type ChainHasher, type Context, chainDigest, event, operation } from ".
 import { check, refuse } from "../../engine/refusal.ts";
 import { acct, keys } from "../../records/identity.ts";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
+import { unitId } from "../../records/units.ts";
+import { named, readersOf } from "../../store/visibility.ts";
+import { requireOwnFile } from "../files/permissions.ts";
+import { closeObject, openObject, requireRole, requireVerified } from "../identity/guards.ts";
+import { requireFewRanges, SHIPPED_RANGES_MAX } from "../lot-lifecycle/pieces.ts";
+import {
+  offerLapsed as lotOfferLapsed,
+  PIECE_CODES,
+  requireOpenLot,
+  SPLIT_EVENTS,
+  STOCK_CODES,
+  setLotStatus,
+  splitOff,
+} from "../lot-lifecycle/stock.ts";
+import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
+import { offerLapsed } from "../unit-lifecycle/events.ts";
+import { markAdded } from "../unit-lifecycle/recall-events.ts";
+import { openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
+import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
+import { requirePurchase, withDelivery } from "./orders.ts";
 import {
   itemIndex,
   lineIndex,
@@ -48,26 +68,6 @@ import {
   tradeReference,
   usedSsccs,
 } from "./records.ts";
-import { unitId } from "../../records/units.ts";
-import { named, readersOf } from "../../store/visibility.ts";
-import { requireOwnFile } from "../files/permissions.ts";
-import { closeObject, openObject, requireRole, requireVerified } from "../identity/guards.ts";
-import { requireFewRanges, SHIPPED_RANGES_MAX } from "../lot-lifecycle/pieces.ts";
-import {
-  offerLapsed as lotOfferLapsed,
-  PIECE_CODES,
-  requireOpenLot,
-  SPLIT_EVENTS,
-  STOCK_CODES,
-  setLotStatus,
-  splitOff,
-} from "../lot-lifecycle/stock.ts";
-import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
-import { offerLapsed } from "../unit-lifecycle/events.ts";
-import { markAdded } from "../unit-lifecycle/recall-events.ts";
-import { openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
-import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
-import { requirePurchase, withDelivery } from "./orders.ts";
 
 export const shipmentEventFields = { shipment: shipmentId, sender: acct, receiver: acct } as const;
 export const SHIPMENT_READERS = readersOf(shipments, "shipment");

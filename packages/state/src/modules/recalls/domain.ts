@@ -1,6 +1,6 @@
 import { domain } from "../../engine/module.ts";
-import { recallsModule } from "./module.ts";
 import { recallsManifest } from "../../records/recalls.ts";
+import { recallsModule } from "./module.ts";
 
 export const recallsDomain = domain({
   name: "recalls",

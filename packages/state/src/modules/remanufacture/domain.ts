@@ -1,6 +1,6 @@
 import { domain } from "../../engine/module.ts";
-import { remanufactureModule } from "./module.ts";
 import { remanufactureManifest } from "../../records/remanufacture.ts";
+import { remanufactureModule } from "./module.ts";
 import { remanufactureParameters } from "./parameters.ts";
 
 export const remanufactureDomain = domain({

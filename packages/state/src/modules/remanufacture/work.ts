@@ -26,14 +26,18 @@ import { type Unit, unitId, units } from "../../records/units.ts";
 import { type WarrantyTerms, warrantyTermRange, warrantyTerms } from "../../records/warranties.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { readersOf } from "../../store/visibility.ts";
+import { addLicence, granted as licenceGranted } from "../designs/licences/module.ts";
 import { postRoyalties, royaltiesPaid, royaltiesWithheld } from "../designs/royalty-split.ts";
 import { requireNotOffered } from "../designs/versions.ts";
-import { compareMeasurements, measurements, requireCalibrated } from "../production/fabrication/inspection.ts";
 import { isOwnBackup } from "../identity/arbiters.ts";
 import { requireImpartial, requireNotClosed, requireRole, requireVerified } from "../identity/guards.ts";
-import { addLicence, granted as licenceGranted } from "../designs/licences/module.ts";
-import { requireAuthorised } from "../service/meters/access.ts";
 import { HOLDING_CODES, takeHold } from "../payments/money.ts";
+import {
+  compareMeasurements,
+  measurements,
+  requireCalibrated,
+} from "../production/fabrication/inspection.ts";
+import { requireAuthorised } from "../service/meters/access.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { offerLapsed } from "../unit-lifecycle/events.ts";
 import {

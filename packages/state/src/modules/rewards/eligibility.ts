@@ -5,12 +5,12 @@ import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { kits, firstKits } from "../../records/kits.ts";
+import { firstKits, kits } from "../../records/kits.ts";
 import { services } from "../../records/meters.ts";
 import { jobPeriods } from "../../records/recalls.ts";
 import { unitConditions } from "../../records/remanufacture.ts";
-import type { Reward, RewardWork } from "./records.ts";
 import { units } from "../../records/units.ts";
+import type { Reward, RewardWork } from "./records.ts";
 
 interface ClaimedWork {
   readonly work: RewardWork;

@@ -13,6 +13,17 @@ import { designs } from "../../records/designs.ts";
 import { choice } from "../../records/fields.ts";
 import { acct, participants } from "../../records/identity.ts";
 import { serviceId } from "../../records/meters.ts";
+import { readersOf } from "../../store/visibility.ts";
+import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
+import {
+  addAmounts,
+  HOLDING_CODES,
+  moneyFields,
+  postHold,
+  releaseHold,
+  takeHold,
+} from "../payments/money.ts";
+import { requireEligibleWork } from "./eligibility.ts";
 import {
   claimedWork,
   type RewardClaim,
@@ -25,17 +36,6 @@ import {
   rewardTotals,
   rewardWork,
 } from "./records.ts";
-import { readersOf } from "../../store/visibility.ts";
-import { closeObject, openObject, requireIndependent, requireVerified } from "../identity/guards.ts";
-import {
-  addAmounts,
-  HOLDING_CODES,
-  moneyFields,
-  postHold,
-  releaseHold,
-  takeHold,
-} from "../payments/money.ts";
-import { requireEligibleWork } from "./eligibility.ts";
 
 const opened = event(
   "reward.opened",

@@ -1,8 +1,8 @@
 import { domain } from "../../engine/module.ts";
-import { rateCardsModule } from "./module.ts";
-import { reviewsModule } from "./reviews/module.ts";
 import { rateCardsManifest } from "../../records/rate-cards.ts";
+import { rateCardsModule } from "./module.ts";
 import { shopParameters } from "./parameters.ts";
+import { reviewsModule } from "./reviews/module.ts";
 import { reviewsManifest } from "./reviews/records.ts";
 
 export const shopDomain = domain({

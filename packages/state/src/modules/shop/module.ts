@@ -1,7 +1,7 @@
 import type { Module } from "../../engine/module.ts";
+import { registerPart } from "./own-parts.ts";
 import { buy, leaveAfterCheck } from "./purchases.ts";
 import { setCard, withdrawCard } from "./rate-cards.ts";
-import { registerPart } from "./own-parts.ts";
 
 /** Rate cards, orders at their prices, and buyers' own parts. See docs/spec/modules/orders.md. */
 export const rateCardsModule = {

@@ -11,11 +11,11 @@ import { currencies } from "../../records/payments.ts";
 import { staffActions, staffOf } from "../../records/staff.ts";
 import { named } from "../../store/visibility.ts";
 import { BLANK_VERSION } from "../designs/versions.ts";
-import { addDependent, requireCustomer } from "../identity/guards.ts";
-import { fundAccount } from "../payments/money.ts";
 import { requireOwnEncryptedFile } from "../files/permissions.ts";
 import { register } from "../files/storage.ts";
 import { requirePartFile } from "../files/unlisted-parts.ts";
+import { addDependent, requireCustomer } from "../identity/guards.ts";
+import { fundAccount } from "../payments/money.ts";
 
 const registered = event(
   "design.partRegistered",
@@ -81,4 +81,3 @@ export function requireOwnPart(ctx: Context, version: Id<"vers">, maker: Id<"acc
   // A repeat order discloses nothing to a maker that has already requested the key.
   if (ctx.get(firstRequests, { file, requester: maker }) === undefined) requireUploaderIfStaff(ctx, file);
 }
-

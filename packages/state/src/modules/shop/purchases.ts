@@ -22,11 +22,17 @@ import {
 } from "../../records/rate-cards.ts";
 import { requireAvailableVersion } from "../designs/versions.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
-import { CANCELLATION_EVENTS, cancelOrder, placed, refundHold, requireOwnOrder } from "../trade/orders/lifecycle.ts";
+import {
+  CANCELLATION_EVENTS,
+  cancelOrder,
+  placed,
+  refundHold,
+  requireOwnOrder,
+} from "../trade/orders/lifecycle.ts";
 import { checkDues, checkPlacement, openOrder, priceOfVersion } from "../trade/orders/placement.ts";
-import { standardTermsOf } from "./rate-cards.ts";
 import { chargesOf, royaltiesAndKitFee } from "../trade/orders/terms.ts";
 import { requireOwnPart } from "./own-parts.ts";
+import { standardTermsOf } from "./rate-cards.ts";
 
 function requireOrderable(ctx: Context, id: Id<"vers">, maker: Id<"acct">): Version {
   if (!isUnlisted(ctx, id)) return requireAvailableVersion(ctx, id);

@@ -1,11 +1,11 @@
 import { domain } from "../../engine/module.ts";
-import { ordersModule } from "./orders/module.ts";
-import { rfqsModule } from "./rfqs/module.ts";
 import { ordersManifest } from "../../records/orders.ts";
-import { rfqsManifest } from "./rfq-records.ts";
 import { reputationManifest } from "../../records/reputation.ts";
-import { tradeParameters } from "./parameters.ts";
 import { reputationParameters } from "../reputation/parameters.ts";
+import { ordersModule } from "./orders/module.ts";
+import { tradeParameters } from "./parameters.ts";
+import { rfqsManifest } from "./rfq-records.ts";
+import { rfqsModule } from "./rfqs/module.ts";
 
 export const tradeDomain = domain({
   name: "trade",

@@ -12,8 +12,6 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { keyspace, type Member } from "../../store/keyspace.ts";
-import { isAmong, recordParties } from "../../store/visibility.ts";
 import { certificateId, programmeId, standardId } from "../../records/certification.ts";
 import { bps, payoutTable } from "../../records/designs.ts";
 import { choice, countSchema } from "../../records/fields.ts";
@@ -22,6 +20,8 @@ import { kitId } from "../../records/kits.ts";
 import { licenceId } from "../../records/licences.ts";
 import { entity, type Manifest } from "../../records/manifest.ts";
 import { agreementSchema, orderId } from "../../records/orders.ts";
+import { keyspace, type Member } from "../../store/keyspace.ts";
+import { isAmong, recordParties } from "../../store/visibility.ts";
 
 export const rfqId = idSchema("rfq");
 export const bidId = idSchema("bid");

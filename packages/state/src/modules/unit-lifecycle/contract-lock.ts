@@ -1,8 +1,8 @@
 /** SC-12: a unit under a service contract stays whole, and stays its provider's, until the contract ends. */
 import { isSameId } from "../../engine/checks.ts";
+import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { Unit } from "../../records/units.ts";
-import type { Context } from "../../engine/module.ts";
 
 export function requireNoContract({ contract }: Unit): void {
   check(contract === undefined, "UNIT_UNDER_CONTRACT");

@@ -1,11 +1,11 @@
 import { domain } from "../../engine/module.ts";
-import { unitsModule } from "./module.ts";
-import { sealsModule } from "./seals/module.ts";
-import { gtinsModule } from "./gtins/module.ts";
-import { unitsManifest } from "../../records/units.ts";
-import { sealsManifest } from "../../records/seals.ts";
 import { gtinsManifest } from "../../records/gtins.ts";
+import { sealsManifest } from "../../records/seals.ts";
+import { unitsManifest } from "../../records/units.ts";
+import { gtinsModule } from "./gtins/module.ts";
+import { unitsModule } from "./module.ts";
 import { unitsParameters } from "./parameters.ts";
+import { sealsModule } from "./seals/module.ts";
 
 export const unitsDomain = domain({
   name: "units",

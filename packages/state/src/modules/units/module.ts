@@ -40,14 +40,21 @@ import {
   units,
 } from "../../records/units.ts";
 import { requireAppointed } from "../certification/assessors.ts";
+import { feePaid } from "../designs/kits/module.ts";
 import { royaltiesPaid, royaltiesWithheld, royaltyPerUnit } from "../designs/royalty-split.ts";
 import { requireRole } from "../identity/guards.ts";
 import { payDues } from "../job-lifecycle/transitions.ts";
-import { feePaid } from "../designs/kits/module.ts";
-import { custodyOffered, custodyTaken, isInDelivery, isOrderOpen, unitScrapped } from "../trade/orders/hooks.ts";
-import { ORDER_HOOK_EVENTS } from "../trade/orders/lifecycle.ts";
 import { addAmounts, HOLDING_CODES, takeHold } from "../payments/money.ts";
+import { checkTransferOffer, isSamePrice, payPrice } from "../payments/offers.ts";
 import { transferred } from "../payments/transfers.ts";
+import {
+  custodyOffered,
+  custodyTaken,
+  isInDelivery,
+  isOrderOpen,
+  unitScrapped,
+} from "../trade/orders/hooks.ts";
+import { ORDER_HOOK_EVENTS } from "../trade/orders/lifecycle.ts";
 import { requireCompletePart } from "../unit-lifecycle/bills.ts";
 import { requireContractAllowsRepair, requireNoContract } from "../unit-lifecycle/contract-lock.ts";
 import { checkCoreCharge, holdCoreDeposit, isSameCoreCharge } from "../unit-lifecycle/core-deposits.ts";
@@ -105,7 +112,6 @@ import {
 } from "../unit-lifecycle/transitions.ts";
 import { checkCondition, SERVICEABLE_CODES, startAccrual } from "../unit-lifecycle/usage.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
-import { checkTransferOffer, isSamePrice, payPrice } from "../payments/offers.ts";
 
 // U-2: transfers of ownership, custody or both, by offer and acceptance. Payment and transfer happen in one
 // step. Only a LIVE unit can be sold, because only then are its royalties paid.

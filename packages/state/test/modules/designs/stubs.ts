@@ -2,12 +2,6 @@ import { Amount, boolean, idSchema, integer, optional } from "@touchmark/core";
 import { type Module, operation } from "../../../src/engine/module.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
-import {
-  postRoyalties,
-  royaltiesPaid,
-  royaltiesWithheld,
-  royaltyPerUnit,
-} from "../../../src/modules/designs/royalty-split.ts";
 import { feePaid, postKitFee } from "../../../src/modules/designs/kits/module.ts";
 import {
   RESERVE_QUOTA_CODES,
@@ -16,6 +10,12 @@ import {
   USE_QUOTA_CODES,
   useQuota,
 } from "../../../src/modules/designs/licences/module.ts";
+import {
+  postRoyalties,
+  royaltiesPaid,
+  royaltiesWithheld,
+  royaltyPerUnit,
+} from "../../../src/modules/designs/royalty-split.ts";
 import { DEBIT_CODES, multiplyAmount, takeHold } from "../../../src/modules/payments/money.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { kits } from "../../../src/records/kits.ts";

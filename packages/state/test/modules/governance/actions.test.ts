@@ -6,6 +6,7 @@ import { MODULES } from "../../../src/modules/all.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { type Action, arbiterRoster } from "../../../src/records/governance.ts";
 import { participants, type Role } from "../../../src/records/identity.ts";
+import type { StoredParameter } from "../../../src/records/parameter-definitions.ts";
 import {
   findParameterConflict,
   PARAMETERS,
@@ -20,7 +21,6 @@ import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { toyRegistry } from "../../support/toy.ts";
 import { enact, open, pass, proposalOf, READY_AFTER, ready, rotate, statusOf } from "./support.ts";
-import type { StoredParameter } from "../../../src/records/parameter-definitions.ts";
 
 function set(name: ParameterName, value: StoredParameter): Action {
   return { kind: "params.set", parameter: PARAMETERS[name].number, value };

@@ -1,8 +1,8 @@
 /** Attacks that combine parts, batches and shipments with other modules. */
 import { Amount, DAY, Duration, type Id, Quantity, ZERO_DIGEST } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { invoices } from "../../../src/records/finance.ts";
 import { purchaseTotal } from "../../../src/modules/purchasing/records.ts";
+import { invoices } from "../../../src/records/finance.ts";
 import { change } from "../../refusals/cases.ts";
 import { BillFixture } from "../bills/bill-fixture.ts";
 import { idIn, plantRole, REASON } from "../certification/world.ts";

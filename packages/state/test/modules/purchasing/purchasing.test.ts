@@ -1,10 +1,10 @@
 import { Amount, DAY, SECOND } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
 import type { Op } from "../../../src/modules/all.ts";
+import { PURCHASE_LINES_MAX, purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
 import { invoices, receivables } from "../../../src/records/finance.ts";
 import { usageOf } from "../../../src/records/identity.ts";
 import { batchDetails } from "../../../src/records/materials.ts";
-import { PURCHASE_LINES_MAX, purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
 import { canRead } from "../../../src/store/visibility.ts";
 import { financeViolations } from "../../invariants/finance.ts";
 import { change, session } from "../../refusals/cases.ts";

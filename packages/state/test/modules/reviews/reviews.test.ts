@@ -1,12 +1,17 @@
 import { must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
+import {
+  REVIEW_FILE_BYTES_MAX,
+  ratings,
+  reviewFiles,
+  reviews,
+} from "../../../src/modules/shop/reviews/records.ts";
 import { orders, type Terms } from "../../../src/records/orders.ts";
 import { reviewViolations } from "../../invariants/reviews.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
 import { ReviewFixture } from "./review-fixture.ts";
-import { REVIEW_FILE_BYTES_MAX, ratings, reviewFiles, reviews } from "../../../src/modules/shop/reviews/records.ts";
 
 /** Reviews copies of one settled order, each with another buyer. */
 function reviewers() {

@@ -1,9 +1,9 @@
 import { DAY, type Id, must, Nanos, toId } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { type RewardWork, rewardClaims, rewardTotals } from "../../../src/modules/rewards/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
-import { type RewardWork, rewardClaims, rewardTotals } from "../../../src/modules/rewards/records.ts";
 import { canRead } from "../../../src/store/visibility.ts";
 import { change, mergeLegalEntities, unverify } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";

@@ -2,8 +2,8 @@ import { DAY, type Digest, HOUR, type Id, must, Nanos, portableHasher } from "@t
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
 import type { Op } from "../../../src/modules/all.ts";
-import { bidCommitment } from "../../../src/modules/trade/rfqs/module.ts";
 import { type Bid, bids, type Rfq, rfqs } from "../../../src/modules/trade/rfq-records.ts";
+import { bidCommitment } from "../../../src/modules/trade/rfqs/module.ts";
 import { rfqViolations } from "../../invariants/rfqs.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";

@@ -2,8 +2,8 @@ import { Amount, addNanos, DAY, Duration, HOUR, type Id, Nanos } from "@touchmar
 import type { Op } from "../../../src/modules/all.ts";
 import type { contractsModule } from "../../../src/modules/contracts/module.ts";
 import { readingOf } from "../../../src/modules/contracts/periods.ts";
-import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { type Contract, type ContractTerms, contracts } from "../../../src/modules/contracts/records.ts";
+import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { type Job, jobs } from "../../../src/records/fabrication.ts";
 import { arbiterRoster } from "../../../src/records/governance.ts";

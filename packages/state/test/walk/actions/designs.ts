@@ -3,6 +3,7 @@ import type { Op } from "../../../src/modules/all.ts";
 import { minContestBond } from "../../../src/modules/designs/contests.ts";
 import type { designsModule } from "../../../src/modules/designs/module.ts";
 import { claimDigest } from "../../../src/modules/designs/versions.ts";
+import type { partsModule } from "../../../src/modules/parts/module.ts";
 import { type BillLine, materialLine } from "../../../src/records/bills.ts";
 import {
   CLAIM_AGE_MIN,
@@ -20,7 +21,6 @@ import { balances } from "../../../src/records/payments.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawAssembly } from "./bills.ts";
 import { CLASSES, UNIT } from "./materials.ts";
-import type { partsModule } from "../../../src/modules/parts/module.ts";
 
 interface Content {
   readonly contentDigest: Digest;

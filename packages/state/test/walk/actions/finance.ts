@@ -1,8 +1,9 @@
 import { Amount, DAY, type Id } from "@touchmark/core";
 import { businessTime } from "../../../src/engine/timers/outages.ts";
 import { ADVANCE_ORDER_STATUSES } from "../../../src/modules/finance/advances.ts";
-import { amountDue } from "../../../src/modules/invoices/interest.ts";
 import type { financeModule } from "../../../src/modules/finance/module.ts";
+import { amountDue } from "../../../src/modules/invoices/interest.ts";
+import type { invoicesModule } from "../../../src/modules/invoices/module.ts";
 import { makerShare } from "../../../src/modules/trade/orders/terms.ts";
 import {
   type Advance,
@@ -16,7 +17,6 @@ import { type Order, orderProposals, orders } from "../../../src/records/orders.
 import { balances } from "../../../src/records/payments.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawLateInterest, orderActions, pickBuyer } from "./orders.ts";
-import type { invoicesModule } from "../../../src/modules/invoices/module.ts";
 
 const LARGE_MARGIN = 50;
 

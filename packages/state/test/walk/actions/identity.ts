@@ -3,6 +3,7 @@ import { type Op, registry } from "../../../src/modules/all.ts";
 import { firstKeyBinding, recoveryKeyBinding } from "../../../src/modules/identity/key-registry.ts";
 import type { identityModule } from "../../../src/modules/identity/module.ts";
 import { consentDigest } from "../../../src/modules/identity/participants.ts";
+import type { messagesModule } from "../../../src/modules/messages/module.ts";
 import {
   accountUsage,
   credentials,
@@ -19,7 +20,6 @@ import { auditorGrants, managedAccounts } from "../../../src/records/staff.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { machineActions } from "./machines.ts";
-import type { messagesModule } from "../../../src/modules/messages/module.ts";
 
 const REGISTRAR_GRANTED_ROLES: readonly Role[] = [
   "designer",

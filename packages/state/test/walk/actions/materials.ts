@@ -1,6 +1,6 @@
 import { DAY, type Id, type Nanos, Quantity } from "@touchmark/core";
-import type { materialsModule } from "../../../src/modules/production/materials/module.ts";
 import { listPositions, toPositions } from "../../../src/modules/lot-lifecycle/positions.ts";
+import type { materialsModule } from "../../../src/modules/production/materials/module.ts";
 import { programmes, standards, usedCapacity } from "../../../src/records/certification.ts";
 import { type Lot, lots, type Positions, type Price } from "../../../src/records/materials.ts";
 import { balances } from "../../../src/records/payments.ts";

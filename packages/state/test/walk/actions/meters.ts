@@ -1,9 +1,9 @@
 import { DAY, Duration, HOUR, type Id, MINUTE, Nanos } from "@touchmark/core";
+import { contracts } from "../../../src/modules/contracts/records.ts";
 import type { metersModule } from "../../../src/modules/service/meters/module.ts";
 import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
 import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { standards } from "../../../src/records/certification.ts";
-import { contracts } from "../../../src/modules/contracts/records.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { hasRole } from "../../../src/records/identity.ts";
 import {

@@ -1,5 +1,6 @@
 import { Amount, DAY, Duration, equalBytes, type Id, must, Nanos, toId } from "@touchmark/core";
 import { isIndependent } from "../../../src/modules/identity/guards.ts";
+import type { rateCardsModule } from "../../../src/modules/shop/module.ts";
 import type { ordersModule } from "../../../src/modules/trade/orders/module.ts";
 import { proposalDigest } from "../../../src/modules/trade/orders/proposals.ts";
 import { designVersions, type Version } from "../../../src/records/designs.ts";
@@ -24,7 +25,6 @@ import { rateCards } from "../../../src/records/rate-cards.ts";
 import { type Keyspace, SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { acknowledgementOf } from "./recalls.ts";
-import type { rateCardsModule } from "../../../src/modules/shop/module.ts";
 
 type Agreement = Offer["agreement"];
 type OrderEntry = Entry<Id<"ordr">, Order>;

@@ -11,6 +11,7 @@ import {
   followerRoster,
 } from "../../../src/records/governance.ts";
 import { hasRole, type Participant, participants, ROLES, type Role } from "../../../src/records/identity.ts";
+import type { StoredParameter } from "../../../src/records/parameter-definitions.ts";
 import { PARAMETER_NAMES, parameterOf } from "../../../src/records/parameters.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
@@ -18,7 +19,6 @@ import { signerOfKey } from "../keys.ts";
 import type { World } from "../world.ts";
 import { drawMemberAddition, drawMemberRemoval } from "./channels.ts";
 import { pickRecall } from "./recalls.ts";
-import type { StoredParameter } from "../../../src/records/parameter-definitions.ts";
 
 /** All validators, including those that are still joining. */
 export function members(world: World): readonly Member[] {

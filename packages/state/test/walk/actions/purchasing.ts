@@ -1,9 +1,6 @@
 import { DAY, Duration, type Id, Quantity } from "@touchmark/core";
 import type { purchasingModule } from "../../../src/modules/purchasing/module.ts";
 import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts.ts";
-import { type DespatchItem, loggerReadingDigest } from "../../../src/modules/purchasing/shipments.ts";
-import { lots } from "../../../src/records/materials.ts";
-import { balances } from "../../../src/records/payments.ts";
 import {
   isPurchaseOpen,
   type LineTerms,
@@ -13,6 +10,9 @@ import {
   type ShipmentItem,
   shipments,
 } from "../../../src/modules/purchasing/records.ts";
+import { type DespatchItem, loggerReadingDigest } from "../../../src/modules/purchasing/shipments.ts";
+import { lots } from "../../../src/records/materials.ts";
+import { balances } from "../../../src/records/payments.ts";
 import { recallCounts } from "../../../src/records/recalls.ts";
 import { units } from "../../../src/records/units.ts";
 import { signerOf } from "../keys.ts";

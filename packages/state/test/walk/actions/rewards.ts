@@ -1,11 +1,5 @@
 import { Amount, DAY, Duration, HOUR, type Id, type Nanos } from "@touchmark/core";
 import type { rewardsModule } from "../../../src/modules/rewards/module.ts";
-import { designs } from "../../../src/records/designs.ts";
-import { kits } from "../../../src/records/kits.ts";
-import { services } from "../../../src/records/meters.ts";
-import { balances } from "../../../src/records/payments.ts";
-import { jobPeriods } from "../../../src/records/recalls.ts";
-import { unitConditions } from "../../../src/records/remanufacture.ts";
 import {
   claimedWork,
   REWARD_ACTIVITIES,
@@ -13,6 +7,12 @@ import {
   rewardClaims,
   rewards,
 } from "../../../src/modules/rewards/records.ts";
+import { designs } from "../../../src/records/designs.ts";
+import { kits } from "../../../src/records/kits.ts";
+import { services } from "../../../src/records/meters.ts";
+import { balances } from "../../../src/records/payments.ts";
+import { jobPeriods } from "../../../src/records/recalls.ts";
+import { unitConditions } from "../../../src/records/remanufacture.ts";
 import { units } from "../../../src/records/units.ts";
 import type { ActionTable, WalkAction, World } from "../world.ts";
 import { refurbish } from "./remanufacture.ts";

@@ -1,6 +1,8 @@
 /** CN-1: finds losses without consent. It reads records, and calls no code of the ledger's modules. */
 import { bytesToKey, DAY, bytesToHex as hex, type Id, must, type Nanos } from "@touchmark/core";
 import { registry } from "../../../src/modules/all.ts";
+import { contracts } from "../../../src/modules/contracts/records.ts";
+import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import type { DecodedStore } from "../../support/decoded-store.ts";
@@ -8,8 +10,6 @@ import { type Violation, violationsNamed } from "../invariants.ts";
 import { isSame } from "../world.ts";
 import type { Attempt } from "./attackers.ts";
 import { changesOf, createdIn, idsIn, names, recordsOf, type Step } from "./step.ts";
-import { shipments } from "../../../src/modules/purchasing/records.ts";
-import { contracts } from "../../../src/modules/contracts/records.ts";
 
 type Acct = Id<"acct">;
 

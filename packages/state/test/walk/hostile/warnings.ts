@@ -1,6 +1,7 @@
 /** CN-2, CN-3: checks the issuers and the reach of warnings, and the work that they queue. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
 import { registry } from "../../../src/modules/all.ts";
+import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";
 import { reachFaults } from "../../invariants/recall-reach.ts";
 import type { DecodedStore } from "../../support/decoded-store.ts";
@@ -9,7 +10,6 @@ import { isRecord } from "../mutations.ts";
 import { isSame } from "../world.ts";
 import { designOwner, unitOwner } from "./consents.ts";
 import { changesOf, createdIn, names, type Step } from "./step.ts";
-import { shipments } from "../../../src/modules/purchasing/records.ts";
 
 type Acct = Id<"acct">;
 type Subject = records.RecallSubject;

@@ -1,4 +1,5 @@
 import { registry } from "../../../src/modules/all.ts";
+import { purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
 import { type Programme, programmes } from "../../../src/records/certification.ts";
 import { designVersions, type Version } from "../../../src/records/designs.ts";
 import { advances, invoices, receivables } from "../../../src/records/finance.ts";
@@ -6,7 +7,6 @@ import { delegations, type Scope, sessions } from "../../../src/records/identity
 import { type Licence, licences } from "../../../src/records/licences.ts";
 import { batches, lotProducers, lots } from "../../../src/records/materials.ts";
 import { balances, currencies, holds, supplies } from "../../../src/records/payments.ts";
-import { purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
 import { coreDeposits, recycledContent, unitMaterials } from "../../../src/records/remanufacture.ts";
 import { warrantyClaims } from "../../../src/records/warranties.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";

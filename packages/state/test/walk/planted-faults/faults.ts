@@ -11,30 +11,37 @@ import { amend, certify } from "../../../src/modules/certification/programmes.ts
 import { channelsModule } from "../../../src/modules/channels/module.ts";
 import { periodEnds } from "../../../src/modules/contracts/periods.ts";
 import { register as registerDesign } from "../../../src/modules/designs/versions.ts";
-import { convertPiece } from "../../../src/modules/production/fabrication/conversion.ts";
-import { produce } from "../../../src/modules/production/fabrication/module.ts";
 import { offer as offerReceivable } from "../../../src/modules/finance/receivables.ts";
 import { memberVote, openProposal, proposalExecutes } from "../../../src/modules/governance/proposals.ts";
 import { identityModule } from "../../../src/modules/identity/module.ts";
 import { rotateKey } from "../../../src/modules/identity/participant-keys.ts";
 import { closeParticipant, suspendParticipant } from "../../../src/modules/identity/participants.ts";
-import { accept, register as registerLot, withdraw } from "../../../src/modules/production/materials/module.ts";
+import { mint } from "../../../src/modules/payments/currency.ts";
+import { paymentsModule } from "../../../src/modules/payments/module.ts";
+import { releaseHold } from "../../../src/modules/payments/money.ts";
+import { post, transfer } from "../../../src/modules/payments/transfers.ts";
+import { convertPiece } from "../../../src/modules/production/fabrication/conversion.ts";
+import { produce } from "../../../src/modules/production/fabrication/module.ts";
+import {
+  accept,
+  register as registerLot,
+  withdraw,
+} from "../../../src/modules/production/materials/module.ts";
+import { receive } from "../../../src/modules/purchasing/receipts.ts";
+import { type PurchaseOrder, purchaseOrders } from "../../../src/modules/purchasing/records.ts";
+import { acceptRemedy } from "../../../src/modules/recalls/remedies.ts";
+import { recycle } from "../../../src/modules/remanufacture/module.ts";
+import { rewardsModule } from "../../../src/modules/rewards/module.ts";
+import { claimedWork } from "../../../src/modules/rewards/records.ts";
 import { submit as submitReading } from "../../../src/modules/service/meters/devices.ts";
 import { accept as acceptOrder } from "../../../src/modules/trade/orders/placement.ts";
 import { approve } from "../../../src/modules/trade/orders/proposals.ts";
 import { productionEnds } from "../../../src/modules/trade/orders/settlement.ts";
 import { ship } from "../../../src/modules/trade/orders/shipping.ts";
-import { mint } from "../../../src/modules/payments/currency.ts";
-import { paymentsModule } from "../../../src/modules/payments/module.ts";
-import { releaseHold } from "../../../src/modules/payments/money.ts";
-import { post, transfer } from "../../../src/modules/payments/transfers.ts";
-import { receive } from "../../../src/modules/purchasing/receipts.ts";
-import { acceptRemedy } from "../../../src/modules/recalls/remedies.ts";
-import { recycle } from "../../../src/modules/remanufacture/module.ts";
-import { rewardsModule } from "../../../src/modules/rewards/module.ts";
+import { bids, rfqs } from "../../../src/modules/trade/rfq-records.ts";
 import { commit } from "../../../src/modules/trade/rfqs/module.ts";
-import { bind } from "../../../src/modules/units/seals/module.ts";
 import { accept as acceptUnit } from "../../../src/modules/units/module.ts";
+import { bind } from "../../../src/modules/units/seals/module.ts";
 import { bills } from "../../../src/records/bills.ts";
 import {
   accreditationHolders,
@@ -52,11 +59,8 @@ import { lots, piecePlaces } from "../../../src/records/materials.ts";
 import { type UnitUsage, unitUsage } from "../../../src/records/meters.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
-import { type PurchaseOrder, purchaseOrders } from "../../../src/modules/purchasing/records.ts";
 import { remedies } from "../../../src/records/recalls.ts";
 import { unitMaterials } from "../../../src/records/remanufacture.ts";
-import { claimedWork } from "../../../src/modules/rewards/records.ts";
-import { bids, rfqs } from "../../../src/modules/trade/rfq-records.ts";
 import { type SealSlots, sealSlots } from "../../../src/records/seals.ts";
 import { unitSerials, units } from "../../../src/records/units.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";

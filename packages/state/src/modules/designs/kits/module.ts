@@ -22,13 +22,13 @@ import { check } from "../../../engine/refusal.ts";
 import { type Job, jobs } from "../../../records/fabrication.ts";
 import { currencyCode } from "../../../records/fields.ts";
 import { acct, machines } from "../../../records/identity.ts";
-import { type Kit, kitId, kitSettings, kits, settingsAuthors, firstKits } from "../../../records/kits.ts";
+import { firstKits, type Kit, kitId, kitSettings, kits, settingsAuthors } from "../../../records/kits.ts";
 import { holds } from "../../../records/payments.ts";
 import type { StateView } from "../../../store/keyspace.ts";
 import { named, readersOf } from "../../../store/visibility.ts";
-import { requireAvailableVersion } from "../versions.ts";
 import { closeObject, openObject, requireRole } from "../../identity/guards.ts";
 import { multiplyAmount, payeeOrFund, postHold } from "../../payments/money.ts";
+import { requireAvailableVersion } from "../versions.ts";
 
 const price = { currency: currencyCode, fee: Amount.schema } as const;
 

@@ -23,8 +23,8 @@ import { kits } from "../../../records/kits.ts";
 import { type Licence, licenceId, licenceSubject, licences } from "../../../records/licences.ts";
 import { orders } from "../../../records/orders.ts";
 import { readersOf } from "../../../store/visibility.ts";
-import { requireAvailableVersion, requireNotOffered } from "../versions.ts";
 import { closeObject, openObject, requireNotClosed, requireRole } from "../../identity/guards.ts";
+import { requireAvailableVersion, requireNotOffered } from "../versions.ts";
 
 /** `taken` is true if the grantee issued the licence itself with `licence.take`. */
 export const granted = event(

@@ -51,8 +51,8 @@ import { acknowledgedRecalls } from "../../../records/recalls.ts";
 import { passportKind } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity } from "../../certification/programmes.ts";
-import { recordJobStart } from "../../job-lifecycle/periods.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
+import { recordJobStart } from "../../job-lifecycle/periods.ts";
 import { serialiseBatch } from "../../lot-lifecycle/pieces.ts";
 import {
   addLot,

@@ -38,6 +38,8 @@ import { kits } from "../../../records/kits.ts";
 import { orders } from "../../../records/orders.ts";
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
 import { passportKind, serialText } from "../../../records/units.ts";
+import { recordSettingsUse } from "../../designs/kits/module.ts";
+import { RESERVE_QUOTA_CODES, USE_QUOTA_CODES, useQuota } from "../../designs/licences/module.ts";
 import { adjustJobCount, openObject, requireOwnMachine } from "../../identity/guards.ts";
 import { recordJobStart } from "../../job-lifecycle/periods.ts";
 import {
@@ -53,8 +55,6 @@ import {
   started,
   stepRecorded,
 } from "../../job-lifecycle/transitions.ts";
-import { recordSettingsUse } from "../../designs/kits/module.ts";
-import { RESERVE_QUOTA_CODES, USE_QUOTA_CODES, useQuota } from "../../designs/licences/module.ts";
 import { recordMaterialShares } from "../../lot-lifecycle/shares.ts";
 import {
   consumeLot,
@@ -64,9 +64,9 @@ import {
   PIECE_CODES,
   STOCK_CODES,
 } from "../../lot-lifecycle/stock.ts";
+import { HOLDING_CODES } from "../../payments/money.ts";
 import { jobEnded, unitsMade } from "../../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../trade/orders/lifecycle.ts";
-import { HOLDING_CODES } from "../../payments/money.ts";
 import { made as unitMade } from "../../unit-lifecycle/events.ts";
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
 import { acknowledgeMarks, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";

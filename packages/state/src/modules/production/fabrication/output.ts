@@ -17,12 +17,18 @@ import { acct } from "../../../records/identity.ts";
 import { licences } from "../../../records/licences.ts";
 import { orders } from "../../../records/orders.ts";
 import { named } from "../../../store/visibility.ts";
+import { feePaid } from "../../designs/kits/module.ts";
+import { USE_QUOTA_CODES, useQuota } from "../../designs/licences/module.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../../designs/royalty-split.ts";
 import { recordJobOutput } from "../../job-lifecycle/periods.ts";
 import { changeJob, emitJobEvent, payDues, produced } from "../../job-lifecycle/transitions.ts";
-import { feePaid } from "../../designs/kits/module.ts";
-import { USE_QUOTA_CODES, useQuota } from "../../designs/licences/module.ts";
-import { addQuantities, consumeLot, lotConsumed, PIECE_CODES, STOCK_CODES } from "../../lot-lifecycle/stock.ts";
+import {
+  addQuantities,
+  consumeLot,
+  lotConsumed,
+  PIECE_CODES,
+  STOCK_CODES,
+} from "../../lot-lifecycle/stock.ts";
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
 import { requireUsableLot } from "../../unit-lifecycle/recalls.ts";
 import { checkMass } from "./mass-balance.ts";

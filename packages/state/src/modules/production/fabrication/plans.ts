@@ -13,19 +13,35 @@ import { isSameId, requireActing, requireDistinct } from "../../../engine/checks
 import { EMPTY_THREAD } from "../../../engine/digital-thread.ts";
 import type { Context } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
-import { designVersions, mayMakePart, ownerOfVersion, partShares, versionId } from "../../../records/designs.ts";
-import { JOB_UNITS_MAX, type Job, type LotQuantities, STOCK_PIECES_MAX } from "../../../records/fabrication.ts";
+import {
+  designVersions,
+  mayMakePart,
+  ownerOfVersion,
+  partShares,
+  versionId,
+} from "../../../records/designs.ts";
+import {
+  JOB_UNITS_MAX,
+  type Job,
+  type LotQuantities,
+  STOCK_PIECES_MAX,
+} from "../../../records/fabrication.ts";
 import { kits } from "../../../records/kits.ts";
 import { licences } from "../../../records/licences.ts";
 import { type Order, orders } from "../../../records/orders.ts";
+import { findLiveKit } from "../../designs/kits/module.ts";
+import {
+  isLicenceFree,
+  licenceCovers,
+  type QuotaRequest,
+  reserveQuota,
+} from "../../designs/licences/module.ts";
 import { royaltyPerUnit } from "../../designs/royalty-split.ts";
 import { requireAvailableVersion } from "../../designs/versions.ts";
 import { requireRole, requireVerified } from "../../identity/guards.ts";
-import { findLiveKit } from "../../designs/kits/module.ts";
-import { isLicenceFree, licenceCovers, type QuotaRequest, reserveQuota } from "../../designs/licences/module.ts";
 import { reserveLot } from "../../lot-lifecycle/stock.ts";
-import { jobOpened } from "../../trade/orders/hooks.ts";
 import { addAmounts, multiplyAmount, takeHold } from "../../payments/money.ts";
+import { jobOpened } from "../../trade/orders/hooks.ts";
 import { requireLotsInBill } from "./mass-balance.ts";
 
 /** An order job takes its version, kit and licence from the order. */

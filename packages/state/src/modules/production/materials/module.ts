@@ -3,14 +3,43 @@
  * and transfers.
  */
 
-import { bytesToKey, compareBytes, type Digest, digestSchema, durationBetween, type Id, list, must, Nanos, optional, Quantity } from "@touchmark/core";
+import {
+  bytesToKey,
+  compareBytes,
+  type Digest,
+  digestSchema,
+  durationBetween,
+  type Id,
+  list,
+  must,
+  Nanos,
+  optional,
+  Quantity,
+} from "@touchmark/core";
 import { includesId, isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
 import { type Context, event, type Module, operation } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
-import { className, type Programme, programmeId, programmes, unitName } from "../../../records/certification.ts";
+import {
+  className,
+  type Programme,
+  programmeId,
+  programmes,
+  unitName,
+} from "../../../records/certification.ts";
 import { BPS } from "../../../records/designs.ts";
 import { acct } from "../../../records/identity.ts";
-import { CERTIFICATES_MAX, type Lot, lotId, lotProducers, lots, PARENTS_MAX, PARTS_MAX, PRODUCERS_MAX, portionFields, priceSchema } from "../../../records/materials.ts";
+import {
+  CERTIFICATES_MAX,
+  type Lot,
+  lotId,
+  lotProducers,
+  lots,
+  PARENTS_MAX,
+  PARTS_MAX,
+  PRODUCERS_MAX,
+  portionFields,
+  priceSchema,
+} from "../../../records/materials.ts";
 import { lotBlocks, recallAcknowledgement } from "../../../records/recalls.ts";
 import type { MaterialQuantity } from "../../../records/remanufacture.ts";
 import { either, named, readersOf } from "../../../store/visibility.ts";
@@ -22,13 +51,6 @@ import {
   returnCapacity,
 } from "../../certification/programmes.ts";
 import { closeObject, requireRole } from "../../identity/guards.ts";
-import { HOLDING_CODES } from "../../payments/money.ts";
-import { transferred } from "../../payments/transfers.ts";
-import { voidLabels } from "../../unit-lifecycle/piece-labels.ts";
-import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../unit-lifecycle/recall-events.ts";
-import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
-import { endRecall, openRecall } from "../../unit-lifecycle/recall-spread.ts";
-import { linkInput } from "../../unit-lifecycle/recalls.ts";
 import { movePieces, requireFewRanges } from "../../lot-lifecycle/pieces.ts";
 import { unitePositions } from "../../lot-lifecycle/positions.ts";
 import { recycledBpsOf } from "../../lot-lifecycle/shares.ts";
@@ -58,7 +80,14 @@ import {
   splitOff,
   ZERO,
 } from "../../lot-lifecycle/stock.ts";
-import { checkTransferOffer, payPrice, isSamePrice } from "../../payments/offers.ts";
+import { HOLDING_CODES } from "../../payments/money.ts";
+import { checkTransferOffer, isSamePrice, payPrice } from "../../payments/offers.ts";
+import { transferred } from "../../payments/transfers.ts";
+import { voidLabels } from "../../unit-lifecycle/piece-labels.ts";
+import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../unit-lifecycle/recall-events.ts";
+import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
+import { endRecall, openRecall } from "../../unit-lifecycle/recall-spread.ts";
+import { linkInput } from "../../unit-lifecycle/recalls.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct, owner: acct }, named("by", "owner"));

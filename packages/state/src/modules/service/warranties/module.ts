@@ -49,6 +49,7 @@ import {
 import { canArbitrate } from "../../identity/arbiters.ts";
 import { closeObject, ESSENTIAL_OBJECTS, openObject } from "../../identity/guards.ts";
 import { DEBIT_CODES, HOLDING_CODES, postHold, releaseHold, takeHold } from "../../payments/money.ts";
+import { payPrice } from "../../payments/offers.ts";
 import { transferred } from "../../payments/transfers.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import {
@@ -60,7 +61,6 @@ import {
 } from "../../unit-lifecycle/later-life-events.ts";
 import { holdersOf, isEndOfLife } from "../../unit-lifecycle/transitions.ts";
 import { isClaimable } from "../../unit-lifecycle/warranties.ts";
-import { payPrice } from "../../payments/offers.ts";
 
 type Outcome = (typeof CLAIM_OUTCOMES)[number];
 

@@ -9,7 +9,18 @@ import { acct, participants } from "../../../records/identity.ts";
 import { orderId, orders, type Terms } from "../../../records/orders.ts";
 import { payerAccounts } from "../../../records/payments.ts";
 import { requireIndependent } from "../../identity/guards.ts";
-import { NO_RATING, orderReviews, type Rating, REVIEW_FILE_BYTES_MAX, type ReviewText, ratings, reviewFiles, reviewSources, reviews, starsSchema } from "./records.ts";
+import {
+  NO_RATING,
+  orderReviews,
+  type Rating,
+  REVIEW_FILE_BYTES_MAX,
+  type ReviewText,
+  ratings,
+  reviewFiles,
+  reviewSources,
+  reviews,
+  starsSchema,
+} from "./records.ts";
 
 const created = event(
   "review.created",

@@ -48,12 +48,12 @@ import {
 } from "../../../records/orders.ts";
 import { holds } from "../../../records/payments.ts";
 import { either, named, readersOf } from "../../../store/visibility.ts";
+import { feePaid } from "../../designs/kits/module.ts";
+import { licenceEnded, releaseQuota } from "../../designs/licences/module.ts";
 import { royaltiesPaid, royaltiesWithheld } from "../../designs/royalty-split.ts";
 import { addDependent, closeObject, openObject, removeDependent } from "../../identity/guards.ts";
 import { ORDER_FINANCE_EVENTS } from "../../invoice-lifecycle/events.ts";
 import { ABORT_EVENTS, endJob } from "../../job-lifecycle/transitions.ts";
-import { feePaid } from "../../designs/kits/module.ts";
-import { licenceEnded, releaseQuota } from "../../designs/licences/module.ts";
 import { moveHold, postHold, releaseHold, takeHold } from "../../payments/money.ts";
 import { PAY_UNITS_EVENTS, VOID_UNIT_EVENTS } from "../../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../../unit-lifecycle/later-life-events.ts";

@@ -5,8 +5,8 @@ import type { Context } from "../../../engine/module.ts";
 import { isUnlisted } from "../../../records/designs.ts";
 import { licences } from "../../../records/licences.ts";
 import { ORDER_UNITS_MAX, type Order } from "../../../records/orders.ts";
-import { revealPart } from "../../files/unlisted-parts.ts";
 import { addLicence, revokeLicence } from "../../designs/licences/module.ts";
+import { revealPart } from "../../files/unlisted-parts.ts";
 
 export function isPartOrder(ctx: Context, { purchase, terms }: Order): boolean {
   return purchase !== undefined && isUnlisted(ctx, terms.version);

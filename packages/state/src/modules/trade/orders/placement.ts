@@ -40,6 +40,7 @@ import {
 } from "../../../records/orders.ts";
 import { SINGLETON_KEY } from "../../../store/keyspace.ts";
 import { fixBillForPrice } from "../../designs/bills.ts";
+import { granted, RESERVE_QUOTA_CODES, releaseQuota, reserveQuota } from "../../designs/licences/module.ts";
 import { requireAvailableVersion, shareVersion } from "../../designs/versions.ts";
 import { isOwnBackup } from "../../identity/arbiters.ts";
 import { recordPayingCustomer } from "../../identity/customer-limits.ts";
@@ -57,7 +58,6 @@ import {
   countLateInterest,
   requireCreditworthy,
 } from "../../invoice-lifecycle/transitions.ts";
-import { granted, RESERVE_QUOTA_CODES, releaseQuota, reserveQuota } from "../../designs/licences/module.ts";
 import { HOLDING_CODES, multiplyAmount } from "../../payments/money.ts";
 import {
   addOrder,

@@ -30,9 +30,9 @@ import {
   type Terms,
 } from "../../../records/orders.ts";
 import { units } from "../../../records/units.ts";
+import { releaseQuota, reserveQuota } from "../../designs/licences/module.ts";
 import { requireOwnKey, requireVerified } from "../../identity/guards.ts";
 import { requireNoDefault } from "../../invoice-lifecycle/transitions.ts";
-import { releaseQuota, reserveQuota } from "../../designs/licences/module.ts";
 import { addToHold, HOLDING_CODES, moveHold, releaseHold } from "../../payments/money.ts";
 import { recallAcknowledged } from "../../unit-lifecycle/recall-events.ts";
 import { dropAdvanceRequest, requireConsent } from "./financing.ts";

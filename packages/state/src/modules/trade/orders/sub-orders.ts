@@ -7,12 +7,12 @@ import type { RefusalCode } from "../../../records/all.ts";
 import { bills, SUB_ORDERS_MAX, type SubOrder, subOrders } from "../../../records/bills.ts";
 import { designs, designVersions } from "../../../records/designs.ts";
 import { type Order, orderId, orders } from "../../../records/orders.ts";
-import { rfqs } from "../rfq-records.ts";
 import { suppliedBy } from "../../bills/matching.ts";
+import { isLicenceFree } from "../../designs/licences/module.ts";
 import { isImpartial } from "../../identity/guards.ts";
 import { endJob } from "../../job-lifecycle/transitions.ts";
-import { isLicenceFree } from "../../designs/licences/module.ts";
 import { isComplete } from "../../unit-lifecycle/bills.ts";
+import { rfqs } from "../rfq-records.ts";
 import { changeOrder, isOrderEnded, requireOwnOrder } from "./lifecycle.ts";
 
 export const parentField = { parent: trailing(orderId) } as const;

@@ -4,7 +4,12 @@ import { bytesToKey, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import type { Context } from "../../../engine/module.ts";
 import { jobs } from "../../../records/fabrication.ts";
 import type { AcknowledgedUnits, Order } from "../../../records/orders.ts";
-import { jobAcknowledgements, type RecallSubject, recalls, subjectsOfUnit } from "../../../records/recalls.ts";
+import {
+  jobAcknowledgements,
+  type RecallSubject,
+  recalls,
+  subjectsOfUnit,
+} from "../../../records/recalls.ts";
 import { installedParts, unitEvents, units } from "../../../records/units.ts";
 import { isImpartial } from "../../identity/guards.ts";
 import { isMarked, isRepaired, marksOf } from "../../unit-lifecycle/recall-marks.ts";

@@ -2,8 +2,8 @@
 import { Amount, type Id, type Nanos } from "@touchmark/core";
 import type { Context } from "../../../engine/module.ts";
 import { orderBonuses } from "../../../records/orders.ts";
-import type { Bid, Rfq, RfqBonus } from "../rfq-records.ts";
 import { moveHold, releaseHold } from "../../payments/money.ts";
+import type { Bid, Rfq, RfqBonus } from "../rfq-records.ts";
 
 /** The bonus for a bid whose price was fixed at this time. It falls linearly and is rounded down. */
 export function earlyBidBonus({ amount, from, until }: RfqBonus, at: Nanos): Amount {

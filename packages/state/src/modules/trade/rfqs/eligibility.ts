@@ -5,10 +5,10 @@ import { certificates } from "../../../records/certificates.ts";
 import { programmes } from "../../../records/certification.ts";
 import { BPS } from "../../../records/designs.ts";
 import { machines } from "../../../records/identity.ts";
-import type { BidResources, Eligibility } from "../rfq-records.ts";
 import type { StateView } from "../../../store/keyspace.ts";
 import { certificateStatus, programmeStatus } from "../../certification/standing.ts";
 import { reputationOf } from "../../reputation/counters.ts";
+import type { BidResources, Eligibility } from "../rfq-records.ts";
 
 export type Bidder = Pick<Context, "get" | "require" | "acting" | "now">;
 

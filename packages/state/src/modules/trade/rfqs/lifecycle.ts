@@ -28,6 +28,13 @@ import { choice, currencyCode } from "../../../records/fields.ts";
 import { acct } from "../../../records/identity.ts";
 import { licences } from "../../../records/licences.ts";
 import { orderId, type Terms } from "../../../records/orders.ts";
+import { readersOf } from "../../../store/visibility.ts";
+import { stoppingOwner } from "../../designs/licences/module.ts";
+import { closeObject, isImpartial, requireRole } from "../../identity/guards.ts";
+import { fundAccount } from "../../payments/money.ts";
+import { holdBalance, payFromHold, placed, refundHold, releaseParties } from "../orders/lifecycle.ts";
+import { openOrder } from "../orders/placement.ts";
+import { recordAward } from "../orders/sub-orders.ts";
 import {
   type Bid,
   bidId,
@@ -39,13 +46,6 @@ import {
   rfqId,
   rfqs,
 } from "../rfq-records.ts";
-import { readersOf } from "../../../store/visibility.ts";
-import { closeObject, isImpartial, requireRole } from "../../identity/guards.ts";
-import { stoppingOwner } from "../../designs/licences/module.ts";
-import { holdBalance, payFromHold, placed, refundHold, releaseParties } from "../orders/lifecycle.ts";
-import { openOrder } from "../orders/placement.ts";
-import { recordAward } from "../orders/sub-orders.ts";
-import { fundAccount } from "../../payments/money.ts";
 import { awardBonus } from "./bonus.ts";
 
 export const published = event(

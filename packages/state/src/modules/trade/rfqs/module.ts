@@ -18,12 +18,38 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { includesId, isSameId, requireActing } from "../../../engine/checks.ts";
-import { type ChainHasher, type Context, chainDigest, type Module, operation } from "../../../engine/module.ts";
+import {
+  type ChainHasher,
+  type Context,
+  chainDigest,
+  type Module,
+  operation,
+} from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
 import type { RefusalCode } from "../../../records/all.ts";
 import { acct, hasRole, participants, type Role } from "../../../records/identity.ts";
 import { licences } from "../../../records/licences.ts";
 import { agreementSchema } from "../../../records/orders.ts";
+import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
+import { shareVersion } from "../../designs/versions.ts";
+import { isIndependent, openObject, requireRole } from "../../identity/guards.ts";
+import { requireCreditworthy } from "../../invoice-lifecycle/transitions.ts";
+import { addAmounts, DEBIT_CODES, HOLDING_CODES, takeHold } from "../../payments/money.ts";
+import { retainParties } from "../orders/lifecycle.ts";
+import {
+  checkDues,
+  checkIndependence,
+  checkIndependenceOnAccept,
+  checkRoles,
+  checkTerms,
+  feeOf,
+  maxDuesField,
+  PLACEMENT_CODES,
+  PRICE_CODES,
+  priceOf,
+} from "../orders/placement.ts";
+import { addSubOrder, parentField, SUB_ORDER_CODES } from "../orders/sub-orders.ts";
+import { orderTotal, priceCoversDues } from "../orders/terms.ts";
 import {
   BIDS_MAX,
   type Bid,
@@ -40,26 +66,6 @@ import {
   rfqId,
   rfqs,
 } from "../rfq-records.ts";
-import { shareVersion } from "../../designs/versions.ts";
-import { isIndependent, openObject, requireRole } from "../../identity/guards.ts";
-import { requireCreditworthy } from "../../invoice-lifecycle/transitions.ts";
-import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
-import { retainParties } from "../orders/lifecycle.ts";
-import {
-  checkDues,
-  checkIndependence,
-  checkIndependenceOnAccept,
-  checkRoles,
-  checkTerms,
-  feeOf,
-  maxDuesField,
-  PLACEMENT_CODES,
-  PRICE_CODES,
-  priceOf,
-} from "../orders/placement.ts";
-import { addSubOrder, parentField, SUB_ORDER_CODES } from "../orders/sub-orders.ts";
-import { orderTotal, priceCoversDues } from "../orders/terms.ts";
-import { addAmounts, DEBIT_CODES, HOLDING_CODES, takeHold } from "../../payments/money.ts";
 import { hasMatchingMachine, hasReputation, meetsStandard } from "./eligibility.ts";
 import {
   addRfq,

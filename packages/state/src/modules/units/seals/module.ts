@@ -11,7 +11,13 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { requireActing } from "../../../engine/checks.ts";
-import { type ChainHasher, type Context, chainDigest, type Module, operation } from "../../../engine/module.ts";
+import {
+  type ChainHasher,
+  type Context,
+  chainDigest,
+  type Module,
+  operation,
+} from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
 import { acct, participants } from "../../../records/identity.ts";
 import {

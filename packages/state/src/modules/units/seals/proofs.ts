@@ -58,9 +58,9 @@ import {
   requireRole,
   requireVerified,
 } from "../../identity/guards.ts";
+import { fundAccount, HOLDING_CODES, takeHold } from "../../payments/money.ts";
 import { isOrderOpen, sealProven, sealSuspected } from "../../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS, payFromHold, refundHold } from "../../trade/orders/lifecycle.ts";
-import { fundAccount, HOLDING_CODES, takeHold } from "../../payments/money.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import {
   activated,

@@ -1,7 +1,7 @@
 /** RW-7, RW-8: the oracle's model of the bonus for early bids. It computes each amount from the times it observed. */
 import type { Named } from "../../../../src/engine/registry.ts";
-import { type Order, orderBonuses } from "../../../../src/records/orders.ts";
 import type { Rfq } from "../../../../src/modules/trade/rfq-records.ts";
+import { type Order, orderBonuses } from "../../../../src/records/orders.ts";
 import { show } from "../encoding.ts";
 import {
   type Execution,

@@ -1,6 +1,7 @@
 /** The oracle's records of parts, batches, purchase orders and shipments. */
-import type { Positions } from "../../../../src/records/materials.ts";
+
 import type { LineTerms, PurchaseOrder, Shipment } from "../../../../src/modules/purchasing/records.ts";
+import type { Positions } from "../../../../src/records/materials.ts";
 import { show } from "../encoding.ts";
 
 interface ModelBatch {
