@@ -522,6 +522,13 @@ export const designsManifest = {
     LINEAGE_TOO_LARGE: [405, "Version has too many ancestors", "Use parents that have fewer ancestors."],
     CURRENCY_MISMATCH: [406, "Currency differs from the design version's", "Use the version's currency."],
   },
+  staffAreas: {
+    goods: {
+      reads: ["claims", "designs", "designVersions", "contentDigests"],
+      events: ["design"],
+    },
+    company: { reads: ["designOffers", "versionReaders", "contests", "remixApprovals"] },
+  },
 } as const satisfies Manifest;
 
 export const partsManifest = {
@@ -540,13 +547,6 @@ export const partsManifest = {
       "The supplier's part is mapped to another of your parts",
       "Remove that mapping first.",
     ],
-  },
-  staffAreas: {
-    goods: {
-      reads: ["claims", "designs", "designVersions", "contentDigests"],
-      events: ["design"],
-    },
-    company: { reads: ["designOffers", "versionReaders", "contests", "remixApprovals"] },
   },
   staffAreas: {
     goods: {
