@@ -107,6 +107,9 @@ test("the daily scope covers no step that needs the participant's key, and nothi
     "part.share",
     "purchase.create",
     "shipment.despatch",
+    "shipment.receive",
+    "batch.declare",
+    "batch.inspect",
   ])
     expect(sessionOperations("daily")).not.toContain(name);
   const activeIds = async () => (await activeSessions(connect())).map((it) => it.id);

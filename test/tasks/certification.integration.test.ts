@@ -44,10 +44,10 @@ taskStories("certification", {
     rmSync(join(story.home, "keys", "certifier.json"));
     const asStaff = "--as tester --for certifier";
     const { certificate = "" } = await story.interrupted(
-      `certification certificate create machine mia-printer --verdict pass --report report.pdf ${asStaff}`,
+      `certification certificate create machine mia-printer --verdict fail --report report.pdf ${asStaff}`,
     );
     expect(await story.json(`certification certificate show ${certificate} ${asStaff}`)).toMatchObject({
-      record: { verdict: "PASS" },
+      record: { verdict: "FAIL" },
     });
     await story.attempt(`certification certificate revoke ${certificate} --reason Mistake ${asStaff} --yes`);
     const requests = await pendingApprovals(company, issuer);

@@ -2,9 +2,7 @@
 import { parse } from "csv-parse/sync";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
-import { registerDomains } from "../../../packages/web/src/declarations/registry.ts";
-import { DOMAINS } from "../../../packages/web/src/domains.ts";
-import { allRoutes } from "../../../packages/web/src/shell/routes.ts";
+import { routePatterns } from "../../../packages/web/test/route-patterns.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 import { axeViolations, checkLayout, VIEWS } from "./support/accessibility.ts";
 import { openTab, settled, visit } from "./support/browser.ts";
@@ -24,8 +22,7 @@ afterAll(() => servers.stop());
 test("the list of pages has every route of the app", () => {
   const shapeOf = (path: string) => path.replace(/\?.*/, "").replace(/:\w+|(?<=^\/tasks\/).+/g, ":id");
   const listed = [...Object.values(PAGES), CHANNEL_PAGES].flat().map(shapeOf);
-  registerDomains(DOMAINS);
-  const routes = allRoutes().map(([pattern]) => shapeOf(pattern));
+  const routes = routePatterns().map(shapeOf);
   expect(routes).toContain("/");
   expect(routes.filter((it) => !listed.includes(it))).toEqual([]);
 });

@@ -70,8 +70,8 @@ const licence = tuple({
   status: choice(["ACTIVE", "REVOKED", "EXPIRED"]),
   /** Set on a licence to remanufacture, whose `quota` of new units is zero. */
   remanufacture: trailing(remanufactureTerms),
-  /** D-10: a later owner of the design has revoked the licence, so not even its reserved units can be made. */
-  isStopped: trailing(boolean),
+  /** D-10: the later owner of the design that revoked the licence. Not even its reserved units can be made. */
+  stoppedBy: trailing(acct),
 });
 export type Licence = ValueOf<typeof licence>;
 export const licences = entity(

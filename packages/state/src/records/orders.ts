@@ -208,7 +208,15 @@ const order = tuple({
   tendered: list(tuple({ unit: unitId, at: Nanos.schema }), 0, ORDER_UNITS_MAX),
   deliveredAt: optional(Nanos.schema),
   /** `by` is absent if a seal or a deadline caused the dispute. `isBackup`: the backup arbiter must rule. */
-  dispute: optional(tuple({ by: optional(acct), at: Nanos.schema, isBackup: boolean })),
+  dispute: optional(
+    tuple({
+      by: optional(acct),
+      at: Nanos.schema,
+      isBackup: boolean,
+      /** A-6: set if the order would have settled, except for its late penalty. */
+      isPenaltyOnly: trailing(boolean),
+    }),
+  ),
   ruling: optional(tuple({ by: acct, at: Nanos.schema, ruling })),
   /** A change that buyer or maker has proposed to the other. Any status change discards it. */
   proposal: optional(

@@ -214,11 +214,11 @@ async function requireLicensedPolicy(client: TaskClient, version: Id<"vers">, qu
 }
 
 async function mayRevoke(
-  { status, subject, grantor, grantee, isStopped }: Licence,
+  { status, subject, grantor, grantee, stoppedBy }: Licence,
   { client, isMe }: Viewer,
 ): Promise<boolean> {
   // D-10: a design's new owner can stop the orders and bids under a licence that has ended.
-  if (status !== "ACTIVE" && (isStopped || isMe(grantor))) return false;
+  if (status !== "ACTIVE" && (stoppedBy !== undefined || isMe(grantor))) return false;
   if (status === "ACTIVE" && isMe(grantee)) return true;
   return isMe(
     subject.kind === "kit"

@@ -88,6 +88,12 @@ async function describeOperation(client: TaskClient, it: Op): Promise<string> {
     }
     case "file.grant":
       return `Let ${await name(it.grantee)} read the file ${shortId("file", it.file)}`;
+    case "file.restrict":
+      return it.restriction === undefined
+        ? `Lift the restriction of the file ${shortId("file", it.file)}`
+        : purposeOf(it);
+    case "file.setFee":
+      return it.fee === undefined ? `Remove the fee of the file ${shortId("file", it.file)}` : purposeOf(it);
     case "order.accept":
       return `Accept ${await order(it.order)}`;
     case "order.confirm":

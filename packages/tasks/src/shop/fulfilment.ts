@@ -350,7 +350,14 @@ export const receivePurchase = task({
     acknowledgeWarnings: receiveOrder.input.acknowledgeWarnings,
   },
   execute: (client, input, run) => receiveOrder.execute(client, { ...input, isCustodyOnly: false }, run),
-  report: ({ client, input }) => orderReport(client, input.order, "Thank you. The maker has been paid."),
+  report: ({ client, input, result }) =>
+    orderReport(
+      client,
+      input.order,
+      result.status === "DISPUTED"
+        ? "Thank you. Your payment stays in escrow until an arbiter has decided."
+        : "Thank you. The maker has been paid.",
+    ),
 });
 
 export const reportPurchaseProblem = task({

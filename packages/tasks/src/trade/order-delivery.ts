@@ -233,10 +233,10 @@ export const receiveOrder = task({
     acknowledgeWarnings: acknowledgeWarningsField,
   },
   async execute(client, { order: id, isCustodyOnly, acknowledgeWarnings }, run) {
-    const { status } = await requireOwnOrder(client, id, ["buyer"]);
+    const { status, dispute } = await requireOwnOrder(client, id, ["buyer"]);
     const isResumed = await run.hasEffects();
     if (isResumed) client.reportResumed();
-    if (status === "SETTLED" && isResumed) return { status };
+    if ((status === "SETTLED" || dispute?.isPenaltyOnly) && isResumed) return { status };
     const action = isCustodyOnly
       ? ({ by: ["buyer"], in: ["SHIPPED", "DELIVERED", "DISPUTED"] } as const)
       : ORDER_ACTIONS.receive;

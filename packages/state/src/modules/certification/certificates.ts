@@ -96,11 +96,10 @@ export const issue = operation({
     requireConsent(ctx, subject, result);
     requireDistinct(values.map((it) => it.code));
     check(until === undefined || until > ctx.now, "DEADLINE_PASSED");
-    if (encryptionKey !== undefined) {
+    if (encryptionKey !== undefined)
       check(subject.kind === "machine" && isUsableEncryptionKey(encryptionKey), "KEY_INVALID");
-      // I-21: other companies' restricted files are released to this key.
-      ctx.requireApproval();
-    }
+    // I-21: a certified machine gives access to other companies' restricted files.
+    if (subject.kind === "machine" && result !== "FAIL") ctx.requireApproval();
     const certificate = ctx.newId("cert");
     const statement = { subject, standard, issuer, verdict: result, values, digest, until, encryptionKey };
     const issuedAt = ctx.now;

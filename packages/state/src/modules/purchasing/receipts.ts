@@ -160,7 +160,7 @@ export const receive = operation({
   },
   who: "The receiver",
   // Daily work, because it pays only what the buyer has already committed to.
-  rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "daily", essential: false },
+  rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
     "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine.",
   codes: ["QUANTITY_EXCEEDED", ...PIECE_CODES, ...ACCEPTANCE_CODES, "UNIT_FLAGGED"],

@@ -91,9 +91,8 @@ test("Q-4 the issuer must be independent of a machine's owner, and the subject m
   const certificateFor = (subject: ReturnType<typeof world.certificateOp>["subject"] | object) =>
     ({ ...world.certificateOp(world.register(1)), subject }) as ReturnType<typeof world.certificateOp>;
   expect(world.code("Otto", certificateFor({ kind: "machine", id }))).toBe("ok");
-  const withKey = { ...certificateFor({ kind: "machine", id }), encryptionKey: new Uint8Array(32).fill(9) };
   const laboratory = new Company(world.ledger, "Otto").appoint("Otto", "tester", "quality");
-  expect(laboratory.code("tester", withKey), "staff name a key only with approval").toBe("APPROVAL_NEEDED");
+  expect(laboratory.code("tester", certificateFor({ kind: "machine", id }))).toBe("APPROVAL_NEEDED");
   plantSameLegalEntity(world.ledger, "Otto", "Mia");
   expect(world.code("Otto", certificateFor({ kind: "machine", id }))).toBe("NOT_INDEPENDENT");
   for (const kind of ["version", "kit", "unit", "machine", "lot"])

@@ -75,6 +75,9 @@ test("A-6 A-20 attack: a silent rate-card buyer does not get a suspended maker's
   it.ship(order);
   it.ledger.wait(20n * DAY);
   expect(it.order(order).status).toBe("DISPUTED");
+  const { length } = it.order(order).units;
+  for (let period = 0; period < 2; period++) it.ledger.wait(15n * DAY);
+  expect(it.ledger.view.get(orderOutcomes, order)?.units, "it pays even if nobody rules").toBe(length);
 });
 
 test("A-6 attack: a late maker that has itself suspended still pays the penalty if no arbiter rules", () => {
@@ -86,4 +89,13 @@ test("A-6 attack: a late maker that has itself suspended still pays the penalty 
 test("A-6 an order that is on time despite a suspension settles without a dispute", () => {
   const { it, order } = receivedAfterSuspension({ duration: DAY });
   expectPenalty(it, order, 0);
+});
+
+test("A-10 attack: a suspended inspector does not excuse a maker that has made nothing", () => {
+  const it = new OrderFixture();
+  const order = it.accepted({ releaseInspection: true });
+  suspendFor(it, "Ivo", DAY);
+  it.ledger.wait(30n * DAY);
+  expect(it.order(order)).toMatchObject({ status: "CANCELLED" });
+  expect(it.order(order).dispute).toBeUndefined();
 });

@@ -151,6 +151,8 @@ describe("awarding", () => {
       fixture.passDeadline(rfq);
       plantSameLegalEntity(fixture.ledger, "Moe", "Cy");
       fixture.mustSend(owner, { kind: "licence.revoke", licence });
+      // Passing the design on does not hide who stopped the licence.
+      fixture.plantDesign("Ivo");
       fixture.reveal("Mia", bid, MIA);
       expect(fixture.free("Cy", "Mia")).toEqual([29_000, 3_000]);
       expect(fixture.rfq(rfq).status).toBe("CANCELLED");

@@ -322,7 +322,7 @@ function orderAction(
 function drawRuling(world: World, { units }: Order): Ruling {
   const bps = () => world.pick([0, 0, 3_333, 5_000, 10_000]);
   const voidUnits = world.chance(0.5) ? [] : units.slice(0, world.prng.between(0, units.length));
-  return { voidUnits, buyerBps: bps(), feeOnBuyerBps: bps(), bondBps: bps() };
+  return { voidUnits, buyerBps: bps(), feeOnBuyerBps: bps(), bondBps: bps(), waivedBps: bps() };
 }
 
 const AS_AGREED: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBps: 0 };

@@ -200,10 +200,10 @@ const revoke = operation({
     requireActing(ctx, licensor, licence.grantee);
     const isNewOwner = equalBytes(licensor, ctx.acting) && !equalBytes(licensor, licence.grantor);
     // even if nothing is reserved now, a bid can reserve units after the licence has ended.
-    const stops = isNewOwner && !licence.isStopped;
+    const stops = isNewOwner && licence.stoppedBy === undefined;
     check(licence.status === "ACTIVE" || stops, "WRONG_STATUS", { expected: "ACTIVE" });
     if (licence.status === "ACTIVE") revokeLicence(ctx, id, licence, ctx.acting);
-    if (stops) ctx.put(licences, id, { ...ctx.require(licences, id), isStopped: true });
+    if (stops) ctx.put(licences, id, { ...ctx.require(licences, id), stoppedBy: licensor });
   },
 });
 
@@ -244,11 +244,10 @@ function quotaLeft({ quota, used, reserved }: Licence): number {
   return quota - used - reserved;
 }
 
-/** D-10: the design's owner, if the licence is stopped. A grantor that owns the design again is bound again. */
+/** D-10: the owner that stopped the licence. A grantor that owns the design again is bound again. */
 export function stoppingOwner(ctx: Context, licence: Licence): Id<"acct"> | undefined {
-  if (!licence.isStopped) return undefined;
-  const owner = licensorOf(ctx, licence);
-  return equalBytes(owner, licence.grantor) ? undefined : owner;
+  if (licence.stoppedBy === undefined) return undefined;
+  return equalBytes(licensorOf(ctx, licence), licence.grantor) ? undefined : licence.stoppedBy;
 }
 
 export function reserveQuota(ctx: Context, id: Id<"licn">, request: QuotaRequest, units: number): void {

@@ -283,7 +283,7 @@ export const declareBatch = operation({
     acknowledged: acknowledgedRecalls,
   },
   who: "A maker, or a company that may make the part",
-  rights: { staff: ["production", "integration"], session: "daily", essential: false },
+  rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description:
     "Create a batch on your own word, without a machine. Its job is completed at once, and counts material, licence quota and royalties like any stock job. Refused if the version or the licence requires a machine's records.",
   codes: [

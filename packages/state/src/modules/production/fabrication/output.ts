@@ -92,8 +92,8 @@ function requireConsent(ctx: Context, { order, version, maker }: Job): void {
 
 /** D-10: a design's seller could otherwise reserve any quantity before the sale, which its buyer could never stop. */
 export function requireBindingLicence(ctx: Context, { order }: Pick<Job, "order">, id: Id<"licn">): void {
-  const { status, isStopped, grantor, version } = ctx.require(licences, id);
-  const hasEnded = order === undefined ? status !== "ACTIVE" : isStopped;
+  const { status, stoppedBy, grantor, version } = ctx.require(licences, id);
+  const hasEnded = order === undefined ? status !== "ACTIVE" : stoppedBy !== undefined;
   check(!hasEnded || isSameId(ownerOfVersion(ctx, version), grantor), "NOT_YOURS", {
     reason: "the licence has ended, and the design has a new owner",
   });

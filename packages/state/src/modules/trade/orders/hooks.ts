@@ -57,7 +57,7 @@ export function jobEnded(ctx: Context, id: OptionalOrderId, job: Id<"job">): num
   const { licence: used, qty, made } = ctx.require(jobs, job);
   const returned = isSameId(licence, used) ? Math.min(qty - made, terms.qty - quota) : 0;
   changeOrder(ctx, id, { jobs: withoutId(open, job), quota: quota + returned });
-  if (used !== undefined && !isSameId(licence, used) && made < qty && ctx.require(licences, used).isStopped)
+  if (used !== undefined && !isSameId(licence, used) && made < qty && ctx.require(licences, used).stoppedBy)
     changeOrder(ctx, id, { hadStoppedJob: true });
   return returned;
 }

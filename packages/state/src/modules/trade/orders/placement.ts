@@ -395,7 +395,7 @@ export const useLicence = operation({
     requireActing(ctx, maker);
     // Switching licences lets the maker replace a scrapped unit after the old licence is used up or ends.
     if (order.licence !== undefined && order.quota > 0) {
-      check(ctx.require(licences, order.licence).isStopped === true, "WRONG_STATUS", {
+      check(ctx.require(licences, order.licence).stoppedBy !== undefined, "WRONG_STATUS", {
         reason: "the order has already reserved licence quota",
       });
       releaseQuota(ctx, order.licence, { units: order.quota, test: false });

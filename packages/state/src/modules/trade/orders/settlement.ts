@@ -186,7 +186,7 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
 export function releaseEscrow(ctx: Context, id: Id<"ordr">): void {
   const order = ctx.require(orders, id);
   const { penalty } = settlementOf(order, PAY_IN_FULL, ctx.now).division;
-  if (penalty > 0 && wasRestricted(ctx, order)) openDispute(ctx, id);
+  if (penalty > 0 && wasRestricted(ctx, order)) openDispute(ctx, id, { isPenaltyOnly: true });
   else settle(ctx, id, PAY_IN_FULL);
 }
 
@@ -238,10 +238,21 @@ function loserOf(order: Order): Side | "nobody" | undefined {
 //
 // A ruling takes effect after a delay, which gives buyer and maker time to agree on something else.
 
-/** `by` is absent if a suspect seal or a deadline caused the dispute. Emits `statusChanged`, `disputed`. */
-export function openDispute(ctx: Context, id: Id<"ordr">, by?: Id<"acct">, digest?: Digest): void {
+interface DisputeCause {
+  /** Absent if a suspect seal or a deadline caused the dispute. */
+  readonly by?: Id<"acct">;
+  readonly digest?: Digest;
+  readonly isPenaltyOnly?: true;
+}
+
+/** Emits `statusChanged`, `disputed`. */
+export function openDispute(
+  ctx: Context,
+  id: Id<"ordr">,
+  { by, digest, isPenaltyOnly }: DisputeCause = {},
+): void {
   changeOrder(ctx, id, {
-    dispute: { by, at: ctx.now, isBackup: false },
+    dispute: { by, at: ctx.now, isBackup: false, isPenaltyOnly },
     until: fromNow(ctx, "rulingTerm"),
     status: "DISPUTED",
   });
@@ -265,7 +276,7 @@ export const dispute = operation({
     const { terms } = requireOwnOrder(ctx, id, "DELIVERED", ...inTransit);
     requireActing(ctx, terms.buyer);
     addDocument(ctx, id, "dispute", digest);
-    openDispute(ctx, id, ctx.acting, digest);
+    openDispute(ctx, id, { by: ctx.acting, digest });
   },
 });
 
@@ -297,7 +308,7 @@ export const rulingTermEnds = timer({
   ...TIMERS.rulingTermEnds,
   number: 613,
   description:
-    "Pass an undecided dispute to the backup arbiter. If the backup does not rule in time either, settle the order. The buyer then pays for the units it received, except those that failed inspection or still need one.",
+    "Pass an undecided dispute to the backup arbiter. If the backup does not rule in time either, settle the order. The buyer then pays for the units it received, except those that failed inspection or still need one. If only the late penalty was disputed, it pays for all units.",
   events: [...SETTLEMENT_EVENTS, ...CANCELLATION_EVENTS, granted, deadlineExtended],
   run(ctx, { order: id }): void {
     if (extendDispute(ctx, rulingTermEnds, { order: id }, disputeOf(ctx, id))) return;
@@ -308,7 +319,8 @@ export const rulingTermEnds = timer({
       changeOrder(ctx, id, { dispute: { ...current, isBackup: true }, until });
       return;
     }
-    const voidUnits = order.units.filter(
+    const contested = current?.isPenaltyOnly ? [] : order.units;
+    const voidUnits = contested.filter(
       (unit) => !isPayableByDefault(ctx, order, unit) || isVoidedByMark(ctx, order, unit),
     );
     settle(ctx, id, { ...PAY_IN_FULL, voidUnits });
@@ -389,7 +401,9 @@ export const productionEnds = timer({
 
 /** A-6, A-10: a registrar could otherwise stop the work, and so give the late penalty or the bond to the buyer. */
 function wasRestricted(ctx: Context, order: Order): boolean {
-  return [order.terms.maker, order.terms.inspector].some((party) => {
+  // An inspector has nothing to do until a unit exists.
+  const inspector = order.units.length > 0 ? order.terms.inspector : undefined;
+  return [order.terms.maker, inspector].some((party) => {
     const restrictedAt = party && ctx.require(participants, party).restrictedAt;
     return restrictedAt !== undefined && restrictedAt >= commitTime(order);
   });
@@ -434,7 +448,7 @@ function hasLostConsent(ctx: Context, order: Order): boolean {
   if (order.licence !== undefined) {
     const unfinished = order.jobs.map((it) => ctx.require(jobs, it)).filter((it) => it.made < it.qty);
     const used = [order, ...unfinished].map((it) => it.licence && ctx.require(licences, it.licence));
-    return order.hadStoppedJob === true || used.some((it) => it?.isStopped === true);
+    return order.hadStoppedJob === true || used.some((it) => it?.stoppedBy !== undefined);
   }
   const withdrawnAt = ctx.get(partShares, { version, with: maker })?.withdrawnAt;
   return withdrawnAt !== undefined && withdrawnAt >= commitTime(order) && !isSameId(owner, buyer);
