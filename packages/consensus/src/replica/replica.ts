@@ -213,7 +213,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
 
     // Messages and WAL records mostly go to the same components.
     const receivers = { state, lanes, instances, open, checkpoints, epochs, delivery, views, resend };
-    this.recovery = new WalRecovery({ ...receivers, sightings, proposer });
+    this.recovery = new WalRecovery({ ...receivers, sightings, requests, proposer });
     this.inbox = new Inbox({
       ...receivers,
       clocks,

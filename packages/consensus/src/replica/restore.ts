@@ -15,6 +15,7 @@ import type { LaneState } from "../protocol/snapshot.ts";
 import type { Epochs } from "../state/epochs.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
 import type { Checkpoints } from "../sync/checkpoints.ts";
+import type { Requests } from "../sync/requests.ts";
 import type { Checkpoint, SignedOnce, StartingPoint, WalEntry } from "../wal/records.ts";
 
 function endPosition({ tip, head }: LaneEnd): LanePosition {
@@ -55,6 +56,7 @@ interface WalRecoveryContext {
   readonly instances: Instances;
   readonly open: Pick<OpenChain, "add">;
   readonly sightings: Pick<Sightings, "coveredLive" | "onBatchHeld" | "resume" | "sightRecovered">;
+  readonly requests: Pick<Requests, "sightedBody">;
   readonly checkpoints: Pick<Checkpoints, "serveRestored">;
   readonly epochs: Pick<Epochs, "restore">;
   readonly delivery: Pick<Delivery, "restoreFinality">;
@@ -113,7 +115,7 @@ export class WalRecovery {
 
   /** S-2, S-4: rebuilds the record of which lanes have sighted each pending transaction. */
   private restoreCarriers(laneStates: readonly LaneState[]): void {
-    const { state, lanes, sightings } = this.context;
+    const { state, lanes, sightings, requests } = this.context;
     for (const { key, live } of laneStates) {
       const lane = lanes.get(key);
       if (lane === undefined) continue;
@@ -123,6 +125,8 @@ export class WalRecovery {
         records,
         timestamps: BigUint64Array.from(live, ({ timestamp }) => timestamp),
       });
+      // S-2 (d): the batches behind a checkpoint are not replayed, so nothing else would request these bodies.
+      for (const record of records) requests.sightedBody(record, key);
       // The order engine holds its own reference to each record.
       for (const record of records) state.table.release(record);
     }
