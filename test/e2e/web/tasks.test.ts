@@ -60,8 +60,8 @@ test("the first page loads no task, and another page loads only the tasks that i
       `Promise.all(performance.getEntriesByType("resource").filter((it) => it.name.endsWith(".js"))
         .map(async (it) => (await fetch(it.name)).text())).then((all) => all.join())`,
     );
-    // The minified declaration of a task starts with its name and its title.
-    return tasks.map((it) => it.name).filter((it) => new RegExp(`name:.${it}.,title:`).test(scripts));
+    // The minified declaration of a task starts with its name and its operations.
+    return tasks.map((it) => it.name).filter((it) => new RegExp(`name:.${it}.,operations:`).test(scripts));
   };
   expect(await loadedOn("/")).toEqual([]);
   const loaded = await loadedOn("/balances");
