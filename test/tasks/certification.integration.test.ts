@@ -46,7 +46,7 @@ taskStories("certification", {
     const { certificate = "" } = await story.interrupted(
       `certification certificate create machine mia-printer --verdict fail --report report.pdf ${asStaff}`,
     );
-    expect(await story.json(`certification certificate show ${certificate} ${asStaff}`)).toMatchObject({
+    expect(await story.json(`certification certificate show ${certificate} --as tester`)).toMatchObject({
       record: { verdict: "FAIL" },
     });
     await story.attempt(`certification certificate revoke ${certificate} --reason Mistake ${asStaff} --yes`);
