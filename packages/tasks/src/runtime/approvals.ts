@@ -1,6 +1,6 @@
 /** I-22: turns a staff member's step that needs a second person into an approval request. */
 
-import { InputError, op, TransactionError } from "@touchmark/client";
+import { InputError, op, type TransactionError } from "@touchmark/client";
 import { Amount, encode, type Id, idToText, toTxid } from "@touchmark/core";
 import {
   type ApprovalRequest,
@@ -14,7 +14,14 @@ import {
 import type { TaskClient } from "./client.ts";
 import { shortId } from "./ids.ts";
 import { StepReceipt } from "./receipt.ts";
-import { APPROVAL_ENDED, APPROVAL_PENDING, approvalKeyOf, type BuildStep, type StepRequest } from "./run.ts";
+import {
+  APPROVAL_ENDED,
+  APPROVAL_PENDING,
+  approvalKeyOf,
+  type BuildStep,
+  needsApproval,
+  type StepRequest,
+} from "./run.ts";
 import { moneyLine } from "./summary.ts";
 
 type Submit = (step: StepRequest) => Promise<StepReceipt>;
@@ -44,7 +51,7 @@ export async function submitForCompany(
   try {
     return await submit({ ...step, build });
   } catch (error) {
-    if (!(error instanceof TransactionError && error.code === "APPROVAL_NEEDED")) throw error;
+    if (!needsApproval(error)) throw error;
     const cost = costIn(error);
     return await outcomeOf(
       client,

@@ -75,7 +75,14 @@ import { keyText } from "./ids.ts";
 import { preview } from "./preview.ts";
 import { StepReceipt } from "./receipt.ts";
 import { explainRefusal } from "./refusals.ts";
-import { type BuildStep, Run, type StepOptions, type StepRequest, storageName } from "./run.ts";
+import {
+  type BuildStep,
+  needsApproval,
+  Run,
+  type StepOptions,
+  type StepRequest,
+  storageName,
+} from "./run.ts";
 import { StorageWatch } from "./storage-watch.ts";
 import { getOrCreate, memoryStore } from "./store.ts";
 import { requireAcceptedTerms } from "./terms.ts";
@@ -472,7 +479,10 @@ export class TaskClient {
     notes?: ReadonlyMap<string, string>,
   ): Promise<void> {
     requireValidOps(ops);
-    await this.requireNotRefused(ops, isSigned);
+    // The step asks for the approval after the upload, when it has returned its operations.
+    await this.requireNotRefused(ops, isSigned).catch((error: unknown) => {
+      if (!needsApproval(error)) throw error;
+    });
     this.options.onPlanned?.(ops, notes);
     await this.questions.flush();
   }

@@ -11,6 +11,7 @@ import {
   type RunEntries,
   type RunOutbox,
   type RunStore,
+  TransactionError,
 } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { assert, bytesToHex, equalBytes, portableHasher } from "@touchmark/core";
@@ -226,4 +227,8 @@ export function approvalKeyOf(stepKey: string): string {
 /** Whether an entry of a run holds a signed transaction. */
 export function isStepKey(key: string): boolean {
   return key.startsWith(STEP_PREFIX);
+}
+
+export function needsApproval(error: unknown): error is TransactionError {
+  return error instanceof TransactionError && error.code === "APPROVAL_NEEDED";
 }
