@@ -77,7 +77,9 @@ test("A-6 A-20 attack: a silent rate-card buyer does not get a suspended maker's
   expect(it.order(order).status).toBe("DISPUTED");
   const { length } = it.order(order).units;
   for (let period = 0; period < 2; period++) it.ledger.wait(15n * DAY);
-  expect(it.ledger.view.get(orderOutcomes, order)?.units, "it pays even if nobody rules").toBe(length);
+  expect(it.ledger.view.get(orderOutcomes, order), "it pays even if nobody rules").toMatchObject({
+    units: length,
+  });
 });
 
 test("A-6 attack: a late maker that has itself suspended still pays the penalty if no arbiter rules", () => {
