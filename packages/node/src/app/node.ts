@@ -126,6 +126,8 @@ async function openStorage(home: OpenedHome, log: Log, lifecycle: Lifecycle, par
       ...pruningOf(config["storage.retention-days"], config["storage.archive"], params.retainedHeights),
     }),
   );
+  if (executor.hasRebuiltTree)
+    log.warn("rebuilt a missing or damaged state tree. Unless you restored this node, check its disk");
   const metrics = new NodeMetrics();
   lifecycle.add(logDamage(paths.data, log, metrics));
   executor.onFault = (report) => logFault(report, log, metrics);

@@ -92,6 +92,7 @@ export class ExecutorThread implements ExecutorPort {
   onFailure: (error: NodeError) => void = ignore;
   /** T-18: how much of the tree of the next ledger secret is built. Undefined if there is no such secret. */
   rotationPercent: number | undefined;
+  readonly hasRebuiltTree: boolean;
   private onRotationProgress: (percent: number) => void = ignore;
   private readonly worker: Worker;
   private readonly rpc: WorkerRpc<ExecutorApi, ExecutorEvents>;
@@ -107,6 +108,7 @@ export class ExecutorThread implements ExecutorPort {
   private finalsTimer: NodeJS.Timeout | undefined;
 
   private constructor(worker: Worker, info: ExecutorInfo, reader: ChainReader, database: Database) {
+    this.hasRebuiltTree = info.hasRebuiltTree;
     this.worker = worker;
     this.database = database;
     this.height = info.height;

@@ -90,6 +90,7 @@ export interface ExecutorInfo {
   readonly height: Height;
   readonly chainId: string;
   readonly genesis: Genesis;
+  readonly hasRebuiltTree: boolean;
 }
 
 /** The thread's first messages, sent before any RPC. Only `treeProgress` is followed by another. */
@@ -384,7 +385,9 @@ try {
   const executor = await BlockExecutor.open({ ...workerData, onTreeProgress });
   new ExecutorService(executor);
   const { chain, genesis } = executor.start;
-  port.postMessage({ height: executor.store.height, chainId: chain.chainId, genesis } satisfies Startup);
+  const { height, state } = executor.store;
+  const { hasRebuiltTree } = state;
+  port.postMessage({ height, chainId: chain.chainId, genesis, hasRebuiltTree } satisfies Startup);
 } catch (error) {
   port.postMessage({ error: serializeError(error, ORIGIN) } satisfies Startup);
 }

@@ -41,10 +41,17 @@ test("L-23 a restart builds the tree only if its pages are missing, also after a
   executor.speculate(next.block, next.bodies);
   await executor.store.close();
   const onBuild = vi.fn();
-  await executeTo(await open(path, onBuild), 20).store.close();
+  const intact = executeTo(await open(path, onBuild), 20).store;
+  await intact.close();
   expect(onBuild).not.toHaveBeenCalled();
   rmSync(treeDirectory(path), { recursive: true });
-  await (await open(path, onBuild)).store.close();
+  const rebuilt = (await open(path, onBuild)).store;
+  await rebuilt.close();
+  expect([executor.store, intact, rebuilt].map((it) => it.state.hasRebuiltTree)).toEqual([
+    false,
+    false,
+    true,
+  ]);
   expect(onBuild).toHaveBeenCalled();
   scrubOnce(executeTo(await open(path, onBuild.mockClear()), 30));
   expect(onBuild).not.toHaveBeenCalled();

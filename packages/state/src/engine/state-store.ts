@@ -157,6 +157,8 @@ export class StateStore {
   readonly commitment: TreeCommitment;
   /** T-17: checks each state entry against the tree, which must not include a block that the store lacks. */
   readonly reader: Reader;
+  /** T-17: whether `open` built the tree again, because its saved pages were missing or damaged. */
+  hasRebuiltTree = false;
   private readonly paging: Paging | undefined;
   private current: StateHead;
   /** Each releases the pages of one flush, oldest first. */
@@ -218,6 +220,7 @@ export class StateStore {
       if (!isValid) return reject("STATE_DAMAGED", { height, list: listHeight });
     }
     const state = new StateStore(store, commitment, head, paging);
+    state.hasRebuiltTree = paging !== undefined && saved !== undefined && opened === undefined;
     if (opened && paging) state.flushed.push(paging.pages.retainFrom(0));
     paging?.pages.releaseBefore(commitment.oldestPage);
     return state;
