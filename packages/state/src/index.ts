@@ -169,6 +169,7 @@ export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts
 export { amountDue } from "./modules/invoices/interest.ts";
 export * from "./modules/lot-lifecycle/piece-tokens.ts";
 export * from "./modules/lot-lifecycle/positions.ts";
+export * from "./modules/optional-domains.ts";
 export { proveEntry, verifyEntryProof } from "./modules/payments/balance-proofs.ts";
 export { jobRequirement } from "./modules/production/fabrication/job-requirement.ts";
 export type { ReceiptDifference } from "./modules/purchasing/receipts.ts";
@@ -229,6 +230,7 @@ export { bindingDigest, deviceAttestationContext } from "./modules/units/seals/m
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/units/seals/proofs.ts";
 export * from "./records/all.ts";
 export { CUSTOM_EVENT_BYTES_MAX, isCustomNumber, routeOf } from "./records/custom.ts";
+export { enabledDomains } from "./records/enabled-domains.ts";
 export * from "./records/fields.ts";
 export * from "./records/manifest.ts";
 export {

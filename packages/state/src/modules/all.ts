@@ -15,6 +15,7 @@ import { timerPages, timerQueues } from "../engine/timers/timer-queue.ts";
 import { recoveryCount, validatorSet, validators } from "../engine/validators.ts";
 import { versions, withdrawn } from "../engine/versions.ts";
 import { KEYSPACES, setCustomManifests } from "../records/all.ts";
+import { enabledDomains } from "../records/enabled-domains.ts";
 import { parameters } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
 
@@ -42,6 +43,7 @@ function keyspaceDefinitions(): readonly Keyspace<unknown, unknown>[] {
     parameters,
     versions,
     withdrawn,
+    enabledDomains,
     validators,
     validatorSet,
     recoveryCount,

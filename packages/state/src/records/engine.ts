@@ -18,6 +18,7 @@ export const ENGINE_KEYSPACES = {
   budgetUsage: 15,
   stateUsage: 16,
   raisedLimits: 17,
+  enabledDomains: 695,
   pauses: 690,
   parkedTimers: 691,
   parking: 692,

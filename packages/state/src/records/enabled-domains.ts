@@ -1,0 +1,18 @@
+import { list, text } from "@touchmark/core";
+import { keyspace, SINGLETON_SCHEMA } from "../store/keyspace.ts";
+import { ENGINE_KEYSPACES } from "./engine.ts";
+
+const OPTIONAL_DOMAINS_MAX = 64;
+const DOMAIN_NAME_LENGTH_MAX = 32;
+
+export const domainNameSchema = text(1, DOMAIN_NAME_LENGTH_MAX);
+export const domainListSchema = list(domainNameSchema, 0, OPTIONAL_DOMAINS_MAX);
+
+/** The optional domains that this chain runs. The entry always exists, and only grows. */
+export const enabledDomains = keyspace(
+  "enabledDomains",
+  ENGINE_KEYSPACES.enabledDomains,
+  SINGLETON_SCHEMA,
+  domainListSchema,
+  "public",
+);
