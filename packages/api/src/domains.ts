@@ -18,7 +18,7 @@ import { shopDomain } from "./shop/domain.ts";
 import { tradeDomain } from "./trade/domain.ts";
 import { unitsDomain } from "./units/domain.ts";
 
-const DOMAINS = [
+export const DOMAINS = [
   identityDomain,
   governanceDomain,
   paymentsDomain,

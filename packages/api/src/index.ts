@@ -34,9 +34,17 @@ export {
 } from "./declaration/parameters.ts";
 export * from "./declaration/problems.ts";
 export * from "./designs/endpoints.ts";
-export * from "./domains.ts";
+export {
+  HOLD_PURPOSES,
+  type HoldPurpose,
+  INBOX_ACTIONS,
+  type InboxAction,
+  MOVEMENT_REASONS,
+  type MovementReason,
+} from "./domains.ts";
 export * from "./endpoints/blocks.ts";
 export * from "./endpoints/dashboards.ts";
+export { withoutDomains } from "./endpoints/disabled-domains.ts";
 export * from "./endpoints/inbox.ts";
 export * from "./endpoints/light.ts";
 export * from "./endpoints/meta.ts";

@@ -1,17 +1,22 @@
 /** Loads the code of one top-level command, so that a command does not pay for the others' start-up. */
+import type { AnyTask } from "@touchmark/tasks";
 import { domainsOf } from "@touchmark/tasks/domains";
 import type { Command } from "commander";
 import { addRecordCommands } from "./chain/nouns.ts";
 import { DOMAINS } from "./domains.ts";
 import type { SessionOf } from "./session/session.ts";
+import { commandOf } from "./session/suggestions.ts";
 import { addTaskCommands } from "./session/task-command.ts";
 import { addSignInFlag } from "./settings/auth.ts";
-import { describeGroups } from "./terminal/groups.ts";
-import { type SharedCommandName, TOP_LEVEL_SUMMARIES } from "./top-level.ts";
+import { describeGroups, findCommand } from "./terminal/groups.ts";
+import { inDomain } from "./terminal/hidden.ts";
+import { type SharedCommandName, topLevelCommands } from "./top-level.ts";
 
 interface Host {
   readonly sessionOf: SessionOf;
   readonly setExit: (code: number) => void;
+  /** The domains that the network does not run. */
+  readonly disabled: readonly string[];
   /** Whether to build the commands under `chain op NOUN`. They are half of the tree. */
   readonly needsVerbs: (noun: string) => boolean;
 }
@@ -81,12 +86,12 @@ const OTHER_COMMANDS: Readonly<Record<SharedCommandName, Add>> = {
   top: async (program, { sessionOf }) => {
     (await import("./monitoring/top.ts")).addTopCommand(program, sessionOf);
   },
-  chain: async (program, { needsVerbs, sessionOf }) => {
+  chain: async (program, { disabled, needsVerbs, sessionOf }) => {
     (await import("./chain/queries.ts")).addQueryCommands(program, sessionOf);
     (await import("./chain/queries.ts")).addEventsCommand(program, sessionOf);
     (await import("./chain/proof.ts")).addProofCommands(program, sessionOf);
     (await import("./chain/tx.ts")).addTransactionCommands(program, sessionOf);
-    (await import("./chain/operations.ts")).addOperationCommands(program, sessionOf, needsVerbs);
+    (await import("./chain/operations.ts")).addOperationCommands(program, sessionOf, needsVerbs, disabled);
   },
 };
 
@@ -117,6 +122,19 @@ export async function addTopLevelCommands(
   const nouns = DOMAINS.flatMap((it) => it.nouns ?? []);
   for (const name of names) addRecordCommands(program, sessionOf, name, nouns);
   const groups = DOMAINS.flatMap((it) => Object.entries(it.groups ?? {}));
-  describeGroups(program, new Map([...TOP_LEVEL_SUMMARIES, ...Object.entries(SHARED_GROUPS), ...groups]));
+  const summaries = topLevelCommands(host.disabled).map((it) => [it.name, it.summary] as const);
+  describeGroups(program, new Map([...summaries, ...Object.entries(SHARED_GROUPS), ...groups]));
   for (const it of program.commands) if (!LOCAL_COMMANDS.includes(it.name())) addSignInFlag(it);
+  for (const it of domains)
+    if (host.disabled.includes(it.name)) markCommands(program, it.name, await it.load());
+}
+
+/** A domain's commands are its tasks, and everything in its groups. */
+function markCommands(program: Command, domain: string, tasks: readonly AnyTask[]): void {
+  const { topLevel = [], nouns = [], groups = {} } = DOMAINS.find((it) => it.name === domain) ?? {};
+  const names = [...topLevel, ...tasks].map((it) => commandOf(it.name));
+  for (const path of [...names, ...nouns, ...Object.keys(groups)]) {
+    const { command, rest } = findCommand(program, path.split(" "));
+    if (rest.length === 0) inDomain(domain, command);
+  }
 }

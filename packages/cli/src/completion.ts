@@ -1,6 +1,7 @@
 import { Argument, type Command } from "commander";
 import type { SessionOf } from "./session/session.ts";
 import { withExample } from "./terminal/flags.ts";
+import { isOffered } from "./terminal/hidden.ts";
 
 /** The words that can follow a command path such as `pay transfer`. */
 interface Candidates {
@@ -11,8 +12,8 @@ interface Candidates {
 
 function buildTable(command: Command, path = ""): ReadonlyMap<string, Candidates> {
   const table = new Map<string, Candidates>();
-  const subcommands = command.commands.filter((it) => it.name() !== "help");
-  const options = command.options;
+  const subcommands = command.commands.filter((it) => it.name() !== "help" && isOffered(it));
+  const options = command.options.filter(isOffered);
   const flags = [...options.flatMap((it) => it.long ?? []), "--help"];
   const values = new Map(
     options.flatMap((it) => (it.long != null && it.argChoices ? [[it.long, it.argChoices] as const] : [])),
@@ -139,7 +140,10 @@ export function addCompletionCommand(program: Command, sessionOf: SessionOf): vo
     .addArgument(new Argument("<shell>", "Target shell").choices(Object.keys(SHELLS)))
     .description("Generate a completion script for bash, zsh or fish")
     .action((shell: keyof typeof SHELLS, _: object, self: Command) => {
-      const globalFlags = program.options.flatMap((it) => it.long ?? []).join(" ");
+      const globalFlags = program.options
+        .filter(isOffered)
+        .flatMap((it) => it.long ?? [])
+        .join(" ");
       sessionOf(self).io.out(SHELLS[shell]({ table: buildTable(program), globalFlags }));
     });
   withExample(command, "completion bash > ~/.touchmark-completion   # then source it from ~/.bashrc");

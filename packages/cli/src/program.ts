@@ -1,5 +1,8 @@
+import { disabledDomainError } from "@touchmark/tasks";
 import { Command, CommanderError } from "commander";
 import { addTopLevelCommands } from "./commands.ts";
+import { checkDomains } from "./domain-check.ts";
+import { domainsOfChain, domainsOfNetwork, type KnownDomains } from "./known-domains.ts";
 import { rootCommand, withGlobalFlags, withOverview } from "./root-command.ts";
 import { runsInChannel, withChannelAdvice } from "./session/channel-hints.ts";
 import { loadSessionModules } from "./session/modules.ts";
@@ -8,10 +11,12 @@ import { withFix } from "./session/suggestions.ts";
 import { checkCsvFlag } from "./terminal/csv.ts";
 import { CliError, DOCTOR_UNKNOWN, EXIT, toCliError, usageError } from "./terminal/errors.ts";
 import { acceptYesFlag, checkRequiredOptions, commandPath } from "./terminal/flags.ts";
+import { findCommand } from "./terminal/groups.ts";
+import { hideDomains, isOffered, missingDomainOf } from "./terminal/hidden.ts";
 import type { Io } from "./terminal/io.ts";
 import { printable } from "./terminal/output.ts";
 import { paint } from "./terminal/terminal.ts";
-import { TOP_LEVEL_SUMMARIES } from "./top-level.ts";
+import { TOP_LEVEL_NAMES } from "./top-level.ts";
 
 interface ProgramHooks {
   /** Receives commander's error output. */
@@ -42,22 +47,27 @@ function parseGlobalFlags(argv: readonly string[]) {
 export async function createProgram(argv: readonly string[], io: Io, hooks: ProgramHooks): Promise<Command> {
   const { err, setExit } = hooks;
   const program = rootCommand(io.out, err);
+  const known = knownDomainsOf(argv, io);
+  const { disabled } = known;
+  let session: Session | undefined;
   const sessionOf: SessionOf = (command, { keepsRoot = false } = {}) => {
     const options = command.optsWithGlobals<GlobalOptions>();
     const channel = channelOf(commandPath(command).slice("touchmark ".length), options, io);
-    const session = new Session(io, { ...options, channel });
+    session = new Session(io, { ...options, channel });
     if (!keepsRoot) session.leaveRoot();
     hooks.onSession?.(session);
     return session;
   };
   const [name = ""] = parseGlobalFlags(argv)?.words ?? [];
-  if (TOP_LEVEL_SUMMARIES.has(name)) {
+  if (TOP_LEVEL_NAMES.includes(name)) {
     program.configureHelp({ sortSubcommands: true });
     const isComplete = name === "completion";
     const needsVerbs = (noun: string) => isComplete || (argv.includes("op") && argv.includes(noun));
-    const names = isComplete ? [...TOP_LEVEL_SUMMARIES.keys()] : [name];
-    await addTopLevelCommands(program, names, { sessionOf, setExit, needsVerbs });
-  } else withOverview(program);
+    const names = isComplete ? TOP_LEVEL_NAMES : [name];
+    await addTopLevelCommands(program, names, { sessionOf, setExit, needsVerbs, disabled });
+  } else withOverview(program, disabled);
+  hideDomains(program, disabled);
+  checkDomains(program, known, sessionOf, () => session);
   acceptYesFlag(program);
   checkCsvFlag(program);
   checkRequiredOptions(program);
@@ -65,9 +75,15 @@ export async function createProgram(argv: readonly string[], io: Io, hooks: Prog
   return program;
 }
 
-/** Makes every usage error end with a hint to run --help. */
+/** Makes every usage error end with a hint to run --help, or with the reason why the command is hidden. */
 function addUsageHints(command: Command): void {
   command.helpCommand(false).showHelpAfterError(`Run \`${commandPath(command)} --help\` for usage.`);
+  const missing = missingDomainOf(command);
+  if (missing !== undefined) {
+    const { message, advice } = disabledDomainError(missing);
+    const note = `Note: ${message}. ${advice}`;
+    command.addHelpText("before", `${note}\n`).showHelpAfterError(note);
+  }
   for (const it of command.commands) addUsageHints(it);
 }
 
@@ -79,6 +95,23 @@ function channelSessionOf(argv: readonly string[], io: Io): Session | undefined 
   return channel === undefined || words[0] === "channel"
     ? undefined
     : new Session(io, { ...options, channel });
+}
+
+function knownDomainsOf(argv: readonly string[], io: Io): KnownDomains {
+  const { words = [], options = {} } = parseGlobalFlags(argv) ?? {};
+  const channel = channelOf(words.join(" "), options, io);
+  if (channel === undefined) return domainsOfNetwork(io, options);
+  const session = channelSessionOf(argv, io);
+  if (session === undefined) return { disabled: [] };
+  return domainsOfChain(session.home, session.channels.get(channel).genesis);
+}
+
+/** For an unknown subcommand with --help, commander would print the group's help and succeed. */
+function withoutHelpIfUnknown(program: Command, argv: readonly string[]): readonly string[] {
+  const { command, rest } = findCommand(program, parseGlobalFlags(argv)?.words ?? []);
+  const isUnknown =
+    rest.length > 0 && command.commands.length > 0 && command.registeredArguments.length === 0;
+  return isUnknown ? argv.filter((it) => it !== "--help" && it !== "-h") : argv;
 }
 
 /** Returns the exit code. */
@@ -99,7 +132,7 @@ export async function runCommand(argv: readonly string[], io: Io): Promise<numbe
   try {
     await loadSessionModules(channelSessionOf(argv, io));
     const program = await createProgram(argv, io, { err, setExit, onSession });
-    await program.parseAsync(argv, { from: "user" });
+    await program.parseAsync(withoutHelpIfUnknown(program, argv), { from: "user" });
     const lost = await io.flush();
     if (lost === undefined) return exit;
     const advice =
@@ -127,7 +160,9 @@ export async function runCommand(argv: readonly string[], io: Io): Promise<numbe
 const SUGGESTIONS_MAX = 4;
 
 function pathsUnder(command: Command): readonly string[] {
-  return command.commands.flatMap((it) => (it.name() === "op" ? [] : [commandPath(it), ...pathsUnder(it)]));
+  return command.commands
+    .filter(isOffered)
+    .flatMap((it) => (it.name() === "op" ? [] : [commandPath(it), ...pathsUnder(it)]));
 }
 
 /** The error for a command that was given without its group, such as `status` for `chain status`. */
@@ -137,10 +172,10 @@ async function misplacedCommand(
   io: Io,
 ): Promise<CliError | undefined> {
   const [name] = parseGlobalFlags(argv)?.words ?? [];
-  if (code !== "commander.unknownCommand" || name === undefined || TOP_LEVEL_SUMMARIES.has(name))
+  if (code !== "commander.unknownCommand" || name === undefined || TOP_LEVEL_NAMES.includes(name))
     return undefined;
   const ignore = () => undefined;
-  const paths = pathsUnder(await createProgram(["completion"], io, { err: ignore, setExit: ignore }))
+  const paths = pathsUnder(await createProgram(["completion", ...argv], io, { err: ignore, setExit: ignore }))
     .filter((it) => it.endsWith(` ${name}`))
     .toSorted((a, b) => a.length - b.length)
     .slice(0, SUGGESTIONS_MAX);

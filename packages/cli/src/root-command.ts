@@ -1,7 +1,8 @@
 /** The root of the command tree. It imports no other package of Touchmark, so --help and --version are fast. */
 import { Command, Option } from "commander";
 import manifest from "../package.json" with { type: "json" };
-import { TOP_LEVEL } from "./top-level.ts";
+import { inDomain } from "./terminal/hidden.ts";
+import { topLevelCommands } from "./top-level.ts";
 
 export const VERSION = manifest.version;
 
@@ -11,7 +12,7 @@ export function withGlobalFlags(program: Command): Command {
     .option("--home <directory>", "Data directory (default: ~/.touchmark)")
     .option("--node <url>", "Node URL (repeatable)", append)
     .option("--network <name>", "Saved network to use")
-    .option("--channel <name>", "Run the command in a private channel")
+    .addOption(inDomain("channels", new Option("--channel <name>", "Run the command in a private channel")))
     .option("--trust <genesis>", "Genesis file to verify responses against")
     .option("--json", "Print one JSON object per line")
     .option("--csv", "Print a list as CSV, with all of its pages")
@@ -30,12 +31,12 @@ export function rootCommand(writeOut: (text: string) => void, writeErr: (text: s
 }
 
 /** Adds the names of the top-level commands without their code, for the help and for corrections. */
-export function withOverview(program: Command): Command {
+export function withOverview(program: Command, disabled: readonly string[]): Command {
   // Some operations have their own --version flag, so the global one exists only without a subcommand.
   program.version(VERSION, "-V, --version", "Show the version").helpCommand(false);
   // The overview must fit on one screen, and its reader has already found this flag.
   program.addHelpOption(new Option("-h, --help").hideHelp());
-  for (const { name, heading, summary } of TOP_LEVEL)
-    program.command(name).description(summary).helpGroup(`${heading}:`);
+  for (const { name, heading, summary, domain } of topLevelCommands(disabled))
+    inDomain(domain, program.command(name)).description(summary).helpGroup(`${heading}:`);
   return program;
 }

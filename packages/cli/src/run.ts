@@ -1,4 +1,6 @@
+import { domainsOfNetwork } from "./known-domains.ts";
 import { rootCommand, VERSION, withOverview } from "./root-command.ts";
+import { hideDomains } from "./terminal/hidden.ts";
 import type { Io } from "./terminal/io.ts";
 
 /** Runs one command and returns its exit code. `argv` excludes the binary's name. */
@@ -7,7 +9,10 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
   if (line === "--version" || line === "-V") io.out(`${VERSION}\n`);
   else if (["", "help", "--help", "-h"].includes(line)) {
     if (line === "") io.out(`touchmark ${VERSION}\n\n`);
-    withOverview(rootCommand(io.out, io.err)).outputHelp();
+    const { disabled } = domainsOfNetwork(io);
+    const program = withOverview(rootCommand(io.out, io.err), disabled);
+    hideDomains(program, disabled);
+    program.outputHelp();
   } else return await (await import("./program.ts")).runCommand(argv, io);
   return (await io.flush()) === undefined ? 0 : 1;
 }

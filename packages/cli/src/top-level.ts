@@ -27,15 +27,19 @@ function headingOf({ position }: TopLevelCommand): string {
 }
 
 /** With the topic "c", "A and b" becomes "A, b and c". */
-function summaryOf({ name, summary }: TopLevelCommand): string {
-  const topics = DOMAINS.flatMap((it) => it.topics?.[name] ?? []);
+function summaryOf({ name, summary }: TopLevelCommand, disabled: readonly string[]): string {
+  const topics = DOMAINS.filter((it) => !disabled.includes(it.name)).flatMap((it) => it.topics?.[name] ?? []);
   return topics.reduce((text, topic) => `${text.replace(" and ", ", ")} and ${topic}`, summary);
 }
 
-export const TOP_LEVEL = [...SHARED_COMMANDS, ...DOMAINS.flatMap((it) => it.topLevel ?? [])]
-  .sort((a, b) => a.position - b.position)
-  .map((it) => ({ name: it.name, heading: headingOf(it), summary: summaryOf(it) }));
+const COMMANDS: readonly (TopLevelCommand & { readonly domain?: string })[] = [
+  ...SHARED_COMMANDS,
+  ...DOMAINS.flatMap(({ name, topLevel = [] }) => topLevel.map((it) => ({ ...it, domain: name }))),
+].sort((a, b) => a.position - b.position);
 
-export const TOP_LEVEL_SUMMARIES: ReadonlyMap<string, string> = new Map(
-  TOP_LEVEL.map((it) => [it.name, it.summary]),
-);
+export const TOP_LEVEL_NAMES = COMMANDS.map((it) => it.name);
+
+/** Every command. The summaries omit the topics of the `disabled` domains. */
+export function topLevelCommands(disabled: readonly string[]) {
+  return COMMANDS.map((it) => ({ ...it, heading: headingOf(it), summary: summaryOf(it, disabled) }));
+}

@@ -147,6 +147,7 @@ export { minContestBond } from "./modules/designs/contests.ts";
 export { licenceCovers } from "./modules/designs/licences/module.ts";
 export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
 export { claimDigest } from "./modules/designs/versions.ts";
+export * from "./modules/domain-names.ts";
 export * from "./modules/event-types.ts";
 export { awaitsRelease } from "./modules/files/entitlement.ts";
 export { REPORTED_FILES_MAX, uploadStage } from "./modules/files/expiry.ts";

@@ -18,6 +18,7 @@ export { confirmRemoval, readUnitUsage, unitSerial } from "./records/unit-usage.
 export * from "./records/warnings.ts";
 export { batchesOf } from "./runtime/batches.ts";
 export * from "./runtime/client.ts";
+export { disabledDomainError, readDisabledDomains } from "./runtime/disabled-domains.ts";
 export { ALREADY_SIGNED, DryRunStop } from "./runtime/dry-run.ts";
 export type {
   AnyField,

@@ -12,6 +12,7 @@ import { loadNetwork } from "./network/network.ts";
 import { watchLedger } from "./network/updates.ts";
 import { App } from "./shell/app.tsx";
 import { keepLinksInChannel } from "./shell/channel-location.tsx";
+import { watchDomains } from "./shell/watch-domains.ts";
 import { ErrorNotice } from "./ui/states.tsx";
 import { applyTheme } from "./ui/theme.tsx";
 
@@ -26,6 +27,7 @@ async function start(root: Element): Promise<void> {
     selectChainOfAddress();
     if (isInChannel()) keepLinksInChannel();
     await loadAccount();
+    await watchDomains();
     watchLedger(() => currentClient().api);
     render(<App />, root);
   } catch (error) {

@@ -87,6 +87,11 @@ const API_PROBLEMS = {
     "No piece has this label",
     "Scan the label again. If this persists, do not accept the item as genuine.",
   ],
+  ROUTE_DISABLED: [
+    404,
+    "Route belongs to a disabled domain",
+    "The operators can add the domain with a vote.",
+  ],
   RECORD_NOT_FOUND: [
     404,
     "Record not found",

@@ -7,6 +7,7 @@ import {
   hasColumns,
   isCustomNumber,
   ledgerHeader,
+  namesOnlyIn,
   registry,
   reputations,
   stateProof,
@@ -23,12 +24,14 @@ import type { Parameters } from "../declaration/parameters.ts";
 import { PROBLEMS, problemDocument } from "../declaration/problems.ts";
 import { createToken } from "../identity/endpoints.ts";
 import { feedEvent } from "./blocks.ts";
+import { withoutDomains } from "./disabled-domains.ts";
 import { proofResponse } from "./light.ts";
 import { signedEnvelope, submitResponse, submitTransaction } from "./transactions.ts";
 
 /** An endpoint as a node serves it. */
 interface Route extends Endpoint {
   readonly hasCsv: boolean;
+  readonly domain?: string;
 }
 
 function responsesOf({ response, otherResponses }: Endpoint): readonly [string, ResponseSpec][] {
@@ -50,7 +53,7 @@ function componentNameOf({ number, noun }: Entity): string {
 }
 
 /** Schemas that appear in several requests or responses. */
-const sharedSchemas = (): Readonly<Record<string, Schema<unknown>>> => ({
+const sharedSchemas = (entities: readonly Entity[]): Readonly<Record<string, Schema<unknown>>> => ({
   Problem: problemDocument,
   Operation: registry.operationSchema,
   Event: registry.eventSchema,
@@ -63,18 +66,18 @@ const sharedSchemas = (): Readonly<Record<string, Schema<unknown>>> => ({
   LedgerHeader: ledgerHeader,
   Balance: balances.value,
   Reputation: reputations.value,
-  ...Object.fromEntries(ENTITIES.filter(hasColumns).map((it) => [componentNameOf(it), it.value])),
+  ...Object.fromEntries(entities.filter(hasColumns).map((it) => [componentNameOf(it), it.value])),
 });
 
 /** N-144: Names the shared schemas, and every other body after the first operation that uses it. */
-function componentNames(routes: readonly Route[]): ShapeNames {
+function componentNames(routes: readonly Route[], entities: readonly Entity[]): ShapeNames {
   const names = new Map<Shape, string>();
   const add = (name: string, schema: Schema<unknown> | undefined): void => {
     if (schema === undefined || names.has(schema.shape)) return;
     assert(![...names.values()].includes(name), `two schemas are named ${name}`);
     names.set(schema.shape, name);
   };
-  for (const [name, schema] of Object.entries(sharedSchemas())) add(name, schema);
+  for (const [name, schema] of Object.entries(sharedSchemas(entities))) add(name, schema);
   for (const route of routes) {
     const operation = pascalCase(operationIdOf(route));
     add(`${operation}Request`, route.body?.json.schema);
@@ -177,9 +180,12 @@ function operationOf(route: Route, names: ShapeNames): JsonSchema {
   return route.body === undefined ? operation : { ...operation, requestBody: bodyOf(route.body, names) };
 }
 
-/** N-74: Generates the OpenAPI document from the route table. */
-export function openApi(routes: readonly Route[]): JsonSchema {
-  const names = componentNames(routes);
+/** N-74: Generates the OpenAPI document from the route table, without the `disabled` domains. */
+export function openApi(table: readonly Route[], disabled: readonly string[] = []): JsonSchema {
+  const routes = table.filter(({ domain = "" }) => !disabled.includes(domain));
+  const omitted = namesOnlyIn(disabled, "keyspace");
+  const entities = ENTITIES.filter((it) => !omitted.includes(it.name));
+  const names = componentNames(routes, entities);
   const byPath = Map.groupBy(routes, ({ path }) => path);
   const paths = [...byPath].map(([path, all]) => {
     return [
@@ -188,7 +194,7 @@ export function openApi(routes: readonly Route[]): JsonSchema {
     ] as const;
   });
   const schemas = [...names].map(([shape, name]) => [name, inlineSchemaOf(shape, names)] as const);
-  return {
+  const document = {
     openapi: "3.1.0",
     info: {
       title: "Touchmark node",
@@ -210,4 +216,5 @@ export function openApi(routes: readonly Route[]): JsonSchema {
       },
     },
   };
+  return withoutDomains(document, disabled);
 }

@@ -18,6 +18,7 @@ import {
   hasColumns,
   isCurrencyCode,
   type ListedEntity,
+  optionalDomainOf,
   orders,
   orderTotal,
   publicSeals,
@@ -36,6 +37,7 @@ import { parseLimit } from "../terminal/csv.ts";
 import { notFoundError, usageError } from "../terminal/errors.ts";
 import { type Flag, parseInteger } from "../terminal/flags.ts";
 import { group, groupOfNoun } from "../terminal/groups.ts";
+import { inDomain } from "../terminal/hidden.ts";
 import { type JsonObject, objectOf, type Row, rowsOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "../units/authenticity-output.ts";
 import { COUNTER_COLUMNS, readCounters } from "./counters.ts";
@@ -51,7 +53,7 @@ export function addRecordCommands(
   for (const entity of ENTITIES) {
     const path = groupOfNoun(entity.noun, nouns);
     if (path === undefined || path.split(" ")[0] !== topLevel) continue;
-    const noun = group(program, path);
+    const noun = inDomain(optionalDomainOf("keyspace", entity.name), group(program, path));
     const lacks = (verb: string) => !noun.commands.some((it) => it.name() === verb);
     if (lacks("show")) showCommand(path, entity)(program, sessionOf);
     if (hasColumns(entity) && lacks("list")) listCommand(path, entity)(program, sessionOf);

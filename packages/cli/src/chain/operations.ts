@@ -3,11 +3,11 @@ import { fingerprintOf, type SignedTransaction, submitOnce, type Wait } from "@t
 import { Journal } from "@touchmark/client/native";
 import { type OperationText, operationTexts, opFromTexts } from "@touchmark/client/text";
 import { bytesToHex, HOUR, hexToBytes, isRejection, SECOND } from "@touchmark/core";
-import type { Op } from "@touchmark/state";
+import { namesOnlyIn, type Op, optionalDomainOf } from "@touchmark/state";
 import { ALREADY_SIGNED, DryRunStop, preview } from "@touchmark/tasks";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
-import { command as declareCommand } from "../session/command.ts";
+import { type AddCommands, command as declareCommand } from "../session/command.ts";
 import { reportDryRun } from "../session/dry-run.ts";
 import { fullId } from "../session/ids.ts";
 import { withInvocation } from "../session/invocation.ts";
@@ -25,6 +25,7 @@ import {
   withFlags,
 } from "../terminal/flags.ts";
 import { describeNoun, group } from "../terminal/groups.ts";
+import { inDomain } from "../terminal/hidden.ts";
 import { printProofOutcome } from "./proof-outcome.ts";
 
 /** Generates one command per ledger operation from its schema. */
@@ -174,8 +175,7 @@ function addVerb(
   sessionOf: SessionOf,
 ): void {
   const verb = name.slice(name.indexOf(".") + 1);
-  const command = noun
-    .command(verb)
+  const command = inDomain(optionalDomainOf("operation", name), noun.command(verb))
     .description(`${description}\n\nSubmitted by: ${who}`)
     .summary(description.replace(/\.(?:\s.*)?$/s, ""));
   for (const field of fields) {
@@ -210,7 +210,9 @@ export function addOperationCommands(
   program: Command,
   sessionOf: SessionOf,
   needsVerbs: (noun: string) => boolean,
+  disabled: readonly string[],
 ): void {
+  const omitted = namesOnlyIn(disabled, "operation");
   const op = group(program, "chain")
     .command("op")
     .summary("Submit a single ledger operation with raw fields")
@@ -220,20 +222,27 @@ export function addOperationCommands(
   const nouns = [...new Set(operationTexts().map((it) => it.name.slice(0, it.name.indexOf("."))))];
   for (const noun of nouns) {
     const command = op.command(noun).description(describeNoun(noun));
+    const names = verbsOf(noun).map((it) => it.name);
+    if (names.every((it) => omitted.includes(it)))
+      inDomain(optionalDomainOf("operation", names[0] ?? ""), command);
     if (needsVerbs(noun)) for (const operation of verbsOf(noun)) addVerb(command, operation, sessionOf);
   }
-  addListCommand(program, sessionOf);
+  listCommand(omitted)(program, sessionOf);
 }
 
-const addListCommand = declareCommand("chain op list", {
-  summary: "List all operations and their fields",
-  examples: ["chain op list"],
-  csv: true,
-}).onSession(({ out }) => {
-  const rows = operationTexts().map(({ name, who, fields }) => ({
-    operation: name,
-    who,
-    fields: fields.map((field) => field.name).join(" "),
-  }));
-  out.list(["operation", "fields", "who"], rows, "");
-});
+function listCommand(omitted: readonly string[]): AddCommands {
+  return declareCommand("chain op list", {
+    summary: "List all operations and their fields",
+    examples: ["chain op list"],
+    csv: true,
+  }).onSession(({ out }) => {
+    const rows = operationTexts()
+      .filter((it) => !omitted.includes(it.name))
+      .map(({ name, who, fields }) => ({
+        operation: name,
+        who,
+        fields: fields.map((field) => field.name).join(" "),
+      }));
+    out.list(["operation", "fields", "who"], rows, "");
+  });
+}

@@ -2,6 +2,7 @@ import type { Domain } from "../session/domain.ts";
 
 export const financeDomain: Domain = {
   name: "finance",
+  isOptional: true,
   topics: { finance: ["receivables", "advances"] },
   nouns: ["finance advance", "finance receivable"],
 };

@@ -2,6 +2,7 @@ import type { Domain } from "../session/domain.ts";
 
 export const rewardsDomain: Domain = {
   name: "rewards",
+  isOptional: true,
   topics: { finance: ["rewards"] },
   nouns: ["finance reward"],
   load: () => import("./index.ts"),

@@ -12,6 +12,8 @@ export interface TopLevelCommand {
 /** `touchmark --help` loads every declaration, so a declaration must import code only in `load`. */
 export interface Domain {
   readonly name: DomainName;
+  /** As in the ledger, which the help does not load. */
+  readonly isOptional?: true;
   readonly topLevel?: readonly TopLevelCommand[];
   /** Words to add to the summary of another domain's top-level command. */
   readonly topics?: Readonly<Record<string, readonly string[]>>;

@@ -15,6 +15,7 @@ import { usageError } from "../terminal/errors.ts";
 import { fileInput, readFileOrInput } from "../terminal/files.ts";
 import { collect, type Flag, requiredOption, withFlags, YES_FLAG } from "../terminal/flags.ts";
 import { group } from "../terminal/groups.ts";
+import { inDomain } from "../terminal/hidden.ts";
 import { chipOption } from "./chips.ts";
 import { type AddCommands, addCommand, type CommandDeclaration, FOR_FLAG, KEY_FLAG } from "./command.ts";
 import { DRY_RUN_FLAG, reportDryRun } from "./dry-run.ts";
@@ -42,6 +43,7 @@ function addField(command: Command, name: string, field: AnyField): () => unknow
   const [flag, help] = [flagOf(name, field), helpOf(field)];
   const isAlwaysRequired = isRequired && condition === undefined;
   const add = (it: Option) => {
+    inDomain(field.options.domain, it);
     command.addOption(section === undefined ? it : it.helpGroup(`${section}:`));
     return () => command.getOptionValue(it.attributeName());
   };

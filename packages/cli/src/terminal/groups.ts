@@ -30,3 +30,12 @@ export function describeGroups(parent: Command, summaries: ReadonlyMap<string, s
     describeGroups(it, summaries, `${path} `);
   }
 }
+
+/** The deepest command that the first words name, and the remaining words. */
+export function findCommand(
+  command: Command,
+  words: readonly string[],
+): { readonly command: Command; readonly rest: readonly string[] } {
+  const child = command.commands.find((it) => it.name() === words[0]);
+  return child === undefined ? { command, rest: words } : findCommand(child, words.slice(1));
+}

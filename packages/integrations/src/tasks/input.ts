@@ -197,8 +197,10 @@ const TERMS_PROPERTY: Property<Entry | UploadEntry> = {
   description: "The `terms` of a dry run. Required if it returns any",
 };
 
-export function inputOf({ name, input }: AnyTask) {
-  const entered = Object.entries(input).filter(([, it]) => it.kind.control.kind !== "provided");
+export function inputOf({ name, input }: AnyTask, disabled: readonly string[] = []) {
+  const entered = Object.entries(input).filter(
+    ([, it]) => it.kind.control.kind !== "provided" && !disabled.includes(it.options.domain ?? ""),
+  );
   return object(`${pascalCase(name)}Input`, [
     ...entered.map(([key, it]) => [key, propertyOf(it)] as const),
     [ACCEPT_TERMS, TERMS_PROPERTY] as const,

@@ -8,6 +8,7 @@ import { Requests } from "../journal/requests.ts";
 import { problemOf } from "../server/http-error.ts";
 import type { Integration, Route, ServerContext } from "../server/integration.ts";
 import { ConcurrencyLimit } from "../server/rate-limit.ts";
+import { DisabledDomains } from "./disabled-domains.ts";
 import { DOMAINS_WITH_READS } from "./domains.ts";
 import { openApiDocument } from "./openapi.ts";
 import { BYTES, type Operation, PATH_PARAMETERS, readParameters } from "./operation.ts";
@@ -19,15 +20,10 @@ import { requestOperation, taskOperation, taskPath } from "./writes.ts";
 
 const ANY_WRITE_SCOPE = ["tasks:write", ...Object.keys(DOMAINS).map((it) => `${it}:write`)] as const;
 
-function routeOf({
-  method,
-  path,
-  scopes: [scope, ...alternatives],
-  query,
-  body,
-  response,
-  handle,
-}: Operation): Route {
+function routeOf(
+  { method, path, tag, scopes: [scope, ...alternatives], query, body, response, handle }: Operation,
+  domains: DisabledDomains,
+): Route {
   return {
     method,
     path: path.replace("{reference}", ":reference"),
@@ -38,6 +34,7 @@ function routeOf({
       if (path.includes("{"))
         readParameters(PATH_PARAMETERS, new URLSearchParams({ reference: call.param("reference") }));
       try {
+        await domains.requireEnabled(tag);
         return await handle(call, readParameters(query, call.query), caller);
       } catch (error) {
         throw taskProblem(error, Object.fromEntries(call.query)) ?? error;
@@ -79,17 +76,24 @@ async function start(server: ServerContext): Promise<void> {
       if (isServed(task))
         operations.push(taskOperation({ server, requests, uploads, dryRuns }, domain, task));
       else server.route({ method: "POST", path: taskPath(task), access: "public", handle: refuse });
-  for (const it of operations) server.route(routeOf(it));
-  let document: string | undefined;
+  const domains = new DisabledDomains(server.client);
+  for (const it of operations) server.route(routeOf(it, domains));
+  let document: { readonly key: string; readonly text: string } | undefined;
   server.route({
     method: "GET",
     path: "/v1/openapi.json",
     access: "public",
     cors: true,
-    handle({ reply }) {
-      document ??= JSON.stringify(openApiDocument(operations, server.settings.publicUrl));
+    async handle({ reply }) {
+      const disabled = await domains.read();
+      const key = disabled.join();
+      if (document?.key !== key)
+        document = {
+          key,
+          text: JSON.stringify(openApiDocument(operations, server.settings.publicUrl, disabled)),
+        };
       reply.type(JSON_TYPE);
-      return document;
+      return document.text;
     },
   });
 }

@@ -1,6 +1,6 @@
 /** The OpenAPI document. It has no `oneOf` and no unnamed objects, because client generators handle those badly. */
 import { isDeepStrictEqual } from "node:util";
-import { BYTES_TYPE, JSON_TYPE, type JsonSchema, parametersOf } from "@touchmark/api";
+import { BYTES_TYPE, JSON_TYPE, type JsonSchema, parametersOf, withoutDomains } from "@touchmark/api";
 import { assert } from "@touchmark/core";
 import { arrayOf, BYTES, type Operation, objectOf, PATH_PARAMETERS, TEXT } from "./operation.ts";
 
@@ -26,7 +26,7 @@ function contentOf(schema: JsonSchema): JsonSchema {
   return { [schema === BYTES ? BYTES_TYPE : JSON_TYPE]: { schema } };
 }
 
-function describe(operation: Operation): JsonSchema {
+function describe(operation: Operation, disabled: readonly string[]): JsonSchema {
   const { id, path, tag, summary, description = "", scopes, headers, query, body, response } = operation;
   const content = contentOf(response);
   const problem = { "application/problem+json": { schema: PROBLEM } };
@@ -40,7 +40,10 @@ function describe(operation: Operation): JsonSchema {
       ...parametersOf("header", headers),
       ...parametersOf("query", query),
     ],
-    requestBody: body && { required: true, content: contentOf(body.schema) },
+    requestBody: body && {
+      required: true,
+      content: contentOf(operation.bodyWithout?.(disabled) ?? body.schema),
+    },
     responses: {
       200: { description: "The result.", content },
       ...(operation.isAsynchronous && {
@@ -69,10 +72,15 @@ function withReferences(value: unknown, schemas: Map<string, unknown>): unknown 
   return { $ref: `#/components/schemas/${title}`, description };
 }
 
-export function openApiDocument(operations: readonly Operation[], url: string): JsonSchema {
+export function openApiDocument(
+  all: readonly Operation[],
+  url: string,
+  disabled: readonly string[],
+): JsonSchema {
+  const operations = all.filter((it) => !disabled.includes(it.tag));
   const schemas = new Map<string, unknown>();
-  const paths = operations.map((it) => [it.path, { [it.method.toLowerCase()]: describe(it) }]);
-  return {
+  const paths = operations.map((it) => [it.path, { [it.method.toLowerCase()]: describe(it, disabled) }]);
+  const document = {
     openapi: "3.1.0",
     info: {
       title: "Touchmark",
@@ -89,4 +97,5 @@ export function openApiDocument(operations: readonly Operation[], url: string): 
       securitySchemes: { bearer: { type: "http", scheme: "bearer", description: "An API key." } },
     },
   };
+  return withoutDomains(document, disabled);
 }

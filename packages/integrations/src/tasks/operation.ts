@@ -9,6 +9,7 @@ export interface Operation<Query extends Parameters = Parameters> {
   /** It can have the parameter `{reference}`. */
   readonly path: string;
   readonly id: string;
+  /** The name of its domain, if it has one. */
   readonly tag: string;
   readonly summary: string;
   readonly description?: string | undefined;
@@ -17,6 +18,8 @@ export interface Operation<Query extends Parameters = Parameters> {
   readonly headers?: Parameters;
   readonly query: Query;
   readonly body?: { readonly schema: JsonSchema; readonly bytesMax: number };
+  /** The schema of the body without the fields of these domains. */
+  readonly bodyWithout?: (disabled: readonly string[]) => JsonSchema;
   readonly response: JsonSchema;
   /** Whether the response can also have the status 202. */
   readonly isAsynchronous?: boolean;

@@ -124,6 +124,7 @@ export function taskOperation(
     headers: HEADERS,
     query: { dryRun: DRY_RUN, wait: waitParameter(DEFAULT_WAIT_SECONDS) },
     body: { schema: input.schema, bytesMax: INPUT_BYTES_MAX },
+    bodyWithout: (disabled) => inputOf(task, disabled).schema,
     response: TASK_REQUEST,
     isAsynchronous: true,
     async handle(call, { dryRun, wait }, caller) {

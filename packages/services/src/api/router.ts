@@ -78,6 +78,8 @@ export interface Route extends Endpoint {
   readonly parameters: Parameters;
   readonly query: Parameters;
   readonly hasCsv: boolean;
+  /** The optional domain without which the route is refused. */
+  readonly domain?: string;
   run(service: Service, call: RawCall): Reply | Promise<Reply>;
 }
 

@@ -4,12 +4,14 @@ import { InputError } from "@touchmark/client";
 import { formatParameter, parseParameter } from "@touchmark/client/text";
 import {
   type Action,
+  namesOnlyIn,
   PARAMETER_NAMES,
   type ParameterName,
   parameterMin,
   parameterOf,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
+import { readDisabledDomains } from "../runtime/disabled-domains.ts";
 
 export interface ParameterRow {
   readonly name: ParameterName;
@@ -19,9 +21,15 @@ export interface ParameterRow {
   readonly max: string;
 }
 
+export async function enabledParameters({ light }: TaskClient): Promise<readonly ParameterName[]> {
+  const omitted = namesOnlyIn(await readDisabledDomains(light), "parameter");
+  return PARAMETER_NAMES.filter((it) => !omitted.includes(it));
+}
+
 export async function listParameters(client: TaskClient): Promise<readonly ParameterRow[]> {
   const isFast = (await client.parameter("fastPeriods")) === 1;
-  return await Promise.all(PARAMETER_NAMES.map((name) => parameterRow(client, name, isFast)));
+  const names = await enabledParameters(client);
+  return await Promise.all(names.map((name) => parameterRow(client, name, isFast)));
 }
 
 export async function readParameter(client: TaskClient, name: ParameterName): Promise<ParameterRow> {

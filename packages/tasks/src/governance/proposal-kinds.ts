@@ -24,7 +24,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
 import { task } from "../runtime/task.ts";
 import { activationHeight } from "./activation.ts";
-import { parameterAction } from "./parameters.ts";
+import { enabledParameters, parameterAction } from "./parameters.ts";
 import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
 import { reportProposal } from "./proposal-report.ts";
 import { proposalTask, VOTING_FIELDS } from "./proposal-task.ts";
@@ -65,7 +65,8 @@ export const proposeParameter = proposalTask({
       .parsed<string>("Parameter", "A name from the list of parameters", {
         control: {
           kind: "options",
-          load: () => plainOptions(PARAMETER_NAMES.filter((it) => parameterOf(it).by !== "genesis")),
+          load: async (client) =>
+            plainOptions((await enabledParameters(client)).filter((it) => parameterOf(it).by !== "genesis")),
         },
         parse: (it) => it,
       })

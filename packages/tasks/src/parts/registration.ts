@@ -72,7 +72,8 @@ export const createPart = task({
   audience: ["designer", "maker", "supplier"],
   title: "New part",
   summary: "Register a part under your own number",
-  details: "A part needs no file and is not listed in the shop. Its number, name and unit cannot change.",
+  details:
+    "A part needs no file and is not listed in the catalogue. Its number, name and unit cannot change.",
   examples: ['BRK-100 --revision A --name "Shelf bracket" --as mia', "PAINT-RED --unit litres --as mia"],
   input: {
     number: partTextField(
@@ -88,7 +89,7 @@ export const createPart = task({
       .flag("Hide the name", "Encrypt the name, so that validators cannot read it")
       .flag("hide-name"),
     currency: field
-      .currency("For warranty and remanufacturing fees. The default is the network's first")
+      .currency("For fees, such as those of warranties. The default is the network's first")
       .optional(),
   },
   async execute(client, { number, revision = "", name = "", currency, ...input }, run) {

@@ -2,7 +2,7 @@
 import type { FileInput } from "@touchmark/client/files";
 import type { CurrencyFormat } from "@touchmark/client/text";
 import type { Id, Nanos } from "@touchmark/core";
-import type { Entity, Role } from "@touchmark/state";
+import type { DomainName, Entity, Role } from "@touchmark/state";
 import type { SummaryLine, TaskClient } from "./client.ts";
 
 /** What a user enters for a field. A checkbox that is set has the text "true". */
@@ -132,6 +132,8 @@ export interface FieldOptions {
   readonly section?: string;
   /** A form hides the field if its page has fixed one of these fields. */
   readonly hiddenBy?: readonly string[];
+  /** Help, forms and OpenAPI omit the field unless the network runs this optional domain. */
+  readonly domain?: DomainName;
   /** The field applies only if another field has one of these texts. */
   readonly condition?: { readonly field: string; readonly texts: readonly string[] };
 }
@@ -178,6 +180,10 @@ export class Field<V, IsRequired extends boolean = true> {
 
   under(section: string): Field<V, IsRequired> {
     return this.with({ section });
+  }
+
+  inDomain(domain: DomainName): Field<V, IsRequired> {
+    return this.with({ domain });
   }
 
   /** For a field that only helps to find the value of other fields, or that replaces them. */

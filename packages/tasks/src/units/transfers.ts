@@ -34,13 +34,14 @@ export const transferUnit = task({
         ["ownership", "custody"],
       )
       .optional(),
-    coreDeposit: priceField("Core deposit", "The buyer gets it back for a used unit of this design").under(
-      "Ask for a used unit in return",
-    ),
+    coreDeposit: priceField("Core deposit", "The buyer gets it back for a used unit of this design")
+      .under("Ask for a used unit in return")
+      .inDomain("remanufacture"),
     coreTerm: field
       .duration("Time to return a core", "How long the buyer has to return the used unit")
       .default("90d")
-      .under("Ask for a used unit in return"),
+      .under("Ask for a used unit in return")
+      .inDomain("remanufacture"),
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {

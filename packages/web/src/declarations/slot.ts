@@ -1,5 +1,6 @@
 import { type ComponentChildren, type ComponentType, h } from "preact";
-import { allDeclared } from "./registry.ts";
+import { type Load, useLoad } from "../network/use-load.ts";
+import { allDeclared, disabledDomains } from "./registry.ts";
 
 /** A part of a page that other domains fill, so that the page does not import them. */
 export class Slot<Content> {
@@ -23,6 +24,11 @@ export class ComponentSlot<Props extends object> extends Slot<ComponentType<Prop
   async render(props: Props): Promise<ComponentChildren> {
     return (await this.load()).map((it) => h(it, props));
   }
+}
+
+/** For a page that has no read in which to await the slot. */
+export function useSlot<Content>(slot: Slot<Content>): Load<readonly Content[]> {
+  return useLoad(() => slot.load(), [slot, disabledDomains.value]);
 }
 
 /** Buttons on the page of any record. */

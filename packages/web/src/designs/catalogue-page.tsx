@@ -1,12 +1,12 @@
 import { DESIGN_SORTS, SEARCH_PAGE_MAX, searchDesigns } from "@touchmark/api";
 import { parseMoney } from "@touchmark/client/text";
 import type { TaskClient } from "@touchmark/tasks";
-import { Box, Search, SearchX, Upload, X } from "lucide-preact";
+import { Box, Search, SearchX, X } from "lucide-preact";
+import type { ComponentChildren } from "preact";
 import { useClient, useMe } from "../account/account.ts";
+import { useSlot } from "../declarations/slot.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
-import { CountryField } from "../shop/destination.tsx";
-import { ResumeNotice } from "../shop/resume-notice.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
@@ -14,9 +14,11 @@ import { DecimalField, Select, TextField } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 import { Pager, type Query, useSearchForm, useSearchQuery } from "../ui/search-query.tsx";
-import { Empty, Loaded } from "../ui/states.tsx";
+import { Empty, Loaded, Loading } from "../ui/states.tsx";
 import { DESIGNS_PER_PAGE, DesignGrid, LoadingGrid } from "./design-grid.tsx";
+import { catalogueName } from "./domain.ts";
 import { POLICIES, policyOf } from "./policies.tsx";
+import { STOREFRONT } from "./slots.ts";
 import { Welcome } from "./welcome.tsx";
 
 const SORTS = [
@@ -49,23 +51,29 @@ export function CataloguePage() {
   const client = useClient();
   const { query, url, linkTo } = useSearchQuery();
   const found = useLoad(() => findDesigns(client, query), [client, url]);
+  const storefronts = useSlot(STOREFRONT);
+  const storefront = valueOfLoad(storefronts)?.[0];
   const actions = (
     <>
       {useMe()?.roles.includes("designer") && <ButtonLink href="/publish">Publish a design</ButtonLink>}
-      <ButtonLink href="/upload" icon={Upload}>
-        Upload for a price
-      </ButtonLink>
+      {storefront && <storefront.Actions />}
     </>
   );
+  // Otherwise the filters would move when the slot arrives.
+  if (storefronts.status === "loading") return <Loading />;
   return (
     <Page
-      title="Shop"
-      description="Designs from everywhere, made to order by a maker near you."
+      title={catalogueName()}
+      description={
+        storefront
+          ? "Designs from everywhere, made to order by a maker near you."
+          : "The designs that are published on this network."
+      }
       actions={actions}
     >
-      <ResumeNotice />
+      {storefront && <storefront.Notices />}
       {url === "/" && <Welcome />}
-      <Filters />
+      <Filters>{storefront && <storefront.Filters />}</Filters>
       {query["tag"] && (
         <p class="row small">
           Tagged
@@ -100,7 +108,7 @@ export function CataloguePage() {
   );
 }
 
-function Filters() {
+function Filters({ children }: { readonly children: ComponentChildren }) {
   const { submit, text, choice } = useSearchForm();
   const codes = valueOfLoad(useCurrencyCodes()) ?? [];
   const currency = choice("currency").value || (codes.length === 1 ? codes[0] : undefined);
@@ -112,7 +120,7 @@ function Filters() {
           <div class="filter-wide">
             <TextField label="Search" type="search" example="Title, tag or designer" {...text("q")} />
           </div>
-          <CountryField />
+          {children}
           <Select label="Sort by" options={SORTS} {...choice("sort")} />
           <Button submit icon={Search}>
             Search

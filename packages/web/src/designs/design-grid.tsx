@@ -1,21 +1,19 @@
 import type { FoundDesign } from "@touchmark/api";
 import type { PageReader } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
-import { designVersions } from "@touchmark/state";
-import { designPart, type Market } from "@touchmark/tasks/overview";
-import { useRead } from "../account/reads.tsx";
-import { type Load, valueOfLoad } from "../network/use-load.ts";
+import type { ComponentChildren } from "preact";
+import { useSlot } from "../declarations/slot.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { catalogueEntry, DesignImage } from "../records/design-image.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { WarningBadges } from "../records/warnings.tsx";
-import { destination } from "../shop/destination.tsx";
-import { useMarket } from "../shop/prices.ts";
-import { LoadingText } from "../ui/states.tsx";
+import { Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { PolicyBadge } from "./policies.tsx";
+import { type PriceOf, STOREFRONT } from "./slots.ts";
 import "./designs.css";
 
 /** It fills whole rows of two, three or four cards. */
@@ -23,39 +21,10 @@ export const DESIGNS_PER_PAGE = 12;
 
 interface DesignCardProps {
   readonly design: FoundDesign;
-  readonly market: Load<Market>;
+  readonly price: ComponentChildren;
 }
 
-/** The lowest price for one unit, delivered to the visitor's country. */
-function FromPrice({ design: { version }, market }: DesignCardProps) {
-  const [{ country }, cards] = [destination.value, valueOfLoad(market)];
-  const lowest = useRead(
-    async (client) => {
-      if (cards === undefined) return undefined;
-      const [record, { metadata }] = await Promise.all([
-        client.require(designVersions, version),
-        catalogueEntry(client, version),
-      ]);
-      const part = designPart(record, metadata);
-      return typeof part === "string" ? undefined : (await cards.quotes(part, { qty: 1, country }, 1))[0];
-    },
-    [cards, country],
-  );
-  if (market.status === "loading" || lowest.status === "loading") return <LoadingText />;
-  const price = valueOfLoad(lowest);
-  if (price === undefined) return <span class="muted">Price on request</span>;
-  return (
-    <>
-      <span class="muted">from</span>{" "}
-      <strong>
-        <Money amount={price.total} currency={price.currency} />
-      </strong>
-      <span class="muted">, delivered</span>
-    </>
-  );
-}
-
-function DesignCard({ design, market }: DesignCardProps) {
+function DesignCard({ design, price }: DesignCardProps) {
   const { version, designer } = design;
   const id = idToText("vers", version);
   // The index's title is shown until the verified one arrives with the image.
@@ -72,7 +41,7 @@ function DesignCard({ design, market }: DesignCardProps) {
           by <ParticipantLink id={designer} />
         </p>
         <p class="small">
-          <FromPrice design={design} market={market} />
+          {price}
           <WarningBadges of={id} />
         </p>
       </div>
@@ -95,17 +64,22 @@ interface DesignGridProps {
 }
 
 export function DesignGrid({ designs, allDesigns }: DesignGridProps) {
-  const market = useMarket();
+  const storefronts = useSlot(STOREFRONT);
   const keyOf = (it: FoundDesign) => idToText("vers", it.version);
-  return (
+  const grid = (priceOf?: PriceOf) => (
     <div>
       <ul class="tiles design-grid" aria-label="Designs">
         {designs.map((it) => (
-          <DesignCard key={keyOf(it)} design={it} market={market} />
+          <DesignCard key={keyOf(it)} design={it} price={priceOf?.(it.version)} />
         ))}
       </ul>
       <DownloadCsv label="Designs" columns={CSV_COLUMNS} rows={allDesigns} keyOf={keyOf} />
     </div>
+  );
+  return (
+    <Loaded load={storefronts} loading={<LoadingGrid />}>
+      {([it]) => (it ? <it.Prices grid={grid} /> : grid())}
+    </Loaded>
   );
 }
 

@@ -8,12 +8,11 @@ import { imagesAmong, tasksIn } from "@touchmark/tasks";
 import * as designTasks from "@touchmark/tasks/designs";
 import { readDesignPage } from "@touchmark/tasks/designs";
 import { validCertificates } from "@touchmark/tasks/identity";
-import { designPart, type Market, type MarketPart } from "@touchmark/tasks/shop";
 import { BadgeCheck } from "lucide-preact";
 import type { ComponentChildren } from "preact";
-import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { useRead } from "../account/reads.tsx";
+import { useSlot } from "../declarations/slot.ts";
 import { readModelInWorker } from "../models/examine-model.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Confidential } from "../records/confidential.tsx";
@@ -22,11 +21,6 @@ import { parseId } from "../records/ids.ts";
 import { CopyableId, ParticipantLink } from "../records/links.tsx";
 import { PreviewColour } from "../records/preview-colour.ts";
 import { WarningNotices } from "../records/warnings.tsx";
-import { BuyCard } from "../shop/buy-card.tsx";
-import { MakerList } from "../shop/maker-list.tsx";
-import { useStartCheckout } from "../shop/place-order.ts";
-import { useMarket, usePrices } from "../shop/prices.ts";
-import { ProductReviews } from "../shop/reviews/maker-reviews.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { BillCard } from "../trade/bill-card.tsx";
 import { Badge } from "../ui/badge.tsx";
@@ -36,7 +30,7 @@ import { Disclosure } from "../ui/disclosure.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Redirect } from "../ui/redirect.ts";
-import { Loaded, LoadFailure, Loading } from "../ui/states.tsx";
+import { Loaded } from "../ui/states.tsx";
 import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { geometryDetails } from "../viewer/geometry-details.ts";
@@ -46,10 +40,11 @@ import { DesignFile } from "./design-file.tsx";
 import { Lineage } from "./design-lineage.tsx";
 import { Offers, OrderCard, OtherWaysToOrder, RoyaltyCard, useOffers } from "./design-offers.tsx";
 import type { DesignView } from "./design-view.ts";
+import { catalogueName } from "./domain.ts";
 import { Gallery } from "./gallery.tsx";
 import { PolicyBadge } from "./policies.tsx";
+import { type BuyingParts, DESIGN_BUYING, DESIGN_TASKS } from "./slots.ts";
 
-const BACK = { href: "/", label: "Shop" };
 /** The notices about authorship have the buttons of the other two. */
 const TASKS = tasksIn(designTasks).filter(
   (it) => it !== designTasks.appealContest && it !== designTasks.confirmAuthorship,
@@ -66,11 +61,12 @@ export function DesignPage() {
     },
     [idText],
   );
+  const back = { href: "/", label: catalogueName() };
   const view = valueOfLoad(load);
   if (view?.page.version.part) return <Redirect to={`/records/${view.idText}`} />;
   if (view?.page.version.status === "UNLISTED")
     return (
-      <Page title={UNLISTED_PART_TITLE} back={BACK}>
+      <Page title={UNLISTED_PART_TITLE} back={back}>
         <Notice>A customer ordered this part from their own file. Nothing else about it is public.</Notice>
       </Page>
     );
@@ -80,7 +76,7 @@ export function DesignPage() {
     </>
   );
   return (
-    <Page title={view?.title ?? "Design"} description={byline} back={BACK}>
+    <Page title={view?.title ?? "Design"} description={byline} back={back}>
       <Loaded load={load}>{(it) => <Sections {...it} onDone={load.reload} />}</Loaded>
     </Page>
   );
@@ -89,57 +85,39 @@ export function DesignPage() {
 type SectionsProps = DesignView & { readonly onDone: () => void };
 
 function Sections(view: SectionsProps) {
-  const { version, metadata } = view.page;
-  const [offers, market] = [useOffers(view), useMarket()];
-  const part = useMemo(() => designPart(version, metadata), [version, metadata]);
-  const cards = valueOfLoad(market);
-  if (version.status === "RETIRED") return <Layout view={view} />;
-  if (market.status === "loading") return <Loading />;
-  if (typeof part !== "string" && cards !== undefined && !cards.isEmpty)
-    return (
-      <ShopSections
-        view={view}
-        market={cards}
-        part={part}
-        other={<OtherWaysToOrder {...view} offers={offers} />}
-      />
-    );
-  const failure = market.status === "failed" && <LoadFailure error={market.error} onRetry={market.reload} />;
-  return (
+  const [offers, sections] = [useOffers(view), useSlot(DESIGN_BUYING)];
+  if (view.page.version.status === "RETIRED") return <Layout view={view} />;
+  const withPrices = (parts: BuyingParts) => (
+    <Layout view={view} {...parts} other={<OtherWaysToOrder {...view} offers={offers} />} />
+  );
+  const withoutPrices = (notice?: ComponentChildren) => (
     <Layout
       view={view}
-      buying={[failure, <OrderCard {...view} offers={offers} />]}
+      buying={[notice, <OrderCard {...view} offers={offers} />]}
       other={<Offers {...view} offers={offers} />}
     />
   );
+  return (
+    <Loaded load={sections}>
+      {([Buying]) =>
+        Buying ? (
+          <Buying view={view} withPrices={withPrices} withoutPrices={withoutPrices} />
+        ) : (
+          withoutPrices()
+        )
+      }
+    </Loaded>
+  );
 }
 
-interface LayoutProps {
+interface LayoutProps extends BuyingParts {
   readonly view: SectionsProps;
-  readonly colour?: string;
-  readonly buying?: ComponentChildren;
-  readonly makers?: ComponentChildren;
   /** Further ways to order. */
   readonly other?: ComponentChildren;
 }
 
-function ShopSections({
-  market,
-  part,
-  ...layout
-}: LayoutProps & { readonly market: Market; readonly part: MarketPart }) {
-  const { id: version, title } = layout.view;
-  const goods = { kind: "design", title, version } as const;
-  const props = { prices: usePrices(market, part, goods), onBuy: useStartCheckout(goods) };
-  const { quotes, options } = props.prices;
-  const makers = [
-    <MakerList {...props} />,
-    <ProductReviews makers={valueOfLoad(quotes)?.map((it) => it.card.maker) ?? []} />,
-  ];
-  return <Layout {...layout} colour={options.colour} buying={<BuyCard {...props} />} makers={makers} />;
-}
-
 function Layout({ view, buying, makers, other, colour = "" }: LayoutProps) {
+  const added = valueOfLoad(useSlot(DESIGN_TASKS));
   return (
     <>
       <WarningNotices of={view.idText} />
@@ -161,14 +139,16 @@ function Layout({ view, buying, makers, other, colour = "" }: LayoutProps) {
           <DesignFile {...view} />
           <Lineage {...view} />
           <div class="row">
-            <RecordTasks
-              small
-              tasks={TASKS}
-              entity={designVersions}
-              id={view.id}
-              record={view.page.version}
-              onDone={view.onDone}
-            />
+            {added && (
+              <RecordTasks
+                small
+                tasks={[...TASKS, ...added]}
+                entity={designVersions}
+                id={view.id}
+                record={view.page.version}
+                onDone={view.onDone}
+              />
+            )}
           </div>
         </div>
       </div>

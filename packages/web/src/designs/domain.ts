@@ -1,7 +1,12 @@
 import { Factory, PencilRuler, Store } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
+import { isEnabled } from "../declarations/registry.ts";
 import { PARTICIPANT_WORK } from "../identity/slots.ts";
 import { kind } from "../records/record-kind.ts";
+
+export function catalogueName(): string {
+  return isEnabled("shop") ? "Shop" : "Catalogue";
+}
 
 export const designsDomain: Domain = {
   name: "designs",
@@ -16,7 +21,9 @@ export const designsDomain: Domain = {
     {
       href: "/",
       alsoAt: ["/designs", "/checkout"],
-      label: "Shop",
+      get label() {
+        return catalogueName();
+      },
       icon: Store,
       menu: ["Main", 20],
       shownTo: ["visitor", "participant"],

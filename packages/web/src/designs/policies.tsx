@@ -22,7 +22,7 @@ export const POLICIES = [
     label: "Private",
     icon: Lock,
     tone: "neutral",
-    hint: "It is not in the shop, and its file is encrypted. Only makers that the designer licenses may make it.",
+    hint: "It is not in the catalogue, and its file is encrypted. Only makers that the designer licenses may make it.",
   },
 ] as const;
 

@@ -3,6 +3,7 @@ import { InputError } from "@touchmark/client";
 import { blobSource, imageMediaType, METADATA_IMAGES_MAX } from "@touchmark/client/files";
 import { formatSize } from "@touchmark/client/text";
 import { useState } from "preact/hooks";
+import { isEnabled } from "../declarations/registry.ts";
 import { readModelInWorker, useModel } from "../models/examine-model.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { BlobImage } from "../records/design-image.tsx";
@@ -75,7 +76,7 @@ export function FileFields({ files, onChoose }: FilesProps) {
                 }
               />
               {size && <SizeFields {...size} />}
-              {it && it.model.measurements === undefined && (
+              {isEnabled("shop") && it && it.model.measurements === undefined && (
                 <Notice title="The shop will show no price for this design">
                   The file cannot be measured: {it.model.reason}.
                 </Notice>

@@ -11,6 +11,7 @@ import { useLocation } from "preact-iso";
 import { useActingConnection } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
+import { isEnabled } from "../declarations/registry.ts";
 import { Conversation } from "../messages/conversation.tsx";
 import { parseId } from "../records/ids.ts";
 import { Money } from "../records/money.tsx";
@@ -46,10 +47,10 @@ export function PublishPage() {
       <EmptyCard
         icon={PencilRuler}
         title="Become a designer to publish"
-        actions={<ButtonLink href="/upload">Order your own part instead</ButtonLink>}
+        actions={isEnabled("shop") && <ButtonLink href="/upload">Order your own part instead</ButtonLink>}
       >
-        Designers earn royalties, so a registrar checks who they are before it gives them the role. You need
-        no role to have your own model made.
+        Designers earn royalties, so a registrar checks who they are before it gives them the role.
+        {isEnabled("shop") && " You need no role to have your own model made."}
       </EmptyCard>
       {registrar && (
         <Conversation

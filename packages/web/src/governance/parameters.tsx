@@ -37,16 +37,18 @@ export function Parameters() {
             cent.
           </p>
           <div class="parameter-groups">
-            {Object.entries(PARAMETER_GROUPS).map(([group, title]) => (
-              <Card title={title}>
-                <Table
-                  label={title}
-                  columns={COLUMNS}
-                  rows={rows.filter((it) => parameterLabel(it.name).group === group)}
-                  keyOf={(it) => it.name}
-                />
-              </Card>
-            ))}
+            {Object.entries(PARAMETER_GROUPS)
+              .filter(([group]) => rows.some((it) => parameterLabel(it.name).group === group))
+              .map(([group, title]) => (
+                <Card title={title}>
+                  <Table
+                    label={title}
+                    columns={COLUMNS}
+                    rows={rows.filter((it) => parameterLabel(it.name).group === group)}
+                    keyOf={(it) => it.name}
+                  />
+                </Card>
+              ))}
           </div>
         </>
       )}

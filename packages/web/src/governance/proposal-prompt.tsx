@@ -1,6 +1,6 @@
 /** The dialog in which an operator chooses a kind of proposal and fills in its fields. */
 
-import { PARAMETER_NAMES, parameterOf } from "@touchmark/state";
+import { namesOnlyIn, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
 import { type AnyTask, type TaskReport, tasksIn } from "@touchmark/tasks";
 import { spellDurations } from "@touchmark/tasks/forms";
 import * as governance from "@touchmark/tasks/governance";
@@ -8,6 +8,7 @@ import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import { useRead } from "../account/reads.tsx";
+import { disabledDomains } from "../declarations/registry.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useStartTask } from "../tasks/task-controls.tsx";
 import { type TaskFields, useTaskFields } from "../tasks/task-fields.tsx";
@@ -33,7 +34,8 @@ function ParameterFields({ fields }: { readonly fields: TaskFields }) {
   const textOf = (name: string) => [fields.entries[name] ?? []].flat().join("");
   const parameter = PARAMETER_NAMES.find((it) => it === textOf("parameter")) ?? FIRST_PARAMETER;
   const row = valueOfLoad(useRead((client) => governance.readParameter(client, parameter), [parameter]));
-  const options = PARAMETER_NAMES.filter((it) => parameterOf(it).by !== "genesis")
+  const omitted = namesOnlyIn(disabledDomains.value, "parameter");
+  const options = PARAMETER_NAMES.filter((it) => !omitted.includes(it) && parameterOf(it).by !== "genesis")
     .map((it) => ({ value: it, label: parameterLabel(it).label }))
     .sort((a, b) => a.label.localeCompare(b.label));
   const { unit } = parameterLabel(parameter);

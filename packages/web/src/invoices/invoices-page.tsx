@@ -11,7 +11,7 @@ const invoice = columnsOf(invoices);
 
 /** The settings of each list in the tab bar of invoices. */
 export const INVOICE_LISTS = {
-  tabs: allDeclared((it) => it.tabs?.["invoices"]),
+  tabs: () => allDeclared((it) => it.tabs?.["invoices"]),
   searchHint: "Design or part",
   badge: FinanceBadge,
 };

@@ -39,7 +39,7 @@ export interface List<Kind extends IdKind, V> {
   readonly title: string;
   readonly description?: string;
   /** Links to related lists. They appear on the pages that they lead to. */
-  readonly tabs?: readonly { readonly href: string; readonly label: string }[];
+  readonly tabs?: () => readonly { readonly href: string; readonly label: string }[];
   /** The buttons beside the title. */
   readonly actions?: (me: Me) => ComponentChildren;
   readonly columns: readonly Column<ListRow<Kind, V>>[];

@@ -120,13 +120,14 @@ export function RecordList<Kind extends IdKind, V>({ list }: ListProps<Kind, V>)
 }
 
 export function ListPage<Kind extends IdKind, V>({ list }: ListProps<Kind, V>) {
-  const [{ title, description, tabs, actions }, me, { path, query }] = [list, useMe(), useLocation()];
+  const [{ title, description, actions }, me, { path, query }] = [list, useMe(), useLocation()];
+  const tabs = list.tabs?.() ?? [];
   const content = <RecordList list={list} />;
   const hasVisitors = network().access !== "members" || listAudienceOf(list.entity.visibility) === "public";
   const isPublic = hasVisitors && searchOf(list, query).role.value === EVERYONE;
   return (
     <Page title={title} description={description} actions={me && actions?.(me)}>
-      {tabs?.some((it) => it.href === path) && <Tabs label="Related lists" tabs={tabs} />}
+      {tabs.length > 1 && tabs.some((it) => it.href === path) && <Tabs label="Related lists" tabs={tabs} />}
       {isPublic ? content : <SignedIn to={`see your ${title.toLowerCase()}`}>{() => content}</SignedIn>}
     </Page>
   );

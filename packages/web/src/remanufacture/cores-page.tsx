@@ -7,7 +7,7 @@ import { ANY } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { CaseTasks, DocumentLink, LATER_LIFE_TABS, UnitLink } from "../service/frame.tsx";
+import { CaseTasks, DocumentLink, laterLifeTabs, UnitLink } from "../service/frame.tsx";
 import { statusBadge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
@@ -37,7 +37,7 @@ const CSV_COLUMNS: readonly Column<Row>[] = [
 export const CoresPage = listPage({
   entity: coreDeposits,
   title: "Core deposits",
-  tabs: LATER_LIFE_TABS,
+  tabs: laterLifeTabs,
   searchHint: "Serial number",
   roles: { [ANY]: "All", buyer: "As buyer", seller: "As seller" },
   badge: DepositBadge,

@@ -1,4 +1,5 @@
 import type { Domain } from "../declarations/domain.ts";
+import { DESIGN_TASKS } from "../designs/slots.ts";
 import { kind } from "../records/record-kind.ts";
 import { UNIT_ACTIONS } from "../units/slots.ts";
 
@@ -33,5 +34,8 @@ export const remanufactureDomain: Domain = {
   },
   holdLabels: { coreDeposit: ["Core deposit", "Returns to you if you return a used unit in time"] },
   parameterLabels: { coreReviewTerm: { group: "production", label: "Time to dispute a returned core" } },
-  sections: [UNIT_ACTIONS.section(async () => (await import("./later-life-actions.tsx")).LaterLifeActions)],
+  sections: [
+    DESIGN_TASKS.section(async () => (await import("@touchmark/tasks/remanufacture")).grantRemanufacture),
+    UNIT_ACTIONS.section(async () => (await import("./later-life-actions.tsx")).LaterLifeActions),
+  ],
 };

@@ -12,7 +12,7 @@ import { listPage } from "../lists/record-list.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { LATER_LIFE_TABS } from "../service/frame.tsx";
+import { laterLifeTabs } from "../service/frame.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 
 function Usage(terms: RemanufactureTerms) {
@@ -25,7 +25,7 @@ const { detail, time, actions } = columnsOf(licences);
 export const LicencesPage = listPage({
   entity: licences,
   title: "Remanufacturing licences",
-  tabs: LATER_LIFE_TABS,
+  tabs: laterLifeTabs,
   actions: () => <Grant />,
   searchHint: "Design title",
   roles: { [ANY]: "All", grantor: "Granted by you", grantee: "Held by you" },

@@ -12,7 +12,7 @@ import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
-import { CaseTasks, DocumentLink, LATER_LIFE_TABS, SERVICE_TASKS, UnitLink } from "./frame.tsx";
+import { CaseTasks, DocumentLink, laterLifeTabs, SERVICE_TASKS, UnitLink } from "./frame.tsx";
 
 type Row = Found<"wclm", WarrantyClaim>;
 
@@ -50,7 +50,7 @@ const CSV_COLUMNS: readonly Column<Row>[] = [
 export const ClaimsPage = listPage({
   entity: warrantyClaims,
   title: "Warranty claims",
-  tabs: LATER_LIFE_TABS,
+  tabs: laterLifeTabs,
   searchHint: "Serial number",
   roles: { [ANY]: "All", claimant: "Made by you", warrantor: "Owed by you" },
   badge: ClaimBadge,

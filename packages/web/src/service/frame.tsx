@@ -10,7 +10,7 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { UnitSerial } from "../records/links.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 
-export const LATER_LIFE_TABS = allDeclared((it) => it.tabs?.["warranties"]);
+export const laterLifeTabs = () => allDeclared((it) => it.tabs?.["warranties"]);
 
 export function UnitLink({ id }: { readonly id: Id<"unit"> }) {
   return (

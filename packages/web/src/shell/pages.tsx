@@ -3,12 +3,15 @@ import { useErrorBoundary } from "preact/hooks";
 import { Route, Router, useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import type { PageLoader } from "../declarations/domain.ts";
+import { isEnabled } from "../declarations/registry.ts";
+import { catalogueName } from "../designs/domain.ts";
 import { loadSignInPage } from "../identity/domain.ts";
 import { isInChannel } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Page } from "../ui/page.tsx";
 import { Empty, ErrorNotice, Loaded } from "../ui/states.tsx";
+import { DisabledPage } from "../views/disabled-page.tsx";
 import { allRoutes } from "./routes.ts";
 
 function LoadedPage({ load }: { readonly load: PageLoader }) {
@@ -19,8 +22,9 @@ function LoadedPage({ load }: { readonly load: PageLoader }) {
 }
 
 /** The key gives each record and each participant a new page, so that no form keeps another one's input. */
-function KeyedPage({ load }: { readonly load: PageLoader }) {
-  return <LoadedPage key={`${useRoute().path} ${useMe()?.idText}`} load={load} />;
+function KeyedPage({ load, domain }: { readonly load: PageLoader; readonly domain: string }) {
+  const key = `${useRoute().path} ${useMe()?.idText}`;
+  return isEnabled(domain) ? <LoadedPage key={key} load={load} /> : <DisabledPage domain={domain} />;
 }
 
 function NotFoundPage() {
@@ -29,7 +33,7 @@ function NotFoundPage() {
       <Empty
         icon={Compass}
         title="There is no page at this address"
-        actions={<ButtonLink href="/">Go to the shop</ButtonLink>}
+        actions={<ButtonLink href="/">Go to the {catalogueName().toLowerCase()}</ButtonLink>}
       >
         Check that you copied the whole link.
       </Empty>
@@ -43,8 +47,8 @@ export function Pages() {
   if (isInChannel() && me === undefined) return <LoadedPage load={loadSignInPage} />;
   return (
     <Router>
-      {allRoutes().map(([path, load]) => (
-        <Route path={path} component={KeyedPage} load={load} />
+      {allRoutes().map(([path, load, domain = ""]) => (
+        <Route path={path} component={KeyedPage} load={load} domain={domain} />
       ))}
       <Route default component={NotFoundPage} />
     </Router>

@@ -1,5 +1,5 @@
 import type { PageLoader } from "../declarations/domain.ts";
-import { allDeclared } from "../declarations/registry.ts";
+import { registeredDomains } from "../declarations/registry.ts";
 
 const loadRecordPage: PageLoader = async () => (await import("../views/record-page.tsx")).RecordPage;
 
@@ -25,11 +25,12 @@ const SHARED_ROUTES: Readonly<Record<string, PageLoader>> = {
 };
 
 /** The first pattern that matches wins, so `/rfqs/new` must come before the record page `/rfqs/:id`. */
-export function allRoutes(): readonly (readonly [pattern: string, load: PageLoader])[] {
-  const recordPaths = allDeclared((it) => it.kinds).flatMap((it) => it.path ?? []);
-  return [
-    ...Object.entries(SHARED_ROUTES),
-    ...allDeclared((it) => Object.entries(it.routes ?? {})),
-    ...recordPaths.map((path) => [`${path}/:id`, loadRecordPage] as const),
-  ];
+export function allRoutes(): readonly (readonly [pattern: string, load: PageLoader, domain?: string])[] {
+  const pages = registeredDomains().flatMap(({ name, routes = {} }) =>
+    Object.entries(routes).map(([pattern, load]) => [pattern, load, name] as const),
+  );
+  const records = registeredDomains().flatMap(({ name, kinds = [] }) =>
+    kinds.flatMap((it) => it.path ?? []).map((path) => [`${path}/:id`, loadRecordPage, name] as const),
+  );
+  return [...Object.entries(SHARED_ROUTES), ...pages, ...records];
 }

@@ -1,12 +1,11 @@
 /** Finds the pages, tasks and records of this user. */
 
-import { loadAllTasks } from "@touchmark/tasks/domains";
 import { bestMatches, type PickerOption, searchOptions } from "@touchmark/tasks/forms";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import type { Trait } from "../declarations/destination.ts";
 import { isInChannel } from "../network/chains.ts";
-import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { useOptions } from "../records/pickers.tsx";
 import { recordKindOf } from "../records/record-kind.ts";
 import { recordPath } from "../records/record-link.tsx";
@@ -14,7 +13,7 @@ import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Combobox } from "../ui/forms/combobox.tsx";
 import { capitalize } from "../ui/text.ts";
-import { findTasks, taskPath, useTaskFilter } from "../views/task-pages.ts";
+import { findTasks, taskPath, useDomainTasks, useTaskFilter } from "../views/task-pages.ts";
 import { accountPages, isShownTo, menuPages } from "./destinations.ts";
 
 const TASKS_MAX = 5;
@@ -27,9 +26,12 @@ export function SearchDialog({
   readonly onClose: () => void;
 }) {
   const [[text, setText], { route }, isMine] = [useState(""), useLocation(), useTaskFilter()];
-  const [tasks, records] = [useLoad(loadAllTasks, []), useOptions(searchOptions, text)];
+  const [tasks, records] = [useDomainTasks(), useOptions(searchOptions, text)];
   const pages = [...menuPages(), ...accountPages()].filter((it) => text !== "" || isShownTo(traits, it));
-  const found = text.trim() === "" ? [] : findTasks(valueOfLoad(tasks)?.filter(isMine) ?? [], text);
+  const found =
+    text.trim() === ""
+      ? []
+      : findTasks(valueOfLoad(tasks)?.flatMap((it) => it.tasks.filter(isMine)) ?? [], text);
   // Records arrive last, so they come last. Otherwise the options would move while the user chooses one.
   const options = [
     ...bestMatches(pages, text, (it) => [it.label]).map((it) => ({

@@ -1,5 +1,6 @@
 import { Calculator, UploadCloud } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
+import { DESIGN_BUYING, STOREFRONT } from "../designs/slots.ts";
 import { MAKER_SUMMARY } from "../identity/slots.ts";
 import { ORDER_FRAME } from "../trade/slots.ts";
 
@@ -32,6 +33,8 @@ export const shopDomain: Domain = {
   ],
   inboxLinks: { "shop.checkout": () => "/checkout/saved" },
   sections: [
+    STOREFRONT.section(async () => (await import("./storefront.tsx")).storefront),
+    DESIGN_BUYING.section(async () => (await import("./design-buying.tsx")).DesignBuying),
     ORDER_FRAME.section(async () => (await import("./purchases/purchase-page.tsx")).purchaseFrame),
     MAKER_SUMMARY.section(async () => (await import("./reviews/maker-reviews.tsx")).MakerReviews),
   ],

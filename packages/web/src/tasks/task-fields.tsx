@@ -13,6 +13,7 @@ import { type Editor, editorOf, type FieldError, fieldErrorOf, formHint } from "
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
+import { isEnabled } from "../declarations/registry.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCurrencyCodes } from "../records/currencies.ts";
 import { fileInputOf } from "../records/file-input.ts";
@@ -132,7 +133,8 @@ export interface TaskFields {
 
 /** Whether a form shows the field, given the entries that its page has fixed. */
 export function isShown(task: AnyTask, name: string, fixed: Entries): boolean {
-  return ![name, ...(task.input[name]?.options.hiddenBy ?? [])].some((it) => it in fixed);
+  const { domain, hiddenBy = [] } = task.input[name]?.options ?? {};
+  return isEnabled(domain) && ![name, ...hiddenBy].some((it) => it in fixed);
 }
 
 /** Holds the entries of a task's form. */

@@ -3,10 +3,11 @@ import { shortId, unitsOf } from "@touchmark/client/text";
 import { type Id, type IdKind, type Json, toJson } from "@touchmark/core";
 import { ENTITIES, type ListedEntity } from "@touchmark/state";
 import { kindOf } from "@touchmark/tasks";
+import { DOMAINS } from "@touchmark/tasks/domains";
 import { ListX } from "lucide-preact";
 import type { ComponentType } from "preact";
 import { useRoute } from "preact-iso";
-import { findDeclared } from "../declarations/registry.ts";
+import { findDeclared, isEnabled } from "../declarations/registry.ts";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY, EVERYONE } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
@@ -16,6 +17,7 @@ import { RecordStatus } from "../records/record-status.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { capitalize, humanize } from "../ui/text.ts";
+import { DisabledPage } from "./disabled-page.tsx";
 
 /** A kind without a declaration has the columns of its `list` command. */
 function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {
@@ -57,8 +59,11 @@ async function loadPage(route: string): Promise<ComponentType | undefined> {
 
 export function AnyListPage() {
   const { route = "" } = useRoute().params;
+  const load = useLoad(() => loadPage(route), [route]);
+  const domain = Object.values(DOMAINS).find((it) => it.entities?.includes(route))?.name ?? "";
+  if (!isEnabled(domain)) return <DisabledPage domain={domain} />;
   return (
-    <Loaded load={useLoad(() => loadPage(route), [route])}>
+    <Loaded load={load}>
       {(List) =>
         List ? <List /> : <Page title="List not found" description="Check that you copied the whole link." />
       }

@@ -7,6 +7,7 @@ import { useWorkplace } from "../account/account.ts";
 import { provideNewKey } from "../account/machine-keys.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import type { RecordView } from "../declarations/record-view.ts";
+import { isEnabled } from "../declarations/registry.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { Loaded } from "../ui/states.tsx";
@@ -22,7 +23,11 @@ export function RecordActions({ id, domains, view }: ActionProps) {
   const [showsAll, setShowsAll] = useState(false);
   const roles = useWorkplace()?.roles;
   const read = async (client: TaskClient) =>
-    tasksForRecord(client, id, (await Promise.all(domains.map((it) => DOMAINS[it].load()))).flat());
+    tasksForRecord(
+      client,
+      id,
+      (await Promise.all(domains.filter(isEnabled).map((it) => DOMAINS[it].load()))).flat(),
+    );
   const groupOf = ({ task }: { readonly task: AnyTask }) => {
     if (hiddenTasks.includes(task) || !isTaskForStaff(task, roles)) return "hidden";
     if (primaryTasks.includes(task)) return "primary";

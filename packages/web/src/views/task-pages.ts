@@ -1,8 +1,9 @@
 import type { AnyTask } from "@touchmark/tasks";
+import { DOMAINS } from "@touchmark/tasks/domains";
 import { bestMatches, isTaskFor, isTaskForStaff } from "@touchmark/tasks/forms";
 import { useMe, useWorkplace } from "../account/account.ts";
-import { findDeclared } from "../declarations/registry.ts";
-import { valueOfLoad } from "../network/use-load.ts";
+import { findDeclared, isEnabled } from "../declarations/registry.ts";
+import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 
 /** Undefined if the task has the default form. */
@@ -30,4 +31,11 @@ export function useTaskFilter(): (task: AnyTask) => boolean {
   if (me?.isVerified) traits.push("verified");
   if (valueOfLoad(voter)) traits.push("operator");
   return (task) => isTaskFor(task, traits) && isTaskForStaff(task, staffRoles);
+}
+
+/** The tasks of each enabled domain. */
+export function useDomainTasks() {
+  const domains = Object.values(DOMAINS).filter((it) => isEnabled(it.name));
+  const read = () => Promise.all(domains.map(async ({ title, load }) => ({ title, tasks: await load() })));
+  return useLoad(read, [domains.length]);
 }

@@ -2,13 +2,14 @@
 
 import { InputError } from "@touchmark/client";
 import type { AnyTask, TaskReport } from "@touchmark/tasks";
-import { DOMAINS, findTask } from "@touchmark/tasks/domains";
+import { domainsOf } from "@touchmark/tasks/domains";
 import { withRecordNames } from "@touchmark/tasks/forms";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { useRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
+import { isEnabled } from "../declarations/registry.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { NamedLink } from "../records/record-link.tsx";
 import { TaskForm } from "../tasks/task-controls.tsx";
@@ -21,13 +22,10 @@ import { Notice } from "../ui/notice.tsx";
 import { Page, PendingPage } from "../ui/page.tsx";
 import { EmptyCard, Loaded } from "../ui/states.tsx";
 import { humanize } from "../ui/text.ts";
-import { findTasks, ownPageOf, taskPath, useTaskFilter } from "./task-pages.ts";
+import { DisabledPage } from "./disabled-page.tsx";
+import { findTasks, ownPageOf, taskPath, useDomainTasks, useTaskFilter } from "./task-pages.ts";
 
 const BACK = { href: "/tasks", label: "All tasks" };
-
-function readDomains() {
-  return Promise.all(Object.values(DOMAINS).map(async ({ title, load }) => ({ title, tasks: await load() })));
-}
 
 /** For example "receivable" for "finance.receivable.sell". It tells apart tasks that have the same title. */
 function nounOf({ name }: AnyTask): string {
@@ -45,7 +43,7 @@ function TaskItem({ task }: { readonly task: AnyTask }) {
 }
 
 export function TasksPage() {
-  const [[search, setSearch], load] = [useState(""), useLoad(readDomains, [])];
+  const [[search, setSearch], load] = [useState(""), useDomainTasks()];
   const isSearching = search !== "";
   const [[showsAll, setShowsAll], isMine] = [useState(false), useTaskFilter()];
   return (
@@ -138,8 +136,10 @@ function LoadedTask({ task }: { readonly task: AnyTask }) {
 export function TaskPage() {
   const name = useRoute().params["task"] ?? "";
   const read = async () => {
-    const task = await findTask(name);
-    if (task !== undefined) return task;
+    for (const domain of domainsOf(name.split(".")[0] ?? "")) {
+      const task = (await domain.load()).find((it) => it.name === name);
+      if (task !== undefined) return { task, domain: domain.name };
+    }
     throw new InputError(
       "there is no task at this address",
       "Check that you copied the whole link.",
@@ -147,6 +147,7 @@ export function TaskPage() {
     );
   };
   const load = useLoad(read, [name]);
-  if (load.status === "done") return <LoadedTask key={name} task={load.value} />;
-  return <PendingPage title="Task" back={BACK} load={load} />;
+  if (load.status !== "done") return <PendingPage title="Task" back={BACK} load={load} />;
+  const { task, domain } = load.value;
+  return isEnabled(domain) ? <LoadedTask key={name} task={task} /> : <DisabledPage domain={domain} />;
 }

@@ -7,9 +7,18 @@ import {
   Problem,
   type ProblemEntry,
 } from "@touchmark/api";
-import { ENTITIES, type Entity, isLinked } from "@touchmark/state";
+import {
+  disabledDomains,
+  ENTITIES,
+  enabledDomains,
+  isDomainEnabled,
+  isLinked,
+  optionalDomainOf,
+  SINGLETON_KEY,
+} from "@touchmark/state";
 import { DOMAINS } from "../../domains.ts";
 import { type Route, rawRoute, route } from "../router.ts";
+import type { Service } from "../service.ts";
 import { BLOCK_ROUTES } from "./blocks.ts";
 import { DASHBOARD_ROUTES } from "./dashboards.ts";
 import { NODE_ROUTES } from "./node.ts";
@@ -19,18 +28,35 @@ import { SEARCH_ROUTES } from "./search.ts";
 import { STATEMENT_ROUTES } from "./statements.ts";
 import { SUBMIT_ROUTES, TRANSACTION_ROUTES } from "./transactions.ts";
 
-/** N-70: the route table for these domains and kinds of record. Its OpenAPI document lists no other route. */
-export async function loadRoutes(
-  domains = DOMAINS,
-  entities: readonly Entity[] = ENTITIES,
-): Promise<readonly Route[]> {
-  const declared = await Promise.all(domains.map((it) => it.routes?.() ?? []));
-  let document: unknown;
+function disabledOn({ chain }: Service): readonly string[] {
+  return disabledDomains(chain.view.get(enabledDomains, SINGLETON_KEY));
+}
+
+/** Each request checks the state, so that a vote takes effect without a restart. */
+function inDomain(domain: string | undefined, routes: readonly Route[] = []): readonly Route[] {
+  if (domain === undefined || isDomainEnabled([], domain)) return routes;
+  return routes.map((it) => ({
+    ...it,
+    domain,
+    run(service, call) {
+      if (disabledOn(service).includes(domain))
+        throw new Problem("ROUTE_DISABLED", `This network has not enabled the domain "${domain}".`);
+      return it.run(service, call);
+    },
+  }));
+}
+
+/** N-70: the route table. Its OpenAPI document lists no other route. */
+export async function loadRoutes(): Promise<readonly Route[]> {
+  const declared = await Promise.all(DOMAINS.map(async (it) => inDomain(it.name, await it.routes?.())));
+  let document: { readonly key: string; readonly json: unknown } | undefined;
   const routes: readonly Route[] = [
     ...SUBMIT_ROUTES,
     ...TRANSACTION_ROUTES,
     ...BLOCK_ROUTES,
-    ...entities.filter(isLinked).flatMap(entityRoutes),
+    ...ENTITIES.filter(isLinked).flatMap((it) =>
+      inDomain(optionalDomainOf("keyspace", it.name), entityRoutes(it)),
+    ),
     ...RECORD_ROUTES,
     ...SEARCH_ROUTES,
     ...declared.flat(),
@@ -38,9 +64,11 @@ export async function loadRoutes(
     ...DASHBOARD_ROUTES,
     ...NODE_ROUTES,
     ...PROOF_ROUTES,
-    rawRoute(getOpenApi, () => {
-      document ??= openApi(routes);
-      return { kind: "json", status: 200, json: document };
+    rawRoute(getOpenApi, (service) => {
+      const disabled = disabledOn(service);
+      const key = disabled.join();
+      if (document?.key !== key) document = { key, json: openApi(routes, disabled) };
+      return { kind: "json", status: 200, json: document.json };
     }),
     route(listProblems, () => [...PROBLEMS.values()].map(entryOf)),
     route(getProblem, (_, { path: { code } }) => {

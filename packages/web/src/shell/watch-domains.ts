@@ -1,0 +1,25 @@
+import { readDisabledDomains } from "@touchmark/tasks";
+import { currentClient } from "../account/account.ts";
+import { disabledDomains } from "../declarations/registry.ts";
+import { ledgerRevision, refreshPages } from "../network/updates.ts";
+
+/**
+ * Reads the chain's domains, and again after new blocks until all are enabled. The app offers every domain until a
+ * read succeeds, which in a channel needs a sign-in.
+ */
+export async function watchDomains(): Promise<void> {
+  let needsRead = true;
+  const read = async (): Promise<void> => {
+    if (!needsRead) return;
+    needsRead = false;
+    const disabled = await readDisabledDomains(currentClient().light).catch(() => undefined);
+    if (disabled !== undefined && disabled.length !== disabledDomains.peek().length) {
+      disabledDomains.value = disabled;
+      refreshPages();
+    }
+    needsRead = disabled?.length !== 0;
+  };
+  const first = read();
+  ledgerRevision.subscribe(() => void read());
+  await first;
+}
