@@ -26,12 +26,13 @@ x-validator: &validator
 
 services:
   # Creates the genesis and the four homes. On later starts it changes nothing.
+  # DOMAINS chooses the optional domains, such as factory or marketplace. Keep its value on later starts.
   init:
     <<: *touchmark
     build: { context: .., dockerfile: deploy/Dockerfile }
     pull_policy: build
     entrypoint: [/usr/bin/tini, --, /opt/touchmark/bin/touchmark]
-    command: [node, testnet, /var/lib/touchmark/network, node-0, node-1, node-2, node-3]
+    command: [node, testnet, /var/lib/touchmark/network, node-0, node-1, node-2, node-3, --domains, "${DOMAINS:-all}"]
     healthcheck: { disable: true }
 
   node-0:

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { genesisParameter } from "@touchmark/client";
+import { genesisDomains, genesisParameter } from "@touchmark/client";
 import {
   Actors,
   createDevnet,
@@ -277,9 +277,10 @@ export async function browserDevnet(chain?: ChainName): Promise<TestDevnet> {
 }
 
 /** The home of a stopped devnet for a story. It is like the `setup` chain, but it runs only in the test's process. */
-export async function storyHome(validators: number): Promise<string> {
-  const prepared = await preparedChain(`story-${validators}`, "members", async (directory) => {
-    const plan = { directory, validators, portBase: await claimPorts(), access: "members" } as const;
+export async function storyHome(validators: number, preset = "all"): Promise<string> {
+  const prepared = await preparedChain(`story-${validators}-${preset}`, "members", async (directory) => {
+    const domains = genesisDomains(preset);
+    const plan = { directory, validators, domains, portBase: await claimPorts(), access: "members" } as const;
     // L-54: a story skips days with one block. With this parameter, the gap does not extend deadlines.
     await createDevnet(plan, nodeInitialiser(realNodeHost()), [genesisParameter("outageGap", "36500d")]);
     const devnet = new TestDevnet(directory);

@@ -2,10 +2,12 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, must, portableHasher } from "@touchmark/core";
+import { publishRateCards, requireDemoDomains } from "@touchmark/devnet";
 import { registry } from "@touchmark/state";
 import type { AnyTask } from "@touchmark/tasks";
 import { messageOf } from "@touchmark/tasks/files";
 import * as governance from "@touchmark/tasks/governance";
+import { setRateCard } from "@touchmark/tasks/shop";
 import { expect, vi } from "vitest";
 import { PAYER_IBAN } from "../support/bank-files.ts";
 import { type Story, taskStories } from "./support/story.ts";
@@ -20,7 +22,7 @@ async function enact(story: Story, task: AnyTask, action: string, replacements =
   });
 }
 
-taskStories("governance", {
+const STORIES: Parameters<typeof taskStories>[1] = {
   async "N-167 suspended parties ship, dispute, reveal and vote, but read nothing through a role"(story) {
     const suspend = (name: string) =>
       enact(story, governance.proposeSuspension, `Suspend ${name}`, { moe: name });
@@ -176,4 +178,17 @@ taskStories("governance", {
       isRejected: true,
     });
   },
-});
+
+  async "L-60 the shop's tasks and its demo are refused until a vote enables the domain"(story) {
+    const setCard = `${setRateCard.name.replaceAll(".", " ")} ${setRateCard.examples[0]}`;
+    expect(await story.failure(setCard)).toContain("governance proposal create enable-domain shop");
+    await expect(requireDemoDomains(story.actors, ["shop"])).rejects.toThrow("needs the domain shop");
+    // The default demo calls this on every network.
+    await publishRateCards(story.actors);
+    await enact(story, governance.proposeDomain, "Enable the domain shop");
+    await story.run(setCard);
+    await requireDemoDomains(story.actors, ["shop"]);
+  },
+};
+
+taskStories("governance", STORIES, { domains: "none" });

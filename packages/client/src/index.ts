@@ -18,6 +18,7 @@ export {
   type GenesisPlan,
   type PlannedParticipant,
 } from "./genesis/genesis-builder.ts";
+export { genesisDomains } from "./genesis/genesis-domains.ts";
 export {
   type CurrencyDuties,
   type DraftPlan,

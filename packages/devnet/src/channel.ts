@@ -29,6 +29,7 @@ import {
   nodeInitialiser,
   requireFreePorts,
 } from "./devnet-home.ts";
+import { readDomains } from "./enabled-domains.ts";
 import { NodeProcesses } from "./node-processes.ts";
 import { devnetParameters } from "./open-devnet.ts";
 import { PARTICIPANTS } from "./participants.ts";
@@ -156,6 +157,7 @@ export class DevnetChannel {
       { ...plan, people },
       {
         name: CHANNEL_NAME,
+        domains: await readDomains(main),
         currencies: [],
         parameters: [...devnetParameters(), genesisParameter("fundBps", "0", true)],
         channel: {

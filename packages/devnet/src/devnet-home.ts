@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { type DraftPlan, defaultGenesisTime, InputError } from "@touchmark/client";
+import { type DraftPlan, defaultGenesisTime, GenesisDraft, InputError } from "@touchmark/client";
 import { newEncryptionKeyPair } from "@touchmark/client/files";
 import { newKey, newLedgerSecret } from "@touchmark/client/keys";
 import {
@@ -55,6 +55,8 @@ export interface DevnetPlan {
   readonly validators: number | undefined;
   readonly portBase: number | undefined;
   readonly access: Access | undefined;
+  /** From `genesisDomains`. The default is all optional domains. */
+  readonly domains?: readonly string[] | undefined;
 }
 
 const FOLLOWER = "follower";
@@ -146,8 +148,17 @@ export function metricsUrl({ portBase }: Pick<Devnet, "portBase">, index: number
   return `http://127.0.0.1:${portBase + PORT_STRIDE * index + 3}/metrics`;
 }
 
+function readGenesis(directory: string): unknown {
+  return JSON.parse(readFileSync(join(directory, "genesis.json"), "utf8"));
+}
+
+/** A vote may have enabled more domains since. */
+export function foundingDomains(directory: string): readonly string[] {
+  return GenesisDraft.parse(readGenesis(directory)).domains;
+}
+
 function requireFormat(directory: string): void {
-  const mismatch = genesisFormatMismatch(JSON.parse(readFileSync(join(directory, "genesis.json"), "utf8")));
+  const mismatch = genesisFormatMismatch(readGenesis(directory));
   if (mismatch !== undefined)
     throw new InputError(
       `cannot use the devnet in ${directory}: ${mismatch}`,
@@ -160,7 +171,7 @@ export function findDevnet(plan: DevnetPlan): Devnet | undefined {
   return existsSync(join(plan.directory, DEVNET_FILE)) ? loadDevnet(plan) : undefined;
 }
 
-function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): Devnet {
+function loadDevnet({ directory, validators, portBase, access, domains }: DevnetPlan): Devnet {
   const found: unknown = JSON.parse(readFileSync(join(directory, DEVNET_FILE), "utf8"));
   if (!isDevnet(found))
     throw new InputError(
@@ -181,6 +192,11 @@ function loadDevnet({ directory, validators, portBase, access }: DevnetPlan): De
     throw new InputError(
       `the devnet in ${directory} already has ${found.access} access`,
       "Omit --access, or choose another directory with --home.",
+    );
+  if (domains !== undefined && domains.join() !== foundingDomains(directory).join())
+    throw new InputError(
+      `the devnet in ${directory} was created with --domains ${foundingDomains(directory).join() || "none"}`,
+      "Omit --domains, or choose another directory with --home.",
     );
   return { ...found, directory };
 }

@@ -15,6 +15,7 @@ export {
   type Devnet,
   existingDevnet,
   findDevnet,
+  foundingDomains,
   mailViewerUrl,
   metricsUrl,
   nodeHome,
@@ -26,7 +27,7 @@ export {
   testBankUrl,
   webUrl,
 } from "./devnet-home.ts";
-export { DEMOS } from "./domains.ts";
+export { DEMOS, requireDemoDomains } from "./domains.ts";
 export { fund, giveMoney } from "./faucet.ts";
 export { PREFIXES } from "./gtins.ts";
 export { emailedCode, mailTo, startMail } from "./mail.ts";

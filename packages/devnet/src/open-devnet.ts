@@ -98,6 +98,7 @@ export async function createDevnet(
     { directory, portBase, access, people, operators },
     {
       name: "devnet",
+      domains: plan.domains,
       currencies: [{ code: CURRENCY, decimals: CURRENCY_DECIMALS }],
       parameters: [
         ...devnetParameters(),

@@ -7,6 +7,7 @@ import { type Entries, performTask } from "@touchmark/tasks";
 import { setRateCard } from "@touchmark/tasks/shop";
 import type { Actors } from "./actors.ts";
 import { CURRENCY } from "./devnet-home.ts";
+import { readDomains } from "./enabled-domains.ts";
 import { fund } from "./faucet.ts";
 
 const DONE_FILE = "rate-cards.done";
@@ -40,7 +41,7 @@ const RATE_CARDS: Readonly<Record<string, Entries>> = {
 /** An interrupted call resumes. A finished one is not repeated, because the user may have changed the cards. */
 export async function publishRateCards(actors: Actors): Promise<void> {
   const done = join(actors.devnet.directory, DONE_FILE);
-  if (existsSync(done)) return;
+  if (existsSync(done) || !(await readDomains(actors)).includes("shop")) return;
   const publish = async ([maker, card]: readonly [string, Entries]) =>
     performTask(await actors.once(maker, `${maker} rate card`), setRateCard, { ...card, currency: CURRENCY });
   await Promise.all([fund(actors, ["moe"], DEPOSIT_FUNDS), ...Object.entries(RATE_CARDS).map(publish)]);

@@ -166,6 +166,7 @@ export {
   recoveryKeyBinding,
 } from "./modules/identity/key-registry.ts";
 export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts";
+export { initialStateOf } from "./modules/initial-state.ts";
 export { amountDue } from "./modules/invoices/interest.ts";
 export * from "./modules/lot-lifecycle/piece-tokens.ts";
 export * from "./modules/lot-lifecycle/positions.ts";
@@ -230,7 +231,7 @@ export { bindingDigest, deviceAttestationContext } from "./modules/units/seals/m
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/units/seals/proofs.ts";
 export * from "./records/all.ts";
 export { CUSTOM_EVENT_BYTES_MAX, isCustomNumber, routeOf } from "./records/custom.ts";
-export { enabledDomains } from "./records/enabled-domains.ts";
+export { domainListSchema, enabledDomains } from "./records/enabled-domains.ts";
 export * from "./records/fields.ts";
 export * from "./records/manifest.ts";
 export {

@@ -18,6 +18,8 @@ import { type Attempt, repeatUntilFinished } from "./signed-once.ts";
 export interface StoryOptions {
   /** The default is 1. The validators' operators are `operator-0`, `operator-1` and so on. */
   readonly validators?: number;
+  /** The value of `--domains`. The default is all. */
+  readonly domains?: string;
 }
 
 type Fields = Record<string, string>;
@@ -48,8 +50,8 @@ export class Story extends TestDevnet {
   private executed: readonly Transaction[] = [];
 
   /** Starts a new devnet, and changes to an empty working directory, until the test ends. */
-  static async start({ validators = 1 }: StoryOptions = {}): Promise<Story> {
-    const story = new Story(await storyHome(validators));
+  static async start({ validators = 1, domains }: StoryOptions = {}): Promise<Story> {
+    const story = new Story(await storyHome(validators, domains));
     const previous = process.cwd();
     process.chdir(scratchDirectory());
     vi.useFakeTimers({ toFake: ["Date"] });

@@ -3,36 +3,9 @@ import { join, resolve } from "node:path";
 import { systemTimer } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import {
-  ACCESS_MODES,
-  type Access,
-  Actors,
-  admitFollower,
-  CURRENCY,
-  connectToDevnet,
-  DEMOS,
-  type Demo,
-  type DemoOutput,
-  type Devnet,
-  DevnetChannel,
-  DevnetServers,
-  DevnetService,
-  devnetStatus,
-  existingDevnet,
-  findDevnet,
-  giveMoney,
-  NodeProcesses,
-  nodeApi,
-  openDevnet,
-  openFollower,
-  requireFreePorts,
-  runManufacturingDemo,
-  type ServiceName,
-  setUp,
-  webUrl,
-  withOperatorApis,
-} from "@touchmark/devnet";
+import { ACCESS_MODES, type Access, Actors, admitFollower, CURRENCY, connectToDevnet, DEMOS, type Demo, type DemoOutput, type Devnet, DevnetChannel, DevnetServers, DevnetService, devnetStatus, existingDevnet, findDevnet, giveMoney, NodeProcesses, nodeApi, openDevnet, openFollower, requireDemoDomains, requireFreePorts, runManufacturingDemo, type ServiceName, setUp, webUrl, withOperatorApis } from "@touchmark/devnet";
 import { type Command, Option } from "commander";
+import { DOMAINS_FLAG, parseDomains } from "../node/domains-flag.ts";
 import { runNodeBinary } from "../node/node.ts";
 import { MAINTENANCE_COLUMNS, maintenanceRow } from "../service/service.ts";
 import { withInvocation } from "../session/invocation.ts";
@@ -55,6 +28,7 @@ interface DevnetOptions {
   readonly validators?: string;
   readonly portBase?: string;
   readonly access?: Access;
+  readonly domains?: string;
   readonly demo?: true | readonly string[];
   readonly exit?: boolean;
   readonly servers?: boolean;
@@ -77,6 +51,7 @@ export function addDevnetCommand(
         ACCESS_MODES,
       ),
     )
+    .option(...DOMAINS_FLAG)
     .option("--demo [names...]", `Run the manufacturing demo, or those named: ${DEMO_NAMES}`)
     .option("--protocol <file>", "Run a consensus fork: a file that exports createReplica")
     .option("--no-servers", "Do not start the servers of the registrar, the issuer and the demo's maker")
@@ -171,6 +146,7 @@ async function runDevnet(session: Session, directory: string, options: DevnetOpt
   const plan = {
     directory,
     access,
+    domains: parseDomains(options.domains),
     validators:
       validators === undefined ? undefined : parseInteger("--validators", validators, 1, VALIDATORS_MAX),
     portBase: parsePortBase(portBase),
@@ -291,6 +267,7 @@ async function runDemos(
   const anonymous = devnet.keys.map((_, index) => nodeApi(devnet, index));
   return await withOperatorApis(devnet, anonymous, async (apis) => {
     if (demo !== true) {
+      await requireDemoDomains(context.actors, demo);
       for (const name of demo)
         if (!signal.aborted) await DEMOS[name]?.({ ...context, apis, out: demoOutput(out) });
       return undefined;

@@ -2,15 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { passportUrl } from "@touchmark/client/light";
 import type { Id } from "@touchmark/core";
-import {
-  apiUrl,
-  type Devnet,
-  listedParticipants,
-  type MakerServer,
-  mailViewerUrl,
-  testBankUrl,
-  webUrl,
-} from "@touchmark/devnet";
+import { apiUrl, type Devnet, foundingDomains, listedParticipants, type MakerServer, mailViewerUrl, testBankUrl, webUrl } from "@touchmark/devnet";
 import { Networks } from "../session/networks.ts";
 import type { Session } from "../session/session.ts";
 import { objectOf } from "../terminal/output.ts";
@@ -64,7 +56,7 @@ export function printWelcome(
   ];
   out.note(
     "",
-    `Open the shop: ${url}/`,
+    `Open the ${foundingDomains(devnet.directory).includes("shop") ? "shop" : "web app"}: ${url}/`,
     "",
     ...(unit === undefined ? [] : [`  Passport     ${passportUrl(url, unit)}`]),
     `  Explorer     ${url}/explorer`,

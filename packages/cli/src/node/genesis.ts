@@ -13,6 +13,7 @@ import type { Session } from "../session/session.ts";
 import { notFoundError, usageError } from "../terminal/errors.ts";
 import { readJson, writeJson } from "../terminal/files.ts";
 import { collect, type Flag, requiredOption } from "../terminal/flags.ts";
+import { DOMAINS_FLAG, parseDomains } from "./domains-flag.ts";
 import { foundingGaps, printGaps } from "./trade-gaps.ts";
 
 /** N-120: commands that build a genesis entry by entry, for scripts. Organisations use `node setup` (N-510). */
@@ -63,6 +64,7 @@ function secretNotes(secretFile: string): readonly string[] {
 
 export const GENESIS_FLAGS: readonly Flag[] = [
   ["--currency <code:decimals>", "Initial currency, such as EUR:2 (repeatable)", collect],
+  DOMAINS_FLAG,
   ["--time <time>", "Genesis time, such as 2027-01-31T12:00:00Z or +30m (default: a minute ago)"],
   ["--parameter <name=value>", "Override a ledger parameter (repeatable)", collect],
   ["--fast-periods", "Allow waiting periods as short as one second. For test chains only"],
@@ -78,6 +80,7 @@ export function draftPlanOf(name: string, options: GenesisFlags): DraftPlan {
     name,
     time,
     secret: options.public === true ? undefined : newLedgerSecret(),
+    domains: parseDomains(options.domains),
     currencies: (options.currency ?? []).map(parseCurrency),
     parameters: [...(isFast ? ["fastPeriods=1"] : []), ...(options.parameter ?? [])].map((pair) => {
       const at = pair.indexOf("=");
@@ -112,6 +115,7 @@ const createCommand = command("node genesis create <file>", {
 
 export interface GenesisFlags {
   readonly currency?: readonly string[];
+  readonly domains?: string;
   readonly time?: string;
   readonly parameter?: readonly string[];
   readonly fastPeriods?: true;
@@ -212,7 +216,8 @@ const ERROR_EXPLANATIONS: Readonly<Record<string, string>> = {
   GENESIS_ROLE:
     "an issuer or attestor lacks the matching role, or a currency's issuer and attestor are the same legal entity",
   GENESIS_SHARED_OPERATOR: "a legal entity has more than one validator",
-  GENESIS_CHANNEL: "a channel needs a ledger secret, and exactly one validator for each member",
+  GENESIS_CHANNEL: "a channel needs a ledger secret, the domain channels, and exactly one validator for each member",
+  GENESIS_DOMAIN: "a domain is unknown, is listed twice, or needs one that is not listed",
   GENESIS_PARAMETER: "the parameters are inconsistent",
 };
 
@@ -228,7 +233,7 @@ const showCommand = command("node genesis show [file]", {
   const draft = file === undefined ? channelDraft(session) : await readDraft(session, file);
   const channel = channelGenesisOf(draft.json);
   const rows = draft.signatures.map((it) => ({ ...it, key: bytesToHex(it.key) }));
-  const { chainId, ledgerVersion } = draft;
+  const { chainId, ledgerVersion, domains } = draft;
   const gaps = channel || isRejection(chainId) ? undefined : foundingGaps(draft.inspect().tradeGaps);
   if (session.isJson) {
     const error = isRejection(chainId) ? chainId.code : undefined;
@@ -237,6 +242,7 @@ const showCommand = command("node genesis show [file]", {
       error,
       public: draft.isPublic,
       ledgerVersion,
+      domains,
       channel: channel && idToText("chan", channel.id),
       signatures: rows,
       gaps,
@@ -246,6 +252,7 @@ const showCommand = command("node genesis show [file]", {
   session.out.list(["name", "kind", "key", "state"], rows, "No entries.");
   session.out.note(
     `The chain starts at ledger version ${ledgerVersion}.`,
+    `Optional domains: ${domains.join(", ") || "none"}.`,
     ...(channel ? [`It is the channel ${idToText("chan", channel.id)} of ${channel.mainChainId}.`] : []),
     draft.hasSecret ? SECRET_NOTE : PUBLIC_NOTE,
     isRejection(chainId)

@@ -64,6 +64,7 @@ export function printNetwork(
     ledger: isPrivateChain(body) ? "private" : "PUBLIC: anyone can read every record",
     currencies: currencies.length > 0 || isJson ? currencies : "none",
     parameters: parameters.length > 0 || isJson ? parameters : "the defaults",
+    domains: isJson ? body.domains : body.domains.join(", ") || "only the required ones",
     ledgerVersion: body.ledgerVersion,
     genesisTime: timeToText(body.time),
     chainId,

@@ -11,18 +11,7 @@ import {
   toJson,
   utf8ToBytes,
 } from "@touchmark/core";
-import {
-  CHAIN_FORMAT,
-  chainIdOf,
-  type GenesisBody,
-  type GenesisParticipant,
-  genesisDigest,
-  genesisEntryDigest,
-  genesisSchema,
-  type LedgerSecret,
-  ledgerSecretDigest,
-  SUPPORTED_VERSION,
-} from "@touchmark/state";
+import { CHAIN_FORMAT, chainIdOf, type GenesisBody, type GenesisParticipant, genesisDigest, genesisEntryDigest, genesisSchema, type LedgerSecret, ledgerSecretDigest, OPTIONAL_DOMAIN_NAMES, SUPPORTED_VERSION } from "@touchmark/state";
 
 export interface PlannedParticipant {
   readonly signer: Signer;
@@ -54,6 +43,8 @@ export interface GenesisPlan {
   readonly parameters?: GenesisBody["parameters"];
   /** L-30: the ledger secret, from `newLedgerSecret`. Omit it for a public chain. */
   readonly secret?: LedgerSecret;
+  /** L-60: the optional domains, from `genesisDomains`. The default is all of them. */
+  readonly domains?: readonly string[] | undefined;
   /** H-1: makes the chain a channel. */
   readonly channel?: GenesisBody["channel"];
 }
@@ -96,6 +87,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     parameters: plan.parameters ?? [],
     secretDigest: plan.secret && ledgerSecretDigest(portableHasher, plan.name, plan.secret),
     ledgerVersion: SUPPORTED_VERSION,
+    domains: plan.domains ?? OPTIONAL_DOMAIN_NAMES,
     channel: plan.channel,
   };
   const digest = genesisDigest(hashing, body);

@@ -35,34 +35,7 @@ import {
   utf8ToBytes,
   type ValueOf,
 } from "@touchmark/core";
-import {
-  CHAIN_FORMAT,
-  chainName,
-  currencies,
-  findTradeGaps,
-  type GenesisChannel,
-  type GenesisCode,
-  type GenesisParticipant,
-  genesisChannel,
-  genesisEntryDigest,
-  genesisParticipant,
-  genesisSchema,
-  genesisValidator,
-  type InitialState,
-  initialStateOf,
-  isPrivateChain,
-  type LedgerSecret,
-  ledgerSecretDigest,
-  MemoryStore,
-  type Participant,
-  parameterOf,
-  parameterValueSchema,
-  participants,
-  readAll,
-  SUPPORTED_VERSION,
-  type TradeGap,
-  viewOf,
-} from "@touchmark/state";
+import { CHAIN_FORMAT, chainName, currencies, domainListSchema, findTradeGaps, type GenesisChannel, type GenesisCode, type GenesisParticipant, genesisChannel, genesisEntryDigest, genesisParticipant, genesisSchema, genesisValidator, type InitialState, initialStateOf, isPrivateChain, type LedgerSecret, ledgerSecretDigest, MemoryStore, OPTIONAL_DOMAIN_NAMES, type Participant, parameterOf, parameterValueSchema, participants, readAll, SUPPORTED_VERSION, type TradeGap, viewOf } from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 import { requireGenesisFormat } from "../genesis-format.ts";
 import { newKey, signerOf } from "../keys/keys.ts";
@@ -103,6 +76,7 @@ const draftSchema = tuple({
     parameters: list(tuple({ number: integer(1, 65_535), value: parameterValueSchema }), 0, ENTRIES_MAX),
     secretDigest: optional(digestSchema),
     ledgerVersion: integer(1, SUPPORTED_VERSION),
+    domains: domainListSchema,
     channel: trailing(genesisChannel),
   }),
   proofs: list(binary(SIGNATURE_BYTES), 0, 3 * ENTRIES_MAX),
@@ -136,6 +110,8 @@ export interface DraftPlan extends Pick<DraftBody, "name" | "time" | "parameters
   readonly currencies: readonly { readonly code: string; readonly decimals: number }[];
   /** L-30: the ledger secret, from `newLedgerSecret`. The draft holds only its digest. Omit it for a public chain. */
   readonly secret?: LedgerSecret | undefined;
+  /** L-60: the optional domains, from `genesisDomains`. The default is all of them. */
+  readonly domains?: readonly string[] | undefined;
   /** H-1: makes the chain a channel. */
   readonly channel?: GenesisChannel | undefined;
 }
@@ -175,6 +151,7 @@ export class GenesisDraft {
     parameters,
     currencies: currencyList,
     secret,
+    domains = OPTIONAL_DOMAIN_NAMES,
     channel,
   }: DraftPlan): GenesisDraft {
     const fund = signerOf(newKey());
@@ -183,6 +160,7 @@ export class GenesisDraft {
       currencies: currencyList.map((it) => ({ ...it, issuer: undefined, attestor: undefined })),
       secretDigest: secret && ledgerSecretDigest(portableHasher, name, secret),
       ledgerVersion: SUPPORTED_VERSION,
+      domains,
       channel,
     };
     const draft = GenesisDraft.parse(toJson(draftSchema, { format: CHAIN_FORMAT, body, proofs: [] }));
@@ -221,6 +199,10 @@ export class GenesisDraft {
 
   get ledgerVersion(): number {
     return this.body.ledgerVersion;
+  }
+
+  get domains(): readonly string[] {
+    return this.body.domains;
   }
 
   /** Adds a participant, or replaces the entry that has the same key. */

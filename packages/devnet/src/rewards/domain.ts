@@ -4,4 +4,5 @@ import { runRewardsDemo } from "./demo.ts";
 export const rewardsDomain: Domain = {
   name: "rewards",
   demos: { rewards: runRewardsDemo },
+  demosNeed: ["remanufacture"],
 };

@@ -30,24 +30,7 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
-import {
-  CHAIN_FORMAT,
-  Engine,
-  envelopeSchema,
-  type GenesisBody,
-  genesisEntryDigest,
-  genesisSchema,
-  keys,
-  type LedgerSecret,
-  MemoryStore,
-  type Op,
-  PARAMETERS,
-  type Role,
-  registry,
-  StateStore,
-  signTransaction,
-  viewOf,
-} from "@touchmark/state";
+import { CHAIN_FORMAT, Engine, envelopeSchema, type GenesisBody, genesisEntryDigest, genesisSchema, keys, type LedgerSecret, MemoryStore, type Op, OPTIONAL_DOMAIN_NAMES, PARAMETERS, type Role, registry, StateStore, signTransaction, viewOf } from "@touchmark/state";
 import { type ChainGenesis, readChainGenesis } from "../../src/execution/chain-genesis.ts";
 
 /** A small deterministic ledger, and blocks of signed payments on it. */
@@ -119,6 +102,7 @@ export function genesisOf(changes: Partial<GenesisBody> = {}): Uint8Array {
     arbiters: [],
     secretDigest: undefined,
     ledgerVersion: 1,
+    domains: OPTIONAL_DOMAIN_NAMES,
     ...changes,
     parameters: [...(changes.parameters ?? []), NO_OUTAGES],
   };

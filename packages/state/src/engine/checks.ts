@@ -1,6 +1,7 @@
 /** Checks and comparisons that all modules use. */
 
 import { addNanos, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { hasOptionalDomain } from "../records/enabled-domains.ts";
 import type { DurationName } from "../records/parameters.ts";
 import type { Context } from "./module.ts";
 import { check, refuse } from "./refusal.ts";
@@ -37,4 +38,9 @@ export function includesId(ids: readonly Uint8Array[], id: Uint8Array): boolean 
 
 export function withoutId<T extends Uint8Array>(ids: readonly T[], id: T): readonly T[] {
   return ids.filter((it) => !equalBytes(it, id));
+}
+
+/** L-60: for terms that only the operations of another, optional domain can settle. */
+export function requireDomain(ctx: Context, domain: string): void {
+  check(hasOptionalDomain(ctx, domain), "DOMAIN_DISABLED", { domain });
 }

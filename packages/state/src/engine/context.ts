@@ -40,21 +40,10 @@ import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
 import { isPricedBySize, meteredChain, STEPS_PER_POINT, WORK, WorkMeter } from "./limits/work-meter.ts";
-import {
-  type Chain,
-  type Context,
-  chainDigestOfParts,
-  type EventDefinition,
-  type Lease,
-  type Operation,
-  type SaltSource,
-  type TimerDefinition,
-  type TimerName,
-  type Via,
-} from "./module.ts";
+import { type Chain, type Context, chainDigestOfParts, type Domain, type EventDefinition, type Lease, type Operation, type SaltSource, type TimerDefinition, type TimerName, type Via } from "./module.ts";
 import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
-import type { Named, Registry, TimerEntry, TimerKey } from "./registry.ts";
+import { domainOperations, type Named, type Registry, type TimerEntry, type TimerKey } from "./registry.ts";
 import { type StaffEffect, TRACKED_ID_KINDS } from "./staff.ts";
 import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
@@ -393,6 +382,12 @@ export class RunContext implements Context {
 
   operationOf(number: number): Operation | undefined {
     return this.registry.operations.find((it) => it.number === number && it.since <= this.version);
+  }
+
+  optionalDomain(name: string): Domain | undefined {
+    return this.registry.optionalDomains.find(
+      (it) => it.name === name && domainOperations(it).some(({ since }) => since <= this.version),
+    );
   }
 
   leaseOf(unit: Unit): Lease | undefined {

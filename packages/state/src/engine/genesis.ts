@@ -5,39 +5,10 @@
  * body. Each listed key signs its own entry to prove possession. Entries refer to participants by key,
  * because participant ids are derived from the body's digest.
  */
-import {
-  binary,
-  bytesToHex,
-  bytesToKey,
-  compareBytes,
-  copyBytes,
-  type Digest,
-  type Duration,
-  decode,
-  deriveId,
-  digestSchema,
-  Epoch,
-  encode,
-  equalBytes,
-  type Hasher,
-  Height,
-  type Id,
-  integer,
-  isRejection,
-  list,
-  must,
-  Nanos,
-  optional,
-  type Result,
-  reject,
-  SIGNATURE_BYTES,
-  text,
-  trailing,
-  tuple,
-  type ValueOf,
-} from "@touchmark/core";
+import { binary, bytesToHex, bytesToKey, compareBytes, copyBytes, type Digest, type Duration, deriveId, digestSchema, Epoch, encode, equalBytes, type Hasher, Height, type Id, integer, list, must, Nanos, optional, type Result, reject, SIGNATURE_BYTES, text, trailing, tuple, type ValueOf } from "@touchmark/core";
 import { type LedgerSecret, ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import { channelAnchors, channelLink } from "../records/channels.ts";
+import { domainListSchema, enabledDomains } from "../records/enabled-domains.ts";
 import { ENGINE_KEYSPACES, VALIDATORS_MAX } from "../records/engine.ts";
 import { chainName, currencyCode, encryptionKeySchema, isUsableEncryptionKey } from "../records/fields.ts";
 import { encryptionKeys } from "../records/files.ts";
@@ -124,6 +95,8 @@ export const genesisBody = tuple({
   secretDigest: optional(digestSchema),
   /** L-18: the ledger version at height 0. */
   ledgerVersion: integer(1, SUPPORTED_VERSION),
+  /** L-60: the optional domains that the chain starts with. */
+  domains: domainListSchema,
   /** H-1: present if the chain is a channel. */
   channel: trailing(genesisChannel),
 });
@@ -146,6 +119,7 @@ export type GenesisCode =
   | "GENESIS_ROLE"
   | "GENESIS_SHARED_OPERATOR"
   | "GENESIS_PARAMETER"
+  | "GENESIS_DOMAIN"
   | "GENESIS_CHANNEL";
 
 /** The genesis details kept in the state. */
@@ -220,21 +194,17 @@ export interface InitialState extends VerifiedGenesis {
   readonly writes: readonly Write[];
 }
 
-type GenesisPorts = Omit<Chain, "chainId" | "secret" | "certificates">;
+export type GenesisPorts = Omit<Chain, "chainId" | "secret" | "certificates">;
 
-/** Validates an encoded genesis file and builds the initial state. */
-export function initialStateOf(ports: GenesisPorts, bytes: Uint8Array): Result<InitialState, GenesisCode> {
-  const genesis = decode(genesisSchema, bytes);
-  if (isRejection(genesis)) return reject("GENESIS_MALFORMED", { code: genesis.code });
-  const verified = verifyGenesis(ports, genesis);
-  if (isRejection(verified)) return verified;
+/** The state entries at height 0. The body must be valid. */
+export function genesisWrites(ports: GenesisPorts, body: GenesisBody, digest: Digest): readonly Write[] {
   const overlay = new Overlay(new MemoryStore());
-  writeState(ports, genesis.body, verified.digest, overlay);
+  writeState(ports, body, digest, overlay);
   overlay.commit();
-  return { ...verified, writes: overlay.takeChanges() };
+  return overlay.takeChanges();
 }
 
-/** Validates a genesis without building its state, which a light client does not need. */
+/** Validates a genesis except for its domains, whose code a light client does not load. */
 export function verifyGenesis(ports: GenesisPorts, genesis: Genesis): Result<VerifiedGenesis, GenesisCode> {
   const code = validateGenesis(ports, genesis);
   if (code !== undefined) return reject(code);
@@ -323,7 +293,9 @@ function isValidChannel(body: GenesisBody, channel: GenesisChannel): boolean {
     modules.map((it) => it.name),
   ];
   const isPrivate = body.secretDigest !== undefined;
-  return isPrivate && areOperators && lists.every(isUnique) && isAscending(main.validators);
+  // L-60: without these operations, deposits could neither arrive nor return.
+  const hasTransfers = body.domains.includes("channels");
+  return isPrivate && hasTransfers && areOperators && lists.every(isUnique) && isAscending(main.validators);
 }
 
 function validateParameters(body: GenesisBody): GenesisCode | undefined {
@@ -397,6 +369,7 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
     createCurrency(overlay, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
   }
   for (const { number, value } of body.parameters) overlay.put(parameters, number, value);
+  overlay.put(enabledDomains, SINGLETON_KEY, body.domains);
   if (body.ledgerVersion > 1)
     overlay.put(versions, SINGLETON_KEY, [{ version: body.ledgerVersion, from: Height.of(0) }]);
   for (const { key, participant, encryptionKey } of body.validators) {

@@ -175,6 +175,8 @@ export interface Context {
   operationOf(number: number): Operation | undefined;
   /** Undefined for a parameter of a later ledger version, for the same reason. */
   parameterNameOf(number: number): ParameterName | undefined;
+  /** Undefined for a required domain, and for one whose operations all belong to a later ledger version. */
+  optionalDomain(name: string): Domain | undefined;
   /** Undefined if no service contract is offered or running for the unit. */
   leaseOf(unit: Unit): Lease | undefined;
 }
@@ -305,11 +307,16 @@ export interface Lease {
   readonly hasOutage: boolean;
 }
 
+/** The kinds of network that founders can choose instead of listing domains. */
+export const DOMAIN_PRESETS = ["factory", "marketplace"] as const;
+
 /** A business area, declared in `modules/NAME/domain.ts`. Every module belongs to exactly one. */
 export interface Domain<Name extends string = string, Modules extends readonly Module[] = readonly Module[]> {
   readonly name: Name;
   /** A network can do without it, so no required domain may depend on it. */
   readonly isOptional: boolean;
+  /** The presets that include this optional domain. They must also include its dependencies. */
+  readonly presets?: readonly (typeof DOMAIN_PRESETS)[number][];
   /** The domains whose code it imports, directly or through a shared library. `pnpm check` verifies the list. */
   readonly dependsOn: readonly string[];
   readonly modules: Modules;

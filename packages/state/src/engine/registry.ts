@@ -21,7 +21,7 @@ import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { countSchema } from "../records/fields.ts";
 import { assertUnique } from "../records/manifest.ts";
 import { type Keyspace, keyspace } from "../store/keyspace.ts";
-import type { EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
+import type { Domain, EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
 import { LATER_VERSIONS, type VersionStart } from "./version-numbers.ts";
 
 /** A decoded operation, timer or event: its name in `kind`, plus its fields. */
@@ -60,6 +60,9 @@ export interface Registry {
   /** L-10: timers are state entries, so the state root commits to them. */
   readonly timerSpace: Keyspace<TimerKey, TimerEntry>;
   readonly leaseOf: Module["leaseOf"];
+  readonly optionalDomains: readonly Domain[];
+  /** L-60: by operation name, the optional domain that must be enabled. Other operations have no entry. */
+  readonly neededDomains: ReadonlyMap<string, string>;
 }
 
 const timerKey = tuple({ due: Nanos.schema, id: digestSchema });
@@ -126,7 +129,11 @@ function operationsOf(module: Module): readonly Operation[] {
   });
 }
 
-export function createRegistry(modules: readonly Module[], laterVersions = LATER_VERSIONS): Registry {
+export function domainOperations({ modules }: Domain): readonly Operation[] {
+  return modules.flatMap((it) => Object.values(it.operations));
+}
+
+export function createRegistry(modules: readonly Module[], laterVersions = LATER_VERSIONS, optionalDomains: readonly Domain[] = []): Registry {
   const operations = modules.flatMap(operationsOf).sort(byNumber);
   const timers = modules.flatMap((it) => it.timers).sort(byNumber);
   const events = [...new Set([...operations, ...timers].flatMap((it) => it.events))].sort(byNumber);
@@ -155,6 +162,8 @@ export function createRegistry(modules: readonly Module[], laterVersions = LATER
     eventSchema: schemaOf(events),
     timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerEntry, "operator"),
     leaseOf,
+    optionalDomains,
+    neededDomains: new Map(optionalDomains.flatMap((it) => domainOperations(it).map(({ name }) => [name, it.name]))),
   };
 }
 

@@ -11,7 +11,7 @@ import {
   type SignedItem,
   subtractNanos,
 } from "@touchmark/core";
-import type { RefusalCode } from "../records/all.ts";
+import { hasOptionalDomain } from "../records/enabled-domains.ts";
 import { keys, type Participant, participants } from "../records/identity.ts";
 import type { Overlay } from "../store/overlay.ts";
 import { type Actor, checkPermission, payerOf, resolveActor } from "./actor.ts";
@@ -340,14 +340,14 @@ function runOperation(
 ): Refusal | undefined {
   const { context, registry } = deps;
   const operation = registry.operation(op.kind);
-  let code: RefusalCode | undefined;
+  let denial: Refusal | undefined;
   context.beginOperation(opIndex, operation.events);
   // L-50: the permission check calls the operation's `objects`, which can fault too.
   const refusal = context.runHandler(operation, () => {
-    code = checkOperation(deps, operation, op, actor);
-    if (code === undefined) operation.run(context, op);
+    denial = checkOperation(deps, operation, op, actor);
+    if (denial === undefined) operation.run(context, op);
   });
-  return code === undefined ? refusal : new Refusal(code, {});
+  return denial ?? refusal;
 }
 
 function checkOperation(
@@ -355,11 +355,15 @@ function checkOperation(
   operation: Operation,
   op: Named,
   actor: Actor,
-): RefusalCode | undefined {
-  if (requiredVersion(registry, op) > context.version) return "KIND_NOT_ACTIVE";
+): Refusal | undefined {
+  if (requiredVersion(registry, op) > context.version) return new Refusal("KIND_NOT_ACTIVE", {});
+  // L-60: a domain that was never enabled holds no money, so even its always-allowed operations are refused.
+  const domain = registry.neededDomains.get(op.kind);
+  if (domain !== undefined && !hasOptionalDomain(overlay, domain)) return new Refusal("DOMAIN_DISABLED", { domain });
   // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.
-  if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return "KIND_WITHDRAWN";
-  return checkPermission(overlay, actor, operation, op);
+  if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return new Refusal("KIND_WITHDRAWN", {});
+  const code = checkPermission(overlay, actor, operation, op);
+  return code === undefined ? undefined : new Refusal(code, {});
 }
 
 function refusedReceipt(transaction: Transaction, time: Nanos, refusal: Refusal, opIndex?: number): Receipt {

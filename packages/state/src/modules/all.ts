@@ -13,11 +13,13 @@ import { pauses } from "../engine/timers/outages.ts";
 import { parkedTimers, parking } from "../engine/timers/parked-timers.ts";
 import { timerPages, timerQueues } from "../engine/timers/timer-queue.ts";
 import { recoveryCount, validatorSet, validators } from "../engine/validators.ts";
+import { LATER_VERSIONS } from "../engine/version-numbers.ts";
 import { versions, withdrawn } from "../engine/versions.ts";
 import { KEYSPACES, setCustomManifests } from "../records/all.ts";
 import { enabledDomains } from "../records/enabled-domains.ts";
 import { parameters } from "../records/parameters.ts";
 import type { Keyspace } from "../store/keyspace.ts";
+import { OPTIONAL_DOMAINS } from "./optional-domains.ts";
 
 type BuiltInModule = (typeof DOMAINS)[number]["modules"][number];
 
@@ -32,7 +34,7 @@ type OpsOf<M> = M extends Module ? VariantOf<KindsOf<M["operations"]>> : never;
 /** Any operation of the ledger with its fields, as written when building a transaction. */
 export type Op = OpsOf<BuiltInModule>;
 
-export const registry: Registry = createRegistry(MODULES);
+export const registry: Registry = createRegistry(MODULES, LATER_VERSIONS, OPTIONAL_DOMAINS);
 
 function keyspaceDefinitions(): readonly Keyspace<unknown, unknown>[] {
   return [
@@ -71,7 +73,7 @@ export let KEYSPACE_DEFINITIONS = keyspaceDefinitions();
  */
 export function setCustomModules(custom: readonly CustomModule[]): void {
   checkCustomModules(MODULES, custom);
-  const updated = createRegistry([...MODULES, ...custom]);
+  const updated = createRegistry([...MODULES, ...custom], LATER_VERSIONS, OPTIONAL_DOMAINS);
   setCustomManifests(custom.map((it) => it.manifest));
   updateRegistry(registry, updated);
   KEYSPACE_DEFINITIONS = keyspaceDefinitions();

@@ -31,6 +31,7 @@ import {
 import { keyspace, SINGLETON_SCHEMA } from "../store/keyspace.ts";
 import { isAmong, membersAnd, recordParties } from "../store/visibility.ts";
 import { memberRequest } from "./channels.ts";
+import { domainNameSchema } from "./enabled-domains.ts";
 import { VALIDATORS_MAX } from "./engine.ts";
 import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
 import { acct, participants, publicKey, roleSchema } from "./identity.ts";
@@ -101,6 +102,8 @@ export const ACTION_KINDS = {
   "timer.refund": [31, { parked: parkedNumber }],
   /** L-58: pauses the periods for a response, for this long from the execution. */
   "timer.pause": [33, { duration: Duration.schema }],
+  /** L-60: no action disables a domain, because its records may hold money. */
+  "domain.enable": [35, { domain: domainNameSchema }],
   /** BK-6: refunds a locked redemption that its issuer has abandoned. */
   "redemption.release": [2700, { hold: idSchema("hold") }],
 } as const satisfies Kinds;
@@ -132,6 +135,7 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "follower.add": QUORUM_RULE,
   "follower.remove": URGENT_RULE,
   "params.set": { threshold: "quorum", delay: "parametersDelay", veto: false },
+  "domain.enable": { threshold: "quorum", delay: "parametersDelay", veto: false },
   "limits.set": { threshold: "quorum", delay: "roleDelay", veto: false },
   "role.grant": RIGHTS_RULE,
   "role.withdraw": RIGHTS_RULE,
@@ -170,6 +174,8 @@ function targetOf(action: Action): Uint8Array {
     case "currency.pause":
     case "currency.resume":
       return utf8ToBytes(action.currency);
+    case "domain.enable":
+      return utf8ToBytes(action.domain);
     case "fund.spend":
       return concatBytes(action.to, utf8ToBytes(action.currency));
     case "kind.withdraw":

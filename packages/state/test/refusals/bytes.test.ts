@@ -11,12 +11,7 @@ import {
 } from "@touchmark/core";
 import { nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { expect, test } from "vitest";
-import {
-  type GenesisBody,
-  type GenesisCode,
-  genesisSchema,
-  initialStateOf,
-} from "../../src/engine/genesis.ts";
+import { type GenesisBody, type GenesisCode, genesisSchema } from "../../src/engine/genesis.ts";
 import {
   decodeTransaction,
   envelopeSchema,
@@ -25,6 +20,7 @@ import {
   type TransactionCode,
 } from "../../src/engine/transaction.ts";
 import { registry } from "../../src/modules/all.ts";
+import { initialStateOf } from "../../src/modules/initial-state.ts";
 import { channelGenesisOf } from "../support/channel-genesis.ts";
 import { genesisBodyOf, genesisBytesOf, genesisOf } from "../support/genesis.ts";
 import { keyOf, signerOf } from "../support/parties.ts";
@@ -112,6 +108,7 @@ const GENESES: Readonly<Record<GenesisCode, () => Uint8Array>> = {
     genesisBytesOf({ validators: body.validators.map((it) => ({ ...it, participant: keyOf("Reg") })) }),
   GENESIS_PARAMETER: () =>
     genesisBytesOf({ parameters: [{ number: 4, value: { kind: "number", value: 1 } }] }),
+  GENESIS_DOMAIN: () => genesisBytesOf({ domains: ["lottery"] }),
   GENESIS_CHANNEL: () => genesisBytesOf({ ...channelGenesisOf(), secretDigest: undefined }),
 };
 

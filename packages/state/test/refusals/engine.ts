@@ -4,6 +4,7 @@ import { DEFAULT_VIA, type Module, type Operation, type Via } from "../../src/en
 import { createRegistry, type Named } from "../../src/engine/registry.ts";
 import { SUPPORTED_VERSION, withdrawn } from "../../src/engine/versions.ts";
 import { MODULES, registry } from "../../src/modules/all.ts";
+import { OPTIONAL_DOMAINS } from "../../src/modules/optional-domains.ts";
 import { parameters } from "../../src/records/parameters.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { later, machineRegistration, sendOk, sessionGrant } from "../modules/identity/world.ts";
@@ -116,6 +117,12 @@ const PRECHECKS: readonly Precheck[] = [
     code: "KIND_NOT_ACTIVE",
     appliesTo: everything,
     ledger: (coverage) => new Ledger({ coverage, registry: laterRegistry }),
+    sender: () => "Mia",
+  },
+  {
+    code: "DOMAIN_DISABLED",
+    appliesTo: ({ name }) => OPTIONAL_DOMAINS.some(({ modules }) => modules.some((it) => name in it.operations)),
+    ledger: (coverage) => new Ledger({ coverage, genesis: { domains: [] } }),
     sender: () => "Mia",
   },
   {

@@ -19,8 +19,8 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { initialStateOf } from "../../src/engine/genesis.ts";
 import { TRANSACTION_BYTES_MAX } from "../../src/engine/transaction.ts";
+import { initialStateOf } from "../../src/modules/initial-state.ts";
 import { MemoryStore } from "../../src/store/store.ts";
 import { chainOf, PORTS } from "../support/ledger.ts";
 import { MerkleLedger } from "../support/merkle-ledger.ts";

@@ -17,7 +17,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { type AppliedBlock, type BlockInput, Engine } from "../../src/engine/engine.ts";
-import { type GenesisBody, type InitialState, initialStateOf } from "../../src/engine/genesis.ts";
+import type { GenesisBody, InitialState } from "../../src/engine/genesis.ts";
 import { raisedLimits } from "../../src/engine/limits/budgets.ts";
 import type { Chain } from "../../src/engine/module.ts";
 import type { Receipt } from "../../src/engine/receipt.ts";
@@ -26,6 +26,7 @@ import type { Named, Registry } from "../../src/engine/registry.ts";
 import type { Transaction } from "../../src/engine/transaction.ts";
 import type { LedgerSecret } from "../../src/merkle/ledger-secret.ts";
 import { registry as ledgerRegistry, type Op } from "../../src/modules/all.ts";
+import { initialStateOf } from "../../src/modules/initial-state.ts";
 import { keys, participants } from "../../src/records/identity.ts";
 import type { LimitName } from "../../src/records/parameter-definitions.ts";
 import { type Keyspace, storeKey } from "../../src/store/keyspace.ts";

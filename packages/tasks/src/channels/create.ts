@@ -4,22 +4,11 @@ import { defaultGenesisTime, GenesisDraft, genesisParameter, InputError } from "
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { formatParameter } from "@touchmark/client/text";
 import { bytesToKey, DAY, Duration, durationToText, equalBytes, type Id, type Json } from "@touchmark/core";
-import {
-  ANCHOR_TIMEOUT_MAX,
-  arbiterRoster,
-  type CustomModuleEntry,
-  chainSpace,
-  type GenesisBody,
-  type GenesisChannel,
-  isIndependent,
-  PARAMETER_NAMES,
-  parameterMin,
-  parameterOf,
-  SINGLETON_KEY,
-} from "@touchmark/state";
+import { ANCHOR_TIMEOUT_MAX, arbiterRoster, type CustomModuleEntry, chainSpace, enabledDomains, type GenesisBody, type GenesisChannel, isIndependent, PARAMETER_NAMES, parameterMin, parameterOf, SINGLETON_KEY } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
+import { disabledDomain } from "../runtime/refusals.ts";
 import { sealInvitation } from "./invitation.ts";
 import type { ChannelRequest } from "./request.ts";
 
@@ -44,11 +33,18 @@ export interface ChannelPlan {
 export async function planChannel(main: TaskClient, plan: ChannelPlan): Promise<Json> {
   const { name, requests } = plan;
   requireDistinct(requests);
+  // L-60: a channel starts with the domains of its main chain.
+  const domains = await main.require(enabledDomains, SINGLETON_KEY);
+  if (!domains.includes("channels")) {
+    const { reason, advice, fix } = disabledDomain("channels");
+    throw new InputError(reason, advice, "DOMAIN_DISABLED", { fix });
+  }
   const secret = newLedgerSecret();
   const draft = GenesisDraft.create({
     name,
     time: defaultGenesisTime(main.now()),
     secret,
+    domains,
     currencies: [],
     parameters: await parametersOf(main, plan),
     channel: await termsOf(main, plan),

@@ -266,6 +266,7 @@ async function summaryOf(
       ? [`Members now: ${(await Promise.all(current.map((it) => label(it.account)))).join(", ")}`]
       : []),
     ...body.currencies.map(({ code }) => `Currency ${code} is issued inside the channel.`),
+    `Optional domains: ${body.domains.join(", ")}`,
     ...parameterNotes(genesis),
     ...terms.modules.map(
       (it) => `Your node will run the module ${it.name}@${it.version}, without a sandbox.`,

@@ -4,17 +4,7 @@ import { InputError } from "@touchmark/client";
 import { digestOfSource } from "@touchmark/client/files";
 import type { Id } from "@touchmark/core";
 import { Height, hexToBytes, idFromText, idToText, isRejection } from "@touchmark/core";
-import {
-  currencies,
-  type LimitName,
-  PARAMETER_NAMES,
-  PARAMETERS,
-  parameterOf,
-  ROLES,
-  recalls,
-  TRADING_ROLES,
-  VERSION_MAX,
-} from "@touchmark/state";
+import { currencies, type LimitName, OPTIONAL_DOMAIN_NAMES, PARAMETER_NAMES, PARAMETERS, parameterOf, ROLES, recalls, TRADING_ROLES, VERSION_MAX } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { roleField } from "../fields/roles.ts";
 import { storeFile } from "../files/store-file.ts";
@@ -403,6 +393,15 @@ export const proposeEnabling = proposalTask({
   example: "lot.merge",
   input: { operation: operationField },
   action: ({ operation }) => ({ kind: "kind.restore", operation }),
+});
+
+export const proposeDomain = proposalTask({
+  verb: "enable-domain",
+  title: "Enable a domain",
+  summary: "Add an optional domain to the network. It cannot be removed again",
+  example: "shop",
+  input: { domain: field.choice("Domain", undefined, OPTIONAL_DOMAIN_NAMES).positional() },
+  action: ({ domain }) => ({ kind: "domain.enable", domain }),
 });
 
 /** Parses "1200", or "+50" for 50 blocks from now. */

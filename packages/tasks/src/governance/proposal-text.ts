@@ -38,6 +38,8 @@ export async function subjectOf(client: TaskClient, action: Action): Promise<str
       return action.request.name ?? idToText("acct", action.request.account);
     case "follower.remove":
       return bytesToHex(action.key);
+    case "domain.enable":
+      return action.domain;
     case "fundBps":
       return "fundBps";
     case "fund.spend":
@@ -125,6 +127,8 @@ export async function describeAction(client: TaskClient, action: Action): Promis
       return `Disable the operation ${subject}`;
     case "kind.restore":
       return `Enable the operation ${subject}`;
+    case "domain.enable":
+      return `Enable the domain ${subject} permanently`;
     case "fund.spend":
       return `Pay ${subject} ${await client.money(action.amount, action.currency)} from the community fund`;
     case "arbiter.add":

@@ -4,22 +4,7 @@ import { EXCERPT_ENTRIES_MAX } from "@touchmark/api";
 import { ApiError, ClientError, DEFAULT_VALIDITY, readProvenEntries } from "@touchmark/client";
 import { certificateVerifier, HEAD_KEY, PORTABLE_CRYPTO } from "@touchmark/client/light";
 import { bytesToKey, type Id, isRegistrableKey } from "@touchmark/core";
-import {
-  KEYSPACE_DEFINITIONS,
-  keys,
-  numberOfKey,
-  type Op,
-  type Preview,
-  type PreviewRequest,
-  participants,
-  pauses,
-  previewOperations,
-  registry,
-  SINGLETON_KEY,
-  storeKey,
-  versions,
-  withdrawn,
-} from "@touchmark/state";
+import { enabledDomains, KEYSPACE_DEFINITIONS, keys, numberOfKey, type Op, type Preview, type PreviewRequest, participants, pauses, previewOperations, registry, SINGLETON_KEY, storeKey, versions, withdrawn } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import { isAccessDenied } from "./ledger-reads.ts";
 
@@ -124,8 +109,9 @@ function runOn(entries: ReadonlyMap<string, ProvenEntry>, request: PreviewReques
   return { result, used: distinct(used) };
 }
 
-function usualKeys({ sender }: PreviewRequest): readonly Uint8Array[] {
-  return [storeKey(keys, sender), storeKey(withdrawn, SINGLETON_KEY), storeKey(pauses, "business")];
+function usualKeys({ sender, ops }: PreviewRequest): readonly Uint8Array[] {
+  const needsDomain = ops.some((it) => registry.neededDomains.has(it.kind));
+  return [storeKey(keys, sender), storeKey(withdrawn, SINGLETON_KEY), storeKey(pauses, "business"), ...(needsDomain ? [storeKey(enabledDomains, SINGLETON_KEY)] : [])];
 }
 
 /** Whether every account may read the entry, whatever it holds. */

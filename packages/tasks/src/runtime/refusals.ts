@@ -91,7 +91,7 @@ async function readableDetails(client: TaskClient, { currency, ...rest }: Detail
 
 async function explanationOf(
   client: TaskClient,
-  { code, operation, details: { currency, waitSeconds } }: TransactionError,
+  { code, operation, details: { currency, waitSeconds, domain } }: TransactionError,
   { participant, role, parameter, latest, until, amount, free, record }: Details,
 ): Promise<Explanation> {
   switch (code) {
@@ -118,6 +118,8 @@ async function explanationOf(
       return { ...usedUpBudget(waitSeconds), fix: await storageRaise(client, "dailyBudgetMiB") };
     case "STATE_QUOTA":
       return { fix: await storageRaise(client, "stateQuotaMiB") };
+    case "DOMAIN_DISABLED":
+      return domain === undefined ? {} : disabledDomain(domain);
     case "FEE_NOT_AGREED":
       return { advice: "The fee has changed. Start again to see it. A machine key cannot pay a fee." };
     case "DEADLINE_OUT_OF_BOUNDS":
@@ -133,6 +135,14 @@ async function explanationOf(
       return { fix: task === undefined ? undefined : { task } };
     }
   }
+}
+
+export function disabledDomain(domain: string) {
+  return {
+    reason: `the domain ${domain} is not enabled on this network`,
+    advice: "The validators can enable it with a vote.",
+    fix: { task: "governance.proposal.create.enable-domain", values: { domain }, by: "A validator's operator" },
+  };
 }
 
 function usedUpBudget(waitSeconds = ""): Explanation {

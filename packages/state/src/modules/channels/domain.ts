@@ -6,6 +6,7 @@ import { channelsParameters } from "./parameters.ts";
 export const channelsDomain = domain({
   name: "channels",
   isOptional: true,
+  presets: ["factory"],
   dependsOn: ["files", "identity", "payments"],
   modules: [channelsModule],
   manifests: [channelsManifest],

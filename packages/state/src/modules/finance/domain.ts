@@ -5,6 +5,7 @@ import { financeModule } from "./module.ts";
 export const financeDomain = domain({
   name: "finance",
   isOptional: true,
+  presets: ["marketplace"],
   dependsOn: ["identity", "invoices", "payments", "trade"],
   modules: [financeModule],
   manifests: [financeManifest],

@@ -21,7 +21,7 @@ import {
   Nanos,
   text,
 } from "@touchmark/core";
-import { requireWithin } from "../../engine/checks.ts";
+import { requireDomain, requireWithin } from "../../engine/checks.ts";
 import { raisedLimits } from "../../engine/limits/budgets.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -29,6 +29,7 @@ import { recordPause } from "../../engine/timers/outages.ts";
 import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
 import { ACTIVATIONS_MAX, isWithdrawn, versions, withdrawn } from "../../engine/versions.ts";
 import type { RefusalCode } from "../../records/all.ts";
+import { enabledDomains } from "../../records/enabled-domains.ts";
 import { currencyCode } from "../../records/fields.ts";
 import {
   ACTION_RULES,
@@ -169,6 +170,15 @@ function restoreKind(ctx: Context, number: number): void {
   ctx.emit(kindRestored, { operation: number });
 }
 
+/** L-60: a domain's optional dependencies must be enabled first. */
+function enableDomain(ctx: Context, name: string): void {
+  const { dependsOn } = ctx.optionalDomain(name) ?? refuse("NOT_FOUND", { record: "optional domain" });
+  const enabled = ctx.require(enabledDomains, SINGLETON_KEY);
+  check(!enabled.includes(name), "WRONG_STATUS", { reason: "the domain is already enabled" });
+  for (const it of dependsOn) if (ctx.optionalDomain(it) !== undefined) requireDomain(ctx, it);
+  ctx.put(enabledDomains, SINGLETON_KEY, [...enabled, name]);
+}
+
 function spendFund(
   ctx: Context,
   { to, currency, amount, digest }: Extract<Action, { kind: "fund.spend" }>,
@@ -307,6 +317,8 @@ function execute(ctx: Context, action: Action): void {
       return withdrawKind(ctx, action.operation);
     case "kind.restore":
       return restoreKind(ctx, action.operation);
+    case "domain.enable":
+      return enableDomain(ctx, action.domain);
     case "fund.spend":
       return spendFund(ctx, action);
     case "fundBps":

@@ -5,6 +5,7 @@ import { rewardsManifest } from "./records.ts";
 export const rewardsDomain = domain({
   name: "rewards",
   isOptional: true,
+  presets: ["marketplace"],
   dependsOn: ["identity", "payments"],
   modules: [rewardsModule],
   manifests: [rewardsManifest],

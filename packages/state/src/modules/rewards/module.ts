@@ -5,7 +5,7 @@
  *   claim:  claim → PENDING → approve → PAID, reject → REJECTED, or no decision → LAPSED
  */
 import { Amount, addNanos, bytesToKey, type Id, Nanos, optional, type TupleOf, text } from "@touchmark/core";
-import { requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
+import { requireActing, requireDistinct, requireDomain, requireWithin } from "../../engine/checks.ts";
 import { type Context, event, type Module, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { postponeUntil } from "../../engine/timers/outages.ts";
@@ -102,6 +102,9 @@ const open = operation({
     const { name, currency, budget, rates, cap, attestors, regions, until, reviewTerm } = fields;
     const funder = ctx.acting;
     checkTerms(fields);
+    // L-60: otherwise the budget would be held for work that nobody can record.
+    if (rates.some((it) => it.activity === "remanufacture" || it.activity === "recycling"))
+      requireDomain(ctx, "remanufacture");
     requireDistinct(attestors.map(bytesToKey));
     for (const it of [funder, ...attestors]) requireVerified(ctx, it);
     for (const it of fields.designs) ctx.require(designs, it);

@@ -8,6 +8,7 @@ import { reviewsManifest } from "./reviews/records.ts";
 export const shopDomain = domain({
   name: "shop",
   isOptional: true,
+  presets: ["marketplace"],
   dependsOn: ["designs", "files", "identity", "payments", "trade"],
   modules: [rateCardsModule, reviewsModule],
   manifests: [rateCardsManifest, reviewsManifest],

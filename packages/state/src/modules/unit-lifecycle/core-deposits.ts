@@ -1,5 +1,6 @@
 /** The start of a core deposit (RM-5), which is part of a sale. The rest is in `remanufacture/cores.ts`. */
 import { addNanos, type Id } from "@touchmark/core";
+import { requireDomain } from "../../engine/checks.ts";
 import type { Context, TimerName } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { designVersions } from "../../records/designs.ts";
@@ -18,6 +19,8 @@ export const DEPOSIT_ENDS = {
 
 export function checkCoreCharge(ctx: Context, what: string, charge: CoreCharge | undefined): void {
   if (charge === undefined) return;
+  // L-60: otherwise the buyer could not return a core, and would lose the deposit.
+  requireDomain(ctx, "remanufacture");
   check(what !== "custody", "WRONG_STATUS", { reason: "only a sale can require a core deposit" });
   check(charge.amount > 0, "AMOUNT_ZERO");
   ctx.require(currencies, charge.currency);

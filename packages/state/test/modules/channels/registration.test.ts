@@ -20,6 +20,7 @@ describe("genesis", () => {
   const withChannel = (changes: Partial<GenesisChannel>) => channelGenesisOf(changes);
 
   test.each<[string, Partial<GenesisBody>]>([
+    ["no channels domain", { ...channelGenesisOf(), domains: [] }],
     ["no ledger secret", { ...channelGenesisOf(), secretDigest: undefined }],
     ["a validator that no member operates", withChannel({ members: members.slice(1) })],
     [

@@ -1,9 +1,9 @@
 /** The stories in `stories/files` cover the attacks on files. */
 import { DAY, encode, isRejection, must, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { initialStateOf } from "../../../src/engine/genesis.ts";
 import { TRANSACTION_BYTES_MAX } from "../../../src/engine/transaction.ts";
 import { registry } from "../../../src/modules/all.ts";
+import { initialStateOf } from "../../../src/modules/initial-state.ts";
 import { releasesMaker } from "../../../src/modules/trade/orders/settlement.ts";
 import { designOffers, designVersions } from "../../../src/records/designs.ts";
 import { VALIDATORS_MAX } from "../../../src/records/engine.ts";

@@ -111,6 +111,7 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     "version.activate",
     "kind.withdraw",
     "kind.restore",
+    "domain.enable",
     "timer.refund",
     "timer.pause",
   ];
@@ -124,6 +125,7 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
   );
   expect(delays).toEqual({
     "params.set": "parametersDelay",
+    "domain.enable": "parametersDelay",
     "role.grant": "roleDelay",
     "role.withdraw": "roleDelay",
     "currency.license": "roleDelay",

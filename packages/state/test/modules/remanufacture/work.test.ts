@@ -1,9 +1,11 @@
 import { DAY, must } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { designVersions } from "../../../src/records/designs.ts";
+import { enabledDomains } from "../../../src/records/enabled-domains.ts";
 import { arbiterDraws } from "../../../src/records/governance.ts";
 import { licences } from "../../../src/records/licences.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { change } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { YEAR } from "../certification/world.ts";
@@ -182,4 +184,12 @@ describe("core deposits", () => {
     it.sell(core, "Mia", "Cy");
     expect(it.trySend("Cy", it.returnOp(deposit, core))).toBe("ok");
   });
+});
+
+test("L-60 without the domain, a unit can be offered only without a core charge", () => {
+  const fixture = new LaterLifeFixture();
+  const unit = fixture.liveUnit();
+  fixture.ledger.plant(enabledDomains, SINGLETON_KEY, []);
+  expect(fixture.trySend("Mia", fixture.offerOp(unit, { coreCharge: CHARGE }))).toBe("DOMAIN_DISABLED");
+  expect(fixture.trySend("Mia", fixture.offerOp(unit))).toBe("ok");
 });

@@ -2,8 +2,10 @@ import { DAY, type Id, must, Nanos, toId } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type RewardWork, rewardClaims, rewardTotals } from "../../../src/modules/rewards/records.ts";
 import { designVersions } from "../../../src/records/designs.ts";
+import { enabledDomains } from "../../../src/records/enabled-domains.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { unitConditions } from "../../../src/records/remanufacture.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { canRead } from "../../../src/store/visibility.ts";
 import { change, mergeLegalEntities, unverify } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
@@ -278,4 +280,13 @@ test("L-37 only the claimant, the funder and the attestors can read a claim and 
     return [canRead(member, rewardClaims, claim), canRead(member, rewardTotals, total)];
   });
   expect(readers).toEqual([true, true, true, false, false].map((isAllowed) => [isAllowed, isAllowed]));
+});
+
+test.each([
+  ["repair", "ok"],
+  ["remanufacture", "DOMAIN_DISABLED"],
+  ["recycling", "DOMAIN_DISABLED"],
+] as const)("L-60 without the domain remanufacture, a reward for %s results in %s", (activity, code) => {
+  it.ledger.plant(enabledDomains, SINGLETON_KEY, ["rewards"]);
+  expect(it.trySend("Cy", it.openOp({ rates: [{ activity, amount: amount(10) }] }))).toBe(code);
 });

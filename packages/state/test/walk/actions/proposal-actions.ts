@@ -182,8 +182,11 @@ function licence(world: World): Action {
   return { kind: "currency.license", currency, ...parties, decimals: 2 };
 }
 
-/** A fault ends a walk, so no timer is ever parked. The oracle does not model pauses. */
-type WalkedKind = Exclude<ActionKind, `timer.${string}`>;
+/**
+ * A fault ends a walk, so no timer is ever parked. The oracle does not model pauses. A walk starts with every
+ * domain enabled.
+ */
+type WalkedKind = Exclude<ActionKind, `timer.${string}` | "domain.enable">;
 
 const ACTIONS: Readonly<Record<WalkedKind, readonly [weight: number, draw: DrawAction]>> = {
   "validator.add": [

@@ -57,6 +57,7 @@ export const ACTION_SAMPLES: readonly Named[] = [
   { kind: "timer.retry" },
   { kind: "timer.refund", parked: 3 },
   { kind: "timer.pause", duration: DAY },
+  { kind: "domain.enable", domain: "shop" },
   {
     kind: "member.add",
     request: {

@@ -1,0 +1,21 @@
+import { DOMAIN_PRESETS, findDomainDefect, OPTIONAL_DOMAIN_NAMES, OPTIONAL_DOMAINS } from "@touchmark/state";
+import { InputError } from "../errors.ts";
+
+function expand(word: string): readonly string[] {
+  if (word === "all") return OPTIONAL_DOMAIN_NAMES;
+  if (word === "none") return [];
+  const preset = DOMAIN_PRESETS.find((it) => it === word);
+  if (preset === undefined) return [word];
+  return OPTIONAL_DOMAINS.filter((it) => it.presets?.includes(preset)).map((it) => it.name);
+}
+
+/** L-60: parses presets and optional domains, such as "factory,finance". Their order does not affect the result. */
+export function genesisDomains(text: string): readonly string[] {
+  const chosen = new Set(text.split(",").flatMap((it) => expand(it.trim())));
+  const defect = findDomainDefect([...chosen]);
+  if (defect === undefined) return OPTIONAL_DOMAIN_NAMES.filter((it) => chosen.has(it));
+  throw new InputError(
+    defect,
+    `Use ${DOMAIN_PRESETS.join(", ")}, all or none, or list some of these: ${OPTIONAL_DOMAIN_NAMES.join(",")}.`,
+  );
+}

@@ -1,0 +1,61 @@
+import { expect, test } from "vitest";
+import { DOMAIN_PRESETS, type Domain, operation } from "../../../src/engine/module.ts";
+import { createRegistry } from "../../../src/engine/registry.ts";
+import { MODULES } from "../../../src/modules/all.ts";
+import { findDomainDefect, OPTIONAL_DOMAINS } from "../../../src/modules/optional-domains.ts";
+import { enabledDomains } from "../../../src/records/enabled-domains.ts";
+import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
+import { codeOf, Ledger } from "../../support/ledger.ts";
+import { enact, open } from "./support.ts";
+
+function toyDomain(name: string, number: number, dependsOn: readonly string[], since = 1): Domain {
+  const use = operation({
+    name: `${name}.use`,
+    number,
+    since,
+    fields: {},
+    who: "Anyone",
+    rights: { staff: [], session: "scoped", essential: false },
+    description: "Does nothing.",
+    run: () => undefined,
+  });
+  const modules = [{ name, operations: { [use.name]: use }, timers: [] }];
+  return { name, isOptional: true, dependsOn, modules, manifests: [], parameters: {} };
+}
+
+const TOYS = [toyDomain("tools", 9_001, ["identity"]), toyDomain("loans", 9_002, ["tools"]), toyDomain("later", 9_003, [], 2)];
+const registry = createRegistry([...MODULES, ...TOYS.flatMap((it) => it.modules)], [], TOYS);
+
+const newLedger = () => new Ledger({ registry, genesis: { domains: [] } });
+const enable = (domain: string) => ({ kind: "domain.enable", domain }) as const;
+
+test("L-60 a vote enables one domain, once, and only after its dependencies", () => {
+  const ledger = newLedger();
+  const use = (...names: readonly string[]) => codeOf(ledger.sendAny({ by: "Mia", ops: names.map((it) => ({ kind: `${it}.use` })) }));
+  expect(use("tools")).toBe("DOMAIN_DISABLED");
+  expect(codeOf(open(ledger, "Reg", enable("loans")))).toBe("DOMAIN_DISABLED");
+  expect(enact(ledger, enable("tools"))).toBe("EXECUTED");
+  expect([use("tools"), use("tools", "loans")]).toEqual(["ok", "DOMAIN_DISABLED"]);
+  expect(codeOf(open(ledger, "Reg", enable("tools")))).toBe("WRONG_STATUS");
+  expect(enact(ledger, enable("loans"))).toBe("EXECUTED");
+  expect(ledger.view.get(enabledDomains, SINGLETON_KEY)).toEqual(["tools", "loans"]);
+});
+
+test("L-60 a required domain, an unknown one and one of a later version cannot be proposed", () => {
+  const ledger = newLedger();
+  for (const name of ["identity", "lottery", "later"]) expect(codeOf(open(ledger, "Reg", enable(name)))).toBe("NOT_FOUND");
+});
+
+test.each([
+  [["loans", "tools"], undefined],
+  [["loans"], "the domain loans needs the domain tools"],
+  [["tools", "tools"], "the domain tools is listed twice"],
+  [["identity"], '"identity" is not an optional domain'],
+])("L-60 the genesis domains %j have the defect: %s", (names, defect) => {
+  expect(findDomainDefect(names, TOYS)).toBe(defect);
+});
+
+test.each(DOMAIN_PRESETS)("L-60 the preset %s includes the dependencies of its domains", (preset) => {
+  const names = OPTIONAL_DOMAINS.filter((it) => it.presets?.includes(preset)).map((it) => it.name);
+  expect(findDomainDefect(names)).toBeUndefined();
+});
