@@ -9,8 +9,11 @@ import { PRESET_DEMOS } from "./support/demos.ts";
 
 test.each(Object.entries(PRESET_DEMOS))("L-60 the demo %s succeeds on a %s network", async (demo, preset) => {
   const [user, home] = [new TestUser(inject("runDirectory")), join(scratchDirectory(), "net")];
-  const devnet = (flags: string) => user.runIn({ hasRealNodes: true }, "devnet", "--home", home, "--exit", ...wordsOf(flags));
-  const { code, out, err } = await devnet(`--validators 1 --port-base ${await claimPorts()} --domains ${preset} --demo ${demo}`);
+  const devnet = (flags: string) =>
+    user.runIn({ hasRealNodes: true }, "devnet", "--home", home, "--exit", ...wordsOf(flags));
+  const { code, out, err } = await devnet(
+    `--validators 1 --port-base ${await claimPorts()} --domains ${preset} --demo ${demo}`,
+  );
   expect(code, `${out}${err}`).toBe(EXIT.ok);
   expect(foundingDomains(home)).not.toContain("remanufacture");
   expect((await devnet("--domains all")).err).toContain("was created with --domains");

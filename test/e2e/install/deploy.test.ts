@@ -58,7 +58,7 @@ test("the Compose file is valid, and its Prometheus loads the alerts and scrapes
     if (type === "bind") cpSync(source, join(directory, target));
   const config = join(directory, "etc/prometheus/prometheus.yml");
   expect((await run(PROMTOOL, ["check", "config", config])).stdout).toMatch(/SUCCESS: [1-9]\d* rules found/);
-  const hosts: string[] = services.init.command.slice(3);
+  const hosts: string[] = services.init.command.slice(3, services.init.command.indexOf("--domains"));
   expect(hosts).toHaveLength(4);
   for (const host of hosts) {
     expect(basename(services[host].environment.TOUCHMARK_HOME)).toBe(host);

@@ -3,7 +3,36 @@ import { join, resolve } from "node:path";
 import { systemTimer } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { ACCESS_MODES, type Access, Actors, admitFollower, CURRENCY, connectToDevnet, DEMOS, type Demo, type DemoOutput, type Devnet, DevnetChannel, DevnetServers, DevnetService, devnetStatus, existingDevnet, findDevnet, giveMoney, NodeProcesses, nodeApi, openDevnet, openFollower, requireDemoDomains, requireFreePorts, runManufacturingDemo, type ServiceName, setUp, webUrl, withOperatorApis } from "@touchmark/devnet";
+import {
+  ACCESS_MODES,
+  type Access,
+  Actors,
+  admitFollower,
+  CURRENCY,
+  connectToDevnet,
+  DEMOS,
+  type Demo,
+  type DemoOutput,
+  type Devnet,
+  DevnetChannel,
+  DevnetServers,
+  DevnetService,
+  devnetStatus,
+  existingDevnet,
+  findDevnet,
+  giveMoney,
+  NodeProcesses,
+  nodeApi,
+  openDevnet,
+  openFollower,
+  requireDemoDomains,
+  requireFreePorts,
+  runManufacturingDemo,
+  type ServiceName,
+  setUp,
+  webUrl,
+  withOperatorApis,
+} from "@touchmark/devnet";
 import { type Command, Option } from "commander";
 import { DOMAINS_FLAG, parseDomains } from "../node/domains-flag.ts";
 import { runNodeBinary } from "../node/node.ts";

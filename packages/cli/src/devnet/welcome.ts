@@ -2,7 +2,16 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { passportUrl } from "@touchmark/client/light";
 import type { Id } from "@touchmark/core";
-import { apiUrl, type Devnet, foundingDomains, listedParticipants, type MakerServer, mailViewerUrl, testBankUrl, webUrl } from "@touchmark/devnet";
+import {
+  apiUrl,
+  type Devnet,
+  foundingDomains,
+  listedParticipants,
+  type MakerServer,
+  mailViewerUrl,
+  testBankUrl,
+  webUrl,
+} from "@touchmark/devnet";
 import { Networks } from "../session/networks.ts";
 import type { Session } from "../session/session.ts";
 import { objectOf } from "../terminal/output.ts";

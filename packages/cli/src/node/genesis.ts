@@ -216,7 +216,8 @@ const ERROR_EXPLANATIONS: Readonly<Record<string, string>> = {
   GENESIS_ROLE:
     "an issuer or attestor lacks the matching role, or a currency's issuer and attestor are the same legal entity",
   GENESIS_SHARED_OPERATOR: "a legal entity has more than one validator",
-  GENESIS_CHANNEL: "a channel needs a ledger secret, the domain channels, and exactly one validator for each member",
+  GENESIS_CHANNEL:
+    "a channel needs a ledger secret, the domain channels, and exactly one validator for each member",
   GENESIS_DOMAIN: "a domain is unknown, is listed twice, or needs one that is not listed",
   GENESIS_PARAMETER: "the parameters are inconsistent",
 };

@@ -11,7 +11,19 @@ import {
   toJson,
   utf8ToBytes,
 } from "@touchmark/core";
-import { CHAIN_FORMAT, chainIdOf, type GenesisBody, type GenesisParticipant, genesisDigest, genesisEntryDigest, genesisSchema, type LedgerSecret, ledgerSecretDigest, OPTIONAL_DOMAIN_NAMES, SUPPORTED_VERSION } from "@touchmark/state";
+import {
+  CHAIN_FORMAT,
+  chainIdOf,
+  type GenesisBody,
+  type GenesisParticipant,
+  genesisDigest,
+  genesisEntryDigest,
+  genesisSchema,
+  type LedgerSecret,
+  ledgerSecretDigest,
+  OPTIONAL_DOMAIN_NAMES,
+  SUPPORTED_VERSION,
+} from "@touchmark/state";
 
 export interface PlannedParticipant {
   readonly signer: Signer;

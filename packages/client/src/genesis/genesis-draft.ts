@@ -35,7 +35,36 @@ import {
   utf8ToBytes,
   type ValueOf,
 } from "@touchmark/core";
-import { CHAIN_FORMAT, chainName, currencies, domainListSchema, findTradeGaps, type GenesisChannel, type GenesisCode, type GenesisParticipant, genesisChannel, genesisEntryDigest, genesisParticipant, genesisSchema, genesisValidator, type InitialState, initialStateOf, isPrivateChain, type LedgerSecret, ledgerSecretDigest, MemoryStore, OPTIONAL_DOMAIN_NAMES, type Participant, parameterOf, parameterValueSchema, participants, readAll, SUPPORTED_VERSION, type TradeGap, viewOf } from "@touchmark/state";
+import {
+  CHAIN_FORMAT,
+  chainName,
+  currencies,
+  domainListSchema,
+  findTradeGaps,
+  type GenesisChannel,
+  type GenesisCode,
+  type GenesisParticipant,
+  genesisChannel,
+  genesisEntryDigest,
+  genesisParticipant,
+  genesisSchema,
+  genesisValidator,
+  type InitialState,
+  initialStateOf,
+  isPrivateChain,
+  type LedgerSecret,
+  ledgerSecretDigest,
+  MemoryStore,
+  OPTIONAL_DOMAIN_NAMES,
+  type Participant,
+  parameterOf,
+  parameterValueSchema,
+  participants,
+  readAll,
+  SUPPORTED_VERSION,
+  type TradeGap,
+  viewOf,
+} from "@touchmark/state";
 import { ClientError } from "../errors.ts";
 import { requireGenesisFormat } from "../genesis-format.ts";
 import { newKey, signerOf } from "../keys/keys.ts";

@@ -30,7 +30,25 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { nativeHasher, nativeSigner } from "@touchmark/core/native";
-import { CHAIN_FORMAT, Engine, envelopeSchema, type GenesisBody, genesisEntryDigest, genesisSchema, keys, type LedgerSecret, MemoryStore, type Op, OPTIONAL_DOMAIN_NAMES, PARAMETERS, type Role, registry, StateStore, signTransaction, viewOf } from "@touchmark/state";
+import {
+  CHAIN_FORMAT,
+  Engine,
+  envelopeSchema,
+  type GenesisBody,
+  genesisEntryDigest,
+  genesisSchema,
+  keys,
+  type LedgerSecret,
+  MemoryStore,
+  OPTIONAL_DOMAIN_NAMES,
+  type Op,
+  PARAMETERS,
+  type Role,
+  registry,
+  StateStore,
+  signTransaction,
+  viewOf,
+} from "@touchmark/state";
 import { type ChainGenesis, readChainGenesis } from "../../src/execution/chain-genesis.ts";
 
 /** A small deterministic ledger, and blocks of signed payments on it. */

@@ -40,7 +40,19 @@ import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
 import { isPricedBySize, meteredChain, STEPS_PER_POINT, WORK, WorkMeter } from "./limits/work-meter.ts";
-import { type Chain, type Context, chainDigestOfParts, type Domain, type EventDefinition, type Lease, type Operation, type SaltSource, type TimerDefinition, type TimerName, type Via } from "./module.ts";
+import {
+  type Chain,
+  type Context,
+  chainDigestOfParts,
+  type Domain,
+  type EventDefinition,
+  type Lease,
+  type Operation,
+  type SaltSource,
+  type TimerDefinition,
+  type TimerName,
+  type Via,
+} from "./module.ts";
 import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
 import { domainOperations, type Named, type Registry, type TimerEntry, type TimerKey } from "./registry.ts";

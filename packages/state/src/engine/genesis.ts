@@ -5,7 +5,35 @@
  * body. Each listed key signs its own entry to prove possession. Entries refer to participants by key,
  * because participant ids are derived from the body's digest.
  */
-import { binary, bytesToHex, bytesToKey, compareBytes, copyBytes, type Digest, type Duration, deriveId, digestSchema, Epoch, encode, equalBytes, type Hasher, Height, type Id, integer, list, must, Nanos, optional, type Result, reject, SIGNATURE_BYTES, text, trailing, tuple, type ValueOf } from "@touchmark/core";
+import {
+  binary,
+  bytesToHex,
+  bytesToKey,
+  compareBytes,
+  copyBytes,
+  type Digest,
+  type Duration,
+  deriveId,
+  digestSchema,
+  Epoch,
+  encode,
+  equalBytes,
+  type Hasher,
+  Height,
+  type Id,
+  integer,
+  list,
+  must,
+  Nanos,
+  optional,
+  type Result,
+  reject,
+  SIGNATURE_BYTES,
+  text,
+  trailing,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { type LedgerSecret, ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import { channelAnchors, channelLink } from "../records/channels.ts";
 import { domainListSchema, enabledDomains } from "../records/enabled-domains.ts";

@@ -133,7 +133,11 @@ export function domainOperations({ modules }: Domain): readonly Operation[] {
   return modules.flatMap((it) => Object.values(it.operations));
 }
 
-export function createRegistry(modules: readonly Module[], laterVersions = LATER_VERSIONS, optionalDomains: readonly Domain[] = []): Registry {
+export function createRegistry(
+  modules: readonly Module[],
+  laterVersions = LATER_VERSIONS,
+  optionalDomains: readonly Domain[] = [],
+): Registry {
   const operations = modules.flatMap(operationsOf).sort(byNumber);
   const timers = modules.flatMap((it) => it.timers).sort(byNumber);
   const events = [...new Set([...operations, ...timers].flatMap((it) => it.events))].sort(byNumber);
@@ -163,7 +167,9 @@ export function createRegistry(modules: readonly Module[], laterVersions = LATER
     timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerEntry, "operator"),
     leaseOf,
     optionalDomains,
-    neededDomains: new Map(optionalDomains.flatMap((it) => domainOperations(it).map(({ name }) => [name, it.name]))),
+    neededDomains: new Map(
+      optionalDomains.flatMap((it) => domainOperations(it).map(({ name }) => [name, it.name])),
+    ),
   };
 }
 

@@ -359,9 +359,11 @@ function checkOperation(
   if (requiredVersion(registry, op) > context.version) return new Refusal("KIND_NOT_ACTIVE", {});
   // L-60: a domain that was never enabled holds no money, so even its always-allowed operations are refused.
   const domain = registry.neededDomains.get(op.kind);
-  if (domain !== undefined && !hasOptionalDomain(overlay, domain)) return new Refusal("DOMAIN_DISABLED", { domain });
+  if (domain !== undefined && !hasOptionalDomain(overlay, domain))
+    return new Refusal("DOMAIN_DISABLED", { domain });
   // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.
-  if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number)) return new Refusal("KIND_WITHDRAWN", {});
+  if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number))
+    return new Refusal("KIND_WITHDRAWN", {});
   const code = checkPermission(overlay, actor, operation, op);
   return code === undefined ? undefined : new Refusal(code, {});
 }

@@ -1,5 +1,12 @@
 import { decode, isRejection, type Result, reject } from "@touchmark/core";
-import { type GenesisCode, type GenesisPorts, genesisSchema, genesisWrites, type InitialState, verifyGenesis } from "../engine/genesis.ts";
+import {
+  type GenesisCode,
+  type GenesisPorts,
+  genesisSchema,
+  genesisWrites,
+  type InitialState,
+  verifyGenesis,
+} from "../engine/genesis.ts";
 import { findDomainDefect } from "./optional-domains.ts";
 
 /** L-20: validates an encoded genesis file and builds the initial state. */

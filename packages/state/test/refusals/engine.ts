@@ -121,7 +121,8 @@ const PRECHECKS: readonly Precheck[] = [
   },
   {
     code: "DOMAIN_DISABLED",
-    appliesTo: ({ name }) => OPTIONAL_DOMAINS.some(({ modules }) => modules.some((it) => name in it.operations)),
+    appliesTo: ({ name }) =>
+      OPTIONAL_DOMAINS.some(({ modules }) => modules.some((it) => name in it.operations)),
     ledger: (coverage) => new Ledger({ coverage, genesis: { domains: [] } }),
     sender: () => "Mia",
   },

@@ -4,7 +4,20 @@ import { defaultGenesisTime, GenesisDraft, genesisParameter, InputError } from "
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { formatParameter } from "@touchmark/client/text";
 import { bytesToKey, DAY, Duration, durationToText, equalBytes, type Id, type Json } from "@touchmark/core";
-import { ANCHOR_TIMEOUT_MAX, arbiterRoster, type CustomModuleEntry, chainSpace, enabledDomains, type GenesisBody, type GenesisChannel, isIndependent, PARAMETER_NAMES, parameterMin, parameterOf, SINGLETON_KEY } from "@touchmark/state";
+import {
+  ANCHOR_TIMEOUT_MAX,
+  arbiterRoster,
+  type CustomModuleEntry,
+  chainSpace,
+  enabledDomains,
+  type GenesisBody,
+  type GenesisChannel,
+  isIndependent,
+  PARAMETER_NAMES,
+  parameterMin,
+  parameterOf,
+  SINGLETON_KEY,
+} from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";

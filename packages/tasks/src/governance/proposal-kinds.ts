@@ -4,7 +4,18 @@ import { InputError } from "@touchmark/client";
 import { digestOfSource } from "@touchmark/client/files";
 import type { Id } from "@touchmark/core";
 import { Height, hexToBytes, idFromText, idToText, isRejection } from "@touchmark/core";
-import { currencies, type LimitName, OPTIONAL_DOMAIN_NAMES, PARAMETER_NAMES, PARAMETERS, parameterOf, ROLES, recalls, TRADING_ROLES, VERSION_MAX } from "@touchmark/state";
+import {
+  currencies,
+  type LimitName,
+  OPTIONAL_DOMAIN_NAMES,
+  PARAMETER_NAMES,
+  PARAMETERS,
+  parameterOf,
+  ROLES,
+  recalls,
+  TRADING_ROLES,
+  VERSION_MAX,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { roleField } from "../fields/roles.ts";
 import { storeFile } from "../files/store-file.ts";

@@ -4,7 +4,23 @@ import { EXCERPT_ENTRIES_MAX } from "@touchmark/api";
 import { ApiError, ClientError, DEFAULT_VALIDITY, readProvenEntries } from "@touchmark/client";
 import { certificateVerifier, HEAD_KEY, PORTABLE_CRYPTO } from "@touchmark/client/light";
 import { bytesToKey, type Id, isRegistrableKey } from "@touchmark/core";
-import { enabledDomains, KEYSPACE_DEFINITIONS, keys, numberOfKey, type Op, type Preview, type PreviewRequest, participants, pauses, previewOperations, registry, SINGLETON_KEY, storeKey, versions, withdrawn } from "@touchmark/state";
+import {
+  enabledDomains,
+  KEYSPACE_DEFINITIONS,
+  keys,
+  numberOfKey,
+  type Op,
+  type Preview,
+  type PreviewRequest,
+  participants,
+  pauses,
+  previewOperations,
+  registry,
+  SINGLETON_KEY,
+  storeKey,
+  versions,
+  withdrawn,
+} from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import { isAccessDenied } from "./ledger-reads.ts";
 
@@ -111,7 +127,12 @@ function runOn(entries: ReadonlyMap<string, ProvenEntry>, request: PreviewReques
 
 function usualKeys({ sender, ops }: PreviewRequest): readonly Uint8Array[] {
   const needsDomain = ops.some((it) => registry.neededDomains.has(it.kind));
-  return [storeKey(keys, sender), storeKey(withdrawn, SINGLETON_KEY), storeKey(pauses, "business"), ...(needsDomain ? [storeKey(enabledDomains, SINGLETON_KEY)] : [])];
+  return [
+    storeKey(keys, sender),
+    storeKey(withdrawn, SINGLETON_KEY),
+    storeKey(pauses, "business"),
+    ...(needsDomain ? [storeKey(enabledDomains, SINGLETON_KEY)] : []),
+  ];
 }
 
 /** Whether every account may read the entry, whatever it holds. */

@@ -141,7 +141,11 @@ export function disabledDomain(domain: string) {
   return {
     reason: `the domain ${domain} is not enabled on this network`,
     advice: "The validators can enable it with a vote.",
-    fix: { task: "governance.proposal.create.enable-domain", values: { domain }, by: "A validator's operator" },
+    fix: {
+      task: "governance.proposal.create.enable-domain",
+      values: { domain },
+      by: "A validator's operator",
+    },
   };
 }
 

@@ -8,7 +8,9 @@ export const TRADE_DEMOS = ["chain-finance", "rewards", "factory"];
 /** These run on a network that has only the domains of a preset. */
 export const PRESET_DEMOS = { series: "factory", shop: "marketplace" };
 /** All other demos, so that a new demo runs without being listed. */
-export const LIFE_CYCLE_DEMOS = NAMED_DEMOS.filter((it) => !TRADE_DEMOS.includes(it) && !(it in PRESET_DEMOS));
+export const LIFE_CYCLE_DEMOS = NAMED_DEMOS.filter(
+  (it) => !TRADE_DEMOS.includes(it) && !(it in PRESET_DEMOS),
+);
 
 /** Runs demos on a new single-validator devnet. Each demo checks its own results, and sets the exit code. */
 export async function runDemos(names: readonly string[]): Promise<RunResult> {

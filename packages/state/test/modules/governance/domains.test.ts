@@ -23,7 +23,11 @@ function toyDomain(name: string, number: number, dependsOn: readonly string[], s
   return { name, isOptional: true, dependsOn, modules, manifests: [], parameters: {} };
 }
 
-const TOYS = [toyDomain("tools", 9_001, ["identity"]), toyDomain("loans", 9_002, ["tools"]), toyDomain("later", 9_003, [], 2)];
+const TOYS = [
+  toyDomain("tools", 9_001, ["identity"]),
+  toyDomain("loans", 9_002, ["tools"]),
+  toyDomain("later", 9_003, [], 2),
+];
 const registry = createRegistry([...MODULES, ...TOYS.flatMap((it) => it.modules)], [], TOYS);
 
 const newLedger = () => new Ledger({ registry, genesis: { domains: [] } });
@@ -31,7 +35,8 @@ const enable = (domain: string) => ({ kind: "domain.enable", domain }) as const;
 
 test("L-60 a vote enables one domain, once, and only after its dependencies", () => {
   const ledger = newLedger();
-  const use = (...names: readonly string[]) => codeOf(ledger.sendAny({ by: "Mia", ops: names.map((it) => ({ kind: `${it}.use` })) }));
+  const use = (...names: readonly string[]) =>
+    codeOf(ledger.sendAny({ by: "Mia", ops: names.map((it) => ({ kind: `${it}.use` })) }));
   expect(use("tools")).toBe("DOMAIN_DISABLED");
   expect(codeOf(open(ledger, "Reg", enable("loans")))).toBe("DOMAIN_DISABLED");
   expect(enact(ledger, enable("tools"))).toBe("EXECUTED");
@@ -43,7 +48,8 @@ test("L-60 a vote enables one domain, once, and only after its dependencies", ()
 
 test("L-60 a required domain, an unknown one and one of a later version cannot be proposed", () => {
   const ledger = newLedger();
-  for (const name of ["identity", "lottery", "later"]) expect(codeOf(open(ledger, "Reg", enable(name)))).toBe("NOT_FOUND");
+  for (const name of ["identity", "lottery", "later"])
+    expect(codeOf(open(ledger, "Reg", enable(name)))).toBe("NOT_FOUND");
 });
 
 test.each([

@@ -187,9 +187,8 @@ describe("core deposits", () => {
 });
 
 test("L-60 without the domain, a unit can be offered only without a core charge", () => {
-  const fixture = new LaterLifeFixture();
-  const unit = fixture.liveUnit();
-  fixture.ledger.plant(enabledDomains, SINGLETON_KEY, []);
-  expect(fixture.trySend("Mia", fixture.offerOp(unit, { coreCharge: CHARGE }))).toBe("DOMAIN_DISABLED");
-  expect(fixture.trySend("Mia", fixture.offerOp(unit))).toBe("ok");
+  const unit = it.liveUnit();
+  it.ledger.plant(enabledDomains, SINGLETON_KEY, []);
+  expect(it.trySend("Mia", it.offerOp(unit, { coreCharge: CHARGE }))).toBe("DOMAIN_DISABLED");
+  expect(it.trySend("Mia", it.offerOp(unit))).toBe("ok");
 });

@@ -288,5 +288,5 @@ test.each([
   ["recycling", "DOMAIN_DISABLED"],
 ] as const)("L-60 without the domain remanufacture, a reward for %s results in %s", (activity, code) => {
   it.ledger.plant(enabledDomains, SINGLETON_KEY, ["rewards"]);
-  expect(it.trySend("Cy", it.openOp({ rates: [{ activity, amount: amount(10) }] }))).toBe(code);
+  expect(it.trySend("Cy", it.rewardOp({ rates: [{ activity, amount: amount(10) }] }))).toBe(code);
 });
