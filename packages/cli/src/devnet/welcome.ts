@@ -5,6 +5,7 @@ import type { Id } from "@touchmark/core";
 import {
   apiUrl,
   type Devnet,
+  foundingDomains,
   listedParticipants,
   type MakerServer,
   mailViewerUrl,
@@ -64,7 +65,7 @@ export function printWelcome(
   ];
   out.note(
     "",
-    `Open the shop: ${url}/`,
+    `Open the ${foundingDomains(devnet.directory).includes("shop") ? "shop" : "web app"}: ${url}/`,
     "",
     ...(unit === undefined ? [] : [`  Passport     ${passportUrl(url, unit)}`]),
     `  Explorer     ${url}/explorer`,

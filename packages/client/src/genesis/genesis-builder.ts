@@ -21,6 +21,7 @@ import {
   genesisSchema,
   type LedgerSecret,
   ledgerSecretDigest,
+  OPTIONAL_DOMAIN_NAMES,
   SUPPORTED_VERSION,
 } from "@touchmark/state";
 
@@ -54,6 +55,8 @@ export interface GenesisPlan {
   readonly parameters?: GenesisBody["parameters"];
   /** L-30: the ledger secret, from `newLedgerSecret`. Omit it for a public chain. */
   readonly secret?: LedgerSecret;
+  /** L-60: the optional domains, from `genesisDomains`. The default is all of them. */
+  readonly domains?: readonly string[] | undefined;
   /** H-1: makes the chain a channel. */
   readonly channel?: GenesisBody["channel"];
 }
@@ -96,6 +99,7 @@ export function buildGenesis(plan: GenesisPlan): BuiltGenesis {
     parameters: plan.parameters ?? [],
     secretDigest: plan.secret && ledgerSecretDigest(portableHasher, plan.name, plan.secret),
     ledgerVersion: SUPPORTED_VERSION,
+    domains: plan.domains ?? OPTIONAL_DOMAIN_NAMES,
     channel: plan.channel,
   };
   const digest = genesisDigest(hashing, body);

@@ -40,6 +40,7 @@ import {
   keys,
   type LedgerSecret,
   MemoryStore,
+  OPTIONAL_DOMAIN_NAMES,
   type Op,
   PARAMETERS,
   type Role,
@@ -119,6 +120,7 @@ export function genesisOf(changes: Partial<GenesisBody> = {}): Uint8Array {
     arbiters: [],
     secretDigest: undefined,
     ledgerVersion: 1,
+    domains: OPTIONAL_DOMAIN_NAMES,
     ...changes,
     parameters: [...(changes.parameters ?? []), NO_OUTAGES],
   };

@@ -44,6 +44,7 @@ import {
   type Chain,
   type Context,
   chainDigestOfParts,
+  type Domain,
   type EventDefinition,
   type Lease,
   type Operation,
@@ -54,7 +55,7 @@ import {
 } from "./module.ts";
 import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
-import type { Named, Registry, TimerEntry, TimerKey } from "./registry.ts";
+import { domainOperations, type Named, type Registry, type TimerEntry, type TimerKey } from "./registry.ts";
 import { type StaffEffect, TRACKED_ID_KINDS } from "./staff.ts";
 import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
@@ -393,6 +394,12 @@ export class RunContext implements Context {
 
   operationOf(number: number): Operation | undefined {
     return this.registry.operations.find((it) => it.number === number && it.since <= this.version);
+  }
+
+  optionalDomain(name: string): Domain | undefined {
+    return this.registry.optionalDomains.find(
+      (it) => it.name === name && domainOperations(it).some(({ since }) => since <= this.version),
+    );
   }
 
   leaseOf(unit: Unit): Lease | undefined {

@@ -7,6 +7,7 @@ import { Height, hexToBytes, idFromText, idToText, isRejection } from "@touchmar
 import {
   currencies,
   type LimitName,
+  OPTIONAL_DOMAIN_NAMES,
   PARAMETER_NAMES,
   PARAMETERS,
   parameterOf,
@@ -404,6 +405,15 @@ export const proposeEnabling = proposalTask({
   example: "lot.merge",
   input: { operation: operationField },
   action: ({ operation }) => ({ kind: "kind.restore", operation }),
+});
+
+export const proposeDomain = proposalTask({
+  verb: "enable-domain",
+  title: "Enable a domain",
+  summary: "Add an optional domain to the network. It cannot be removed again",
+  example: "shop",
+  input: { domain: field.choice("Domain", undefined, OPTIONAL_DOMAIN_NAMES).positional() },
+  action: ({ domain }) => ({ kind: "domain.enable", domain }),
 });
 
 /** Parses "1200", or "+50" for 50 blocks from now. */

@@ -5,6 +5,7 @@ import { ApiError, ClientError, DEFAULT_VALIDITY, readProvenEntries } from "@tou
 import { certificateVerifier, HEAD_KEY, PORTABLE_CRYPTO } from "@touchmark/client/light";
 import { bytesToKey, type Id, isRegistrableKey } from "@touchmark/core";
 import {
+  enabledDomains,
   KEYSPACE_DEFINITIONS,
   keys,
   numberOfKey,
@@ -124,8 +125,14 @@ function runOn(entries: ReadonlyMap<string, ProvenEntry>, request: PreviewReques
   return { result, used: distinct(used) };
 }
 
-function usualKeys({ sender }: PreviewRequest): readonly Uint8Array[] {
-  return [storeKey(keys, sender), storeKey(withdrawn, SINGLETON_KEY), storeKey(pauses, "business")];
+function usualKeys({ sender, ops }: PreviewRequest): readonly Uint8Array[] {
+  const needsDomain = ops.some((it) => registry.neededDomains.has(it.kind));
+  return [
+    storeKey(keys, sender),
+    storeKey(withdrawn, SINGLETON_KEY),
+    storeKey(pauses, "business"),
+    ...(needsDomain ? [storeKey(enabledDomains, SINGLETON_KEY)] : []),
+  ];
 }
 
 /** Whether every account may read the entry, whatever it holds. */
