@@ -42,7 +42,6 @@ taskStories("designs", {
     await publish(story, "--remix approval --co-author ben=30% --tolerance bore=8mm+-0.1mm");
     await story.example(designs.approveRemix);
     await story.example(designs.confirmAuthorship);
-    await story.example(designs.grantRemanufacture);
     for (const task of [designs.grantLicence, designs.takeLicence]) {
       await story.example(task);
       await story.example(designs.revokeLicence);

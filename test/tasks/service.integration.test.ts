@@ -66,9 +66,7 @@ taskStories(["service", "remanufacture"], {
     await story.example(remanufacture.reconditionUnit);
     await story.run('production machine create GAUGE-1 --type instrument --model "Gauge" --as mia');
     await story.run("production machine calibrate GAUGE-1 --as auditor");
-    await story.run(
-      'design licence grant-remanufacture "Wheel hub" --to mia --qty 5 --royalty 0.20 --as ada',
-    );
+    await story.example(remanufacture.grantRemanufacture, { "--to max": "--to mia", "0.40": "0.20" });
     const changes = await story.watchBalances("mia", "cy");
     await story.example(remanufacture.remanufactureUnit, { "--as mia": "--instrument GAUGE-1 --as mia" });
     expect(await changes()).toEqual({ mia: -20, cy: 0 });

@@ -27,6 +27,15 @@ describe("the command line", () => {
     expect(MANIFEST).toContain(`"version": "${out.trimEnd()}"`);
   });
 
+  test.each(["bogus --help", "order bogus --help", "chain op order bogus -h"])(
+    "%s is a usage error",
+    async (line) => {
+      const { code, out, err } = await runWith(...line.split(" "));
+      expect({ code, out }).toEqual({ code: 2, out: "" });
+      expect(err).toContain("unknown command 'bogus'");
+    },
+  );
+
   test.each([["--help"], ["-h"], ["help"]])("%s prints the help", async (argument) => {
     const { code, out, err } = await runWith(argument);
     expect({ code, err }).toEqual({ code: 0, err: "" });

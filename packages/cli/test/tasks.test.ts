@@ -7,7 +7,7 @@ import { inboxSuggestions } from "@touchmark/tasks/views";
 import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { shellComment, suggestedCommand } from "../src/session/suggestions.ts";
-import { TOP_LEVEL_SUMMARIES } from "../src/top-level.ts";
+import { TOP_LEVEL_NAMES } from "../src/top-level.ts";
 import { parser } from "./support/parser.ts";
 import { TestUser } from "./support/test-io.ts";
 
@@ -20,14 +20,14 @@ test("the help fits on one screen", async () => {
   const lines = (await user.run("--help").finally(() => user.stop())).out.trimEnd().split("\n");
   expect(lines.length).toBeLessThanOrEqual(HELP_LINES_MAX);
   expect(lines.filter((it) => it.length > 80)).toEqual([]);
-  expect(TOP_LEVEL_SUMMARIES.size).toBeLessThanOrEqual(TOP_LEVEL_MAX);
+  expect(TOP_LEVEL_NAMES.length).toBeLessThanOrEqual(TOP_LEVEL_MAX);
 });
 
 test("every task has a unique name, under a top-level command that loads its domain", async () => {
   expect(new Set(tasks.map((it) => it.name)).size).toBe(tasks.length);
   for (const task of tasks) expect(await findTask(task.name), task.name).toBe(task);
   const prefixes = Object.values(DOMAINS).flatMap((it) => it.prefixes);
-  expect(prefixes.filter((it) => !TOP_LEVEL_SUMMARIES.has(it))).toEqual([]);
+  expect(prefixes.filter((it) => !TOP_LEVEL_NAMES.includes(it))).toEqual([]);
 });
 
 test("no task uses a synonym of create, cancel or reject", () => {

@@ -90,7 +90,7 @@ const API_PROBLEMS = {
   ROUTE_DISABLED: [
     404,
     "Route belongs to a disabled domain",
-    "The operators can add the domain with a vote.",
+    "The validators can enable the domain with a vote.",
   ],
   RECORD_NOT_FOUND: [
     404,

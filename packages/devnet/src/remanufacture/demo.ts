@@ -5,10 +5,11 @@ import { recycledShareText } from "@touchmark/client/light";
 import { formatMeasurement, parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id, idToText, Quantity } from "@touchmark/core";
 import { lots, unhonouredWarranties } from "@touchmark/state";
-import { grantRemanufacture, type PublishedDesign } from "@touchmark/tasks/designs";
+import type { PublishedDesign } from "@touchmark/tasks/designs";
 import { documentDigest } from "@touchmark/tasks/files";
 import { createLot, mergeLots } from "@touchmark/tasks/production";
 import {
+  grantRemanufacture,
   recycleUnit,
   refundCoreDeposit,
   remanufactureUnit,

@@ -20,8 +20,8 @@ import {
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { disabledDomainError } from "../runtime/disabled-domains.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { disabledDomain } from "../runtime/refusals.ts";
 import { sealInvitation } from "./invitation.ts";
 import type { ChannelRequest } from "./request.ts";
 
@@ -48,10 +48,7 @@ export async function planChannel(main: TaskClient, plan: ChannelPlan): Promise<
   requireDistinct(requests);
   // L-60: a channel starts with the domains of its main chain.
   const domains = await main.require(enabledDomains, SINGLETON_KEY);
-  if (!domains.includes("channels")) {
-    const { reason, advice, fix } = disabledDomain("channels");
-    throw new InputError(reason, advice, "DOMAIN_DISABLED", { fix });
-  }
+  if (!domains.includes("channels")) throw disabledDomainError("channels");
   const secret = newLedgerSecret();
   const draft = GenesisDraft.create({
     name,

@@ -84,7 +84,9 @@ async function measureDesign(client: TaskClient, { file, unit: confirmed }: Draf
   const { measurements, mesh } = model;
   if (measurements === undefined) {
     if (MODEL_FORMATS.includes(format))
-      client.warn(`The shop will show no price, because ${file.name} cannot be measured: ${model.reason}.`);
+      client.warn(
+        `The design gets no automatic price, because ${file.name} cannot be measured: ${model.reason}.`,
+      );
     return { stated: { format }, geometry: undefined, mesh };
   }
   const unit = confirmed ?? measurements.unit ?? "mm";

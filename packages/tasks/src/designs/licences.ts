@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
-import { durationToText, equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
+import { equalBytes, type Id, idFromText, idToText, isRejection } from "@touchmark/core";
 import {
   designVersions,
   kits,
@@ -14,22 +14,15 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { viewerHasRole } from "../records/checks.ts";
-import { ownerOf, quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
+import { ownerOf, quotedTitle } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
-import type { BuildStep, Run } from "../runtime/run.ts";
-import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { suggest, task } from "../runtime/task.ts";
 import { designField, ownDesignField } from "./design-fields.ts";
 import { OWN_KIT } from "./kits.ts";
+import { licenceReport, submitLicence, unitsField, VALID_FOR } from "./licence-terms.ts";
 
-const UNITS_MAX = 1_000_000_000;
-
-function unitsField(label: string, hint: string) {
-  return field.integer(label, hint, 1, UNITS_MAX);
-}
-
-const VALID_FOR = field.deadline("Valid for", "How long the licence lasts").default("90d").flag("valid");
 const GRANTEE = field
   .participant("Maker", "The maker, which can then download the files", "maker")
   .flag("to");
@@ -60,19 +53,6 @@ const GRANT_TERMS = {
     .optional()
     .under("Limits"),
 };
-
-async function submitLicence(run: Run, build: BuildStep): Promise<{ readonly licence: Id<"licn"> }> {
-  return { licence: (await run.submitOnly(build)).event("licence.granted").licence };
-}
-
-/** Suggests that the holder downloads the file of `subject`. */
-function licenceReport(licence: Id<"licn">, message: string, subject: string, holder?: string): TaskReport {
-  return {
-    message,
-    fields: { licence: idToText("licn", licence) },
-    next: [{ ...suggest("file.download", subject), by: holder }],
-  };
-}
 
 export const grantLicence = task({
   name: "design.licence.grant",
@@ -123,39 +103,6 @@ export const grantKitLicence = task({
       result.licence,
       `Granted ${shown.grantee} a licence for your kit.`,
       idToText("kit", input.kit),
-      shown.grantee,
-    ),
-});
-
-/** RM-1. */
-export const grantRemanufacture = task({
-  name: "design.licence.grant-remanufacture",
-  operations: ["licence.grantRemanufacture"],
-  audience: ["designer"],
-  title: "Grant a remanufacturing licence",
-  summary: "Let a maker remanufacture used units of your design",
-  details: "The maker can download the design's files, but cannot make new units.",
-  examples: ['"Wheel hub" --to max --qty 50 --royalty 0.40 --as ada'],
-  input: {
-    version: ownDesignField(),
-    grantee: field.participant("Remanufacturer", undefined, "maker").flag("to"),
-    quota: unitsField("Units per period", "How many units it may remanufacture in each period").flag("qty"),
-    period: field.duration("Period", "The length of a period").default("30d").flag("per"),
-    royalty: field
-      .money("Royalty per unit", "What it pays the design's authors for each unit", { mayBeZero: true })
-      .default("0"),
-    validFor: VALID_FOR.default("365d"),
-  },
-  execute: (client, { validFor, ...terms }, run) =>
-    submitLicence(run, async () => {
-      await requireOwnVersion(client, terms.version);
-      return op("licence.grantRemanufacture", { ...terms, until: client.after(validFor) });
-    }),
-  report: ({ input, shown, result }) =>
-    licenceReport(
-      result.licence,
-      `${shown.grantee} may remanufacture ${shown.quota} × ${shown.version} every ${durationToText(input.period)}.`,
-      idToText("vers", input.version),
       shown.grantee,
     ),
 });

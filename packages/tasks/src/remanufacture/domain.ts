@@ -4,7 +4,7 @@ import { tasksIn } from "../runtime/task.ts";
 export const remanufactureDomain: Domain = {
   name: "remanufacture",
   title: "Remanufacture",
-  prefixes: ["service", "unit"],
+  prefixes: ["design", "service", "unit"],
   load: async () => tasksIn(await import("./index.ts")),
   entities: ["core-deposits"],
   inbox: {

@@ -1,2 +1,3 @@
 export * from "./cores.ts";
+export * from "./licences.ts";
 export * from "./remanufacture.ts";

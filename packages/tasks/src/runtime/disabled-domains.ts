@@ -1,6 +1,7 @@
 import { InputError } from "@touchmark/client";
 import type { LightClient } from "@touchmark/client/light";
 import { disabledDomains, enabledDomains, SINGLETON_KEY } from "@touchmark/state";
+import { disabledDomain } from "./refusals.ts";
 
 /** The optional domains that the chain does not run. A vote can shorten the list, and nothing extends it. */
 export async function readDisabledDomains(light: LightClient): Promise<readonly string[]> {
@@ -8,10 +9,6 @@ export async function readDisabledDomains(light: LightClient): Promise<readonly 
 }
 
 export function disabledDomainError(domain: string): InputError {
-  return new InputError(
-    `this network has not enabled the domain "${domain}"`,
-    "The operators can add it with a vote.",
-    "DOMAIN_DISABLED",
-    { fix: { task: "governance.proposal.create.domain", values: { domain }, by: "An operator" } },
-  );
+  const { reason, advice, fix } = disabledDomain(domain);
+  return new InputError(reason, advice, "DOMAIN_DISABLED", { fix });
 }

@@ -38,7 +38,7 @@ export const JobsPage = listPage({
   entity: jobs,
   title: "Jobs",
   description: "What your machines make, for orders, for stock and as tests.",
-  tabs: WORKSHOP_TABS,
+  tabs: () => WORKSHOP_TABS,
   actions: ({ roles }) => roles.includes("maker") && <StartWithoutOrder />,
   searchHint: "Design or part",
   roles: { maker: "Yours" },

@@ -37,7 +37,7 @@ export const MachinesPage = listPage({
   title: "Machines",
   description:
     "Each machine signs its own work. Your account keeps an encrypted copy of a key that you create here.",
-  tabs: WORKSHOP_TABS,
+  tabs: () => WORKSHOP_TABS,
   actions: ({ roles }) => (
     <>
       {roles.includes("auditor") && <TaskButton task={calibrateMachine} />}

@@ -57,7 +57,7 @@ const STOCK: List<"lot", Lot> = {
   entity: lots,
   title: "Lots",
   description: "Your lots of material and batches of parts.",
-  tabs: WORKSHOP_TABS,
+  tabs: () => WORKSHOP_TABS,
   actions: ({ roles }) => (
     <>
       <PrintLabels />

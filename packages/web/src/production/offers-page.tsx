@@ -22,7 +22,7 @@ export const OffersPage = listPage({
   entity: offers,
   title: "Offers",
   description: "Your prices for making designs. Buyers see them on each design's page.",
-  tabs: WORKSHOP_TABS,
+  tabs: () => WORKSHOP_TABS,
   actions: ({ roles }) =>
     roles.includes("maker") && (
       <ButtonLink variant="primary" icon={Plus} href="/workshop/offers/new">

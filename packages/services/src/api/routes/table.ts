@@ -40,7 +40,7 @@ function inDomain(domain: string | undefined, routes: readonly Route[] = []): re
     domain,
     run(service, call) {
       if (disabledOn(service).includes(domain))
-        throw new Problem("ROUTE_DISABLED", `This network has not enabled the domain "${domain}".`);
+        throw new Problem("ROUTE_DISABLED", `The domain ${domain} is not enabled on this network.`);
       return it.run(service, call);
     },
   }));

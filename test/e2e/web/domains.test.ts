@@ -1,0 +1,73 @@
+/** Every user interface of a network without optional domains, before and after a vote enables the shop. */
+import { expect, onTestFinished, test } from "vitest";
+import { scratchFile, storyHome, TestDevnet } from "../../support/devnet.ts";
+import { Company } from "../integrations/support/company.ts";
+import { openBrowser } from "./support/browser.ts";
+
+const DISABLED = /the domain shop is not enabled on this network/i;
+
+test("a factory network offers the shop only after a vote, which needs no restart", async () => {
+  const devnet = new TestDevnet(await storyHome(1, "factory"));
+  onTestFinished(() => devnet.stop());
+  await devnet.startForBrowser();
+  const max = await Company.start(devnet, "max");
+  onTestFinished(() => max.server.close());
+  const fromNode = async (path: string) => await (await fetch(`${devnet.url}/v1/${path}`)).text();
+  const fromServer = async (path: string) => JSON.stringify((await max.get(`/v1/${path}`)).body);
+  const cli = (line: string) => () => devnet.run(line);
+  // Each text, with its words for the shop and for the domains that stay disabled.
+  const texts = [
+    [cli("--help"), ["  shop "], ["advances", "rewards"]],
+    [
+      cli("completion bash"),
+      ['" shop buy"', '" chain op order buy"'],
+      ["--core-deposit", "grant-remanufacture"],
+    ],
+    [cli("chain op --help"), ["rateCard"], ["  advance "]],
+    [cli("chain op list"), ["order.buy"], ["advance.fund"]],
+    [cli("governance parameters --as mia"), ["fileCheckTerm"], ["coreReviewTerm"]],
+    [
+      () => fromNode("openapi.json"),
+      ["/v1/rate-cards", '"RateCard"', '"order.buy"', '"shop.make"'],
+      ['"advance.fund"'],
+    ],
+    [
+      () => fromServer("openapi.json"),
+      ["/v1/tasks/shop/", "/records/rate-cards", '"shop.make"'],
+      ['"coreTerm"'],
+    ],
+  ] as const;
+  const expectShop = async (isOffered: boolean) => {
+    for (const [read, shop, others] of texts) {
+      const text = await read();
+      expect([...shop, ...others].filter((it) => text.includes(it))).toEqual(isOffered ? shop : []);
+    }
+  };
+
+  await expectShop(false);
+  for (const line of ["shop accept missing", "chain op rateCard withdraw"])
+    expect(await devnet.failure(`${line} --as mia`)).toMatch(/^DOMAIN_DISABLED.*enable-domain shop/s);
+  expect(await fromNode("rate-cards")).toMatch(DISABLED);
+  expect(await fromServer("records/rate-cards")).toMatch(DISABLED);
+
+  const file = scratchFile("spacer.step", "spacer");
+  await devnet.run(`design create ${file} --title Spacer --price 1 --as ada`);
+  const page = await openBrowser(devnet.url, "/upload", "mia");
+  const menu = page.getByRole("navigation", { name: "Main" });
+  await page.getByText(DISABLED).waitFor();
+  await menu.getByRole("link", { name: "All tasks" }).click();
+  await page.getByLabel("Search tasks").fill("shop.card");
+  await page.getByText("No task matches").waitFor();
+  await menu.getByRole("link", { name: "Catalogue" }).click();
+  await page.getByRole("link", { name: "Spacer" }).waitFor();
+  expect(await page.getByText(/Upload for a price|Rate card|Price on request/).count()).toBe(0);
+  await page.getByRole("link", { name: "Spacer" }).click();
+  await page.getByRole("link", { name: "Custom order" }).waitFor();
+
+  await devnet.run("governance proposal create enable-domain shop --as operator-0");
+  await menu.getByRole("link", { name: "Rate card" }).waitFor();
+  await menu.getByRole("link", { name: "Shop", exact: true }).click();
+  await page.getByRole("list", { name: "Designs" }).getByText("Price on request").waitFor();
+  await devnet.run("chain rateCard list --as mia");
+  await expectShop(true);
+});
