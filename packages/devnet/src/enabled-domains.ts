@@ -3,7 +3,8 @@ import type { Actors } from "./actors.ts";
 import { DevnetError } from "./errors.ts";
 
 export async function readDomains(actors: Actors): Promise<readonly string[]> {
-  return await (await actors.as("registrar")).require(enabledDomains, SINGLETON_KEY);
+  const client = await actors.as("registrar");
+  return (await client.get(enabledDomains, SINGLETON_KEY)) ?? [];
 }
 
 /** `subject` names the feature that needs the domain. */

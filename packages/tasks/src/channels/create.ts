@@ -47,7 +47,7 @@ export async function planChannel(main: TaskClient, plan: ChannelPlan): Promise<
   const { name, requests } = plan;
   requireDistinct(requests);
   // L-60: a channel starts with the domains of its main chain.
-  const domains = await main.require(enabledDomains, SINGLETON_KEY);
+  const domains = (await main.get(enabledDomains, SINGLETON_KEY)) ?? [];
   if (!domains.includes("channels")) {
     const { reason, advice, fix } = disabledDomain("channels");
     throw new InputError(reason, advice, "DOMAIN_DISABLED", { fix });

@@ -288,5 +288,6 @@ test.each([
   ["recycling", "DOMAIN_DISABLED"],
 ] as const)("L-60 without the domain remanufacture, a reward for %s results in %s", (activity, code) => {
   it.ledger.plant(enabledDomains, SINGLETON_KEY, ["rewards"]);
-  expect(it.trySend("Cy", it.rewardOp({ rates: [{ activity, amount: amount(10) }] }))).toBe(code);
+  const op = it.rewardOp({ rates: [{ activity, amount: amount(10) }], regions: [] });
+  expect(it.trySend("Cy", op)).toBe(code);
 });
