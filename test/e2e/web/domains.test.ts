@@ -1,4 +1,4 @@
-/** Every user interface of a network without optional domains, before and after a vote enables the shop. */
+/** Every user interface of a factory network, before and after a vote enables the shop. */
 import { expect, onTestFinished, test } from "vitest";
 import { scratchFile, storyHome, TestDevnet } from "../../support/devnet.ts";
 import { Company } from "../integrations/support/company.ts";
@@ -25,7 +25,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
     ],
     [cli("chain op --help"), ["rateCard"], ["  advance "]],
     [cli("chain op list"), ["order.buy"], ["advance.fund"]],
-    [cli("governance parameters --as mia"), ["fileCheckTerm"], ["coreReviewTerm"]],
+    [cli("governance parameter list --as mia"), ["fileCheckTerm"], ["coreReviewTerm"]],
     [
       () => fromNode("openapi.json"),
       ["/v1/rate-cards", '"RateCard"', '"order.buy"', '"shop.make"'],
@@ -51,7 +51,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
   expect(await fromServer("records/rate-cards")).toMatch(DISABLED);
 
   const file = scratchFile("spacer.step", "spacer");
-  await devnet.run(`design create ${file} --title Spacer --price 1 --as ada`);
+  await devnet.run(`design create ${file} --title Spacer --price 1 --policy open --as ada`);
   const page = await openBrowser(devnet.url, "/upload", "mia");
   const menu = page.getByRole("navigation", { name: "Main" });
   await page.getByText(DISABLED).waitFor();

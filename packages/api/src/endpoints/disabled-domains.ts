@@ -22,7 +22,7 @@ function namesByKind(disabled: readonly string[]): readonly Names[] {
     declared((it) => it.holdPurposes),
     { all: registry.operations.map((it) => it.name), omitted: namesOnlyIn(disabled, "operation") },
     { all: registry.events.map((it) => it.name), omitted: namesOnlyIn(disabled, "event") },
-    { all: Object.keys(KEYSPACES), omitted: keyspaces },
+    { all: KEYSPACES.map((it) => it.name), omitted: keyspaces },
     { all: ENTITIES.map((it) => it.idKind), omitted: entities.map((it) => it.idKind) },
   ];
 }
