@@ -30,6 +30,7 @@ taskStories("contracts", {
     await story.example(contracts.acceptContract);
     await story.example(contracts.fundContract);
     expect(await changes()).toEqual({ mia: 0, cy: -16_000 });
+    expect(await story.read(contracts.showContract)).toMatch(/Funds +60.00 EUR\s+Deposit +100.00 EUR/);
 
     await story.example(contracts.reportOutage);
     await story.example(contracts.endOutage);

@@ -19,7 +19,7 @@ taskStories("purchasing", {
     await story.example(purchasing.changePurchase);
     await story.example(purchasing.acceptPurchaseChange);
     await story.run('purchase change PO1001 --line "line 1=6000 at 0.005" --as sue');
-    expect(await story.run("purchase show PO1001 --as mia")).toMatch(
+    expect(await story.read(purchasing.showPurchase)).toMatch(
       /0\.0042 EUR +25\.20 EUR.*proposes.*30\.00 EUR/s,
     );
     await story.example(purchasing.rejectPurchaseChange);
@@ -74,7 +74,9 @@ taskStories("purchasing", {
     const scans = scratchFile("scans.txt", pallets.slice(0, 2).join("\r\n"));
     await story.example(purchasing.receiveShipment, { "DN-1": `${pallets[0]} --scans ${scans}` });
     expect(await changes()).toEqual({ mia: -799 });
-    expect(await story.run("shipment list --as mia")).toMatch(/DN-1 +RECEIVED/);
+    expect(await story.run("shipment list --role receiver --as mia")).toMatch(/DN-1 +RECEIVED/);
+    expect(await story.run("shipment list --role sender --as mia")).not.toContain("DN-1");
+    expect(await story.read(purchasing.showShipment)).toMatch(/status +RECEIVED/);
     expect(await story.run("purchase show PO1001 --as mia")).toContain("DN-1 was received with differences");
 
     await story.run("shipment despatch ON-1 --to sue --lot B200 --serial PIN-0008..PIN-0010 --as mia");

@@ -15,5 +15,6 @@ taskStories("rewards", {
     await story.example(rewards.acceptRewardClaims);
     await story.example(rewards.rejectRewardClaim);
     expect(await changes()).toEqual({ cy: 0, mia: 200 });
+    expect(await story.read(rewards.showReward)).toMatch(/available +98.00 EUR.*REJECTED: /s);
   },
 });

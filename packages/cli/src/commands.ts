@@ -1,8 +1,10 @@
 /** Loads the code of one top-level command, so that a command does not pay for the others' start-up. */
 import { domainsOf } from "@touchmark/tasks/domains";
+import { listsOf, readsOf } from "@touchmark/tasks/reads";
 import type { Command } from "commander";
 import { addRecordCommands } from "./chain/nouns.ts";
 import { DOMAINS } from "./domains.ts";
+import { readCommand } from "./session/read-command.ts";
 import type { SessionOf } from "./session/session.ts";
 import { addTaskCommands } from "./session/task-command.ts";
 import { addSignInFlag } from "./settings/auth.ts";
@@ -111,11 +113,13 @@ export async function addTopLevelCommands(
   const domains = [...new Set(names.flatMap(domainsOf))];
   for (const { name, load } of DOMAINS)
     if (domains.some((it) => it.name === name)) (await load?.())?.addCommands(program, sessionOf);
+  for (const it of domains) for (const read of await readsOf(it)) readCommand(read)(program, sessionOf);
   for (const it of domains) addTaskCommands(program, await it.load(), sessionOf);
   for (const [name, add] of Object.entries(OTHER_COMMANDS))
     if (names.includes(name)) await add(program, host);
   const nouns = DOMAINS.flatMap((it) => it.nouns ?? []);
-  for (const name of names) addRecordCommands(program, sessionOf, name, nouns);
+  const lists = await listsOf(domains);
+  for (const name of names) addRecordCommands(program, sessionOf, name, nouns, lists);
   const groups = DOMAINS.flatMap((it) => Object.entries(it.groups ?? {}));
   describeGroups(program, new Map([...TOP_LEVEL_SUMMARIES, ...Object.entries(SHARED_GROUPS), ...groups]));
   for (const it of program.commands) if (!LOCAL_COMMANDS.includes(it.name())) addSignInFlag(it);

@@ -6,6 +6,7 @@ import { resolve } from "@touchmark/tasks";
 import { loadAllTasks } from "@touchmark/tasks/domains";
 import { readAddress } from "@touchmark/tasks/messages";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { violationsOf } from "../../../packages/standards/test/json-schema.ts";
 import { inProcessDevnet, scratchFile } from "../../support/devnet.ts";
 import { stl } from "../../support/guides/sample-files.ts";
 import { eventually } from "./support/command.ts";
@@ -107,6 +108,19 @@ test("a supplier goes from a part to a received shipment with its own references
   await expectRead("/v1/records/versions/PIN-8/bill", { items: [{ quantity: "2.5g" }] });
   const { next } = await expectRead("/v1/parts?limit=1", { items: [{ partNumber: "PIN-8" }] });
   await expectRead(`/v1/parts?limit=1&cursor=${next}`, { items: [{ partNumber: "WIRE" }] });
+});
+
+test("a read returns the JSON of its command, which matches its schema, and a list filters by role", async () => {
+  const { paths, components } = (await max.get("/v1/openapi.json")).body;
+  for (const [noun, name] of Object.entries({ purchase: "PO/7", shipment: "DN-1" })) {
+    const path = `/v1/reads/${noun}/show`;
+    const { body } = await max.get(`${path}?${noun}=${name}`);
+    expect(body).toEqual(JSON.parse(await devnet.run(`${noun} show ${name} --json --as max`)));
+    const { schema } = paths[path].get.responses[200].content["application/json"];
+    expect(violationsOf({ ...schema, components }, body)).toBe("");
+  }
+  await expectRead("/v1/records/shipments?role=sender", { items: [{ record: { reference: "DN-1" } }] });
+  await expectRead("/v1/records/shipments?role=receiver", { items: [] });
 });
 
 /** Adds the digest of the terms that a dry run shows now. */

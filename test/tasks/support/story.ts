@@ -7,8 +7,10 @@ import { durationFromText, MILLISECOND, must } from "@touchmark/core";
 import { balances, CLAIM_AGE_MIN, type Transaction } from "@touchmark/state";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
+import { type AnyRead, readsOf, schemaOf } from "@touchmark/tasks/reads";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { RunOptions, RunResult } from "../../../packages/cli/test/support/test-io.ts";
+import { violationsOf } from "../../../packages/standards/test/json-schema.ts";
 import { scratchDirectory, storyHome, TestDevnet, wordsOf } from "../../support/devnet.ts";
 import { createSampleFiles } from "../../support/guides/sample-files.ts";
 import { requireBoundTerms } from "./bound-terms.ts";
@@ -31,7 +33,7 @@ const SLEEP_MS_MIN = Number(CLAIM_AGE_MIN / MILLISECOND);
 /** Set for the code that a story runs. */
 export const storyScope = new AsyncLocalStorage<true>();
 
-function exampleLine(task: AnyTask, replacements: Readonly<Fields>): string {
+function exampleLine(task: AnyTask | AnyRead, replacements: Readonly<Fields>): string {
   let args = task.examples[0];
   for (const [placeholder, value] of Object.entries(replacements)) {
     expect(args, `the example of ${task.name}`).toContain(placeholder);
@@ -129,6 +131,20 @@ export class Story extends TestDevnet {
     return result;
   }
 
+  /** Runs the read's first help example, and checks its JSON against its schema. Returns its text. */
+  async read(read: AnyRead, replacements: Readonly<Fields> = {}): Promise<string> {
+    const line = exampleLine(read, replacements);
+    const items = (await this.run(`${line} --json`))
+      .split("\n")
+      .filter(Boolean)
+      .map((it) => JSON.parse(it));
+    expect(
+      violationsOf(schemaOf(read.outputs, "Result"), "items" in read.outputs ? { items } : items[0]),
+    ).toBe("");
+    this.covered.add(read.name);
+    return await this.run(line);
+  }
+
   /** Runs the first help example of a task that must never be resumed. Returns its output. */
   async uninterruptedExample(task: AnyTask, replacements: Readonly<Fields> = {}): Promise<string> {
     const out = await this.run(exampleLine(task, replacements));
@@ -176,7 +192,7 @@ export class Story extends TestDevnet {
 
 /**
  * Declares one test for each story, each on a new devnet. A last test fails unless the stories have passed every
- * task of the domains to `example`.
+ * task of the domains to `example`, and every read to `read`.
  */
 export function taskStories(
   domains: DomainName | readonly DomainName[],
@@ -193,9 +209,10 @@ export function taskStories(
         for (const name of story.covered) covered.add(name);
       });
 
-    test("the stories run the help example of every task", async () => {
+    test("the stories run the help example of every task and read", async () => {
       const tasks = (await Promise.all(names.map((it) => DOMAINS[it].load()))).flat();
-      expect(tasks.map((it) => it.name).filter((it) => !covered.has(it))).toEqual([]);
+      const reads = (await Promise.all(names.map((it) => readsOf(DOMAINS[it])))).flat();
+      expect([...tasks, ...reads].map((it) => it.name).filter((it) => !covered.has(it))).toEqual([]);
     });
   });
 }

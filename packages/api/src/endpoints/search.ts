@@ -25,7 +25,7 @@ import {
 } from "../declaration/parameters.ts";
 import { feedEvent } from "./blocks.ts";
 
-const RECORDS_PAGE_MAX = 200;
+export const RECORDS_PAGE_MAX = 200;
 const afterEncrypted = afterText(/^(?:[0-9a-f]{2}){1,512}$/);
 
 const RECORD_SORTS = ["newest", "oldest", "name", "name-desc", "status", "status-desc"] as const;

@@ -1,7 +1,13 @@
 import { pageOf, recordOf } from "@touchmark/api";
 import { eachPage } from "@touchmark/client";
 import { type LightClient, lotGtin, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
-import { describeEntry, parseEntryKey, projectionKeyOf, shapeOfEntry } from "@touchmark/client/text";
+import {
+  describeEntry,
+  parseEntryKey,
+  projectionKeyOf,
+  shapeOfEntry,
+  shortIdText,
+} from "@touchmark/client/text";
 import {
   fromJson,
   type Id,
@@ -25,7 +31,8 @@ import {
 } from "@touchmark/state";
 import { participantName, type TaskClient, warningLines } from "@touchmark/tasks";
 import { describeQuality } from "@touchmark/tasks/production";
-import type { Command } from "commander";
+import { type Columns, type EntityList, listByRole, rolesOf, tableText } from "@touchmark/tasks/reads";
+import { type Command, Option } from "commander";
 import { type AddCommands, command } from "../session/command.ts";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
 import { withInvocation } from "../session/invocation.ts";
@@ -47,6 +54,7 @@ export function addRecordCommands(
   sessionOf: SessionOf,
   topLevel: string,
   nouns: readonly string[],
+  lists: readonly EntityList[],
 ): void {
   for (const entity of ENTITIES) {
     const path = groupOfNoun(entity.noun, nouns);
@@ -54,7 +62,8 @@ export function addRecordCommands(
     const noun = group(program, path);
     const lacks = (verb: string) => !noun.commands.some((it) => it.name() === verb);
     if (lacks("show")) showCommand(path, entity)(program, sessionOf);
-    if (hasColumns(entity) && lacks("list")) listCommand(path, entity)(program, sessionOf);
+    const list = lists.find((it) => it.entity.path === entity.path);
+    if (hasColumns(entity) && lacks("list")) listCommand(path, entity, list)(program, sessionOf);
   }
 }
 
@@ -174,6 +183,7 @@ async function withAuthenticity(light: LightClient | undefined, row: JsonObject)
 
 interface ListOptions {
   readonly as?: string;
+  readonly role?: string;
   readonly of?: string;
   readonly status?: string;
   readonly after?: string;
@@ -250,16 +260,35 @@ const FILTER_FLAGS: readonly Flag[] = [
   ["--status <status>", "Only records with this status"],
 ];
 
-function listCommand(parent: string, entity: ListedEntity): AddCommands {
+/** The text of a list's declared columns. `rows` has the further cells of each record. */
+async function declaredTable(
+  session: Session,
+  columns: Columns<unknown>,
+  records: readonly unknown[],
+  rows: readonly JsonObject[],
+) {
+  const table = { columns, rows: records };
+  const isTrusted = (await session.trusted()) !== undefined;
+  const text = isTrusted
+    ? await withInvocation(session, {}, ({ client }) => tableText(table, { client }))
+    : await tableText(table, { client: undefined });
+  // Only a client with a genesis can resolve a short id.
+  const idOf = ({ id }: JsonObject) => (isTrusted ? shortIdText(`${id}`) : id);
+  return { ...text, rows: rows.map((it, at): Row => ({ ...it, ...text.rows[at], id: idOf(it) })) };
+}
+
+function listCommand(parent: string, entity: ListedEntity, list: EntityList | undefined): AddCommands {
   const { noun: name, path } = entity;
   const hasFilters = entity.linkIndex !== undefined;
   const columns = [...(name === orders.noun ? ["buyer", "maker", "total"] : []), ...entity.columns];
+  const roles = rolesOf(list);
+  const roleFlag = new Option("--role <role>", "Only records in which you have this role").choices(roles);
   return command(`${parent} list`, {
     summary: `List ${path}`,
     examples: [`${parent} list${hasFilters ? " --of mia" : ""} --as mia`],
-    flags: [...PAGE_FLAGS, ...(hasFilters ? FILTER_FLAGS : [])],
+    flags: [...PAGE_FLAGS, ...(hasFilters ? FILTER_FLAGS : []), ...(roles.length > 0 ? [roleFlag] : [])],
     csv: true,
-  }).onSession(async (session, { limit, as: _, ...query }: ListOptions) => {
+  }).onSession(async (session, { limit, as, role, ...query }: ListOptions) => {
     const { api, out, isJson } = session;
     const count = session.isCsv
       ? parseLimit(limit, Number.MAX_SAFE_INTEGER)
@@ -268,28 +297,33 @@ function listCommand(parent: string, entity: ListedEntity): AddCommands {
     const hasAuthenticity = name === "unit" || name === "seal";
     const light = hasAuthenticity ? await session.light() : undefined;
     const read = async (after: string | undefined) => {
-      const page = await api.list(entity, {
-        ...query,
-        ...of,
-        ...(after && { after }),
-        limit: Math.min(count, LIMIT_MAX),
-      });
+      const filters = { ...query, ...of, ...(after && { after }), limit: Math.min(count, LIMIT_MAX) };
+      const page =
+        role === undefined
+          ? await api.list(entity, filters)
+          : await withInvocation(session, as ? { as } : {}, (cli) =>
+              listByRole(cli.client, entity, role, filters),
+            );
       const items: JsonObject[] = [];
       for (const { id, record } of rowsOf(toJson(pageOf(recordOf(entity)), page))) {
         const counters = session.isCsv ? undefined : await readCounters(session, `${id}`, objectOf(record));
         items.push(await withAuthenticity(light, { id: `${id}`, ...objectOf(record), ...counters }));
       }
-      return { items, next: page.next };
+      return { items, records: page.items, next: page.next };
     };
     const leading = [...(hasAuthenticity ? ["authenticity"] : []), "id"];
     const page = session.isCsv ? undefined : await read(undefined);
     if (page === undefined) await printRecordsAsCsv(session, entity, leading, eachPage(read, count));
     else {
       const ids = page.items.map((it) => `${it[name === "design" ? "head" : "id"]}`);
-      const table = await withWarnings(session, await readableRows(session, entity, page.items), ids);
+      const { headers, rows } =
+        list && !isJson
+          ? await declaredTable(session, list.columns, page.records, page.items)
+          : { headers: columns, rows: await readableRows(session, entity, page.items) };
+      const table = await withWarnings(session, rows, ids);
       const hasCounters = page.items.some((row) => COUNTER_COLUMNS.every((it) => it in row));
       const counted = hasCounters ? COUNTER_COLUMNS : [];
-      out.list([...leading, ...columns, ...counted, ...table.columns], table.rows, `No ${path} found.`);
+      out.list([...leading, ...headers, ...counted, ...table.columns], table.rows, `No ${path} found.`);
     }
     if (light !== undefined)
       out.note(

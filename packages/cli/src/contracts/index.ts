@@ -1,110 +1,15 @@
 import { RIGHT_CHALLENGE_BYTES_MAX, verifyRightOfUse } from "@touchmark/client/contracts";
 import { writeDurably } from "@touchmark/client/native";
 import { shellQuote } from "@touchmark/client/text";
-import { idFromText, idToText, isRejection, MILLISECOND, Nanos, toJson } from "@touchmark/core";
-import { CONTRACT_PERIODS_MAX, contractStatements, contracts } from "@touchmark/state/contracts";
-import { formatDeadline, moneyLine, participantName, resolveUnit } from "@touchmark/tasks";
-import {
-  CLOSING_TEXTS,
-  type ContractPage,
-  exportRightOfUse,
-  nextContractTask,
-  readContractPage,
-  readContractStatements,
-  resolveContract,
-  STATEMENTS_PAGE,
-  statementColumns,
-  statementRows,
-} from "@touchmark/tasks/contracts";
-import type { Command } from "commander";
+import { idFromText, idToText, isRejection, MILLISECOND, Nanos } from "@touchmark/core";
+import { formatDeadline, resolveUnit } from "@touchmark/tasks";
+import { exportRightOfUse, resolveContract } from "@touchmark/tasks/contracts";
 import { command, commands, KEY_FLAG } from "../session/command.ts";
-import { type Invocation, withInvocation } from "../session/invocation.ts";
-import { suggestedCommand } from "../session/suggestions.ts";
+import { withInvocation } from "../session/invocation.ts";
 import { readJson } from "../terminal/files.ts";
 import { checkName, parseInteger, requiredOption } from "../terminal/flags.ts";
-import { recordJson } from "../terminal/output.ts";
-import { documentJson, printDocuments } from "../trade/order-show.ts";
 
 const CONTRACT_ARGUMENT = "The contract's id, or its unit's serial number";
-
-const showCommand = command("trade contract show <contract>", {
-  summary: "Show a contract's terms, money, statements and next step",
-  examples: ["trade contract show PUMP-1 --as cy"],
-  argument: CONTRACT_ARGUMENT,
-  flags: [["--statements <count>", "How many of the newest statements to show", `${STATEMENTS_PAGE}`]],
-  csv: ["statements", "documents"],
-}).onRead(async (cli, name: string, flags: { readonly statements: string }, self: Command) => {
-  const { client, out } = cli;
-  const { isCsv } = cli.session;
-  const countMax = CONTRACT_PERIODS_MAX + 1;
-  const isAll = isCsv && self.getOptionValueSource("statements") === "default";
-  const count = isAll ? countMax : parseInteger("--statements", flags.statements, 0, countMax);
-  const page = await readContractPage(client, (await resolveContract(client, name)).id);
-  const { id, contract, usableUntil, documents, next } = page;
-  const statements = await readContractStatements(client, id, contract, count);
-  if (cli.session.isJson)
-    return out.record({
-      ...recordJson(contracts, { id, record: contract }),
-      isProven: true,
-      usableUntil,
-      warnings: page.warnings,
-      statements: statements.map((it) => ({
-        number: it.number,
-        record: toJson(contractStatements.value, it),
-      })),
-      documents: documents.map(documentJson),
-      next: next && { ...next, command: await suggestedCommand(nextContractTask(id, contract)) },
-    });
-  await printContract(cli, page);
-  const rows = await statementRows(client, contract.terms, statements, isCsv);
-  if (rows.length > 0 || isCsv)
-    out.list(statementColumns(contract.terms), rows, "", {
-      table: "statements",
-      csvColumns: ["currency"],
-    });
-  if (rows.length > 0) out.note("");
-  await printDocuments(cli, documents);
-  out.verification(true);
-});
-
-async function printContract(cli: Invocation, page: ContractPage): Promise<void> {
-  const { client, out } = cli;
-  const { id, contract, serial, usableUntil, reading, reserved, termNotes, next } = page;
-  const { terms, status, account, outcome, until } = contract;
-  if (page.warnings.length > 0) out.note(...page.warnings.map((it) => `WARNING: ${it}`), "");
-  out.record({
-    contract: idToText("ctrt", id),
-    status,
-    unit: serial,
-    provider: await participantName(client, terms.provider),
-    customer: await participantName(client, terms.customer),
-    periods: account && `${account.settled} of ${account.periods} settled`,
-    "usable until": usableUntil && formatDeadline(usableUntil),
-    meter: reading && `${reading.total} ${terms.meter} at ${formatDeadline(reading.at)}`,
-    outage: account?.outageSince && `since ${formatDeadline(account.outageSince)}`,
-    next:
-      next &&
-      `${await participantName(client, terms[next.by])}: ${cli.session.commandLine(await suggestedCommand(nextContractTask(id, contract)))}`,
-    deadline: until && `${formatDeadline(until)}. ${next?.otherwise ?? "The current period settles."}`,
-  });
-  out.note("");
-  const amounts = [
-    ["Paid from statements", account?.paid],
-    ["Funds", outcome === undefined ? account?.funds : undefined],
-    ["  reserved for unreported usage", reserved || undefined],
-    ["Arrears", account?.arrears || undefined],
-    ["Paid to the provider at closing", outcome?.toProvider],
-    ["Refunded to the customer", outcome?.refunded],
-  ] as const;
-  const lines = await Promise.all(
-    amounts.flatMap(([label, it]) =>
-      it === undefined ? [] : [moneyLine(client, label, it, terms.currency)],
-    ),
-  );
-  if (lines.length > 0)
-    cli.print({ title: "Money", lines, notes: outcome ? [CLOSING_TEXTS[outcome.reason]] : [] });
-  cli.print({ title: "Terms", lines: [], notes: termNotes });
-}
 
 interface ChallengeFlags {
   readonly challenge?: string;
@@ -173,4 +78,4 @@ const verifyCommand = command("trade contract verify <file>", {
   });
 });
 
-export const addCommands = commands(showCommand, rightCommand, verifyCommand);
+export const addCommands = commands(rightCommand, verifyCommand);

@@ -4,5 +4,4 @@ export const rewardsDomain: Domain = {
   name: "rewards",
   topics: { finance: ["rewards"] },
   nouns: ["finance reward"],
-  load: () => import("./index.ts"),
 };

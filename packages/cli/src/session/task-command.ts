@@ -94,6 +94,38 @@ async function entryOf(cli: Invocation, name: string, field: AnyField, word: str
   return { name: "standard input", source: bytesSource(await readFileOrInput(cli.session.io, word)) };
 }
 
+type TaskOrRead = Pick<AnyTask, "name" | "examples" | "input">;
+
+export function examplesOf({ name, examples: [first, ...others] }: TaskOrRead): [string, ...string[]] {
+  const example = (it: string) => `${commandOf(name)} ${it}`.trim();
+  return [example(first), ...others.map(example)];
+}
+
+/** Returns a function that passes the parsed entries to `use`, and names the flag in an error. */
+export function addFields(command: Command, declared: TaskOrRead, omit: readonly string[] = []) {
+  const fields = Object.entries(declared.input)
+    .filter(([name, { kind }]) => kind.control.kind !== "provided" && !omit.includes(name))
+    .map(([name, field]) => ({ name, field, read: addField(command, name, field) }));
+  return async (cli: Invocation, use: (entries: Record<string, Entry[]>) => Promise<void>) => {
+    const entries: Record<string, Entry[]> = {};
+    for (const { name, field, read } of fields)
+      entries[name] = await Promise.all(
+        [read() ?? []].flat().map((it) => entryOf(cli, name, field, `${it}`)),
+      );
+    try {
+      await use(entries);
+    } catch (error) {
+      if (!(error instanceof InputError) || error.field === undefined) throw error;
+      const flag = flagTextOf(error.field, declared.input[error.field]);
+      if (flag !== undefined) error.message += ` (${flag})`;
+      else if (mayBeMisplaced(command, declared.input[error.field], error))
+        error.advice =
+          `${error.advice}\nCheck the order of the arguments: ${command.usage().replace("[options] ", "")}\nExample: touchmark ${examplesOf(declared)[0]}`.trim();
+      throw error;
+    }
+  };
+}
+
 /** For a task that needs something on this computer, such as a new key file. */
 interface LocalSteps<Flags> extends Pick<CommandDeclaration, "argument" | "flags"> {
   /** Sentences for the help that apply only to the command. */
@@ -109,38 +141,24 @@ interface LocalSteps<Flags> extends Pick<CommandDeclaration, "argument" | "flags
 /** A task's command. A domain calls this itself only to pass `local`. */
 export function taskCommand<Flags extends object>(task: AnyTask, local?: LocalSteps<Flags>): AddCommands {
   return (program, sessionOf) => {
-    const [first, ...others] = task.examples;
-    const example = (it: string) => `${commandOf(task.name)} ${it}`.trim();
     const added = addCommand(program, commandOf(task.name), {
       summary: task.summary,
       details: [task.details ?? [], local?.note ?? []].flat().join(" ") || undefined,
-      examples: [example(first), ...others.map(example)],
+      examples: examplesOf(task),
       argument: local?.argument,
       csv: task.hasTable ?? local?.csv ?? false,
     });
-    const fields = Object.entries(task.input)
-      .filter(([name, { kind }]) => kind.control.kind !== "provided" && !local?.omit?.includes(name))
-      .map(([name, field]) => ({ name, field, read: addField(added, name, field) }));
+    const withEntries = addFields(added, task, local?.omit);
     withFlags(added, [...(task.usesChips ? [chipOption()] : []), ...(local?.flags ?? []), ...WRITE_FLAGS]);
-    const perform = async (cli: Invocation) => {
-      const entries: Record<string, Entry[]> = {};
-      for (const { name, field, read } of fields)
-        entries[name] = await Promise.all(
-          [read() ?? []].flat().map((it) => entryOf(cli, name, field, `${it}`)),
-        );
-      try {
-        await (local?.run(cli, entries, added.opts<Flags>(), added) ?? runTask(cli, task, entries));
-      } catch (error) {
-        if (error instanceof DryRunStop) return reportDryRun(cli.out, cli.session.isJson, error, cli.terms);
-        if (!(error instanceof InputError) || error.field === undefined) throw error;
-        const flag = flagTextOf(error.field, task.input[error.field]);
-        if (flag !== undefined) error.message += ` (${flag})`;
-        else if (mayBeMisplaced(added, task.input[error.field], error))
-          error.advice =
-            `${error.advice}\nCheck the order of the arguments: ${added.usage().replace("[options] ", "")}\nExample: touchmark ${example(first)}`.trim();
-        throw error;
-      }
-    };
+    const perform = (cli: Invocation) =>
+      withEntries(cli, async (entries) => {
+        try {
+          await (local?.run(cli, entries, added.opts<Flags>(), added) ?? runTask(cli, task, entries));
+        } catch (error) {
+          if (!(error instanceof DryRunStop)) throw error;
+          return reportDryRun(cli.out, cli.session.isJson, error, cli.terms);
+        }
+      });
     added.action(() => withInvocation(sessionOf(added), added.opts<SigningFlags>(), perform));
   };
 }

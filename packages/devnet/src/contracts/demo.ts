@@ -19,9 +19,9 @@ import {
   readContractStatements,
   reportOutage,
   returnContractUnit,
-  statementColumns,
-  statementRows,
+  STATEMENT_COLUMNS,
 } from "@touchmark/tasks/contracts";
+import { tableText } from "@touchmark/tasks/reads";
 import {
   authoriseService,
   bindMeter,
@@ -214,11 +214,8 @@ export async function runPowerByTheHourDemo(demo: Demo): Promise<void> {
 
   const closed = await provider.require(contracts, contract);
   const statements = await readContractStatements(provider, contract, closed);
-  out.list(
-    statementColumns(closed.terms),
-    await statementRows(provider, closed.terms, statements),
-    "No statements.",
-  );
+  const table = await tableText({ columns: STATEMENT_COLUMNS, rows: statements }, { client: provider });
+  out.list(table.headers, table.rows, "No statements.");
   const total = expectedTotal(start, statements);
   expectEqual("the changes of the balances", await balances.changes(), { mia: total, dave: -total });
   const refund = PRICES.cap * HOURS.length + PRICES.deposit - total;

@@ -175,7 +175,7 @@ function hintWithObjects(hint: string, { members }: Structure): string | undefin
   );
 }
 
-function propertyOf(field: AnyField): Property<Entry | UploadEntry> {
+export function propertyOf(field: AnyField): Property<Entry | UploadEntry> {
   const { label, hint, defaultText, condition, isRequired, isList, structure } = field.options;
   const sentences = [
     label,

@@ -4,10 +4,12 @@ import { InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { APPROVAL_PENDING } from "@touchmark/tasks";
 import { DOMAINS, findTask } from "@touchmark/tasks/domains";
+import { listsOf, readsOf } from "@touchmark/tasks/reads";
 import { Requests } from "../journal/requests.ts";
 import { problemOf } from "../server/http-error.ts";
 import type { Integration, Route, ServerContext } from "../server/integration.ts";
 import { ConcurrencyLimit } from "../server/rate-limit.ts";
+import { readOperation } from "./declared-reads.ts";
 import { DOMAINS_WITH_READS } from "./domains.ts";
 import { openApiDocument } from "./openapi.ts";
 import { BYTES, type Operation, PATH_PARAMETERS, readParameters } from "./operation.ts";
@@ -70,8 +72,11 @@ async function start(server: ServerContext): Promise<void> {
   const operations = [
     requestOperation(requests, ANY_WRITE_SCOPE),
     ...uploadOperations(uploads, ANY_WRITE_SCOPE),
-    ...readOperations(DOMAINS_WITH_READS, server.settings.nodeUrl),
+    ...readOperations(DOMAINS_WITH_READS, server.settings.nodeUrl, await listsOf(Object.values(DOMAINS))),
   ];
+  for (const domain of Object.values(DOMAINS))
+    for (const read of await readsOf(domain))
+      if (!read.isLocal) operations.push(readOperation(domain.name, read));
   const dryRuns = new ConcurrencyLimit("dry runs");
   const refuse = () => Promise.reject(notServed());
   for (const [domain, { load }] of Object.entries(DOMAINS))

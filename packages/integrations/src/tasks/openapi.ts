@@ -78,7 +78,7 @@ export function openApiDocument(operations: readonly Operation[], url: string): 
       title: "Touchmark",
       version: "1",
       description:
-        "Runs tasks and reads records for one company. Amounts and quantities are decimal strings.",
+        "Runs tasks and reads records for one company. Amounts and quantities are decimal strings, except under /v1/reads.",
     },
     servers: [{ url }],
     security: [{ bearer: [] }],

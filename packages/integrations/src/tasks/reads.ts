@@ -28,6 +28,7 @@ import {
 import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
 import { printLabels } from "@touchmark/tasks/labels";
 import { findShipment, revealPrices } from "@touchmark/tasks/purchasing";
+import { type EntityList, listByRole, type RoleQuery, rolesOf } from "@touchmark/tasks/reads";
 import type { Call } from "../server/integration.ts";
 import { arrayOf, BYTES, LINE, type Operation, operation, scopesOf, TEXT } from "./operation.ts";
 import { outputOf } from "./output.ts";
@@ -132,6 +133,8 @@ interface List<T> {
   readonly company?: string;
   /** The entity of the path's `{reference}`. */
   readonly of?: Entity;
+  /** Reads a page if the caller sets the parameter `role`. */
+  byRole?(client: TaskClient, role: string, query: RoleQuery): Promise<{ readonly items: readonly T[] }>;
   /** Replaces the node's items with proven ones. */
   prove?(client: TaskClient, items: readonly T[]): Promise<readonly T[]>;
 }
@@ -140,7 +143,7 @@ export function listOperation<T>(
   route: ReturnType<typeof reading>,
   title: string,
   endpoint: ListEndpoint<T>,
-  { omit = [], stricter, company, of, prove }: List<T> = {},
+  { omit = [], stricter, company, of, byRole, prove }: List<T> = {},
 ): Operation {
   const { schema, write } = outputOf(endpoint.response.schema.shape, `${title}Page`);
   const { after, limit, part, ...filters } = endpoint.query ?? {};
@@ -164,12 +167,16 @@ export function listOperation<T>(
     response: schema,
     async handle(call, { cursor: _, part: number, ...query }) {
       const { client } = call;
-      const page = await client.api.call(endpoint, {
-        ...query,
-        ...(await supplied(call)),
-        after: call.query.get("cursor") ?? undefined,
-        part: number && (await resolveVersion(client, `${number}`)).id,
-      });
+      const [role, cursor] = [call.query.get("role"), call.query.get("cursor") ?? undefined];
+      const page =
+        role && byRole
+          ? await byRole(client, role, { ...query, after: cursor, limit: Number(query["limit"]) })
+          : await client.api.call(endpoint, {
+              ...query,
+              ...(await supplied(call)),
+              after: cursor,
+              part: number && (await resolveVersion(client, `${number}`)).id,
+            });
       const items = (await prove?.(client, page.items)) ?? page.items;
       return await write(toJson(endpoint.response.schema, { ...page, items }), { client, reads: new Map() });
     },
@@ -197,14 +204,20 @@ function statusFilter({ value: { shape } }: Entity): Parameters {
   return { status: textParameter(`One of: ${names.join(", ")}.`, new RegExp(`^(?:${names.join("|")})$`)) };
 }
 
-function entityOperations(entity: Entity): readonly Operation[] {
+function entityOperations(entity: Entity, declared: readonly EntityList[]): readonly Operation[] {
   const { path, noun } = entity;
   // The entities of custom modules need `tasks:read`.
   const domain = Object.values(DOMAINS).find((it) => it.entities?.includes(path))?.name ?? "tasks";
   const route = reading(domain, `records/${path}`, `list${pascalCase(path)}`, `List ${path}`);
+  const roles = rolesOf(declared.find((it) => it.entity.path === path));
+  const role = textParameter(
+    `The company's role: ${roles.join(", ")}.`,
+    new RegExp(`^(?:${roles.join("|")})$`),
+  );
   const options = {
     omit: isLinked(entity) ? [] : ["of", "status"],
-    stricter: statusFilter(entity),
+    stricter: { ...statusFilter(entity), ...(roles.length > 0 && { role }) },
+    byRole: (client: TaskClient, name: string, query: RoleQuery) => listByRole(client, entity, name, query),
     prove: provenIn(entity),
   };
   const lists = hasColumns(entity)
@@ -249,9 +262,13 @@ function labelsOperation(url: string): Operation {
 }
 
 /** Labels link to the passports at `passportUrl`. */
-export function readOperations(domains: readonly Domain[], passportUrl: string): readonly Operation[] {
+export function readOperations(
+  domains: readonly Domain[],
+  passportUrl: string,
+  lists: readonly EntityList[],
+): readonly Operation[] {
   return [
-    ...ENTITIES.flatMap(entityOperations),
+    ...ENTITIES.flatMap((it) => entityOperations(it, lists)),
     ...domains.flatMap((it) => it.reads()),
     companyList("tasks", "inbox", "inbox", getInbox, { company: "participant" }),
     labelsOperation(passportUrl),

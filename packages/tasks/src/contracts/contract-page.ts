@@ -20,6 +20,8 @@ import {
   spreadUsage,
   unreadReserve,
 } from "@touchmark/state/contracts";
+import { readerOf } from "../reads/read-fields.ts";
+import type { ListedDocument } from "../records/listed-documents.ts";
 import { participantName } from "../records/names.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { readUnitUsage } from "../records/unit-usage.ts";
@@ -27,7 +29,6 @@ import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { suggest } from "../runtime/task.ts";
-import type { ListedDocument } from "../trade/listed-documents.ts";
 
 /** Each statement needs a proof. */
 export const STATEMENTS_PAGE = 24;
@@ -123,6 +124,8 @@ export interface ContractPage {
 }
 
 async function documentsOf(client: TaskClient, { terms, dispute, outcome }: Contract) {
+  const me = await readerOf(client);
+  const canOpen = [terms.provider, terms.customer, terms.arbiter].some((it) => me && equalBytes(it, me));
   const documents: ListedDocument[] = [];
   for (const [purpose, by, digest] of [
     ["contract", terms.provider, terms.termsDigest],
@@ -133,6 +136,7 @@ async function documentsOf(client: TaskClient, { terms, dispute, outcome }: Cont
       documents.push({
         purpose,
         by,
+        canOpen,
         file: await getIfReadable(client, fileDigests, { registrant: by, digest }),
       });
   return documents;
@@ -167,6 +171,7 @@ export async function readContractPage(client: TaskClient, id: Id<"ctrt">): Prom
 }
 
 export interface NumberedStatement extends ContractStatement {
+  readonly terms: ContractTerms;
   readonly number: number;
   /** True for the statement after the last period. */
   readonly isFinal: boolean;
@@ -176,7 +181,7 @@ export interface NumberedStatement extends ContractStatement {
 export async function readContractStatements(
   client: TaskClient,
   id: Id<"ctrt">,
-  { account }: Contract,
+  { account, terms }: Contract,
   count = STATEMENTS_PAGE,
 ): Promise<readonly NumberedStatement[]> {
   const { statements: last = 0, periods = 0 } = account ?? {};
@@ -185,7 +190,7 @@ export async function readContractStatements(
     const statement = await client.get(contractStatements, { contract: id, number });
     if (statement === undefined)
       throw client.light.unproven(`statement ${number} of the contract is missing`);
-    statements.push({ ...statement, number, isFinal: number > periods });
+    statements.push({ ...statement, terms, number, isFinal: number > periods });
   }
   return statements;
 }

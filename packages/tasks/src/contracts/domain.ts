@@ -6,6 +6,7 @@ export const contractsDomain: Domain = {
   title: "Contracts",
   prefixes: ["trade"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["contracts"],
   records: { ctrt: { isSearched: true } },
   inbox: {

@@ -1,4 +1,4 @@
 export * from "./contract-closing.ts";
 export * from "./contract-page.ts";
 export * from "./contracts.ts";
-export * from "./statement-table.ts";
+export * from "./reads.ts";

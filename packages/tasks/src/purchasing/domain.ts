@@ -6,6 +6,7 @@ export const purchasingDomain: Domain = {
   title: "Purchase orders and shipments",
   prefixes: ["purchase", "shipment"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["purchases", "shipments"],
   records: { pord: { isSearched: true }, ship: { isSearched: true } },
   events: {

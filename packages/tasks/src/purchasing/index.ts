@@ -4,14 +4,13 @@ export { describeContent } from "./packing.ts";
 export { type Pallet, readPackingList, subtractContents } from "./packing-list.ts";
 export { purchaseCurrency, revealPrices } from "./prices.ts";
 export * from "./purchase-orders.ts";
-export { type PurchasePage, readPurchasePage } from "./purchase-page.ts";
+export * from "./reads.ts";
 export {
   describeShortfall,
   findShipment,
   findShipmentByScan,
   hasDifferences,
   isUnderway,
-  itemRows,
   readPacking,
   readShipmentPage,
   type ShipmentPage,

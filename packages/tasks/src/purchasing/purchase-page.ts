@@ -23,11 +23,11 @@ import { describeLateInterest } from "../trade/order-summary.ts";
 import { formatUnitPrice, pricedLines, purchaseCurrency } from "./prices.ts";
 
 /** People count lines from 1. The prices are empty if a line has none. */
-type PurchaseRow = Readonly<
+export type PurchaseRow = Readonly<
   Record<"line" | "part" | "quantity" | "in transit" | "received" | "price" | "amount" | "due", string>
 >;
 
-interface PurchaseTable {
+export interface PurchaseTable {
   readonly rows: readonly PurchaseRow[];
   readonly total: string;
 }

@@ -6,6 +6,7 @@ export const rewardsDomain: Domain = {
   title: "Rewards",
   prefixes: ["finance"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["rewards", "reward-claims"],
   currencyLinks: { reward: "rwrd" },
   inbox: {

@@ -1,2 +1,3 @@
+export * from "./reads.ts";
 export * from "./reward-page.ts";
 export * from "./rewards.ts";

@@ -65,6 +65,7 @@ export async function describeRewardTerms(
 
 export interface DescribedClaim extends Found<"rwcl", RewardClaim> {
   readonly work: string;
+  readonly currency: string;
 }
 
 export interface RewardPage {
@@ -84,7 +85,8 @@ export async function readRewardPage(
     findRelated(client, rewardClaims, idToText("rwrd", id), (it) => equalBytes(it.reward, id)),
   ]);
   const claims: DescribedClaim[] = [];
-  for (const it of found) claims.push({ ...it, work: await describeWork(client, it.record.work) });
+  for (const it of found)
+    claims.push({ ...it, currency: record.currency, work: await describeWork(client, it.record.work) });
   claims.sort((a, b) => Number(b.record.claimedAt - a.record.claimedAt));
   return { rateLines, termNotes, claims };
 }

@@ -31,6 +31,8 @@ export interface Domain {
   /** The first words of the names of its tasks and commands. */
   readonly prefixes: readonly string[];
   load(): Promise<readonly AnyTask[]>;
+  /** The module that exports its reads and the lists of its entities. */
+  reads?(): Promise<object>;
   /** The API paths of the entities that the scope `NAME:read` covers. */
   readonly entities?: readonly string[];
   readonly records?: Readonly<Record<IdKind, RecordKind>>;

@@ -1,6 +1,6 @@
+export * from "../records/listed-documents.ts";
 export * from "./bids.ts";
 export * from "./bills.ts";
-export * from "./listed-documents.ts";
 export * from "./offers.ts";
 export * from "./order-checks.ts";
 export * from "./order-delivery.ts";

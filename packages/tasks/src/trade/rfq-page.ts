@@ -1,10 +1,10 @@
 /** Everything that a buyer or a maker needs to know about one RFQ. */
 import type { Id } from "@touchmark/core";
 import { type Bid, BPS, type Eligibility, type Rfq, standards } from "@touchmark/state";
+import { type ListedDocument, termDocuments } from "../records/listed-documents.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { rfqBonusNotes } from "./bid-bonus.ts";
-import { type ListedDocument, termDocuments } from "./listed-documents.ts";
 import { describeTerms } from "./order-summary.ts";
 import { formatPercent } from "./order-terms.ts";
 import { awardedOrder, readBids } from "./rfqs.ts";

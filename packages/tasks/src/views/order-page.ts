@@ -17,6 +17,7 @@ import {
 } from "@touchmark/state";
 import { sealsOnUnits } from "../chips/seal-scans.ts";
 import { consentNotes, describeAdvance, readAdvanceOf } from "../finance/order-advance.ts";
+import { type ListedDocument, termDocuments } from "../records/listed-documents.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -24,7 +25,6 @@ import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline } from "../runtime/summary.ts";
 import { orderBonusNotes } from "../trade/bid-bonus.ts";
 import { type OrderPart, readOrderParts } from "../trade/bills.ts";
-import { type ListedDocument, termDocuments } from "../trade/listed-documents.ts";
 import { nextOrderStep, type OrderStep } from "../trade/order-checks.ts";
 import { describeArbiterFee, describeProposal, describeSettlement } from "../trade/order-disputes.ts";
 import { describeTerms } from "../trade/order-summary.ts";

@@ -5,20 +5,21 @@ import {
   type ContractPage,
   type NumberedStatement,
   readContractStatements,
+  STATEMENT_COLUMNS,
   STATEMENTS_PAGE,
   usageByPeriod,
 } from "@touchmark/tasks/contracts";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";
-import { Money } from "../records/money.tsx";
+import { webColumns } from "../reads/values.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { TimeChart } from "../ui/chart.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { type Column, Table, TwoLines } from "../ui/tables/table.tsx";
+import { Table } from "../ui/tables/table.tsx";
 import { capitalize } from "../ui/text.ts";
-import { dateOf, Time } from "../ui/time.tsx";
+import { dateOf } from "../ui/time.tsx";
 
 interface StatementsProps {
   readonly page: ContractPage;
@@ -52,34 +53,6 @@ function UsageChart({ page: { contract }, statements }: StatementsProps) {
   );
 }
 
-function columnsOf({
-  currency,
-  meter,
-}: ContractPage["contract"]["terms"]): readonly Column<NumberedStatement>[] {
-  const money = (header: string, amount: (it: NumberedStatement) => number, wideOnly = false) => ({
-    ...{ header, wideOnly, number: true },
-    cell: (it: NumberedStatement) =>
-      amount(it) === 0 ? <span class="muted">–</span> : <Money amount={amount(it)} currency={currency} />,
-  });
-  const usage = ({ usage: own, lateUsage, before, after }: NumberedStatement) => (
-    <>
-      {after.at > before.at || own > 0 ? own.toLocaleString("en-GB") : <span class="muted">No reading</span>}
-      {lateUsage > 0 && <div class="muted small">+{lateUsage.toLocaleString("en-GB")} late</div>}
-    </>
-  );
-  const period = ({ number, isFinal, to }: NumberedStatement) => (
-    <TwoLines first={isFinal ? "After the term" : `Period ${number}`} second={<Time value={to} />} />
-  );
-  return [
-    { header: "Statement", cell: period },
-    ...(meter ? [{ header: capitalize(meter), number: true, cell: usage }] : []),
-    money("Charge", (it) => it.charge, true),
-    ...(meter ? [money("Late usage", (it) => it.lateCharge, true)] : []),
-    money("Credits", (it) => it.credit + it.correction, true),
-    money("Paid", (it) => it.paid),
-  ];
-}
-
 export function Statements({ page }: Pick<StatementsProps, "page">) {
   const client = useClient();
   const [count, setCount] = useState(STATEMENTS_PAGE);
@@ -98,7 +71,7 @@ export function Statements({ page }: Pick<StatementsProps, "page">) {
           <Card title="Statements" description="Each one is verified against the validators' signatures.">
             <Table
               label="Statements"
-              columns={columnsOf(page.contract.terms)}
+              columns={webColumns(STATEMENT_COLUMNS, statements)}
               rows={statements.toReversed()}
               allRows={async () => ({
                 items: (await readContractStatements(client, page.id, page.contract, total)).toReversed(),

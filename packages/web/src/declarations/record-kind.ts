@@ -2,6 +2,7 @@ import type { Id, IdKind } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import type { DomainName } from "@touchmark/tasks/domains";
+import type { AnyRead } from "@touchmark/tasks/reads";
 import type { Me } from "../account/account.ts";
 import type { RecordView } from "./record-view.ts";
 
@@ -28,5 +29,7 @@ export interface RecordKind {
   readonly hasPassport?: boolean;
   /** Where a party can reject the arbiter that was drawn for the record. */
   readonly casePage?: PageOfRecord;
+  /** Supplies the page of a kind that has no view. Its first input takes the id. */
+  readonly read?: () => Promise<AnyRead>;
   readonly describe: (client: TaskClient, id: string, me: Me | undefined) => Promise<RecordView | undefined>;
 }

@@ -80,13 +80,17 @@ export function RecordLink({ id }: { readonly id: string }) {
   );
 }
 
-/** A link without the id. Titles are not unique, so a confirmation uses `RecordLink`. */
-export function NamedLink({ id }: { readonly id: string }) {
+export function RecordTitle({ id }: { readonly id: string }) {
   const noun = capitalize(recordKindOf(id));
   const load = useCached(`record title ${id}`, async (client) => (await recordTitle(client, id)) ?? noun);
+  return <Name load={load} fallback={noun} />;
+}
+
+/** A link without the id. Titles are not unique, so a confirmation uses `RecordLink`. */
+export function NamedLink({ id }: { readonly id: string }) {
   return (
     <a href={recordHref(id)}>
-      <Name load={load} fallback={noun} />
+      <RecordTitle id={id} />
     </a>
   );
 }

@@ -1,41 +1,56 @@
-import { rewards } from "@touchmark/state/rewards";
-import { readRewardPage } from "@touchmark/tasks/rewards";
+import { idToText } from "@touchmark/core";
+import { rewardClaims, rewards } from "@touchmark/state/rewards";
+import { tasksIn } from "@touchmark/tasks";
+import * as tasks from "@touchmark/tasks/rewards";
 import type { Describe } from "../declarations/record-view.ts";
-import { ParticipantLink } from "../records/links.tsx";
-import { Money } from "../records/money.tsx";
-import { Notes } from "../records/payouts.tsx";
+import { recordView } from "../reads/read-view.tsx";
+import { webColumns } from "../reads/values.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
-import { Details } from "../ui/details.tsx";
-import { Time } from "../ui/time.tsx";
-import { RewardBadge } from "./reward-badge.tsx";
-import { RewardClaims } from "./reward-claims.tsx";
+import { PagedTable } from "../ui/tables/paged.tsx";
+import { actionsColumn } from "../ui/tables/table.tsx";
+
+const TASKS = tasksIn(tasks);
+
+const DECISION = actionsColumn(({ id, record }: tasks.DescribedClaim) => (
+  <RecordTasks
+    small
+    tasks={TASKS}
+    entity={rewardClaims}
+    id={id}
+    record={record}
+    primary={[tasks.acceptRewardClaims]}
+  />
+));
 
 export const describe: Describe<"rwrd"> = async (client, id) => {
-  const reward = { id, record: await client.require(rewards, id) };
-  const { claims, rateLines, termNotes } = await readRewardPage(client, reward);
-  const { name, status, funder, currency, budget, paid, reserved, available, until } = reward.record;
-  const money = (amount: number) => <Money amount={amount} currency={currency} />;
-  const isOpen = status === "OPEN";
-  return {
-    name,
-    status: <RewardBadge status={status} />,
-    description: "Reward programme",
-    facts: [
-      ["Funder", <ParticipantLink id={funder} />],
-      ["Budget", money(budget)],
-      ["Paid", money(paid)],
-      ["Pending", money(reserved)],
-      isOpen ? ["Available", money(available)] : ["Returned", money(budget - paid - reserved)],
-      [isOpen ? "Ends" : "Ended", <Time value={until} />],
-    ],
-    main: (
-      <>
-        <RewardClaims reward={reward} claims={claims} />
-        <Card title="Terms">
-          <Details items={rateLines.map(({ label, value }) => [label, value])} />
-          <Notes notes={termNotes} />
-        </Card>
-      </>
+  const page = await tasks.showReward(client, { reward: id });
+  const { record, claims } = page;
+  const activity = record.rates.map((it) => ({
+    value: it.activity,
+    label: tasks.REWARD_ACTIVITY_NAMES[it.activity],
+  }));
+  const actions = (
+    <RecordTasks
+      tasks={TASKS}
+      entity={rewards}
+      id={id}
+      record={record}
+      primary={[tasks.claimRewards]}
+      choices={{ activity }}
+    />
+  );
+  return recordView(tasks.showReward, page, {
+    claims: (
+      <Card title="Claims" actions={actions}>
+        <PagedTable
+          label="Claims"
+          columns={[...webColumns(tasks.CLAIM_COLUMNS, claims), DECISION]}
+          rows={claims}
+          keyOf={(it) => idToText("rwcl", it.id)}
+          empty="No claims to show."
+        />
+      </Card>
     ),
-  };
+  });
 };

@@ -1,18 +1,11 @@
-import { rewards } from "@touchmark/state/rewards";
-import { REWARD_ACTIVITY_NAMES } from "@touchmark/tasks/rewards";
+import { rewardList } from "@touchmark/tasks/rewards";
 import { Gift, Plus } from "lucide-preact";
-import { columnsOf } from "../lists/columns.tsx";
-import { ANY, EVERYONE } from "../lists/list.ts";
+import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { ButtonLink } from "../ui/button.tsx";
-import { RewardBadge } from "./reward-badge.tsx";
-
-const { link, status, party, detail, time, money } = columnsOf(rewards);
 
 export const RewardsPage = listPage({
-  entity: rewards,
-  title: "Rewards",
-  description: "Programmes that pay for repair, remanufacture, recycling, local production and tested kits.",
+  ...declaredList(rewardList),
   actions: () => (
     <>
       <ButtonLink href="/lists/reward-claims">Your claims</ButtonLink>
@@ -21,16 +14,6 @@ export const RewardsPage = listPage({
       </ButtonLink>
     </>
   ),
-  roles: { [EVERYONE]: "All", [ANY]: "Yours" },
-  statuses: { OPEN: "Open", ENDED: "Ended", [ANY]: "Any status" },
-  columns: [
-    link("Programme", (it) => it.name),
-    status((it) => <RewardBadge status={it.status} />),
-    detail("Rewards", ({ rates }) => rates.map((it) => REWARD_ACTIVITY_NAMES[it.activity]).join(", ")),
-    party("Funder", (it) => it.funder),
-    time("Ends", (it) => it.until, { relative: true }),
-    money("Available", ({ record }) => [record.available, record.currency]),
-  ],
   empty: {
     icon: Gift,
     title: "No programme is open",

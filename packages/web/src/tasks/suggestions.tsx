@@ -19,6 +19,11 @@ async function suggestedLink(suggestion: Suggestion) {
   return { href: `/tasks/${name}?${query}`, text: task.title };
 }
 
+export function SuggestedLink({ suggestion }: { readonly suggestion: Suggestion }) {
+  const link = valueOfLoad(useLoad(() => suggestedLink(suggestion), [JSON.stringify(suggestion)]));
+  return link && <a href={link.href}>{link.text}</a>;
+}
+
 /** Leads to the task that fixes an error. */
 export function FixButton({ error }: { readonly error: unknown }) {
   const fix = error instanceof InputError || error instanceof TransactionError ? error.fix : undefined;

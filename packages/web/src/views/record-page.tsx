@@ -3,6 +3,7 @@ import { fetchProof, verifyProofFile } from "@touchmark/client/light";
 import { entityOfId, shortIdText } from "@touchmark/client/text";
 import { isCurrencyCode } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
+import type { AnyRead } from "@touchmark/tasks/reads";
 import {
   keyFieldsOf,
   type RecordDetails,
@@ -21,6 +22,7 @@ import { LookupStatus } from "../explorer/lookup-failure.tsx";
 import { ProofBadge } from "../explorer/status-badge.tsx";
 import { currentChain } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
+import { recordView } from "../reads/read-view.tsx";
 import { FieldList } from "../records/field-list.tsx";
 import { recordHref } from "../records/ids.ts";
 import { recordKindOf } from "../records/record-kind.ts";
@@ -117,12 +119,17 @@ function listOf(id: string) {
   return { href, label };
 }
 
+async function viewOfRead(client: TaskClient, read: AnyRead, id: string): Promise<RecordView> {
+  const [subject = ""] = Object.keys(read.input);
+  return recordView(read, await read.perform(client, { [subject]: id }));
+}
+
 export function RecordPage() {
   const [{ params, path }, me] = [useRoute(), useMe()];
   const [id = ""] = Object.values(params);
   const prefix = entityOfId(id)?.kind;
   const isValid = prefix !== undefined || isCurrencyCode(id);
-  const { describe, tasksOf, hasPassport } = declaredKind(id) ?? {};
+  const { describe, read, tasksOf, hasPassport } = declaredKind(id) ?? {};
   const isExplorer = path.startsWith("/explorer/");
   const back = isExplorer ? { href: "/explorer", label: "Explorer" } : listOf(id);
   const noun = capitalize(isValid ? recordKindOf(id) : "record");
@@ -133,7 +140,8 @@ export function RecordPage() {
       readRecordDetails(client, id),
       RECORD_ACTIONS.render({ id }),
     ]);
-    const declared = record && (await describe?.(client, id, me));
+    const declared =
+      record && (read ? await viewOfRead(client, await read(), id) : await describe?.(client, id, me));
     return record && { record, declared, actions, name: declared?.name ?? (await recordTitle(client, id)) };
   });
   const { record, declared, actions, name = noun } = valueOfLoad(load) ?? {};

@@ -8,6 +8,8 @@ export interface ListedDocument {
   readonly by: Id<"acct">;
   /** Absent if the file is not stored, or the caller may not read it. */
   readonly file: Id<"file"> | undefined;
+  /** False if the caller can see the file's record, but cannot get its key. */
+  readonly canOpen?: boolean;
 }
 
 /** The contract and the configuration, which one of `authors` stored. */

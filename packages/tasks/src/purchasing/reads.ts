@@ -1,0 +1,211 @@
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import {
+  isPurchaseOpen,
+  type PurchaseOrder,
+  purchaseOrders,
+  type Shipment,
+  shipments,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { entityList } from "../reads/entity-list.ts";
+import type { Badge, Badges } from "../reads/output.ts";
+import { tableColumns } from "../reads/output-kinds.ts";
+import { read } from "../reads/read.ts";
+import { subjectField } from "../reads/read-fields.ts";
+import { resolvePreferred } from "../records/names.ts";
+import { findRelated } from "../records/related.ts";
+import { findPackage, type Packing } from "./differences.ts";
+import { describeContent } from "./packing.ts";
+import { type PurchaseRow, readPurchasePage } from "./purchase-page.ts";
+import { findShipment, hasDifferences, itemRows, readPacking, readShipmentPage } from "./shipment-page.ts";
+import { ssccIn } from "./sscc.ts";
+
+const PURCHASE_STATUSES: Badges<PurchaseOrder["status"]> = {
+  PLACED: ["Not confirmed", "warning"],
+  CONFIRMED: ["Confirmed", "info"],
+  COMPLETED: ["Completed", "success"],
+  CLOSED: ["Closed", "neutral"],
+  CANCELLED: ["Cancelled", "neutral"],
+};
+
+const SHIPMENT_STATUSES: Badges<Shipment["status"]> = {
+  IN_TRANSIT: ["In transit", "info"],
+  QUARANTINED: ["In quarantine", "danger"],
+  RECEIVED: ["Received", "success"],
+  TAKEN_BACK: ["Taken back", "neutral"],
+};
+
+function differenceBadge(shipment: Shipment): Badge | undefined {
+  return hasDifferences(shipment) ? ["Differences found", "warning"] : undefined;
+}
+
+const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
+  line: out.text("Line", (it) => it.line).wide(),
+  part: out.text("Part", (it) => it.part),
+  quantity: out.text("Quantity", (it) => it.quantity),
+  price: out.text("Price", (it) => it.price),
+  amount: out.text("Amount", (it) => it.amount).wide(),
+  due: out.text("Due", (it) => it.due),
+}));
+
+export const showPurchase = read({
+  name: "purchase.show",
+  summary: "Show a purchase order, and what has been delivered",
+  examples: ["PO1001 --as mia"],
+  input: {
+    purchase: subjectField(purchaseOrders, "The buyer's reference, or the order's id", (client, text) =>
+      resolvePreferred(client, purchaseOrders, text, isPurchaseOpen),
+    ),
+  },
+  async load(client, { purchase: id }) {
+    const page = await readPurchasePage(client, id);
+    const differs = (it: Shipment) =>
+      it.order !== undefined && equalBytes(it.order, id) && hasDifferences(it);
+    return { id, ...page, differing: await findRelated(client, shipments, idToText("pord", id), differs) };
+  },
+  isProven: true,
+  title: (it) => `Purchase order ${it.order.reference}`,
+  description: (it) => `Ordered by ${it.buyer} from ${it.supplier}`,
+  output: (out) => ({
+    ...out.record(purchaseOrders, ({ id, order }) => ({ id, record: order })),
+    reference: out.text("Reference", (it) => it.order.reference).only("text"),
+    status: out.status(PURCHASE_STATUSES, (it) => it.order.status),
+    buyer: out.participant("Buyer", (it) => it.order.buyer),
+    supplier: out.participant("Supplier", (it) => it.order.supplier ?? it.supplier),
+    total: out.text("Total", (it) => it.total).only("text", "json"),
+    prices: out.text("Prices", (it) => it.order.hiddenPrices && "hidden from validators"),
+    placed: out.time("Placed", (it) => it.order.placedAt),
+    payment: out.text("Payment", (it) => it.payment),
+    lines: out
+      .table(
+        "Lines",
+        (it) => it.rows,
+        (row) => ({
+          ...LINE_COLUMNS,
+          inTransit: row.text("In transit", (it) => it["in transit"]).wide(),
+          received: row.text("Received", (it) => it.received),
+        }),
+      )
+      .note((it) => `Total: ${it.total}`),
+    proposal: out
+      .table(
+        "Proposed lines",
+        (it) => it.proposal?.rows,
+        () => LINE_COLUMNS,
+      )
+      .note(({ proposal: it }) => it && `${it.by} proposes a change. New total: ${it.total}`),
+    warnings: out.warnings(({ differing }) =>
+      differing.map((it) => `Shipment ${it.record.reference} was received with differences.`),
+    ),
+  }),
+});
+
+/** Every pallet, or the scanned one with its cases. */
+function packagesOf({ packing, sscc }: { readonly packing: Packing; readonly sscc: string | undefined }) {
+  const scanned = findPackage(packing, sscc)?.pallet;
+  const pallets = scanned ? [scanned] : packing.pallets;
+  return [
+    ...pallets.map((it) => ({ ...it, kind: "pallet", cases: it.cases.length })),
+    ...(scanned?.cases ?? []).map((it) => ({ ...it, kind: "case", cases: undefined })),
+  ].map((it) => ({ ...it, contents: it.contents.map((content) => describeContent(packing.goods, content)) }));
+}
+
+const SCANNED_SHIPMENT = field.parsed<{ readonly id: Id<"ship">; readonly sscc?: string | undefined }>(
+  "Shipment",
+  "The shipment's reference or id, or the SSCC of one of its pallets",
+  { parse: async (text, { client }) => ({ id: (await findShipment(client, text)).id, sscc: ssccIn(text) }) },
+);
+
+export const showShipment = read({
+  name: "shipment.show",
+  summary: "Show a shipment, or what a scanned pallet should hold",
+  examples: ["DN-1 --as mia", '"(00)095299990000000019" --as mia'],
+  input: { shipment: SCANNED_SHIPMENT.positional() },
+  async load(client, { shipment: { id, sscc } }) {
+    const page = await readShipmentPage(client, id);
+    return { ...page, sscc, packing: await readPacking(client, page.shipment) };
+  },
+  isProven: true,
+  title: (it) => `Shipment ${it.shipment.reference}`,
+  description: (it) => `From ${it.sender} to ${it.receiver}`,
+  output: (out) => ({
+    ...out.record(shipments, ({ id, shipment }) => ({ id, record: shipment })),
+    reference: out.text("Reference", (it) => it.shipment.reference).only("text"),
+    status: out.status(
+      SHIPMENT_STATUSES,
+      (it) => it.shipment.status,
+      (it) => differenceBadge(it.shipment),
+    ),
+    sender: out.participant("Sender", (it) => it.shipment.sender),
+    receiver: out.participant("Receiver", (it) => it.shipment.receiver),
+    purchase: out.reference("Purchase order", "pord", (it) => it.shipment.order),
+    despatched: out.time("Despatched", (it) => it.shipment.despatchedAt),
+    deadline: out.time("Deadline", ({ shipment: it }) => (it.endedAt ? undefined : it.until)),
+    ended: out.time("Ended", (it) => it.shipment.endedAt),
+    carriers: out.texts("Carriers", (it) => it.carriers),
+    limits: out.texts("Limits", (it) => it.limits),
+    warnings: out.warnings((it) => [...it.warnings, it.packing.problem]),
+    goods: out
+      .table(
+        "Items",
+        (it) => itemRows(it.shipment, it.packing),
+        (row) => ({
+          item: row.text("Item", (it) => it.item).wide(),
+          part: row.text("Part", (it) => it.part),
+          batch: row.text("Batch", (it) => it.batch),
+          sent: row.text("Sent", (it) => it.sent),
+          accepted: row.text("Accepted", (it) => it.accepted).optional(),
+          difference: row.text("Difference", (it) => it.difference).optional(),
+        }),
+      )
+      .note((it) =>
+        it.shipment.status === "RECEIVED"
+          ? "The sender sees this receipt, and is notified of missing or damaged goods."
+          : undefined,
+      )
+      .at("top"),
+    packages: out.table(
+      "Pallets as sent",
+      packagesOf,
+      (row) => ({
+        sscc: row.text("SSCC", (it) => it.sscc),
+        kind: row.text("Kind", (it) => it.kind).only("text", "csv", "json"),
+        contents: row.texts("Contents", (it) => it.contents),
+        cases: row.integer("Cases", (it) => it.cases).wide(),
+      }),
+      "No pallets are listed.",
+    ),
+    arePackagesProven: out.flag("Packages proven", () => false).only("json"),
+  }),
+});
+
+export const purchaseList = entityList(purchaseOrders, {
+  title: "Purchase orders",
+  roles: { any: "All", buyer: "Buying", supplier: "Supplying" },
+  columns: (out) => ({
+    reference: out.text("Order", (it) => it.record.reference),
+    status: out.status(PURCHASE_STATUSES, (it) => it.record.status),
+    buyer: out.participant("Buyer", (it) => it.record.buyer).wide(),
+    supplier: out.participant(
+      "Supplier",
+      ({ record: it }) => it.supplier ?? `${it.outsideSupplier} (outside)`,
+    ),
+    placed: out.time("Placed", (it) => it.record.placedAt).wide(),
+  }),
+});
+
+export const shipmentList = entityList(shipments, {
+  title: "Shipments",
+  roles: { any: "All", receiver: "Incoming", sender: "Outgoing" },
+  columns: (out) => ({
+    reference: out.text("Shipment", (it) => it.record.reference),
+    status: out.status(
+      SHIPMENT_STATUSES,
+      (it) => it.record.status,
+      (it) => differenceBadge(it.record),
+    ),
+    sender: out.participant("From", (it) => it.record.sender),
+    receiver: out.participant("To", (it) => it.record.receiver),
+    despatched: out.time("Despatched", (it) => it.record.despatchedAt).wide(),
+  }),
+});

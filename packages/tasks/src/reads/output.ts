@@ -1,0 +1,154 @@
+/** One named piece of a read's result. It selects from the loaded data, and every user interface renders it. */
+import { type JsonSchema, pascalCase } from "@touchmark/api";
+import type { Suggestion } from "@touchmark/client";
+import type { Id, Nanos } from "@touchmark/core";
+import type { ListedDocument } from "../records/listed-documents.ts";
+import type { Summary, TaskClient } from "../runtime/client.ts";
+
+export type Medium = "text" | "csv" | "json" | "web";
+export type Place = "top" | "main" | "aside" | "bottom";
+type Tone = "neutral" | "info" | "success" | "warning" | "danger";
+export type Badge = readonly [label: string, tone: Tone];
+export type Badges<Status extends string = string> = Readonly<Record<Status, Badge>>;
+export type Select<T, V> = (data: T) => V | undefined;
+
+export interface TextContext {
+  /** Without a genesis there is no client, so text has ids and minor units. */
+  readonly client: TaskClient | undefined;
+  readonly isCsv?: boolean;
+  readonly commandOf?: (suggestion: Suggestion) => Promise<string>;
+}
+
+/** A value that fits in one cell. `text` is for a terminal or CSV, and the other fields are for a page. */
+export type Value = { text(context: TextContext): string | Promise<string> } & (
+  | { readonly kind: "text"; readonly shown: string }
+  | { readonly kind: "status"; readonly badge: Badge }
+  | { readonly kind: "money"; readonly amount: number; readonly currency: string }
+  | { readonly kind: "time"; readonly time: Nanos; readonly isRelative: boolean }
+  | { readonly kind: "participant"; readonly id: Id<"acct"> }
+  | { readonly kind: "reference"; readonly id: string; readonly name: string | undefined }
+  | { readonly kind: "step"; readonly suggestion: Suggestion; readonly by: Id<"acct"> | undefined }
+  | { readonly kind: "list"; readonly items: readonly Value[] }
+);
+
+export interface Table<Row = unknown> {
+  readonly kind: "table";
+  readonly columns: Columns<Row>;
+  readonly rows: readonly Row[];
+  /** Without it, a table that has no rows is left out. */
+  readonly empty?: string | undefined;
+  /** A page shows these instead of the rows, with buttons that open them. */
+  readonly documents?: readonly ListedDocument[];
+}
+
+export type Section =
+  | Table
+  | { readonly kind: "group"; readonly outputs: Outputs; readonly data: unknown }
+  | { readonly kind: "notes"; readonly lines: readonly string[] }
+  | { readonly kind: "warnings"; readonly lines: readonly string[]; readonly tone: Tone }
+  | { readonly kind: "summaries"; readonly summaries: readonly Summary[] };
+
+interface Definition<T, Part> {
+  readonly label: string;
+  readonly media?: readonly Medium[];
+  readonly place?: Place;
+  readonly isTable?: boolean;
+  readonly isNumber?: boolean;
+  readonly isWide?: boolean;
+  readonly isOptional?: boolean;
+  readonly badges?: Badges;
+  /** `title` names the class in generated clients, if the value is an object. */
+  schema(title: string): JsonSchema;
+  json(data: T): unknown;
+  part(data: T): Part | undefined;
+  note?(data: T): string | undefined;
+}
+
+export class Output<T, Part = Value | Section> {
+  readonly definition: Definition<T, Part>;
+
+  constructor(definition: Definition<T, Part>) {
+    this.definition = definition;
+  }
+
+  only(...media: readonly Medium[]): Output<T, Part> {
+    return new Output({ ...this.definition, media });
+  }
+
+  /** A phone hides the column. */
+  wide(): Output<T, Part> {
+    return new Output({ ...this.definition, isWide: true });
+  }
+
+  /** Hides the column if no row has a value. CSV always has the same columns. */
+  optional(): Output<T, Part> {
+    return new Output({ ...this.definition, isOptional: true });
+  }
+
+  /** Where a record's page shows the section. The default is `main`. */
+  at(place: Place): Output<T, Part> {
+    return new Output({ ...this.definition, place });
+  }
+
+  /** A remark for people, after a value or above a table. JSON and CSV omit it. */
+  note(note: Select<T, string>): Output<T, Part> {
+    return new Output({ ...this.definition, note });
+  }
+}
+
+/** By name in JSON, in the order in which they are shown. */
+export type Outputs<T = unknown, Part = Value | Section> = Readonly<
+  Record<string, { readonly definition: Definition<T, Part> }>
+>;
+export type Columns<Row> = Outputs<Row, Value>;
+
+export function outputsIn<T, Part>(outputs: Outputs<T, Part>, medium: Medium) {
+  return Object.entries(outputs)
+    .map(([name, { definition }]) => ({ name, ...definition }))
+    .filter((it) => it.media?.includes(medium) ?? true);
+}
+
+/** The outputs that have something to show. */
+export function partsIn<T, Part>(outputs: Outputs<T, Part>, medium: Medium, data: T) {
+  return outputsIn(outputs, medium).flatMap((it) => {
+    const part = it.part(data);
+    return part === undefined ? [] : [{ name: it.name, label: it.label, part, note: it.note?.(data) }];
+  });
+}
+
+export function columnsIn<Row>(columns: Columns<Row>, medium: Medium, rows?: readonly Row[]) {
+  return outputsIn(columns, medium).filter(
+    (it) => medium === "csv" || !it.isOptional || (rows?.some((row) => it.part(row)) ?? true),
+  );
+}
+
+export function jsonOf<T>(outputs: Outputs<T>, data: T): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(outputsIn(outputs, "json").map((it) => [it.name, it.json(data)]));
+}
+
+export function schemaOf<T>(outputs: Outputs<T>, title: string): JsonSchema {
+  const properties = outputsIn(outputs, "json").map((it) => [
+    it.name,
+    it.schema(title + pascalCase(it.name)),
+  ]);
+  return { title, type: "object", properties: Object.fromEntries(properties) };
+}
+
+export async function valueText(value: Value, note: string | undefined, context: TextContext) {
+  return (await value.text(context)) + (note && !context.isCsv ? `: ${note}` : "");
+}
+
+/** The headers, and each row's cells by header. */
+export async function tableText<Row>(table: Pick<Table<Row>, "columns" | "rows">, context: TextContext) {
+  const columns = columnsIn(table.columns, context.isCsv ? "csv" : "text", table.rows);
+  const rows: Record<string, string | undefined>[] = [];
+  // A cell can need a proof, so only one row is read at a time.
+  for (const row of table.rows) {
+    const cells = columns.map(async (it) => {
+      const value = it.part(row);
+      return [it.label.toLowerCase(), value && (await valueText(value, it.note?.(row), context))];
+    });
+    rows.push(Object.fromEntries(await Promise.all(cells)));
+  }
+  return { headers: columns.map((it) => it.label.toLowerCase()), rows };
+}

@@ -1,0 +1,36 @@
+import type { Id, IdKind } from "@touchmark/core";
+import type { Entity } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { resolve } from "../records/names.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Field } from "../runtime/field.ts";
+
+/** The argument that names a record. Unlike `field.record`, it works for a reader that has no key. */
+export function subjectField<Kind extends IdKind, V>(
+  entity: Entity<Id<Kind>, V>,
+  hint: string,
+  find: (client: TaskClient, text: string) => Promise<{ readonly id: Id<Kind> }> = (client, text) =>
+    resolve(client, entity, text),
+): Field<Id<Kind>> {
+  return field
+    .parsed<Id<Kind>>(
+      entity.noun.replace(/^./, (it) => it.toUpperCase()),
+      hint,
+      {
+        argument: entity.noun,
+        parse: async (text, { client }) => (await find(client, text)).id,
+      },
+    )
+    .positional();
+}
+
+/** Name the input `limit`. With --csv, its default is then infinite. */
+export function limitField(rows: string, byDefault: number, max: number): Field<number, false> {
+  return field.integer("Limit", `The most ${rows} to show`, 1, max).default(`${byDefault}`);
+}
+
+/** The participant that reads. Undefined if no key is selected, or if the key is not registered. */
+export async function readerOf(client: TaskClient): Promise<Id<"acct"> | undefined> {
+  const key = await client.publicKey().catch(() => undefined);
+  return client.options.for ?? (key && (await client.holderOf(key)));
+}
