@@ -48,7 +48,7 @@ export type Section =
   | { readonly kind: "warnings"; readonly lines: readonly string[]; readonly tone: Tone }
   | { readonly kind: "summaries"; readonly summaries: readonly Summary[] };
 
-interface Definition<T, Part> {
+export interface Definition<T, Part> {
   readonly label: string;
   readonly media?: readonly Medium[];
   readonly place?: Place;
