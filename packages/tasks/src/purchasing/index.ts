@@ -9,7 +9,6 @@ export {
   describeShortfall,
   findShipment,
   findShipmentByScan,
-  hasDifferences,
   isUnderway,
   readPacking,
   readShipmentPage,
