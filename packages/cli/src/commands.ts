@@ -1,9 +1,10 @@
 /** Loads the code of one top-level command, so that a command does not pay for the others' start-up. */
-import type { AnyTask } from "@touchmark/tasks";
 import { domainsOf } from "@touchmark/tasks/domains";
+import { listsOf, readsOf } from "@touchmark/tasks/reads";
 import type { Command } from "commander";
 import { addRecordCommands } from "./chain/nouns.ts";
 import { DOMAINS } from "./domains.ts";
+import { readCommand } from "./session/read-command.ts";
 import type { SessionOf } from "./session/session.ts";
 import { commandOf } from "./session/suggestions.ts";
 import { addTaskCommands } from "./session/task-command.ts";
@@ -116,23 +117,26 @@ export async function addTopLevelCommands(
   const domains = [...new Set(names.flatMap(domainsOf))];
   for (const { name, load } of DOMAINS)
     if (domains.some((it) => it.name === name)) (await load?.())?.addCommands(program, sessionOf);
+  for (const it of domains) for (const read of await readsOf(it)) readCommand(read)(program, sessionOf);
   for (const it of domains) addTaskCommands(program, await it.load(), sessionOf);
   for (const [name, add] of Object.entries(OTHER_COMMANDS))
     if (names.includes(name)) await add(program, host);
   const nouns = DOMAINS.flatMap((it) => it.nouns ?? []);
-  for (const name of names) addRecordCommands(program, sessionOf, name, nouns);
+  const lists = await listsOf(domains);
+  for (const name of names) addRecordCommands(program, sessionOf, name, nouns, lists);
   const groups = DOMAINS.flatMap((it) => Object.entries(it.groups ?? {}));
   const summaries = topLevelCommands(host.disabled).map((it) => [it.name, it.summary] as const);
   describeGroups(program, new Map([...summaries, ...Object.entries(SHARED_GROUPS), ...groups]));
   for (const it of program.commands) if (!LOCAL_COMMANDS.includes(it.name())) addSignInFlag(it);
   for (const it of domains)
-    if (host.disabled.includes(it.name)) markCommands(program, it.name, await it.load());
+    if (host.disabled.includes(it.name))
+      markCommands(program, it.name, [...(await it.load()), ...(await readsOf(it))]);
 }
 
-/** A domain's commands are its tasks, and everything in its groups. */
-function markCommands(program: Command, domain: string, tasks: readonly AnyTask[]): void {
+/** A domain's commands are its tasks, its reads, and everything in its groups. */
+function markCommands(program: Command, domain: string, declared: readonly { name: string }[]): void {
   const { topLevel = [], nouns = [], groups = {} } = DOMAINS.find((it) => it.name === domain) ?? {};
-  const names = [...topLevel, ...tasks].map((it) => commandOf(it.name));
+  const names = [...topLevel, ...declared].map((it) => commandOf(it.name));
   for (const path of [...names, ...nouns, ...Object.keys(groups)]) {
     const { command, rest } = findCommand(program, path.split(" "));
     if (rest.length === 0) inDomain(domain, command);

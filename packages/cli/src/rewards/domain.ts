@@ -5,5 +5,4 @@ export const rewardsDomain: Domain = {
   isOptional: true,
   topics: { finance: ["rewards"] },
   nouns: ["finance reward"],
-  load: () => import("./index.ts"),
 };
