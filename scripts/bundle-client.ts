@@ -1,22 +1,16 @@
-import { readFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename } from "node:path";
 import { gzipSync } from "node:zlib";
 import { rolldown } from "rolldown";
 import { licencesOf, packagesOf } from "./licences.ts";
+import { publicEntries } from "./public-entries.ts";
 
-const PACKAGES = join(import.meta.dirname, "../packages");
 const ENTRY = "\0touchmark";
 
 /** The entry points of a package that run in browsers, each with its name and its file as a string literal. */
 function entriesOf(name: string): readonly (readonly [name: string, file: string])[] {
-  const manifest = readFileSync(join(PACKAGES, name, "package.json"), "utf8");
-  const exports: Readonly<Record<string, string>> = JSON.parse(manifest).exports;
-  return Object.entries(exports)
-    .filter(([, file]) => file.startsWith("./src/"))
-    .map(([entry, file]) => [
-      entry === "." ? name : basename(entry),
-      JSON.stringify(join(PACKAGES, name, file)),
-    ]);
+  return publicEntries(name)
+    .filter(({ specifier }) => !specifier.endsWith("/native"))
+    .map(({ specifier, file }) => [basename(specifier), JSON.stringify(file)]);
 }
 
 /** The client's names are at the top level. Every other entry point is a namespace, such as `core` or `trade`. */

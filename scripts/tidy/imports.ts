@@ -259,6 +259,7 @@ const LOADERS = [
   "scripts/sim/protocol.ts",
   "test/compatibility/interfaces.ts",
   "test/e2e/business/sdk.test.ts",
+  "test/gates/public-sdk.test.ts",
 ];
 const RELATIVE = /^\.{1,2}(?:\/|$)/;
 

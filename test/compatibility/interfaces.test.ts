@@ -9,6 +9,14 @@ test("the current minor release is recorded", () => {
   expect(recordedReleases()).toContain(CURRENT_RELEASE);
 });
 
+test("the interfaces include the task and read routes with their inputs, and no internal export", async () => {
+  const names = [...(await interfaceNames())];
+  expect(names).toContain("integration POST /v1/tasks/order/create body.maker");
+  expect(names).toContain("integration GET /v1/orders ?status");
+  expect(names).toContain("export @touchmark/tasks/trade createOrder");
+  expect(names.filter((it) => it.includes("/internal"))).toEqual([]);
+});
+
 test.each(recordedReleases())("every name in the interfaces of release %s still exists", async (release) => {
   const recorded = brotliDecompressSync(readFileSync(join(RELEASES_DIRECTORY, release, INTERFACES_FILE)));
   const current = await interfaceNames();

@@ -2,9 +2,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { openApi } from "@touchmark/api";
+import { taskAndReadRoutes } from "@touchmark/integrations";
 import { SETTING_NAMES } from "@touchmark/node";
 import { loadRoutes } from "@touchmark/services";
 import { parser } from "../../packages/cli/test/support/parser.ts";
+import { publicEntries } from "../../scripts/public-entries.ts";
 
 const ROUTES = await loadRoutes();
 const ROOT = join(import.meta.dirname, "../..");
@@ -42,11 +44,21 @@ function apiNames(): readonly string[] {
   return [...routes, ...fieldNames(openApi(ROUTES), "field")];
 }
 
-async function exportNames(): Promise<readonly string[]> {
-  const entries = SDK_PACKAGES.flatMap((name) => {
-    const { exports } = JSON.parse(readFileSync(join(ROOT, "packages", name, "package.json"), "utf8"));
-    return Object.keys(exports).map((it) => `@touchmark/${name}${it.slice(1)}`);
+async function integrationNames(): Promise<readonly string[]> {
+  return (await taskAndReadRoutes()).flatMap(({ method, path, headers = {}, query, body, response }) => {
+    const route = `integration ${method} ${path}`;
+    return [
+      route,
+      ...Object.keys(headers).map((it) => `${route} header ${it}`),
+      ...Object.keys(query).map((it) => `${route} ?${it}`),
+      ...fieldNames(body?.schema, `${route} body`),
+      ...fieldNames(response, `${route} response`),
+    ];
   });
+}
+
+async function exportNames(): Promise<readonly string[]> {
+  const entries = SDK_PACKAGES.flatMap(publicEntries).map((it) => it.specifier);
   const names = [...entries, "@touchmark/state/module"].map(async (entry) =>
     Object.keys(await import(entry)).map((it) => `export ${entry} ${it}`),
   );
@@ -67,6 +79,7 @@ export async function interfaceNames(): Promise<ReadonlySet<string>> {
     ...SETTING_NAMES.map((it) => `setting ${it}`),
     ...metricNames(),
     ...apiNames(),
+    ...(await integrationNames()),
     ...(await exportNames()),
   ]);
 }

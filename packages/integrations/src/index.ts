@@ -20,6 +20,7 @@ export { planServer, type ServerPlan, startServer } from "./server/server.ts";
 export { readSettings } from "./server/settings.ts";
 export { openSharedDatabase, type SharedDatabase } from "./server/shared-database.ts";
 export { SignOnStore } from "./sign-on/store.ts";
+export { taskAndReadRoutes } from "./tasks/integration.ts";
 export { startCursor } from "./webhooks/cursor.ts";
 export { readWebhookSettings } from "./webhooks/settings.ts";
 export { type Webhook, WebhookStore } from "./webhooks/store.ts";

@@ -15,7 +15,7 @@ import { isServed, notServed, perform } from "./perform.ts";
 import { taskProblem } from "./problems.ts";
 import { readOperations } from "./reads.ts";
 import { Uploads, uploadOperations } from "./uploads.ts";
-import { requestOperation, taskOperation, taskPath } from "./writes.ts";
+import { requestOperation, taskOperation, taskPath, taskRoute } from "./writes.ts";
 
 const ANY_WRITE_SCOPE = ["tasks:write", ...Object.keys(DOMAINS).map((it) => `${it}:write`)] as const;
 
@@ -44,6 +44,14 @@ function routeOf({
       }
     },
   };
+}
+
+/** The routes of all domains, for a caller that has no server. */
+export async function taskAndReadRoutes(): Promise<readonly Omit<Operation, "handle">[]> {
+  const writes = Object.values(DOMAINS).map(async ({ name, load }) =>
+    (await load()).filter(isServed).map((it) => taskRoute(name, it)),
+  );
+  return [...(await Promise.all(writes)).flat(), ...readOperations(DOMAINS_WITH_READS, "")];
 }
 
 async function start(server: ServerContext): Promise<void> {

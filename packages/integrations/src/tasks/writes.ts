@@ -99,6 +99,23 @@ export function taskPath({ name }: AnyTask): string {
   return `/v1/tasks/${name.replaceAll(".", "/")}`;
 }
 
+export function taskRoute(domain: string, task: AnyTask, input = inputOf(task)) {
+  return {
+    method: "POST",
+    path: taskPath(task),
+    id: pascalCase(task.name).replace(/^./, (it) => it.toLowerCase()),
+    tag: domain,
+    summary: task.summary,
+    description: task.details,
+    scopes: scopesOf(domain, "write"),
+    headers: HEADERS,
+    query: { dryRun: DRY_RUN, wait: waitParameter(DEFAULT_WAIT_SECONDS) },
+    body: { schema: input.schema, bytesMax: INPUT_BYTES_MAX },
+    response: TASK_REQUEST,
+    isAsynchronous: true,
+  } as const;
+}
+
 interface Services {
   readonly server: ServerContext;
   readonly requests: Requests;
@@ -114,18 +131,7 @@ export function taskOperation(
 ): Operation {
   const input = inputOf(task);
   return operation({
-    method: "POST",
-    path: taskPath(task),
-    id: pascalCase(task.name).replace(/^./, (it) => it.toLowerCase()),
-    tag: domain,
-    summary: task.summary,
-    description: task.details,
-    scopes: scopesOf(domain, "write"),
-    headers: HEADERS,
-    query: { dryRun: DRY_RUN, wait: waitParameter(DEFAULT_WAIT_SECONDS) },
-    body: { schema: input.schema, bytesMax: INPUT_BYTES_MAX },
-    response: TASK_REQUEST,
-    isAsynchronous: true,
+    ...taskRoute(domain, task, input),
     async handle(call, { dryRun, wait }, caller) {
       if (call.client.options.for === undefined)
         throw new HttpError(
