@@ -12,7 +12,7 @@ test("the current minor release is recorded", () => {
 test("the interfaces include the task and read routes with their inputs, and no internal export", async () => {
   const names = [...(await interfaceNames())];
   expect(names).toContain("integration POST /v1/tasks/order/create body.maker");
-  expect(names).toContain("integration GET /v1/orders ?status");
+  expect(names).toContain("integration GET /v1/records/orders ?status");
   expect(names).toContain("export @touchmark/tasks/trade createOrder");
   expect(names.filter((it) => it.includes("/internal"))).toEqual([]);
 });

@@ -96,6 +96,9 @@ test("the installed type declarations compile in strict mode", async () => {
     join(directory, "use.ts"),
     `import type { StatusResponse } from "@touchmark/api";
 import { Api } from "@touchmark/client";
+import type { Input, TaskClient } from "@touchmark/tasks";
+import { transferMoney } from "@touchmark/tasks/payments";
+export const pay = (client: TaskClient, input: Input<typeof transferMoney.input>) => transferMoney(client, input);
 export const status: Promise<StatusResponse> = new Api({ url: "http://127.0.0.1:7702" }).status();
 `,
   );

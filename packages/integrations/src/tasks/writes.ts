@@ -99,7 +99,7 @@ export function taskPath({ name }: AnyTask): string {
   return `/v1/tasks/${name.replaceAll(".", "/")}`;
 }
 
-export function taskRoute(domain: string, task: AnyTask, input = inputOf(task)) {
+export function taskRoute(domain: string, task: AnyTask, schema = inputOf(task).schema) {
   return {
     method: "POST",
     path: taskPath(task),
@@ -110,7 +110,7 @@ export function taskRoute(domain: string, task: AnyTask, input = inputOf(task)) 
     scopes: scopesOf(domain, "write"),
     headers: HEADERS,
     query: { dryRun: DRY_RUN, wait: waitParameter(DEFAULT_WAIT_SECONDS) },
-    body: { schema: input.schema, bytesMax: INPUT_BYTES_MAX },
+    body: { schema, bytesMax: INPUT_BYTES_MAX },
     response: TASK_REQUEST,
     isAsynchronous: true,
   } as const;
@@ -131,7 +131,7 @@ export function taskOperation(
 ): Operation {
   const input = inputOf(task);
   return operation({
-    ...taskRoute(domain, task, input),
+    ...taskRoute(domain, task, input.schema),
     async handle(call, { dryRun, wait }, caller) {
       if (call.client.options.for === undefined)
         throw new HttpError(
