@@ -1,47 +1,20 @@
 /** The Node-only part of the client: key files, chip files, custom modules and native signing. */
 
 export { nativeSigner } from "@touchmark/core/native";
-export {
-  adminSocketPath,
-  apiUrlPath,
-  findNodeHome,
-  isNodeHome,
-  readLine,
-  SERVICE_HOME,
-  sendAdminRequest,
-} from "./admin-socket.ts";
+export * from "./admin-socket.ts";
 export { passphraseIdentity, passphraseRecipient } from "./age-passphrase.ts";
 export { openChips } from "./chip-directory.ts";
 export { ChipFile } from "./chip-file.ts";
 export { directorySpool } from "./directory-spool.ts";
 export { hasCode, syncDirectory, writeDurably } from "./durable-files.ts";
-export {
-  addEncryptionKey,
-  currentEncryptionKey,
-  encryptionKeyPathOf,
-  encryptionKeysNeedPassphrase,
-  formatEncryptionKeys,
-  parseEncryptionKeys,
-  readEncryptionKeys,
-  writeEncryptionKeys,
-} from "./encryption-key-file.ts";
+export * from "./encryption-key-file.ts";
 export { tryLock } from "./file-lock.ts";
 export { createDirectory, type KeyFileCode, KeyFileError } from "./files.ts";
 export { CHANNEL_FILE, channelsDirectory, DEVNET_FILE, saveChannel } from "./home.ts";
 export { becomeUser, type User, unprivilegedOwnerOf } from "./home-owner.ts";
 export { type HsmKeyOrigin, probeSigner } from "./hsm-key.ts";
 export { Journal } from "./journal.ts";
-export {
-  checkPassphrase,
-  isHsmKeyFile,
-  keyNeedsPassphrase,
-  nativeSignerOf,
-  openSigner,
-  readKeyFile,
-  readPublicKey,
-  writeHsmKeyFile,
-  writeKeyFile,
-} from "./key-file.ts";
+export * from "./key-file.ts";
 export { NATIVE_CRYPTO } from "./light-crypto.ts";
 export { moduleLabel, readSavedModules, requireListed, saveModule } from "./module-directory.ts";
 export { ModuleError } from "./module-error.ts";

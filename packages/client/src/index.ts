@@ -35,80 +35,16 @@ export { type FeedOptions, parseCursor, readEvents } from "./http/events.ts";
 export { type CallOptions, type Fetch, LightApi } from "./http/light-api.ts";
 export { allItems, eachPage, type PageReader, withinRateLimit } from "./http/pages.ts";
 export { SseError, SseParser } from "./http/sse.ts";
-export {
-  bindSeal,
-  type ChipIdentity,
-  findSealOfChip,
-  proveSeal,
-  provisionSeal,
-  type SealChallenge,
-  type SealChip,
-  type SealPlacement,
-} from "./seals/seals.ts";
-export {
-  admitChipRecord,
-  type ChipRecord,
-  type ChipType,
-  chipIdentity,
-  DEFAULT_CHIP_TYPE,
-  newChipRecord,
-  parseChipRecord,
-  SoftwareChip,
-  type UpdateChip,
-} from "./seals/software-chip.ts";
-export {
-  isTapSignedBy,
-  newTapSalt,
-  type PeerTapRequest,
-  peerTapRequest,
-  type TapRequest,
-  type TapResponse,
-  tapDigest,
-  tappedSealResponse,
-  tapRequest,
-  tapResponse,
-} from "./seals/taps/protocol.ts";
+export * from "./seals/seals.ts";
+export * from "./seals/software-chip.ts";
+export * from "./seals/taps/protocol.ts";
 export { findTappedSeal, requestAttestation, requestPeerAttestation } from "./seals/taps/verifier-api.ts";
-export {
-  type FailureDetails,
-  failureDetails,
-  previewError,
-  TransactionError,
-  unsignedError,
-} from "./submission/failure.ts";
+export * from "./submission/failure.ts";
 export { readProvenEntries } from "./submission/proven-entries.ts";
-export {
-  equalEntries,
-  hasEntries,
-  includesEntries,
-  RUN_REQUEST_KEY,
-  type RunEntries,
-  type RunOutbox,
-  type RunStore,
-} from "./submission/run-store.ts";
-export {
-  budgetPercentOf,
-  budgetWaitText,
-  readSenderStorage,
-  type SenderStorage,
-  statePercentOf,
-} from "./submission/sender-storage.ts";
-export {
-  isSafeToSignAgain,
-  type Outcome,
-  refusalTitle,
-  type SubmitOptions,
-  Submitter,
-  type SubmitterOptions,
-} from "./submission/submit.ts";
-export {
-  fingerprintOf,
-  type IdempotentRequest,
-  type OnceOutcome,
-  type Outbox,
-  type OutboxEntry,
-  submitOnce,
-} from "./submission/submit-once.ts";
+export * from "./submission/run-store.ts";
+export * from "./submission/sender-storage.ts";
+export * from "./submission/submit.ts";
+export * from "./submission/submit-once.ts";
 export {
   type BuilderOptions,
   buildTransaction,

@@ -9,13 +9,7 @@ export { Ballot, FinalBallot, Instance } from "./agreement/instance.ts";
 export { OpenChain } from "./agreement/open-chain.ts";
 export { Pacemaker } from "./agreement/pacemaker.ts";
 export { Resend, Stragglers } from "./agreement/retransmit.ts";
-export {
-  chooseForView,
-  highestViewClaimedBy,
-  sameChoice,
-  ViewChanger,
-  type ViewChoice,
-} from "./agreement/view-change.ts";
+export * from "./agreement/view-change.ts";
 export { Sightings } from "./intake/sightings.ts";
 export { Lane } from "./lanes/lane.ts";
 export { PeerClocks } from "./lanes/peer-clocks.ts";

@@ -23,21 +23,8 @@ export {
 } from "./authenticity.ts";
 export { certificateVerifier } from "./certificate-verifier.ts";
 export { readAnchoredSet } from "./channel-checkpoint.ts";
-export {
-  type ProvenThread,
-  readThread,
-  type ThreadMismatch,
-  type ThreadSource,
-  threadEvents,
-  verifyThread,
-} from "./digital-thread.ts";
-export {
-  type DisclosureRequest,
-  disclosureProofOf,
-  type PreparedDisclosure,
-  prepareDisclosure,
-  revealedRecalls,
-} from "./disclosure/evidence.ts";
+export * from "./digital-thread.ts";
+export * from "./disclosure/evidence.ts";
 export type { ExcerptNode } from "./disclosure/excerpts.ts";
 export type { DisclosureResult } from "./disclosure/findings.ts";
 export {
@@ -58,26 +45,9 @@ export {
   withCurrentStatus,
 } from "./disclosure/verification.ts";
 export { endorse, isEndorsed } from "./endorsement.ts";
-export {
-  findBatchByGtin,
-  findCompanyPrefix,
-  findLotByGtin,
-  findUnitByGtin,
-  followDigitalLink,
-  type GtinProduct,
-  type GtinSource,
-  lotGtin,
-  UnitNotLinked,
-  unitGtin,
-} from "./gtins.ts";
+export * from "./gtins.ts";
 export { verifyHeaders } from "./headers.ts";
-export {
-  type LaterLife,
-  type LaterLifeWarranty,
-  type LaterLifeWork,
-  readLaterLife,
-  recycledShareText,
-} from "./later-life.ts";
+export * from "./later-life.ts";
 export {
   HEAD_KEY,
   LightClient,
@@ -88,21 +58,9 @@ export {
   refreshTrust,
   trustGenesis,
 } from "./light-client.ts";
-export {
-  type ProvenOutcome,
-  proveExpiry,
-  proveOutcome,
-  proveReceipt,
-  proveReceiptSummary,
-  statusOfCode,
-  type Validity,
-} from "./outcomes.ts";
+export * from "./outcomes.ts";
 export { isPrivatePerson, PRIVATE_CUSTOMER, provenName } from "./participant-names.ts";
-export {
-  type Passport,
-  type PassportOptions,
-  readPassport,
-} from "./passport.ts";
+export * from "./passport.ts";
 export type {
   PassportCertificate,
   PassportDesign,
@@ -126,12 +84,7 @@ export { fetchProof, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
 export { digestOfEvent, valueOfEvent } from "./proven-event.ts";
 export { isUnrepaired, openRecallsOn, type UnitRecall } from "./recalls.ts";
 export { followSetChanges, type LightSource } from "./set-changes.ts";
-export {
-  STATIC_CONFIG_ID,
-  STATIC_NODES_MAX,
-  type StaticPassportConfig,
-  staticPassportConfig,
-} from "./static-passport.ts";
+export * from "./static-passport.ts";
 export {
   type Checkpoint,
   jsonTrustStore,
@@ -150,19 +103,7 @@ export {
 export type { LightCrypto } from "./trusted-set.ts";
 export { TrustedSet } from "./trusted-set.ts";
 export { readUnitLinks, unlessRestricted } from "./unit-access.ts";
-export {
-  designTitle,
-  disclosureUrl,
-  labelOf,
-  labelSvg,
-  pageUrl,
-  passportUrl,
-  qrModules,
-  qrPath,
-  subjectUrl,
-  type UnitLabel,
-  wrapText,
-} from "./unit-label.ts";
+export * from "./unit-label.ts";
 export {
   FAULT_TEXT,
   type MeterPoint,

@@ -2,56 +2,17 @@
 
 export { type CsvColumn, csvColumns } from "./csv/columns.ts";
 export { csvLines } from "./csv/writer.ts";
-export {
-  type DigitalLink,
-  digitalLinkIn,
-  parseDigitalLinkPath,
-  type SerialisedGtin,
-  URI_CHARACTERS_MAX,
-} from "./digital-link.ts";
+export * from "./digital-link.ts";
 export { extensionOf, formatSize, mediaTypeOf, SIZE_FORMAT, sizeFromText } from "./file-text.ts";
-export {
-  parseGtin,
-  parseGtinReference,
-  requireGs1Text,
-  requirePrefixFormat,
-  serialAfter,
-} from "./gtin-text.ts";
-export {
-  baseUnitsOf,
-  displayUnitOf,
-  formatMeasurement,
-  formatTotals,
-  formatUnit,
-  type Measurement,
-  measurementIn,
-  type NamedMeasurement,
-  parseMeasurement,
-  parseNamedMeasurement,
-  partUnitOf,
-  quantityIn,
-  storageUnitOf,
-} from "./measurements.ts";
+export * from "./gtin-text.ts";
+export * from "./measurements.ts";
 export { type CurrencyFormat, formatDecimal, formatMoney, parseMoney } from "./money.ts";
-export {
-  type OperationField,
-  type OperationText,
-  type OperationTextCode,
-  operationTexts,
-  opFromJson,
-  opFromTexts,
-} from "./operation-text.ts";
+export * from "./operation-text.ts";
 export { formatParameter, parseParameter } from "./parameter-text.ts";
 export { partLabel } from "./part-label.ts";
 export { looksLikeHandle, participantLabel } from "./participant-label.ts";
 export { entityOfId, entityOfKind, isAccessError, type Units, unitsOf } from "./record-fields.ts";
 export { shortId, shortIdText } from "./short-id.ts";
-export {
-  describeEntry,
-  type EntryDescription,
-  parseEntryKey,
-  projectionKeyOf,
-  shapeOfEntry,
-} from "./state-entries.ts";
+export * from "./state-entries.ts";
 export { printable, shellQuote } from "./terminal-text.ts";
 export { durationInWords, exactTimeText, TIME_FORMAT, timeFromText, timeToText } from "./time-text.ts";

@@ -24,7 +24,7 @@ function parentsOf(hasher: Hasher, level: Uint8Array): Uint8Array {
   );
 }
 
-function digestAt(level: Uint8Array, index: number): Digest {
+export function digestAt(level: Uint8Array, index: number): Digest {
   return toDigest(level.slice(index * DIGEST_BYTES, (index + 1) * DIGEST_BYTES));
 }
 

@@ -15,7 +15,7 @@ import {
   u32ToBytes,
   utf8ToBytes,
 } from "@touchmark/core";
-import { sliceRoot } from "../../merkle/list-tree.ts";
+import { digestAt, sliceRoot } from "../../merkle/list-tree.ts";
 import {
   PIECE_SECRET_BYTES,
   PIECE_TREE_DEPTH,
@@ -94,10 +94,6 @@ export interface PieceSlice {
   readonly first: number;
   readonly pieces: readonly PieceLeaf[];
   readonly siblings: readonly Digest[];
-}
-
-function digestAt(level: Uint8Array, index: number): Digest {
-  return toDigest(level.slice(index * DIGEST_BYTES, (index + 1) * DIGEST_BYTES));
 }
 
 export function verifyPieces(hasher: Hasher, root: Digest, { first, pieces, siblings }: PieceSlice): boolean {
