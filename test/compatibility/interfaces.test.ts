@@ -13,6 +13,7 @@ test("the interfaces include the task and read routes with their inputs, and no 
   const names = [...(await interfaceNames())];
   expect(names).toContain("integration POST /v1/tasks/order/create body.maker");
   expect(names).toContain("integration GET /v1/records/orders ?status");
+  expect(names).toContain("integration GET /v1/reads/shipment/show ?shipment");
   expect(names).toContain("export @touchmark/tasks/trade createOrder");
   expect(names.filter((it) => it.includes("/internal"))).toEqual([]);
 });

@@ -1,6 +1,7 @@
 import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { tasksIn } from "@touchmark/tasks/internal";
+import { readsIn } from "@touchmark/tasks/internal/reads";
 import { expect, test } from "vitest";
 import { publicEntries } from "../../scripts/public-entries.ts";
 
@@ -29,7 +30,7 @@ function documentedNames(specifier: string): readonly string[] {
 
 async function declaredNames(file: string): Promise<readonly string[]> {
   const module = await import(file);
-  const declared = new Set<unknown>(tasksIn(module));
+  const declared = new Set<unknown>([...tasksIn(module), ...readsIn(module)]);
   return Object.keys(module).filter((it) => declared.has(module[it]));
 }
 

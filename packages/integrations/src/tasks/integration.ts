@@ -48,12 +48,21 @@ function routeOf({
   };
 }
 
+async function servedReads(passportUrl: string): Promise<readonly Operation[]> {
+  const domains = Object.values(DOMAINS);
+  const operations = [...readOperations(DOMAINS_WITH_READS, passportUrl, await listsOf(domains))];
+  for (const domain of domains)
+    for (const read of await readsOf(domain))
+      if (!read.isLocal) operations.push(readOperation(domain.name, read));
+  return operations;
+}
+
 /** The routes of all domains, for a caller that has no server. */
 export async function taskAndReadRoutes(): Promise<readonly Omit<Operation, "handle">[]> {
   const writes = Object.values(DOMAINS).map(async ({ name, load }) =>
     (await load()).filter(isServed).map((it) => taskRoute(name, it)),
   );
-  return [...(await Promise.all(writes)).flat(), ...readOperations(DOMAINS_WITH_READS, "")];
+  return [...(await Promise.all(writes)).flat(), ...(await servedReads(""))];
 }
 
 async function start(server: ServerContext): Promise<void> {
@@ -80,11 +89,8 @@ async function start(server: ServerContext): Promise<void> {
   const operations = [
     requestOperation(requests, ANY_WRITE_SCOPE),
     ...uploadOperations(uploads, ANY_WRITE_SCOPE),
-    ...readOperations(DOMAINS_WITH_READS, server.settings.nodeUrl, await listsOf(Object.values(DOMAINS))),
+    ...(await servedReads(server.settings.nodeUrl)),
   ];
-  for (const domain of Object.values(DOMAINS))
-    for (const read of await readsOf(domain))
-      if (!read.isLocal) operations.push(readOperation(domain.name, read));
   const dryRuns = new ConcurrencyLimit("dry runs");
   const refuse = () => Promise.reject(notServed());
   for (const [domain, { load }] of Object.entries(DOMAINS))

@@ -63,7 +63,10 @@ export function read({ load, output, isProven: proven, ...described }: Declarati
 }
 
 export async function readsOf(domain: Domain): Promise<readonly AnyRead[]> {
-  const module: object = (await domain.reads?.()) ?? {};
+  return readsIn((await domain.reads?.()) ?? {});
+}
+
+export function readsIn(module: object): readonly AnyRead[] {
   const found: AnyRead[] = Object.values(module).filter((it) => reads.has(it));
   return found.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
