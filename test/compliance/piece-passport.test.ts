@@ -171,3 +171,14 @@ test("PC-8 a Digital Link opens a batch or piece only with its own token, GTIN a
   ])
     expect(await find(change)).toBeUndefined();
 });
+
+test("CO-3 a reversed piece's label is invalid, and so is the batch's once all of it is reversed", async () => {
+  const batch = new TestBatch(world, { count: 2 });
+  const statusOf = async (subject: Parameters<typeof readPassport>[1]) =>
+    (await readPassport(nodeOf(batch), subject)).product?.unit.status;
+  for (const expected of ["LIVE", "SCRAPPED"]) {
+    world.mustSend("Mia", { kind: "batch.reverse", lot: batch.id, reason: "Mistake", quantity: 1, returned: [] });
+    expect(await statusOf({ piece: batch.token(0) })).toBe("SCRAPPED");
+    expect(await statusOf({ batch: batch.id })).toBe(expected);
+  }
+});

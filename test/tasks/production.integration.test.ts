@@ -59,6 +59,17 @@ taskStories("production", {
     await story.example(production.unblockLot, { lot1k3v9x2mq: lot });
   },
 
+  async "a reversed batch returns its input, and frees its number and serial numbers"(story) {
+    for (const part of ["BAR-4", "PEG-4"]) await story.run(`part create ${part} --as mia`);
+    const { lot } = await story.json("production lot import BAR-4 50 --number HEAT-4 --as mia");
+    const create = `production batch create PEG-4 4 --number LOT-2040 --serials PG-1..PG-4 --consumed ${lot}=20 --as mia`;
+    await story.run(create);
+    expect(await story.example(production.reverseBatch)).toMatchObject({ lots: [expect.any(String)] });
+    await story.run(create);
+    await story.run(`production batch reverse LOT-2040 --serial PG-2 --return ${lot}=3 --reason Miscounted --as mia`);
+    expect(await story.run(`production trace ${lot} --as mia`)).toMatch(/10\D+in stock\D+23\D+split or merged\D+17\D+consumed/);
+  },
+
   async "batches are declared, made on a machine, imported, inspected and recalled by their number"(story) {
     await story.run("part create SPACER-8 --as mia");
     await story.example(production.createBatch);

@@ -70,6 +70,8 @@ export const TRACE_EDGE_KINDS = [
   "despatched",
   "accepted",
   "notAccepted",
+  "reversed",
+  "restored",
 ] as const;
 const TRACE_DIRECTIONS = ["forward", "backward"] as const;
 export type TraceDirection = (typeof TRACE_DIRECTIONS)[number];

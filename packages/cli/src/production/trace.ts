@@ -39,6 +39,8 @@ const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>
   consumed: ["consumed by", "consumed from"],
   converted: ["became", "converted from"],
   lost: ["lost"],
+  reversed: ["reversed"],
+  restored: ["returned to stock as", "returned to stock from"],
   installed: ["installed in", "installed:"],
   removed: ["was installed in", "installed and removed:"],
   recycled: ["recycled into", "recycled from"],

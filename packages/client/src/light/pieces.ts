@@ -86,7 +86,7 @@ export async function proveBatchItem(
   const { serial, lot, isVoid } =
     "piece" in subject
       ? await provePiece(source, subject.piece, batch)
-      : { serial: batch.number, lot: subject.batch, isVoid: false };
+      : { serial: batch.number, lot: subject.batch, isVoid: batch.isReversed === true };
   const { findings = [], bestBefore } = (await source.read(publicLots, lot)).value ?? {};
   const { passport, version, maker, madeOn, verdict } = batch;
   const unit: PublicUnit = {

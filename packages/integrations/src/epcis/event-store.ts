@@ -12,6 +12,7 @@ const TABLES = `
   CREATE INDEX IF NOT EXISTS epcis_events_hash ON epcis_events (full_hash, partner);
   CREATE INDEX IF NOT EXISTS epcis_events_event_time ON epcis_events (event_time);
   CREATE INDEX IF NOT EXISTS epcis_events_record_time ON epcis_events (record_time);
+  CREATE TABLE IF NOT EXISTS epcis_creations (record BLOB PRIMARY KEY, id TEXT NOT NULL) WITHOUT ROWID;
   CREATE TABLE IF NOT EXISTS epcis_terms (
     field TEXT NOT NULL, value NOT NULL, seq INTEGER NOT NULL, PRIMARY KEY (field, value, seq)) WITHOUT ROWID`;
 
@@ -29,7 +30,7 @@ export interface IdentifiedEvent {
   readonly hash: string;
   /** The hash with the `ignoreFields`. Checks of ownership use it, because the partner chooses those fields. */
   readonly fullHash: string;
-  /** The digest of the error declaration, or an empty string. */
+  /** Identifies the error declaration. Empty if there is none. */
   readonly declaration: string;
 }
 
@@ -60,6 +61,21 @@ export class EventStore {
           Number(row["seq"]),
         ]);
     this.insert({ event, id, hash: id, fullHash: id, declaration: "" }, [null, null], moreTerms);
+  }
+
+  /** Remembers the ledger event that created a record, for `retractCreation`. */
+  setCreation(record: Uint8Array, event: JsonObject): void {
+    this.db.run("REPLACE INTO epcis_creations VALUES (?, ?)", [record, String(event["eventID"])]);
+  }
+
+  /** EPCIS keeps the original, and adds a copy with the same id and the declaration. */
+  retractCreation(record: Uint8Array, errorDeclaration: JsonObject): void {
+    const row = this.db.get("SELECT id, json FROM epcis_creations CROSS JOIN epcis_events USING (id) WHERE record = ?", [record]);
+    if (row === undefined) return;
+    const id = String(row["id"]);
+    const original: JsonObject = JSON.parse(String(row["json"]));
+    const declaration = JSON.stringify(errorDeclaration);
+    this.insert({ event: { ...original, errorDeclaration }, id, hash: id, fullHash: id, declaration }, [null, null], []);
   }
 
   /** Returns the first few reasons why the partner may not add these events. */

@@ -6,6 +6,7 @@ import {
   eventOrigin,
   itemIdentifier,
   type JsonObject,
+  retractionBy,
   type SearchTerm,
   searchTermsOf,
   toEpcisEvents,
@@ -33,12 +34,16 @@ export function indexEvent(
   owner: { readonly organisation: Id<"acct">; readonly chainId: string },
   entry: LoggedEvent,
 ): void {
-  const { facts, jobs, packing } = repository;
+  const { store, facts, jobs, packing } = repository;
   const { event } = entry;
   if (isEvent(event, "file.registered") && equalBytes(event.registrant, owner.organisation))
     jobs.addAnchor(entry.seq, event.file);
   facts.apply(event);
-  for (const mapped of toEpcisEvents(entry, owner.chainId, facts)) addMappedEvent(repository, mapped);
+  for (const mapped of toEpcisEvents(entry, owner.chainId, facts)) {
+    addMappedEvent(repository, mapped);
+    if (isEvent(event, "batch.made")) store.setCreation(event.lot, mapped);
+  }
+  if (isEvent(event, "batch.reversed") && event.isWhole) store.retractCreation(event.batch, retractionBy(entry));
   // In public mode, the log also has the shipments of all other companies.
   if (
     isEvent(event, "shipment.despatched") &&

@@ -190,6 +190,20 @@ test("quantities of an imported batch have its GTIN, but a quarantine names only
   expect(validateEpcisDocument(JSON.parse(documentOf(events)))).toEqual([]);
 });
 
+test("reversing a whole batch declares an error in its creation, and reversing a part deletes that part", () => {
+  const repository = new TestRepository();
+  for (const [batch, quantity] of [[lot, 9], [id("lot", 2), 4]] as const)
+    repository.emit(
+      { kind: "batch.made", lot: batch, maker: mia, version, job, number: "B1", quantity: 9, origin: "declared" },
+      { kind: "batch.reversed", lot: batch, batch, quantity, isWhole: quantity === 9 },
+    );
+  repository.emit({ kind: "lot.restored", lot, owner: mia, into: id("lot", 3), quantity: 5 });
+  const events = repository.find();
+  expect(events.map((it) => it["action"])).toEqual([undefined, undefined, undefined, "DELETE", "ADD"]);
+  expect(repository.values("eventID", "EQ_errorReason=did_not_occur")).toEqual([events[0]?.["eventID"]]);
+  expect(validateEpcisDocument(JSON.parse(documentOf(events)))).toEqual([]);
+});
+
 test("an unreadable packing list delays no other, and is retried a limited number of times", async () => {
   const { packing } = new TestRepository();
   const client = { require: vi.fn().mockRejectedValue(new Error("unavailable")), checkAborted: vi.fn() };

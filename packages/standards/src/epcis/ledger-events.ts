@@ -56,6 +56,11 @@ export function completeEvent(body: EventBody, origin: JsonObject): JsonObject {
   return { ...event, eventID: epcisEventHash(event) };
 }
 
+/** The `errorDeclaration` with which a correction retracts an earlier event. */
+export function retractionBy({ time }: FeedEvent): JsonObject {
+  return { declarationTime: timestampOf(time), reason: "did_not_occur" };
+}
+
 /** Empty for events that say nothing about physical objects, such as payments. */
 export function toEpcisEvents(entry: FeedEvent, chainId: string, facts: LedgerFacts): readonly JsonObject[] {
   const bodies = [handleEvent(MAPPINGS, entry.event, facts) ?? []].flat();

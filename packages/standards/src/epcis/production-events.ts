@@ -72,6 +72,13 @@ export const LOT_MAPPINGS: Mappings = {
   "lot.accepted": (it, facts) =>
     measuredLotEvent(facts, it, { ...step("accepting"), ...transfer("ownership", it.from, it.to) }),
   "lot.lost": (it, facts) => measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning") }),
+  "lot.restored": (it, facts) =>
+    measuredLotEvent(facts, { lot: it.into, quantity: it.quantity }, {
+      action: "ADD",
+      ...step("stocking"),
+      ...heldBy(it.owner),
+      "touchmark:record": recordUri("lot", it.lot),
+    }),
   "lot.withdrawn": (it, facts) =>
     measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning", "inactive") }),
   "lot.blocked": (it, facts) => lotEvent(wholeLot(facts, it.lot), step("holding", "non_sellable_other")),
@@ -159,6 +166,11 @@ export const BATCH_MAPPINGS: Mappings = {
       return lotEvent(output, { action: "ADD", ...fields });
     return transformation(it.job, { outputQuantityList: [output], ...transactions(it), ...fields });
   },
+  // The reversal of a whole batch is an error declaration instead. Both together would remove the goods twice.
+  "batch.reversed": (it, facts) =>
+    it.isWhole || it.quantity === 0
+      ? undefined
+      : measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning", "inactive") }),
   "batch.inspected": (it, facts) =>
     lotEvent(wholeLot(facts, it.lot), {
       ...step("inspecting", it.verdict === "PASS" ? "conformant" : "non_conformant"),

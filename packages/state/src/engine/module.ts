@@ -158,8 +158,8 @@ export interface Context {
   /** I-21: a staff member needs an approval for this transaction, because no limit can measure what it gives away. */
   requireApproval(): void;
   /**
-   * I-21: counts trade that moves no money on the ledger. Without `cost`, no limit can measure it. For an integration,
-   * it counts only against a cap.
+   * I-21: counts trade or a write-off that moves no money on the ledger. Without `cost`, no limit can measure it. For
+   * an integration, it counts only against a cap.
    */
   countTrade(cost?: Outflow): void;
   /** I-21: sets the most that this transaction may cost. Refuses a sender that is not staff. */

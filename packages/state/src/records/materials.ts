@@ -79,18 +79,30 @@ export const serialRanges = keyspace(
 
 /** PC-7: a page of `usedSerials` covers this many consecutive numbers. It has space for every other one. */
 export const PAGE_SERIALS = 4_096;
+const serialPage = tuple({
+  maker: acct,
+  version: idSchema("vers"),
+  prefix: text(0, PATTERN_MAX.prefix),
+  suffix: text(0, PATTERN_MAX.suffix),
+  page: countSchema,
+});
 /** PC-7: the numbers that a maker's patterns have used for a version, counted from the start of the page. */
 export const usedSerials = keyspace(
   "usedSerials",
   845,
-  tuple({
-    maker: acct,
-    version: idSchema("vers"),
-    prefix: text(0, PATTERN_MAX.prefix),
-    suffix: text(0, PATTERN_MAX.suffix),
-    page: countSchema,
-  }),
+  serialPage,
   list(positionRange, 1, PAGE_SERIALS / 2),
+  keyParties("The maker", (key) => [key.maker]),
+  "blinded",
+);
+
+export const PAGE_RELEASES_MAX = 16;
+/** A pattern can start within a page, and one more lot can have had the batch's number. */
+const REPLACED_LOTS_MAX = (PIECES_MAX / PAGE_SERIALS + 1) * PAGE_RELEASES_MAX + 1;
+/** CO-6: the numbers that reversals have freed, each with the lot that was reversed. */
+export const releasedSerials = keyspace(
+  "releasedSerials", 837, serialPage,
+  list(tuple({ first: piecePosition, last: piecePosition, lot: lotId }), 1, PAGE_RELEASES_MAX),
   keyParties("The maker", (key) => [key.maker]),
   "blinded",
 );
@@ -156,7 +168,7 @@ export const lotDepths = keyspace("lotDepths", 848, lotId, countSchema, "operato
 const labelFields = {
   /** The lot whose warnings the label shows. The piece may have left it. */
   lot: lotId,
-  /** The piece was written off by its serial number. */
+  /** The piece was reversed, or written off by its serial number. */
   isVoid: boolean,
 } as const;
 /** Applies from `first` until the next run, or to the end of the page. `depth` is that of the lot. */
@@ -236,7 +248,7 @@ const lot = tuple({
   bestBefore: optional(Nanos.schema),
   digest: digestSchema,
   registeredAt: Nanos.schema,
-  /** Whether the lot has ever changed owner. */
+  /** Whether the lot has ever changed owner. A maker's lots of its own batch inherit this (CO-3). */
   transferred: boolean,
   offer: optional(offer),
   /** B-2: also applies to an EXHAUSTED lot, whose material may be in units or in other lots. */
@@ -327,6 +339,8 @@ const batch = tuple({
   root: optional(digestSchema),
   /** RC-19: the notice that spreads the verdict FAIL. */
   failure: trailing(idSchema("rcll")),
+  /** CO-3: all of the batch has been reversed. */
+  isReversed: trailing(boolean),
 });
 export type Batch = ValueOf<typeof batch>;
 /** BA-1: keyed by the batch's first lot. Anyone with a label reads it, so it has no quantity or input. */
@@ -338,6 +352,9 @@ const batchDetail = tuple({
   supplier: optional(supplierText),
   /** BA-4: the maker's previous batch of this version and number. */
   previous: trailing(lotId),
+  /** CO-6: the reversed lots whose batch number or serial numbers this batch reuses. */
+  replaces: trailing(list(lotId, 1, REPLACED_LOTS_MAX)),
+  isMachineSigned: trailing(boolean),
 });
 export const batchDetails = keyspace("batchDetails", 831, lotId, batchDetail, {
   who: "The batch's maker",
@@ -368,6 +385,35 @@ export const lotReferences = keyspace(
   "blinded",
 );
 
+export const CORRECTION_REASON_BYTES_MAX = 200;
+
+/** CO-4: what a reversible batch has consumed of each lot, and not returned. */
+export const batchInputs = keyspace("batchInputs", 834, tuple({ batch: lotId, lot: lotId }), tuple(portionFields), {
+  who: "The batch's maker",
+  includes: (member, { key }) => isAmong(member, [member.state.get(batches, key.batch)?.maker]),
+}, "blinded");
+
+/** CO-4: the part of an input that belongs to `reversed` of the batch's `remaining` output, rounded down. */
+export function shareOfInput(consumed: Quantity, reversed: Quantity, remaining: Quantity): Quantity {
+  if (reversed >= remaining) return consumed;
+  return Quantity.of(Number((BigInt(consumed) * BigInt(reversed)) / BigInt(remaining)));
+}
+
+const batchReversal = tuple({
+  /** The output that has not been reversed, wherever it is. */
+  remaining: Quantity.schema,
+  /** CO-6: the lot, if one reversal removed the whole batch. It has the marks of all the batch's lots. */
+  wholeLot: optional(lotId),
+});
+/** CO-3: by batch. Absent until its first reversal. */
+export const batchReversals = keyspace("batchReversals", 835, lotId, batchReversal, {
+  who: "The batch's maker",
+  includes: (member, { key }) => isAmong(member, [member.state.get(batches, key)?.maker]),
+}, "blinded");
+
+/** CO-2: for a returned input, the reversed lot. */
+export const recoveredFrom = keyspace("recoveredFrom", 836, lotId, lotId, "operator", "blinded");
+
 export const materialsManifest = {
   name: "materials",
   keyspaces: [
@@ -377,6 +423,10 @@ export const materialsManifest = {
     batches,
     batchDetails,
     batchNumbers,
+    batchInputs,
+    batchReversals,
+    recoveredFrom,
+    releasedSerials,
     lotReferences,
     pieceSeeds,
     piecePages,
@@ -391,7 +441,7 @@ export const materialsManifest = {
   ],
   commands: {
     lot: "Track lots of material",
-    batch: "Declare and inspect batches",
+    batch: "Declare, inspect and reverse batches",
     piece: "Convert pieces of a batch to units",
   },
   refusals: {
@@ -413,7 +463,7 @@ export const materialsManifest = {
   },
   staffAreas: {
     workshop: {
-      reads: ["lots", "lotReferences", "batchDetails", "batchNumbers", "serialRanges", "usedSerials"],
+      reads: ["lots", "lotReferences", "batchDetails", "batchNumbers", "serialRanges", "usedSerials", "releasedSerials", "batchInputs", "batchReversals"],
       events: ["lot", "batch", "piece"],
     },
     company: { reads: ["pieceSeeds"] },

@@ -1,7 +1,7 @@
 /** RC-3, RC-5: compares the marks with a search of the records' own references. It reads no forward link. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
 import { jobs } from "../../src/records/fabrication.ts";
-import { batchDetails, batches, lots } from "../../src/records/materials.ts";
+import { batchDetails, batches, lots, recoveredFrom } from "../../src/records/materials.ts";
 import {
   jobPeriods,
   qualitySources,
@@ -28,7 +28,7 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
   const all = [...readAll(reader, units)];
   const made = [
     ...[...readAll(reader, batches)].flatMap(([id, it]) => edges(id, [it.version])),
-    ...[...readAll(reader, batchDetails)].flatMap(([id, it]) => edges(id, [it.job, it.previous])),
+    ...[...readAll(reader, batchDetails)].flatMap(([id, it]) => edges(id, [it.job, it.previous, ...(it.replaces ?? [])])),
     ...[...readAll(reader, lots)].flatMap(([id, it]) => edges(id, [...it.parents, it.recycledFrom])),
     ...[...readAll(reader, jobs)].flatMap(([id, it]) => it.lots.flatMap(({ lot }) => edges(id, [lot]))),
     ...[...convertedPieces(reader)].flatMap(([unit, lot]) => edges(unit, [lot])),
@@ -39,6 +39,15 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
     madeInto: Map.groupBy(made, (it) => it.from),
     installedIn: Map.groupBy(installed, (it) => it.from),
   };
+}
+
+/** CO-2: adds the edges to the inputs that returned after the notice was opened. */
+function withReturns(reader: Reader, edges: Edges, { openedAt }: Recall): Edges {
+  const all = new Map(edges);
+  for (const [id, from] of readAll(reader, recoveredFrom))
+    if (openedAt <= must(viewOf(reader).get(lots, id), "a lot").registeredAt)
+      all.set(hex(from), [...(all.get(hex(from)) ?? []), { to: hex(id) }]);
+  return all;
 }
 
 function search(edges: Edges, starts: Iterable<string>, excluded: readonly string[]): ReadonlySet<string> {
@@ -106,7 +115,7 @@ export function* reachFaults(reader: Reader): Iterable<string> {
     const waiting = waits.filter((it) => hex(it.recall) === name).map((it) => hex(it.subject.id));
     if (recall.status === "WITHDRAWN" && waiting.length > 0)
       yield `recall ${name}: waits although it is withdrawn`;
-    const own = search(madeInto, startsOf(reader, id, recall, marked), [...repaired, ...waiting]);
+    const own = search(withReturns(reader, madeInto, recall), startsOf(reader, id, recall, marked), [...repaired, ...waiting]);
     const affected = search(installedIn, own, []);
     const uncopied = uncopiedUnits(reader, id);
     for (const it of marked.keys()) if (!affected.has(it)) yield `recall ${name}: must not mark ${it}`;

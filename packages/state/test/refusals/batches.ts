@@ -101,6 +101,19 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
       it.trySend("Mia", it.importOp({ pieces: { seed: ZERO_DIGEST, root: ZERO_DIGEST, serials } }));
     },
   },
+  "batch.reverse": {
+    ok: (it) => it.trySend("Mia", it.reverseOp(it.make(), 2)),
+    QUANTITY_ZERO: (it) => it.trySend("Mia", it.reverseOp(it.make(), 0)),
+    QUANTITY_EXCEEDED: (it) => it.trySend("Mia", it.reverseOp(it.make(), 3)),
+    MASS_OUT_OF_BOUNDS: (it) => {
+      const lot = it.giveLot("Mia", 10);
+      it.trySend("Mia", it.reverseOp(it.make(it.declareBatchOp({}, lot)), 1, [{ lot, quantity: 9 }]));
+    },
+    ...pieceCases((it, portion) => {
+      it.ledger.plant(lots, portion.lot, { ...it.lot(portion.lot), batch: it.imported(), transferred: false });
+      return { ...it.reverseOp(portion.lot, portion.quantity), ...portion };
+    }),
+  },
   "batch.inspect": {
     NOT_APPOINTED: (it) => {
       const batch = it.imported();

@@ -239,7 +239,8 @@ export const createBatch = task({
         version,
         number,
       });
-      if (previous && (await client.get(batches, previous))?.origin !== "imported")
+      const earlier = previous && (await client.get(batches, previous));
+      if (earlier && earlier.origin !== "imported" && !earlier.isReversed)
         throw new InputError(
           `you have already made batch ${number} of this part`,
           "Choose another number.",

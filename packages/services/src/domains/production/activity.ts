@@ -1,5 +1,6 @@
 import { type Id, idToText } from "@touchmark/core";
 import {
+  batchDetails,
   batches,
   designVersions,
   type EventOf,
@@ -67,6 +68,16 @@ function* batchVerdict(
     yield { ...common, metric: "rejected", amount: lot.registered, unit: lot.unit, time: batch.madeOn };
 }
 
+/** Corrects the day of production. Only a declared batch has a job, and so a scrap count, of its own. */
+function* reversal(event: EventOf<"batch.reversed">, state: StateView): Iterable<Activity> {
+  const [lot, batch] = [state.get(lots, event.batch), state.get(batches, event.batch)];
+  if (lot === undefined || batch === undefined || batch.origin === "imported") return;
+  const common = { company: event.maker, unit: lot.unit, time: batch.madeOn };
+  yield { ...common, metric: "made", amount: -event.quantity };
+  const job = event.isWhole && batch.origin === "declared" && state.get(batchDetails, event.batch)?.job;
+  if (job) yield { ...common, metric: "scrapped", amount: -(state.get(jobs, job)?.scrapped ?? 0) };
+}
+
 export function delivery(
   state: StateView,
   id: Id<"lot">,
@@ -83,6 +94,7 @@ export const PRODUCTION_ACTIVITY: EventRules<Activity> = {
   "job.declared": (it, state) => output(state, it.job, it.units, 0),
   "job.inspected": unitVerdict,
   "batch.inspected": batchVerdict,
+  "batch.reversed": reversal,
   "lot.accepted": (it, state) => [delivery(state, it.lot, it.quantity, it.from, it.to)],
 };
 

@@ -84,7 +84,11 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
       target: unitText(event.into),
       quantity: 1,
     };
-  if (!isEvent(event, "lot.split", "lot.consumed", "lot.lost", "piece.converted")) return undefined;
+  if (isEvent(event, "batch.reversed") && event.quantity > 0) {
+    const { maker: company, quantity, positions } = event;
+    return { kind: "reversed", company, source: lotText(event.lot), quantity, positions };
+  }
+  if (!isEvent(event, "lot.split", "lot.consumed", "lot.restored", "lot.lost", "piece.converted")) return undefined;
   const from = { company: event.owner, source: lotText(event.lot) };
   if (event.kind === "piece.converted") {
     const positions = [{ first: event.position, last: event.position }];
@@ -92,6 +96,7 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
   }
   const portion = { ...from, quantity: event.quantity, positions: event.positions };
   if (event.kind === "lot.split") return { ...portion, kind: "split", target: lotText(event.part) };
+  if (event.kind === "lot.restored") return { ...portion, kind: "restored", target: lotText(event.into) };
   if (event.kind === "lot.lost") return { ...portion, kind: "lost" };
   return { ...portion, kind: "consumed", target: idToText("job", event.job) };
 }

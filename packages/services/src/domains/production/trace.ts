@@ -159,16 +159,18 @@ export class Tracer {
     const sumOf = (...kinds: readonly Edge["kind"][]) =>
       sum(outgoing.filter((row) => kinds.some((it) => it === row["kind"])));
     const total = sum(incoming);
-    const left = total - sum(outgoing);
+    // Restored goods had already left the lot when they were consumed.
+    const restored = sumOf("restored");
+    const left = total - sum(outgoing) + restored;
     if (total === 0 || left < 0 || !Number.isSafeInteger(total)) return undefined;
     const withdrawn = lot.status === "WITHDRAWN" ? left : 0;
     return {
       total,
       inStock: left - withdrawn,
-      split: sumOf("split", "merged"),
-      consumed: sumOf("consumed"),
+      split: sumOf("split", "merged") + restored,
+      consumed: sumOf("consumed") - restored,
       shipped: sumOf("sold", "shipped", "inTransit"),
-      lost: sumOf("lost") + withdrawn,
+      lost: sumOf("lost", "reversed") + withdrawn,
       converted: sumOf("converted"),
     };
   }

@@ -50,7 +50,8 @@ export async function findTotals(sql: Sql, company: Id<"acct">, metric: Metric, 
   const totals = units.slice(0, METRIC_UNITS_MAX).map(([unit, group]): DailyTotals => {
     const byDay = new Map(group.map((it) => [numberIn(it, "day") - start / DAY_MS, numberIn(it, "amount")]));
     const days = Array.from({ length: DASHBOARD_DAYS }, (_, at) =>
-      Math.min(byDay.get(at) ?? 0, Number.MAX_SAFE_INTEGER),
+      // A reversal is negative, and the index can lack the output that it corrects.
+      Math.min(Math.max(0, byDay.get(at) ?? 0), Number.MAX_SAFE_INTEGER),
     );
     return { unit, days };
   });

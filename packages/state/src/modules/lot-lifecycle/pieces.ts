@@ -6,6 +6,7 @@ import { check, refuse } from "../../engine/refusal.ts";
 import { files } from "../../records/files.ts";
 import {
   PAGE_PIECES,
+  PAGE_RELEASES_MAX,
   PAGE_SERIALS,
   PATTERN_MAX,
   PIECES_MAX,
@@ -16,6 +17,7 @@ import {
   piecePages,
   piecePlaces,
   pieceSeeds,
+  releasedSerials,
   type SerialPattern,
   serialLists,
   serialRanges,
@@ -92,22 +94,59 @@ function requireCounterLast({ prefix, start, digits, suffix }: SerialPattern, co
   });
 }
 
-/** PC-7: a maker could otherwise give recalled pieces new, clean passports. */
-function claimSerials(ctx: Context, version: Id<"vers">, pattern: SerialPattern, count: number): void {
-  requireCounterLast(pattern, count);
+/** The pages of the acting maker that a pattern touches, each with the pattern's range in it. */
+function* serialPages(ctx: Context, version: Id<"vers">, pattern: SerialPattern, count: number) {
   const { prefix, suffix, start } = pattern;
   const end = start + count;
   for (let base = start - (start % PAGE_SERIALS); base < end; base += PAGE_SERIALS) {
     const key = { maker: ctx.acting, version, prefix, suffix, page: base / PAGE_SERIALS };
     const range = { first: Math.max(0, start - base), last: Math.min(PAGE_SERIALS, end - base) - 1 };
+    yield { base, key, range };
+  }
+}
+
+function overlaps(a: Positions[number], b: Positions[number]): boolean {
+  return a.first <= b.last && b.first <= a.last;
+}
+
+/** PC-7: a maker could otherwise give recalled pieces new, clean passports. */
+function claimSerials(ctx: Context, version: Id<"vers">, pattern: SerialPattern, count: number): void {
+  requireCounterLast(pattern, count);
+  for (const { base, key, range } of serialPages(ctx, version, pattern, count)) {
     const used = ctx.get(usedSerials, key) ?? [];
-    const overlap = used.find((it) => it.first <= range.last && range.first <= it.last);
+    const overlap = used.find((it) => overlaps(it, range));
     if (overlap !== undefined)
       refuse("DUPLICATE", {
-        serial: patternSerial(pattern, base + Math.max(overlap.first, range.first) - start),
+        serial: patternSerial(pattern, base + Math.max(overlap.first, range.first) - pattern.start),
       });
     ctx.put(usedSerials, key, unitePositions(used, [range]));
   }
+}
+
+/** CO-6: frees the batch's pattern. If a page is full the numbers stay used, so that no limit prevents a reversal. */
+export function releaseSerials(ctx: Context, batch: Id<"lot">, version: Id<"vers">, lot: Id<"lot">): void {
+  const { serials, count = 0 } = ctx.get(pieceSeeds, batch) ?? {};
+  if (serials?.kind !== "pattern") return;
+  const pages = [...serialPages(ctx, version, serials, count)];
+  if (pages.some(({ key }) => ctx.get(releasedSerials, key)?.length === PAGE_RELEASES_MAX)) return;
+  for (const { key, range } of pages) {
+    ctx.put(releasedSerials, key, [...(ctx.get(releasedSerials, key) ?? []), { ...range, lot }]);
+    const used = subtractPositions(ctx.get(usedSerials, key) ?? [], [range]);
+    if (used.length > 0) ctx.put(usedSerials, key, used);
+    else ctx.remove(usedSerials, key);
+  }
+  const { prefix, suffix, start } = serials;
+  const key = { maker: ctx.acting, prefix, suffix };
+  const ranges = subtractPositions(ctx.require(serialRanges, key), [{ first: start, last: start + count - 1 }]);
+  ctx.put(serialRanges, key, ranges.slice(-POSITION_RANGES_MAX));
+}
+
+/** CO-6: the reversed lots that had any of these serial numbers. A lot can occur more than once. */
+export function formerLotsOf(ctx: Context, version: Id<"vers">, { serials }: Pieces, count: number): readonly Id<"lot">[] {
+  if (serials.kind !== "pattern") return [];
+  return [...serialPages(ctx, version, serials, count)].flatMap(({ key, range }) =>
+    (ctx.get(releasedSerials, key) ?? []).filter((it) => overlaps(it, range)).map((it) => it.lot),
+  );
 }
 
 /** The authentication tag of an encrypted list. */

@@ -116,7 +116,12 @@ type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "l
 export type LotAttributes = Omit<
   Lot,
   Quantities | "registeredAt" | "transferred" | "offer" | "isBlocked" | "status"
-> & { readonly status?: Lot["status"]; readonly producers: readonly Id<"acct">[] };
+> & { readonly status?: Lot["status"]; readonly transferred?: boolean; readonly producers: readonly Id<"acct">[] };
+
+/** CO-3: a split or a merge must not make goods reversible that have had another owner. */
+function isBackWithMaker(ctx: Context, { transferred, batch, owner }: Omit<LotAttributes, "producers">): boolean {
+  return transferred === true && batch !== undefined && equalBytes(ctx.require(batches, batch).maker, owner);
+}
 
 /** Creates a lot with all of `quantity` left. */
 export function addLot(
@@ -141,7 +146,7 @@ export function addLot(
     moved: ZERO,
     lost: ZERO,
     registeredAt: ctx.now,
-    transferred: false,
+    transferred: isBackWithMaker(ctx, attributes),
     offer: undefined,
     isBlocked: false,
     status: attributes.status ?? "OPEN",

@@ -1,6 +1,8 @@
 /** RC-13: an operation copies a bounded number of an input's marks, and the timer copies the rest. */
 import type { Id } from "@touchmark/core";
+import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
+import { lots, recoveredFrom } from "../../records/materials.ts";
 import {
   INHERITED_MARKS_MAX,
   pendingCopies,
@@ -91,12 +93,18 @@ export function copyMarks(ctx: Context, from: RecallSubject, to: RecallSubject):
   } else if (isPending) updatePending(ctx, to);
 }
 
+/** CO-2: a reversed lot passes no later notice to the inputs that it has returned. */
+export function isAfterReturn(ctx: Context, recall: Id<"rcll">, from: RecallSubject, to: RecallSubject): boolean {
+  if (from.kind !== "lot" || to.kind !== "lot" || !isSameId(ctx.get(recoveredFrom, to.id), from.id)) return false;
+  return ctx.require(recalls, recall).openedAt > ctx.require(lots, to.id).registeredAt;
+}
+
 function copyStep(ctx: Context, copy: Copy, index: number, sender: Id<"acct">): void {
   const mark = ctx.get(recallMarks, { subject: copy.from, index });
   if (mark === undefined) return;
   const { status } = ctx.require(recalls, mark.recall);
   // Removing a mark here would stop its withdrawal from following the record's links.
-  if (status === "OPEN") copyMark(ctx, copy, mark);
+  if (status === "OPEN" && !isAfterReturn(ctx, mark.recall, copy.from, copy.to)) copyMark(ctx, copy, mark);
   // If the sender paid for every step, junk recalls could exhaust its budget.
   const payer = index < INHERITED_MARKS_MAX ? sender : originatorOf(ctx, mark.recall);
   const { copySteps } = queueOf(ctx, payer);

@@ -27,7 +27,7 @@ import {
 import { fundAccount } from "../payments/money.ts";
 import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";
 import { isWaiting, releaseMark, reserveMark } from "./recall-cap.ts";
-import { advanceCopy, updatePending } from "./recall-copies.ts";
+import { advanceCopy, isAfterReturn, updatePending } from "./recall-copies.ts";
 import { recallOpened, recallWithdrawn } from "./recall-events.ts";
 import { applyRecall, isRepaired, updateUnitMark } from "./recall-marks.ts";
 import {
@@ -166,6 +166,7 @@ function machineRecallCovers(ctx: Context, recall: Id<"rcll">, job: Id<"job">): 
 function followLink(ctx: Context, recall: Id<"rcll">, from: RecallSubject, index: number): void {
   const to = ctx.require(forwardLinks, { from, index });
   const isOpen = ctx.require(recalls, recall).status === "OPEN";
+  if (isOpen && isAfterReturn(ctx, recall, from, to)) return;
   if (isOpen && to.kind === "unit" && isRepaired(ctx, recall, to.id)) return;
   if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id))
     return;

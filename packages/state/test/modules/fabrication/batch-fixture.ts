@@ -51,6 +51,10 @@ export class BatchFixture extends RecallFixture {
     return this.make(this.importOp({ version: this.part(), quantity: 1_000, ...changes }));
   }
 
+  reverseOp(lot: Id<"lot">, quantity: number, returned: readonly Changes[] = []): Named {
+    return { kind: "batch.reverse", lot, reason: "Mistake", quantity, returned };
+  }
+
   sampleOp(batch: Id<"lot">, defective = 0, changes: Changes = {}): Named {
     const result = { kind: "counted", sample: { size: 20, defective, acceptanceNumber: 1 } };
     return { kind: "batch.inspect", batch, result, digest: digestOf("report"), ...changes };

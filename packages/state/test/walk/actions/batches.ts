@@ -8,6 +8,7 @@ import { jobs, type LotQuantities } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";
 import {
   batches,
+  batchInputs,
   type Lot,
   lots,
   PAGE_PIECES,
@@ -161,6 +162,18 @@ function produce(world: World): WalkAction | undefined {
   return world.by(job.maker, { kind: "job.produceBatch", job: id, ...fields });
 }
 
+/** Usually a batch that has an input to return. */
+function reverse(world: World): WalkAction | undefined {
+  const [key, input] = (world.chance(0.8) && world.pickMatching(batchInputs, () => true)) || [];
+  const found = world.pickLikely(lots, (it) => (key ? isSame(it.batch, key.batch) : it.batch !== undefined));
+  if (found === undefined) return undefined;
+  const [lot, { owner, left }] = found;
+  const quantity = Quantity.of(world.pick([left, left, 1, 0]));
+  const returned = key && input ? [{ lot: key.lot, quantity: world.pick([input.quantity, Quantity.of(1)]) }] : [];
+  const positions = quantity > 0 ? somePieces(world, lot, quantity) : undefined;
+  return world.by(owner, { kind: "batch.reverse", lot, reason: "Mistake", returned, quantity, positions });
+}
+
 function inspect(world: World): WalkAction | undefined {
   const found = world.pickLikely(batches, (it) => it.verdict !== "FAIL");
   if (found === undefined) return undefined;
@@ -195,6 +208,7 @@ export const batchActions: ActionTable<BatchOperation> = {
   "lot.import": [2, importStock],
   "batch.declare": [2, declare],
   "job.produceBatch": [3, produce],
+  "batch.reverse": [1, reverse],
   "batch.inspect": [1, inspect],
   "piece.convert": [1.5, convert],
 };

@@ -327,6 +327,7 @@ function inspect(world: World): WalkAction | undefined {
 export type BatchOperation =
   | "job.produceBatch"
   | "batch.declare"
+  | "batch.reverse"
   | "batch.inspect"
   | "lot.import"
   | "piece.convert";

@@ -129,8 +129,8 @@ export class WarningOracle {
   /** For each lot, the participants that registered or merged its material. */
   private readonly suppliers = new Map<string, readonly (Acct | undefined)[]>();
   private readonly acceptances: { readonly by: Acct | undefined; readonly of: records.Certificate }[] = [];
-  private readonly serials = new Set<string>();
-  /** Pairs of batches whose labels show the same maker, version and number. */
+  private readonly serials = new Map<string, Id<"lot">>();
+  /** Pairs of batches whose labels show the same maker, version and batch number or serial number. */
   private readonly repeats: (readonly [earlier: Id<"lot">, later: Id<"lot">])[] = [];
 
   observe(step: Step): readonly Violation[] {
@@ -236,10 +236,16 @@ export class WarningOracle {
       if (serials.kind !== "pattern") continue;
       const { prefix, start, digits, suffix } = serials;
       const product = `${hex(maker)} ${hex(must(step.after.find(records.batches, id), "a batch").version)}`;
-      const expected = this.serials.size + count;
-      for (let at = start; at < start + count; at++)
-        this.serials.add(`${product} ${prefix}${String(at).padStart(digits, "0")}${suffix}`);
-      if (this.serials.size < expected) yield `batch ${hex(id)} gives a serial number a second passport`;
+      const formerBatches = new Set<Id<"lot">>();
+      for (let at = start; at < start + count; at++) {
+        const serial = `${product} ${prefix}${String(at).padStart(digits, "0")}${suffix}`;
+        const former = this.serials.get(serial);
+        if (former !== undefined) formerBatches.add(former);
+        this.serials.set(serial, id);
+      }
+      for (const former of formerBatches)
+        if (step.before.find(records.batches, former)?.isReversed) this.repeats.push([former, id]);
+        else yield `batch ${hex(id)} gives a serial number a second passport`;
     }
   }
 

@@ -94,6 +94,8 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "part.setBill": ["NOT_FOUND", "WRONG_STATUS", "BILL_FIXED", "BILL_LINE_INVALID", "INVALID_BOUNDS"],
   "job.produceBatch": BATCH,
   "batch.declare": BATCH,
+  // The model does not know which key signed a batch, and checks the bill only at production.
+  "batch.reverse": ["WRONG_STATUS", "MASS_OUT_OF_BOUNDS", "CLOSED"],
   "lot.import": BATCH,
   // The model does not spread blocks to other lots.
   "lot.accept": ["WRONG_STATUS"],

@@ -65,6 +65,7 @@ export const fabricationSamples: Samples = {
       standard: undefined,
       digest,
     },
+    { kind: "batch.reverse", lot, reason: "Mistake", returned: lots, quantity: 500 },
     { kind: "job.close", job },
     { kind: "job.abort", job },
     { kind: "job.declare", order, serials: ["S-1", "S-2"] },
@@ -72,6 +73,8 @@ export const fabricationSamples: Samples = {
   timers: [{ kind: "job.overdue", job }],
   events: [
     { kind: "job.opened", job, maker, type: "order", ...opened },
+    { kind: "batch.reversed", lot, batch: lot, maker, by: maker, reason: "Mistake", isWhole: true, quantity: 500 },
+    { kind: "lot.restored", lot, owner: maker, into: sampleId("lot", 12), quantity: 500 },
     { kind: "job.started", job, machine, content },
     { kind: "job.stepRecorded", job, machine, ...step },
     { kind: "job.produced", job, units: 3, scrap: 1 },

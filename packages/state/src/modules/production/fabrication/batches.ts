@@ -2,6 +2,7 @@
 import {
   Amount,
   boolean,
+  bytesToKey,
   DAY,
   type Id,
   idSchema,
@@ -36,9 +37,11 @@ import {
   type Batch,
   batchDetails,
   batches,
+  batchInputs,
   batchNumber,
   batchNumbers,
   batchOrigin,
+  batchReversals,
   IMPORT_ROWS_MAX,
   lotId,
   lotReference,
@@ -53,7 +56,8 @@ import { named } from "../../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity } from "../../certification/programmes.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
 import { recordJobStart } from "../../job-lifecycle/periods.ts";
-import { serialiseBatch } from "../../lot-lifecycle/pieces.ts";
+import { formerLotsOf, requireFewRanges, serialiseBatch } from "../../lot-lifecycle/pieces.ts";
+import { subtractPositions } from "../../lot-lifecycle/positions.ts";
 import {
   addLot,
   lotQuarantined,
@@ -140,6 +144,18 @@ function drawClass(ctx: Context, { programme, quantity }: NewBatch, unit: string
   return goods.class;
 }
 
+function distinctLots(ids: readonly Id<"lot">[]): readonly Id<"lot">[] {
+  // The order is that of `ids`, so it is deterministic.
+  return [...new Map(ids.map((it) => [bytesToKey(it), it])).values()];
+}
+
+/** CO-6: the reversed lots whose batch number or serial numbers the new batch reuses. */
+function replacedLots(ctx: Context, { version, pieces, quantity }: NewBatch, previous: Id<"lot"> | undefined) {
+  const byNumber = previous && ctx.get(batchReversals, previous)?.wholeLot;
+  const bySerial = pieces ? formerLotsOf(ctx, version, pieces, quantity) : [];
+  return distinctLots(byNumber ? [byNumber, ...bySerial] : bySerial);
+}
+
 function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   const { version, quantity, number, origin, passport, job, programme, supplier, pieces } = batch;
   const [maker, lot] = [ctx.acting, ctx.newId("lot")];
@@ -171,25 +187,40 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   });
   const previous = ctx.get(batchNumbers, { maker, version, number });
   if (number !== "") ctx.put(batchNumbers, { maker, version, number }, lot);
-  ctx.put(batchDetails, lot, { job, supplier, previous });
+  const replaced = replacedLots(ctx, batch, previous);
+  const replaces = replaced.length > 0 ? replaced : undefined;
+  ctx.put(batchDetails, lot, { job, supplier, previous, replaces, isMachineSigned: ctx.machine && true });
   ctx.emit(batchMade, { lot, maker, version, job, number, quantity, origin, supplier });
   // BA-5: unlike a unit, a lot has copies of all its version's marks, so that they reach what is made from it.
   linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
   if (job !== undefined) linkInput(ctx, { kind: "job", id: job }, { kind: "lot", id: lot });
   // BA-4: the labels of both batches show the same number, so they can be the same goods.
-  if (previous !== undefined) linkInput(ctx, { kind: "lot", id: previous }, { kind: "lot", id: lot });
+  for (const id of distinctLots(previous ? [previous, ...replaced] : replaced)) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
   return lot;
+}
+
+function isNumberReusable(ctx: Context, batch: Id<"lot">): boolean {
+  const { origin, isReversed } = ctx.require(batches, batch);
+  return origin === "imported" || (isReversed === true && ctx.require(batchReversals, batch).wholeLot !== undefined);
 }
 
 function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof productionFields>): void {
   const { maker, version } = job;
   const previous = ctx.get(batchNumbers, { maker, version, number: fields.number });
-  check(previous === undefined || ctx.require(batches, previous).origin === "imported", "DUPLICATE", {
+  check(previous === undefined || isNumberReusable(ctx, previous), "DUPLICATE", {
     number: fields.number,
   });
+  // CO-3: what a machine signed cannot be reversed.
+  const returnable = ctx.machine === undefined ? distinctLots(fields.consumed.map((it) => it.lot)) : [];
+  const inputs = returnable.map((lot) => ({ lot, before: ctx.require(lots, lot) }));
   recordProduction(ctx, id, job, fields);
   const origin = job.machine === undefined ? "declared" : "machine";
-  addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
+  const batch = addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
+  for (const { lot, before } of inputs) {
+    const { left, positions: rest = [] } = ctx.require(lots, lot);
+    const positions = before.positions && requireFewRanges(subtractPositions(before.positions, rest));
+    ctx.put(batchInputs, { batch, lot }, { quantity: Quantity.of(before.left - left), positions });
+  }
 }
 
 function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): readonly Uint8Array[] {

@@ -14,14 +14,18 @@ function lotLines(ctx: Context, version: Id<"vers">): BillLines {
   return ctx.get(bills, version)?.lines.filter((it) => !it.isInstalled) ?? [];
 }
 
-function ownSupplies(ctx: Context, version: Id<"vers">, quantities: LotQuantities): readonly Supply[] {
+function suppliesOf(ctx: Context, version: Id<"vers">, quantities: LotQuantities): readonly Supply[] {
   const billOwner = ownerOfVersion(ctx, version);
   return quantities.map(({ lot, quantity }) => {
     const record = ctx.require(lots, lot);
-    requireActing(ctx, record.owner);
     const mapped = billOwner && record.version && mappedPart(ctx, billOwner, record.version);
     return { class: record.class, unit: record.unit, version: record.version, mapped, quantity };
   });
+}
+
+function ownSupplies(ctx: Context, version: Id<"vers">, quantities: LotQuantities): readonly Supply[] {
+  for (const { lot } of quantities) requireActing(ctx, ctx.require(lots, lot).owner);
+  return suppliesOf(ctx, version, quantities);
 }
 
 /** Every new job calls this, even if it has no lots, because it also fixes the bill (BM-7). */
@@ -47,6 +51,13 @@ export function checkDeclaredMass(
 ): void {
   const supplies = ownSupplies(ctx, version, consumed);
   checkBounds(ctx, lotLines(ctx, version).filter(suppliedBy(supplies)), supplies, output);
+}
+
+/** CO-4: an excess is material that the reversal writes off. */
+export function requireNoShortage(ctx: Context, version: Id<"vers">, consumed: LotQuantities, output: number): void {
+  const supplies = suppliesOf(ctx, version, consumed);
+  const imbalance = findImbalance(lotLines(ctx, version), supplies, output, (steps) => ctx.chargeSteps(steps));
+  if (imbalance === "shortage") refuse("MASS_OUT_OF_BOUNDS", { imbalance });
 }
 
 function checkBounds(ctx: Context, lines: BillLines, supplies: readonly Supply[], output: number): void {

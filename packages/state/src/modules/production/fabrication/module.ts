@@ -95,6 +95,7 @@ import {
   reserveLicence,
   reserveLots,
 } from "./plans.ts";
+import { reverseBatch } from "./reversal.ts";
 
 const open = operation({
   name: "job.open",
@@ -434,6 +435,7 @@ export const fabricationModule = {
     "job.produceBatch": produceBatch,
     "piece.convert": convertPiece,
     "batch.declare": declareBatch,
+    "batch.reverse": reverseBatch,
     "lot.import": importStock,
     "batch.inspect": inspectBatch,
     "job.inspect": inspect,

@@ -308,6 +308,7 @@ function mergeAttributes(
     owner,
     version: first.version,
     batch: first.batch,
+    transferred: parts.some((it) => it.transferred),
     positions: first.positions && requireFewRanges(unitePositions(...parts.map((it) => it.positions ?? []))),
     class: first.class,
     unit: first.unit,

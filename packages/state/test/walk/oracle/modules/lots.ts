@@ -120,6 +120,7 @@ export function addLot(
   provenance: Provenance,
   id = ctx.newId("lot"),
 ): string {
+  const isMaker = ctx.model.lots.get(provenance.batch ?? "")?.owner === provenance.owner;
   if (provenance.positions) ctx.model.series.initialPieces.set(id, provenance.positions);
   ctx.model.lots.set(id, {
     ...provenance,
@@ -130,7 +131,7 @@ export function addLot(
     moved: 0n,
     lost: 0n,
     registeredAt: ctx.now,
-    transferred: false,
+    transferred: isMaker && provenance.parents.some((it) => lotOf(ctx.model, it).transferred),
     isBlocked: false,
     offer: undefined,
     status: "OPEN",
@@ -138,7 +139,7 @@ export function addLot(
   return id;
 }
 
-function provenanceOf(lot: ModelLot): Omit<Provenance, "owner" | "parents"> {
+export function provenanceOf(lot: ModelLot): Omit<Provenance, "owner" | "parents"> {
   const { producers, suppliers, unit, programme, certificates, findings, producedAt, bestBefore, digest } =
     lot;
   return {

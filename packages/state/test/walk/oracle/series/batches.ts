@@ -23,7 +23,7 @@ import { checkDebit, createHold, type OpOf } from "../modules/payments.ts";
 import { checkCapacity } from "../modules/programmes.ts";
 import { checkMaterials } from "./mass-balance.ts";
 import { hasConsent, releaseName, unitOf, useName } from "./parts.ts";
-import { unitIdOf } from "./pieces.ts";
+import { dividePieces, unitIdOf } from "./pieces.ts";
 
 const PIECES_MAX = 65_536;
 const DESIGN_PIECES_MAX = 10_000_000;
@@ -39,13 +39,14 @@ interface NewBatch {
 }
 
 /** PC-7: remembers each number, where the ledger uses pages of ranges. */
-function useSerials(ctx: OracleContext, version: string, pattern: SerialPattern, count: number): void {
+function useSerials(ctx: OracleContext, version: string, pattern: SerialPattern, count: number) {
   const { prefix, start, digits, suffix } = pattern;
   const last = `${prefix}${`${start + count - 1}`.padStart(digits, "0")}${suffix}`;
   const [, before, after] = /^(.*?)\d{1,15}(\D*)$/s.exec(last) ?? [];
   ctx.check(before === prefix && after === suffix, "PIECES_MISMATCH");
-  for (let at = 0; at < count; at++)
-    useName(ctx, ["serial", version, prefix, `${start + at}`, suffix], "DUPLICATE");
+  const names = Array.from({ length: count }, (_, at) => ["serial", version, prefix, `${start + at}`, suffix]);
+  for (const name of names) useName(ctx, name, "DUPLICATE");
+  return names;
 }
 
 export function addBatch(
@@ -69,10 +70,10 @@ export function addBatch(
   ctx.check(pieces === undefined || quantity <= PIECES_MAX, "QUANTITY_EXCEEDED");
   ctx.check(pieces === undefined || goods.unit === "pcs", "WRONG_STATUS");
   if (programme !== undefined) checkCapacity(ctx, programme, goods, BigInt(quantity))?.();
-  if (pieces?.serials.kind === "pattern" && quantity <= PIECES_MAX)
-    useSerials(ctx, version, pieces.serials, quantity);
+  const serials = pieces?.serials.kind === "pattern" && quantity <= PIECES_MAX ? useSerials(ctx, version, pieces.serials, quantity) : [];
+  const name = ["batch", version, batch.number];
   // BA-1: production can continue the number of an import.
-  if (job === undefined || model.jobs.get(job)?.isImport) releaseName(ctx, ["batch", version, batch.number]);
+  if (job === undefined || model.jobs.get(job)?.isImport) releaseName(ctx, name);
   const id = ctx.newId("lot");
   const provenance = {
     ...{ ...goods, owner, programme, producedAt, bestBefore, version },
@@ -85,7 +86,7 @@ export function addBatch(
     batch: id,
     positions: pieces && [{ first: 0, last: quantity - 1 }],
   };
-  model.series.batches.set(id, { verdict: "NONE", job, seed: pieces?.seed });
+  model.series.batches.set(id, { verdict: "NONE", job, seed: pieces?.seed, remaining: BigInt(quantity), name, serials });
   return addLot(ctx, BigInt(quantity), provenance, id);
 }
 
@@ -101,8 +102,15 @@ export function produce(
   ctx.check(job.type === "stock", "WRONG_STATUS");
   useName(ctx, ["batch", job.version, op.number], "DUPLICATE");
   checkOutput(ctx, job, output);
+  const inputs = output.consumed.map(({ lot }) => [lot, ctx.model.lots.get(lot)] as const);
   recordOutput(ctx, id, job, output);
-  addBatch(ctx, job.version, id, op);
+  const batch = addBatch(ctx, job.version, id, op);
+  for (const [lot, before] of inputs) {
+    const after = ctx.model.lots.get(lot);
+    if (before === undefined || after === undefined) continue;
+    const positions = dividePieces(ctx, before.positions, after.left, after.positions).rest;
+    ctx.model.series.inputs.set(`${batch} ${lot}`, { quantity: before.left - after.left, positions });
+  }
 }
 
 type Terms = Pick<OpOf<"batch.declare">, "version" | "licence" | "maxPerUnit" | "quantity">;

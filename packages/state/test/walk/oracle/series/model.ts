@@ -6,6 +6,11 @@ import { show } from "../encoding.ts";
 
 interface ModelBatch {
   readonly verdict: string;
+  /** The quantity that has not been reversed. */
+  readonly remaining: bigint;
+  /** The entries in `names` of its number and serial numbers. */
+  readonly name: readonly string[];
+  readonly serials: readonly (readonly string[])[];
   readonly job: string | undefined;
   readonly seed: Uint8Array | undefined;
 }
@@ -51,6 +56,8 @@ export class SeriesModel {
   /** The version and quantity, keyed by importer and reference. */
   imports = new Map<string, string>();
   batches = new Map<string, ModelBatch>();
+  /** What can still return, keyed by batch and lot. */
+  inputs = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
   /** The pieces with which each serialised lot was created. */
   initialPieces = new Map<string, Positions>();
   /** The piece from which each unit was converted. */
@@ -65,6 +72,7 @@ export class SeriesModel {
     copy.mappings = new Map(this.mappings);
     copy.names = new Set(this.names);
     copy.imports = new Map(this.imports);
+    copy.inputs = new Map(this.inputs);
     copy.batches = new Map(this.batches);
     copy.initialPieces = new Map(this.initialPieces);
     copy.unitPieces = new Map(this.unitPieces);

@@ -1,0 +1,152 @@
+/** CO-3 to CO-6: reverses a batch that no machine signed, and returns its inputs. */
+import { boolean, bytesToKey, type Id, Quantity } from "@touchmark/core";
+import { isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
+import { type Context, event, operation } from "../../../engine/module.ts";
+import { check, refuse } from "../../../engine/refusal.ts";
+import { designVersions, ownerOfVersion } from "../../../records/designs.ts";
+import { type Job, jobs, type LotQuantities, lotQuantities } from "../../../records/fabrication.ts";
+import { acct } from "../../../records/identity.ts";
+import {
+  batchDetails,
+  batches,
+  batchInputs,
+  batchReversals,
+  type Lot,
+  type LotQuantity,
+  lotId,
+  lots,
+  type Portion,
+  portionFields,
+  shareOfInput,
+} from "../../../records/materials.ts";
+import { named } from "../../../store/visibility.ts";
+import { royaltyPerUnit } from "../../designs/royalty-split.ts";
+import {
+  authorOf,
+  correctionFields,
+  inheritPresentMarks,
+  lotRestored,
+  restoreToStock,
+} from "../../lot-lifecycle/corrections.ts";
+import { movePieces, releaseSerials, takePositions } from "../../lot-lifecycle/pieces.ts";
+import {
+  offerLapsed,
+  PIECE_CODES,
+  removeFromLot,
+  requireOwnLot,
+  requirePositiveQuantity,
+  STOCK_CODES,
+} from "../../lot-lifecycle/stock.ts";
+import { voidLabels } from "../../unit-lifecycle/piece-labels.ts";
+import { markAdded } from "../../unit-lifecycle/recall-events.ts";
+import { requireNoShortage } from "./mass-balance.ts";
+
+/** `isWhole`: this one reversal removed the whole batch. */
+const batchReversed = event(
+  "batch.reversed",
+  3146,
+  { lot: lotId, batch: lotId, maker: acct, ...correctionFields, isWhole: boolean, ...portionFields },
+  named("maker"),
+);
+
+function requireReversible(ctx: Context, { batch, transferred }: Lot): Id<"lot"> {
+  check(batch !== undefined, "WRONG_STATUS", { reason: "the lot is not of a batch" });
+  requireActing(ctx, ctx.require(batches, batch).maker);
+  check(!transferred, "WRONG_STATUS", { reason: "the goods have had another owner" });
+  check(!ctx.require(batchDetails, batch).isMachineSigned, "WRONG_STATUS", {
+    reason: "a machine signed this batch",
+  });
+  return batch;
+}
+
+function removeOutput(ctx: Context, batch: Id<"lot">, id: Id<"lot">, portion: Portion): Lot["positions"] {
+  const lot = ctx.require(lots, id);
+  check(["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status), "WRONG_STATUS", {
+    expected: "OPEN, BLOCKED or QUARANTINED",
+  });
+  const positions = removeFromLot(ctx, id, lot, portion, "lost");
+  movePieces(ctx, batch, positions, id, "LOST");
+  if (positions !== undefined) voidLabels(ctx, batch, positions);
+  return positions;
+}
+
+function consumedBy(ctx: Context, batch: Id<"lot">, job: Job | undefined): LotQuantities {
+  return (job?.lots ?? []).flatMap(({ lot }) => {
+    const input = ctx.get(batchInputs, { batch, lot });
+    return input === undefined ? [] : [{ lot, ...input }];
+  });
+}
+
+function isCertifiedOrLicensed(ctx: Context, id: Id<"lot">): boolean {
+  const { programme, certificates, version } = ctx.require(lots, id);
+  const isDesign = version !== undefined && ctx.require(designVersions, version).part === undefined;
+  return programme !== undefined || certificates.length > 0 || isDesign;
+}
+
+type Share = (consumed: Quantity) => Quantity;
+
+function returnInput(ctx: Context, batch: Id<"lot">, wanted: LotQuantity, shareOf: Share): Id<"lot"> {
+  const { lot, quantity } = wanted;
+  requirePositiveQuantity(quantity);
+  const input = ctx.get(batchInputs, { batch, lot }) ?? refuse("QUANTITY_EXCEEDED", { max: 0, quantity });
+  // CO-4: the passports of the remaining output still name this lot.
+  const max = isCertifiedOrLicensed(ctx, lot) ? shareOf(input.quantity) : input.quantity;
+  check(quantity <= max, "QUANTITY_EXCEEDED", { max, quantity });
+  const { taken, left } = takePositions(input.positions, quantity, wanted.positions);
+  if (quantity === input.quantity) ctx.remove(batchInputs, { batch, lot });
+  else ctx.put(batchInputs, { batch, lot }, { quantity: Quantity.of(input.quantity - quantity), positions: left });
+  return restoreToStock(ctx, { lot, quantity, positions: taken }, "consumed");
+}
+
+function returnsEachShare(consumed: LotQuantities, returned: LotQuantities, shareOf: Share): boolean {
+  const quantities = new Map(returned.map((it) => [bytesToKey(it.lot), it.quantity]));
+  return consumed.every((it) => (quantities.get(bytesToKey(it.lot)) ?? 0) === shareOf(it.quantity));
+}
+
+/** Whether making the batch again would take more royalties, licence quota or programme capacity. */
+function hasSunkCost({ programme }: Lot, job: Job | undefined): boolean {
+  const dues = job === undefined ? 0 : royaltyPerUnit(job.table) + job.fee;
+  return programme !== undefined || job?.licence !== undefined || dues > 0;
+}
+
+export const reverseBatch = operation({
+  name: "batch.reverse",
+  number: 3146,
+  fields: { lot: lotId, reason: correctionFields.reason, returned: lotQuantities, ...portionFields },
+  who: "The batch's maker",
+  rights: { staff: ["production", "integration"], withApproval: ["warehouse"], session: "scoped", essential: false },
+  description:
+    "Reverse unreserved goods of a batch that no machine signed, if they never had another owner. Their labels become invalid. Each input in `returned` becomes a new lot, with the marks of its source and of `lot`. A `quantity` of zero only returns inputs. Royalties, licence quota and programme capacity do not return. It is a write-off if it loses any of those, returns nothing, or does not return each input in proportion.",
+  codes: [...STOCK_CODES, ...PIECE_CODES, "MASS_OUT_OF_BOUNDS"],
+  events: [batchReversed, lotRestored, markAdded, offerLapsed],
+  objects: ({ lot, returned }) => [lot, ...returned.map((it) => it.lot)],
+  run(ctx, { lot: id, reason, returned, ...portion }) {
+    const [maker, lot, { quantity }] = [ctx.acting, requireOwnLot(ctx, id), portion];
+    const batch = requireReversible(ctx, lot);
+    requireDistinct(returned.map((it) => bytesToKey(it.lot)));
+    const isReturnOnly = quantity === 0 && returned.length > 0;
+    const positions = isReturnOnly ? undefined : removeOutput(ctx, batch, id, portion);
+
+    const [record, made] = [ctx.require(batches, batch), ctx.require(lots, batch).registered];
+    const before = ctx.get(batchReversals, batch) ?? { remaining: made, wholeLot: undefined };
+    const [remaining, isWhole] = [Quantity.of(before.remaining - quantity), quantity === made];
+    const wholeLot = isWhole ? id : before.wholeLot;
+    ctx.put(batchReversals, batch, { remaining, wholeLot });
+    if (remaining === 0) ctx.put(batches, batch, { ...record, isReversed: true });
+    if (isWhole) releaseSerials(ctx, batch, record.version, id);
+    ctx.emit(batchReversed, { lot: id, batch, maker, by: authorOf(ctx), reason, isWhole, quantity, positions });
+
+    const madeBy = ctx.require(batchDetails, batch).job;
+    const job = madeBy && ctx.require(jobs, madeBy);
+    const shareOf: Share = (consumed) => shareOfInput(consumed, quantity, before.remaining);
+    const isUndone = quantity > 0 && returned.length > 0 && returnsEachShare(consumedBy(ctx, batch, job), returned, shareOf);
+    // CO-5: this has the effect of the rights of `lot.lose`.
+    if (!isUndone || hasSunkCost(lot, job)) ctx.countTrade();
+    for (const it of returned) inheritPresentMarks(ctx, wholeLot ?? id, returnInput(ctx, batch, it, shareOf));
+
+    // CO-4: staff can write the bill of the company's own part, so that bill must not prevent a return.
+    const mayDeviate = isSameId(ownerOfVersion(ctx, record.version), maker) && !isCertifiedOrLicensed(ctx, batch);
+    if (returned.length > 0 && remaining > 0 && !mayDeviate)
+      requireNoShortage(ctx, record.version, consumedBy(ctx, batch, job), remaining);
+  },
+});
