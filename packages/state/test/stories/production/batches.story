@@ -21,7 +21,7 @@ when | who                    | action | result
 +1 s | Mia                    | batch.declare version=hinge quantity=300 number=H-1 scrap=0 consumed=[{lot=pins quantity=600}] | WRONG_STATUS
 +1 s | Mia                    | batch.inspect batch=pins result={counted sample={size=80 defective=1 acceptanceNumber=2}} digest=digest(report) | ok; batch.inspected verdict=PASS
 +1 s | Mia                    | lot.release lot=pins | ok; lot.quarantineEnded
-+1 s | Mia                    | batch.declare version=hinge quantity=300 number=H-1 scrap=0 consumed=[{lot=pins quantity=600}] -> lot hinges | ok; batch.made origin=declared
++1 s | Mia                    | batch.declare version=hinge quantity=300 number=H-1 scrap=0 consumed=[{lot=pins quantity=600}] -> job declared, lot hinges | ok; batch.made origin=declared
      | expect                 | lot pins left=400 consumed=600 |
 +1 s | Mia | batch.reverse lot=hinges reason=Miscounted quantity=100 returned=[{lot=pins quantity=200}] | ok; lot.restored quantity=200
      | expect | lot pins left=400 consumed=400 moved=200 |

@@ -24,6 +24,7 @@ import { markAdded } from "../../unit-lifecycle/recall-events.ts";
 import { linkInput } from "../../unit-lifecycle/recalls.ts";
 import { startWarrantyOnConversion } from "../../unit-lifecycle/warranties.ts";
 import { createUnit } from "./new-units.ts";
+import { isNeededForReturn } from "./reversal.ts";
 
 const converted = event(
   "piece.converted",
@@ -43,7 +44,7 @@ export const convertPiece = operation({
     essential: false,
   },
   description:
-    "Turn a piece of an OPEN lot into a unit. No job may have reserved any of the lot. `siblings` proves the serial number against the batch's root. The maker must have no unit with that serial number.",
+    "Turn a piece of an OPEN lot into a unit. No job may have reserved any of the lot. `siblings` proves the serial number against the batch's root. The maker must have no unit with that serial number. The maker's staff can need an approval if the batch consumed certified or licensed goods.",
   codes: [...PIECE_CODES, "LOT_RESERVED"],
   events: [converted, unitMade, markAdded, offerLapsed, warrantyStarted],
   objects: (fields) => [fields.lot],
@@ -55,6 +56,7 @@ export const convertPiece = operation({
     });
     // A reservation names no positions, so it could be for this piece.
     check(lot.reserved === 0, "LOT_RESERVED");
+    if (ctx.delegate !== undefined && isNeededForReturn(ctx, lot)) ctx.countTrade();
     const positions = [{ first: position, last: position }];
     removeFromLot(ctx, id, lot, { quantity: Quantity.of(1), positions }, "consumed");
     movePieces(ctx, batch, positions, id, "UNIT");

@@ -10,7 +10,7 @@ import { lots } from "../../../records/materials.ts";
 import { acceptedBy, findImbalance, type Supply, suppliedBy } from "../../bills/matching.ts";
 import { fixBill } from "../../designs/bills.ts";
 
-function lotLines(ctx: Context, version: Id<"vers">): BillLines {
+export function lotLines(ctx: Context, version: Id<"vers">): BillLines {
   return ctx.get(bills, version)?.lines.filter((it) => !it.isInstalled) ?? [];
 }
 

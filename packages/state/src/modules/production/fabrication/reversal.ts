@@ -39,7 +39,7 @@ import {
 } from "../../lot-lifecycle/stock.ts";
 import { voidLabels } from "../../unit-lifecycle/piece-labels.ts";
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
-import { requireNoShortage } from "./mass-balance.ts";
+import { lotLines, requireNoShortage } from "./mass-balance.ts";
 
 /** `isWhole`: this one reversal removed the whole batch. */
 const batchReversed = event(
@@ -70,8 +70,13 @@ function removeOutput(ctx: Context, batch: Id<"lot">, id: Id<"lot">, portion: Po
   return positions;
 }
 
-function consumedBy(ctx: Context, batch: Id<"lot">, job: Job | undefined): LotQuantities {
-  return (job?.lots ?? []).flatMap(({ lot }) => {
+function jobOf(ctx: Context, batch: Id<"lot">): Job | undefined {
+  const { job } = ctx.require(batchDetails, batch);
+  return job && ctx.require(jobs, job);
+}
+
+function consumedBy(ctx: Context, batch: Id<"lot">): LotQuantities {
+  return (jobOf(ctx, batch)?.lots ?? []).flatMap(({ lot }) => {
     const input = ctx.get(batchInputs, { batch, lot });
     return input === undefined ? [] : [{ lot, ...input }];
   });
@@ -81,6 +86,23 @@ function isCertifiedOrLicensed(ctx: Context, id: Id<"lot">): boolean {
   const { programme, certificates, version } = ctx.require(lots, id);
   const isDesign = version !== undefined && ctx.require(designVersions, version).part === undefined;
   return programme !== undefined || certificates.length > 0 || isDesign;
+}
+
+/**
+ * CO-7: whether the maker loses the right to return an input if these goods become units, although no designer or
+ * customer has limited what the batch could consume.
+ */
+export function isNeededForReturn(ctx: Context, { batch, transferred }: Lot): boolean {
+  if (batch === undefined || transferred) return false;
+  const { maker, version } = ctx.require(batches, batch);
+  if (!isSameId(maker, ctx.acting)) return false;
+  if (!isOwnPart(ctx, version) && lotLines(ctx, version).length > 0) return false;
+  const isStrict = isOwnPart(ctx, version) && isCertifiedOrLicensed(ctx, batch);
+  return consumedBy(ctx, batch).some((it) => isStrict || isCertifiedOrLicensed(ctx, it.lot));
+}
+
+function isOwnPart(ctx: Context, version: Id<"vers">): boolean {
+  return ctx.require(designVersions, version).part !== undefined && isSameId(ownerOfVersion(ctx, version), ctx.acting);
 }
 
 type Share = (consumed: Quantity) => Quantity;
@@ -136,17 +158,15 @@ export const reverseBatch = operation({
     if (isWhole) releaseSerials(ctx, batch, record.version, id);
     ctx.emit(batchReversed, { lot: id, batch, maker, by: authorOf(ctx), reason, isWhole, quantity, positions });
 
-    const madeBy = ctx.require(batchDetails, batch).job;
-    const job = madeBy && ctx.require(jobs, madeBy);
     const shareOf: Share = (consumed) => shareOfInput(consumed, quantity, before.remaining);
-    const isUndone = quantity > 0 && returned.length > 0 && returnsEachShare(consumedBy(ctx, batch, job), returned, shareOf);
+    const isUndone = quantity > 0 && returned.length > 0 && returnsEachShare(consumedBy(ctx, batch), returned, shareOf);
     // CO-5: this has the effect of the rights of `lot.lose`.
-    if (!isUndone || hasSunkCost(lot, job)) ctx.countTrade();
+    if (!isUndone || hasSunkCost(lot, jobOf(ctx, batch))) ctx.countTrade();
     for (const it of returned) inheritPresentMarks(ctx, wholeLot ?? id, returnInput(ctx, batch, it, shareOf));
 
     // CO-4: staff can write the bill of the company's own part, so that bill must not prevent a return.
-    const mayDeviate = isSameId(ownerOfVersion(ctx, record.version), maker) && !isCertifiedOrLicensed(ctx, batch);
+    const mayDeviate = isOwnPart(ctx, record.version) && !isCertifiedOrLicensed(ctx, batch);
     if (returned.length > 0 && remaining > 0 && !mayDeviate)
-      requireNoShortage(ctx, record.version, consumedBy(ctx, batch, job), remaining);
+      requireNoShortage(ctx, record.version, consumedBy(ctx, batch), remaining);
   },
 });
