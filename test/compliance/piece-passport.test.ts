@@ -177,7 +177,13 @@ test("CO-3 a reversed piece's label is invalid, and so is the batch's once all o
   const statusOf = async (subject: Parameters<typeof readPassport>[1]) =>
     (await readPassport(nodeOf(batch), subject)).product?.unit.status;
   for (const expected of ["LIVE", "SCRAPPED"]) {
-    world.mustSend("Mia", { kind: "batch.reverse", lot: batch.id, reason: "Mistake", quantity: 1, returned: [] });
+    world.mustSend("Mia", {
+      kind: "batch.reverse",
+      lot: batch.id,
+      reason: "Mistake",
+      quantity: 1,
+      returned: [],
+    });
     expect(await statusOf({ piece: batch.token(0) })).toBe("SCRAPPED");
     expect(await statusOf({ batch: batch.id })).toBe(expected);
   }

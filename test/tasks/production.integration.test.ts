@@ -66,8 +66,12 @@ taskStories("production", {
     await story.run(create);
     expect(await story.example(production.reverseBatch)).toMatchObject({ lots: [expect.any(String)] });
     await story.run(create);
-    await story.run(`production batch reverse LOT-2040 --serial PG-2 --return ${lot}=3 --reason Miscounted --as mia`);
-    expect(await story.run(`production trace ${lot} --as mia`)).toMatch(/10\D+in stock\D+23\D+split or merged\D+17\D+consumed/);
+    await story.run(
+      `production batch reverse LOT-2040 --serial PG-2 --return ${lot}=3 --reason Miscounted --as mia`,
+    );
+    expect(await story.run(`production trace ${lot} --as mia`)).toMatch(
+      /10\D+in stock\D+23\D+split or merged\D+17\D+consumed/,
+    );
   },
 
   async "batches are declared, made on a machine, imported, inspected and recalled by their number"(story) {

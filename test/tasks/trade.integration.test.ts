@@ -109,7 +109,8 @@ taskStories("trade", {
     await story.interrupted('order receive "Wheel hub" --custody-only --as cy');
     expect(await story.example(trade.disputeOrder)).toMatchObject({ status: "DISPUTED" });
     await story.example(trade.noteOrder);
-    await story.example(trade.ruleOnOrder);
+    await story.example(trade.ruleOnOrder, { "--as": "--waive-penalty 100% --as" });
+    expect(JSON.stringify(await story.json('order show "Wheel hub" --as cy'))).toContain('"waivedBps":10000');
     await story.interrupted('order approve "Wheel hub" --as cy');
     expect(await changes()).toEqual({ cy: -1_200, arbiter: 100 });
   },

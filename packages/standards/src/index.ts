@@ -14,7 +14,13 @@ export type { LedgerFacts } from "./epcis/event-parts.ts";
 export { EPCIS_EVENT_TYPES } from "./epcis/event-rules.ts";
 export { gtinIdentifier } from "./epcis/identifiers.ts";
 export { isJsonObject, itemsOf, type JsonObject } from "./epcis/json.ts";
-export { completeEvent, eventOrigin, recordsNeededBy, retractionBy, toEpcisEvents } from "./epcis/ledger-events.ts";
+export {
+  completeEvent,
+  eventOrigin,
+  recordsNeededBy,
+  retractionBy,
+  toEpcisEvents,
+} from "./epcis/ledger-events.ts";
 export { EPCIS_CONTEXT, TOUCHMARK_EPCIS_CONTEXT, usesTouchmarkNamespace } from "./epcis/namespaces.ts";
 export { type EpcisFilter, type EpcisParameters, type EpcisQuery, parseEpcisQuery } from "./epcis/query.ts";
 export { EPC_FIELDS, type SearchTerm, searchTermsOf, timeAt } from "./epcis/search-terms.ts";

@@ -70,12 +70,19 @@ export class EventStore {
 
   /** EPCIS keeps the original, and adds a copy with the same id and the declaration. */
   retractCreation(record: Uint8Array, errorDeclaration: JsonObject): void {
-    const row = this.db.get("SELECT id, json FROM epcis_creations CROSS JOIN epcis_events USING (id) WHERE record = ?", [record]);
+    const row = this.db.get(
+      "SELECT id, json FROM epcis_creations CROSS JOIN epcis_events USING (id) WHERE record = ?",
+      [record],
+    );
     if (row === undefined) return;
     const id = String(row["id"]);
     const original: JsonObject = JSON.parse(String(row["json"]));
     const declaration = JSON.stringify(errorDeclaration);
-    this.insert({ event: { ...original, errorDeclaration }, id, hash: id, fullHash: id, declaration }, [null, null], []);
+    this.insert(
+      { event: { ...original, errorDeclaration }, id, hash: id, fullHash: id, declaration },
+      [null, null],
+      [],
+    );
   }
 
   /** Returns the first few reasons why the partner may not add these events. */

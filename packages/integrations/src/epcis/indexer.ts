@@ -43,7 +43,8 @@ export function indexEvent(
     addMappedEvent(repository, mapped);
     if (isEvent(event, "batch.made")) store.setCreation(event.lot, mapped);
   }
-  if (isEvent(event, "batch.reversed") && event.isWhole) store.retractCreation(event.batch, retractionBy(entry));
+  if (isEvent(event, "batch.reversed") && event.isWhole)
+    store.retractCreation(event.batch, retractionBy(entry));
   // In public mode, the log also has the shipments of all other companies.
   if (
     isEvent(event, "shipment.despatched") &&

@@ -192,9 +192,21 @@ test("quantities of an imported batch have its GTIN, but a quarantine names only
 
 test("reversing a whole batch declares an error in its creation, and reversing a part deletes that part", () => {
   const repository = new TestRepository();
-  for (const [batch, quantity] of [[lot, 9], [id("lot", 2), 4]] as const)
+  for (const [batch, quantity] of [
+    [lot, 9],
+    [id("lot", 2), 4],
+  ] as const)
     repository.emit(
-      { kind: "batch.made", lot: batch, maker: mia, version, job, number: "B1", quantity: 9, origin: "declared" },
+      {
+        kind: "batch.made",
+        lot: batch,
+        maker: mia,
+        version,
+        job,
+        number: "B1",
+        quantity: 9,
+        origin: "declared",
+      },
       { kind: "batch.reversed", lot: batch, batch, quantity, isWhole: quantity === 9 },
     );
   repository.emit({ kind: "lot.restored", lot, owner: mia, into: id("lot", 3), quantity: 5 });

@@ -73,12 +73,16 @@ export const LOT_MAPPINGS: Mappings = {
     measuredLotEvent(facts, it, { ...step("accepting"), ...transfer("ownership", it.from, it.to) }),
   "lot.lost": (it, facts) => measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning") }),
   "lot.restored": (it, facts) =>
-    measuredLotEvent(facts, { lot: it.into, quantity: it.quantity }, {
-      action: "ADD",
-      ...step("stocking"),
-      ...heldBy(it.owner),
-      "touchmark:record": recordUri("lot", it.lot),
-    }),
+    measuredLotEvent(
+      facts,
+      { lot: it.into, quantity: it.quantity },
+      {
+        action: "ADD",
+        ...step("stocking"),
+        ...heldBy(it.owner),
+        "touchmark:record": recordUri("lot", it.lot),
+      },
+    ),
   "lot.withdrawn": (it, facts) =>
     measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning", "inactive") }),
   "lot.blocked": (it, facts) => lotEvent(wholeLot(facts, it.lot), step("holding", "non_sellable_other")),

@@ -101,7 +101,9 @@ export const PAGE_RELEASES_MAX = 16;
 const REPLACED_LOTS_MAX = (PIECES_MAX / PAGE_SERIALS + 1) * PAGE_RELEASES_MAX + 1;
 /** CO-6: the numbers that reversals have freed, each with the lot that was reversed. */
 export const releasedSerials = keyspace(
-  "releasedSerials", 837, serialPage,
+  "releasedSerials",
+  837,
+  serialPage,
   list(tuple({ first: piecePosition, last: piecePosition, lot: lotId }), 1, PAGE_RELEASES_MAX),
   keyParties("The maker", (key) => [key.maker]),
   "blinded",
@@ -388,10 +390,17 @@ export const lotReferences = keyspace(
 export const CORRECTION_REASON_BYTES_MAX = 200;
 
 /** CO-4: what a reversible batch has consumed of each lot, and not returned. */
-export const batchInputs = keyspace("batchInputs", 834, tuple({ batch: lotId, lot: lotId }), tuple(portionFields), {
-  who: "The batch's maker",
-  includes: (member, { key }) => isAmong(member, [member.state.get(batches, key.batch)?.maker]),
-}, "blinded");
+export const batchInputs = keyspace(
+  "batchInputs",
+  834,
+  tuple({ batch: lotId, lot: lotId }),
+  tuple(portionFields),
+  {
+    who: "The batch's maker",
+    includes: (member, { key }) => isAmong(member, [member.state.get(batches, key.batch)?.maker]),
+  },
+  "blinded",
+);
 
 /** CO-4: the part of an input that belongs to `reversed` of the batch's `remaining` output, rounded down. */
 export function shareOfInput(consumed: Quantity, reversed: Quantity, remaining: Quantity): Quantity {
@@ -406,10 +415,17 @@ const batchReversal = tuple({
   wholeLot: optional(lotId),
 });
 /** CO-3: by batch. Absent until its first reversal. */
-export const batchReversals = keyspace("batchReversals", 835, lotId, batchReversal, {
-  who: "The batch's maker",
-  includes: (member, { key }) => isAmong(member, [member.state.get(batches, key)?.maker]),
-}, "blinded");
+export const batchReversals = keyspace(
+  "batchReversals",
+  835,
+  lotId,
+  batchReversal,
+  {
+    who: "The batch's maker",
+    includes: (member, { key }) => isAmong(member, [member.state.get(batches, key)?.maker]),
+  },
+  "blinded",
+);
 
 /** CO-2: for a returned input, the reversed lot. */
 export const recoveredFrom = keyspace("recoveredFrom", 836, lotId, lotId, "operator", "blinded");
@@ -463,7 +479,17 @@ export const materialsManifest = {
   },
   staffAreas: {
     workshop: {
-      reads: ["lots", "lotReferences", "batchDetails", "batchNumbers", "serialRanges", "usedSerials", "releasedSerials", "batchInputs", "batchReversals"],
+      reads: [
+        "lots",
+        "lotReferences",
+        "batchDetails",
+        "batchNumbers",
+        "serialRanges",
+        "usedSerials",
+        "releasedSerials",
+        "batchInputs",
+        "batchReversals",
+      ],
       events: ["lot", "batch", "piece"],
     },
     company: { reads: ["pieceSeeds"] },

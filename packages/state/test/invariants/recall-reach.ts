@@ -28,7 +28,9 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
   const all = [...readAll(reader, units)];
   const made = [
     ...[...readAll(reader, batches)].flatMap(([id, it]) => edges(id, [it.version])),
-    ...[...readAll(reader, batchDetails)].flatMap(([id, it]) => edges(id, [it.job, it.previous, ...(it.replaces ?? [])])),
+    ...[...readAll(reader, batchDetails)].flatMap(([id, it]) =>
+      edges(id, [it.job, it.previous, ...(it.replaces ?? [])]),
+    ),
     ...[...readAll(reader, lots)].flatMap(([id, it]) => edges(id, [...it.parents, it.recycledFrom])),
     ...[...readAll(reader, jobs)].flatMap(([id, it]) => it.lots.flatMap(({ lot }) => edges(id, [lot]))),
     ...[...convertedPieces(reader)].flatMap(([unit, lot]) => edges(unit, [lot])),
@@ -115,7 +117,10 @@ export function* reachFaults(reader: Reader): Iterable<string> {
     const waiting = waits.filter((it) => hex(it.recall) === name).map((it) => hex(it.subject.id));
     if (recall.status === "WITHDRAWN" && waiting.length > 0)
       yield `recall ${name}: waits although it is withdrawn`;
-    const own = search(withReturns(reader, madeInto, recall), startsOf(reader, id, recall, marked), [...repaired, ...waiting]);
+    const own = search(withReturns(reader, madeInto, recall), startsOf(reader, id, recall, marked), [
+      ...repaired,
+      ...waiting,
+    ]);
     const affected = search(installedIn, own, []);
     const uncopied = uncopiedUnits(reader, id);
     for (const it of marked.keys()) if (!affected.has(it)) yield `recall ${name}: must not mark ${it}`;

@@ -110,7 +110,11 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
       it.trySend("Mia", it.reverseOp(it.make(it.declareBatchOp({}, lot)), 1, [{ lot, quantity: 9 }]));
     },
     ...pieceCases((it, portion) => {
-      it.ledger.plant(lots, portion.lot, { ...it.lot(portion.lot), batch: it.imported(), transferred: false });
+      it.ledger.plant(lots, portion.lot, {
+        ...it.lot(portion.lot),
+        batch: it.imported(),
+        transferred: false,
+      });
       return { ...it.reverseOp(portion.lot, portion.quantity), ...portion };
     }),
   },

@@ -70,7 +70,8 @@ async function readInputs(client: TaskClient, batch: Id<"lot">): Promise<Readonl
 
 function statedReturns({ returned, keepInputs }: Input, inputs: ReadonlyMap<string, Consumed>) {
   if (returned === undefined) return keepInputs ? new Map<string, Quantity>() : undefined;
-  if (keepInputs) throw new InputError("inputs cannot both return and stay consumed", "Choose one of the two.");
+  if (keepInputs)
+    throw new InputError("inputs cannot both return and stay consumed", "Choose one of the two.");
   const stated = new Map<string, Quantity>();
   for (const { id, quantity } of returned) {
     const text = idToText("lot", id);
@@ -86,7 +87,8 @@ function statedReturns({ returned, keepInputs }: Input, inputs: ReadonlyMap<stri
 async function planReturns(client: TaskClient, input: Input, batch: Id<"lot">, reversed: Quantity) {
   const inputs = await readInputs(client, batch);
   const stated = statedReturns(input, inputs);
-  const remaining = (await client.get(batchReversals, batch))?.remaining ?? (await client.require(lots, batch)).registered;
+  const remaining =
+    (await client.get(batchReversals, batch))?.remaining ?? (await client.require(lots, batch)).registered;
   const returned: LotQuantity[] = [];
   const lines: SummaryLine[] = [];
   for (const [id, { lot, quantity: consumed, unit, name }] of inputs) {
@@ -125,12 +127,17 @@ export const reverseBatch = task({
       await client.confirm({
         title: `Reverse batch ${(await client.get(batches, batch))?.number || "without a number"}`,
         lines: [{ label: "Leaves your stock", value: formatMeasurement(quantity, unit) }, ...lines],
-        notes: ["Labels of reversed pieces become invalid. Royalties, licence quota and programme capacity do not return."],
+        notes: [
+          "Labels of reversed pieces become invalid. Royalties, licence quota and programme capacity do not return.",
+        ],
       });
       return op("batch.reverse", { lot, reason, returned, quantity, positions });
     });
     return {
-      reversed: formatMeasurement(receipt.event("batch.reversed").quantity, (await client.require(lots, lot)).unit),
+      reversed: formatMeasurement(
+        receipt.event("batch.reversed").quantity,
+        (await client.require(lots, lot)).unit,
+      ),
       lots: receipt.eventsOf("lot.restored").map((it) => it.into),
     };
   },

@@ -9,6 +9,7 @@ import {
   orders,
   PAY_IN_FULL,
   publicUnits,
+  settlementOf,
   type Terms,
   type Unit,
   units,
@@ -329,6 +330,9 @@ async function confirmReceipt(client: TaskClient, terms: Terms): Promise<void> {
   });
 }
 
+const PENALTY_NOTE =
+  "If a registrar restricted the maker or the inspector during this order, the payment stays in escrow until the arbiter decides on the late penalty.";
+
 export async function confirmRelease(
   client: TaskClient,
   order: Order,
@@ -340,11 +344,13 @@ export async function confirmRelease(
   const delivered = { ...order, deliveredAt: order.deliveredAt ?? client.now() };
   const due = isDelivered ? [] : order.terms.lines.filter((it) => it.when === "delivered").map(linePayout);
   const { lines } = await describeSettlement(client, delivered, PAY_IN_FULL, due);
+  const { penalty } = settlementOf(delivered, PAY_IN_FULL, client.now()).division;
   await client.confirmNow({
     title: `Release the payment for ${await describeGoods(client, order.terms)}`,
     lines,
     notes: [
       ...(order.terms.paymentTerms === undefined ? [] : [describePaymentTerms(order.terms.paymentTerms)]),
+      ...(penalty > 0 ? [PENALTY_NOTE] : []),
       "Afterwards you cannot dispute the order.",
       ...(settlesOnCustody(order.terms) ? [] : notes),
     ],

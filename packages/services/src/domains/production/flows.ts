@@ -88,7 +88,8 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
     const { maker: company, quantity, positions } = event;
     return { kind: "reversed", company, source: lotText(event.lot), quantity, positions };
   }
-  if (!isEvent(event, "lot.split", "lot.consumed", "lot.restored", "lot.lost", "piece.converted")) return undefined;
+  if (!isEvent(event, "lot.split", "lot.consumed", "lot.restored", "lot.lost", "piece.converted"))
+    return undefined;
   const from = { company: event.owner, source: lotText(event.lot) };
   if (event.kind === "piece.converted") {
     const positions = [{ first: event.position, last: event.position }];

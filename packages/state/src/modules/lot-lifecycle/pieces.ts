@@ -137,12 +137,19 @@ export function releaseSerials(ctx: Context, batch: Id<"lot">, version: Id<"vers
   }
   const { prefix, suffix, start } = serials;
   const key = { maker: ctx.acting, prefix, suffix };
-  const ranges = subtractPositions(ctx.require(serialRanges, key), [{ first: start, last: start + count - 1 }]);
+  const ranges = subtractPositions(ctx.require(serialRanges, key), [
+    { first: start, last: start + count - 1 },
+  ]);
   ctx.put(serialRanges, key, ranges.slice(-POSITION_RANGES_MAX));
 }
 
 /** CO-6: the reversed lots that had any of these serial numbers. A lot can occur more than once. */
-export function formerLotsOf(ctx: Context, version: Id<"vers">, { serials }: Pieces, count: number): readonly Id<"lot">[] {
+export function formerLotsOf(
+  ctx: Context,
+  version: Id<"vers">,
+  { serials }: Pieces,
+  count: number,
+): readonly Id<"lot">[] {
   if (serials.kind !== "pattern") return [];
   return [...serialPages(ctx, version, serials, count)].flatMap(({ key, range }) =>
     (ctx.get(releasedSerials, key) ?? []).filter((it) => overlaps(it, range)).map((it) => it.lot),

@@ -116,10 +116,17 @@ type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "l
 export type LotAttributes = Omit<
   Lot,
   Quantities | "registeredAt" | "transferred" | "offer" | "isBlocked" | "status"
-> & { readonly status?: Lot["status"]; readonly transferred?: boolean; readonly producers: readonly Id<"acct">[] };
+> & {
+  readonly status?: Lot["status"];
+  readonly transferred?: boolean;
+  readonly producers: readonly Id<"acct">[];
+};
 
 /** CO-3: a split or a merge must not make goods reversible that have had another owner. */
-function isBackWithMaker(ctx: Context, { transferred, batch, owner }: Omit<LotAttributes, "producers">): boolean {
+function isBackWithMaker(
+  ctx: Context,
+  { transferred, batch, owner }: Omit<LotAttributes, "producers">,
+): boolean {
   return transferred === true && batch !== undefined && equalBytes(ctx.require(batches, batch).maker, owner);
 }
 

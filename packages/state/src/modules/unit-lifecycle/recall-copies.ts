@@ -94,8 +94,14 @@ export function copyMarks(ctx: Context, from: RecallSubject, to: RecallSubject):
 }
 
 /** CO-2: a reversed lot passes no later notice to the inputs that it has returned. */
-export function isAfterReturn(ctx: Context, recall: Id<"rcll">, from: RecallSubject, to: RecallSubject): boolean {
-  if (from.kind !== "lot" || to.kind !== "lot" || !isSameId(ctx.get(recoveredFrom, to.id), from.id)) return false;
+export function isAfterReturn(
+  ctx: Context,
+  recall: Id<"rcll">,
+  from: RecallSubject,
+  to: RecallSubject,
+): boolean {
+  if (from.kind !== "lot" || to.kind !== "lot" || !isSameId(ctx.get(recoveredFrom, to.id), from.id))
+    return false;
   return ctx.require(recalls, recall).openedAt > ctx.require(lots, to.id).registeredAt;
 }
 

@@ -24,7 +24,8 @@ afterEach(() => it.expectInvariants());
 
 const subject = (id: Id<"lot">) => ({ kind: "lot", id }) as const;
 const back = (quantity: number, lot = stock) => [{ lot, quantity }];
-const tryReverse = (...args: Parameters<BatchFixture["reverseOp"]>) => it.trySend("Mia", it.reverseOp(...args));
+const tryReverse = (...args: Parameters<BatchFixture["reverseOp"]>) =>
+  it.trySend("Mia", it.reverseOp(...args));
 
 /** Two pieces of a new part, from all that is left of the lot. */
 function consumeOp(lot = stock, changes: Partial<Named> = {}): Named {
@@ -99,7 +100,13 @@ test.each([
   const tree = new PieceTree(it.ledger.chain.hasher, REASON, ["S-1", "S-2"]);
   const input = material === "certified" ? it.certifiedLot().lot : stock;
   const lot = it.make(consumeOp(input, { pieces: { ...PIECES, root: tree.root } }));
-  const convert = { kind: "piece.convert", lot, position: 0, serial: "S-1", siblings: tree.slice(0, 0).siblings };
+  const convert = {
+    kind: "piece.convert",
+    lot,
+    position: 0,
+    serial: "S-1",
+    siblings: tree.slice(0, 0).siblings,
+  };
   expect(new Company(it.ledger, "Mia").hire("Max", "production").code("Max", convert)).toBe(code);
 });
 
@@ -168,8 +175,11 @@ test("CO-4 attack: a batch with the most inputs can be reversed in steps", () =>
   const step = 128;
   const rows = Array(step).fill({ version: it.part(), quantity: 1, number: "", isQuarantined: false });
   const groups = Array.from({ length: JOB_LOTS_MAX / step }, () =>
-    it.mustSend("Mia", { kind: "lot.import", rows }).events.map((event) => ({ lot: event["lot"], quantity: 1 })),
+    it
+      .mustSend("Mia", { kind: "lot.import", rows })
+      .events.map((event) => ({ lot: event["lot"], quantity: 1 })),
   );
   const batch = it.make(consumeOp(stock, { consumed: groups.flat() }));
-  for (const [at, returned] of groups.entries()) expect(tryReverse(batch, at === 0 ? 2 : 0, returned)).toBe("ok");
+  for (const [at, returned] of groups.entries())
+    expect(tryReverse(batch, at === 0 ? 2 : 0, returned)).toBe("ok");
 });

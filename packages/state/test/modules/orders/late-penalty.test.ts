@@ -2,6 +2,7 @@ import { DAY, type Id } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/settlement.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
+import { reputations } from "../../../src/records/reputation.ts";
 import { plantAccount } from "../../support/accounts.ts";
 import { digestOf } from "../../support/parties.ts";
 import { OrderFixture } from "./order-fixture.ts";
@@ -54,6 +55,8 @@ test.each([
     expect(it.code("Cy", approval)).toBe("TERMS_CHANGED");
     it.ledger.wait(4n * DAY);
     expectPenalty(it, order, penalty);
+    const reputation = it.ledger.view.get(reputations, { who: it.ledger.id("Mia"), side: "maker" });
+    expect(reputation?.late).toBe(penalty > 0 ? 1 : 0);
   },
 );
 

@@ -169,7 +169,8 @@ function reverse(world: World): WalkAction | undefined {
   if (found === undefined) return undefined;
   const [lot, { owner, left }] = found;
   const quantity = Quantity.of(world.pick([left, left, 1, 0]));
-  const returned = key && input ? [{ lot: key.lot, quantity: world.pick([input.quantity, Quantity.of(1)]) }] : [];
+  const returned =
+    key && input ? [{ lot: key.lot, quantity: world.pick([input.quantity, Quantity.of(1)]) }] : [];
   const positions = quantity > 0 ? somePieces(world, lot, quantity) : undefined;
   return world.by(owner, { kind: "batch.reverse", lot, reason: "Mistake", returned, quantity, positions });
 }

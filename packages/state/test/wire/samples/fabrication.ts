@@ -73,7 +73,16 @@ export const fabricationSamples: Samples = {
   timers: [{ kind: "job.overdue", job }],
   events: [
     { kind: "job.opened", job, maker, type: "order", ...opened },
-    { kind: "batch.reversed", lot, batch: lot, maker, by: maker, reason: "Mistake", isWhole: true, quantity: 500 },
+    {
+      kind: "batch.reversed",
+      lot,
+      batch: lot,
+      maker,
+      by: maker,
+      reason: "Mistake",
+      isWhole: true,
+      quantity: 500,
+    },
     { kind: "lot.restored", lot, owner: maker, into: sampleId("lot", 12), quantity: 500 },
     { kind: "job.started", job, machine, content },
     { kind: "job.stepRecorded", job, machine, ...step },

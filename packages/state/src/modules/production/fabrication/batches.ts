@@ -150,7 +150,11 @@ function distinctLots(ids: readonly Id<"lot">[]): readonly Id<"lot">[] {
 }
 
 /** CO-6: the reversed lots whose batch number or serial numbers the new batch reuses. */
-function replacedLots(ctx: Context, { version, pieces, quantity }: NewBatch, previous: Id<"lot"> | undefined) {
+function replacedLots(
+  ctx: Context,
+  { version, pieces, quantity }: NewBatch,
+  previous: Id<"lot"> | undefined,
+) {
   const byNumber = previous && ctx.get(batchReversals, previous)?.wholeLot;
   const bySerial = pieces ? formerLotsOf(ctx, version, pieces, quantity) : [];
   return distinctLots(byNumber ? [byNumber, ...bySerial] : bySerial);
@@ -195,13 +199,17 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
   if (job !== undefined) linkInput(ctx, { kind: "job", id: job }, { kind: "lot", id: lot });
   // BA-4: the labels of both batches show the same number, so they can be the same goods.
-  for (const id of distinctLots(previous ? [previous, ...replaced] : replaced)) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
+  for (const id of distinctLots(previous ? [previous, ...replaced] : replaced))
+    linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
   return lot;
 }
 
 function isNumberReusable(ctx: Context, batch: Id<"lot">): boolean {
   const { origin, isReversed } = ctx.require(batches, batch);
-  return origin === "imported" || (isReversed === true && ctx.require(batchReversals, batch).wholeLot !== undefined);
+  return (
+    origin === "imported" ||
+    (isReversed === true && ctx.require(batchReversals, batch).wholeLot !== undefined)
+  );
 }
 
 function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof productionFields>): void {

@@ -54,9 +54,16 @@ export function checkDeclaredMass(
 }
 
 /** CO-4: an excess is material that the reversal writes off. */
-export function requireNoShortage(ctx: Context, version: Id<"vers">, consumed: LotQuantities, output: number): void {
+export function requireNoShortage(
+  ctx: Context,
+  version: Id<"vers">,
+  consumed: LotQuantities,
+  output: number,
+): void {
   const supplies = suppliesOf(ctx, version, consumed);
-  const imbalance = findImbalance(lotLines(ctx, version), supplies, output, (steps) => ctx.chargeSteps(steps));
+  const imbalance = findImbalance(lotLines(ctx, version), supplies, output, (steps) =>
+    ctx.chargeSteps(steps),
+  );
   if (imbalance === "shortage") refuse("MASS_OUT_OF_BOUNDS", { imbalance });
 }
 

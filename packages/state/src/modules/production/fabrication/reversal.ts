@@ -102,7 +102,10 @@ export function isNeededForReturn(ctx: Context, { batch, transferred }: Lot): bo
 }
 
 function isOwnPart(ctx: Context, version: Id<"vers">): boolean {
-  return ctx.require(designVersions, version).part !== undefined && isSameId(ownerOfVersion(ctx, version), ctx.acting);
+  return (
+    ctx.require(designVersions, version).part !== undefined &&
+    isSameId(ownerOfVersion(ctx, version), ctx.acting)
+  );
 }
 
 type Share = (consumed: Quantity) => Quantity;
@@ -116,7 +119,12 @@ function returnInput(ctx: Context, batch: Id<"lot">, wanted: LotQuantity, shareO
   check(quantity <= max, "QUANTITY_EXCEEDED", { max, quantity });
   const { taken, left } = takePositions(input.positions, quantity, wanted.positions);
   if (quantity === input.quantity) ctx.remove(batchInputs, { batch, lot });
-  else ctx.put(batchInputs, { batch, lot }, { quantity: Quantity.of(input.quantity - quantity), positions: left });
+  else
+    ctx.put(
+      batchInputs,
+      { batch, lot },
+      { quantity: Quantity.of(input.quantity - quantity), positions: left },
+    );
   return restoreToStock(ctx, { lot, quantity, positions: taken }, "consumed");
 }
 
@@ -136,7 +144,12 @@ export const reverseBatch = operation({
   number: 3146,
   fields: { lot: lotId, reason: correctionFields.reason, returned: lotQuantities, ...portionFields },
   who: "The batch's maker",
-  rights: { staff: ["production", "integration"], withApproval: ["warehouse"], session: "scoped", essential: false },
+  rights: {
+    staff: ["production", "integration"],
+    withApproval: ["warehouse"],
+    session: "scoped",
+    essential: false,
+  },
   description:
     "Reverse unreserved goods of a batch that no machine signed, if they never had another owner. Their labels become invalid. Each input in `returned` becomes a new lot, with the marks of its source and of `lot`. A `quantity` of zero only returns inputs. Royalties, licence quota and programme capacity do not return. It is a write-off if it loses any of those, returns nothing, or does not return each input in proportion.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "MASS_OUT_OF_BOUNDS"],
@@ -156,10 +169,20 @@ export const reverseBatch = operation({
     ctx.put(batchReversals, batch, { remaining, wholeLot });
     if (remaining === 0) ctx.put(batches, batch, { ...record, isReversed: true });
     if (isWhole) releaseSerials(ctx, batch, record.version, id);
-    ctx.emit(batchReversed, { lot: id, batch, maker, by: authorOf(ctx), reason, isWhole, quantity, positions });
+    ctx.emit(batchReversed, {
+      lot: id,
+      batch,
+      maker,
+      by: authorOf(ctx),
+      reason,
+      isWhole,
+      quantity,
+      positions,
+    });
 
     const shareOf: Share = (consumed) => shareOfInput(consumed, quantity, before.remaining);
-    const isUndone = quantity > 0 && returned.length > 0 && returnsEachShare(consumedBy(ctx, batch), returned, shareOf);
+    const isUndone =
+      quantity > 0 && returned.length > 0 && returnsEachShare(consumedBy(ctx, batch), returned, shareOf);
     // CO-5: this has the effect of the rights of `lot.lose`.
     if (!isUndone || hasSunkCost(lot, jobOf(ctx, batch))) ctx.countTrade();
     for (const it of returned) inheritPresentMarks(ctx, wholeLot ?? id, returnInput(ctx, batch, it, shareOf));

@@ -21,7 +21,7 @@ import { bpsOf } from "../../../engine/split.ts";
 import { postponeUntil } from "../../../engine/timers/outages.ts";
 import { certificates } from "../../../records/certificates.ts";
 import { unitCertificates } from "../../../records/certification.ts";
-import { designs, designVersions, ownerOfVersion, partShares } from "../../../records/designs.ts";
+import { BPS, designs, designVersions, ownerOfVersion, partShares } from "../../../records/designs.ts";
 import { jobs } from "../../../records/fabrication.ts";
 import {
   attachments,
@@ -159,7 +159,8 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
     buyer,
     value: terms.qty * terms.unitPrice,
     isSettled: payable.length > 0,
-    onTime: tenderedAt <= terms.dueAt,
+    // only an arbiter can excuse lateness, because a maker could buy its buyer's agreement.
+    onTime: tenderedAt <= terms.dueAt || order.ruling?.ruling.waivedBps === BPS,
     disputed: order.dispute !== undefined,
     ruledAgainst: loserOf(order),
   });

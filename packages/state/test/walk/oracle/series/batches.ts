@@ -44,7 +44,13 @@ function useSerials(ctx: OracleContext, version: string, pattern: SerialPattern,
   const last = `${prefix}${`${start + count - 1}`.padStart(digits, "0")}${suffix}`;
   const [, before, after] = /^(.*?)\d{1,15}(\D*)$/s.exec(last) ?? [];
   ctx.check(before === prefix && after === suffix, "PIECES_MISMATCH");
-  const names = Array.from({ length: count }, (_, at) => ["serial", version, prefix, `${start + at}`, suffix]);
+  const names = Array.from({ length: count }, (_, at) => [
+    "serial",
+    version,
+    prefix,
+    `${start + at}`,
+    suffix,
+  ]);
   for (const name of names) useName(ctx, name, "DUPLICATE");
   return names;
 }
@@ -70,7 +76,10 @@ export function addBatch(
   ctx.check(pieces === undefined || quantity <= PIECES_MAX, "QUANTITY_EXCEEDED");
   ctx.check(pieces === undefined || goods.unit === "pcs", "WRONG_STATUS");
   if (programme !== undefined) checkCapacity(ctx, programme, goods, BigInt(quantity))?.();
-  const serials = pieces?.serials.kind === "pattern" && quantity <= PIECES_MAX ? useSerials(ctx, version, pieces.serials, quantity) : [];
+  const serials =
+    pieces?.serials.kind === "pattern" && quantity <= PIECES_MAX
+      ? useSerials(ctx, version, pieces.serials, quantity)
+      : [];
   const name = ["batch", version, batch.number];
   // BA-1: production can continue the number of an import.
   if (job === undefined || model.jobs.get(job)?.isImport) releaseName(ctx, name);
@@ -86,7 +95,14 @@ export function addBatch(
     batch: id,
     positions: pieces && [{ first: 0, last: quantity - 1 }],
   };
-  model.series.batches.set(id, { verdict: "NONE", job, seed: pieces?.seed, remaining: BigInt(quantity), name, serials });
+  model.series.batches.set(id, {
+    verdict: "NONE",
+    job,
+    seed: pieces?.seed,
+    remaining: BigInt(quantity),
+    name,
+    serials,
+  });
   return addLot(ctx, BigInt(quantity), provenance, id);
 }
 

@@ -3,12 +3,26 @@ import { must } from "@touchmark/core";
 import type { LotQuantity } from "../../../../src/records/materials.ts";
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
-import { addLot, dropExpiredOffer, lotOf, provenanceOf, readOwnLot, removeFromLot, setStatus } from "../modules/lots.ts";
+import {
+  addLot,
+  dropExpiredOffer,
+  lotOf,
+  provenanceOf,
+  readOwnLot,
+  removeFromLot,
+  setStatus,
+} from "../modules/lots.ts";
 import type { OpOf } from "../modules/payments.ts";
 import { releaseName } from "./parts.ts";
 import { dividePieces } from "./pieces.ts";
 
-function restore(ctx: OracleContext, batch: string, wanted: LotQuantity, reversed: bigint, remaining: bigint): void {
+function restore(
+  ctx: OracleContext,
+  batch: string,
+  wanted: LotQuantity,
+  reversed: bigint,
+  remaining: bigint,
+): void {
   const { model, acting: owner = "" } = ctx;
   const [id, quantity] = [show(wanted.lot), BigInt(wanted.quantity)];
   const input = model.series.inputs.get(`${batch} ${id}`);
