@@ -105,6 +105,7 @@ function recordSamples(records: Records, { chosen }: Question): Samples {
     Case: vers,
     "Eligible designs": vers,
     "Exact consumption": lot,
+    "Inputs that return": lot,
     Lots: lot,
     "shipment: Parts": `${vers}=2`,
     "purchase: Lines": `${vers}=2`,
