@@ -4,6 +4,7 @@ import type { Reporter, TestModule, Vitest } from "vitest/node";
 
 const SLOWEST_SHOWN = 10;
 const PROGRESS_LINES_MAX = 20;
+const ERROR_CHARACTERS_MAX = 2_000;
 
 interface FileTime {
   readonly project: string;
@@ -60,7 +61,8 @@ export default class SummaryReporter implements Reporter {
     this.finishedFiles = 0;
   }
 
-  onTestModuleEnd(): void {
+  onTestModuleEnd(module: TestModule): void {
+    this.printErrors(module);
     this.finishedFiles++;
     if (this.finishedFiles % Math.ceil(this.files / PROGRESS_LINES_MAX) > 0) return;
     const seconds = process.uptime().toFixed(0);
@@ -76,6 +78,20 @@ export default class SummaryReporter implements Reporter {
     const times = modules.map((it) => timeOf(this.root, it)).sort((a, b) => b.seconds - a.seconds);
     recordTimes(join(this.root, "out/test-times"), times);
     this.slowest = times.slice(0, SLOWEST_SHOWN);
+  }
+
+  /** Vitest prints its errors only at the end of the run, which can be much later. */
+  private printErrors(module: TestModule): void {
+    if (this.files <= PROGRESS_LINES_MAX) return;
+    const errors = [
+      ...[module, ...module.children.allSuites()].flatMap((it) => it.errors()),
+      ...[...module.children.allTests("failed")].flatMap((it) => it.result().errors ?? []),
+    ];
+    for (const { message, diff = "", stacks } of errors) {
+      const line = stacks?.find((it) => it.file === module.moduleId)?.line ?? 1;
+      const text = `${message}\n${diff}`.slice(0, ERROR_CHARACTERS_MAX);
+      process.stdout.write(`Error in ${relative(this.root, module.moduleId)}:${line}: ${text}\n`);
+    }
   }
 
   private count(module: TestModule): void {
