@@ -6,6 +6,7 @@ import { findDomainDefect, OPTIONAL_DOMAINS } from "../../../src/modules/optiona
 import { enabledDomains } from "../../../src/records/enabled-domains.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
+import { Company } from "../identity/staff-world.ts";
 import { enact, open } from "./support.ts";
 
 function toyDomain(name: string, number: number, dependsOn: readonly string[], since = 1): Domain {
@@ -15,7 +16,7 @@ function toyDomain(name: string, number: number, dependsOn: readonly string[], s
     since,
     fields: {},
     who: "Anyone",
-    rights: { staff: [], session: "scoped", essential: false },
+    rights: { staff: ["finance"], session: "scoped", essential: false },
     description: "Does nothing.",
     run: () => undefined,
   });
@@ -44,6 +45,16 @@ test("L-60 a vote enables one domain, once, and only after its dependencies", ()
   expect(codeOf(open(ledger, "Reg", enable("tools")))).toBe("WRONG_STATUS");
   expect(enact(ledger, enable("loans"))).toBe("EXECUTED");
   expect(ledger.view.get(enabledDomains, SINGLETON_KEY)).toEqual(["tools", "loans"]);
+});
+
+test("L-60 I-22 an approval runs an operation only after its domain is enabled", () => {
+  const ledger = newLedger();
+  const company = new Company(ledger).hire("Ada", "finance").hire("Ben", "approver");
+  const use = { kind: "tools.use" };
+  const approve = (by: string) => company.code(by, company.request("Ada", undefined, use), use);
+  expect(["Ben", "Cy"].map(approve)).toEqual(["DOMAIN_DISABLED", "DOMAIN_DISABLED"]);
+  expect(enact(ledger, enable("tools"))).toBe("EXECUTED");
+  expect(["Ben", "Cy"].map(approve)).toEqual(["ok", "ok"]);
 });
 
 test("L-60 a required domain, an unknown one and one of a later version cannot be proposed", () => {
