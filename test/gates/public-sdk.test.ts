@@ -14,6 +14,8 @@ const USER_CODE = [
   "examples/*/{src,test}/**/*.ts",
   "test/e2e/install/**/*.ts",
 ];
+/** Its code belongs inside the packages, and imports a domain that the reader creates. */
+const DOMAIN_GUIDE = "docs/guide/adding-a-domain.md";
 const NAMED_IMPORT = /import \{([^}]*)\} from "(@touchmark\/tasks[^"]*)"/g;
 
 function textOf(path: string): string {
@@ -47,7 +49,7 @@ test.each(ENTRIES)(
 
 test("guides, examples and the installation tests import only public names", async () => {
   const specifiers = ENTRIES.map((it) => it.specifier);
-  for (const path of globSync(USER_CODE, { cwd: ROOT })) {
+  for (const path of globSync(USER_CODE, { cwd: ROOT }).filter((it) => it !== DOMAIN_GUIDE)) {
     const text = textOf(path);
     for (const specifier of text.match(/(?<=")@touchmark\/tasks[^"]*/g) ?? [])
       expect(specifiers, path).toContain(specifier);
