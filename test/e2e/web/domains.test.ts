@@ -56,8 +56,8 @@ test("a factory network offers the shop only after a vote, which needs no restar
   const menu = page.getByRole("navigation", { name: "Main" });
   await page.getByText(DISABLED).waitFor();
   await menu.getByRole("link", { name: "All tasks" }).click();
-  await page.getByLabel("Search tasks").fill("shop.card");
-  await page.getByText("No task matches").waitFor();
+  await page.locator('a[href="/tasks/order.accept"]').waitFor({ state: "attached" });
+  expect(await page.locator('a[href^="/tasks/shop."]').count()).toBe(0);
   await menu.getByRole("link", { name: "Catalogue" }).click();
   await page.getByRole("link", { name: "Spacer" }).waitFor();
   expect(await page.getByText(/Upload for a price|Rate card|Price on request/).count()).toBe(0);

@@ -175,7 +175,7 @@ export const verifyParticipant = task({
   title: "Verify",
   summary: "Verify a customer or a participant that registered itself, as a registrar",
   details:
-    "A verified participant can vote and claim rewards. Check that the person has no other verified account.",
+    "A verified participant can vote. Check that the person has no other verified account.",
   examples: ["acct1… --as registrar"],
   input: {
     participant: managedParticipant(
