@@ -99,7 +99,7 @@ taskStories(["finance", "invoices"], {
     await story.example(finance.sellReceivable);
     await story.example(finance.acceptReceivable);
     await defaultOnInvoice(story);
-    await story.example(finance.waiveReceivable);
+    await story.example(invoices.waiveReceivable);
     expect(await story.run('finance invoice show "Wheel hub" --as cy')).toMatch(/left to pay +0.00 EUR/);
   },
 

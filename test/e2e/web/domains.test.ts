@@ -68,6 +68,6 @@ test("a factory network offers the shop only after a vote, which needs no restar
   await menu.getByRole("link", { name: "Rate card" }).waitFor();
   await menu.getByRole("link", { name: "Shop", exact: true }).click();
   await page.getByRole("list", { name: "Designs" }).getByText("Price on request").waitFor();
-  await devnet.run("chain rateCard list --as mia");
+  await devnet.run("shop review list mia --as mia");
   await expectShop(true);
 });

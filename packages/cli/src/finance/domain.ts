@@ -4,5 +4,5 @@ export const financeDomain: Domain = {
   name: "finance",
   isOptional: true,
   topics: { finance: ["receivables", "advances"] },
-  nouns: ["finance advance", "finance receivable"],
+  nouns: ["finance advance"],
 };

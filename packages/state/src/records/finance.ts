@@ -212,7 +212,7 @@ export const invoicesManifest = {
   keyspaces: [invoices, receivables, creditRecords],
   commands: {
     invoice: "View and pay the invoices of orders with payment terms",
-    receivable: "Sell, pledge or pass on your part of an invoice",
+    receivable: "Manage your part of an invoice",
   },
   refusals: {
     IN_DEFAULT: [1600, "Participant has an invoice in default", "Pay it before taking on new debt."],

@@ -6,7 +6,7 @@ export const financeDomain: Domain = {
   title: "Finance",
   prefixes: ["finance"],
   load: async () => tasksIn(await import("./index.ts")),
-  entities: ["receivables", "advances"],
+  entities: ["advances"],
   inbox: {
     "receivable.accept": { summary: "Accept or decline a part of an invoice", departments: ["finance"] },
     "receivable.claim": { summary: "Claim recourse for an invoice in default", departments: ["finance"] },

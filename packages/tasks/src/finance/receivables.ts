@@ -3,67 +3,27 @@
 import { firstClaim } from "@touchmark/api/finance";
 import { InputError, op } from "@touchmark/client";
 import { durationInWords, shortId } from "@touchmark/client/text";
-import { Amount, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
-import {
-  hasRole,
-  type Invoice,
-  invoices,
-  participants,
-  type Receivable,
-  receivables,
-} from "@touchmark/state";
+import { Amount, type Id, idToText, type Nanos } from "@touchmark/core";
+import { hasRole, participants, type Receivable, receivables } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
-import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";
+import { describeInvoice, readWithInvoice, receivableField, withInvoice } from "../invoices/receivables.ts";
 
 /** Nobody else can accept or has lent against the receivable. */
 function isUnencumbered({ status, offer, pledge }: Receivable, now: Nanos): boolean {
   return status === "OPEN" && pledge === undefined && (offer === undefined || now > offer.until);
 }
 
-/** For example "the invoice to cy for Wheel hub". */
-async function describeInvoice(client: TaskClient, { debtor, version }: Invoice): Promise<string> {
-  return `the invoice to ${await participantName(client, debtor)} for ${await versionTitle(client, version)}`;
-}
-
-async function readWithInvoice(client: TaskClient, id: Id<"rcv">) {
-  const receivable = await client.require(receivables, id);
-  return { receivable, invoice: await client.require(invoices, receivable.invoice) };
-}
-
-/** A field for a receivable that fits while its invoice has this status. */
-function receivableField(
-  status: Invoice["status"],
-  fits: (receivable: Receivable, viewer: Viewer) => boolean,
-) {
-  const where = async (it: Receivable, viewer: Viewer) =>
-    it.status === "OPEN" &&
-    fits(it, viewer) &&
-    (await viewer.client.get(invoices, it.invoice))?.status === status;
-  return field.record(receivables, { where }).positional();
-}
-
 function isOfferedToMe({ offer }: Receivable, { isMe, now }: Viewer): boolean {
   return offer !== undefined && now <= offer.until && isMe(offer.to);
-}
-
-/** Reports a message with the receivable's invoice, unless the task has ended the user's access to the receivable. */
-function withInvoice(message: string) {
-  return async ({ client, input }: { client: TaskClient; input: { receivable: Id<"rcv"> } }) => {
-    const record = await getIfReadable(client, receivables, input.receivable);
-    if (record === undefined) return message;
-    const invoice = idToText("inv", record.invoice);
-    return { message, fields: { invoice }, next: [suggest("finance.invoice.show", invoice)] };
-  };
 }
 
 type Deal = Pick<NonNullable<Receivable["offer"]>, "price" | "repayment" | "hasRecourse"> &
@@ -336,31 +296,4 @@ export const claimRecourse = task({
     const message = "Claimed recourse. The seller now owes you a new invoice.";
     return { message, fields: { invoice }, next: [suggest("finance.invoice.show", invoice)] };
   },
-});
-
-export const waiveReceivable = task({
-  name: "finance.receivable.waive",
-  operations: ["receivable.waive"],
-  title: "Waive the claim",
-  summary: "Give up your claim on an invoice in default",
-  details: "Use it to write the debt off, or after the debtor has paid you in another way.",
-  examples: ['"Wheel hub" --as financier'],
-  input: { receivable: receivableField("DEFAULTED", (it, { isMe }) => isMe(firstClaim(it).claimant)) },
-  execute: (client, input, run) =>
-    run.submitOnly(async () => {
-      const { receivable, invoice } = await readWithInvoice(client, input.receivable);
-      const { claimant, amount } = firstClaim(receivable);
-      await client.confirm({
-        title: `Waive your claim on ${await describeInvoice(client, invoice)}`,
-        lines: [await moneyLine(client, "You give up", amount, invoice.currency)],
-        notes: [
-          equalBytes(claimant, receivable.holder)
-            ? "You also give up interest and recourse."
-            : "The pledge ends.",
-          "This cannot be undone.",
-        ],
-      });
-      return op("receivable.waive", input);
-    }),
-  report: withInvoice("Waived the claim."),
 });

@@ -6,7 +6,7 @@ export const invoicesDomain: Domain = {
   title: "Invoices",
   prefixes: ["finance", "order"],
   load: async () => tasksIn(await import("./index.ts")),
-  entities: ["invoices"],
+  entities: ["invoices", "receivables"],
   records: { inv: { titlePrefix: "Invoice for", isSearched: true } },
   inbox: {
     "invoice.pay": { summary: "Pay an invoice", departments: ["finance"] },

@@ -23,7 +23,6 @@ export const financeDomain: Domain = {
   },
   kinds: [
     kind("advn", { list: ["/invoices", "Invoices"], tasksOf: ["finance"] }),
-    kind("rcv", { list: ["/invoices", "Invoices"], tasksOf: ["finance"] }),
   ],
   inboxLinks: {
     "receivable.accept": invoicePage,

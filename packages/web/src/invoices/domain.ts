@@ -3,6 +3,7 @@ import { ReceiptText } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
 import { kind } from "../records/record-kind.ts";
 import { ORDER_DOCUMENTS, ORDER_PAYMENT } from "../trade/slots.ts";
+import { RECEIVABLE_ACTIONS } from "./slots.ts";
 
 export const invoicesDomain: Domain = {
   name: "invoices",
@@ -21,6 +22,7 @@ export const invoicesDomain: Domain = {
   ],
   partyPages: [{ entity: invoices, pages: ["/invoices"] }],
   kinds: [
+    kind("rcv", { list: ["/invoices", "Invoices"], tasksOf: ["finance", "invoices"] }),
     kind("inv", {
       path: "/invoices",
       list: ["/invoices", "Invoices"],
@@ -34,5 +36,6 @@ export const invoicesDomain: Domain = {
   sections: [
     ORDER_PAYMENT.section(async () => (await import("./sections.tsx")).OrderInvoice),
     ORDER_DOCUMENTS.section(async () => (await import("./sections.tsx")).OrderExport),
+    RECEIVABLE_ACTIONS.section(async () => (await import("./sections.tsx")).WaiveButton),
   ],
 };

@@ -1,10 +1,13 @@
-/** The cards that invoices add to an order's page. */
+/** The cards that invoices add to an order's page, and the button of a receivable. */
 import { type Id, idToText } from "@touchmark/core";
-import { readOrderCharge } from "@touchmark/tasks/invoices";
+import type { Found } from "@touchmark/tasks";
+import { readOrderCharge, waiveReceivable } from "@touchmark/tasks/invoices";
 import type { OrderView } from "../trade/order-view.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { ExportPrompt } from "./export-prompt.tsx";
+import { type Receivable, receivables } from "@touchmark/state";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 
 export function InvoiceLink({ id }: { readonly id: Id<"inv"> }) {
   return <ButtonLink href={`/invoices/${idToText("inv", id)}`}>See the invoice</ButtonLink>;
@@ -31,4 +34,8 @@ export function OrderExport({ view: { id, outcome } }: { readonly view: OrderVie
       actions={<ExportPrompt read={(client) => readOrderCharge(client, id)} />}
     />
   );
+}
+
+export function WaiveButton({ id, record }: Found<"rcv", Receivable>) {
+  return <RecordTasks tasks={[waiveReceivable]} entity={receivables} id={id} record={record} />;
 }

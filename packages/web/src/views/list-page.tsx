@@ -7,7 +7,7 @@ import { DOMAINS } from "@touchmark/tasks/domains";
 import { ListX } from "lucide-preact";
 import type { ComponentType } from "preact";
 import { useRoute } from "preact-iso";
-import { findDeclared, isEnabled } from "../declarations/registry.ts";
+import { findDeclared, isEnabled, registeredDomains } from "../declarations/registry.ts";
 import { columnsOf } from "../lists/columns.tsx";
 import { ANY, EVERYONE } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
@@ -60,8 +60,8 @@ async function loadPage(route: string): Promise<ComponentType | undefined> {
 export function AnyListPage() {
   const { route = "" } = useRoute().params;
   const load = useLoad(() => loadPage(route), [route]);
-  const domain = Object.values(DOMAINS).find((it) => it.entities?.includes(route))?.name ?? "";
-  if (!isEnabled(domain)) return <DisabledPage domain={domain} />;
+  const owner = registeredDomains().find((it) => Object.hasOwn(it.lists ?? {}, route)) ?? Object.values(DOMAINS).find((it) => it.entities?.includes(route));
+  if (owner && !isEnabled(owner.name)) return <DisabledPage domain={owner.name} />;
   return (
     <Loaded load={load}>
       {(List) =>
