@@ -3,6 +3,9 @@ import type { Domain } from "../declaration/domain.ts";
 import type { JsonSchema } from "../declaration/json-schema.ts";
 import { DOMAINS } from "../domains.ts";
 
+/** The integration server lists a response's choices in a description, such as "One of: a, b." */
+const LISTED_CHOICES = /(?<=: )(?:[\w.]+, )+[\w.]*\w/;
+
 /** The names of one kind, such as all inbox actions. */
 interface Names {
   readonly all: readonly unknown[];
@@ -38,6 +41,8 @@ export function withoutDomains(document: JsonSchema, disabled: readonly string[]
     return choices.filter((it) => !kind?.omitted.includes(nameOf(it)));
   };
   const copy = (value: unknown, key = ""): unknown => {
+    if (key === "description" && typeof value === "string")
+      return value.replace(LISTED_CHOICES, (names) => shorten(names.split(", ")).join(", "));
     if (!Array.isArray(value)) return typeof value === "object" && value !== null ? copyObject(value) : value;
     return (key === "enum" || key === "oneOf" ? shorten(value) : value).map((it) => copy(it));
   };

@@ -6,6 +6,7 @@ import { durationInWords, shortId } from "@touchmark/client/text";
 import { Amount, type Id, idToText, type Nanos } from "@touchmark/core";
 import { hasRole, participants, type Receivable, receivables } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { describeInvoice, readWithInvoice, receivableField, withInvoice } from "../invoices/receivables.ts";
 import { requireFunds } from "../payments/payments.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
@@ -15,7 +16,6 @@ import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";
-import { describeInvoice, readWithInvoice, receivableField, withInvoice } from "../invoices/receivables.ts";
 
 /** Nobody else can accept or has lent against the receivable. */
 function isUnencumbered({ status, offer, pledge }: Receivable, now: Nanos): boolean {

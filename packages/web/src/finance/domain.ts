@@ -21,9 +21,7 @@ export const financeDomain: Domain = {
       { href: "/lists/advances", label: "Advances" },
     ],
   },
-  kinds: [
-    kind("advn", { list: ["/invoices", "Invoices"], tasksOf: ["finance"] }),
-  ],
+  kinds: [kind("advn", { list: ["/invoices", "Invoices"], tasksOf: ["finance"] })],
   inboxLinks: {
     "receivable.accept": invoicePage,
     "receivable.claim": invoicePage,

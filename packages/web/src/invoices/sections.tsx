@@ -1,13 +1,13 @@
 /** The cards that invoices add to an order's page, and the button of a receivable. */
 import { type Id, idToText } from "@touchmark/core";
+import { type Receivable, receivables } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import { readOrderCharge, waiveReceivable } from "@touchmark/tasks/invoices";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import type { OrderView } from "../trade/order-view.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { ExportPrompt } from "./export-prompt.tsx";
-import { type Receivable, receivables } from "@touchmark/state";
-import { RecordTasks } from "../tasks/task-controls.tsx";
 
 export function InvoiceLink({ id }: { readonly id: Id<"inv"> }) {
   return <ButtonLink href={`/invoices/${idToText("inv", id)}`}>See the invoice</ButtonLink>;

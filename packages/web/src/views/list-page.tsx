@@ -60,7 +60,9 @@ async function loadPage(route: string): Promise<ComponentType | undefined> {
 export function AnyListPage() {
   const { route = "" } = useRoute().params;
   const load = useLoad(() => loadPage(route), [route]);
-  const owner = registeredDomains().find((it) => Object.hasOwn(it.lists ?? {}, route)) ?? Object.values(DOMAINS).find((it) => it.entities?.includes(route));
+  const owner =
+    registeredDomains().find((it) => Object.hasOwn(it.lists ?? {}, route)) ??
+    Object.values(DOMAINS).find((it) => it.entities?.includes(route));
   if (owner && !isEnabled(owner.name)) return <DisabledPage domain={owner.name} />;
   return (
     <Loaded load={load}>
