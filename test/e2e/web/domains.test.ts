@@ -33,7 +33,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
     ],
     [
       () => fromServer("openapi.json"),
-      ["/v1/tasks/shop/", "/records/rate-cards", '"shop.make"'],
+      ["/v1/tasks/shop/", "/records/rate-cards", "shop.make"],
       ['"coreTerm"'],
     ],
   ] as const;
@@ -56,8 +56,8 @@ test("a factory network offers the shop only after a vote, which needs no restar
   const menu = page.getByRole("navigation", { name: "Main" });
   await page.getByText(DISABLED).waitFor();
   await menu.getByRole("link", { name: "All tasks" }).click();
-  await page.getByLabel("Search tasks").fill("shop.card");
-  await page.getByText("No task matches").waitFor();
+  await page.locator('a[href="/tasks/order.accept"]').waitFor({ state: "attached" });
+  expect(await page.locator('a[href^="/tasks/shop."]').count()).toBe(0);
   await menu.getByRole("link", { name: "Catalogue" }).click();
   await page.getByRole("link", { name: "Spacer" }).waitFor();
   expect(await page.getByText(/Upload for a price|Rate card|Price on request/).count()).toBe(0);
@@ -68,6 +68,6 @@ test("a factory network offers the shop only after a vote, which needs no restar
   await menu.getByRole("link", { name: "Rate card" }).waitFor();
   await menu.getByRole("link", { name: "Shop", exact: true }).click();
   await page.getByRole("list", { name: "Designs" }).getByText("Price on request").waitFor();
-  await devnet.run("chain rateCard list --as mia");
+  await devnet.run("shop review list mia --as mia");
   await expectShop(true);
 });
