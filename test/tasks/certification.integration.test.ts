@@ -26,6 +26,8 @@ taskStories("certification", {
     await story.example(certification.acceptCertificate, { cert1k3v9x2mq: certificate });
     await story.run(recall);
     await story.example(certification.revokeCertificate, { cert1k3v9x2mq: certificate });
+    const revoked = await story.read(certification.showCertificate, { cert1k3v9x2mq: certificate });
+    expect(revoked).toMatch(/status +REVOKED/);
 
     const { accreditation } = await story.example(certification.createAccreditation);
     const shown = () => story.json(`certification accreditation show ${accreditation} --as bureau`);
@@ -58,7 +60,8 @@ taskStories("certification", {
   async "a programme is audited, certified, amended, suspended and revoked"(story) {
     const { programme } = await story.example(certification.createProgramme);
     const shown = () => story.json(`certification programme show ${programme} --as sue`);
-    await story.example(certification.createAudit);
+    const { audit = "" } = await story.example(certification.createAudit);
+    expect(await story.read(certification.showAudit, { audt1k3v9x2mq: audit })).toMatch(/status +PASS/);
     await story.example(certification.certifyProgramme);
     await story.example(certification.amendProgramme);
     await story.example(certification.suspendProgramme);

@@ -23,6 +23,7 @@ taskStories("designs", {
     const changes = await story.watchBalances("ada", "ben");
     for (const end of [designs.cancelDesignSale, designs.rejectDesignSale]) {
       await story.example(designs.createDesignSale, wheel);
+      expect(await story.read(designs.showDesignSale, wheel)).toMatch(/offered to +ben/);
       await story.example(end, wheel);
     }
     await story.run("design sale create Wheel --to ben --price 500 --share-keys --as ada");

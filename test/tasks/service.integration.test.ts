@@ -34,6 +34,7 @@ taskStories(["service", "remanufacture"], {
     for (const title of ["Pump", "Impeller"])
       await story.run(`design create ${title}.stl --title ${title} --price 0 --policy open --as ada`);
     await story.example(service.declareServicePlan);
+    expect(await story.read(service.showServicePlan)).toContain("Counts hours");
     await make(story, "Pump", 1);
     await make(story, "Impeller", 2);
     await story.run("unit install IMPELLER-1 --into PUMP-1 --slot rotor --as mia");
@@ -44,6 +45,7 @@ taskStories(["service", "remanufacture"], {
     const { unit } = await story.example(service.bindMeter);
     story.advance("6d");
     expect(await story.example(service.submitReading)).toMatchObject({ usage: "120 hours" });
+    expect(await story.read(service.listDueServices)).toMatch(/IMPELLER-1 +PUMP-1 +life +hours +120 +9000/);
     story.advance("1d");
     const signed = await story.run(`service meter sign ${unit} hours=130 --device pump-counter`);
     writeFileSync("readings.jsonl", signed.repeat(2));
@@ -53,11 +55,13 @@ taskStories(["service", "remanufacture"], {
     await story.example(service.authoriseService);
     await story.example(service.recordService);
     await story.example(service.revokeService);
-    expect(await story.run("service history PUMP-1 --as mia")).toMatch(/repair +max +950 hours +IMPELLER-1/);
+    expect(await story.read(service.showServiceHistory)).toMatch(
+      /repair +max +950 hours +\w+ \(IMPELLER-1\)/,
+    );
     await story.run("service authorise IMPELLER-1 --to certifier --as mia");
     await story.example(service.certifyTotals);
     await story.example(service.reportDamage);
-    expect(await story.run("service meter show PUMP-1 --as mia")).toMatch(/inspect for +Ran dry/);
+    expect(await story.read(service.showMeters)).toMatch(/inspect for +Ran dry/);
   },
 
   async "a maker restores a unit, and its buyer claims under the warranty"(story) {
@@ -74,6 +78,7 @@ taskStories(["service", "remanufacture"], {
     await sell(story, "WHEEL-HUB-1", "cy");
     await story.example(service.createWarrantyClaim);
     await story.example(service.answerWarrantyClaim);
+    expect(await story.read(service.showWarrantyClaim)).toMatch(/refund +5\.00 EUR/);
     await story.example(service.closeWarrantyClaim);
     expect(await changes()).toEqual({ mia: -500, cy: 500 });
     // I-5: a suspended owner can still claim and dispute.
@@ -100,8 +105,7 @@ taskStories(["service", "remanufacture"], {
     const changes = await story.watchBalances("mia");
     await story.example(remanufacture.disputeCore);
     story.advance("1h");
-    const [, arbiter] =
-      /arbiter +(\S+)/.exec(await story.run("service core show WHEEL-HUB-2 --as mia")) ?? [];
+    const [, arbiter] = /arbiter +(\S+)/.exec(await story.read(remanufacture.showCoreDeposit)) ?? [];
     await story.example(remanufacture.ruleOnCore, { "--as arbiter": `--as ${arbiter}` });
     expect(await changes()).toEqual({ mia: 500 });
   },

@@ -157,6 +157,7 @@ taskStories("units", {
     expect(await story.example(units.checkCode, code)).toMatchObject({ result: "first use" });
 
     await story.example(units.confirmCompanyPrefix);
+    expect(await story.read(units.showCompanyPrefix, { "9521234000013": "9529999" })).toMatch(/holder +max/);
     await story.example(units.revokeCompanyPrefix);
     await story.example(units.authorizeGtin);
     await story.example(units.deauthorizeGtin);

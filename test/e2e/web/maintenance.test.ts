@@ -33,7 +33,9 @@ test("a unit with a service plan becomes overdue and is serviced, and its passpo
   await press(page, "Continue");
   await card(page, "Limits").getByText("Overdue").waitFor();
   await submitForm(page, "Record service", { Summary: "New cable" });
-  await card(page, "Limits").getByText("520 of 1,020 hours").waitFor();
+  await card(page, "Limits")
+    .locator("tr", { hasText: /hours.*520.*1,020/s })
+    .waitFor();
   const passport = await openTab(`/p/${idToText("unit", unit)}`);
   expect(await card(passport, "Usage and service").innerText()).toMatch(/520 hours.*New cable/s);
 });

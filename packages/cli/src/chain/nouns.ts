@@ -114,12 +114,7 @@ async function lotLabel(session: Session, id: string) {
   return found && { gtin: found.gtin, batch: found.batch };
 }
 
-export async function showEntry(
-  session: Session,
-  id: string,
-  key: Uint8Array,
-  missing = `${id} not found`,
-): Promise<void> {
+async function showEntry(session: Session, id: string, key: Uint8Array): Promise<void> {
   const { api, out, isJson } = session;
   const light = await session.light();
   const read = async (at: Uint8Array) => {
@@ -136,7 +131,7 @@ export async function showEntry(
     if (publicPart === undefined) throw error;
     return read(publicPart);
   });
-  if (record === undefined) throw notFoundError(missing);
+  if (record === undefined) throw notFoundError(`${id} not found`);
   const isProven = light !== undefined;
   const subject = parseSubject(id);
   const authenticity = subject && (await verifyAuthenticity(light, subject));

@@ -14,7 +14,6 @@ import { parseId } from "../terminal/flags.ts";
 import { printable } from "../terminal/output.ts";
 import { paint } from "../terminal/terminal.ts";
 import { formatGeometry, pageJson, pageLines, royaltyLines } from "./design-page.ts";
-import { addShowOffer } from "./sale-show.ts";
 
 interface PublishFlags {
   readonly description?: string;
@@ -105,9 +104,4 @@ function publishCommand(task: AnyTask): AddCommands {
   });
 }
 
-export const addCommands = commands(
-  addShowOffer,
-  publishCommand(createDesign),
-  publishCommand(reviseDesign),
-  showCommand,
-);
+export const addCommands = commands(publishCommand(createDesign), publishCommand(reviseDesign), showCommand);

@@ -36,7 +36,6 @@ import {
 import { type Command, Option } from "commander";
 import { DOMAINS_FLAG, parseDomains } from "../node/domains-flag.ts";
 import { runNodeBinary } from "../node/node.ts";
-import { MAINTENANCE_COLUMNS, maintenanceRow } from "../service/service.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { type GlobalOptions, Session, type SessionOf } from "../session/session.ts";
 import { toCliError, usageError } from "../terminal/errors.ts";
@@ -281,7 +280,6 @@ function demoOutput(out: Output): DemoOutput {
     list: (columns, rows, emptyMessage) => out.list(columns, rows, emptyMessage),
     thread: async ({ api, options }, unit) =>
       out.note(...(await new ThreadFormatter(api, options.trusted).lines(unit))),
-    maintenance: (items) => out.list(MAINTENANCE_COLUMNS, items.map(maintenanceRow), ""),
   };
 }
 

@@ -4,5 +4,4 @@ export const remanufactureDomain: Domain = {
   name: "remanufacture",
   isOptional: true,
   nouns: ["service core"],
-  load: () => import("./index.ts"),
 };

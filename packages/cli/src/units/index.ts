@@ -1,7 +1,6 @@
 import { commands } from "../session/command.ts";
 import { addChipCommands } from "./chip.ts";
 import { addCodeCommands } from "./code.ts";
-import { addGtinCommands } from "./gtin.ts";
 import { addNtagCommands } from "./ntag.ts";
 import { addNtagKeyCommands } from "./ntag-keys.ts";
 import { addSealCommands } from "./seal.ts";
@@ -13,7 +12,6 @@ export const addCommands = commands(
   addUnitPassportCommands,
   addUnitDocumentCommands,
   addUnitExportCommands,
-  addGtinCommands,
   addSealCommands,
   addNtagCommands,
   addCodeCommands,

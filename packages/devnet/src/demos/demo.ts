@@ -1,4 +1,3 @@
-import type { MaintenanceItem } from "@touchmark/api";
 import { type Api, TransactionError } from "@touchmark/client";
 import { formatMoney } from "@touchmark/client/text";
 import { Duration, type Id, MILLISECOND } from "@touchmark/core";
@@ -20,7 +19,6 @@ export interface DemoOutput {
   list(columns: readonly string[], rows: readonly Row[], emptyMessage: string): void;
   /** Verifies a unit's digital thread, and prints it. */
   thread(client: TaskClient, unit: Id<"unit">): Promise<void>;
-  maintenance(items: readonly MaintenanceItem[]): void;
 }
 
 export interface Demo {

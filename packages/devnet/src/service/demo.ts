@@ -6,11 +6,13 @@ import { newKey } from "@touchmark/client/keys";
 import { nativeSignerOf } from "@touchmark/client/native";
 import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
 import { readUnitUsage, type TaskClient } from "@touchmark/tasks";
+import { tableText } from "@touchmark/tasks/reads";
 import {
   authoriseService,
   bindMeter,
   certifyTotals,
   declareServicePlan,
+  dueColumns,
   readServiceHistory,
   recordService,
   relayReadings,
@@ -113,7 +115,8 @@ async function showDue({ demo, owner, engines }: Fleet, expected: readonly strin
   );
   const items = found.flatMap((it) => it.items);
   demo.out.note("");
-  demo.out.maintenance(items);
+  const { headers, rows } = await tableText({ columns: dueColumns, rows: items }, { client: undefined });
+  demo.out.list(headers, rows, "");
   demo.out.note("");
   const actual = items.map((it) => `${it.limit} ${it.status}`);
   expectEqual("the maintenance that is due", actual, expected);

@@ -28,6 +28,7 @@ export const certificationDomain: Domain = {
   title: "Certification",
   prefixes: ["certification"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["standards", "accreditations", "programmes", "audits", "certificates"],
   records: {
     stnd: { isSearched: true },

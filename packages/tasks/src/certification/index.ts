@@ -6,7 +6,7 @@ export {
   suspendAccreditation,
 } from "./accreditations.ts";
 export * from "./assessors.ts";
-export * from "./certificate-page.ts";
 export { acceptCertificate, createCertificate, revokeCertificate } from "./certificates.ts";
 export * from "./programmes.ts";
+export * from "./reads.ts";
 export { createStandard, retireStandard, reviseStandard } from "./standards.ts";

@@ -6,6 +6,7 @@ export const designsDomain: Domain = {
   title: "Designs",
   prefixes: ["design"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["designs", "kits", "licences"],
   inbox: {
     "design.accept": { summary: "Accept or decline a design" },

@@ -6,6 +6,6 @@ export { mayRemix, type RemixParent, type Royalty } from "./design-royalties.ts"
 export * from "./designs.ts";
 export { createKit, repriceKit, retireKit } from "./kits.ts";
 export * from "./licences.ts";
-
+export * from "./reads.ts";
 export * from "./sales.ts";
 export * from "./unlisted-part.ts";

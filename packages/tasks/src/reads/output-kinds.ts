@@ -135,6 +135,16 @@ export class OutputKinds<T> {
       });
   }
 
+  /** An amount that has its own currency. JSON has both. */
+  price(label: string, select: Select<T, { readonly amount: number; readonly currency: string }>) {
+    return output(label, select, {
+      isNumber: true,
+      schema: (title) => ({ title, type: "object", properties: { amount: INTEGER, currency: TEXT } }),
+      json: ({ amount, currency }) => ({ amount, currency }),
+      part: (it, data) => this.moneyIn(() => it.currency)(label, () => it.amount).definition.part(data),
+    });
+  }
+
   currency(select: Select<T, string>) {
     return this.text("Currency", select).only("csv", "json");
   }

@@ -6,6 +6,7 @@ export const remanufactureDomain: Domain = {
   title: "Remanufacture",
   prefixes: ["design", "service", "unit"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["core-deposits"],
   inbox: {
     "core.return": { summary: "Return a used unit to get your deposit back" },

@@ -6,6 +6,7 @@ export const serviceDomain: Domain = {
   title: "Service",
   prefixes: ["service"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["services", "warranty-claims"],
   inbox: {
     "unit.service": { summary: "Have a unit serviced", commands: ["service.due"] },

@@ -13,6 +13,6 @@ export {
   submitReading,
   usageFields,
 } from "./meters.ts";
+export * from "./reads.ts";
 export * from "./servicing.ts";
-export { caseDocument } from "./unit-cases.ts";
 export * from "./warranties.ts";

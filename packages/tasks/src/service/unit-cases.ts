@@ -1,7 +1,7 @@
 /** The lookups and fields that core deposits and warranty claims share. */
 
 import { InputError } from "@touchmark/client";
-import { type Digest, equalBytes, type Id, type IdKind, type Nanos } from "@touchmark/core";
+import { type Digest, equalBytes, type Id, type IdKind, idToText, type Nanos } from "@touchmark/core";
 import { fileDigests, type ListedEntity, publicUnits } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { noteFields } from "../files/notes.ts";
@@ -11,6 +11,7 @@ import { findMine, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { keyText } from "../runtime/ids.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { suggest } from "../runtime/task.ts";
 
 interface UnitCase {
   readonly status: string;
@@ -61,6 +62,10 @@ export function caseDocument(
   digest: Digest,
 ): Promise<Id<"file"> | undefined> {
   return getIfReadable(client, fileDigests, { registrant, digest });
+}
+
+export function downloadHints(...files: readonly (Id<"file"> | undefined)[]) {
+  return files.flatMap((it) => (it ? suggest("file.download", idToText("file", it)) : []));
 }
 
 /** `upheld` and `dismissed` say what each decision does. */

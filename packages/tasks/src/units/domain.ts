@@ -6,6 +6,7 @@ export const unitsDomain: Domain = {
   title: "Products and seals",
   prefixes: ["unit"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["units", "seals"],
   records: { unit: { isSearched: true } },
   events: {

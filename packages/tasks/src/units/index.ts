@@ -3,6 +3,7 @@ export * from "./company-prefixes.ts";
 export * from "./documents.ts";
 export * from "./gtins.ts";
 export * from "./naming-consent.ts";
+export * from "./reads.ts";
 export { scanSeal } from "./scan-seal.ts";
 export * from "./scratch-codes.ts";
 export * from "./seal-status.ts";

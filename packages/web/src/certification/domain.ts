@@ -51,8 +51,11 @@ export const certificationDomain: Domain = {
   partyPages: [{ entity: accreditations, pages: ["/lists/certificates"] }],
   kinds: [
     kind("accr", { tasksOf: ["certification"] }),
-    kind("audt", { view: () => import("./audit.tsx") }),
-    kind("cert", { tasksOf: ["certification"], view: () => import("./certificate.tsx") }),
+    kind("audt", { read: async () => (await import("@touchmark/tasks/certification")).showAudit }),
+    kind("cert", {
+      tasksOf: ["certification"],
+      read: async () => (await import("@touchmark/tasks/certification")).showCertificate,
+    }),
     kind("prog", {
       tasksOf: ["certification"],
       related: [audits, lots],

@@ -1,6 +1,7 @@
 import { type Id, idToText } from "@touchmark/core";
-import { audits, certificates, programmes } from "@touchmark/state";
+import { certificates, programmes } from "@touchmark/state";
 import {
+  auditList,
   createAudit,
   createProgramme,
   reinstateProgramme,
@@ -9,6 +10,7 @@ import {
 import { quantityText } from "@touchmark/tasks/forms";
 import { BadgeCheck } from "lucide-preact";
 import { columnsOf } from "../lists/columns.tsx";
+import { declaredList } from "../lists/declared-list.ts";
 import { ANY, EVERYONE } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { recordKindOf } from "../records/record-kind.ts";
@@ -19,8 +21,7 @@ import { ButtonLink } from "../ui/button.tsx";
 import { capitalize } from "../ui/text.ts";
 import { dateOf } from "../ui/time.tsx";
 
-const [certificate, programme, audit] = [columnsOf(certificates), columnsOf(programmes), columnsOf(audits)];
-const VERDICTS = { [ANY]: "Any status", PASS: "Passed", FAIL: "Failed" };
+const [certificate, programme] = [columnsOf(certificates), columnsOf(programmes)];
 
 function NameOf({ id }: { readonly id: string }) {
   return <>{useRecordName(id) ?? capitalize(recordKindOf(id))}</>;
@@ -38,7 +39,7 @@ export const CertificatesPage = listPage({
       </ButtonLink>
     ),
   roles: { [ANY]: "All", issuer: "Issued by you", producer: "For your goods" },
-  statuses: { ...VERDICTS, REVOKED: "Revoked" },
+  statuses: { [ANY]: "Any status", PASS: "Passed", FAIL: "Failed", REVOKED: "Revoked" },
   columns: [
     certificate.link(
       "Certificate",
@@ -77,16 +78,8 @@ export const ProgrammesPage = listPage({
 });
 
 export const AuditsPage = listPage({
-  entity: audits,
-  title: "Audits",
+  ...declaredList(auditList),
   actions: ({ roles }) => roles.includes("auditor") && <TaskButton task={createAudit} variant="primary" />,
   searchHint: "Material",
-  statuses: VERDICTS,
-  columns: [
-    audit.link("Audit", (it) => <NameOf id={idToText("prog", it.programme)} />),
-    audit.status((it) => <RecordStatus status={it.verdict} />),
-    audit.party("Auditor", (it) => it.auditor),
-    audit.time("Date", (it) => it.at),
-  ],
   empty: { icon: BadgeCheck, title: "No audits yet" },
 });

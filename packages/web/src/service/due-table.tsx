@@ -1,21 +1,10 @@
-import type { Maintenance, MaintenanceItem } from "@touchmark/api";
+import type { Maintenance } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
+import { dueColumns } from "@touchmark/tasks/service";
 import type { ComponentChildren } from "preact";
+import { webColumns } from "../reads/values.tsx";
 import { UnitSerial } from "../records/links.tsx";
-import { Badge, type Tone } from "../ui/badge.tsx";
 import { Table } from "../ui/tables/table.tsx";
-import { formatCount } from "../ui/text.ts";
-import { Time } from "../ui/time.tsx";
-
-const TONES: Readonly<Record<MaintenanceItem["status"], Tone>> = {
-  ok: "success",
-  due: "warning",
-  overdue: "danger",
-};
-const STATUSES = {
-  service: { ok: "Not due", due: "Due soon", overdue: "Overdue" },
-  life: { ok: "Within its life", due: "Expires soon", overdue: "Expired" },
-} as const;
 
 export function UnitLink({ unit, serial }: { readonly unit: Id<"unit">; readonly serial?: string }) {
   return (
@@ -40,17 +29,7 @@ export function DueTable({ items, isComplete, empty }: Maintenance & { readonly 
             wideOnly: true,
             cell: (it) => it.assembly && <UnitLink {...it.assembly} />,
           },
-          { header: "Limit", cell: (it) => (it.limit === "service" ? "Service" : "Life") },
-          {
-            header: "Usage",
-            number: true,
-            cell: (it) => `${formatCount(it.total)} of ${formatCount(it.dueAt)} ${it.meter}`,
-          },
-          {
-            header: "Status",
-            cell: (it) => <Badge tone={TONES[it.status]}>{STATUSES[it.limit][it.status]}</Badge>,
-          },
-          { header: "Forecast", wideOnly: true, cell: (it) => it.forecast && <Time value={it.forecast} /> },
+          ...webColumns(dueColumns),
         ]}
       />
       <p class="muted small">

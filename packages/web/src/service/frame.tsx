@@ -1,39 +1,53 @@
 /** The tabs and the parts that the pages for claims, core deposits and licences share. */
 
-import { type Digest, type Id, idToText } from "@touchmark/core";
-import { tasksIn } from "@touchmark/tasks";
+import { type Id, idToText } from "@touchmark/core";
+import type { CoreDeposit, WarrantyClaim } from "@touchmark/state";
+import { type TaskClient, tasksIn } from "@touchmark/tasks";
+import type { AnyRead } from "@touchmark/tasks/reads";
 import * as service from "@touchmark/tasks/service";
 import type { ComponentProps } from "preact";
 import { useLiveRead } from "../account/reads.tsx";
 import { allDeclared } from "../declarations/registry.ts";
+import { ArbiterDraw } from "../governance/arbiter-draw.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
+import { recordView } from "../reads/read-view.tsx";
 import { UnitSerial } from "../records/links.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
+import { Card } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { Loaded } from "../ui/states.tsx";
 
 export const laterLifeTabs = () => allDeclared((it) => it.tabs?.["warranties"]);
 
-export function UnitLink({ id }: { readonly id: Id<"unit"> }) {
-  return (
-    <a href={`/p/${idToText("unit", id)}`}>
-      <UnitSerial id={id} />
-    </a>
-  );
-}
-
-export function DocumentLink({ by, digest }: { readonly by: Id<"acct">; readonly digest: Digest }) {
-  const load = useLiveRead((client) => service.caseDocument(client, by, digest));
-  const file = valueOfLoad(load);
-  if (file !== undefined) return <a href={`/files/${idToText("file", file)}`}>Open the document</a>;
-  return <span class="muted">{load.status === "loading" ? "Loading" : "None that you can read"}</span>;
-}
-
 export const SERVICE_TASKS = tasksIn(service);
 
-/** The buttons of an open claim or deposit. */
-export function CaseTasks<K, V>(props: ComponentProps<typeof RecordTasks<K, V>>) {
+interface CaseProps<K, V, Data> extends ComponentProps<typeof RecordTasks<K, V>> {
+  readonly unit: Id<"unit">;
+  readonly read: AnyRead<Data>;
+  readonly load: (client: TaskClient) => Promise<Data>;
+  readonly draw: ComponentProps<typeof ArbiterDraw>["of"];
+}
+
+/** A claim or a deposit in its list, with buttons while it is open. */
+export function CaseCard<K, V extends WarrantyClaim | CoreDeposit, Data>(props: CaseProps<K, V, Data>) {
+  const { unit, read, load, draw, ...tasks } = props;
+  const view = useLiveRead(async (client) => recordView(read, await load(client), { unit: undefined }));
+  const title = (
+    <a href={`/p/${idToText("unit", unit)}`}>
+      <UnitSerial id={unit} />
+    </a>
+  );
   return (
-    <div class="row">
-      <RecordTasks small {...props} />
-    </div>
+    <li>
+      <Card title={title} actions={valueOfLoad(view)?.status}>
+        <Loaded load={view}>{(it) => <Details items={it.facts ?? []} />}</Loaded>
+        {props.record.status === "DISPUTED" && <ArbiterDraw of={draw} />}
+        {props.record.until !== undefined && (
+          <div class="row">
+            <RecordTasks small {...tasks} />
+          </div>
+        )}
+      </Card>
+    </li>
   );
 }

@@ -8,7 +8,6 @@ import {
   readThread,
   readUnitLinks,
 } from "@touchmark/client/light";
-import { formatTotals } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { publicUnits, serviceAuthorisations, units } from "@touchmark/state";
 import { type AnyTask, getIfReadable, namedUnits, readUnitUsage, type TaskClient } from "@touchmark/tasks";
@@ -18,6 +17,7 @@ import {
   recordService,
   relayReadings,
   revokeService,
+  serviceColumns,
   submitReading,
 } from "@touchmark/tasks/service";
 import { useMemo } from "preact/hooks";
@@ -25,6 +25,7 @@ import { useRoute } from "preact-iso";
 import { type Me, useClient, useMe } from "../account/account.ts";
 import { Read, useLiveRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
+import { webColumns } from "../reads/values.tsx";
 import { parseId } from "../records/ids.ts";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { WarningNotices } from "../records/warnings.tsx";
@@ -36,7 +37,7 @@ import { Details, lines } from "../ui/details.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { Table, TwoLines } from "../ui/tables/table.tsx";
+import { Table } from "../ui/tables/table.tsx";
 import { capitalize, formatCount } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { DueTable, UnitLink } from "./due-table.tsx";
@@ -194,15 +195,7 @@ function History({ view: { id, chain } }: { readonly view: UnitView }) {
               keyOf={(it) => idToText("srvc", it.id)}
               empty="No work has been recorded."
               columns={[
-                { header: "Date", cell: ({ record }) => <Time value={record.at} /> },
-                {
-                  header: "Work",
-                  cell: ({ record }) => (
-                    <TwoLines first={capitalize(record.work)} second={<bdi>{record.summary}</bdi>} />
-                  ),
-                },
-                { header: "By", cell: ({ record }) => <ParticipantLink id={record.organisation} /> },
-                { header: "Usage", number: true, cell: ({ record }) => formatTotals(record.totals) },
+                ...webColumns(serviceColumns),
                 { header: "Removed", wideOnly: true, cell: ({ record }) => serials(record.removed) },
                 {
                   header: "Installed",

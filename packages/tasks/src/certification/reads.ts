@@ -1,0 +1,96 @@
+import { ignoreDenial } from "@touchmark/client";
+import { formatMeasurement } from "@touchmark/client/text";
+import { type Digest, type Id, idToText, toId } from "@touchmark/core";
+import {
+  accreditations,
+  audits,
+  certificateStatusOf,
+  certificates,
+  fileDigests,
+  participants,
+} from "@touchmark/state";
+import { entityList } from "../reads/entity-list.ts";
+import { read } from "../reads/read.ts";
+import { subjectField } from "../reads/read-fields.ts";
+import type { TaskClient } from "../runtime/client.ts";
+
+const SUBJECT_KINDS = { version: "vers", kit: "kit", lot: "lot", unit: "unit", machine: "mach" } as const;
+
+/** The stored report of a certificate or an audit, if there is one that the caller may read. */
+function findReport(client: TaskClient, registrant: Id<"acct">, digest: Digest) {
+  return client.get(fileDigests, { registrant, digest }).catch(ignoreDenial);
+}
+
+const VERDICTS = { PASS: ["Passed", "success"], FAIL: ["Failed", "danger"] } as const;
+const CERTIFICATE_BADGES = {
+  VALID: ["Valid", "success"],
+  FLAGGED: ["Issuer lost its accreditation", "warning"],
+  EXPIRED: ["Expired", "warning"],
+  REVOKED: ["Revoked", "danger"],
+} as const;
+
+export const showCertificate = read({
+  name: "certification.certificate.show",
+  summary: "Show a certificate, with its status now",
+  examples: ["cert1k3v9x2mq --as mia"],
+  input: { certificate: subjectField(certificates, "The certificate's id") },
+  async load(client, { certificate: id }) {
+    const record = await client.require(certificates, id);
+    const [accreditation, issuer, report] = await Promise.all([
+      client.require(accreditations, record.accreditation),
+      client.require(participants, record.issuer),
+      findReport(client, record.issuer, record.digest),
+    ]);
+    const status = certificateStatusOf(record, accreditation, issuer, client.now());
+    const kind = SUBJECT_KINDS[record.subject.kind];
+    const subject = idToText(kind, toId(kind, record.subject.id));
+    return { id, record, status, subject, report };
+  },
+  isProven: true,
+  output: (out) => ({
+    ...out.record(certificates, (it) => it),
+    status: out.status(
+      CERTIFICATE_BADGES,
+      (it) => it.status,
+      (it) => (it.status === "VALID" && it.record.verdict === "FAIL" ? VERDICTS.FAIL : undefined),
+    ),
+    result: out.text("Result", (it) => VERDICTS[it.record.verdict][0]),
+    subject: out.anyReference("For", (it) => it.subject),
+    standard: out.reference("Standard", "stnd", (it) => it.record.standard),
+    measurements: out.texts("Measurements", ({ record }) =>
+      record.values.map((it) => `${it.code}: ${formatMeasurement(it.value, it.unit)}`),
+    ),
+    report: out.reference("Report", "file", (it) => it.report),
+    issuer: out.participant("Issued by", (it) => it.record.issuer),
+    issuedAt: out.time("Issued", (it) => it.record.issuedAt),
+    until: out.time("Expires", (it) => it.record.until),
+    revokedBy: out.participant("Revoked by", (it) => it.record.revokedBy),
+  }),
+});
+
+export const auditList = entityList(audits, {
+  title: "Audits",
+  columns: (out) => ({
+    programme: out.reference("Programme", "prog", (it) => it.record.programme),
+    status: out.status(VERDICTS, (it) => it.record.verdict),
+    auditor: out.participant("Auditor", (it) => it.record.auditor).wide(),
+    at: out.time("Date", (it) => it.record.at).wide(),
+  }),
+});
+
+export const showAudit = read({
+  name: "certification.audit.show",
+  summary: "Show an audit of a programme",
+  examples: ["audt1k3v9x2mq --as auditor"],
+  input: { audit: subjectField(audits, "The audit's id") },
+  async load(client, { audit: id }) {
+    const record = await client.require(audits, id);
+    return { id, record, report: await findReport(client, record.auditor, record.digest) };
+  },
+  isProven: true,
+  output: (out) => ({
+    ...out.record(audits, (it) => it),
+    ...auditList.columns,
+    report: out.reference("Report", "file", (it) => it.report),
+  }),
+});

@@ -1,0 +1,49 @@
+import { InputError } from "@touchmark/client";
+import { findCompanyPrefix } from "@touchmark/client/light";
+import { parseGtin } from "@touchmark/client/text";
+import { companyPrefixes, isCompanyPrefix, normalizeGtin } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { read } from "../reads/read.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { suggest } from "../runtime/task.ts";
+
+/** 8 and 12 digits can be a prefix or a GTIN, so both are tried. */
+async function findPrefix(client: TaskClient, text: string) {
+  if (!isCompanyPrefix(text)) return await findCompanyPrefix(client, parseGtin(text));
+  const [record, gtin] = [await client.get(companyPrefixes, text), normalizeGtin(text)];
+  if (record !== undefined) return { prefix: text, ...record };
+  return gtin === undefined ? undefined : await findCompanyPrefix(client, gtin);
+}
+
+export const showCompanyPrefix = read({
+  name: "unit.gtin.show",
+  summary: "Show the participant that a GTIN or a company prefix belongs to",
+  details:
+    "To show an item, run `touchmark unit show GTIN/SERIAL` or `touchmark production lot show GTIN/BATCH`.",
+  examples: ["9521234000013", "9521234"],
+  input: {
+    gtin: field
+      .parsed("GTIN", "A GTIN or a company prefix", { argument: "gtin", parse: (it) => it })
+      .positional(),
+  },
+  async load(client, { gtin }) {
+    const found = await findPrefix(client, gtin);
+    if (found !== undefined) return found;
+    throw new InputError(
+      `no confirmed company prefix matches ${gtin}`,
+      "A registrar can confirm one.",
+      "NOT_FOUND",
+      { fix: suggest("unit.gtin.confirm-prefix") },
+    );
+  },
+  isProven: true,
+  output: (out) => ({
+    prefix: out.text("Prefix", (it) => it.prefix),
+    holder: out.participant("Holder", (it) => it.holder),
+    predecessors: out.list(
+      (it) => it.predecessors,
+      (item) => item.participant("Predecessors", (it) => it),
+    ),
+    registrar: out.participant("Registrar", (it) => it.registrar),
+  }),
+});
