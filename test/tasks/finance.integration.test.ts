@@ -48,6 +48,7 @@ async function defaultOnInvoice(story: Story): Promise<void> {
 taskStories(["finance", "invoices"], {
   async "a maker pledges, splits and sells a receivable, and one payment reaches every holder"(story) {
     await issueInvoice(story);
+    expect(await story.read(invoices.showInvoice)).toMatch(/left to pay +97\.50 EUR/);
     const changes = await story.watchBalances("cy", "mia", "ben", "financier");
     await story.example(finance.pledgeReceivable);
     await story.example(finance.acceptReceivable);

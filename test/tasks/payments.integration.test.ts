@@ -29,6 +29,7 @@ taskStories("payments", {
     expect(await story.failure(`pay hold release ${hold} --as mia`)).toContain("not the hold's releaser");
     await story.example(payments.releaseHold, { "hold1…": hold });
     expect(await story.run(`pay hold show ${hold} --as mia`)).toContain("30.00 EUR");
+    expect(await story.read(payments.showHold, { "hold1…": hold })).toMatch(/payee +mia/);
     await story.example(payments.cancelHold, { "hold1…": hold });
     expect(await changes()).toEqual({ cy: -2_000, ben: 0, mia: 2_000 });
 
@@ -93,6 +94,8 @@ taskStories("payments", {
     const withdraw = (iban: string) => `pay withdraw 5 EUR --iban ${iban} --holder Mia --as mia`;
     expect(await story.failure(withdraw(PAYER_IBAN))).toContain("cannot be paid in or out by bank transfer");
     await startBankServer(story);
+    expect(await story.read(payments.showPayInDetails)).toMatch(/amount +50\.00 EUR/);
+    expect(await story.read(payments.listWithdrawals)).toContain("No withdrawals.");
     expect(await story.failure(withdraw(PAYER_IBAN.replace(/.$/, "2")))).toContain("not a valid IBAN");
     expect(await story.failure(withdraw(ISSUER_IBAN))).toContain("Enter your own IBAN");
     expect(await story.failure(withdraw(PAYER_IBAN).replace("5 EUR", "0.99 EUR"))).toContain("1.00 EUR");

@@ -138,7 +138,7 @@ taskStories("shop", {
     await story.example(shop.createReview, ids);
     await story.run(`shop review reply ${order} --text "First draft" --as mia`);
     await story.example(shop.replyToReview, ids);
-    const list = () => story.run("shop review list mia");
+    const list = () => story.read(shop.listReviews);
     expect(await list()).toMatch(/5\.0 of 5 from 1 buyer.*Fits perfectly.*Thank you/s);
     await story.example(shop.withdrawReviewText, ids);
     expect(await list()).toMatch(/5\.0 of 5 from 1 buyer.*Thank you/s);

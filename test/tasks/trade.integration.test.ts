@@ -87,7 +87,10 @@ taskStories("trade", {
       expect(await changes()).toEqual({ cy: 3_780, mia: 0, ada: 0 });
     }
     await story.example(trade.createOrder);
-    expect(await story.run("order list --as cy")).toMatch(/buyer +maker +total .*\n.* cy +mia +36\.00 EUR /);
+    expect(await story.run("order list --as cy")).toMatch(
+      /buyer +maker +ordered +price .*\n.* cy +mia .* 36\.00 EUR /,
+    );
+    expect(await story.read(trade.showOrder)).toMatch(/next +mia: touchmark order accept/);
     await story.example(trade.acceptOrder);
     await story.example(trade.proposeOrderChange);
     await story.example(trade.approveOrderChange);
@@ -149,6 +152,8 @@ taskStories("trade", {
     expect(await changes()).toEqual({ cy: 0 });
     await story.example(trade.createRfq);
     await story.example(trade.createBid);
+    expect(await story.read(trade.showRfq)).toMatch(/bids +1\n/);
+    expect(await story.read(trade.showBestPrice)).toContain("No price");
     expect(await story.example(trade.revealBid)).toMatchObject({ status: "AWARDED" });
     expect(await changes()).toEqual({ cy: -3_675 });
   },

@@ -8,16 +8,7 @@ import {
   shapeOfEntry,
   shortIdText,
 } from "@touchmark/client/text";
-import {
-  fromJson,
-  type Id,
-  idFromText,
-  idToText,
-  isRejection,
-  type Json,
-  type Shape,
-  toJson,
-} from "@touchmark/core";
+import { idFromText, isRejection, type Json, type Shape, toJson } from "@touchmark/core";
 import {
   ENTITIES,
   type Entity,
@@ -25,12 +16,10 @@ import {
   isCurrencyCode,
   type ListedEntity,
   optionalDomainOf,
-  orders,
-  orderTotal,
   publicSeals,
   publicUnits,
 } from "@touchmark/state";
-import { participantName, type TaskClient, warningLines } from "@touchmark/tasks";
+import { warningLines } from "@touchmark/tasks";
 import { describeQuality } from "@touchmark/tasks/production";
 import { type Columns, type EntityList, listByRole, rolesOf, tableText } from "@touchmark/tasks/reads";
 import { type Command, Option } from "commander";
@@ -194,24 +183,6 @@ interface ListOptions {
 
 const LIMIT_MAX = 1_000;
 
-/** The parties and the total of an order are in its terms. Without `client`, they are ids and minor units. */
-async function orderCells(
-  entity: ListedEntity,
-  { id: _, ...row }: JsonObject,
-  client?: TaskClient,
-): Promise<Row> {
-  const order = entity.noun === orders.noun ? fromJson(orders.value, row) : undefined;
-  if (order === undefined || isRejection(order)) return {};
-  const { buyer, maker, currency } = order.terms;
-  const total = orderTotal(order.terms);
-  const nameOf = (id: Id<"acct">) => (client ? participantName(client, id) : idToText("acct", id));
-  return {
-    buyer: await nameOf(buyer),
-    maker: await nameOf(maker),
-    total: client ? await client.money(total, currency) : `${total} minor units of ${currency}`,
-  };
-}
-
 /** Formats only the columns that a table shows, because each name takes a request. */
 async function readableRows(
   session: Session,
@@ -220,10 +191,7 @@ async function readableRows(
 ): Promise<readonly Row[]> {
   const { idKind, columns, value } = entity;
   if (session.isJson) return rows;
-  if ((await session.trusted()) === undefined)
-    return await Promise.all(
-      rows.map(async (it) => ({ ...it, ...verdictCell(it), ...(await orderCells(entity, it)) })),
-    );
+  if ((await session.trusted()) === undefined) return rows.map((it) => ({ ...it, ...verdictCell(it) }));
   const needed = ["currency", "unit", ...columns];
   return await withInvocation(session, {}, async ({ client }) => {
     const formatter = new RecordFormatter(client);
@@ -235,13 +203,7 @@ async function readableRows(
       const units = { currency: typeof currency === "string" ? currency : undefined };
       const cells = objectOf(await formatter.format(value.shape, fields, units));
       const label = await formatter.ownLabel(idKind ?? "", `${id}`);
-      formatted.push({
-        ...row,
-        ...cells,
-        ...verdictCell(row),
-        ...(await orderCells(entity, row, client)),
-        id: label,
-      });
+      formatted.push({ ...row, ...cells, ...verdictCell(row), id: label });
     }
     return formatted;
   });
@@ -280,9 +242,8 @@ async function declaredTable(
 }
 
 function listCommand(parent: string, entity: ListedEntity, list: EntityList | undefined): AddCommands {
-  const { noun: name, path } = entity;
+  const { noun: name, path, columns } = entity;
   const hasFilters = entity.linkIndex !== undefined;
-  const columns = [...(name === orders.noun ? ["buyer", "maker", "total"] : []), ...entity.columns];
   const roles = rolesOf(list);
   const roleFlag = new Option("--role <role>", "Only records in which you have this role").choices(roles);
   return command(`${parent} list`, {

@@ -9,8 +9,6 @@ import { type AddCommands, type CommandDeclaration, command, commands } from "..
 import type { Invocation } from "../session/invocation.ts";
 import { readText, saveOutput } from "../terminal/files.ts";
 import { requiredOption } from "../terminal/flags.ts";
-import { ORDER_ARGUMENT } from "../trade/order-show.ts";
-import { INVOICE_ARGUMENT } from "./invoice.ts";
 
 interface ExportFlags {
   readonly parties: string;
@@ -78,12 +76,12 @@ function exportCommand(
 const INVOICE_HELP: CommandDeclaration = {
   summary: "Export an invoice as EN 16931 UBL",
   examples: ['finance invoice export "Wheel hub" --parties parties.yaml --out invoice.xml --as mia'],
-  argument: INVOICE_ARGUMENT,
+  argument: "The invoice's id or id prefix, or the title of its order's design",
 };
 const ORDER_HELP: CommandDeclaration = {
   summary: "Export what a settled order paid from escrow, as a paid EN 16931 UBL invoice",
   examples: ['order export "Wheel hub" --parties parties.yaml --number 2027-0042 --out invoice.xml --as mia'],
-  argument: ORDER_ARGUMENT,
+  argument: "The order's id or id prefix, or the title of its design",
 };
 
 export const addInvoiceExportCommands = commands(

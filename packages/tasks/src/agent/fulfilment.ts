@@ -6,8 +6,8 @@ import { productionSteps, readOrderProduction } from "../production/order-produc
 import { type Found, participantName } from "../records/names.ts";
 import { assembleOrder, isInProduction, type OrderPart, readOrderParts } from "../trade/bills.ts";
 import { shipOrder } from "../trade/order-delivery.ts";
+import { CANCELLATION_TEXTS } from "../trade/order-page.ts";
 import { describeGoods } from "../trade/order-summary.ts";
-import { CANCELLATION_TEXTS } from "../views/order-page.ts";
 import { bidBehind, considerOrder, objectionTo } from "./bidding.ts";
 import type { Commitment } from "./commitments.ts";
 import type { AgentContext } from "./context.ts";

@@ -13,8 +13,8 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDay } from "../runtime/summary.ts";
 import { isPurchase, orderPriceLines, readOrderedPart } from "../shop/price-check.ts";
 import { addressLines } from "../shop/rate-card-text.ts";
+import { readOrderPage } from "../trade/order-page.ts";
 import { payoutTotal } from "../trade/payouts.ts";
-import { readOrderPage } from "../views/order-page.ts";
 import type { PrintedDocument } from "./pdf.ts";
 
 const BPS_PER_PERCENT = 100;

@@ -6,6 +6,7 @@ export const financeDomain: Domain = {
   title: "Finance",
   prefixes: ["finance"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["receivables", "advances"],
   inbox: {
     "receivable.accept": { summary: "Accept or decline a part of an invoice", departments: ["finance"] },

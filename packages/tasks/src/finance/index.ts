@@ -1,3 +1,3 @@
 export * from "./advances.ts";
-export * from "./order-advance.ts";
+export * from "./reads.ts";
 export * from "./receivables.ts";

@@ -6,6 +6,7 @@ export const invoicesDomain: Domain = {
   title: "Invoices",
   prefixes: ["finance", "order"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["invoices"],
   records: { inv: { titlePrefix: "Invoice for", isSearched: true } },
   inbox: {

@@ -1,3 +1,3 @@
 export * from "./charges.ts";
-export * from "./invoice-page.ts";
 export * from "./invoices.ts";
+export * from "./reads.ts";

@@ -23,16 +23,7 @@ import {
   payoutResponse,
   signedBankRequest,
   signedPayInDetails,
-  type WithdrawalStatus,
 } from "./bank-protocol.ts";
-
-export const WITHDRAWAL_TEXTS: Readonly<Record<WithdrawalStatus, string>> = {
-  requested: "Requested",
-  sent: "Sent to the bank",
-  paid: "Paid",
-  refunded: "Not paid, back in your balance",
-  returned: "Returned by your bank, back in your balance",
-};
 
 /** The proven address of the issuer's server, if it has one. */
 export async function bankServerOf(client: TaskClient, currency: string): Promise<string | undefined> {

@@ -6,6 +6,7 @@ export const paymentsDomain: Domain = {
   title: "Payments",
   prefixes: ["pay"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["currencies", "holds"],
   inbox: {
     "hold.post": { summary: "Release or return money on hold", departments: ["finance"] },

@@ -4,5 +4,6 @@ export * from "./bank-server.ts";
 export * from "./currencies.ts";
 export * from "./holds.ts";
 export * from "./payments.ts";
+export * from "./reads.ts";
 export * from "./sales.ts";
 export * from "./withdrawals.ts";

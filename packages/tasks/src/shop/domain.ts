@@ -6,6 +6,7 @@ export const shopDomain: Domain = {
   title: "Shop",
   prefixes: ["shop"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["rate-cards"],
   inbox: {
     "shop.checkout": {

@@ -16,6 +16,7 @@ export {
 } from "./quote.ts";
 export * from "./rate-card-text.ts";
 export * from "./rate-cards.ts";
+export * from "./reads.ts";
 export * from "./reviews.ts";
 export * from "./shared-checkout.ts";
 export { findTown, type Position, type Town, townsOf } from "./towns.ts";

@@ -6,6 +6,7 @@ export const tradeDomain: Domain = {
   title: "Orders and quotes",
   prefixes: ["order", "trade"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["orders", "offers", "rfqs", "bids"],
   records: { ordr: { titlePrefix: "Order for", isSearched: true }, rfq: { isSearched: true } },
   currencyLinks: { rfq: "rfq" },

@@ -2,7 +2,6 @@ export * from "./block-details.ts";
 export * from "./figures.ts";
 export * from "./inbox-text.ts";
 export * from "./lookup.ts";
-export * from "./order-page.ts";
 export * from "./record-details.ts";
 export * from "./record-tasks.ts";
 export * from "./record-text.ts";

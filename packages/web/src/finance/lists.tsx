@@ -1,23 +1,28 @@
 import { type Id, idToText } from "@touchmark/core";
-import { advances, type Invoice, invoices, type Receivable, receivables } from "@touchmark/state";
+import { type Invoice, invoices, type Receivable, receivables } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
+import { advanceList } from "@touchmark/tasks/finance";
+import { INVOICE_STATUSES } from "@touchmark/tasks/invoices";
 import { ReceiptText } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useMe } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { INVOICE_LISTS } from "../invoices/invoices-page.tsx";
-import { FinanceBadge } from "../invoices/status-badges.tsx";
 import { columnsOf } from "../lists/columns.tsx";
+import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { ledgerRevision } from "../network/updates.ts";
+import { webColumns } from "../reads/values.tsx";
 import { cached } from "../records/cache.ts";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { isMe } from "../records/own-records.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 import { TwoLines } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 
-const [receivable, advance] = [columnsOf(receivables), columnsOf(advances)];
+const receivable = columnsOf(receivables);
+const InvoiceBadge = statusBadge(INVOICE_STATUSES);
 
 function InvoiceCell({
   id,
@@ -55,6 +60,7 @@ function Stake({ holder, pledge, currency }: Receivable) {
 export const ReceivablesPage = listPage({
   ...INVOICE_LISTS,
   entity: receivables,
+  badge: InvoiceBadge,
   title: "Receivables",
   description: "The parts of invoices that are owed, pledged or offered to you.",
   roles: {
@@ -77,7 +83,7 @@ export const ReceivablesPage = listPage({
         />
       ),
     },
-    receivable.status(ofInvoice((it) => <FinanceBadge status={it.status} />)),
+    receivable.status(ofInvoice((it) => <InvoiceBadge status={it.status} />)),
     receivable.detail(
       "Debtor",
       ofInvoice((it) => <ParticipantName id={it.debtor} />),
@@ -93,22 +99,7 @@ export const ReceivablesPage = listPage({
 
 export const AdvancesPage = listPage({
   ...INVOICE_LISTS,
-  entity: advances,
-  title: "Advances",
-  description: "Loans against orders that are in escrow.",
-  columns: [
-    {
-      header: "Order",
-      cell: ({ record }) => (
-        <a href={`/orders/${idToText("ordr", record.order)}`}>
-          <DesignTitle version={record.version} />
-        </a>
-      ),
-    },
-    advance.status((it) => <FinanceBadge status={it.status} />),
-    advance.party("Maker", (it) => it.maker),
-    advance.party("Financier", (it) => it.financier),
-    advance.money("Repayment", ({ record }) => [record.repayment, record.currency]),
-  ],
+  ...declaredList(advanceList),
+  columns: webColumns(advanceList.columns, undefined, (it) => `/orders/${idToText("ordr", it.record.order)}`),
   empty: { icon: ReceiptText, title: "You have no advances" },
 });

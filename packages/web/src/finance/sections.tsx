@@ -4,12 +4,14 @@ import { advances, type Receivable, receivables } from "@touchmark/state";
 import { type Found, tasksIn } from "@touchmark/tasks";
 import * as finance from "@touchmark/tasks/finance";
 import { InvoiceLink } from "../invoices/sections.tsx";
-import { FinanceBadge } from "../invoices/status-badges.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import type { OrderView } from "../trade/order-view.ts";
+import { statusBadge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 
 export const TASKS = tasksIn(finance);
+
+const AdvanceBadge = statusBadge(finance.ADVANCE_STATUSES);
 
 export function OrderAdvance({ view: { outcome, advance } }: { readonly view: OrderView }) {
   const isInvoiced = outcome?.kind === "settled" && outcome.invoice !== undefined;
@@ -30,7 +32,7 @@ export function OrderAdvance({ view: { outcome, advance } }: { readonly view: Or
       actions={record.shortfall === undefined ? actions : <InvoiceLink id={record.shortfall} />}
     >
       <p>
-        <FinanceBadge status={record.status} /> {description}
+        <AdvanceBadge status={record.status} /> {description}
       </p>
     </Card>
   );

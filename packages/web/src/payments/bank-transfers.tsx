@@ -6,7 +6,7 @@ import {
   bankServerOf,
   type CurrencyBalance,
   readBalances,
-  WITHDRAWAL_TEXTS,
+  WITHDRAWAL_BADGES,
   withdrawMoney,
 } from "@touchmark/tasks/payments";
 import { Landmark, Plus } from "lucide-preact";
@@ -15,7 +15,7 @@ import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Money, moneyColumn } from "../records/money.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { Badge, type Tone } from "../ui/badge.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Dialog } from "../ui/dialog.tsx";
@@ -29,13 +29,7 @@ import { PayIn } from "./pay-in.tsx";
 type Withdrawal = BankActivity["withdrawals"][number];
 
 const ROWS_AT_FIRST = 5;
-const TONES: Readonly<Record<Withdrawal["status"], Tone>> = {
-  requested: "info",
-  sent: "info",
-  paid: "success",
-  refunded: "warning",
-  returned: "warning",
-};
+const WithdrawalBadge = statusBadge(WITHDRAWAL_BADGES);
 
 export interface BankBalance extends CurrencyBalance {
   /** The currency can be paid in and out by bank transfer. */
@@ -101,7 +95,7 @@ function columnsOf(currency: string): readonly Column<Withdrawal>[] {
       cell: ({ requestedAt, status }) => (
         <div class="row">
           <Time value={requestedAt} />
-          <Badge tone={TONES[status]}>{WITHDRAWAL_TEXTS[status]}</Badge>
+          <WithdrawalBadge status={status} />
         </div>
       ),
     },

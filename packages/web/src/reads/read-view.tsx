@@ -23,7 +23,11 @@ interface Heading {
   readonly actions: ComponentChildren;
 }
 
-function factsOf<Data>(outputs: Outputs<Data>, data: Data, omitted: readonly string[] = []): DetailItems {
+export function factsOf<Data>(
+  outputs: Outputs<Data>,
+  data: Data,
+  omitted: readonly string[] = [],
+): DetailItems {
   return partsIn(outputs, "web", data).flatMap(({ name, label, part, note }) =>
     "text" in part && !omitted.includes(name) ? [[label, valueView(part, note)] as const] : [],
   );

@@ -1,15 +1,13 @@
 /** The parts that an order needs, and the sub-orders that supply them. */
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { type OrderPart, unorderedParts } from "@touchmark/tasks/trade";
+import { type OrderPart, type SubOrderRow, subOrderRows, unorderedParts } from "@touchmark/tasks/trade";
 import { DesignLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { type Column, Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
-
-type SubOrderRow = OrderPart["subOrders"][number] & { readonly title: string };
 
 function pathOf({ order, rfq }: SubOrderRow): string {
   return order === undefined ? `/rfqs/${rfq && idToText("rfq", rfq)}` : `/orders/${idToText("ordr", order)}`;
@@ -69,7 +67,7 @@ export function OrderParts({ order, parts, canSource }: OrderPartsProps) {
     ...(canSource ? [sourcing] : []),
     { header: "Installed", number: true, cell: (it) => `${it.installed} of ${it.needed}` },
   ];
-  const subOrders = parts.flatMap(({ title, subOrders: all }) => all.map((it) => ({ ...it, title })));
+  const subOrders = subOrderRows(parts);
   const name = shortId("ordr", order);
   return (
     <>

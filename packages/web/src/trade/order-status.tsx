@@ -1,38 +1,6 @@
 import type { Order } from "@touchmark/state";
-import { statusBadge } from "../ui/badge.tsx";
 import { type Step, Steps } from "../ui/steps.tsx";
 import "../records/trade.css";
-
-export const OrderBadge = statusBadge<Order["status"]>({
-  PLACED: ["Placed", "warning"],
-  ACCEPTED: ["Accepted", "info"],
-  MAKING: ["In production", "info"],
-  READY: ["Made", "info"],
-  SHIPPED: ["Shipped", "info"],
-  DELIVERED: ["Delivered", "info"],
-  DISPUTED: ["Disputed", "danger"],
-  RULED: ["Ruled", "warning"],
-  SETTLED: ["Completed", "success"],
-  CANCELLED: ["Cancelled", "neutral"],
-});
-
-const PurchaseBadge = statusBadge<Order["status"]>({
-  PLACED: ["Ordered", "warning"],
-  ACCEPTED: ["Accepted", "info"],
-  MAKING: ["Being made", "info"],
-  READY: ["Made", "info"],
-  SHIPPED: ["Shipped", "info"],
-  DELIVERED: ["Received", "info"],
-  DISPUTED: ["Problem reported", "danger"],
-  RULED: ["Problem decided", "warning"],
-  SETTLED: ["Completed", "success"],
-  CANCELLED: ["Cancelled", "neutral"],
-});
-
-/** An order from the shop is described in a customer's words. */
-export function OrderStatus({ order: { status, purchase } }: { readonly order: Order }) {
-  return purchase === undefined ? <OrderBadge status={status} /> : <PurchaseBadge status={status} />;
-}
 
 /** An order that left the usual path shows only the usual steps that it completed. */
 function stepsOf(order: Order): readonly Step[] {

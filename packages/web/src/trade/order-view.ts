@@ -1,12 +1,16 @@
 import type { Id } from "@touchmark/core";
 import { sealsOnUnits, type TaskClient } from "@touchmark/tasks";
-import { describeGoods, needsLicenceGrant, type OrderParty, partyIn } from "@touchmark/tasks/trade";
-import { type OrderPage, readOrderPage } from "@touchmark/tasks/views";
+import {
+  describeGoods,
+  needsLicenceGrant,
+  type OrderParty,
+  partyIn,
+  readOrderPage,
+  type ShownOrder,
+} from "@touchmark/tasks/trade";
 
 /** An order as one viewer sees it. */
-export interface OrderView extends OrderPage {
-  readonly id: Id<"ordr">;
-  readonly title: string;
+export interface OrderView extends ShownOrder {
   /** Undefined if the viewer has no part in the order. */
   readonly party: OrderParty | undefined;
   /** The viewer is the maker, and must get a licence from the design's owner. */

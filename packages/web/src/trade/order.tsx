@@ -1,29 +1,26 @@
 import type { InboxAction } from "@touchmark/api";
-import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { finalDeadline, orders, orderTotal } from "@touchmark/state";
+import { orders } from "@touchmark/state";
 import { type AnyTask, goodsOfOrder, tasksIn } from "@touchmark/tasks";
 import * as production from "@touchmark/tasks/production";
 import * as trade from "@touchmark/tasks/trade";
-import { isInProduction, ORDER_PARTIES, payoutTotal } from "@touchmark/tasks/trade";
+import { isInProduction, payoutTotal, showOrder } from "@touchmark/tasks/trade";
 import type { Describe } from "../declarations/record-view.ts";
 import { Conversation } from "../messages/conversation.tsx";
+import { recordView } from "../reads/read-view.tsx";
 import { DesignLine } from "../records/design-image.tsx";
-import { ParticipantLink, ParticipantName } from "../records/links.tsx";
-import { Money } from "../records/money.tsx";
+import { ParticipantName } from "../records/links.tsx";
 import { AmountRow, Notes, PayoutRows } from "../records/payouts.tsx";
 import { StaffActions } from "../records/staff-actions.tsx";
 import { WarningNotices } from "../records/warnings.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
-import type { DetailItems } from "../ui/details.tsx";
-import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { OrderDocuments } from "./order-documents.tsx";
 import { NextStep } from "./order-next-step.tsx";
 import { OrderParts } from "./order-parts.tsx";
 import { PendingDecisions } from "./order-proposals.tsx";
-import { OrderBadge, OrderSteps } from "./order-status.tsx";
+import { OrderSteps } from "./order-status.tsx";
 import { OrderTimeline } from "./order-timeline.tsx";
 import { isBuyerOrMaker, type OrderView, readOrderView } from "./order-view.ts";
 import { ORDER_DOCUMENTS, ORDER_FRAME, ORDER_PAYMENT, ORDER_PROGRESS, ORDER_TASKS } from "./slots.ts";
@@ -92,31 +89,6 @@ function Payment({ view }: { readonly view: OrderView }) {
   );
 }
 
-function factsOf({ order, party: viewer }: OrderView): DetailItems {
-  const { terms } = order;
-  const { currency } = terms;
-  const parties = ORDER_PARTIES.map((name) => {
-    const party = terms[name];
-    // An inspector or carrier does not sign the order.
-    const label = name === "inspector" || name === "carrier" ? `Requested ${name}` : humanize(name);
-    return [label, party && <ParticipantLink id={party} />] as const;
-  });
-  return [
-    ["Quantity", terms.qty],
-    ["Price per unit", <Money amount={terms.unitPrice} currency={currency} />],
-    ["Agreed total", <Money amount={orderTotal(terms)} currency={currency} />],
-    ["Due", <Time value={terms.dueAt} />],
-    ["Final deadline", <Time value={finalDeadline(terms)} />],
-    ...parties,
-    [
-      "Parts for",
-      order.parent && viewer === "buyer" && (
-        <a href={`/orders/${idToText("ordr", order.parent)}`}>{shortId("ordr", order.parent)}</a>
-      ),
-    ],
-  ];
-}
-
 export const describe: Describe<"ordr"> = async (client, id, me) => {
   const view = await readOrderView(client, id, me?.id);
   const [tasks, frames, progress, payment, documents] = await Promise.all([
@@ -129,15 +101,14 @@ export const describe: Describe<"ordr"> = async (client, id, me) => {
   const { order } = view;
   const { buyer, maker, version } = order.terms;
   return {
-    name: view.title,
-    status: <OrderBadge status={order.status} />,
+    // A supplier cannot open the order that its parts are for.
+    ...recordView(showOrder, view, view.party === "buyer" ? {} : { parent: undefined }),
     description: (
       <>
         Ordered by <ParticipantName id={buyer} /> from <ParticipantName id={maker} /> on{" "}
         <Time value={order.placedAt} />
       </>
     ),
-    facts: factsOf(view),
     top: <WarningNotices of={goodsOfOrder(order)} />,
     main: (
       <>

@@ -1,15 +1,13 @@
 import { getBestPrice, matchMakers } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
-import { type Bid, rfqs } from "@touchmark/state";
+import type { Bid } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { describeGoods, type RfqPage, readRfqPage } from "@touchmark/tasks/trade";
+import { showRfq } from "@touchmark/tasks/trade";
 import type { Me } from "../account/account.ts";
 
 /** An RFQ as one viewer sees it. */
-export interface RfqView extends RfqPage {
-  readonly id: Id<"rfq">;
-  readonly title: string;
+export interface RfqView extends Awaited<ReturnType<typeof showRfq>> {
   readonly isBuyer: boolean;
   readonly ownBid: Bid | undefined;
   /** These two are not verified. The ledger checks every bid itself. */
@@ -18,13 +16,12 @@ export interface RfqView extends RfqPage {
 }
 
 export async function readRfqView(client: TaskClient, id: Id<"rfq">, me: Me | undefined): Promise<RfqView> {
-  const rfq = await client.require(rfqs, id);
+  const page = await showRfq(client, { rfq: id });
+  const { rfq } = page;
   const isMe = (it: Id<"acct">) => me !== undefined && equalBytes(it, me.id);
   const isOpen = rfq.status === "OPEN";
   const bidder = isOpen && me?.roles.includes("maker") && !isMe(rfq.buyer) ? me.id : undefined;
-  const [page, title, matches, best] = await Promise.all([
-    readRfqPage(client, { id, record: rfq }),
-    describeGoods(client, rfq.agreement),
+  const [matches, best] = await Promise.all([
     // Bidding does not depend on the node's index.
     bidder && client.api.call(matchMakers, { id, maker: bidder, include: "all" }).catch(() => undefined),
     isOpen && rfq.bidding.kind === "open"
@@ -33,8 +30,7 @@ export async function readRfqView(client: TaskClient, id: Id<"rfq">, me: Me | un
   ]);
   return {
     ...page,
-    id,
-    title,
+    documents: page.documents.map((it) => ({ ...it, canOpen: me !== undefined })),
     isBuyer: isMe(rfq.buyer),
     ownBid: page.bids.find(({ record }) => isMe(record.bidder))?.record,
     unmetCriteria: (matches?.items[0]?.reasons ?? []).filter((it) => !it.isMet).map((it) => it.detail),

@@ -13,6 +13,7 @@ import {
   type OrderedPart,
   orderPriceLines,
 } from "@touchmark/tasks/shop";
+import { SHOP_ORDER_STATUSES } from "@touchmark/tasks/trade";
 import type { ComponentChildren } from "preact";
 import { useHasMessages } from "../../account/account.ts";
 import { useLiveRead } from "../../account/reads.tsx";
@@ -27,8 +28,8 @@ import { AmountRow } from "../../records/payouts.tsx";
 import { PreviewColour } from "../../records/preview-colour.ts";
 import { WarningNotices } from "../../records/warnings.tsx";
 import { PendingDecisions } from "../../trade/order-proposals.tsx";
-import { OrderStatus } from "../../trade/order-status.tsx";
 import { isBuyerOrMaker, type OrderView } from "../../trade/order-view.ts";
+import { statusBadge } from "../../ui/badge.tsx";
 import { Card } from "../../ui/card.tsx";
 import { Details } from "../../ui/details.tsx";
 import { Disclosure } from "../../ui/disclosure.tsx";
@@ -197,6 +198,7 @@ function Shipment({ view, delivery: { address, tracking } }: ViewProps & { reado
   );
 }
 
+const PurchaseBadge = statusBadge(SHOP_ORDER_STATUSES);
 const BACK = { href: "/orders", label: "Orders" };
 
 function PurchasePage({ view, details }: ViewProps & { readonly details: ComponentChildren }) {
@@ -220,7 +222,7 @@ function PurchasePage({ view, details }: ViewProps & { readonly details: Compone
     </>
   );
   return (
-    <Page title={title} badge={<OrderStatus order={order} />} description={description} back={BACK}>
+    <Page title={title} badge={<PurchaseBadge status={order.status} />} description={description} back={BACK}>
       <WarningNotices of={goodsOfOrder(order)} />
       <div class="with-aside purchase">
         <div class="stack">

@@ -16,19 +16,19 @@ import {
   type StateView,
 } from "@touchmark/state";
 import { sealsOnUnits } from "../chips/seal-scans.ts";
-import { consentNotes, describeAdvance, readAdvanceOf } from "../finance/order-advance.ts";
 import { type ListedDocument, termDocuments } from "../records/listed-documents.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline } from "../runtime/summary.ts";
-import { orderBonusNotes } from "../trade/bid-bonus.ts";
-import { type OrderPart, readOrderParts } from "../trade/bills.ts";
-import { nextOrderStep, type OrderStep } from "../trade/order-checks.ts";
-import { describeArbiterFee, describeProposal, describeSettlement } from "../trade/order-disputes.ts";
-import { describeTerms } from "../trade/order-summary.ts";
-import { actualPayouts, type OrderPayout, plannedPayouts, settlementPayouts } from "../trade/payouts.ts";
+import { orderBonusNotes } from "./bid-bonus.ts";
+import { type OrderPart, readOrderParts } from "./bills.ts";
+import { consentNotes, describeAdvance, readAdvanceOf } from "./order-advance.ts";
+import { nextOrderStep, type OrderStep } from "./order-checks.ts";
+import { describeArbiterFee, describeProposal, describeSettlement } from "./order-disputes.ts";
+import { describeTerms } from "./order-summary.ts";
+import { actualPayouts, type OrderPayout, plannedPayouts, settlementPayouts } from "./payouts.ts";
 
 export interface OrderPage {
   readonly order: Order;

@@ -1,0 +1,264 @@
+import { InputError } from "@touchmark/client";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { finalDeadline, type Order, orderOutcomes, orders, orderTotal } from "@touchmark/state";
+import { entityList } from "../reads/entity-list.ts";
+import type { Badges } from "../reads/output.ts";
+import { tableColumns } from "../reads/output-kinds.ts";
+import { read } from "../reads/read.ts";
+import { readerOf, subjectField } from "../reads/read-fields.ts";
+import { resolve } from "../records/names.ts";
+import { goodsOfOrder, warningLines } from "../records/warnings.ts";
+import type { Summary, TaskClient } from "../runtime/client.ts";
+import { formatDeadline, moneyLine } from "../runtime/summary.ts";
+import { suggest } from "../runtime/task.ts";
+import { type OrderPart, unorderedParts } from "./bills.ts";
+import { partyIn } from "./order-checks.ts";
+import { type OrderPage, readOrderPage } from "./order-page.ts";
+import { describeDueDate, describeGoods, payoutLines } from "./order-summary.ts";
+import { type OrderPayout, payoutTotal } from "./payouts.ts";
+
+const STATUSES: Badges<Order["status"]> = {
+  PLACED: ["Placed", "warning"],
+  ACCEPTED: ["Accepted", "info"],
+  MAKING: ["In production", "info"],
+  READY: ["Made", "info"],
+  SHIPPED: ["Shipped", "info"],
+  DELIVERED: ["Delivered", "info"],
+  DISPUTED: ["Disputed", "danger"],
+  RULED: ["Ruled", "warning"],
+  SETTLED: ["Completed", "success"],
+  CANCELLED: ["Cancelled", "neutral"],
+};
+
+/** An order from the shop is described in a customer's words. */
+export const SHOP_ORDER_STATUSES: Badges<Order["status"]> = {
+  ...STATUSES,
+  PLACED: ["Ordered", "warning"],
+  MAKING: ["Being made", "info"],
+  DELIVERED: ["Received", "info"],
+  DISPUTED: ["Problem reported", "danger"],
+  RULED: ["Problem decided", "warning"],
+};
+
+/** A title means the reader's own order, if the reader is known, and an open order before one that has ended. */
+async function findAnyOrder(client: TaskClient, name: string) {
+  const me = await readerOf(client);
+  const isMine = (order: Order) => me === undefined || partyIn(order, me) !== undefined;
+  for (const where of [(it: Order) => isMine(it) && it.until !== undefined, isMine]) {
+    try {
+      return await resolve(client, orders, name, { where });
+    } catch (error) {
+      if (!(error instanceof InputError && error.code === "NOT_FOUND")) throw error;
+    }
+  }
+  return await resolve(client, orders, name);
+}
+
+/** An order that has ended shows what it paid. An open one shows the agreed split, until a ruling replaces it. */
+async function moneySections(client: TaskClient, page: OrderPage): Promise<readonly Summary[]> {
+  const { order, outcome, payouts, payoutNotes, termNotes, ruling } = page;
+  const { terms } = order;
+  const agreed = await moneyLine(client, "Agreed total", orderTotal(terms), terms.currency);
+  const lines = await payoutLines(client, payouts, terms.currency);
+  const notes = [describeDueDate(terms), ...termNotes];
+  if (ruling !== undefined) return [{ title: "Terms", lines: [agreed], notes }];
+  if (outcome === undefined) return [{ title: "Terms", lines: [agreed, ...lines], notes }];
+  const paid = await moneyLine(client, "Paid out", payoutTotal(payouts), terms.currency);
+  return [
+    { title: `Ended ${formatDeadline(outcome.at)}`, lines: [paid, ...lines], notes: payoutNotes },
+    { title: "Terms", lines: [agreed], notes },
+  ];
+}
+
+const UNIT_COLUMNS = tableColumns<OrderPage["units"][number]>((out) => ({
+  unit: out.reference(
+    "Unit",
+    "unit",
+    (it) => it.id,
+    (it) => it.serial,
+  ),
+  quality: out
+    .text("Quality", (it) => (it.quality === "NONE" ? undefined : it.quality))
+    .note((it) => (it.isVerdictStated ? "as the inspector states" : undefined))
+    .optional(),
+  isVerdictStated: out.flag("Stated", (it) => it.isVerdictStated).only("json"),
+}));
+
+const PART_COLUMNS = tableColumns<OrderPart>((out) => ({
+  title: out.text("Part", (it) => it.title),
+  needed: out.integer("Needed", (it) => it.needed),
+  installed: out.integer("Installed", (it) => it.installed),
+  notOrdered: out
+    .integer("Not ordered", (it) =>
+      it.subOrders.every((sub) => sub.details) ? unorderedParts(it) : undefined,
+    )
+    .optional(),
+  version: out.reference("Version", "vers", (it) => it.version).only("csv", "json"),
+}));
+
+export type SubOrderRow = OrderPart["subOrders"][number] & Pick<OrderPart, "title">;
+
+export function subOrderRows(parts: readonly OrderPart[]): readonly SubOrderRow[] {
+  return parts.flatMap(({ title, subOrders }) => subOrders.map((it) => ({ ...it, title })));
+}
+
+const SUB_ORDER_COLUMNS = tableColumns<SubOrderRow>((out) => {
+  const idAs = (format: typeof idToText) => (it: SubOrderRow) =>
+    it.order ? format("ordr", it.order) : it.rfq && format("rfq", it.rfq);
+  const money = out.moneyIn((it) => it.details?.currency ?? "");
+  return {
+    id: out.anyReference("Sub-order", idAs(idToText), idAs(shortId)),
+    version: out.reference("Version", "vers", (it) => it.version).only("json"),
+    parts: out.text("Parts", ({ details, title }) => (details ? `${details.qty} × ${title}` : title)),
+    status: out.text("Status", (it) => it.details?.status ?? "PRIVATE"),
+    maker: out.participant("Maker", (it) => it.details?.maker),
+    unitPrice: money("Each", (it) => it.details?.unitPrice).note((it) =>
+      it.details?.maker ? undefined : "at most",
+    ),
+    currency: out.currency((it) => it.details?.currency),
+  };
+});
+
+const PAYOUT_COLUMNS = tableColumns<OrderPayout>((out) => ({
+  payee: out.participant("Payee", (it) => it.payee),
+  purpose: out.text("Purpose", (it) => it.purpose),
+  amount: out.integer("Amount", (it) => it.amount),
+  isInvoiced: out.flag("Invoiced", (it) => it.isInvoiced),
+}));
+
+export interface ShownOrder extends OrderPage {
+  readonly id: Id<"ordr">;
+  readonly title: string;
+  /** A page omits these two. It loads the warnings separately, so that it works without the node's index. */
+  readonly warnings?: readonly string[];
+  readonly sections?: readonly Summary[];
+}
+
+/** An order's page has its own sections for these outputs. */
+const NOT_WEB = ["text", "csv", "json"] as const;
+
+export const showOrder = read({
+  name: "order.show",
+  summary: "Show an order's status, money, deadlines, documents and next step",
+  examples: ['"Wheel hub" --as cy'],
+  input: {
+    order: subjectField(orders, "The order's id or id prefix, or the title of its design", findAnyOrder),
+  },
+  async load(client, { order: id }): Promise<ShownOrder> {
+    const page = await readOrderPage(client, id);
+    const [title, warnings, sections] = await Promise.all([
+      describeGoods(client, page.order.terms),
+      warningLines(client.api, goodsOfOrder(page.order)),
+      moneySections(client, page),
+    ]);
+    return { ...page, id, title, warnings, sections };
+  },
+  isProven: true,
+  proofNote: "Warnings come from the node's index, without proofs.",
+  title: (it) => it.title,
+  output(out) {
+    const money = out.moneyIn((it) => it.order.terms.currency);
+    return {
+      warnings: out.warnings((it) => it.warnings),
+      ...out.record(orders, ({ id, order }) => ({ id, record: order })),
+      status: out.status(STATUSES, (it) => it.order.status),
+      goods: out.text("Goods", (it) => it.title).only(...NOT_WEB),
+      qty: out.integer("Quantity", (it) => it.order.terms.qty).only("web"),
+      unitPrice: money("Price per unit", (it) => it.order.terms.unitPrice),
+      total: money("Agreed total", (it) => orderTotal(it.order.terms)).only("web", "json"),
+      currency: out.currency((it) => it.order.terms.currency),
+      material: out
+        .text("Material", ({ order: { purchase: it } }) => it && `${it.material}, ${it.colour}`)
+        .only("text"),
+      destination: out.text("Destination", (it) => it.order.purchase?.country).only("text"),
+      due: out.time("Due", (it) => it.order.terms.dueAt).only("web", "json"),
+      finalDeadline: out.time("Final deadline", (it) => finalDeadline(it.order.terms)).only("web", "json"),
+      buyer: out.participant("Buyer", (it) => it.order.terms.buyer),
+      maker: out.participant("Maker", (it) => it.order.terms.maker),
+      // An inspector or carrier does not sign the order.
+      inspector: out.participant("Requested inspector", (it) => it.order.terms.inspector),
+      carrier: out.participant("Requested carrier", (it) => it.order.terms.carrier),
+      arbiter: out.participant("Arbiter", (it) => it.order.terms.arbiter),
+      backupArbiter: out.participant("Backup arbiter", (it) => it.order.terms.backupArbiter),
+      parent: out.reference("Parts for", "ordr", (it) => it.order.parent),
+      received: out.integer("Units received", (it) => it.units[0] && it.order.received.length).only("text"),
+      invoice: out
+        .reference("Invoice", "inv", ({ outcome: it }) => (it?.kind === "settled" ? it.invoice : undefined))
+        .only(...NOT_WEB),
+      advance: out
+        .reference("Advance", "advn", (it) => it.advance?.id)
+        .note((it) => it.advance?.description)
+        .only(...NOT_WEB),
+      next: out
+        .step(
+          "Next",
+          ({ id, next, order }) => next && [suggest(next.task, idToText("ordr", id)), order.terms[next.by]],
+        )
+        .only(...NOT_WEB),
+      deadline: out
+        .time("Deadline", (it) => it.order.until)
+        .note((it) => it.next && `after that, ${it.next.otherwise}`)
+        .only(...NOT_WEB),
+      units: out
+        .table(
+          "Units",
+          (it) => it.units,
+          () => UNIT_COLUMNS,
+        )
+        .only("text", "json"),
+      parts: out.table(
+        "Parts",
+        (it) => it.parts,
+        () => PART_COLUMNS,
+      ),
+      subOrders: out.table(
+        "Sub-orders",
+        (it) => subOrderRows(it.parts),
+        () => SUB_ORDER_COLUMNS,
+      ),
+      outcome: out.raw(orderOutcomes.value, (it) => it.outcome),
+      payouts: out
+        .table(
+          "Payouts",
+          (it) => it.payouts,
+          () => PAYOUT_COLUMNS,
+        )
+        .only("json"),
+      money: out.summaries((it) => [...(it.sections ?? []), it.ruling, it.proposal]),
+      documents: out.documents((it) => it.documents),
+    };
+  },
+});
+
+export const orderList = entityList(orders, {
+  title: "Orders",
+  roles: {
+    any: "All",
+    buyer: "Buying",
+    maker: "Making",
+    inspector: "Inspecting",
+    carrier: "Carrying",
+    "arbiter,backupArbiter": "Arbitrating",
+  },
+  statuses: {
+    any: "Any status",
+    PLACED: "New",
+    "ACCEPTED,MAKING,READY,SHIPPED,DELIVERED": "In progress",
+    "DISPUTED,RULED": "Problems",
+    SETTLED: "Completed",
+    CANCELLED: "Cancelled",
+  },
+  columns: (out) => ({
+    status: out.status(
+      STATUSES,
+      (it) => it.record.status,
+      ({ record: it }) => it.purchase && SHOP_ORDER_STATUSES[it.status],
+    ),
+    buyer: out.participant("Buyer", (it) => it.record.terms.buyer).wide(),
+    maker: out.participant("Maker", (it) => it.record.terms.maker).wide(),
+    ordered: out.time("Ordered", (it) => it.record.placedAt).wide(),
+    price: out.moneyIn((it) => it.record.terms.currency)("Price", (it) => orderTotal(it.record.terms)),
+    deadline: out.time("Deadline", (it) => it.record.until).only("text"),
+  }),
+});

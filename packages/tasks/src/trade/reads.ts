@@ -1,0 +1,2 @@
+export * from "./order-reads.ts";
+export * from "./rfq-reads.ts";
