@@ -57,7 +57,7 @@ import {
 } from "./order-summary.ts";
 import { checkPrice } from "./order-terms.ts";
 import { licenceNotes } from "./orders.ts";
-import { readBids, requireRfqStatus, showRfq } from "./rfqs.ts";
+import { readBids, requireRfqStatus, suggestShowRfq } from "./rfqs.ts";
 
 const SALT_BYTES = 32;
 /** Limits on the time between two reads of an RFQ whose bidding has not closed. */
@@ -169,7 +169,7 @@ export const createBid = task({
         ? "Placed the sealed bid. It must be revealed after bidding closes."
         : "Placed the bid.",
       fields: { bid: idToText("bid", bid) },
-      next: [isSealed ? revealWhenClosed(rfq) : showRfq(rfq)],
+      next: [isSealed ? revealWhenClosed(rfq) : suggestShowRfq(rfq)],
     };
   },
 });
@@ -357,7 +357,9 @@ function revealReport(rfq: Id<"rfq">, { bid, status, order }: RevealedBid): Task
   return {
     message: `Revealed the bid.${results[status] ?? ""}`,
     fields: { bid: idToText("bid", bid), status, order: order && idToText("ordr", order) },
-    next: [order === undefined ? showRfq(rfq) : suggest("production.job.start", idToText("ordr", order))],
+    next: [
+      order === undefined ? suggestShowRfq(rfq) : suggest("production.job.start", idToText("ordr", order)),
+    ],
   };
 }
 
@@ -384,7 +386,7 @@ async function reveal(
   const receipt = await run.submit("reveal", async () => {
     requireRfqStatus(id, await afterBidding(client, id, shouldWait), "REVEALING");
     if (bid.record.status !== "SEALED")
-      throw new InputError("your bid is already revealed", "", "WRONG_STATUS", { fix: showRfq(id) });
+      throw new InputError("your bid is already revealed", "", "WRONG_STATUS", { fix: suggestShowRfq(id) });
     return op("rfq.reveal", { bid: bid.id, ...sealed });
   });
   const { status } = await client.require(bids, bid.id);

@@ -41,7 +41,7 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { ORDER_ACTIONS, orderField, orderReport, requireOrderFor, showOrder } from "./order-checks.ts";
+import { ORDER_ACTIONS, orderField, orderReport, requireOrderFor, suggestShowOrder } from "./order-checks.ts";
 
 export interface BillPart {
   readonly version: Id<"vers">;
@@ -241,7 +241,7 @@ export async function checkSubOrder(
       `order ${name} needs ${part.needed} × ${part.title}, and open sub-orders cover ${open}`,
       `Order at most ${Math.max(0, part.needed - open)}.`,
       "PARTS_ALREADY_ORDERED",
-      { fix: showOrder(parent) },
+      { fix: suggestShowOrder(parent) },
     );
 }
 

@@ -93,11 +93,13 @@ export async function requireOrderFor(
     });
   throw new InputError(message, "", "WRONG_STATUS", {
     fix:
-      step === undefined ? showOrder(id) : await suggestForOrder(client, step.task, id, order.terms[step.by]),
+      step === undefined
+        ? suggestShowOrder(id)
+        : await suggestForOrder(client, step.task, id, order.terms[step.by]),
   });
 }
 
-export function showOrder(id: Id<"ordr">): Suggestion {
+export function suggestShowOrder(id: Id<"ordr">): Suggestion {
   return suggest("order.show", idToText("ordr", id));
 }
 
@@ -133,7 +135,7 @@ export async function orderReport(
     next: [
       ...(step === undefined ? [] : [await suggestForOrder(client, step.task, id, order.terms[step.by])]),
       ...(invoice === undefined ? [] : [suggest("finance.invoice.show", invoice)]),
-      showOrder(id),
+      suggestShowOrder(id),
     ],
   };
 }

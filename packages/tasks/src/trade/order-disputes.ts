@@ -45,8 +45,8 @@ import {
   orderReport,
   requireOrderFor,
   requireOwnOrder,
-  showOrder,
   storedFiles,
+  suggestShowOrder,
 } from "./order-checks.ts";
 import { describeDueDate, describeGoods, payoutLines, plannedLines } from "./order-summary.ts";
 import { checkPrice } from "./order-terms.ts";
@@ -568,7 +568,7 @@ export const approveOrderChange = task({
           "the order has both a ruling and a proposal",
           "Compare them, then choose the ruling or the proposal.",
           "AMBIGUOUS",
-          { fix: showOrder(id) },
+          { fix: suggestShowOrder(id) },
         );
       const proposal = ruling === undefined ? proposed : ({ kind: "settle", ruling } as const);
       if (proposal === undefined)
@@ -576,7 +576,7 @@ export const approveOrderChange = task({
           "nothing waits for your approval",
           "Only the other party can approve your own proposal.",
           "WRONG_STATUS",
-          { fix: showOrder(id) },
+          { fix: suggestShowOrder(id) },
         );
       const summary = await proposalSummary(client, "Agree", order, proposal);
       await client.confirm({ ...summary, terms: termsDigest(id, proposal) });

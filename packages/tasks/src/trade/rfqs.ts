@@ -168,12 +168,12 @@ export const createRfq = task({
     return {
       message: "Published the RFQ.",
       fields: { rfq, ...storedFiles(result) },
-      next: [{ ...suggest("trade.bid.create", rfq), by: "a maker" }, showRfq(result.rfq)],
+      next: [{ ...suggest("trade.bid.create", rfq), by: "a maker" }, suggestShowRfq(result.rfq)],
     };
   },
 });
 
-export function showRfq(id: Id<"rfq">): Suggestion {
+export function suggestShowRfq(id: Id<"rfq">): Suggestion {
   return suggest("trade.rfq.show", idToText("rfq", id));
 }
 
@@ -310,7 +310,7 @@ export function requireRfqStatus(id: Id<"rfq">, { status, until }: Rfq, wanted: 
     `RFQ ${shortId("rfq", id)} is ${status}${until === undefined ? "" : ` until ${formatDeadline(until)}`}, not ${wanted}`,
     "",
     "WRONG_STATUS",
-    { fix: showRfq(id) },
+    { fix: suggestShowRfq(id) },
   );
 }
 
@@ -332,7 +332,7 @@ export const chooseBid = task({
     maker: field.participant("Maker", "Whose bid wins. Default: the lowest price", "maker").optional(),
   },
   async execute(client, { rfq: id, maker }, run) {
-    const show = { fix: showRfq(id) };
+    const show = { fix: suggestShowRfq(id) };
     const receipt = await run.submitOnly(async () => {
       const rfq = await client.require(rfqs, id);
       await requireActingAs(client, [rfq.buyer], "choose a bid");
