@@ -112,7 +112,7 @@ export const matchMakers = get("/v1/rfqs/{id}/makers", {
 });
 
 /** N-178: `unitPrice` is absent unless open bidding is in progress and there is a bid. */
-export const bestPriceResponse = tuple({
+const bestPriceResponse = tuple({
   rfq: idSchema("rfq"),
   currency: currencyCode,
   unitPrice: optional(Amount.schema),
