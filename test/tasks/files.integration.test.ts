@@ -111,7 +111,7 @@ taskStories("files", {
       "Released a file's key to mia",
     );
     await story.run(`${DOWNLOAD} mia-printer`);
-    expect(await story.run('file show "Wheel hub" --as ben')).toMatch(/custodians +none/);
+    expect(await story.run('file show "Wheel hub" --as ben')).toMatch(/key release +By the owner/);
   },
 
   async "N-860 an arbiter that gets the right key sees that the maker got a wrong one"(story) {
@@ -146,7 +146,7 @@ taskStories("files", {
     );
     await story.run("design revise Falcon hub-v2.stl --retire-previous --as ada");
     expect(await story.run("design show Falcon --as ada")).toContain("Confidential title: Stealth");
-    expect(await story.run("file show Falcon --as ada")).toMatch(/custodians +none/);
+    expect(await story.run("file show Falcon --as ada")).toMatch(/key release +By the owner/);
     await story.run("design licence grant Falcon --to mia --qty 1 --as ada");
     const { out, err } = await story.attempt("design show Falcon --as mia");
     expect(out).not.toMatch(/Stealth|hub/);
@@ -174,11 +174,12 @@ taskStories("files", {
   async "a maker pays the access fee once, and the owner receives it when a challenge is dismissed"(story) {
     await publish(story);
     await story.example(files.restrictFile);
-    expect(await story.run('file show "Wheel hub" --as ada')).toContain("DEV-1");
+    expect(await story.read(files.showFile)).toContain("DEV-1");
     await story.run('file restrict "Wheel hub" --none --as ada');
     await story.example(files.setFileFee);
     const changes = await story.watchBalances("ada", "mia");
     await story.example(files.downloadFile);
+    expect(await story.read(files.showFileLog)).toMatch(/mia: Under a licence .* PENDING/);
     const { request = "" } = await story.example(files.challengeFile);
     const arbiter = await drawnArbiter(story, request);
     await story.example(files.ruleOnFile, { "freq1…": request, "--as arbiter": `--as ${arbiter}` });

@@ -67,6 +67,9 @@ const STORIES: Parameters<typeof taskStories>[1] = {
       action: "Set holdMax to 365d",
       votes: { inFavour: 1 },
     });
+    expect(await story.read(governance.showProposal)).toMatch(/in favour +operator-0/);
+    expect(await story.read(governance.showProposals)).toContain("Set holdMax to 365d");
+    expect(await story.read(governance.showParameters)).toMatch(/^holdMax +\d+d/m);
     await enact(
       story,
       governance.proposeLimits,
@@ -107,9 +110,9 @@ const STORIES: Parameters<typeof taskStories>[1] = {
   async "an operator admits and removes a follower"(story) {
     const key = bytesToHex(signerOf(newKey()).publicKey);
     await enact(story, governance.proposeFollower, `by mia, with the key ${key}`, { NODE_KEY: key });
-    expect(await story.run("governance follower list --as mia")).toContain(key);
+    expect(await story.read(governance.showFollowers)).toContain(key);
     await enact(story, governance.proposeFollowerRemoval, key, { NODE_KEY: key });
-    expect(await story.run("governance follower list --as mia")).not.toContain(key);
+    expect(await story.read(governance.showFollowers)).not.toContain(key);
   },
 
   async "an operator changes roles, arbiters and validators, and overrules a registrar and a designer"(
@@ -163,6 +166,7 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     story.advance("2h");
     await enact(story, governance.proposeTimerRetry, "Run every parked timer again");
     expect(await changes()).toEqual({ cy: -500 });
+    expect(await story.read(governance.showParkedTimers)).toMatch(/^2 +pay.holdExpires/m);
     await enact(story, governance.proposeTimerRefund, "Remove parked timer 2", { "1": "2" });
     expect(await changes()).toEqual({ cy: 500 });
     expect(story.takeFailures()).toHaveLength(2);
@@ -174,6 +178,7 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     story.advance("2s");
     expect(await story.run("inbox --as ada")).toContain("governance arbiter reject vers1");
     await story.example(governance.rejectArbiter);
+    expect(await story.read(governance.showArbiterDraw)).toContain("ada rejected");
     expect(await story.json('governance arbiter show "Wheel hub" --as ada')).toMatchObject({
       isRejected: true,
     });

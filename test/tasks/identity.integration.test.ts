@@ -153,7 +153,7 @@ taskStories("identity", {
     await hire(story, "ada", "approver --limit 500");
     await story.run("pay transfer mia 60 --as ben --for cy");
     const approved = await request(story, "pay transfer mia 60 --as ben --for cy");
-    expect(await story.run("participant approval list --as ada")).toContain("Pay 60.00 EUR to mia");
+    expect(await story.read(identity.showApprovals)).toContain("Pay 60.00 EUR to mia");
     expect(await story.failure(`participant approval approve ${approved} --as ben`)).toContain(
       "OUT_OF_SCOPE",
     );
@@ -162,7 +162,7 @@ taskStories("identity", {
     const rejected = await request(story, "pay transfer mia 60 --as ben --for cy");
     await story.example(identity.rejectRequest, { "aprq1…": rejected });
     await story.example(identity.changeStaff);
-    expect(await story.run("participant staff list --as cy")).toMatch(
+    expect(await story.read(identity.showStaff)).toMatch(
       /ben +finance buyer +100.00 EUR in any 30 days +60.00 EUR/,
     );
     await story.example(identity.removeStaff);
@@ -235,7 +235,7 @@ taskStories("identity", {
     const trace = `production trace ${lot}`;
     expect(await story.run(`${trace} --as ben`)).toMatch(/PLA.*1kg in stock/s);
     expect(await story.run("production lot list --of sue --as ben")).toContain("PLA");
-    expect(await story.run("participant auditor list --as ben")).toMatch(/sue +ben +production +ACTIVE/);
+    expect(await story.read(identity.showAuditors, { mia: "ben" })).toMatch(/sue +ben +production +ACTIVE/);
     expect(await rival.get(auditorGrants, pair).catch(ignoreDenial)).toBeUndefined();
 
     await identity.grantAuditorAccess(sue, { auditor: pair.auditor, areas: ["accounts"] });
@@ -280,6 +280,8 @@ taskStories("identity", {
     await story.example(identity.createDelegation);
     await story.example(identity.acceptDelegation);
     await story.run("pay transfer ada 2.00 --as ben --for cy");
+    expect(await story.read(identity.showDelegations)).toMatch(/cy +ben +ACCEPTED/);
+    expect(await story.read(identity.showLimits)).toMatch(/open records +\d+ of \d+/);
     await story.example(identity.revokeDelegations);
     expect((await story.attempt("pay transfer ada 2.00 --as ben --for cy")).err).toContain("NOT_DELEGATED");
     expect(await changes()).toEqual({ cy: -200, ben: 0 });

@@ -103,11 +103,11 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     );
     expect(shown).not.toContain("\u001b[2J");
     await story.example(messages.blockSender);
-    expect(await story.run("message list --as mia")).toMatch(/cy +enquiry +2 .*Blocked: cy/s);
+    expect(await story.read(messages.showConversations)).toMatch(/cy +enquiry +2 .*blocked +cy/s);
     expect(await story.failure("message send Hello --to mia --as cy")).toContain("blocked");
     await story.example(messages.unblockSender);
     await story.interrupted("message send Hello --to mia --as alice");
-    expect(await story.run("message list --as mia")).toMatch(/alice +enquiry +1 /);
+    expect(await story.read(messages.showConversations)).toMatch(/alice +enquiry +1 /);
   },
 
   async "MS-9 the maker sees the town before accepting, and the address afterwards, also of a blocked buyer"(

@@ -199,7 +199,7 @@ taskStories("production", {
 
     appendFileSync("results.qif", "<!-- measured again -->");
     const { file } = await story.interrupted(`${line} --partial --confidential`);
-    expect(await story.run(`file show ${file} --as cy`)).toMatch(/custodians +none/);
+    expect(await story.run(`file show ${file} --as cy`)).toMatch(/key release +By the owner/);
     expect(await story.run("unit show WHEEL-HUB-1 --as cy")).toMatch(
       /PASS, as the inspector states.*no defect/s,
     );

@@ -87,7 +87,9 @@ test("F-10 N-199 after every custodian and the owner's key have been replaced, o
   const rekeyAll = () => devnet.json("file rekey --all --as ada", successor);
   expect(await devnet.run("inbox --as ada", successor)).toContain("file rekey file1");
   expect(await vi.waitFor(rekeyAll, PATIENTLY)).toMatchObject({ files: 2 });
-  expect(await devnet.run("file show Vane --as ada", successor)).toContain("any 1 of certifier");
+  expect(await devnet.run("file show Vane --as ada", successor)).toMatch(
+    /custodians +certifier.*\nkey release +Needs 1 of/,
+  );
   expect(await readAs("max", "Vane")).toBe(DESIGN);
   expect(await rekeyAll()).toMatchObject({ rekeyed: 0 });
 });

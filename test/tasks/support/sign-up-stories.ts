@@ -92,7 +92,7 @@ export const SIGN_UP_STORIES: Readonly<Record<string, (story: Story) => Promise<
     const registrar = await story.as("registrar");
     const [tools, fraud] = await identity.listApplications(registrar);
     const [first, second] = [must(tools, "an application"), must(fraud, "an application")];
-    expect(await story.run("participant application list --as registrar")).toContain("tools@example.org");
+    expect(await story.read(identity.showApplications)).toContain("tools@example.org");
 
     const server = await identity.chooseRegistrarServer(registrar, "business");
     const { applications, reject } = identity.SIGNED_ROUTES;

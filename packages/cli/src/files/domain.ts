@@ -4,5 +4,5 @@ export const filesDomain: Domain = {
   name: "files",
   topLevel: [{ name: "file", position: 155, summary: "Stored files and their readers" }],
   nouns: ["file", "node custodian"],
-  load: () => import("./index.ts"),
+  load: () => import("./download.ts"),
 };

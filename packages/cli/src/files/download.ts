@@ -42,7 +42,7 @@ async function localEncryptionKeys({ session: { keys } }: Invocation): Promise<r
   return (await Promise.all(keys.names().map((it) => keys.machineEncryptionKeys(it)))).flat();
 }
 
-export const addDownloadCommand = taskCommand(downloadFile, {
+export const addCommands = taskCommand(downloadFile, {
   flags: [
     ["-o, --out <path>", "Where to save the file (default: its published name, in this directory)"],
     ["--machine <key>", "Sign the request with this machine key, and only read as --as"],

@@ -10,5 +10,4 @@ export const governanceDomain: Domain = {
     "governance proposal create": "Open a proposal and vote for it, as a validator's operator",
     "governance timer": "Show the timers that a bug in the ledger has parked",
   },
-  load: () => import("./index.ts"),
 };

@@ -1,13 +1,8 @@
-/** N-233: joining a network, and reading a participant's limits. */
+/** N-233: joining a network. */
 
 import { type Digest, idToText, portableHasher } from "@touchmark/core";
 import { participantName, performTask, suggest } from "@touchmark/tasks";
-import {
-  approveRegistration,
-  describeLedgerLimits,
-  readLedgerLimits,
-  requestRegistration,
-} from "@touchmark/tasks/identity";
+import { approveRegistration, requestRegistration } from "@touchmark/tasks/identity";
 import { Option } from "commander";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
@@ -89,17 +84,4 @@ const approveRegistrationCommand = taskCommand(approveRegistration, {
   },
 });
 
-const limitsCommand = command("participant limits", {
-  summary: "Show your limits for storage, work and open records",
-  details:
-    "Each budget allows a burst of one hour's share. Above 100%, validators accept only payments and essential transactions until it has refilled.",
-  examples: ["participant limits --as mia"],
-}).onRead(async (cli) => {
-  const limits = await readLedgerLimits(cli.client, await cli.client.me());
-  const { warnings, ...described } = describeLedgerLimits(limits);
-  cli.out.record(cli.session.isJson ? { ...limits, isProven: true } : described);
-  for (const it of warnings) cli.warn(it);
-  cli.out.verification(true);
-});
-
-export const addParticipantCommands = commands(requestCommand, approveRegistrationCommand, limitsCommand);
+export const addParticipantCommands = commands(requestCommand, approveRegistrationCommand);

@@ -1,17 +1,14 @@
-/** I-18: signing up on a registrar's server, its queue of applications, and a participant's own data. */
+/** I-18: signing up on a registrar's server, and a participant's own data. */
 
-import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, hexToBytes, idToText } from "@touchmark/core";
 import { TRADING_ROLES } from "@touchmark/state";
 import { participantName, TaskClient } from "@touchmark/tasks";
 import {
-  applicationId,
   checkSignUp,
   chooseRegistrarServer,
   confirmEmail,
   enableNotifications,
   exportPersonalData,
-  listApplications,
   newRecoveryCode,
   parseEmail,
   type RegistrarServer,
@@ -118,23 +115,6 @@ const signUpCommand = command("participant sign-up", {
   });
 });
 
-const listCommand = command("participant application list", {
-  summary: "List the applications that wait on your server, as a registrar",
-  examples: ["participant application list --as registrar"],
-  csv: true,
-}).onRead(async (cli) => {
-  const rows = (await listApplications(cli.client)).map((it) => {
-    const { name, country, legalId, email } = it;
-    const [roles, received] = [cli.out.items(it.roles, " "), timeToText(it.receivedAt)];
-    return { id: applicationId(it), name, country, legalId, roles, email, received };
-  });
-  cli.out.list(
-    ["id", "name", "country", "legalId", "roles", "email", "received"],
-    rows,
-    "No application waits.",
-  );
-});
-
 const exportCommand = command("participant export", {
   summary: "Print the personal data that the registrars' servers hold about you, as JSON",
   examples: ["participant export --as dana > my-data.json"],
@@ -143,4 +123,4 @@ const exportCommand = command("participant export", {
   session.io.out(`${JSON.stringify(data, undefined, session.isJson ? undefined : 2)}\n`);
 });
 
-export const addSignUpCommands = commands(signUpCommand, listCommand, exportCommand);
+export const addSignUpCommands = commands(signUpCommand, exportCommand);

@@ -3,15 +3,12 @@ import { equalBytes, idToText, type Json } from "@touchmark/core";
 import { orders, rfqs } from "@touchmark/state";
 import { participantName, resolve, resolveParticipant } from "@touchmark/tasks";
 import {
-  blockedSenders,
   type ConversationEntry,
   chosenSubject,
   describeMessage,
-  listConversations,
   readConversation,
-  type Subject,
 } from "@touchmark/tasks/messages";
-import { command, commands } from "../session/command.ts";
+import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 
 interface ShowFlags {
@@ -20,31 +17,6 @@ interface ShowFlags {
   readonly application?: boolean;
   readonly with?: string;
 }
-
-function subjectText({ out }: Invocation, subject: Subject): string {
-  if (subject.kind === "order") return `order ${out.id("ordr", subject.id)}`;
-  return subject.kind === "rfq" ? `RFQ ${out.id("rfq", subject.id)}` : subject.kind;
-}
-
-const list = command("message list", {
-  summary: "List your conversations, newest first",
-  examples: ["message list --as mia"],
-  csv: true,
-}).onRead(async (cli) => {
-  const { client, out } = cli;
-  const rows = await Promise.all(
-    (await listConversations(client)).map(async ({ subject, peer, count, lastAt }) => ({
-      with: await participantName(client, peer),
-      subject: subjectText(cli, subject),
-      messages: count,
-      last: out.time(lastAt),
-    })),
-  );
-  out.list(["with", "subject", "messages", "last"], rows, "No conversations yet.");
-  const blocked = client.options.for === undefined ? await blockedSenders(client) : [];
-  const names = await Promise.all(blocked.map((it) => participantName(client, it)));
-  if (names.length > 0) out.note(`Blocked: ${names.join(", ")}`);
-});
 
 function entryJson(entry: ConversationEntry): Json {
   const { id, header, isAuthorConfirmed, shown } = entry;
@@ -74,7 +46,7 @@ async function printEntry(cli: Invocation, entry: ConversationEntry, indent = ""
   for (const it of entry.shown) await printEntry(cli, it, "    ");
 }
 
-const show = command("message show", {
+export const addCommands = command("message show", {
   summary: "Show a conversation, with every signature verified",
   details: "Without an order, an RFQ or an application, it shows enquiries.",
   examples: ['message show --order "Wheel hub" --as cy', "message show --with cy --as mia"],
@@ -97,5 +69,3 @@ const show = command("message show", {
   if (entries.length === 0) out.note("No messages yet.");
   for (const it of entries) await printEntry(cli, it);
 });
-
-export const addCommands = commands(list, show);

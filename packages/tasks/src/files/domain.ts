@@ -6,6 +6,7 @@ export const filesDomain: Domain = {
   title: "Files",
   prefixes: ["file"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["files", "requests"],
   inbox: {
     "file.check": { summary: "Challenge a file that you paid for, if it is unusable" },

@@ -7,6 +7,8 @@ import { type RecordOptions, record } from "../fields/records.ts";
 import type { Field } from "../runtime/field.ts";
 import { resolveFile } from "./file-names.ts";
 
+export const FILE_HINT = "The file's id, a design's title, or the id of a version, kit or order";
+
 interface FileOptions extends Omit<RecordOptions<"file", FileRecord>, "find"> {
   /** The task's flag that makes a title mean the design's kit. */
   readonly kit?: Field<boolean, false>;
@@ -16,7 +18,7 @@ interface FileOptions extends Omit<RecordOptions<"file", FileRecord>, "find"> {
 
 export function fileField({ kit, isLicensed, ...options }: FileOptions = {}): Field<Id<"file">> {
   return record(files, {
-    hint: "The file's id, a design's title, or the id of a version, kit or order",
+    hint: FILE_HINT,
     ...options,
     async find(text, context) {
       const isKit = kit && (await context.valueOf(kit));
@@ -26,7 +28,7 @@ export function fileField({ kit, isLicensed, ...options }: FileOptions = {}): Fi
   });
 }
 
-const kitField = field.flag("Kit", "Use the settings file of the design's kit").hiddenBy("file");
+export const kitField = field.flag("Kit", "Use the settings file of the design's kit").hiddenBy("file");
 
 /** The fields with which a task names its file. */
 export function fileFields(options: Omit<FileOptions, "kit">) {

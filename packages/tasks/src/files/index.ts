@@ -1,5 +1,4 @@
 export * from "./confidential.ts";
-export { describeCustodyImpact } from "./custodians.ts";
 export { KEY_PENDING } from "./direct-key.ts";
 export * from "./documents.ts";
 export { downloadFile } from "./download.ts";
@@ -19,6 +18,7 @@ export {
   setFileFee,
 } from "./manage-file.ts";
 export { type HashedFile, hashFile, messageOf } from "./order-documents.ts";
+export * from "./reads.ts";
 export { reencryptFile, rekeyFile } from "./rekey.ts";
 export { releaseFileKey } from "./release-key.ts";
 export * from "./store-file.ts";

@@ -20,10 +20,9 @@ import type { FieldContext } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { task } from "../runtime/task.ts";
 
-export const CASE_HINT =
-  "The contested design, or the id of the file request, core deposit or warranty claim";
+const CASE_HINT = "The contested design, or the id of the file request, core deposit or warranty claim";
 
-export async function resolveCase(context: FieldContext, text: string): Promise<ArbitrationCase> {
+async function resolveCase(context: FieldContext, text: string): Promise<ArbitrationCase> {
   const { client } = context;
   const find = <Kind extends IdKind>(kind: Kind, found: () => Promise<{ readonly id: Id<Kind> }>) =>
     lookUpId(context, kind, text, async () => (await found()).id);
@@ -37,6 +36,10 @@ export async function resolveCase(context: FieldContext, text: string): Promise<
     resolveVersion(client, text, { where: (it) => it.status === "CONTESTED", that: "that is contested" });
   return { kind: "contest", id: await find("vers", contested) };
 }
+
+export const caseField = field
+  .parsed<ArbitrationCase>("Case", CASE_HINT, { parse: (text, context) => resolveCase(context, text) })
+  .positional();
 
 /** Undefined if the case is not waiting for an arbiter, or if the caller may not see its draw. */
 export function readDraw(client: TaskClient, key: ArbitrationCase): Promise<ArbiterDraw | undefined> {
@@ -70,11 +73,7 @@ export const rejectArbiter = task({
   summary: "Reject the arbiter that was drawn for a case against you",
   details: "You can reject one draw.",
   examples: ['"Wheel hub" --as ada'],
-  input: {
-    case: field
-      .parsed<ArbitrationCase>("Case", CASE_HINT, { parse: (text, context) => resolveCase(context, text) })
-      .positional(),
-  },
+  input: { case: caseField },
   inbox: ["arbiter.reject"],
   execute: (client, { case: key }, run) =>
     run.submitOnly(async () => {

@@ -6,6 +6,7 @@ export const governanceDomain: Domain = {
   title: "Governance",
   prefixes: ["governance"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["proposals"],
   events: { "proposal.voted": "Vote cast" },
   inbox: {

@@ -15,19 +15,24 @@ export {
   signOperatorRequest,
 } from "./operator-request.ts";
 export { listParameters, type ParameterRow, readParameter } from "./parameters.ts";
-export * from "./parked-timers.ts";
 export * from "./proposal-kinds.ts";
-export { proposalDetails } from "./proposal-report.ts";
 export * from "./proposal-text.ts";
 export {
-  findProposal,
   isPendingProposal,
   isVoter,
   listProposals,
   openProposal,
   requestValidator,
   type Tally,
-  tallyProposal,
   waitForProposal,
 } from "./proposals.ts";
+export {
+  PROPOSAL_STATUSES,
+  showArbiterDraw,
+  showFollowers,
+  showParameters,
+  showParkedTimers,
+  showProposal,
+  showProposals,
+} from "./reads.ts";
 export * from "./votes.ts";

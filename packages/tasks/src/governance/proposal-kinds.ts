@@ -27,9 +27,9 @@ import { task } from "../runtime/task.ts";
 import { activationHeight } from "./activation.ts";
 import { enabledParameters, parameterAction } from "./parameters.ts";
 import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
-import { reportProposal } from "./proposal-report.ts";
 import { proposalTask, VOTING_FIELDS } from "./proposal-task.ts";
 import { isVoter, submitProposal } from "./proposals.ts";
+import { reportProposal } from "./reads.ts";
 
 const DECIMALS_MAX = 9;
 

@@ -6,8 +6,8 @@ import { field } from "../fields/field.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Field, Fields, Values } from "../runtime/field.ts";
 import { type AnyTask, type Task, task } from "../runtime/task.ts";
-import { reportProposal, WAIT_FIELD } from "./proposal-report.ts";
 import { submitProposal } from "./proposals.ts";
+import { reportProposal, WAIT_FIELD } from "./reads.ts";
 
 export const VOTING_FIELDS = {
   votingPeriod: field

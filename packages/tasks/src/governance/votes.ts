@@ -6,10 +6,10 @@ import { ACTION_RULES, memberVotes, type Proposal, participants, proposals } fro
 import { field } from "../fields/field.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
-import { reportProposal, WAIT_FIELD } from "./proposal-report.ts";
 import { describeAction } from "./proposal-text.ts";
 import type { Tally } from "./proposals.ts";
 import { findProposal, isPendingProposal, isVoter, outlookOf, requireVoter } from "./proposals.ts";
+import { PROPOSAL_HINT, reportProposal, WAIT_FIELD } from "./reads.ts";
 
 export type MemberBallot = "open" | "for" | "against" | "notVerified" | "tooNew";
 
@@ -46,9 +46,6 @@ export async function ballotsOf(
     member: tally.isVetoable ? await memberBallot(client, id, record) : undefined,
   };
 }
-
-export const PROPOSAL_HINT =
-  "The proposal's id, or the participant, parameter, currency or operation that it affects";
 
 export const voteOnProposal = task({
   name: "governance.proposal.vote",

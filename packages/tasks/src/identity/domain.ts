@@ -6,6 +6,7 @@ export const identityDomain: Domain = {
   title: "Participants and keys",
   prefixes: ["participant"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["participants", "sessions", "credentials", "approvals"],
   records: { acct: { isSearched: true } },
   inbox: {

@@ -1,21 +1,18 @@
 /** L-9, L-55, L-56: a participant's limits on the ledger, and its use of them. */
 
-import { budgetPercentOf, budgetWaitText, statePercentOf } from "@touchmark/client";
-import { formatSize } from "@touchmark/client/text";
+import { budgetPercentOf } from "@touchmark/client";
 import { type Id, SECOND } from "@touchmark/core";
 import {
   budgetLevel,
   budgetOf,
   CLIENT_LEVEL_MAX,
   limitOf,
-  QUOTA_PERIOD,
   stateUsage,
   storageLimitOf,
   usageOf,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { storageWarnings } from "../runtime/storage-watch.ts";
 
 interface BudgetUse {
   /** Of one hour's share. Above 100, validators accept only payments and essential transactions. */
@@ -53,31 +50,4 @@ export function readLedgerLimits(client: TaskClient, account: Id<"acct">): Promi
       openObjectsMax: limitOf(state, account, "openObjectsMax"),
     };
   });
-}
-
-/** The same figures in words, with a warning for each limit that is nearly used up. */
-export function describeLedgerLimits({
-  budgets,
-  stateBytes,
-  stateQuotaBytes,
-  dailyBudgetBytes,
-  quotaOps,
-  openObjects,
-  openObjectsMax,
-}: LedgerLimits) {
-  const used = Object.entries(budgets).map(
-    ([name, { usedPercent, waitSeconds }]) =>
-      `${name} ${usedPercent}%${waitSeconds === 0 ? "" : ` (wait ${budgetWaitText(waitSeconds)})`}`,
-  );
-  return {
-    state: `${formatSize(stateBytes)} of ${formatSize(stateQuotaBytes)}`,
-    dailyBudget: `${formatSize(dailyBudgetBytes)} each for the key, the sessions and the machines`,
-    burstUsed: used.join(", "),
-    rateQuota: `${quotaOps} units every ${QUOTA_PERIOD / SECOND} seconds`,
-    openRecords: `${openObjects} of ${openObjectsMax}`,
-    warnings: storageWarnings({
-      budgetPercent: Math.max(...Object.values(budgets).map((it) => it.usedPercent)),
-      statePercent: statePercentOf(stateBytes, stateQuotaBytes),
-    }),
-  };
 }

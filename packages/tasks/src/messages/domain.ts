@@ -6,4 +6,5 @@ export const messagesDomain: Domain = {
   title: "Messages",
   prefixes: ["message"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
 };

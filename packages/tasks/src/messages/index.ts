@@ -14,6 +14,7 @@ export {
 } from "./keys.ts";
 export { listEnvelopes, postMessage, readMessages } from "./mailbox.ts";
 export * from "./order-details.ts";
+export * from "./reads.ts";
 export { canSaveSecrets, listSecrets, loadSecret, saveSecret } from "./secrets.ts";
 export * from "./send.ts";
 export * from "./set-up.ts";

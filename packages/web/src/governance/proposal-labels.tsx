@@ -1,6 +1,6 @@
-import type { Action, Proposal } from "@touchmark/state";
+import type { Action } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { describeAction, parameterChangeOf, subjectOf } from "@touchmark/tasks/governance";
+import { describeAction, PROPOSAL_STATUSES, parameterChangeOf, subjectOf } from "@touchmark/tasks/governance";
 import { statusBadge } from "../ui/badge.tsx";
 import { parameterLabel, parameterValueText } from "./parameter-labels.ts";
 
@@ -19,11 +19,4 @@ export async function proposalTitle(client: TaskClient, action: Action): Promise
   );
 }
 
-export const ProposalBadge = statusBadge<Proposal["status"]>({
-  OPEN: ["Voting", "info"],
-  PASSED: ["Passed", "warning"],
-  EXECUTED: ["Carried out", "success"],
-  REJECTED: ["Rejected", "neutral"],
-  VETOED: ["Vetoed", "danger"],
-  FAILED: ["Failed", "danger"],
-});
+export const ProposalBadge = statusBadge(PROPOSAL_STATUSES);

@@ -1,20 +1,18 @@
 import { bytesToHex, idToText } from "@touchmark/core";
-import { fileDigests, type Proposal, proposals } from "@touchmark/state";
+import { fileDigests, type Proposal } from "@touchmark/state";
 import { getIfReadable } from "@touchmark/tasks";
-import { describeCustodyImpact } from "@touchmark/tasks/files";
 import {
   ballotsOf,
-  describeAction,
   isPendingProposal,
   parameterChangeOf,
   readParameter,
-  tallyProposal,
+  showProposal,
 } from "@touchmark/tasks/governance";
 import type { Describe } from "../declarations/record-view.ts";
+import { recordView } from "../reads/read-view.tsx";
 import { ParticipantLink } from "../records/links.tsx";
-import { Time } from "../ui/time.tsx";
 import { parameterValueText } from "./parameter-labels.ts";
-import { ProposalBadge, proposalTitle } from "./proposal-labels.tsx";
+import { proposalTitle } from "./proposal-labels.tsx";
 import { MemberTally, ValidatorTally } from "./tally.tsx";
 import { Voting } from "./voting.tsx";
 
@@ -29,18 +27,16 @@ const OUTCOMES: Readonly<Record<Proposal["status"], string>> = {
 
 /** Everything that a voter decides on is proven. */
 export const describe: Describe<"prop"> = async (client, id, me) => {
-  const record = await client.require(proposals, id);
-  const { action, status, proposer, openedAt, closesAt, executesAt } = record;
+  const shown = await showProposal(client, { proposal: id });
+  const { record, effect, tally } = shown;
+  const { action, status, proposer } = record;
   const parameter = parameterChangeOf(action)?.name;
-  const [title, effect, tally, current, document, custody] = await Promise.all([
+  const [title, current, document] = await Promise.all([
     proposalTitle(client, action),
-    describeAction(client, action),
-    tallyProposal(client, record),
     parameter && readParameter(client, parameter),
     action.kind === "fund.spend"
       ? getIfReadable(client, fileDigests, { registrant: proposer, digest: action.digest })
       : undefined,
-    describeCustodyImpact(client, record),
   ]);
   const ballots = me && (await ballotsOf(client, { id, record }, tally));
   const subject = action.kind === "fund.spend" ? action.to : "participant" in action && action.participant;
@@ -49,21 +45,17 @@ export const describe: Describe<"prop"> = async (client, id, me) => {
   ) : (
     action.kind === "fund.spend" && `Not published. Its SHA-256 is ${bytesToHex(action.digest)}`
   );
+  const view = recordView(showProposal, shown);
   return {
+    ...view,
     name: title,
-    status: <ProposalBadge status={status} />,
     description: OUTCOMES[status],
     facts: [
       ["Exact effect", effect !== title && <bdi>{effect}</bdi>],
       ["Current value", current && parameterValueText(current.name, current.value)],
-      ["Effect on files", custody],
       ["Concerns", subject && <ParticipantLink id={subject} />],
       ["Justification", justification],
-      ["Proposed by", <ParticipantLink id={proposer} />],
-      ["Opened", <Time value={openedAt} />],
-      ["Voting closes", status === "OPEN" && <Time value={closesAt} />],
-      ["Takes effect", status === "PASSED" && executesAt !== undefined && <Time value={executesAt} />],
-      ["Took effect", status === "EXECUTED" && executesAt !== undefined && <Time value={executesAt} />],
+      ...(view.facts ?? []),
     ],
     hasFactsFirst: true,
     main: <ValidatorTally record={record} tally={tally} />,

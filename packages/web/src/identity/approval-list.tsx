@@ -1,14 +1,6 @@
-import { equalBytes, type Id, idToText } from "@touchmark/core";
-import type { ApprovalRequest } from "@touchmark/state";
-import type { Summary, TaskClient } from "@touchmark/tasks";
-import {
-  approveRequest,
-  describeApproval,
-  listEmployers,
-  operationsOf,
-  pendingApprovals,
-  rejectRequest,
-} from "@touchmark/tasks/identity";
+import { idToText } from "@touchmark/core";
+import type { TaskClient } from "@touchmark/tasks";
+import { approveRequest, operationsOf, rejectRequest, showApprovals } from "@touchmark/tasks/identity";
 import { Read } from "../account/reads.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { OperationView } from "../records/operation-view.tsx";
@@ -18,29 +10,10 @@ import { Details } from "../ui/details.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Time } from "../ui/time.tsx";
 
-interface Shown {
-  readonly id: Id<"aprq">;
-  readonly record: ApprovalRequest;
-  readonly summary: Summary;
-  readonly isOwn: boolean;
-}
+type Shown = Awaited<ReturnType<typeof showApprovals>>[number];
 
 async function readRequests(client: TaskClient): Promise<readonly Shown[]> {
-  const [me, employers] = [await client.me(), await listEmployers(client)];
-  const ofCompany = async (company: Id<"acct">, mayDecide: boolean) => {
-    const found = (await pendingApprovals(client, company)).map((it) => ({
-      ...it,
-      isOwn: equalBytes(it.record.requester, me),
-    }));
-    return found.filter((it) => mayDecide || it.isOwn);
-  };
-  const all = await Promise.all([
-    ofCompany(me, true),
-    ...employers.map((it) => ofCompany(it.company, it.staff.roles.includes("approver"))),
-  ]);
-  return await Promise.all(
-    all.flat().map(async (it) => ({ ...it, summary: await describeApproval(client, it.record) })),
-  );
+  return (await showApprovals(client, {})).filter((it) => it.mayDecide || it.isOwn);
 }
 
 function RequestItem({ request: { id, record, summary, isOwn } }: { readonly request: Shown }) {

@@ -1,9 +1,9 @@
-import { describeLedgerLimits, readLedgerLimits } from "@touchmark/tasks/identity";
+import { readLedgerLimits, showLimits } from "@touchmark/tasks/identity";
 import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
+import { recordView } from "../reads/read-view.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
-import { Notice } from "../ui/notice.tsx";
 
 export function LimitsCard({ me }: { readonly me: Me }) {
   return (
@@ -11,21 +11,11 @@ export function LimitsCard({ me }: { readonly me: Me }) {
       title="Ledger limits"
       description="Every node stores your transactions. Each budget allows a burst of one hour's share, and the validators can raise your limits."
     >
-      <Read read={async (client) => describeLedgerLimits(await readLedgerLimits(client, me.id))} inline>
-        {({ state, dailyBudget, burstUsed, rateQuota, openRecords, warnings }) => (
+      <Read read={async (client) => recordView(showLimits, await readLedgerLimits(client, me.id))} inline>
+        {({ top, facts = [] }) => (
           <>
-            {warnings.map((it) => (
-              <Notice tone="warning">{it}</Notice>
-            ))}
-            <Details
-              items={[
-                ["Ledger state", state],
-                ["Daily budget", dailyBudget],
-                ["Burst used", burstUsed],
-                ["Rate quota", rateQuota],
-                ["Open records", openRecords],
-              ]}
-            />
+            {top}
+            <Details items={facts} />
           </>
         )}
       </Read>

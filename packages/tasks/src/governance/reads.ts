@@ -1,0 +1,267 @@
+import { timeToText } from "@touchmark/client/text";
+import { bytesToHex, type Id, idToText, toJson } from "@touchmark/core";
+import { followerRoster, type Proposal, proposals, SINGLETON_KEY } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { describeCustodyImpact } from "../files/custodians.ts";
+import { type Badges, partsIn } from "../reads/output.ts";
+import { read } from "../reads/read.ts";
+import { subjectField } from "../reads/read-fields.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { suggest } from "../runtime/task.ts";
+import { activationOutlook } from "./activation.ts";
+import { caseField, describeDraw, requireDraw } from "./arbitration.ts";
+import { listParameters } from "./parameters.ts";
+import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
+import { describeAction } from "./proposal-text.ts";
+import {
+  findProposal,
+  isPendingProposal,
+  listProposals,
+  tallyProposal,
+  waitForProposal,
+} from "./proposals.ts";
+
+export const PROPOSAL_STATUSES: Badges<Proposal["status"]> = {
+  OPEN: ["Voting", "info"],
+  PASSED: ["Passed", "warning"],
+  EXECUTED: ["Carried out", "success"],
+  REJECTED: ["Rejected", "neutral"],
+  VETOED: ["Vetoed", "danger"],
+  FAILED: ["Failed", "danger"],
+};
+
+/** N-375: shown until the version is active. */
+async function readActivation(client: TaskClient, record: Proposal) {
+  const { action, status } = record;
+  const isAhead = isPendingProposal(record) || status === "EXECUTED";
+  if (action.kind !== "version.activate" || !isAhead) return undefined;
+  if ((await client.ledgerVersions()).active >= action.version) return undefined;
+  return await activationOutlook(client, action, status !== "OPEN");
+}
+
+/** Waiting does not change the request, so a retry may leave it out. */
+export const WAIT_FIELD = field
+  .parsed<boolean>("Wait", "If the proposal has passed, wait until it is executed", {
+    control: { kind: "flag" },
+    parse: (it) => it === "true",
+    identify: () => undefined,
+  })
+  .default("false");
+
+export const PROPOSAL_HINT =
+  "The proposal's id, or the participant, parameter, currency or operation that it affects";
+
+export const showProposal = read({
+  name: "governance.proposal.show",
+  summary: "Show a proposal and its tally",
+  examples: ["holdMax --as operator-0"],
+  // Waiting can take days.
+  isLocal: true,
+  input: { proposal: subjectField(proposals, PROPOSAL_HINT, findProposal), wait: WAIT_FIELD },
+  async load(client, { proposal: id, wait }) {
+    const record = await (wait ? waitForProposal(client, id) : client.require(proposals, id));
+    const [effect, tally, custody, activation] = await Promise.all([
+      describeAction(client, record.action),
+      tallyProposal(client, record),
+      describeCustodyImpact(client, record),
+      readActivation(client, record),
+    ]);
+    return { id, record, effect, tally, custody, activation };
+  },
+  isProven: true,
+  output(out) {
+    const voters = (label: string, vote: "inFavour" | "against" | "notVoted") =>
+      out
+        .list(
+          (it) => (vote !== "notVoted" || isPendingProposal(it.record) ? it.tally[vote] : undefined),
+          (item) => item.participant(label, (id) => id),
+        )
+        .only("text", "json");
+    const timeIf = (status: Proposal["status"], label: string, time: "closesAt" | "executesAt") =>
+      out.time(label, ({ record }) => (record.status === status ? record[time] : undefined));
+    return {
+      proposal: out.text("Proposal", (it) => idToText("prop", it.id)).only("text", "json"),
+      record: out.raw(proposals.value, (it) => it.record),
+      action: out.text("Action", (it) => it.effect).only("text", "json"),
+      status: out.status(PROPOSAL_STATUSES, (it) => it.record.status),
+      files: out.text("Effect on files", (it) => it.custody),
+      votes: out
+        .text("Votes", ({ tally }) => `${tally.inFavour.length} in favour, ${tally.needed} needed`)
+        .only("text"),
+      needed: out.integer("Votes needed", (it) => it.tally.needed).only("json"),
+      inFavour: voters("In favour", "inFavour"),
+      against: voters("Against", "against"),
+      notVoted: voters("Not voted", "notVoted"),
+      documentDigest: out
+        .text("Document digest", ({ record: { action } }) =>
+          action.kind === "fund.spend" ? bytesToHex(action.digest) : undefined,
+        )
+        .only("text", "json"),
+      members: out
+        .text("Members", ({ record, tally }) =>
+          tally.isVetoable ? `${record.membersFor} in favour, ${record.membersAgainst} against` : undefined,
+        )
+        .only("text"),
+      proposer: out.participant("Proposed by", (it) => it.record.proposer).only("web"),
+      opened: out.time("Opened", (it) => it.record.openedAt).only("web"),
+      closes: timeIf("OPEN", "Voting closes", "closesAt"),
+      executes: timeIf("PASSED", "Takes effect", "executesAt"),
+      executed: timeIf("EXECUTED", "Took effect", "executesAt"),
+      activation: out.text("Activation", (it) => it.activation?.expected),
+      support: out.text("Support", (it) => it.activation?.support).note(() => "not verified"),
+      warnings: out.warnings((it) => it.activation?.warnings),
+    };
+  },
+});
+
+/** The report of a task that opens a proposal or votes on it. */
+export async function reportProposal(client: TaskClient, id: Id<"prop">, wait: boolean) {
+  const shown = await showProposal(client, { proposal: id, wait });
+  const { record, tally } = shown;
+  const idsOf = (ids: readonly Id<"acct">[]) => ids.map((it) => idToText("acct", it));
+  const fields: Record<string, string | readonly string[]> = {};
+  for (const { name, part } of partsIn(showProposal.outputs, "text", shown))
+    if (part.kind === "time") fields[name] = timeToText(part.time);
+    else if ("text" in part) fields[name] = await part.text({ client });
+    else if ("lines" in part) fields[name] = part.lines;
+  const text = idToText("prop", id);
+  const next =
+    record.status === "OPEN"
+      ? suggest("governance.proposal.vote", text, { approves: "yes" })
+      : suggest("governance.proposal.show", text);
+  return {
+    fields,
+    json: {
+      votes: { inFavour: tally.inFavour.length, needed: tally.needed },
+      inFavour: idsOf(tally.inFavour),
+      against: idsOf(tally.against),
+      notVoted: isPendingProposal(record) ? idsOf(tally.notVoted) : undefined,
+      members: tally.isVetoable ? { inFavour: record.membersFor, against: record.membersAgainst } : undefined,
+      record: toJson(proposals.value, record),
+    },
+    next: isPendingProposal(record) ? [next] : [],
+  };
+}
+
+export const showProposals = read({
+  name: "governance.proposal.list",
+  summary: "List proposals, newest first",
+  examples: ["--as operator-0"],
+  input: {},
+  async load(client) {
+    const rows = [];
+    for (const it of await listProposals(client))
+      rows.push({ ...it, action: await describeAction(client, it.record.action) });
+    return rows;
+  },
+  isProven: false,
+  proofNote: "Show a proposal to verify it.",
+  output: (out) => ({
+    items: out.table(
+      "Proposals",
+      (it) => it,
+      (row) => ({
+        id: row.text("Id", (it) => idToText("prop", it.id)),
+        record: row.raw(proposals.value, (it) => it.record),
+        status: row.status(PROPOSAL_STATUSES, (it) => it.record.status),
+        opened: row.time("Opened", (it) => it.record.openedAt),
+        action: row.text("Action", (it) => it.action),
+      }),
+      "No proposals found.",
+    ),
+  }),
+});
+
+export const showParkedTimers = read({
+  name: "governance.timer.list",
+  summary: "List the parked timers, oldest first",
+  examples: ["--as operator-0"],
+  input: {
+    after: field
+      .integer("After", "Start after the timer with this number", 0, Number.MAX_SAFE_INTEGER)
+      .optional(),
+  },
+  load: (client, { after }) => listParkedTimers(client, after),
+  isProven: true,
+  hints({ count, next }) {
+    if (next !== undefined) return [suggest("governance.timer.list", undefined, { after: `${next}` })];
+    return count > 0 ? [suggest("governance.proposal.create.refund-timer")] : [];
+  },
+  output: (out) => ({
+    items: out.table(
+      "Parked timers",
+      (it) => it.timers,
+      (row) => ({
+        number: row.integer("Number", (it) => it.number),
+        timer: row.text("Timer", (it) => it.name),
+        record: row.text("Record", parkedSubjects),
+        parked: row.time("Parked", (it) => it.parkedAt),
+      }),
+    ),
+    total: out
+      .notes("", ({ count }) => [count === 0 ? "No timers are parked." : `Parked in total: ${count}`])
+      .only("text"),
+    next: out.integer("Next", (it) => it.next).only("json"),
+  }),
+});
+
+export const showParameters = read({
+  name: "governance.parameter.list",
+  summary: "List the parameters with their values and bounds",
+  examples: ["--as mia"],
+  input: {},
+  load: listParameters,
+  isProven: true,
+  hints: () => [suggest("governance.proposal.create.set")],
+  output: (out) => ({
+    items: out.table(
+      "Parameters",
+      (it) => it,
+      (row) => ({
+        name: row.text("Name", (it) => it.name),
+        value: row.text("Value", (it) => it.value),
+        default: row.text("Default", (it) => it.default),
+        min: row.text("Min", (it) => it.min),
+        max: row.text("Max", (it) => it.max),
+      }),
+    ),
+  }),
+});
+
+export const showFollowers = read({
+  name: "governance.follower.list",
+  summary: "List the followers that may receive the ledger",
+  examples: ["--as mia"],
+  input: {},
+  load: async (client) => (await client.get(followerRoster, SINGLETON_KEY)) ?? [],
+  isProven: true,
+  output: (out) => ({
+    items: out.table(
+      "Followers",
+      (it) => it,
+      (row) => ({
+        operator: row.participant("Operator", (it) => it.participant),
+        key: row.text("Key", (it) => bytesToHex(it.key)),
+      }),
+      "No follower is admitted.",
+    ),
+  }),
+});
+
+export const showArbiterDraw = read({
+  name: "governance.arbiter.show",
+  summary: "Show the draw of a case's arbiter",
+  examples: ['"Wheel hub" --as ada'],
+  input: { case: caseField },
+  async load(client, input) {
+    const draw = await requireDraw(client, input.case);
+    return { ...draw, description: await describeDraw(client, draw) };
+  },
+  isProven: true,
+  output: (out) => ({
+    draw: out.text("Draw", (it) => it.description).only("text"),
+    candidate: out.participant("Candidate", (it) => it.candidate).only("json"),
+    isRejected: out.flag("Rejected", (it) => it.isRejected).only("json"),
+    until: out.time("Until", (it) => it.until).only("json"),
+  }),
+});
