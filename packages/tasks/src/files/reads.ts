@@ -104,7 +104,8 @@ const REASONS: Readonly<Record<AccessReason["kind"], string>> = {
 };
 
 const REQUEST_STATUSES: Badges<FileRequest["status"]> = {
-  LOGGED: ["Logged", "neutral"],
+  OPEN: ["Open", "neutral"],
+  EXPIRED: ["Expired", "neutral"],
   WAITING: ["Waiting for the owner", "warning"],
   RELEASED: ["Key released", "success"],
   PENDING: ["Open to challenge", "info"],
