@@ -16,7 +16,7 @@ taskStories("parts", {
     await story.run("part create PAINT-RED --unit litres --as mia");
     await story.example(parts.setBill);
     const { version } = await story.example(parts.revisePart);
-    expect(await story.run("part bill show BRK-100@B --as mia")).toMatch(/PAINT-RED +250ml +1pcs/);
+    expect(await story.read(parts.showBill, { "BRK-100": "BRK-100@B" })).toMatch(/PAINT-RED +250ml +1pcs/);
     expect(await story.run("design show BRK-100@A --as mia")).toMatch(/newest.* BRK-100@B/i);
     expect(await lookUp(await story.as("mia"), "BRK-100")).toEqual([{ kind: "record", id: version }]);
     expect(await errorOf(story, "design revise BRK-100 hub.stl --as mia")).toContain("a part, not a design");
@@ -25,7 +25,7 @@ taskStories("parts", {
     await story.run("part create SK4012 --as sue");
     await story.run("part share SK4012 --with mia --as sue");
     await story.example(parts.mapPart);
-    expect(await story.run("part list 4012 --as mia")).toContain("SCREW-M4");
+    expect(await story.read(parts.listOwnParts, { "--as": "4012 --as" })).toContain("SCREW-M4");
     await story.example(parts.unmapPart);
 
     await story.run('part bill set BRK-100 --optional "SCREW-M4|sue/SK4012=0.25" --as mia');
@@ -36,7 +36,7 @@ taskStories("parts", {
     );
     await story.run("production job start mia/BRK-100 --stock --as max");
     await story.run("production job finish BRK-100 --as max");
-    expect(await story.run("part show BRK-100 --as mia")).toContain("max: 1pcs");
+    expect(await story.read(parts.showPart)).toContain("max: 1pcs");
 
     await story.run("order create mia/BRK-100 --maker max --qty 1 --price 5 --due 14d --as mia");
     expect(await story.run("order accept BRK-100 --as max")).not.toContain("licence");

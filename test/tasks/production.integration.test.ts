@@ -14,6 +14,7 @@ const PLAIN = { "--as": "--insecure-plain-keys --as" };
 taskStories("production", {
   async "a machine is registered, assessed, transferred and retired"(story) {
     const { machine } = await story.example(production.createMachine, PLAIN);
+    expect(await story.read(production.listMachineConditions, { "mia-printer": `${machine}` })).toContain("no conditions");
     await story.example(production.rotateMachineKey, PLAIN);
     await story.example(production.suspendMachine);
     await story.example(production.resumeMachine);
@@ -65,6 +66,7 @@ taskStories("production", {
     expect(await story.example(production.inspectBatch)).toMatchObject({ verdict: "PASS" });
     await story.example(production.quarantineLot);
     await story.example(production.importLot);
+    expect(await story.read(production.showStock)).toMatch(/SPACER-8 +LOT-2031 +500pcs +QUARANTINED/);
     const stock = (filter: string) => story.json(`production stock ${filter} --as mia`);
     expect(await stock("--status QUARANTINED")).toMatchObject({
       item: "SPACER-8",

@@ -64,6 +64,7 @@ taskStories("purchasing", {
     const { pallets } = await story.example<{ pallets: string[] }>(purchasing.despatchShipment);
     const scan = await checkLabels(story, pallets);
     await story.example(purchasing.handOverShipment);
+    expect(await story.run("shipment list --status IN_TRANSIT --of mia --as mia")).toContain("DN-1");
     expect(await story.run(`shipment show "(00)${pallets[2]}" --as carl`)).toMatch(
       /pallet +200pcs of PIN-8, batch B200.*case +100pcs/s,
     );

@@ -82,11 +82,13 @@ taskStories("recalls", {
     const progress = (as: string) => story.run(`service recall show "May crack in frost" --as ${as}`);
     expect(await progress("sue")).toMatch(/units +0.*60% of the units/s);
     expect(await progress("mia")).not.toContain("all holders");
+    expect(await story.read(recalls.showRecalledLots)).toMatch(/PVDF.* mia/);
+    expect(await story.read(recalls.showRecalledUnits, { sue: "mia" })).toMatch(/HOSE-CLAMP-2.* repair/);
 
     story.advance("181d");
     expect(await changes()).toEqual({ sue: 8_550, cy: 0 });
     await story.example(recalls.cancelRecall);
-    expect(await story.run('service recall show "May crack in frost" --as sue')).toMatch(/status +WITHDRAWN/);
+    expect(await story.read(recalls.showRecall)).toMatch(/status +WITHDRAWN/);
   },
 
   async "a recall crosses four companies to every holder's inbox, and its issuer sees only its own customer"(

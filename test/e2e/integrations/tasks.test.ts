@@ -105,7 +105,7 @@ test("a supplier goes from a part to a received shipment with its own references
   const { shipment } = await max.task("shipment/despatch", { reference: "DN-1", purchase: "PO/7", lots });
   await devnet.run(`shipment receive ${shipment} --as mia`);
   await expectRead("/v1/records/shipments/DN-1", { record: { items: [{ receipt: { accepted: "400" } }] } });
-  await expectRead("/v1/records/versions/PIN-8/bill", { items: [{ quantity: "2.5g" }] });
+  await expectRead("/v1/reads/part/bill/show?part=PIN-8", { items: [{ quantity: "2.5g" }] });
   const { next } = await expectRead("/v1/parts?limit=1", { items: [{ partNumber: "PIN-8" }] });
   await expectRead(`/v1/parts?limit=1&cursor=${next}`, { items: [{ partNumber: "WIRE" }] });
 });

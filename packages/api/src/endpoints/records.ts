@@ -20,7 +20,7 @@ const LIST_QUERY = {
     "Only return entities that appear in an event together with this id, which can be of any kind. For units, a lot gives the units made from it. In members mode, pass your own id to list your records quickly.",
     /^[a-z]{3,5}1[02-9ac-hj-np-z]{6,80}$/,
   ),
-  status: textParameter("Only return entities with this status, in upper case.", /^[A-Z]{1,16}$/),
+  status: textParameter("Only return entities with this status, in upper case.", /^[A-Z_]{1,16}$/),
   ...PAGE_QUERY,
 };
 

@@ -5,5 +5,4 @@ export const partsDomain: Domain = {
   topLevel: [{ name: "part", position: 200, summary: "Part numbers, bills and suppliers" }],
   nouns: ["part"],
   groups: { "part bill": "Set and show a part's bill of materials" },
-  load: () => import("./index.ts"),
 };

@@ -1,12 +1,10 @@
 import { commands } from "../session/command.ts";
-import { addStockCommand } from "../views/stock.ts";
 import { addAgentCommands } from "./agent.ts";
 import { addGatewayCommands } from "./gateway.ts";
 import { addMachineCommands } from "./machine.ts";
 import { addTraceCommand } from "./trace.ts";
 
 export const addCommands = commands(
-  addStockCommand,
   addTraceCommand,
   addMachineCommands,
   addAgentCommands,

@@ -1,15 +1,15 @@
-/** The commands for machines that use the key store, or that only read. */
+/** The commands for machines that use the key store. */
 
 import { recipientToText } from "@touchmark/client/files";
 import { newKey } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
-import { equalBytes } from "@touchmark/core";
-import { keys, MACHINE_CONDITIONS_MAX, type Machine, machineConditions, machines } from "@touchmark/state";
-import { type AnyTask, performTask, resolve, resolvePreferred } from "@touchmark/tasks";
+import { keys, machines } from "@touchmark/state";
+import { type AnyTask, performTask, resolve } from "@touchmark/tasks";
 import {
   acceptMachine,
   certifyMachine,
   createMachine,
+  resolveOwnMachine,
   rotateMachineKey,
   serialPrefixOf,
 } from "@touchmark/tasks/production";
@@ -44,42 +44,15 @@ function newKeyCommand(task: AnyTask): AddCommands {
   });
 }
 
-async function findMachine({ client }: Invocation, text: string) {
-  const me = await client.me();
-  const isMine = (it: Machine) => it.status !== "RETIRED" && equalBytes(it.owner, me);
-  return await resolvePreferred(client, machines, text, isMine);
-}
-
 /** The encryption key that belongs to a machine's key in this key store. */
 async function localRecipient(cli: Invocation, text: string): Promise<string> {
-  const { id, record } = await findMachine(cli, text);
+  const { id, record } = await resolveOwnMachine(cli.client, text);
   const name = await cli.keyNameOf(record.key);
   if (name !== undefined)
     return recipientToText((await cli.session.keys.machineEncryptionKey(name)).publicKey);
   const advice = `Run \`touchmark production machine recipient ${shortId("mach", id)}\` on the machine. A certifier passes its output with --recipient.`;
   throw notFoundError(`the key of ${record.serial} is not in your key store`, advice, "NOT_FOUND");
 }
-
-/** The reports that the state keeps, which have a proof. */
-const conditionsCommand = command("production machine conditions <machine>", {
-  summary: "Show the latest warnings and faults that your machine reported",
-  details: `The ledger keeps the last ${MACHINE_CONDITIONS_MAX} reports. The one that was recorded last comes first, whatever its time of observation. \`touchmark chain events --from 0.0\` streams older ones.`,
-  examples: ["production machine conditions mia-printer --as mia"],
-  csv: true,
-}).onRead(async (cli, name: string) => {
-  const { id: machine, record } = await findMachine(cli, name);
-  const reports = (await cli.client.get(machineConditions, { machine, owner: record.owner })) ?? [];
-  cli.out.list(
-    ["observedAt", "level", "code", "text"],
-    reports.toReversed().map((it) => ({ ...it, observedAt: `${it.observedAt}` })),
-    `${record.serial} has reported no conditions.`,
-    { times: ["observedAt"] },
-  );
-  if (reports.length === MACHINE_CONDITIONS_MAX && !cli.session.isCsv)
-    cli.out.note(
-      `These are the last ${MACHINE_CONDITIONS_MAX} reports that were recorded. \`touchmark chain events --from 0.0\` streams older ones.`,
-    );
-});
 
 const recipientCommand = command("production machine recipient <machine>", {
   summary: "Print a machine's public encryption key, for its certifier",
@@ -103,7 +76,6 @@ const certifyMachineCommand = taskCommand(certifyMachine, {
 
 export const addMachineCommands = commands(
   ...[createMachine, rotateMachineKey, acceptMachine].map(newKeyCommand),
-  conditionsCommand,
   recipientCommand,
   certifyMachineCommand,
 );

@@ -3,5 +3,4 @@ import type { Domain } from "../session/domain.ts";
 export const recallsDomain: Domain = {
   name: "recalls",
   nouns: ["service recall"],
-  load: () => import("./index.ts"),
 };

@@ -141,7 +141,7 @@ export async function shipmentPackingSlip(client: TaskClient, id: Id<"ship">): P
           { label: "Batch", width: 0.25 },
           QUANTITY,
         ],
-        rows: itemRows(shipment, packing).map((it) => [it.item, it.part, it.batch, it.sent]),
+        rows: itemRows(shipment, packing).map((it) => [`${it.item}`, it.part, it.batch, formatMeasurement(it.sent, it.unit)]),
       },
       {
         columns: [

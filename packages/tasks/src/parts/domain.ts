@@ -6,6 +6,7 @@ export const partsDomain: Domain = {
   title: "Parts",
   prefixes: ["part"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["versions"],
   records: { vers: { isSearched: true } },
 };

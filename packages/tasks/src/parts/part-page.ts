@@ -51,5 +51,6 @@ export async function readPartPage(client: TaskClient, id: Id<"vers">) {
         `${await participantName(client, it.maker)}: ${formatMeasurement(it.quantity, part.unit)}`,
     ),
   );
-  return { id, part, version, owner, newest, nameFile, boughtAs, madeBy };
+  const newestTitle = newest && (await versionTitle(client, newest));
+  return { id, part, version, owner, newest, newestTitle, nameFile, boughtAs, madeBy };
 }

@@ -22,6 +22,7 @@ export const productionDomain: Domain = {
   title: "Production",
   prefixes: ["production", "unit"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["machines", "lots", "jobs"],
   records: {
     mach: { isSearched: true },

@@ -10,6 +10,7 @@ export * from "./machines.ts";
 export * from "./order-production.ts";
 export * from "./pieces.ts";
 export * from "./qif-import.ts";
+export * from "./reads.ts";
 export * from "./serials.ts";
 export * from "./supply-chain.ts";
 export * from "./supply-chain-groups.ts";

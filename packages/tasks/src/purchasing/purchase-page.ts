@@ -22,40 +22,38 @@ import { formatDeadline } from "../runtime/summary.ts";
 import { describeLateInterest } from "../trade/order-summary.ts";
 import { formatUnitPrice, pricedLines, purchaseCurrency } from "./prices.ts";
 
-/** People count lines from 1. The prices are empty if a line has none. */
-export type PurchaseRow = Readonly<
-  Record<"line" | "part" | "quantity" | "in transit" | "received" | "price" | "amount" | "due", string>
->;
-
-export interface PurchaseTable {
-  readonly rows: readonly PurchaseRow[];
-  readonly total: string;
-}
-
 async function describeLines(
   client: TaskClient,
   lines: readonly LineTerms[],
   currency: CurrencyFormat,
   delivered: readonly PurchaseLine[] = [],
-): Promise<PurchaseTable> {
-  const rows = lines.map(async ({ version, quantity, price, dueAt }, index): Promise<PurchaseRow> => {
+) {
+  const rows = lines.map(async ({ version, quantity, price, dueAt }, index) => {
     const unit = unitOfVersion(await client.require(designVersions, version));
     return {
-      line: `${index + 1}`,
+      // People count lines from 1.
+      line: index + 1,
       part: await versionTitle(client, version),
-      quantity: formatMeasurement(quantity, unit),
-      "in transit": formatMeasurement(delivered[index]?.inTransit ?? 0, unit),
-      received: formatMeasurement(delivered[index]?.received ?? 0, unit),
-      price: price ? formatUnitPrice(price, currency, unit) : "",
-      amount: price ? formatMoney(lineAmount(price, quantity), currency) : "",
-      due: formatDeadline(dueAt).slice(0, "YYYY-MM-DD".length),
+      quantity,
+      unit,
+      inTransit: delivered[index]?.inTransit ?? 0,
+      received: delivered[index]?.received ?? 0,
+      // A unit price can be a fraction of a minor unit, so it is text.
+      price: price && formatUnitPrice(price, currency, unit),
+      amount: price && lineAmount(price, quantity),
+      currency,
+      dueAt,
     };
   });
   const isPriced = lines.every((it) => it.price !== undefined);
-  return {
-    rows: await Promise.all(rows),
-    total: isPriced ? formatMoney(purchaseTotal(lines), currency) : "unknown",
-  };
+  return { rows: await Promise.all(rows), currency, total: isPriced ? purchaseTotal(lines) : undefined };
+}
+
+type PurchaseTable = Awaited<ReturnType<typeof describeLines>>;
+export type PurchaseRow = PurchaseTable["rows"][number];
+
+export function describeTotal({ total, currency }: PurchaseTable): string {
+  return total === undefined ? "unknown" : formatMoney(total, currency);
 }
 
 /** A node can deny that a part number exists, and suggest another company's part or design of the same name. */
@@ -69,14 +67,14 @@ export async function summaryOfLines(
   lines: readonly LineTerms[],
   currency: string,
 ): Promise<readonly SummaryLine[]> {
-  const { rows, total } = await describeLines(client, lines, await purchaseCurrency(client, currency));
+  const table = await describeLines(client, lines, await purchaseCurrency(client, currency));
   const owners = await Promise.all(lines.map((it) => ownerSuffix(client, it)));
   return [
-    ...rows.map((it, index) => ({
+    ...table.rows.map((it, index) => ({
       label: `${it.line}. ${it.part}${owners[index]}`,
-      value: `${it.quantity}${it.price && ` at ${it.price}`} by ${it.due}`,
+      value: `${formatMeasurement(it.quantity, it.unit)}${it.price ? ` at ${it.price}` : ""} by ${formatDeadline(it.dueAt).slice(0, "YYYY-MM-DD".length)}`,
     })),
-    { label: "Total", value: total },
+    { label: "Total", value: describeTotal(table) },
   ];
 }
 
@@ -105,15 +103,7 @@ export function readableLines(client: TaskClient, terms: PurchaseChange): Promis
   });
 }
 
-export interface PurchasePage extends PurchaseTable {
-  readonly order: PurchaseOrder;
-  readonly buyer: string;
-  readonly supplier: string;
-  readonly payment: string;
-  readonly proposal: (PurchaseTable & { readonly by: string }) | undefined;
-}
-
-export async function readPurchasePage(client: TaskClient, id: Id<"pord">): Promise<PurchasePage> {
+export async function readPurchasePage(client: TaskClient, id: Id<"pord">) {
   const order = await client.require(purchaseOrders, id);
   const currency = await purchaseCurrency(client, order.currency);
   const tableOf = async (terms: PurchaseChange) =>

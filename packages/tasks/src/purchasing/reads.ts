@@ -16,7 +16,7 @@ import { resolvePreferred } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
 import { findPackage, type Packing } from "./differences.ts";
 import { describeContent } from "./packing.ts";
-import { type PurchaseRow, readPurchasePage } from "./purchase-page.ts";
+import { describeTotal, type PurchaseRow, readPurchasePage } from "./purchase-page.ts";
 import { findShipment, hasDifferences, itemRows, readPacking, readShipmentPage } from "./shipment-page.ts";
 import { ssccIn } from "./sscc.ts";
 
@@ -40,12 +40,13 @@ function differenceBadge(shipment: Shipment): Badge | undefined {
 }
 
 const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
-  line: out.text("Line", (it) => it.line).wide(),
+  line: out.integer("Line", (it) => it.line).wide(),
   part: out.text("Part", (it) => it.part),
-  quantity: out.text("Quantity", (it) => it.quantity),
+  quantity: out.quantity("Quantity", (it) => [it.quantity, it.unit]),
   price: out.text("Price", (it) => it.price),
-  amount: out.text("Amount", (it) => it.amount).wide(),
-  due: out.text("Due", (it) => it.due),
+  amount: out.outsideMoney("Amount", (it) => it.amount, (it) => it.currency).wide(),
+currency: out.currency((it) => it.currency.code),
+  due: out.time("Due", (it) => it.dueAt),
 }));
 
 export const showPurchase = read({
@@ -72,7 +73,8 @@ export const showPurchase = read({
     status: out.status(PURCHASE_STATUSES, (it) => it.order.status),
     buyer: out.participant("Buyer", (it) => it.order.buyer),
     supplier: out.participant("Supplier", (it) => it.order.supplier ?? it.supplier),
-    total: out.text("Total", (it) => it.total).only("text", "json"),
+    total: out.outsideMoney("Total", (it) => it.total, (it) => it.currency).only("text", "json"),
+currency: out.currency((it) => it.currency.code),
     prices: out.text("Prices", (it) => it.order.hiddenPrices && "hidden from validators"),
     placed: out.time("Placed", (it) => it.order.placedAt),
     payment: out.text("Payment", (it) => it.payment),
@@ -82,18 +84,18 @@ export const showPurchase = read({
         (it) => it.rows,
         (row) => ({
           ...LINE_COLUMNS,
-          inTransit: row.text("In transit", (it) => it["in transit"]).wide(),
-          received: row.text("Received", (it) => it.received),
+          inTransit: row.quantity("In transit", (it) => [it.inTransit, it.unit]).wide(),
+          received: row.quantity("Received", (it) => [it.received, it.unit]),
         }),
       )
-      .note((it) => `Total: ${it.total}`),
+      .note((it) => `Total: ${describeTotal(it)}`),
     proposal: out
       .table(
         "Proposed lines",
         (it) => it.proposal?.rows,
         () => LINE_COLUMNS,
       )
-      .note(({ proposal: it }) => it && `${it.by} proposes a change. New total: ${it.total}`),
+      .note(({ proposal: it }) => it && `${it.by} proposes a change. New total: ${describeTotal(it)}`),
     warnings: out.warnings(({ differing }) =>
       differing.map((it) => `Shipment ${it.record.reference} was received with differences.`),
     ),
@@ -142,19 +144,22 @@ export const showShipment = read({
     despatched: out.time("Despatched", (it) => it.shipment.despatchedAt),
     deadline: out.time("Deadline", ({ shipment: it }) => (it.endedAt ? undefined : it.until)),
     ended: out.time("Ended", (it) => it.shipment.endedAt),
-    carriers: out.texts("Carriers", (it) => it.carriers),
     limits: out.texts("Limits", (it) => it.limits),
     warnings: out.warnings((it) => [...it.warnings, it.packing.problem]),
+    carriers: out.table("Carriers", (it) => it.shipment.handovers, (row) => ({
+carrier: row.participant("Carrier", (it) => it.carrier),
+from: row.time("From", (it) => it.at),
+})).only("text", "web", "json").at("aside"),
     goods: out
       .table(
         "Items",
         (it) => itemRows(it.shipment, it.packing),
         (row) => ({
-          item: row.text("Item", (it) => it.item).wide(),
+          item: row.integer("Item", (it) => it.item).wide(),
           part: row.text("Part", (it) => it.part),
           batch: row.text("Batch", (it) => it.batch),
-          sent: row.text("Sent", (it) => it.sent),
-          accepted: row.text("Accepted", (it) => it.accepted).optional(),
+          sent: row.quantity("Sent", (it) => [it.sent, it.unit]),
+          accepted: row.quantity("Accepted", (it) => it.accepted === undefined ? undefined : [it.accepted, it.unit]).optional(),
           difference: row.text("Difference", (it) => it.difference).optional(),
         }),
       )

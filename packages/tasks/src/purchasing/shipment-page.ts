@@ -114,12 +114,13 @@ export function itemRows({ items }: Shipment, { goods }: Packing) {
     const receipt = items[at]?.receipt;
     const isUnit = items[at]?.goods.kind === "unit" && serials.kind === "list";
     return {
-      item: `${at + 1}`,
+      item: at + 1,
       part: isUnit ? [description, ...serials.values].join(" ") : description,
       batch,
-      sent: formatMeasurement(quantity, unit),
-      accepted: receipt ? formatMeasurement(receipt.accepted, unit) : "",
-      difference: receipt ? describeShortfall(receipt, unit) : "",
+      unit,
+      sent: quantity,
+      accepted: receipt?.accepted,
+      difference: receipt && describeShortfall(receipt, unit),
     };
   });
 }
@@ -144,17 +145,12 @@ export async function shipmentWarnings(client: TaskClient, shipment: Shipment): 
 
 export async function readShipmentPage(client: TaskClient, id: Id<"ship">) {
   const shipment = await client.require(shipments, id);
-  const { handovers, logger } = shipment;
+  const { logger } = shipment;
   return {
     id,
     shipment,
     sender: await participantName(client, shipment.sender),
     receiver: await participantName(client, shipment.receiver),
-    carriers: await Promise.all(
-      handovers.map(
-        async (it) => `${await participantName(client, it.carrier)}, from ${formatDeadline(it.at)}`,
-      ),
-    ),
     limits:
       logger?.limits.map((it) => `${it.measure}: ${readingText(it.min)} to ${readingText(it.max)}`) ?? [],
     warnings: await shipmentWarnings(client, shipment),

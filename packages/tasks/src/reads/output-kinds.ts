@@ -2,10 +2,12 @@
 import type { JsonSchema } from "@touchmark/api";
 import { ignoreDenial, type Suggestion } from "@touchmark/client";
 import {
+  type CurrencyFormat,
   entityOfId,
   exactTimeText,
   formatDecimal,
   formatMeasurement,
+  formatMoney,
   shortIdText,
   timeToText,
 } from "@touchmark/client/text";
@@ -133,6 +135,19 @@ export class OutputKinds<T> {
           return { kind: "money", amount, currency, text };
         },
       });
+  }
+
+  /** An amount in a currency that the ledger may not have, such as that of a purchase that is paid outside it. */
+  outsideMoney(label: string, select: Select<T, number>, formatOf: (data: T) => CurrencyFormat) {
+    return output(label, select, {
+      isNumber: true,
+      schema: () => ({ ...INTEGER, description: "In minor units, such as cents." }),
+      part(amount, data): Value {
+        const format = formatOf(data);
+        const shown = formatMoney(amount, format);
+        return { kind: "text", shown, text: (it) => (it.isCsv ? formatDecimal(amount, format.decimals) : shown) };
+      },
+    });
   }
 
   currency(select: Select<T, string>) {

@@ -6,6 +6,7 @@ export const recallsDomain: Domain = {
   title: "Recalls",
   prefixes: ["service"],
   load: async () => tasksIn(await import("./index.ts")),
+  reads: () => import("./reads.ts"),
   entities: ["recalls"],
   records: { rcll: { isSearched: true } },
   events: { "recall.marked": "Affected by a recall or a warning" },

@@ -1,4 +1,4 @@
-export { STILL_SPREADING } from "../records/recall-spread.ts";
 export * from "./affected-goods.ts";
+export * from "./reads.ts";
 export * from "./recall-remedies.ts";
 export * from "./recalls.ts";

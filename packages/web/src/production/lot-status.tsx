@@ -1,19 +1,12 @@
 import { idToText } from "@touchmark/core";
 import type { Lot } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
+import { LOT_STATUSES } from "@touchmark/tasks/production";
 import { WarningBadges } from "../records/warnings.tsx";
 import { Badge, statusBadge } from "../ui/badge.tsx";
 import { dateOf } from "../ui/time.tsx";
 
-const LotBadge = statusBadge<Lot["status"]>({
-  OPEN: ["In stock", "success"],
-  OFFERED: ["Offered", "info"],
-  IN_TRANSIT: ["In transit", "info"],
-  QUARANTINED: ["In quarantine", "warning"],
-  BLOCKED: ["Blocked", "danger"],
-  EXHAUSTED: ["Used up", "neutral"],
-  WITHDRAWN: ["Cancelled", "neutral"],
-});
+const LotBadge = statusBadge(LOT_STATUSES);
 
 /** A recalled lot must not look usable, so a warning replaces "In stock" and "Offered". */
 export function LotStatus({ id, record: { bestBefore, status } }: Found<"lot", Lot>) {

@@ -1,62 +1,32 @@
-import {
-  completionOf,
-  listRecalledLots,
-  listRecalledUnits,
-  type RecalledUnit,
-  SEARCH_PAGE_MAX,
-  type TracedLot,
-} from "@touchmark/api";
+import { type RecalledUnit, SEARCH_PAGE_MAX } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
-import { type Recall, recallFunds, recalls } from "@touchmark/state";
+import type { Recall } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { quantityText } from "@touchmark/tasks/forms";
 import * as recallTasks from "@touchmark/tasks/recalls";
 import { useMe } from "../account/account.ts";
 import { Read, useRead } from "../account/reads.tsx";
 import type { Describe } from "../declarations/record-view.ts";
-import { DesignTitle, ParticipantLink } from "../records/links.tsx";
-import { Money } from "../records/money.tsx";
+import { recordView } from "../reads/read-view.tsx";
+import { webColumns } from "../reads/values.tsx";
+import { ParticipantLink } from "../records/links.tsx";
 import { INCOMPLETE, isMe } from "../records/own-records.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";
 import { lines } from "../ui/details.tsx";
-import { Notice } from "../ui/notice.tsx";
 import { Loaded } from "../ui/states.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
-import { Time } from "../ui/time.tsx";
 import { PassportLink } from "../units/labels.tsx";
 import { OverallProgress } from "./recall-progress.tsx";
-import { RecallStatus } from "./recall-status.tsx";
-
-const TITLES = {
-  recall: "Recall",
-  block: "Blocked material",
-  failure: "Failed inspection",
-  breach: "Transport breach",
-} as const;
 
 export const describe: Describe<"rcll"> = async (client, id, me) => {
-  const [record, fund] = await Promise.all([client.require(recalls, id), client.get(recallFunds, id)]);
-  const source = await recallTasks.describeRecalled(client, id, record);
+  const recall = await recallTasks.readRecall(client, id);
+  const { record } = recall;
   return {
-    name: record.cause === "recall" && source ? `Recall of ${source}` : TITLES[record.cause],
-    status: <RecallStatus {...record} />,
+    ...recordView(recallTasks.showRecall, { ...recall, progress: undefined, lots: undefined }),
     primaryTasks: [recallTasks.fundRecall],
-    facts: [
-      ["Reason", <bdi>{record.reason}</bdi>],
-      ["Recalls", source && <bdi>{source}</bdi>],
-      [
-        record.as === "certifier" ? "Certifier" : "Issuer",
-        record.as !== "ledger" && <ParticipantLink id={record.issuer} />,
-      ],
-      ["Opened", <Time value={record.openedAt} />],
-      ["Refund per unit", fund && <Money amount={fund.perUnit} currency={fund.currency} />],
-      ["Claim by", fund && <Time value={fund.until} />],
-    ],
-    top: record.isSpreading && <Notice title="Still spreading">{recallTasks.STILL_SPREADING}</Notice>,
     bottom: me && record.status === "OPEN" && <Reach id={id} record={record} />,
   };
 };
@@ -79,27 +49,14 @@ const COLUMNS: readonly Column<RecalledUnit>[] = [
   { header: "Sold to", cell: ({ customer }) => customer && <ParticipantLink id={customer} /> },
 ];
 
-const LOT_COLUMNS: readonly Column<TracedLot>[] = [
-  {
-    header: "Lot",
-    cell: ({ id, version, material }) => (
-      <a href={`/trace/${idToText("lot", id)}`}>
-        {version ? <DesignTitle version={version} /> : <bdi>{material}</bdi>}
-      </a>
-    ),
-  },
-  { header: "Batch", cell: (it) => <bdi>{it.batch}</bdi> },
-  { header: "Left", cell: ({ left, unit }) => (left === undefined ? "Private" : quantityText(left, unit)) },
-  { header: "Supplier", cell: ({ supplier }) => supplier && <ParticipantLink id={supplier} /> },
-  { header: "Sold to", cell: ({ customer }) => customer && <ParticipantLink id={customer} /> },
-];
+const LOT_COLUMNS = webColumns(recallTasks.RECALLED_LOT_COLUMNS, undefined, (it) => `/trace/${idToText("lot", it.id)}`);
 
 function readReach(client: TaskClient, id: Id<"rcll">) {
-  const query = { id, limit: SEARCH_PAGE_MAX };
+  const query = { recall: id, limit: SEARCH_PAGE_MAX };
   return Promise.all([
     recallTasks.readRecallProgress(client, id),
-    client.api.call(listRecalledLots, query),
-    client.api.call(listRecalledUnits, query),
+    recallTasks.showRecalledLots(client, query),
+    recallTasks.showRecalledUnits(client, query),
   ]);
 }
 
@@ -148,11 +105,7 @@ function Reach({ id, record: { isSpreading, cause } }: Found<"rcll", Recall>) {
           )}
           {units.items.length > 0 && (
             <Card title="Affected units">
-              <p>
-                <strong>{completionOf(progress)}% complete.</strong> Of {progress.units} affected,{" "}
-                {progress.repaired} repaired, {progress.replaced} replaced, {progress.refunded} refunded and{" "}
-                {progress.outOfService} out of service.
-              </p>
+              <p>{recallTasks.describeCompletion(progress)}</p>
               <PagedTable
                 label="Affected units"
                 columns={[...COLUMNS, { header: "Remedy", cell: remedyCell }]}

@@ -1,6 +1,6 @@
 import { type Recall, recalls } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { describeRecalled } from "@touchmark/tasks/recalls";
+import { describeRecalled, recallBadge } from "@touchmark/tasks/recalls";
 import { ShieldCheck } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
@@ -8,8 +8,8 @@ import { columnsOf } from "../lists/columns.tsx";
 import { ANY, EVERYONE } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { isMe } from "../records/own-records.tsx";
+import { Badge } from "../ui/badge.tsx";
 import { CreateRecall } from "./create-recall.tsx";
-import { RecallStatus } from "./recall-status.tsx";
 
 const { link, status, party, time } = columnsOf(recalls);
 
@@ -38,7 +38,10 @@ export const RecallsPage = listPage({
     ),
     party("Issuer", (it) => it.issuer),
     time("Opened", (it) => it.openedAt),
-    status((it) => <RecallStatus {...it} />),
+    status((it) => {
+const [label, tone] = recallBadge(it);
+return <Badge tone={tone}>{label}</Badge>;
+}),
   ],
   empty: {
     icon: ShieldCheck,

@@ -1,0 +1,97 @@
+import { formatUnit, partLabel, shortId } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { field } from "../fields/field.ts";
+import { confidentialValues } from "../files/confidential.ts";
+import type { Badges } from "../reads/output.ts";
+import { read } from "../reads/read.ts";
+import { limitField } from "../reads/read-fields.ts";
+import { resolveVersion } from "../records/design-lookup.ts";
+import { limitNotes } from "../records/pages.ts";
+import { searchParts } from "../records/part-lookup.ts";
+import { warningLines } from "../records/warnings.ts";
+import { describeBill } from "./bill.ts";
+import { readPartPage } from "./part-page.ts";
+
+const ROWS = { default: 100, max: 1_000_000 };
+const HIDDEN_NAME = "(hidden)";
+const STATUSES: Badges<"LIVE" | "RETIRED"> = { LIVE: ["Live", "success"], RETIRED: ["Retired", "neutral"] };
+
+const PART = field.parsed<Id<"vers">>("Part", "NUMBER, NUMBER@REVISION, COMPANY/NUMBER or an id", {
+  parse: async (text, { client }) => (await resolveVersion(client, text)).id,
+}).positional();
+
+export const listOwnParts = read({
+  name: "part.list",
+  summary: "List or search your parts",
+  details: "A part matches if every word is within its number, its name or a supplier's number for it.",
+  examples: ["--as mia", "bracket --as mia"],
+  input: {
+    words: field.text("Words", "The words to search for").list().optional().positional(),
+    limit: limitField("parts", ROWS.default, ROWS.max),
+  },
+  load: (client, { words, limit }) => searchParts(client, words?.join(" ") ?? "", limit),
+  isProven: false,
+  output: (out) => ({
+    items: out.table("Parts", (it) => it.items, (row) => ({
+      number: row.text("Number", (it) => it.part.number),
+      revision: row.text("Revision", (it) => it.part.revision),
+      name: row.text("Name", ({ part }) => (part.hiddenName ? HIDDEN_NAME : part.name)),
+      unit: row.text("Unit", (it) => formatUnit(it.part.unit)),
+      status: row.status(STATUSES, (it) => (it.isRetired ? "RETIRED" : "LIVE")),
+      version: row.reference("Version", "vers", (it) => it.version, (it) => shortId("vers", it.version)),
+    }), "No parts to show."),
+    notes: out.notes("", limitNotes),
+  }),
+});
+
+export const showPart = read({
+  name: "part.show",
+  summary: "Show a part and its suppliers",
+  examples: ["BRK-100 --as mia"],
+  input: { part: PART },
+  async load(client, { part: id }) {
+    const page = await readPartPage(client, id);
+    const names = await confidentialValues(client, page.nameFile);
+    return { ...page, names, warnings: await warningLines(client.api, [idToText("vers", id)]) };
+  },
+  isProven: true,
+  // It decrypts a hidden name.
+  isLocal: true,
+  title: (it) => partLabel(it.part),
+  description: (it) => it.part.name || "Part",
+  output: (out) => ({
+    version: out.text("Version", (it) => idToText("vers", it.id)).only("text", "json"),
+    number: out.text("Number", (it) => it.part.number).only("text", "json"),
+    revision: out.text("Revision", (it) => it.part.revision).only("text", "json"),
+    name: out.text("Name", ({ part, names }) => part.hiddenName ? (names?.[partLabel(part)] ?? HIDDEN_NAME) : part.name).only("text", "json"),
+    nameFile: out.text("Name file", (it) => it.nameFile && idToText("file", it.nameFile)).only("text", "json"),
+    owner: out.participant("Owner", (it) => it.owner),
+    unit: out.text("Unit", (it) => formatUnit(it.part.unit)),
+    status: out.status(STATUSES, (it) => (it.version.status === "RETIRED" ? "RETIRED" : "LIVE")),
+    newest: out.reference("Newest revision", "vers", ({ newest, id }) => newest && !equalBytes(newest, id) ? newest : undefined, (it) => it.newestTitle),
+    boughtAs: out.texts("Bought as", (it) => it.boughtAs),
+    madeBy: out.texts("Made by", (it) => it.madeBy),
+    warnings: out.warnings((it) => it.warnings),
+  }),
+});
+
+export const showBill = read({
+  name: "part.bill.show",
+  summary: "Show what goes into a part",
+  examples: ["BRK-100 --as mia"],
+  input: { part: PART },
+  load: (client, { part }) => describeBill(client, part),
+  isProven: true,
+  output: (out) => ({
+    items: out.table("Bill of materials", (rows) => rows, (row) => ({
+      line: row.integer("Line", (it) => it.line).wide(),
+      item: row.text("Item", (it) => it.item).only("text", "csv", "json"),
+      part: row.reference("Part", "vers", (it) => it.version, (it) => it.item).only("web").optional(),
+      material: row.text("Material", (it) => (it.version ? undefined : it.item)).only("web").optional(),
+      quantity: row.text("Quantity", (it) => it.quantity),
+      per: row.text("Per", (it) => it.per),
+      notes: row.text("Notes", (it) => it.notes),
+      version: row.reference("Version", "vers", (it) => it.version).only("csv", "json"),
+    }), "There is no bill that you may read."),
+  }),
+});

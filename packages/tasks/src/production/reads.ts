@@ -1,0 +1,97 @@
+import { listStock, STOCK_STATUSES } from "@touchmark/api";
+import { shortId } from "@touchmark/client/text";
+import { equalBytes, idToText } from "@touchmark/core";
+import { type Lot, MACHINE_CONDITIONS_MAX, type Machine, machineConditions, machines } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import type { Badges } from "../reads/output.ts";
+import { read } from "../reads/read.ts";
+import { limitField, subjectField } from "../reads/read-fields.ts";
+import { resolveVersion } from "../records/design-lookup.ts";
+import { resolvePreferred } from "../records/names.ts";
+import { collectPages, limitNotes } from "../records/pages.ts";
+import { describeWarning, readWarnings, warningsOf } from "../records/warnings.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { withItemNames } from "./lot-items.ts";
+
+const STOCK_ROWS = { default: 100, max: 100_000 };
+
+export const LOT_STATUSES: Badges<Lot["status"]> = {
+  OPEN: ["In stock", "success"],
+  OFFERED: ["Offered", "info"],
+  IN_TRANSIT: ["In transit", "info"],
+  QUARANTINED: ["In quarantine", "warning"],
+  BLOCKED: ["Blocked", "danger"],
+  EXHAUSTED: ["Used up", "neutral"],
+  WITHDRAWN: ["Cancelled", "neutral"],
+};
+
+export const showStock = read({
+  name: "production.stock",
+  summary: "List your stock by part, batch number and status",
+  examples: ["--as mia", "--part SPACER-8 --status QUARANTINED --as mia"],
+  input: {
+    part: field.text("Part", "Only this part or design, and the suppliers' parts mapped to it").optional(),
+    batch: field.text("Batch", "Only this batch number, or this raw material").optional(),
+    status: field.choice("Status", "Only lots with this status", STOCK_STATUSES).optional(),
+    limit: limitField("lots", STOCK_ROWS.default, STOCK_ROWS.max),
+  },
+  async load(client, { part, batch, status, limit }) {
+    const version = part === undefined ? undefined : await resolveVersion(client, part);
+    const query = { owner: await client.me(), part: version?.id, batch, status };
+    const found = await collectPages((page) => client.api.call(listStock, { ...query, ...page }), { limit });
+    const ids = found.items.map((it) => idToText("lot", it.id));
+    const warnings = await readWarnings(client.api, ids);
+    const rows = found.items.map(({ id, number, record }) => ({
+      ...record,
+      id,
+      number,
+      material: record.class,
+      warnings: warningsOf(warnings, [idToText("lot", id)]),
+    }));
+    return { ...found, items: await withItemNames(client, rows) };
+  },
+  isProven: false,
+  output: (out) => ({
+    items: out.table("Stock", (it) => it.items, (row) => ({
+        item: row.text("Item", (it) => it.item),
+        batch: row.text("Batch", (it) => it.number),
+        left: row.quantity("Left", (it) => [it.left, it.unit]),
+        reserved: row.quantity("Reserved", (it) => (it.reserved === 0 ? undefined : [it.reserved, it.unit])),
+        status: row.status(LOT_STATUSES, (it) => it.status),
+        lot: row.reference("Lot", "lot", (it) => it.id, (it) => shortId("lot", it.id)),
+        warnings: row.texts("Warnings", (it) => it.warnings.map(describeWarning)).optional(),
+      }), "No stock matches."),
+    notes: out.notes("", limitNotes),
+  }),
+});
+
+/** Among machines with the same serial number, the caller's current one is preferred. */
+export async function resolveOwnMachine(client: TaskClient, text: string) {
+  const me = await client.me();
+  const isMine = (it: Machine) => it.status !== "RETIRED" && equalBytes(it.owner, me);
+  return await resolvePreferred(client, machines, text, isMine);
+}
+
+const OLDER_CONDITIONS = `The ledger keeps the last ${MACHINE_CONDITIONS_MAX} reports. The chain's events have the older ones.`;
+
+export const listMachineConditions = read({
+  name: "production.machine.conditions",
+  summary: "Show the latest warnings and faults that your machine reported",
+  details: `${OLDER_CONDITIONS} The report that was recorded last comes first, whatever its time of observation.`,
+  examples: ["mia-printer --as mia"],
+  input: { machine: subjectField(machines, "The machine's serial number or id", resolveOwnMachine) },
+  async load(client, { machine }) {
+    const { owner } = await client.require(machines, machine);
+    return (await client.get(machineConditions, { machine, owner })) ?? [];
+  },
+  isProven: true,
+  output: (out) => ({
+    items: out.table("Conditions", (reports) => reports.toReversed(), (row) => ({
+        observedAt: row.time("Observed", (it) => it.observedAt),
+        level: row.text("Level", (it) => it.level),
+        code: row.text("Code", (it) => it.code),
+        text: row.text("Text", (it) => it.text),
+      }), "The machine has reported no conditions."),
+    notes: out.notes("", (reports) => [reports.length === MACHINE_CONDITIONS_MAX && OLDER_CONDITIONS]),
+  }),
+});

@@ -1,0 +1,142 @@
+import { completionOf, listRecalledLots, listRecalledUnits, type RecallProgress, recallProgress, type TracedLot } from "@touchmark/api";
+import { shortId } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import { type Recall, recallFunds, recalls } from "@touchmark/state";
+import { withItemNames } from "../production/lot-items.ts";
+import type { Badge, Badges } from "../reads/output.ts";
+import { tableColumns } from "../reads/output-kinds.ts";
+import { read } from "../reads/read.ts";
+import { limitField, subjectField } from "../reads/read-fields.ts";
+import { collectPages, limitNotes } from "../records/pages.ts";
+import { STILL_SPREADING } from "../records/recall-spread.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { suggest } from "../runtime/task.ts";
+import { describeRecalled, readRecallProgress } from "./recalls.ts";
+
+const EXAMPLES = ['"May crack in frost" --as sue'] as const;
+const RECALL = subjectField(recalls, "The recall's reason or id");
+const ROWS = { default: 1_000, max: 1_000_000 };
+const LOTS_SHOWN = 20;
+const NO_LOTS = "The recall has reached no lot that you may see.";
+
+const STATUSES: Badges<Recall["status"]> = { OPEN: ["Open", "danger"], WITHDRAWN: ["Cancelled", "neutral"] };
+
+export function recallBadge({ status, isSpreading }: Recall): Badge {
+  return status === "OPEN" && isSpreading ? ["Spreading", "danger"] : STATUSES[status];
+}
+
+const TITLES = {
+  recall: "Recall",
+  block: "Blocked material",
+  failure: "Failed inspection",
+  breach: "Transport breach",
+} as const;
+
+export const RECALLED_LOT_COLUMNS = tableColumns<TracedLot & { readonly item: string }>((out) => ({
+  lot: out.reference("Lot", "lot", (it) => it.id, (it) => shortId("lot", it.id)).only("text", "csv", "json"),
+  item: out.text("Item", (it) => it.item),
+  batch: out.text("Batch", (it) => it.batch),
+  left: out.quantity("Left", ({ left, unit }) => (left === undefined ? undefined : [left, unit])),
+  supplier: out.participant("Supplier", (it) => it.supplier),
+  customer: out.participant("Customer", (it) => it.customer),
+}));
+
+export const showRecalledLots = read({
+  name: "service.recall.lots",
+  summary: "List the recalled lots with their suppliers and customers",
+  details: "If the node restricts reading, it lists the lots that you own or have sold.",
+  examples: EXAMPLES,
+  input: { recall: RECALL, limit: limitField("lots", ROWS.default, ROWS.max) },
+  async load(client, { recall: id, limit }) {
+    const found = await collectPages((page) => client.api.call(listRecalledLots, { id, ...page }), { limit });
+    return { ...found, items: await withItemNames(client, found.items) };
+  },
+  isProven: false,
+  output: (out) => ({
+    items: out.table("Affected lots", (it) => it.items, () => RECALLED_LOT_COLUMNS, NO_LOTS),
+    warnings: out.warnings(limitNotes),
+  }),
+});
+
+export const showRecalledUnits = read({
+  name: "service.recall.units",
+  summary: "List the recalled units with their assemblies, holders and remedies",
+  details: "If the node restricts reading, it lists the units that you made or hold.",
+  examples: EXAMPLES,
+  input: { recall: RECALL, limit: limitField("units", ROWS.default, ROWS.max) },
+  load: (client, { recall: id, limit }) =>
+    collectPages((page) => client.api.call(listRecalledUnits, { id, ...page }), { limit }),
+  isProven: false,
+  proofNote: "A unit's passport proves whether it is recalled.",
+  hints: ({ items }) => (items.length === 0 ? [] : [suggest("service.recall.accept")]),
+  output: (out) => ({
+    items: out.table("Affected units", (it) => it.items, (row) => ({
+        serial: row.text("Serial", (it) => it.serial),
+        status: row.text("Status", (it) => it.status),
+        recalled: row.text("Recalled", (it) => (it.isInPart ? "a part" : "the unit")),
+        assemblies: row.list((it) => it.assemblies, (item) => item.reference("Assemblies", "unit", (it) => it.id, (it) => it.serial), " in "),
+        owner: row.participant("Owner", (it) => it.owner),
+        custodian: row.participant("Custodian", (it) => it.custodian),
+        customer: row.participant("Customer", (it) => it.customer),
+        remedy: row.text("Remedy", (it) => it.remedy),
+        id: row.reference("Id", "unit", (it) => it.id).only("csv", "json"),
+      }), "The recall has reached no unit that you may see."),
+    warnings: out.warnings(limitNotes),
+  }),
+});
+
+/** The proven part of `showRecall`, which is cheap enough to read with each block. */
+export async function readRecall(client: TaskClient, id: Id<"rcll">) {
+  const [record, fund] = await Promise.all([client.require(recalls, id), client.get(recallFunds, id)]);
+  return { id, record, fund, source: await describeRecalled(client, id, record) };
+}
+
+export const showRecall = read({
+  name: "service.recall.show",
+  summary: "Show a recall, your affected lots and its completion rate",
+  examples: EXAMPLES,
+  input: { recall: RECALL },
+  async load(client, { recall }) {
+    const proven = await readRecall(client, recall);
+    // The counts need a sign-in and an index. The recall itself is public, and must be shown without them.
+    const progress = await readRecallProgress(client, recall).catch((error: unknown) => {
+      client.warn(`The node did not report the recall's progress: ${error instanceof Error ? error.message : error}`);
+      return undefined;
+    });
+    const lots = progress && (await showRecalledLots(client, { recall, limit: LOTS_SHOWN }));
+    return { ...proven, progress, lots };
+  },
+  isProven: true,
+  proofNote: "The affected lots and units come from the node's index, and are not verified.",
+  title: ({ record: { cause }, source }) => cause === "recall" && source ? `Recall of ${source}` : TITLES[cause],
+  hints: ({ id }) => [showRecalledLots, showRecalledUnits].map((it) => suggest(it.name, idToText("rcll", id))),
+  output: (out) => ({
+    ...out.record(recalls, (it) => it),
+    reason: out.text("Reason", (it) => it.record.reason),
+    status: out.status(STATUSES, (it) => it.record.status, (it) => recallBadge(it.record)),
+    spreading: out.text("Spreading", (it) => (it.record.isSpreading ? "in progress" : "finished")).only("text"),
+    source: out.text("Recalls", (it) => it.source),
+    issuer: out.participant("Issuer", ({ record }) => (record.as === "ledger" ? undefined : record.issuer)).note((it) => it.record.as),
+    opened: out.time("Opened", (it) => it.record.openedAt),
+    refund: out.moneyIn((it) => it.fund?.currency ?? "")("Refund per unit", (it) => it.fund?.perUnit),
+    claimBy: out.time("Claim by", (it) => it.fund?.until),
+    fund: out.raw(recallFunds.value, (it) => it.fund),
+    warnings: out.warnings((it) => [it.record.isSpreading && STILL_SPREADING]),
+    lots: out.table("Affected lots", (it) => it.lots?.items, () => RECALLED_LOT_COLUMNS)
+      .note((it) => `${it.lots?.next === undefined ? "The" : "Some of the"} lots that you may see:`)
+      .only("text"),
+    progress: out.raw(recallProgress, (it) => it.progress),
+    isProgressProven: out.flag("Progress proven", () => false).only("json"),
+    units: out.integer("Units", (it) => it.progress?.units).note(() => "those that you may see").only("text"),
+    remedies: out.notes("", ({ progress: it }) => it && [
+      it.units > 0 && describeCompletion(it),
+      it.overall?.lots !== undefined && `Among all holders, ${it.overall.lots}% of the lots are in quarantine.`,
+      it.overall?.units !== undefined && `Among all holders, ${it.overall.units}% of the units are complete.`,
+    ]).only("text"),
+  }),
+});
+
+export function describeCompletion(progress: RecallProgress): string {
+  const { units, repaired, replaced, refunded, outOfService } = progress;
+  return `${completionOf(progress)}% complete. Of ${units} affected, ${repaired} repaired, ${replaced} replaced, ${refunded} refunded and ${outOfService} out of service.`;
+}
