@@ -116,7 +116,7 @@ test("every command that lists or prints a table accepts --csv", () => {
   expect(commandsThatList().length).toBeGreaterThan(40);
   const accepted = csvCommandPaths();
   expect(commandsThatList().filter((it) => !accepted.includes(it))).toEqual([]);
-  const undeclared = filesWith("cli/src", /\bout\.list\(/, /\bwithCsv\(|\bcsv: (?:true|\[)/).filter(
+  const undeclared = filesWith("cli/src", /\bout\.list\(/, /\bwithCsv\(|\bcsv: (?:true|tables|\[)/).filter(
     (it) => !it.startsWith("devnet/"),
   );
   // These print for commands that are declared in other files, or show what the user must confirm.
@@ -126,7 +126,6 @@ test("every command that lists or prints a table accepts --csv", () => {
     "session/invocation.ts",
     "setup/review.ts",
     "trade/order-parts.ts",
-    "views/lot-table.ts",
   ]);
 });
 

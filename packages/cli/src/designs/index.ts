@@ -3,11 +3,12 @@ import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type AnyTask, type Entries, performTask, resolveVersion, warningLines } from "@touchmark/tasks";
 import { createDesign, readDesignPage, reviseDesign } from "@touchmark/tasks/designs";
+import { confidentialValues } from "@touchmark/tasks/files";
+import { showPart } from "@touchmark/tasks/parts";
 import { Option } from "commander";
-import { confidentialValues } from "../files/confidential.ts";
-import { showPart } from "../parts/index.ts";
 import { type AddCommands, command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
+import { printRead } from "../session/read-command.ts";
 import { taskCommand } from "../session/task-command.ts";
 import { fileInput } from "../terminal/files.ts";
 import { parseId } from "../terminal/flags.ts";
@@ -56,10 +57,10 @@ const showCommand = command("design show <design>", {
   examples: ['design show "Wheel hub"'],
 }).onRead(async (cli, name: string) => {
   const { id, record } = await resolveVersion(cli.client, name);
-  if (record.part !== undefined) return await showPart(cli, id);
+  if (record.part !== undefined) return await printRead(cli, showPart, await showPart(cli.client, { part: id }));
   const page = await readDesignPage(cli.client, id);
   const { io, isJson } = cli.session;
-  const confidential = await confidentialValues(cli, page.files.find((it) => it.role === "listing")?.file);
+  const confidential = await confidentialValues(cli.client, page.files.find((it) => it.role === "listing")?.file);
   const warnings = await warningLines(cli.client.api, [idToText("vers", id)]);
   if (isJson)
     return cli.out.record({

@@ -94,7 +94,7 @@ function printJson(cli: Invocation, read: AnyRead, data: unknown): void {
   if (Array.isArray(warnings)) for (const it of warnings) cli.warn(it);
 }
 
-async function printRead(cli: Invocation, read: AnyRead, data: unknown): Promise<void> {
+export async function printRead(cli: Invocation, read: AnyRead, data: unknown): Promise<void> {
   if (cli.session.isJson) return printJson(cli, read, data);
   if (cli.session.isCsv) await printCsv(cli, read, data);
   // With --csv, the warnings and the other text go to standard error.

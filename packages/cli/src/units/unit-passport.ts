@@ -31,7 +31,7 @@ import {
   printDisclosure,
   requireVouched,
 } from "../channels/disclosure-output.ts";
-import { confidentialValues } from "../files/confidential.ts";
+import { confidentialValues } from "@touchmark/tasks/files";
 import { laterLifeFields } from "../service/later-life.ts";
 import { command, commands } from "../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
@@ -97,7 +97,7 @@ async function unitFields(
     passport: unit.passport,
     status: unit.status,
     inspection: describeQuality(unit),
-    "confidential results": (await confidentialValues(cli, results))?.[unit.serial],
+    "confidential results": (await confidentialValues(cli.client, results))?.[unit.serial],
     "failed because": await describeFailure(client, id, unit),
     flag: unit.flag === "none" ? undefined : unit.flag,
     owner: await nameOf(unit.owner),

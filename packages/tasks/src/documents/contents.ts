@@ -1,6 +1,6 @@
 /** What each document says. Amounts and quantities come from proven records. */
 import { InputError } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
+import { formatMeasurement, shortId } from "@touchmark/client/text";
 import { type Id, idToText, type Nanos } from "@touchmark/core";
 import { bpsOf, orderTotal, purchaseOrders, rateCards } from "@touchmark/state";
 import { readAddress, readTracking } from "../messages/order-details.ts";

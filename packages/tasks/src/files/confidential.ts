@@ -68,3 +68,18 @@ export async function readConfidential(
     throw invalid(cause);
   }
 }
+
+/** F-15: a read requests no key, and shows the rest of its record without one. */
+export async function confidentialValues(
+  client: TaskClient,
+  file: Id<"file"> | undefined,
+): Promise<ConfidentialValues | undefined> {
+  if (file === undefined || (await client.publicKey().catch(() => undefined)) === undefined) return undefined;
+  return await readConfidential(client, file).catch((error: unknown) => {
+    if (!(error instanceof InputError)) return ignoreDenial(error);
+    client.warn(
+      `Confidential content is not shown: ${error.message}. To request its key, download the file ${shortId("file", file)}.`,
+    );
+    return undefined;
+  });
+}

@@ -27,7 +27,6 @@ import { versionField } from "../fields/version.ts";
 import { documentDigest } from "../files/documents.ts";
 import { batchNumbersOf, isProducerOf } from "../production/trace.ts";
 import { versionTitle } from "../records/design-metadata.ts";
-import { resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
 import { recordName } from "../records/record-names.ts";
@@ -35,10 +34,6 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
 import { suggest, task } from "../runtime/task.ts";
-
-export async function resolveRecall(client: TaskClient, text: string): Promise<Id<"rcll">> {
-  return (await resolve(client, recalls, text)).id;
-}
 
 const NAMED_BATCHES_MAX = 4;
 
