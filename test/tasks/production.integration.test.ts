@@ -14,7 +14,9 @@ const PLAIN = { "--as": "--insecure-plain-keys --as" };
 taskStories("production", {
   async "a machine is registered, assessed, transferred and retired"(story) {
     const { machine } = await story.example(production.createMachine, PLAIN);
-    expect(await story.read(production.listMachineConditions, { "mia-printer": `${machine}` })).toContain("no conditions");
+    expect(await story.read(production.listMachineConditions, { "mia-printer": `${machine}` })).toContain(
+      "no conditions",
+    );
     await story.example(production.rotateMachineKey, PLAIN);
     await story.example(production.suspendMachine);
     await story.example(production.resumeMachine);

@@ -57,10 +57,14 @@ const showCommand = command("design show <design>", {
   examples: ['design show "Wheel hub"'],
 }).onRead(async (cli, name: string) => {
   const { id, record } = await resolveVersion(cli.client, name);
-  if (record.part !== undefined) return await printRead(cli, showPart, await showPart(cli.client, { part: id }));
+  if (record.part !== undefined)
+    return await printRead(cli, showPart, await showPart(cli.client, { part: id }));
   const page = await readDesignPage(cli.client, id);
   const { io, isJson } = cli.session;
-  const confidential = await confidentialValues(cli.client, page.files.find((it) => it.role === "listing")?.file);
+  const confidential = await confidentialValues(
+    cli.client,
+    page.files.find((it) => it.role === "listing")?.file,
+  );
   const warnings = await warningLines(cli.client.api, [idToText("vers", id)]);
   if (isJson)
     return cli.out.record({

@@ -23,6 +23,7 @@ import {
   units,
 } from "@touchmark/state";
 import { readUnitUsage, resolveBatchLabel, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
+import { confidentialValues } from "@touchmark/tasks/files";
 import { describeFailure, describeQuality, findConfidentialResults } from "@touchmark/tasks/production";
 import { usageFields } from "@touchmark/tasks/service";
 import {
@@ -31,7 +32,6 @@ import {
   printDisclosure,
   requireVouched,
 } from "../channels/disclosure-output.ts";
-import { confidentialValues } from "@touchmark/tasks/files";
 import { laterLifeFields } from "../service/later-life.ts";
 import { command, commands } from "../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";

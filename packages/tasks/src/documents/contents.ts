@@ -141,7 +141,12 @@ export async function shipmentPackingSlip(client: TaskClient, id: Id<"ship">): P
           { label: "Batch", width: 0.25 },
           QUANTITY,
         ],
-        rows: itemRows(shipment, packing).map((it) => [`${it.item}`, it.part, it.batch, formatMeasurement(it.sent, it.unit)]),
+        rows: itemRows(shipment, packing).map((it) => [
+          `${it.item}`,
+          it.part,
+          it.batch,
+          formatMeasurement(it.sent, it.unit),
+        ]),
       },
       {
         columns: [

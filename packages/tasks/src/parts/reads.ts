@@ -16,9 +16,11 @@ const ROWS = { default: 100, max: 1_000_000 };
 const HIDDEN_NAME = "(hidden)";
 const STATUSES: Badges<"LIVE" | "RETIRED"> = { LIVE: ["Live", "success"], RETIRED: ["Retired", "neutral"] };
 
-const PART = field.parsed<Id<"vers">>("Part", "NUMBER, NUMBER@REVISION, COMPANY/NUMBER or an id", {
-  parse: async (text, { client }) => (await resolveVersion(client, text)).id,
-}).positional();
+const PART = field
+  .parsed<Id<"vers">>("Part", "NUMBER, NUMBER@REVISION, COMPANY/NUMBER or an id", {
+    parse: async (text, { client }) => (await resolveVersion(client, text)).id,
+  })
+  .positional();
 
 export const listOwnParts = read({
   name: "part.list",
@@ -32,14 +34,24 @@ export const listOwnParts = read({
   load: (client, { words, limit }) => searchParts(client, words?.join(" ") ?? "", limit),
   isProven: false,
   output: (out) => ({
-    items: out.table("Parts", (it) => it.items, (row) => ({
-      number: row.text("Number", (it) => it.part.number),
-      revision: row.text("Revision", (it) => it.part.revision),
-      name: row.text("Name", ({ part }) => (part.hiddenName ? HIDDEN_NAME : part.name)),
-      unit: row.text("Unit", (it) => formatUnit(it.part.unit)),
-      status: row.status(STATUSES, (it) => (it.isRetired ? "RETIRED" : "LIVE")),
-      version: row.reference("Version", "vers", (it) => it.version, (it) => shortId("vers", it.version)),
-    }), "No parts to show."),
+    items: out.table(
+      "Parts",
+      (it) => it.items,
+      (row) => ({
+        number: row.text("Number", (it) => it.part.number),
+        revision: row.text("Revision", (it) => it.part.revision),
+        name: row.text("Name", ({ part }) => (part.hiddenName ? HIDDEN_NAME : part.name)),
+        unit: row.text("Unit", (it) => formatUnit(it.part.unit)),
+        status: row.status(STATUSES, (it) => (it.isRetired ? "RETIRED" : "LIVE")),
+        version: row.reference(
+          "Version",
+          "vers",
+          (it) => it.version,
+          (it) => shortId("vers", it.version),
+        ),
+      }),
+      "No parts to show.",
+    ),
     notes: out.notes("", limitNotes),
   }),
 });
@@ -63,12 +75,23 @@ export const showPart = read({
     version: out.text("Version", (it) => idToText("vers", it.id)).only("text", "json"),
     number: out.text("Number", (it) => it.part.number).only("text", "json"),
     revision: out.text("Revision", (it) => it.part.revision).only("text", "json"),
-    name: out.text("Name", ({ part, names }) => part.hiddenName ? (names?.[partLabel(part)] ?? HIDDEN_NAME) : part.name).only("text", "json"),
-    nameFile: out.text("Name file", (it) => it.nameFile && idToText("file", it.nameFile)).only("text", "json"),
+    name: out
+      .text("Name", ({ part, names }) =>
+        part.hiddenName ? (names?.[partLabel(part)] ?? HIDDEN_NAME) : part.name,
+      )
+      .only("text", "json"),
+    nameFile: out
+      .text("Name file", (it) => it.nameFile && idToText("file", it.nameFile))
+      .only("text", "json"),
     owner: out.participant("Owner", (it) => it.owner),
     unit: out.text("Unit", (it) => formatUnit(it.part.unit)),
     status: out.status(STATUSES, (it) => (it.version.status === "RETIRED" ? "RETIRED" : "LIVE")),
-    newest: out.reference("Newest revision", "vers", ({ newest, id }) => newest && !equalBytes(newest, id) ? newest : undefined, (it) => it.newestTitle),
+    newest: out.reference(
+      "Newest revision",
+      "vers",
+      ({ newest, id }) => (newest && !equalBytes(newest, id) ? newest : undefined),
+      (it) => it.newestTitle,
+    ),
     boughtAs: out.texts("Bought as", (it) => it.boughtAs),
     madeBy: out.texts("Made by", (it) => it.madeBy),
     warnings: out.warnings((it) => it.warnings),
@@ -83,15 +106,31 @@ export const showBill = read({
   load: (client, { part }) => describeBill(client, part),
   isProven: true,
   output: (out) => ({
-    items: out.table("Bill of materials", (rows) => rows, (row) => ({
-      line: row.integer("Line", (it) => it.line).wide(),
-      item: row.text("Item", (it) => it.item).only("text", "csv", "json"),
-      part: row.reference("Part", "vers", (it) => it.version, (it) => it.item).only("web").optional(),
-      material: row.text("Material", (it) => (it.version ? undefined : it.item)).only("web").optional(),
-      quantity: row.text("Quantity", (it) => it.quantity),
-      per: row.text("Per", (it) => it.per),
-      notes: row.text("Notes", (it) => it.notes),
-      version: row.reference("Version", "vers", (it) => it.version).only("csv", "json"),
-    }), "There is no bill that you may read."),
+    items: out.table(
+      "Bill of materials",
+      (rows) => rows,
+      (row) => ({
+        line: row.integer("Line", (it) => it.line).wide(),
+        item: row.text("Item", (it) => it.item).only("text", "csv", "json"),
+        part: row
+          .reference(
+            "Part",
+            "vers",
+            (it) => it.version,
+            (it) => it.item,
+          )
+          .only("web")
+          .optional(),
+        material: row
+          .text("Material", (it) => (it.version ? undefined : it.item))
+          .only("web")
+          .optional(),
+        quantity: row.text("Quantity", (it) => it.quantity),
+        per: row.text("Per", (it) => it.per),
+        notes: row.text("Notes", (it) => it.notes),
+        version: row.reference("Version", "vers", (it) => it.version).only("csv", "json"),
+      }),
+      "There is no bill that you may read.",
+    ),
   }),
 });

@@ -1,7 +1,13 @@
 import { listStock, STOCK_STATUSES } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
-import { type Lot, MACHINE_CONDITIONS_MAX, type Machine, machineConditions, machines } from "@touchmark/state";
+import {
+  type Lot,
+  MACHINE_CONDITIONS_MAX,
+  type Machine,
+  machineConditions,
+  machines,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
@@ -52,15 +58,25 @@ export const showStock = read({
   },
   isProven: false,
   output: (out) => ({
-    items: out.table("Stock", (it) => it.items, (row) => ({
+    items: out.table(
+      "Stock",
+      (it) => it.items,
+      (row) => ({
         item: row.text("Item", (it) => it.item),
         batch: row.text("Batch", (it) => it.number),
         left: row.quantity("Left", (it) => [it.left, it.unit]),
         reserved: row.quantity("Reserved", (it) => (it.reserved === 0 ? undefined : [it.reserved, it.unit])),
         status: row.status(LOT_STATUSES, (it) => it.status),
-        lot: row.reference("Lot", "lot", (it) => it.id, (it) => shortId("lot", it.id)),
+        lot: row.reference(
+          "Lot",
+          "lot",
+          (it) => it.id,
+          (it) => shortId("lot", it.id),
+        ),
         warnings: row.texts("Warnings", (it) => it.warnings.map(describeWarning)).optional(),
-      }), "No stock matches."),
+      }),
+      "No stock matches.",
+    ),
     notes: out.notes("", limitNotes),
   }),
 });
@@ -86,12 +102,17 @@ export const listMachineConditions = read({
   },
   isProven: true,
   output: (out) => ({
-    items: out.table("Conditions", (reports) => reports.toReversed(), (row) => ({
+    items: out.table(
+      "Conditions",
+      (reports) => reports.toReversed(),
+      (row) => ({
         observedAt: row.time("Observed", (it) => it.observedAt),
         level: row.text("Level", (it) => it.level),
         code: row.text("Code", (it) => it.code),
         text: row.text("Text", (it) => it.text),
-      }), "The machine has reported no conditions."),
+      }),
+      "The machine has reported no conditions.",
+    ),
     notes: out.notes("", (reports) => [reports.length === MACHINE_CONDITIONS_MAX && OLDER_CONDITIONS]),
   }),
 });

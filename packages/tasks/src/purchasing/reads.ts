@@ -44,8 +44,14 @@ const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
   part: out.text("Part", (it) => it.part),
   quantity: out.quantity("Quantity", (it) => [it.quantity, it.unit]),
   price: out.text("Price", (it) => it.price),
-  amount: out.outsideMoney("Amount", (it) => it.amount, (it) => it.currency).wide(),
-currency: out.currency((it) => it.currency.code),
+  amount: out
+    .outsideMoney(
+      "Amount",
+      (it) => it.amount,
+      (it) => it.currency,
+    )
+    .wide(),
+  currency: out.currency((it) => it.currency.code),
   due: out.time("Due", (it) => it.dueAt),
 }));
 
@@ -73,8 +79,14 @@ export const showPurchase = read({
     status: out.status(PURCHASE_STATUSES, (it) => it.order.status),
     buyer: out.participant("Buyer", (it) => it.order.buyer),
     supplier: out.participant("Supplier", (it) => it.order.supplier ?? it.supplier),
-    total: out.outsideMoney("Total", (it) => it.total, (it) => it.currency).only("text", "json"),
-currency: out.currency((it) => it.currency.code),
+    total: out
+      .outsideMoney(
+        "Total",
+        (it) => it.total,
+        (it) => it.currency,
+      )
+      .only("text", "json"),
+    currency: out.currency((it) => it.currency.code),
     prices: out.text("Prices", (it) => it.order.hiddenPrices && "hidden from validators"),
     placed: out.time("Placed", (it) => it.order.placedAt),
     payment: out.text("Payment", (it) => it.payment),
@@ -146,10 +158,17 @@ export const showShipment = read({
     ended: out.time("Ended", (it) => it.shipment.endedAt),
     limits: out.texts("Limits", (it) => it.limits),
     warnings: out.warnings((it) => [...it.warnings, it.packing.problem]),
-    carriers: out.table("Carriers", (it) => it.shipment.handovers, (row) => ({
-carrier: row.participant("Carrier", (it) => it.carrier),
-from: row.time("From", (it) => it.at),
-})).only("text", "web", "json").at("aside"),
+    carriers: out
+      .table(
+        "Carriers",
+        (it) => it.shipment.handovers,
+        (row) => ({
+          carrier: row.participant("Carrier", (it) => it.carrier),
+          from: row.time("From", (it) => it.at),
+        }),
+      )
+      .only("text", "web", "json")
+      .at("aside"),
     goods: out
       .table(
         "Items",
@@ -159,7 +178,9 @@ from: row.time("From", (it) => it.at),
           part: row.text("Part", (it) => it.part),
           batch: row.text("Batch", (it) => it.batch),
           sent: row.quantity("Sent", (it) => [it.sent, it.unit]),
-          accepted: row.quantity("Accepted", (it) => it.accepted === undefined ? undefined : [it.accepted, it.unit]).optional(),
+          accepted: row
+            .quantity("Accepted", (it) => (it.accepted === undefined ? undefined : [it.accepted, it.unit]))
+            .optional(),
           difference: row.text("Difference", (it) => it.difference).optional(),
         }),
       )

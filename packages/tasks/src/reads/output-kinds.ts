@@ -145,7 +145,11 @@ export class OutputKinds<T> {
       part(amount, data): Value {
         const format = formatOf(data);
         const shown = formatMoney(amount, format);
-        return { kind: "text", shown, text: (it) => (it.isCsv ? formatDecimal(amount, format.decimals) : shown) };
+        return {
+          kind: "text",
+          shown,
+          text: (it) => (it.isCsv ? formatDecimal(amount, format.decimals) : shown),
+        };
       },
     });
   }

@@ -1,4 +1,11 @@
-import { completionOf, listRecalledLots, listRecalledUnits, type RecallProgress, recallProgress, type TracedLot } from "@touchmark/api";
+import {
+  completionOf,
+  listRecalledLots,
+  listRecalledUnits,
+  type RecallProgress,
+  recallProgress,
+  type TracedLot,
+} from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { type Recall, recallFunds, recalls } from "@touchmark/state";
@@ -33,7 +40,14 @@ const TITLES = {
 } as const;
 
 export const RECALLED_LOT_COLUMNS = tableColumns<TracedLot & { readonly item: string }>((out) => ({
-  lot: out.reference("Lot", "lot", (it) => it.id, (it) => shortId("lot", it.id)).only("text", "csv", "json"),
+  lot: out
+    .reference(
+      "Lot",
+      "lot",
+      (it) => it.id,
+      (it) => shortId("lot", it.id),
+    )
+    .only("text", "csv", "json"),
   item: out.text("Item", (it) => it.item),
   batch: out.text("Batch", (it) => it.batch),
   left: out.quantity("Left", ({ left, unit }) => (left === undefined ? undefined : [left, unit])),
@@ -53,7 +67,12 @@ export const showRecalledLots = read({
   },
   isProven: false,
   output: (out) => ({
-    items: out.table("Affected lots", (it) => it.items, () => RECALLED_LOT_COLUMNS, NO_LOTS),
+    items: out.table(
+      "Affected lots",
+      (it) => it.items,
+      () => RECALLED_LOT_COLUMNS,
+      NO_LOTS,
+    ),
     warnings: out.warnings(limitNotes),
   }),
 });
@@ -70,17 +89,32 @@ export const showRecalledUnits = read({
   proofNote: "A unit's passport proves whether it is recalled.",
   hints: ({ items }) => (items.length === 0 ? [] : [suggest("service.recall.accept")]),
   output: (out) => ({
-    items: out.table("Affected units", (it) => it.items, (row) => ({
+    items: out.table(
+      "Affected units",
+      (it) => it.items,
+      (row) => ({
         serial: row.text("Serial", (it) => it.serial),
         status: row.text("Status", (it) => it.status),
         recalled: row.text("Recalled", (it) => (it.isInPart ? "a part" : "the unit")),
-        assemblies: row.list((it) => it.assemblies, (item) => item.reference("Assemblies", "unit", (it) => it.id, (it) => it.serial), " in "),
+        assemblies: row.list(
+          (it) => it.assemblies,
+          (item) =>
+            item.reference(
+              "Assemblies",
+              "unit",
+              (it) => it.id,
+              (it) => it.serial,
+            ),
+          " in ",
+        ),
         owner: row.participant("Owner", (it) => it.owner),
         custodian: row.participant("Custodian", (it) => it.custodian),
         customer: row.participant("Customer", (it) => it.customer),
         remedy: row.text("Remedy", (it) => it.remedy),
         id: row.reference("Id", "unit", (it) => it.id).only("csv", "json"),
-      }), "The recall has reached no unit that you may see."),
+      }),
+      "The recall has reached no unit that you may see.",
+    ),
     warnings: out.warnings(limitNotes),
   }),
 });
@@ -100,7 +134,9 @@ export const showRecall = read({
     const proven = await readRecall(client, recall);
     // The counts need a sign-in and an index. The recall itself is public, and must be shown without them.
     const progress = await readRecallProgress(client, recall).catch((error: unknown) => {
-      client.warn(`The node did not report the recall's progress: ${error instanceof Error ? error.message : error}`);
+      client.warn(
+        `The node did not report the recall's progress: ${error instanceof Error ? error.message : error}`,
+      );
       return undefined;
     });
     const lots = progress && (await showRecalledLots(client, { recall, limit: LOTS_SHOWN }));
@@ -108,31 +144,57 @@ export const showRecall = read({
   },
   isProven: true,
   proofNote: "The affected lots and units come from the node's index, and are not verified.",
-  title: ({ record: { cause }, source }) => cause === "recall" && source ? `Recall of ${source}` : TITLES[cause],
-  hints: ({ id }) => [showRecalledLots, showRecalledUnits].map((it) => suggest(it.name, idToText("rcll", id))),
+  title: ({ record: { cause }, source }) =>
+    cause === "recall" && source ? `Recall of ${source}` : TITLES[cause],
+  hints: ({ id }) =>
+    [showRecalledLots, showRecalledUnits].map((it) => suggest(it.name, idToText("rcll", id))),
   output: (out) => ({
     ...out.record(recalls, (it) => it),
     reason: out.text("Reason", (it) => it.record.reason),
-    status: out.status(STATUSES, (it) => it.record.status, (it) => recallBadge(it.record)),
-    spreading: out.text("Spreading", (it) => (it.record.isSpreading ? "in progress" : "finished")).only("text"),
+    status: out.status(
+      STATUSES,
+      (it) => it.record.status,
+      (it) => recallBadge(it.record),
+    ),
+    spreading: out
+      .text("Spreading", (it) => (it.record.isSpreading ? "in progress" : "finished"))
+      .only("text"),
     source: out.text("Recalls", (it) => it.source),
-    issuer: out.participant("Issuer", ({ record }) => (record.as === "ledger" ? undefined : record.issuer)).note((it) => it.record.as),
+    issuer: out
+      .participant("Issuer", ({ record }) => (record.as === "ledger" ? undefined : record.issuer))
+      .note((it) => it.record.as),
     opened: out.time("Opened", (it) => it.record.openedAt),
     refund: out.moneyIn((it) => it.fund?.currency ?? "")("Refund per unit", (it) => it.fund?.perUnit),
     claimBy: out.time("Claim by", (it) => it.fund?.until),
     fund: out.raw(recallFunds.value, (it) => it.fund),
     warnings: out.warnings((it) => [it.record.isSpreading && STILL_SPREADING]),
-    lots: out.table("Affected lots", (it) => it.lots?.items, () => RECALLED_LOT_COLUMNS)
+    lots: out
+      .table(
+        "Affected lots",
+        (it) => it.lots?.items,
+        () => RECALLED_LOT_COLUMNS,
+      )
       .note((it) => `${it.lots?.next === undefined ? "The" : "Some of the"} lots that you may see:`)
       .only("text"),
     progress: out.raw(recallProgress, (it) => it.progress),
     isProgressProven: out.flag("Progress proven", () => false).only("json"),
-    units: out.integer("Units", (it) => it.progress?.units).note(() => "those that you may see").only("text"),
-    remedies: out.notes("", ({ progress: it }) => it && [
-      it.units > 0 && describeCompletion(it),
-      it.overall?.lots !== undefined && `Among all holders, ${it.overall.lots}% of the lots are in quarantine.`,
-      it.overall?.units !== undefined && `Among all holders, ${it.overall.units}% of the units are complete.`,
-    ]).only("text"),
+    units: out
+      .integer("Units", (it) => it.progress?.units)
+      .note(() => "those that you may see")
+      .only("text"),
+    remedies: out
+      .notes(
+        "",
+        ({ progress: it }) =>
+          it && [
+            it.units > 0 && describeCompletion(it),
+            it.overall?.lots !== undefined &&
+              `Among all holders, ${it.overall.lots}% of the lots are in quarantine.`,
+            it.overall?.units !== undefined &&
+              `Among all holders, ${it.overall.units}% of the units are complete.`,
+          ],
+      )
+      .only("text"),
   }),
 });
 

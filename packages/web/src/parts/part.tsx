@@ -22,7 +22,10 @@ export const describe: Describe<"vers"> = async (client, id) => {
     ...view,
     actions: <Certify kind="design" subject={idToText("vers", id)} />,
     facts: [
-      ["Name", nameFile && <Confidential label="Show the name" find={() => nameFile} only={partLabel(part)} />],
+      [
+        "Name",
+        nameFile && <Confidential label="Show the name" find={() => nameFile} only={partLabel(part)} />,
+      ],
       ...(view.facts ?? []),
     ],
     main: outputView(partTasks.showBill, rows, "items"),

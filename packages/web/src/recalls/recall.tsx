@@ -49,7 +49,11 @@ const COLUMNS: readonly Column<RecalledUnit>[] = [
   { header: "Sold to", cell: ({ customer }) => customer && <ParticipantLink id={customer} /> },
 ];
 
-const LOT_COLUMNS = webColumns(recallTasks.RECALLED_LOT_COLUMNS, undefined, (it) => `/trace/${idToText("lot", it.id)}`);
+const LOT_COLUMNS = webColumns(
+  recallTasks.RECALLED_LOT_COLUMNS,
+  undefined,
+  (it) => `/trace/${idToText("lot", it.id)}`,
+);
 
 function readReach(client: TaskClient, id: Id<"rcll">) {
   const query = { recall: id, limit: SEARCH_PAGE_MAX };

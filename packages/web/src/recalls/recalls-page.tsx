@@ -39,9 +39,9 @@ export const RecallsPage = listPage({
     party("Issuer", (it) => it.issuer),
     time("Opened", (it) => it.openedAt),
     status((it) => {
-const [label, tone] = recallBadge(it);
-return <Badge tone={tone}>{label}</Badge>;
-}),
+      const [label, tone] = recallBadge(it);
+      return <Badge tone={tone}>{label}</Badge>;
+    }),
   ],
   empty: {
     icon: ShieldCheck,
