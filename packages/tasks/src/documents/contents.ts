@@ -1,6 +1,6 @@
 /** What each document says. Amounts and quantities come from proven records. */
 import { InputError } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
+import { formatMeasurement, shortId } from "@touchmark/client/text";
 import { type Id, idToText, type Nanos } from "@touchmark/core";
 import { bpsOf, orderTotal, purchaseOrders, rateCards } from "@touchmark/state";
 import { readAddress, readTracking } from "../messages/order-details.ts";
@@ -141,7 +141,12 @@ export async function shipmentPackingSlip(client: TaskClient, id: Id<"ship">): P
           { label: "Batch", width: 0.25 },
           QUANTITY,
         ],
-        rows: itemRows(shipment, packing).map((it) => [it.item, it.part, it.batch, it.sent]),
+        rows: itemRows(shipment, packing).map((it) => [
+          `${it.item}`,
+          it.part,
+          it.batch,
+          formatMeasurement(it.sent, it.unit),
+        ]),
       },
       {
         columns: [
