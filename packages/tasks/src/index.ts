@@ -11,6 +11,7 @@ export { type PeerList, peerList } from "./records/node-access.ts";
 export * from "./records/pages.ts";
 export * from "./records/part-lookup.ts";
 export * from "./records/production-names.ts";
+export { describeQuality } from "./records/quality.ts";
 export * from "./records/record-names.ts";
 export * from "./records/related.ts";
 export * from "./records/servers.ts";

@@ -47,7 +47,7 @@ const SMOKE_COMMANDS: readonly (readonly [command: string, expected: string])[] 
   ["certification accreditation list", "certifier"],
   ["certification programme list", "PLA"],
   ["certification certificate list", "PASS"],
-  ["production lot list", "mg"],
+  ["production lot list", "PLA"],
   ["design list", "vers1"],
   ["design kit list", "LIVE"],
   ["design licence list", "ACTIVE"],

@@ -1,4 +1,4 @@
-import { pageOf, recordOf } from "@touchmark/api";
+import { recordOf } from "@touchmark/api";
 import { eachPage } from "@touchmark/client";
 import { type LightClient, lotGtin, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
 import {
@@ -20,7 +20,6 @@ import {
   publicUnits,
 } from "@touchmark/state";
 import { warningLines } from "@touchmark/tasks";
-import { describeQuality } from "@touchmark/tasks/production";
 import { type Columns, type EntityList, listByRole, rolesOf, tableText } from "@touchmark/tasks/reads";
 import { type Command, Option } from "commander";
 import { type AddCommands, command } from "../session/command.ts";
@@ -34,7 +33,7 @@ import { notFoundError, usageError } from "../terminal/errors.ts";
 import { type Flag, parseInteger } from "../terminal/flags.ts";
 import { group, groupOfNoun } from "../terminal/groups.ts";
 import { inDomain } from "../terminal/hidden.ts";
-import { type JsonObject, objectOf, type Row, rowsOf } from "../terminal/output.ts";
+import { type JsonObject, objectOf, type Row } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "../units/authenticity-output.ts";
 import { COUNTER_COLUMNS, readCounters } from "./counters.ts";
 import { printRecordsAsCsv } from "./list-csv.ts";
@@ -156,15 +155,18 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
  * Puts the authenticity result first in the row of a unit or seal. The proven fields replace the node's,
  * which could pair the id of a genuine unit with the serial number of a fake.
  */
-async function withAuthenticity(light: LightClient | undefined, row: JsonObject): Promise<JsonObject> {
+async function withAuthenticity(light: LightClient | undefined, row: JsonObject, record: unknown) {
   const subject = parseSubject(`${row["id"]}`);
-  if (subject === undefined) return row;
+  if (subject === undefined) return { row, record };
   const { result, unitRecord, sealRecord } = await verifyAuthenticity(light, subject);
   const proven =
     "seal" in subject
       ? sealRecord && toJson(publicSeals.value, sealRecord)
       : unitRecord && toJson(publicUnits.value, unitRecord);
-  return { authenticity: result, ...row, ...objectOf(proven) };
+  return {
+    row: { authenticity: result, ...row, ...objectOf(proven) },
+    record: Object.assign({}, record, "seal" in subject ? sealRecord : unitRecord),
+  };
 }
 
 interface ListOptions {
@@ -185,8 +187,7 @@ async function readableRows(
   rows: readonly JsonObject[],
 ): Promise<readonly Row[]> {
   const { idKind, columns, value } = entity;
-  if (session.isJson) return rows;
-  if ((await session.trusted()) === undefined) return rows.map((it) => ({ ...it, ...verdictCell(it) }));
+  if (session.isJson || (await session.trusted()) === undefined) return rows;
   const needed = ["currency", "unit", ...columns];
   return await withInvocation(session, {}, async ({ client }) => {
     const formatter = new RecordFormatter(client);
@@ -198,16 +199,10 @@ async function readableRows(
       const units = { currency: typeof currency === "string" ? currency : undefined };
       const cells = objectOf(await formatter.format(value.shape, fields, units));
       const label = await formatter.ownLabel(idKind ?? "", `${id}`);
-      formatted.push({ ...row, ...cells, ...verdictCell(row), id: label });
+      formatted.push({ ...row, ...cells, id: label });
     }
     return formatted;
   });
-}
-
-function verdictCell({ quality, isVerdictStated }: JsonObject): Row {
-  return isVerdictStated === true
-    ? { quality: describeQuality({ quality: `${quality}`, isVerdictStated }) }
-    : {};
 }
 
 const PAGE_FLAGS: readonly Flag[] = [
@@ -263,11 +258,16 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
               listByRole(cli.client, entity, role, filters),
             );
       const items: JsonObject[] = [];
-      for (const { id, record } of rowsOf(toJson(pageOf(recordOf(entity)), page))) {
+      const records: unknown[] = [];
+      for (const item of page.items) {
+        const { id, record } = objectOf(toJson(recordOf(entity), item));
         const counters = session.isCsv ? undefined : await readCounters(session, `${id}`, objectOf(record));
-        items.push(await withAuthenticity(light, { id: `${id}`, ...objectOf(record), ...counters }));
+        const row = { id: `${id}`, ...objectOf(record), ...counters };
+        const checked = await withAuthenticity(light, row, item.record);
+        items.push(checked.row);
+        records.push({ ...item, record: checked.record });
       }
-      return { items, records: page.items, next: page.next };
+      return { items, records, next: page.next };
     };
     const leading = [...(hasAuthenticity ? ["authenticity"] : []), "id"];
     const page = session.isCsv ? undefined : await read(undefined);

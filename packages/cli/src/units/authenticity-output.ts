@@ -17,8 +17,14 @@ import {
 import { shortId, timeToText } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { type Batch, participants } from "@touchmark/state";
-import { participantName, readUnitUsage, type TaskClient, versionTitle } from "@touchmark/tasks";
-import { describeFailure, describeQuality } from "@touchmark/tasks/production";
+import {
+  describeQuality,
+  participantName,
+  readUnitUsage,
+  type TaskClient,
+  versionTitle,
+} from "@touchmark/tasks";
+import { describeFailure } from "@touchmark/tasks/production";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { formatTime, type Row } from "../terminal/output.ts";

@@ -20,8 +20,7 @@ import {
   publicUnits,
   unitDetails,
 } from "@touchmark/state";
-import { namedUnits, TaskClient, versionTitle } from "@touchmark/tasks";
-import { describeQuality } from "@touchmark/tasks/production";
+import { describeQuality, namedUnits, TaskClient, versionTitle } from "@touchmark/tasks";
 import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines, passportName } from "./authenticity-output.ts";
 

@@ -22,9 +22,16 @@ import {
   unitDetails,
   units,
 } from "@touchmark/state";
-import { readUnitUsage, resolveBatchLabel, resolveSeal, sealsOnUnits, versionTitle } from "@touchmark/tasks";
+import {
+  describeQuality,
+  readUnitUsage,
+  resolveBatchLabel,
+  resolveSeal,
+  sealsOnUnits,
+  versionTitle,
+} from "@touchmark/tasks";
 import { confidentialValues } from "@touchmark/tasks/files";
-import { describeFailure, describeQuality, findConfidentialResults } from "@touchmark/tasks/production";
+import { describeFailure, findConfidentialResults } from "@touchmark/tasks/production";
 import { usageFields } from "@touchmark/tasks/service";
 import {
   isDisclosureArgument,

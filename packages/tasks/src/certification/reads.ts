@@ -4,17 +4,26 @@ import { type Digest, type Id, idToText, toId } from "@touchmark/core";
 import {
   accreditations,
   audits,
+  type Certificate,
   certificateStatusOf,
   certificates,
   fileDigests,
+  type Programme,
   participants,
+  programmes,
 } from "@touchmark/state";
 import { entityList } from "../reads/entity-list.ts";
+import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
 import type { TaskClient } from "../runtime/client.ts";
 
 const SUBJECT_KINDS = { version: "vers", kit: "kit", lot: "lot", unit: "unit", machine: "mach" } as const;
+
+function subjectText({ subject }: Certificate): string {
+  const kind = SUBJECT_KINDS[subject.kind];
+  return idToText(kind, toId(kind, subject.id));
+}
 
 /** The stored report of a certificate or an audit, if there is one that the caller may read. */
 function findReport(client: TaskClient, registrant: Id<"acct">, digest: Digest) {
@@ -42,9 +51,7 @@ export const showCertificate = read({
       findReport(client, record.issuer, record.digest),
     ]);
     const status = certificateStatusOf(record, accreditation, issuer, client.now());
-    const kind = SUBJECT_KINDS[record.subject.kind];
-    const subject = idToText(kind, toId(kind, record.subject.id));
-    return { id, record, status, subject, report };
+    return { id, record, status, subject: subjectText(record), report };
   },
   isProven: true,
   output: (out) => ({
@@ -92,5 +99,48 @@ export const showAudit = read({
     ...out.record(audits, (it) => it),
     ...auditList.columns,
     report: out.reference("Report", "file", (it) => it.report),
+  }),
+});
+
+const LISTED_STATUSES = {
+  PASS: ["Pass", "success"],
+  FAIL: ["Fail", "danger"],
+  REVOKED: CERTIFICATE_BADGES.REVOKED,
+} as const;
+
+export const certificateList = entityList(certificates, {
+  title: "Certificates",
+  roles: { any: "All", issuer: "Issued by you", producer: "For your goods" },
+  statuses: { any: "Any status", PASS: "Passed", FAIL: "Failed", REVOKED: "Revoked" },
+  columns: (out) => ({
+    name: out.reference("Certificate", "stnd", (it) => it.record.standard).only("web"),
+    subject: out.anyReference("For", (it) => subjectText(it.record)).only("text"),
+    result: out.text("Result", (it) => it.record.verdict).only("text"),
+    status: out.status(LISTED_STATUSES, ({ record }) => (record.revokedBy ? "REVOKED" : record.verdict)),
+    issuer: out.participant("Issuer", (it) => it.record.issuer).wide(),
+    issued: out.time("Issued", (it) => it.record.issuedAt).wide(),
+    expires: out.time("Expires", (it) => it.record.until).wide(),
+  }),
+});
+
+const PROGRAMME_STATUSES: Badges<Programme["status"]> = {
+  APPLIED: ["Applied", "info"],
+  ACTIVE: ["Active", "success"],
+  SUSPENDED: ["Suspended", "warning"],
+  ENDED: ["Ended", "neutral"],
+  LAPSED: ["Lapsed", "neutral"],
+  REVOKED: ["Revoked", "danger"],
+};
+
+export const programmeList = entityList(programmes, {
+  title: "Programmes",
+  description: "A programme certifies a producer's material, up to an audited capacity.",
+  roles: { everyone: "All", certifier: "Certified by you", producer: "Your own" },
+  columns: (out) => ({
+    name: out.text("Programme", (it) => it.record.class),
+    producer: out.participant("Producer", (it) => it.record.producer),
+    status: out.status(PROGRAMME_STATUSES, (it) => it.record.status),
+    capacity: out.quantity("Capacity", ({ record }) => [record.capacity, record.unit]).wide(),
+    end: out.time("Ends", (it) => it.record.to).wide(),
   }),
 });

@@ -1,8 +1,9 @@
 import { budgetWaitText, statePercentOf } from "@touchmark/client";
-import { formatSize } from "@touchmark/client/text";
+import { formatSize, participantLabel } from "@touchmark/client/text";
 import { equalBytes, idToText, SECOND } from "@touchmark/core";
-import { delegations, QUOTA_PERIOD, spentBy } from "@touchmark/state";
+import { delegations, type Participant, participants, QUOTA_PERIOD, spentBy } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { entityList } from "../reads/entity-list.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
 import { limitField } from "../reads/read-fields.ts";
@@ -245,5 +246,25 @@ export const showApplications = read({
       }),
       "No application waits.",
     ),
+  }),
+});
+
+export const PARTICIPANT_BADGES: Badges<Participant["status"]> = {
+  UNVERIFIED: ["Unverified", "warning"],
+  VERIFIED: ["Verified", "success"],
+  ADMITTED: ["Customer", "success"],
+  SUSPENDED: ["Suspended", "danger"],
+  CLOSED: ["Closed", "neutral"],
+  FUND: ["Fund", "info"],
+};
+
+export const participantList = entityList(participants, {
+  title: "Participants",
+  roles: { everyone: "All" },
+  columns: (out) => ({
+    name: out.text("Name", (it) => participantLabel(it.id, it.record)),
+    country: out.text("Country", (it) => it.record.country).wide(),
+    roles: out.texts("Roles", ({ record }) => record.roles.map((it) => it.role)).wide(),
+    status: out.status(PARTICIPANT_BADGES, (it) => it.record.status).wide(),
   }),
 });

@@ -165,3 +165,23 @@ export const invoiceList = entityList(invoices, {
     amount: out.moneyIn((it) => it.record.currency)("Amount", (it) => it.record.amount),
   }),
 });
+
+export const receivableList = entityList(receivables, {
+  title: "Receivables",
+  description: "The parts of invoices that are owed, pledged or offered to you.",
+  roles: {
+    "holder,pledge,offer": "All",
+    holder: "Owed to you",
+    pledge: "Pledged to you",
+    offer: "Offered to you",
+  },
+  columns: (out) => ({
+    invoice: out.reference("Invoice", "inv", (it) => it.record.invoice),
+    status: out.status(INVOICE_STATUSES, (it) => it.record.status),
+    holder: out.participant("Holder", (it) => it.record.holder).only("text"),
+    amount: out.price("Amount", (it) => it.record),
+    unpaid: out
+      .moneyIn((it) => it.record.currency)("Unpaid", (it) => it.record.unpaid)
+      .only("text"),
+  }),
+});

@@ -231,18 +231,6 @@ export async function findConfidentialResults(client: TaskClient, unit: Id<"unit
   return latest?.confidential && (await findConfidential(client, latest.inspector, latest.confidential));
 }
 
-/** For example "PASS". */
-export function describeQuality({
-  quality,
-  isVerdictStated,
-}: {
-  readonly quality: string;
-  readonly isVerdictStated: boolean;
-}): string {
-  if (quality === "NONE") return "none";
-  return isVerdictStated ? `${quality}, as the inspector states` : quality;
-}
-
 function describeResults(results: readonly MeasuredCharacteristic[], defect: string | undefined): string {
   const values = results.map(
     (it) => `${it.code} ${formatMeasurement(it.value, it.unit)}${it.isWithin ? "" : " (out of tolerance)"}`,

@@ -1,15 +1,8 @@
 import { listStock, STOCK_STATUSES } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
-import {
-  type Lot,
-  MACHINE_CONDITIONS_MAX,
-  type Machine,
-  machineConditions,
-  machines,
-} from "@touchmark/state";
+import { MACHINE_CONDITIONS_MAX, type Machine, machineConditions, machines } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
 import { limitField, subjectField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
@@ -17,19 +10,12 @@ import { resolvePreferred } from "../records/names.ts";
 import { collectPages, limitNotes } from "../records/pages.ts";
 import { describeWarning, readWarnings, warningsOf } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { LOT_STATUSES } from "./lists.ts";
 import { withItemNames } from "./lot-items.ts";
 
-const STOCK_ROWS = { default: 100, max: 100_000 };
+export * from "./lists.ts";
 
-export const LOT_STATUSES: Badges<Lot["status"]> = {
-  OPEN: ["In stock", "success"],
-  OFFERED: ["Offered", "info"],
-  IN_TRANSIT: ["In transit", "info"],
-  QUARANTINED: ["In quarantine", "warning"],
-  BLOCKED: ["Blocked", "danger"],
-  EXHAUSTED: ["Used up", "neutral"],
-  WITHDRAWN: ["Cancelled", "neutral"],
-};
+const STOCK_ROWS = { default: 100, max: 100_000 };
 
 export const showStock = read({
   name: "production.stock",

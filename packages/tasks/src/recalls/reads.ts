@@ -10,6 +10,7 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { type Recall, recallFunds, recalls } from "@touchmark/state";
 import { withItemNames } from "../production/lot-items.ts";
+import { entityList } from "../reads/entity-list.ts";
 import type { Badge, Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
@@ -28,7 +29,7 @@ const NO_LOTS = "The recall has reached no lot that you may see.";
 
 const STATUSES: Badges<Recall["status"]> = { OPEN: ["Open", "danger"], WITHDRAWN: ["Cancelled", "neutral"] };
 
-export function recallBadge({ status, isSpreading }: Recall): Badge {
+function recallBadge({ status, isSpreading }: Recall): Badge {
   return status === "OPEN" && isSpreading ? ["Spreading", "danger"] : STATUSES[status];
 }
 
@@ -202,3 +203,20 @@ export function describeCompletion(progress: RecallProgress): string {
   const { units, repaired, replaced, refunded, outOfService } = progress;
   return `${completionOf(progress)}% complete. Of ${units} affected, ${repaired} repaired, ${replaced} replaced, ${refunded} refunded and ${outOfService} out of service.`;
 }
+
+export const recallList = entityList(recalls, {
+  title: "Recalls",
+  description: "Designers, makers, suppliers and certifiers can recall what they made or certified.",
+  roles: { everyone: "All", issuer: "Issued by you" },
+  statuses: { any: "Any status", OPEN: "Open", WITHDRAWN: "Cancelled" },
+  columns: (out) => ({
+    reason: out.text("Reason", (it) => it.record.reason),
+    issuer: out.participant("Issuer", (it) => it.record.issuer).wide(),
+    opened: out.time("Opened", (it) => it.record.openedAt).wide(),
+    status: out.status(
+      STATUSES,
+      (it) => it.record.status,
+      (it) => recallBadge(it.record),
+    ),
+  }),
+});

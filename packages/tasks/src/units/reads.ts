@@ -1,9 +1,12 @@
 import { InputError } from "@touchmark/client";
 import { findCompanyPrefix } from "@touchmark/client/light";
 import { parseGtin } from "@touchmark/client/text";
-import { companyPrefixes, isCompanyPrefix, normalizeGtin } from "@touchmark/state";
+import { companyPrefixes, isCompanyPrefix, normalizeGtin, type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { entityList } from "../reads/entity-list.ts";
+import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
+import { describeQuality } from "../records/quality.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
@@ -45,5 +48,26 @@ export const showCompanyPrefix = read({
       (item) => item.participant("Predecessors", (it) => it),
     ),
     registrar: out.participant("Registrar", (it) => it.registrar),
+  }),
+});
+
+const STATUSES: Badges<Unit["status"]> = {
+  MADE: ["Made", "neutral"],
+  LIVE: ["Live", "success"],
+  INSTALLED: ["Installed", "neutral"],
+  RETIRED: ["Retired", "neutral"],
+  SCRAPPED: ["Scrapped", "neutral"],
+};
+
+export const unitList = entityList(units, {
+  title: "Units",
+  roles: { any: "All", maker: "Made by you", owner: "Owned by you", offer: "Offered to you" },
+  columns: (out) => ({
+    serial: out.text("Serial", (it) => it.record.serial),
+    design: out.reference("Design", "vers", (it) => it.record.version).only("web"),
+    maker: out.participant("Maker", (it) => it.record.maker).wide(),
+    owner: out.participant("Owner", (it) => it.record.owner).wide(),
+    status: out.status(STATUSES, (it) => it.record.status),
+    quality: out.text("Quality", (it) => describeQuality(it.record)).wide(),
   }),
 });

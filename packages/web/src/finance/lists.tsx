@@ -1,14 +1,13 @@
 import { type Id, idToText } from "@touchmark/core";
-import { type Invoice, invoices, type Receivable, receivables } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks";
+import { type Invoice, invoices, type Receivable } from "@touchmark/state";
+import type { Found, TaskClient } from "@touchmark/tasks";
 import { advanceList } from "@touchmark/tasks/finance";
-import { INVOICE_STATUSES } from "@touchmark/tasks/invoices";
+import { INVOICE_STATUSES, receivableList } from "@touchmark/tasks/invoices";
 import { ReceiptText } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useMe } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { INVOICE_LISTS } from "../invoices/invoices-page.tsx";
-import { columnsOf } from "../lists/columns.tsx";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { ledgerRevision } from "../network/updates.ts";
@@ -21,7 +20,6 @@ import { statusBadge } from "../ui/badge.tsx";
 import { TwoLines } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 
-const receivable = columnsOf(receivables);
 const InvoiceBadge = statusBadge(INVOICE_STATUSES);
 
 function InvoiceCell({
@@ -43,7 +41,9 @@ function InvoiceCell({
 }
 
 function ofInvoice(show: (invoice: Invoice) => ComponentChildren) {
-  return (it: Receivable) => <InvoiceCell key={it.status} id={it.invoice} show={show} />;
+  return ({ record }: Found<"rcv", Receivable>) => (
+    <InvoiceCell key={record.status} id={record.invoice} show={show} />
+  );
 }
 
 function Stake({ holder, pledge, currency }: Receivable) {
@@ -59,41 +59,25 @@ function Stake({ holder, pledge, currency }: Receivable) {
 
 export const ReceivablesPage = listPage({
   ...INVOICE_LISTS,
-  entity: receivables,
-  badge: InvoiceBadge,
-  title: "Receivables",
-  description: "The parts of invoices that are owed, pledged or offered to you.",
-  roles: {
-    "holder,pledge,offer": "All",
-    holder: "Owed to you",
-    pledge: "Pledged to you",
-    offer: "Offered to you",
-  },
-  columns: [
-    {
-      header: "Invoice",
-      cell: ({ record }) => (
+  ...declaredList(receivableList, {
+    cells: {
+      invoice: (row) => (
         <TwoLines
           first={
-            <a href={`/invoices/${idToText("inv", record.invoice)}`}>
-              {ofInvoice((it) => <DesignTitle version={it.version} />)(record)}
+            <a href={`/invoices/${idToText("inv", row.record.invoice)}`}>
+              {ofInvoice((it) => <DesignTitle version={it.version} />)(row)}
             </a>
           }
-          second={<Stake {...record} />}
+          second={<Stake {...row.record} />}
         />
       ),
+      status: ofInvoice((it) => <InvoiceBadge status={it.status} />),
     },
-    receivable.status(ofInvoice((it) => <InvoiceBadge status={it.status} />)),
-    receivable.detail(
-      "Debtor",
-      ofInvoice((it) => <ParticipantName id={it.debtor} />),
-    ),
-    receivable.detail(
-      "Due",
-      ofInvoice((it) => <Time value={it.dueAt} />),
-    ),
-    receivable.money("Amount", ({ record }) => [record.amount, record.currency]),
-  ],
+    inserted: [
+      { header: "Debtor", wideOnly: true, cell: ofInvoice((it) => <ParticipantName id={it.debtor} />) },
+      { header: "Due", wideOnly: true, cell: ofInvoice((it) => <Time value={it.dueAt} />) },
+    ],
+  }),
   empty: { icon: ReceiptText, title: "You have no receivables" },
 });
 

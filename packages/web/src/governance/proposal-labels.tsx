@@ -1,7 +1,6 @@
 import type { Action } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { describeAction, PROPOSAL_STATUSES, parameterChangeOf, subjectOf } from "@touchmark/tasks/governance";
-import { statusBadge } from "../ui/badge.tsx";
+import { describeAction, parameterChangeOf, subjectOf } from "@touchmark/tasks/governance";
 import { parameterLabel, parameterValueText } from "./parameter-labels.ts";
 
 /** A short title. The proposal's page also shows the full text that a vote signs. */
@@ -18,5 +17,3 @@ export async function proposalTitle(client: TaskClient, action: Action): Promise
     action.kind === "role.grant" ? { ...action, until: undefined } : action,
   );
 }
-
-export const ProposalBadge = statusBadge(PROPOSAL_STATUSES);

@@ -2,13 +2,14 @@ import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Proposal, proposals } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { isPendingProposal, listProposals } from "@touchmark/tasks/governance";
+import { isPendingProposal, listProposals, PROPOSAL_STATUSES } from "@touchmark/tasks/governance";
 import { Landmark } from "lucide-preact";
 import type { List } from "../lists/list.ts";
 import { useCached } from "../records/cache.ts";
 import { Name, ParticipantLink } from "../records/links.tsx";
+import { statusBadge } from "../ui/badge.tsx";
 import { Time } from "../ui/time.tsx";
-import { ProposalBadge, proposalTitle } from "./proposal-labels.tsx";
+import { proposalTitle } from "./proposal-labels.tsx";
 
 type Row = Found<"prop", Proposal>;
 
@@ -38,6 +39,7 @@ function Timing({ record: { status, closesAt, executesAt, openedAt } }: Pick<Row
   );
 }
 
+const ProposalBadge = statusBadge(PROPOSAL_STATUSES);
 const rank = (it: Row) => Number(!isPendingProposal(it.record));
 
 export const PROPOSALS: List<"prop", Proposal> = {
@@ -49,7 +51,7 @@ export const PROPOSALS: List<"prop", Proposal> = {
     nameOf: provenTitle,
   },
   searchHint: "Title",
-  badge: ProposalBadge,
+  badges: PROPOSAL_STATUSES,
   columns: [
     { header: "Proposal", cell: (it) => <ProposalLink id={it.id} /> },
     { header: "Proposed by", wideOnly: true, cell: (it) => <ParticipantLink id={it.record.proposer} /> },

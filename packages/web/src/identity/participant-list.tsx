@@ -1,9 +1,10 @@
 import { participantLabel } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
-import { type Participant, participants } from "@touchmark/state";
+import type { Participant } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
 import {
   grantRoles,
+  participantList,
   reinstateParticipant,
   revokeRoles,
   suspendParticipant,
@@ -11,11 +12,10 @@ import {
 } from "@touchmark/tasks/identity";
 import { Search } from "lucide-preact";
 import type { Me } from "../account/account.ts";
-import { columnsOf } from "../lists/columns.tsx";
-import { EVERYONE, type List } from "../lists/list.ts";
+import { declaredList } from "../lists/declared-list.ts";
+import type { List } from "../lists/list.ts";
 import { listPage, RecordList } from "../lists/record-list.tsx";
 import { countryName } from "../records/countries.ts";
-import { ParticipantBadge } from "../records/links.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { actionsColumn } from "../ui/tables/table.tsx";
 import { RoleBadges } from "./roles.tsx";
@@ -55,20 +55,14 @@ function Actions({ row, me }: { readonly row: Row; readonly me: Me }) {
   );
 }
 
-const { link, detail } = columnsOf(participants);
-
 const PARTICIPANTS: List<"acct", Participant> = {
-  entity: participants,
-  title: "Participants",
-  roles: { [EVERYONE]: "All" },
-  badge: ParticipantBadge,
+  ...declaredList(participantList, {
+    cells: {
+      country: (it) => countryName(it.record.country),
+      roles: ({ record }) => <RoleBadges roles={record.roles.map((it) => it.role)} />,
+    },
+  }),
   sort: "name",
-  columns: [
-    link("Name", (_, row) => nameOf(row)),
-    detail("Country", (it) => countryName(it.country)),
-    detail("Roles", ({ roles }) => <RoleBadges roles={roles.map((it) => it.role)} />),
-    detail("Status", (it) => <ParticipantBadge status={it.status} />),
-  ],
   empty: { icon: Search, title: "No participants yet" },
 };
 

@@ -8,7 +8,7 @@ import { Read } from "../account/reads.tsx";
 import type { Describe } from "../declarations/record-view.ts";
 import { Conversation } from "../messages/conversation.tsx";
 import { capabilitiesOf } from "../records/capabilities.ts";
-import { ParticipantBadge, ParticipantLink } from "../records/links.tsx";
+import { ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { regionName } from "../records/places.ts";
 import { Badge } from "../ui/badge.tsx";
@@ -16,6 +16,7 @@ import { Card, Stat } from "../ui/card.tsx";
 import { Table } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
+import { ParticipantBadge } from "./roles.tsx";
 import { MAKER_SUMMARY, PARTICIPANT_WORK } from "./slots.ts";
 
 export const describe: Describe<"acct"> = async (client, id, me) => {

@@ -1,5 +1,6 @@
 import { type Role, TRADING_ROLES } from "@touchmark/state";
-import { Badge } from "../ui/badge.tsx";
+import { PARTICIPANT_BADGES } from "@touchmark/tasks/identity";
+import { Badge, statusBadge } from "../ui/badge.tsx";
 import { Checkbox } from "../ui/forms/fields.tsx";
 import { humanize } from "../ui/text.ts";
 
@@ -49,3 +50,5 @@ export function RoleBadges({ roles }: { readonly roles: readonly Role[] }) {
     </span>
   );
 }
+
+export const ParticipantBadge = statusBadge(PARTICIPANT_BADGES);

@@ -2,10 +2,10 @@
 import type { Id, IdKind } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import type { AnyTask, Found, TaskClient } from "@touchmark/tasks";
+import type { Badges } from "@touchmark/tasks/reads";
 import type { LucideIcon } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import type { Me } from "../account/account.ts";
-import type { Tone } from "../ui/badge.tsx";
 import type { Query } from "../ui/search-query.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
@@ -54,7 +54,7 @@ export interface List<Kind extends IdKind, V> {
   /** The default offers each status of the entity. */
   readonly statuses?: Choices;
   /** Supplies the labels of the default `statuses`. */
-  readonly badge?: { readonly statuses: Readonly<Record<string, readonly [string, Tone]>> };
+  readonly badges?: Badges;
   readonly sort?: Sort;
   /** A condition that the index cannot apply. */
   readonly where?: (record: V, me: Me | undefined) => boolean;
@@ -89,11 +89,11 @@ const SORTS = [
 
 type Sort = (typeof SORTS)[number]["value"];
 
-function statusChoices<Kind extends IdKind, V>({ entity, badge }: List<Kind, V>): Choices {
+function statusChoices<Kind extends IdKind, V>({ entity, badges }: List<Kind, V>): Choices {
   const { shape } = entity.value;
   const field = shape.kind === "tuple" ? shape.fields["status"] : undefined;
   const names = field?.kind === "choice" ? field.names : [];
-  const labels = names.map((it) => [it, badge?.statuses[it]?.[0] ?? humanize(it)]);
+  const labels = names.map((it) => [it, badges?.[it]?.[0] ?? humanize(it)]);
   return { [ANY]: "Any status", ...Object.fromEntries(labels) };
 }
 

@@ -1,14 +1,13 @@
 import { formatUnit, partLabel } from "@touchmark/client/text";
+import { idToText } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
 import { createPart } from "@touchmark/tasks/parts";
 import { Cog, Plus } from "lucide-preact";
-import { columnsOf } from "../lists/columns.tsx";
 import { ANY } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
+import { RowLink } from "../lists/row-link.tsx";
 import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 import { RecordStatus } from "../records/record-status.tsx";
-
-const { link, status, detail } = columnsOf(designVersions);
 
 export const PartsPage = listPage({
   entity: designVersions,
@@ -20,13 +19,21 @@ export const PartsPage = listPage({
   statuses: { [ANY]: "Any status", "LIVE,UNLISTED": "Live", RETIRED: "Retired" },
   sort: "name",
   columns: [
-    link("Number", ({ part }) => part && partLabel(part)),
+    {
+      header: "Number",
+      cell: ({ id, record: { part } }) => (
+        <RowLink id={idToText("vers", id)}>{part && partLabel(part)}</RowLink>
+      ),
+    },
     {
       header: "Name",
       cell: ({ record: { part } }) => <bdi>{part?.hiddenName ? "(hidden)" : part?.name}</bdi>,
     },
-    detail("Unit", ({ part }) => part && formatUnit(part.unit)),
-    status((it) => <RecordStatus status={it.status === "RETIRED" ? "RETIRED" : "LIVE"} />),
+    { header: "Unit", wideOnly: true, cell: ({ record: { part } }) => part && formatUnit(part.unit) },
+    {
+      header: "Status",
+      cell: (it) => <RecordStatus status={it.record.status === "RETIRED" ? "RETIRED" : "LIVE"} />,
+    },
   ],
   empty: { icon: Cog, title: "No parts yet" },
 });

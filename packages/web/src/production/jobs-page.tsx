@@ -1,19 +1,16 @@
 import { idToText } from "@touchmark/core";
-import { type Job, jobs } from "@touchmark/state";
-import { createJob, startJob } from "@touchmark/tasks/production";
+import type { Job } from "@touchmark/state";
+import { createJob, jobList, startJob } from "@touchmark/tasks/production";
 import { Hammer } from "lucide-preact";
-import { columnsOf } from "../lists/columns.tsx";
-import { ANY } from "../lists/list.ts";
+import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";
+import { RowLink } from "../lists/row-link.tsx";
 import { DesignTitle } from "../records/links.tsx";
 import { WarningBadges } from "../records/warnings.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
-import { TwoLines } from "../ui/tables/table.tsx";
-import { JobBadge, JobMachine } from "../units/labels.tsx";
+import { JobMachine } from "../units/labels.tsx";
 import { JobActions } from "./job-actions.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
-
-const { link, status, detail, time } = columnsOf(jobs);
 
 function Purpose({ job: { order, type } }: { readonly job: Job }) {
   if (order === undefined) return <>{type === "test" ? "Test" : "For stock"}</>;
@@ -35,36 +32,27 @@ function StartWithoutOrder() {
 }
 
 export const JobsPage = listPage({
-  entity: jobs,
-  title: "Jobs",
-  description: "What your machines make, for orders, for stock and as tests.",
+  ...declaredList(jobList, {
+    cells: {
+      design: ({ id, record }) => (
+        <RowLink id={idToText("job", id)} note={<Purpose job={record} />}>
+          <DesignTitle version={record.version} />
+          <WarningBadges of={idToText("vers", record.version)} />
+        </RowLink>
+      ),
+      machine: (it) => <JobMachine job={it.record} />,
+    },
+    appended: [
+      {
+        header: "Actions",
+        number: true,
+        cell: (job) => ["OPEN", "RUNNING"].includes(job.record.status) && <JobActions small job={job} />,
+      },
+    ],
+  }),
   tabs: () => WORKSHOP_TABS,
   actions: ({ roles }) => roles.includes("maker") && <StartWithoutOrder />,
   searchHint: "Design or part",
-  roles: { maker: "Yours" },
-  statuses: { [ANY]: "Any status", "OPEN,RUNNING": "Open", COMPLETED: "Completed", ABORTED: "Aborted" },
-  columns: [
-    link(
-      "Job",
-      ({ version }) => (
-        <>
-          <DesignTitle version={version} />
-          <WarningBadges of={idToText("vers", version)} />
-        </>
-      ),
-      (it) => <Purpose job={it} />,
-    ),
-    detail("Machine", (it) => <JobMachine job={it} />),
-    time("Due", (it) => it.dueBy),
-    status((it) => (
-      <TwoLines first={<JobBadge status={it.status} />} second={`${it.made} of ${it.qty} made`} />
-    )),
-    {
-      header: "Actions",
-      number: true,
-      cell: (job) => ["OPEN", "RUNNING"].includes(job.record.status) && <JobActions small job={job} />,
-    },
-  ],
   isProven: true,
   empty: {
     icon: Hammer,

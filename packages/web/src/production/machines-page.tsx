@@ -6,6 +6,7 @@ import {
   calibrateMachine,
   cancelMachineTransfer,
   createMachine,
+  machineList,
   rejectMachine,
   resumeMachine,
   suspendMachine,
@@ -14,8 +15,7 @@ import { Plus, Printer } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { hasMachineKey, provideNewKey } from "../account/machine-keys.ts";
 import { useLiveRead } from "../account/reads.tsx";
-import { columnsOf } from "../lists/columns.tsx";
-import { ANY } from "../lists/list.ts";
+import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";
@@ -23,20 +23,38 @@ import { isMe } from "../records/own-records.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { TwoLines } from "../ui/tables/table.tsx";
+import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { countOf, humanize } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
 import { LoadMachineKey } from "./load-machine-key.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
 
-const { link, status: statusColumn, detail, actions } = columnsOf(machines);
 const ROW_TASKS = [acceptMachine, rejectMachine, cancelMachineTransfer, resumeMachine];
 
 export const MachinesPage = listPage({
-  entity: machines,
-  title: "Machines",
-  description:
-    "Each machine signs its own work. Your account keeps an encrypted copy of a key that you create here.",
+  ...declaredList(machineList, {
+    cells: {
+      serial: ({ record }, link) => (
+        <TwoLines first={link} second={`${humanize(record.kind)}, ${record.model}`} />
+      ),
+      status: (row) => <MachineStatus {...row} />,
+    },
+    appended: [
+      actionsColumn(({ id, record }) => (
+        <>
+          <MachineKey machine={record} />
+          <RecordTasks
+            small
+            entity={machines}
+            id={id}
+            record={record}
+            tasks={ROW_TASKS}
+            provide={provideNewKey}
+          />
+        </>
+      )),
+    ],
+  }),
   tabs: () => WORKSHOP_TABS,
   actions: ({ roles }) => (
     <>
@@ -45,38 +63,6 @@ export const MachinesPage = listPage({
     </>
   ),
   searchHint: "Serial number",
-  roles: { "owner,offer": "All", offer: "Offered to you" },
-  statuses: {
-    "ACTIVE,SUSPENDED": "Current",
-    SUSPENDED: "Suspended",
-    RETIRED: "Retired",
-    [ANY]: "Any status",
-  },
-  columns: [
-    link(
-      "Machine",
-      (it) => it.serial,
-      (it) => `${humanize(it.kind)}, ${it.model}`,
-    ),
-    detail("Capabilities", ({ tags }) =>
-      tags.map((it) => it.replace(/^(?:process|material):/, "")).join(", "),
-    ),
-    detail("Region", (it) => it.region),
-    statusColumn((_, row) => <MachineStatus {...row} />),
-    actions(({ id, record }) => (
-      <>
-        <MachineKey machine={record} />
-        <RecordTasks
-          small
-          entity={machines}
-          id={id}
-          record={record}
-          tasks={ROW_TASKS}
-          provide={provideNewKey}
-        />
-      </>
-    )),
-  ],
   isProven: true,
   bulkTasks: [suspendMachine, resumeMachine],
   empty: {

@@ -1,5 +1,6 @@
+import { idToText } from "@touchmark/core";
 import { batches, type Lot, lots } from "@touchmark/state";
-import type { TaskClient } from "@touchmark/tasks";
+import type { Found, TaskClient } from "@touchmark/tasks";
 import { quantityText } from "@touchmark/tasks/forms";
 import {
   acceptLot,
@@ -7,6 +8,7 @@ import {
   createBatch,
   createLot,
   importLot,
+  lotList,
   mergeLots,
   quarantineLot,
   rejectLot,
@@ -15,20 +17,20 @@ import {
 } from "@touchmark/tasks/production";
 import { Layers, Plus } from "lucide-preact";
 import { useMe } from "../account/account.ts";
-import { columnsOf } from "../lists/columns.tsx";
+import { declaredList } from "../lists/declared-list.ts";
 import { ANY, type List } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
+import { RowLink } from "../lists/row-link.tsx";
 import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
-import { TwoLines } from "../ui/tables/table.tsx";
+import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { OfferPrice } from "../units/labels.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
 import { LotStatus } from "./lot-status.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
 
-const { link, status, detail, time, actions } = columnsOf(lots);
 const ROW_TASKS = [acceptLot, rejectLot, transferLot, cancelLotTransfer, releaseLot];
 
 async function batchNumbers(client: TaskClient, records: readonly Lot[]) {
@@ -53,10 +55,23 @@ function canMerge(selected: readonly Lot[]): boolean {
   return selected.length > 1 && kinds.size === 1 && selected.every((it) => it.status === "OPEN");
 }
 
+const ACTIONS = actionsColumn(({ id, record }: Found<"lot", Lot>) => (
+  <RecordTasks small entity={lots} id={id} record={record} tasks={ROW_TASKS} />
+));
+
 const STOCK: List<"lot", Lot> = {
-  entity: lots,
-  title: "Lots",
-  description: "Your lots of material and batches of parts.",
+  ...declaredList(lotList, {
+    cells: {
+      name: ({ id, record, name }) => (
+        <RowLink id={idToText("lot", id)} note={record.version && <DesignTitle version={record.version} />}>
+          {name || record.class}
+        </RowLink>
+      ),
+      quantity: ({ record }) => quantityText(record.left, record.unit),
+      status: (row) => <TwoLines first={<LotStatus {...row} />} second={<Commitment {...row.record} />} />,
+    },
+    appended: [{ ...ACTIONS, wideOnly: true }],
+  }),
   tabs: () => WORKSHOP_TABS,
   actions: ({ roles }) => (
     <>
@@ -67,34 +82,6 @@ const STOCK: List<"lot", Lot> = {
     </>
   ),
   searchHint: "Batch, part or material",
-  roles: { "owner,offer": "All", owner: "Owned by you", offer: "Offered to you", maker: "Made by you" },
-  statuses: {
-    "OPEN,OFFERED,IN_TRANSIT,QUARANTINED,BLOCKED": "Current",
-    OPEN: "Available",
-    OFFERED: "Offered",
-    IN_TRANSIT: "In transit",
-    QUARANTINED: "In quarantine",
-    BLOCKED: "Blocked",
-    EXHAUSTED: "Used up",
-    [ANY]: "Any status",
-  },
-  columns: [
-    link(
-      "Lot",
-      (it, { name }) => name || it.class,
-      (it) => it.version && <DesignTitle version={it.version} />,
-    ),
-    { header: "Quantity", number: true, cell: ({ record }) => quantityText(record.left, record.unit) },
-    status((it, row) => <TwoLines first={<LotStatus {...row} />} second={<Commitment {...it} />} />),
-    detail("Origin", (it) => (it.programme === undefined ? "No programme" : "Certified programme")),
-    time("Registered", (it) => it.registeredAt),
-    {
-      ...actions(({ id, record }) => (
-        <RecordTasks small entity={lots} id={id} record={record} tasks={ROW_TASKS} />
-      )),
-      wideOnly: true,
-    },
-  ],
   labelRoles: ["seller", "certifier"],
   isProven: true,
   proveNames: batchNumbers,

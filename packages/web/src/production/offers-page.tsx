@@ -1,27 +1,47 @@
-import { durationInWords } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { designVersions, type Offer, offerSales, offers } from "@touchmark/state";
+import { designVersions, type Offer, offerSales } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { cancelOffer } from "@touchmark/tasks/trade";
+import { cancelOffer, offerList } from "@touchmark/tasks/trade";
 import { Plus, Tag } from "lucide-preact";
 import { useClient } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
-import { columnsOf } from "../lists/columns.tsx";
+import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { DesignLink } from "../records/links.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
-import { TwoLines } from "../ui/tables/table.tsx";
+import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
 
-const { detail, time, money, actions } = columnsOf(offers);
-
 export const OffersPage = listPage({
-  entity: offers,
-  title: "Offers",
-  description: "Your prices for making designs. Buyers see them on each design's page.",
+  ...declaredList(offerList, {
+    cells: {
+      design: ({ record }) => (
+        <TwoLines
+          first={<DesignLink version={record.agreement.version} />}
+          second={record.status === "OPEN" ? <OfferNote offer={record} /> : "Closed"}
+        />
+      ),
+    },
+    inserted: [{ header: "Units left", wideOnly: true, cell: (row) => <UnitsLeft {...row} /> }],
+    appended: [
+      actionsColumn(
+        ({ id, record }) =>
+          record.status === "OPEN" && (
+            <TaskButton
+              small
+              task={cancelOffer}
+              fixed={{ offer: idToText("offr", id) }}
+              label={cancelOffer.title}
+            >
+              Cancel
+            </TaskButton>
+          ),
+      ),
+    ],
+  }),
   tabs: () => WORKSHOP_TABS,
   actions: ({ roles }) =>
     roles.includes("maker") && (
@@ -30,36 +50,6 @@ export const OffersPage = listPage({
       </ButtonLink>
     ),
   searchHint: "Design title",
-  roles: { maker: "Yours" },
-  statuses: { OPEN: "Open", CLOSED: "Closed" },
-  columns: [
-    {
-      header: "Design",
-      cell: ({ record }) => (
-        <TwoLines
-          first={<DesignLink version={record.agreement.version} />}
-          second={record.status === "OPEN" ? <OfferNote offer={record} /> : "Closed"}
-        />
-      ),
-    },
-    detail("Lead time", (it) => durationInWords(it.leadTime)),
-    time("Expires", (it) => it.until, { relative: true }),
-    detail("Units left", (_, row) => <UnitsLeft {...row} />),
-    money("Unit price", ({ record }) => [record.unitPrice, record.agreement.currency]),
-    actions(
-      ({ id, record }) =>
-        record.status === "OPEN" && (
-          <TaskButton
-            small
-            task={cancelOffer}
-            fixed={{ offer: idToText("offr", id) }}
-            label={cancelOffer.title}
-          >
-            Cancel
-          </TaskButton>
-        ),
-    ),
-  ],
   isProven: true,
   bulkTasks: [cancelOffer],
   empty: {

@@ -1,10 +1,9 @@
 /** Links that show a record's verified name. */
 import { shortId } from "@touchmark/client/text";
 import { type Id, type IdKind, idToText } from "@touchmark/core";
-import { type Participant, publicUnits } from "@touchmark/state";
+import { publicUnits } from "@touchmark/state";
 import { participantName, versionTitle } from "@touchmark/tasks";
 import type { Load } from "../network/use-load.ts";
-import { statusBadge } from "../ui/badge.tsx";
 import { Copyable } from "../ui/copyable.tsx";
 import { LoadingText } from "../ui/states.tsx";
 import { useCached } from "./cache.ts";
@@ -44,15 +43,6 @@ export function DesignLink({ version }: { readonly version: Id<"vers"> }) {
     </span>
   );
 }
-
-export const ParticipantBadge = statusBadge<Participant["status"]>({
-  UNVERIFIED: ["Unverified", "warning"],
-  VERIFIED: ["Verified", "success"],
-  ADMITTED: ["Customer", "success"],
-  SUSPENDED: ["Suspended", "danger"],
-  CLOSED: ["Closed", "neutral"],
-  FUND: ["Fund", "info"],
-});
 
 /** The start of an id, with a button that copies all of it. */
 export function CopyableId<Kind extends IdKind>({

@@ -1,13 +1,12 @@
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { licences, type RemanufactureTerms, remanufactureQuotaAt } from "@touchmark/state";
+import { type Licence, licences, type RemanufactureTerms, remanufactureQuotaAt } from "@touchmark/state";
 import { findOwnVersions, type TaskClient, versionTitle } from "@touchmark/tasks";
 import { revokeLicence } from "@touchmark/tasks/designs";
 import { grantRemanufacture } from "@touchmark/tasks/remanufacture";
 import { RefreshCw } from "lucide-preact";
 import { useClient } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
-import { columnsOf } from "../lists/columns.tsx";
 import { ANY } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
@@ -15,15 +14,15 @@ import { DesignLink, ParticipantLink } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { laterLifeTabs } from "../service/frame.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
+import { actionsColumn } from "../ui/tables/table.tsx";
+import { Time } from "../ui/time.tsx";
 
 function Usage(terms: RemanufactureTerms) {
   const { used } = remanufactureQuotaAt(terms, useClient().now());
   return <>{`${used} of ${terms.quota} per ${durationInWords(terms.period)}`}</>;
 }
 
-const { detail, time, actions } = columnsOf(licences);
-
-export const LicencesPage = listPage({
+export const LicencesPage = listPage<"licn", Licence>({
   entity: licences,
   title: "Remanufacturing licences",
   tabs: laterLifeTabs,
@@ -36,9 +35,17 @@ export const LicencesPage = listPage({
     { header: "Design", cell: (it) => <DesignLink version={it.record.version} /> },
     { header: "Remanufacturer", cell: (it) => <ParticipantLink id={it.record.grantee} /> },
     { header: "Used in this period", cell: ({ record: { remanufacture: it } }) => it && <Usage {...it} /> },
-    detail("Royalty", ({ remanufacture: it }) => it && <Money amount={it.royalty} currency={it.currency} />),
-    time("Ends", (it) => it.until),
-    actions(
+    {
+      header: "Royalty",
+      wideOnly: true,
+      cell: ({ record: { remanufacture: it } }) => it && <Money amount={it.royalty} currency={it.currency} />,
+    },
+    {
+      header: "Ends",
+      wideOnly: true,
+      cell: ({ record: { until } }) => until !== undefined && <Time value={until} />,
+    },
+    actionsColumn(
       ({ id, record }) =>
         record.status === "ACTIVE" && (
           <TaskButton small task={revokeLicence} fixed={{ licence: idToText("licn", id) }}>

@@ -6,7 +6,6 @@ import { type Found, findMine, type TaskClient } from "@touchmark/tasks";
 import { describeGoods, isInProduction, readOrderParts } from "@touchmark/tasks/trade";
 import { Boxes } from "lucide-preact";
 import { Read } from "../account/reads.tsx";
-import { columnsOf } from "../lists/columns.tsx";
 import { listPage } from "../lists/record-list.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { Time } from "../ui/time.tsx";
@@ -26,8 +25,6 @@ function OrderLink({ id, record }: Found<"ordr", Order>) {
   return <GoodsLink href={`/orders/${idToText("ordr", id)}`} goods={record.terms} />;
 }
 
-const { party, time } = columnsOf(orders);
-
 export const AssembliesPage = listPage({
   entity: orders,
   title: "Assemblies",
@@ -40,8 +37,8 @@ export const AssembliesPage = listPage({
   statuses: {},
   columns: [
     { header: "Order", cell: OrderLink },
-    party("Buyer", (it) => it.terms.buyer),
-    time("Due", (it) => it.terms.dueAt),
+    { header: "Buyer", cell: (it) => <ParticipantName id={it.record.terms.buyer} /> },
+    { header: "Due", cell: (it) => <Time value={it.record.terms.dueAt} /> },
   ],
   hasWideCards: true,
   card: ({ id, record }) => (

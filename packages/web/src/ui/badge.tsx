@@ -16,8 +16,7 @@ export function Badge({
 export function statusBadge<Status extends string>(
   statuses: Readonly<Record<Status, readonly [label: string, tone: Tone]>>,
 ) {
-  const badge = ({ status }: { readonly status: Status }) => (
+  return ({ status }: { readonly status: Status }) => (
     <Badge tone={statuses[status][1]}>{statuses[status][0]}</Badge>
   );
-  return Object.assign(badge, { statuses });
 }

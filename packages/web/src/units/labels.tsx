@@ -4,6 +4,7 @@ import { formatMeasurement, parseMeasurement, shortId } from "@touchmark/client/
 import { type Id, idToText } from "@touchmark/core";
 import { type Job, type Machine, type PublicUnit, publicMachines } from "@touchmark/state";
 import type { Found, UnitSeal } from "@touchmark/tasks";
+import { JOB_STATUSES } from "@touchmark/tasks/production";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { Money } from "../records/money.tsx";
@@ -11,12 +12,7 @@ import { WarningBadges } from "../records/warnings.tsx";
 import { statusBadge } from "../ui/badge.tsx";
 import { LoadingText } from "../ui/states.tsx";
 
-export const JobBadge = statusBadge<Job["status"]>({
-  OPEN: ["Not started", "warning"],
-  RUNNING: ["Running", "info"],
-  COMPLETED: ["Completed", "success"],
-  ABORTED: ["Aborted", "neutral"],
-});
+export const JobBadge = statusBadge(JOB_STATUSES);
 
 export const QualityBadge = statusBadge<PublicUnit["quality"]>({
   NONE: ["Not inspected", "neutral"],

@@ -1,45 +1,36 @@
 import { idToText } from "@touchmark/core";
-import { type Unit, units } from "@touchmark/state";
-import { describeQuality } from "@touchmark/tasks/production";
+import type { Unit } from "@touchmark/state";
+import { acceptUnit, rejectUnit, unitList } from "@touchmark/tasks/units";
 import { Package } from "lucide-preact";
+import { declaredList } from "../lists/declared-list.ts";
+import type { List } from "../lists/list.ts";
+import { listPage } from "../lists/record-list.tsx";
 import { DesignTitle } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 import { ButtonLink } from "../ui/button.tsx";
+import { PrintLabels } from "./print-labels.tsx";
 import { UnitCard } from "./unit-card.tsx";
 import "./units.css";
-import { acceptUnit, rejectUnit } from "@touchmark/tasks/units";
-import { columnsOf } from "../lists/columns.tsx";
-import { ANY, type List } from "../lists/list.ts";
-import { listPage } from "../lists/record-list.tsx";
-import { RecordStatus } from "../records/record-status.tsx";
-import { WarningBadges } from "../records/warnings.tsx";
-import { PrintLabels } from "./print-labels.tsx";
-
-const { link, status, party, detail } = columnsOf(units);
 
 const UNITS: List<"unit", Unit> = {
-  entity: units,
-  title: "Units",
+  ...declaredList(unitList, {
+    cells: {
+      design: (it) => <DesignTitle version={it.record.version} />,
+      status: ({ id }, badge) => (
+        <>
+          {badge}
+          <WarningBadges of={idToText("unit", id)} />
+        </>
+      ),
+    },
+  }),
   searchHint: "Serial number or name",
-  columns: [
-    link("Serial", (it) => it.serial),
-    { header: "Design", cell: (it) => <DesignTitle version={it.record.version} /> },
-    party("Maker", (it) => it.maker),
-    party("Owner", (it) => it.owner),
-    status((it, { id }) => (
-      <>
-        <RecordStatus status={it.status} />
-        <WarningBadges of={idToText("unit", id)} />
-      </>
-    )),
-    detail("Quality", (it) => describeQuality(it)),
-  ],
   empty: { icon: Package, title: "You hold no units", text: "Search to find a unit that you have sold." },
 };
 
 export const UnitTablePage = listPage({
   ...UNITS,
-  roles: { [ANY]: "All", maker: "Made by you", owner: "Owned by you", offer: "Offered to you" },
   labelRoles: ["maker"],
   isProven: true,
   bulkTasks: [acceptUnit, rejectUnit],

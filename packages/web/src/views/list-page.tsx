@@ -1,6 +1,6 @@
 /** The page `/lists/ROUTE`, where the route is an entity's path in the API. */
 import { shortId, unitsOf } from "@touchmark/client/text";
-import { type Id, type IdKind, type Json, toJson } from "@touchmark/core";
+import { type Id, type IdKind, idToText, type Json, toJson } from "@touchmark/core";
 import { ENTITIES, type ListedEntity } from "@touchmark/state";
 import { kindOf } from "@touchmark/tasks";
 import { DOMAINS } from "@touchmark/tasks/domains";
@@ -8,31 +8,43 @@ import { ListX } from "lucide-preact";
 import type { ComponentType } from "preact";
 import { useRoute } from "preact-iso";
 import { findDeclared, isEnabled, registeredDomains } from "../declarations/registry.ts";
-import { columnsOf } from "../lists/columns.tsx";
-import { ANY, EVERYONE } from "../lists/list.ts";
+import { ANY, EVERYONE, type ListRow } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
+import { RowLink } from "../lists/row-link.tsx";
 import { useLoad } from "../network/use-load.ts";
 import { Value } from "../records/field-list.tsx";
 import { RecordStatus } from "../records/record-status.tsx";
 import { Page } from "../ui/page.tsx";
 import { Loaded } from "../ui/states.tsx";
+import type { Column } from "../ui/tables/table.tsx";
 import { capitalize, humanize } from "../ui/text.ts";
 import { DisabledPage } from "./disabled-page.tsx";
 
+type AnyColumn = Column<ListRow<IdKind, unknown>>;
+
+const STATUS: AnyColumn = {
+  header: "Status",
+  cell: (it) => it.status && <RecordStatus status={it.status} />,
+};
+
 /** A kind without a declaration has the columns of its `list` command. */
 function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {
-  const [{ link, status, detail }, { shape }] = [columnsOf(entity), entity.value];
+  const [kind, { shape }] = [kindOf(entity), entity.value];
   const fields = shape.kind === "tuple" ? shape.fields : {};
   const details = Object.entries(fields)
     .filter(([name]) => name !== "status" && entity.columns.includes(name))
-    .map(([name, of]) =>
-      detail(humanize(name), (record) => {
-        const json: Readonly<Record<string, Json>> = Object(toJson(entity.value, record));
-        return (
-          json[name] !== undefined && (
-            <Value shape={of} json={json[name]} context={unitsOf(fields, json, {})} />
-          )
-        );
+    .map(
+      ([name, of]): AnyColumn => ({
+        header: humanize(name),
+        wideOnly: true,
+        cell({ record }) {
+          const json: Readonly<Record<string, Json>> = Object(toJson(entity.value, record));
+          return (
+            json[name] !== undefined && (
+              <Value shape={of} json={json[name]} context={unitsOf(fields, json, {})} />
+            )
+          );
+        },
       }),
     );
   const plural = entity.path.replaceAll("-", " ");
@@ -41,8 +53,13 @@ function defaultPage(entity: ListedEntity<Id<IdKind>>): ComponentType {
     title: capitalize(plural),
     roles: { [EVERYONE]: "All", [ANY]: "Yours" },
     columns: [
-      link(capitalize(entity.noun), (_, it) => it.name ?? it.title ?? shortId(kindOf(entity), it.id)),
-      ...("status" in fields ? [status((_, it) => it.status && <RecordStatus status={it.status} />)] : []),
+      {
+        header: capitalize(entity.noun),
+        cell: (it) => (
+          <RowLink id={idToText(kind, it.id)}>{it.name ?? it.title ?? shortId(kind, it.id)}</RowLink>
+        ),
+      },
+      ...("status" in fields ? [STATUS] : []),
       ...details,
     ],
     empty: { icon: ListX, title: `No ${plural} yet` },

@@ -1,0 +1,97 @@
+import { type Job, jobs, type Lot, lots, type Machine, machines } from "@touchmark/state";
+import { entityList } from "../reads/entity-list.ts";
+import type { Badges } from "../reads/output.ts";
+
+export const JOB_STATUSES: Badges<Job["status"]> = {
+  OPEN: ["Not started", "warning"],
+  RUNNING: ["Running", "info"],
+  COMPLETED: ["Completed", "success"],
+  ABORTED: ["Aborted", "neutral"],
+};
+
+export const jobList = entityList(jobs, {
+  title: "Jobs",
+  description: "What your machines make, for orders, for stock and as tests.",
+  roles: { maker: "Yours" },
+  statuses: { any: "Any status", "OPEN,RUNNING": "Open", COMPLETED: "Completed", ABORTED: "Aborted" },
+  columns: (out) => ({
+    design: out.reference("Job", "vers", (it) => it.record.version).only("web"),
+    type: out.text("Type", (it) => it.record.type).only("text"),
+    maker: out.participant("Maker", (it) => it.record.maker).only("text"),
+    machine: out
+      .reference("Machine", "mach", (it) => it.record.machine)
+      .wide()
+      .only("web"),
+    due: out.time("Due", (it) => it.record.dueBy).wide(),
+    status: out
+      .status(JOB_STATUSES, (it) => it.record.status)
+      .note(({ record }) => `${record.made} of ${record.qty} made`),
+  }),
+});
+
+const MACHINE_STATUSES: Badges<Machine["status"]> = {
+  ACTIVE: ["Active", "success"],
+  SUSPENDED: ["Suspended", "warning"],
+  RETIRED: ["Retired", "warning"],
+};
+
+export const machineList = entityList(machines, {
+  title: "Machines",
+  description:
+    "Each machine signs its own work. Your account keeps an encrypted copy of a key that you create here.",
+  roles: { "owner,offer": "All", offer: "Offered to you" },
+  statuses: {
+    "ACTIVE,SUSPENDED": "Current",
+    SUSPENDED: "Suspended",
+    RETIRED: "Retired",
+    any: "Any status",
+  },
+  columns: (out) => ({
+    serial: out.text("Machine", (it) => it.record.serial),
+    model: out.text("Model", (it) => it.record.model).only("text"),
+    capabilities: out
+      .text("Capabilities", ({ record }) =>
+        record.tags.map((it) => it.replace(/^(?:process|material):/, "")).join(", "),
+      )
+      .wide(),
+    region: out.text("Region", (it) => it.record.region).wide(),
+    status: out.status(MACHINE_STATUSES, (it) => it.record.status),
+    owner: out.participant("Owner", (it) => it.record.owner).only("text"),
+  }),
+});
+
+export const LOT_STATUSES: Badges<Lot["status"]> = {
+  OPEN: ["In stock", "success"],
+  OFFERED: ["Offered", "info"],
+  IN_TRANSIT: ["In transit", "info"],
+  QUARANTINED: ["In quarantine", "warning"],
+  BLOCKED: ["Blocked", "danger"],
+  EXHAUSTED: ["Used up", "neutral"],
+  WITHDRAWN: ["Cancelled", "neutral"],
+};
+
+export const lotList = entityList(lots, {
+  title: "Lots",
+  description: "Your lots of material and batches of parts.",
+  roles: { "owner,offer": "All", owner: "Owned by you", offer: "Offered to you", maker: "Made by you" },
+  statuses: {
+    "OPEN,OFFERED,IN_TRANSIT,QUARANTINED,BLOCKED": "Current",
+    OPEN: "Available",
+    OFFERED: "Offered",
+    IN_TRANSIT: "In transit",
+    QUARANTINED: "In quarantine",
+    BLOCKED: "Blocked",
+    EXHAUSTED: "Used up",
+    any: "Any status",
+  },
+  columns: (out) => ({
+    name: out.text("Lot", (it) => it.record.class),
+    quantity: out.quantity("Quantity", ({ record }) => [record.left, record.unit]),
+    status: out.status(LOT_STATUSES, (it) => it.record.status),
+    owner: out.participant("Owner", (it) => it.record.owner).only("text"),
+    origin: out
+      .text("Origin", (it) => (it.record.programme === undefined ? "No programme" : "Certified programme"))
+      .wide(),
+    registered: out.time("Registered", (it) => it.record.registeredAt).wide(),
+  }),
+});
