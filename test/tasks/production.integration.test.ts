@@ -74,6 +74,15 @@ taskStories("production", {
     );
   },
 
+  async "an amendment consumes the true lot, and returns the wrong one"(story) {
+    for (const part of ["BAR-5", "PEG-5"]) await story.run(`part create ${part} --as mia`);
+    await story.run("production lot import BAR-5 50 --number HEAT-5 --as mia");
+    const { lot } = await story.json("production lot import BAR-5 50 --number HEAT-6 --as mia");
+    await story.run("production batch create PEG-5 4 --number LOT-2050 --consumed HEAT-5=20 --as mia");
+    expect(await story.example(production.amendJob)).toMatchObject({ lots: [expect.any(String)] });
+    expect(await story.run(`production trace ${lot} --as mia`)).toMatch(/30\D+in stock\D+20\D+consumed/);
+  },
+
   async "batches are declared, made on a machine, imported, inspected and recalled by their number"(story) {
     await story.run("part create SPACER-8 --as mia");
     await story.example(production.createBatch);

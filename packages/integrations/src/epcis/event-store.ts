@@ -68,13 +68,14 @@ export class EventStore {
     this.db.run("REPLACE INTO epcis_creations VALUES (?, ?)", [record, String(event["eventID"])]);
   }
 
-  /** EPCIS keeps the original, and adds a copy with the same id and the declaration. */
-  retractCreation(record: Uint8Array, errorDeclaration: JsonObject): void {
+  /** EPCIS keeps the original, and adds a copy with the same id and the declaration. Returns whether it did. */
+  retractCreation(record: Uint8Array, errorDeclaration: JsonObject): boolean {
     const row = this.db.get(
       "SELECT id, json FROM epcis_creations CROSS JOIN epcis_events USING (id) WHERE record = ?",
       [record],
     );
-    if (row === undefined) return;
+    if (row === undefined) return false;
+    this.db.run("DELETE FROM epcis_creations WHERE record = ?", [record]);
     const id = String(row["id"]);
     const original: JsonObject = JSON.parse(String(row["json"]));
     const declaration = JSON.stringify(errorDeclaration);
@@ -83,6 +84,7 @@ export class EventStore {
       [null, null],
       [],
     );
+    return true;
   }
 
   /** Returns the first few reasons why the partner may not add these events. */

@@ -1,7 +1,7 @@
 /** Turns the server's log of ledger events into stored EPCIS events. */
 import { setImmediate } from "node:timers/promises";
 import { InputError } from "@touchmark/client";
-import { equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   eventOrigin,
   itemIdentifier,
@@ -29,6 +29,22 @@ export interface Repository {
   readonly packing: PackingQueue;
 }
 
+function consumptionKey(job: Id<"job">, lot: Id<"lot">, quantity: number): Uint8Array {
+  return new TextEncoder().encode(`${idToText("job", job)} ${idToText("lot", lot)} ${quantity}`);
+}
+
+/**
+ * Declares an error if an amendment returns a whole consumption, and returns the entry to map. The declaration puts
+ * the goods back in their source lot, so the new lot is then a split instead of an addition.
+ */
+function retractConsumption(store: EventStore, entry: LoggedEvent): LoggedEvent {
+  const { event } = entry;
+  if (!isEvent(event, "lot.restored") || event.job === undefined) return entry;
+  const { job, lot, owner, into: part, quantity } = event;
+  if (!store.retractCreation(consumptionKey(job, lot, quantity), retractionBy(entry))) return entry;
+  return { ...entry, event: { kind: "lot.split", lot, owner, part, quantity } };
+}
+
 export function indexEvent(
   repository: Repository,
   owner: { readonly organisation: Id<"acct">; readonly chainId: string },
@@ -39,9 +55,11 @@ export function indexEvent(
   if (isEvent(event, "file.registered") && equalBytes(event.registrant, owner.organisation))
     jobs.addAnchor(entry.seq, event.file);
   facts.apply(event);
-  for (const mapped of toEpcisEvents(entry, owner.chainId, facts)) {
+  for (const mapped of toEpcisEvents(retractConsumption(store, entry), owner.chainId, facts)) {
     addMappedEvent(repository, mapped);
     if (isEvent(event, "batch.made")) store.setCreation(event.lot, mapped);
+    if (isEvent(event, "lot.consumed"))
+      store.setCreation(consumptionKey(event.job, event.lot, event.quantity), mapped);
   }
   if (isEvent(event, "batch.reversed") && event.isWhole)
     store.retractCreation(event.batch, retractionBy(entry));

@@ -216,6 +216,16 @@ test("reversing a whole batch declares an error in its creation, and reversing a
   expect(validateEpcisDocument(JSON.parse(documentOf(events)))).toEqual([]);
 });
 
+test("an amendment declares a wrong consumption an error, once", () => {
+  const repository = new TestRepository();
+  const used = { job, lot, owner: mia, quantity: 5 };
+  repository.emit({ kind: "lot.consumed", ...used });
+  for (const fill of [3, 4]) repository.emit({ kind: "lot.restored", ...used, into: id("lot", fill) });
+  const events = repository.find();
+  expect(events.map((it) => it["action"])).toEqual([undefined, undefined, undefined, "ADD"]);
+  expect(repository.values("eventID", "EQ_errorReason=did_not_occur")).toEqual([events[0]?.["eventID"]]);
+});
+
 test("an unreadable packing list delays no other, and is retried a limited number of times", async () => {
   const { packing } = new TestRepository();
   const client = { require: vi.fn().mockRejectedValue(new Error("unavailable")), checkAborted: vi.fn() };

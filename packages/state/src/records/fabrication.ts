@@ -21,7 +21,7 @@ import { isListedId, payoutTable, REQUIRED_STEPS_MAX, versionId } from "./design
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { lotId, lotQuantity } from "./materials.ts";
+import { lotId, lotQuantity, portionFields } from "./materials.ts";
 import { orders } from "./orders.ts";
 import { passportKind } from "./units.ts";
 
@@ -133,9 +133,40 @@ export const jobs = entity(withProjection(jobSpace, publicJobs, toPublicJob), {
   linkIndex: 9,
 });
 
+/** CO-8: what a job has consumed of each lot outside its batches, without a machine's signature, and not returned. */
+export const jobInputs = keyspace(
+  "jobInputs",
+  838,
+  tuple({ job: jobId, lot: lotId }),
+  tuple({ returned: Quantity.schema, ...portionFields }),
+  {
+    who: "The job's maker",
+    includes: (member, { key }) => isAmong(member, [member.state.get(jobs, key.job)?.maker]),
+  },
+  "blinded",
+);
+
+const jobCorrection = tuple({
+  /** The units that were made from `jobInputs`. */
+  units: countSchema,
+  /** CO-9: the lots that only an amendment has linked. */
+  linked: list(lotId, 0, JOB_LOTS_MAX),
+});
+export const jobCorrections = keyspace(
+  "jobCorrections",
+  839,
+  jobId,
+  jobCorrection,
+  {
+    who: "The job's maker",
+    includes: (member, { key }) => isAmong(member, [member.state.get(jobs, key)?.maker]),
+  },
+  "blinded",
+);
+
 export const fabricationManifest = {
   name: "fabrication",
-  keyspaces: [jobs, publicJobs],
+  keyspaces: [jobs, publicJobs, jobInputs, jobCorrections],
   commands: { job: "Run production jobs on machines" },
   refusals: {
     MACHINE_UNSUITABLE: [700, "Machine is unsuitable", "Use an active machine of the right kind and model."],
@@ -164,5 +195,5 @@ export const fabricationManifest = {
       "See `reason` in the error details, and open a job with `job.open`.",
     ],
   },
-  staffAreas: { goods: { reads: ["jobs", "publicJobs"], events: ["job"] } },
+  staffAreas: { goods: { reads: ["jobs", "publicJobs", "jobInputs", "jobCorrections"], events: ["job"] } },
 } as const satisfies Manifest;

@@ -483,9 +483,23 @@ export const firstRequests = keyspace(
   "blinded",
 );
 
+/** I-5: the evidence that each party has stored for a disputed order. Removing a file does not lower the count. */
+export const evidenceCounts = keyspace(
+  "evidenceCounts",
+  826,
+  tuple({ order: idSchema("ordr"), party: acct }),
+  countSchema,
+  "operator",
+  "blinded",
+);
+/** I-5: the files that a suspended participant may upload. */
+export const evidenceFiles = keyspace("evidenceFiles", 827, fileId, boolean, "operator", "blinded");
+
 export const filesManifest = {
   name: "files",
   keyspaces: [
+    evidenceCounts,
+    evidenceFiles,
     files,
     fileCustody,
     fileRequestCounts,

@@ -427,8 +427,29 @@ export const batchReversals = keyspace(
   "blinded",
 );
 
-/** CO-2: for a returned input, the reversed lot. */
-export const recoveredFrom = keyspace("recoveredFrom", 836, lotId, lotId, "operator", "blinded");
+export const WARNED_LOTS_MAX = 16;
+/** CO-2: by batch, the split lots that a notice named while the maker owned them. */
+export const warnedLots = keyspace(
+  "warnedLots",
+  825,
+  lotId,
+  list(lotId, 1, WARNED_LOTS_MAX),
+  "operator",
+  "blinded",
+);
+
+/** CO-2: for a returned input, the reversed lot and the batch's `warnedLots`. */
+export const recoveredFrom = keyspace(
+  "recoveredFrom",
+  836,
+  lotId,
+  list(lotId, 1, WARNED_LOTS_MAX + 1),
+  "operator",
+  "blinded",
+);
+
+/** CO-9: when the lot last changed owner. */
+export const lotAcquisitions = keyspace("lotAcquisitions", 829, lotId, Nanos.schema, "operator", "blinded");
 
 export const materialsManifest = {
   name: "materials",
@@ -442,6 +463,8 @@ export const materialsManifest = {
     batchInputs,
     batchReversals,
     recoveredFrom,
+    warnedLots,
+    lotAcquisitions,
     releasedSerials,
     lotReferences,
     pieceSeeds,

@@ -258,8 +258,8 @@ export type SpreadQueue = ValueOf<typeof spreadQueue>;
 export const spreadQueues = keyspace("spreadQueues", 706, acct, spreadQueue, "operator", "blinded");
 
 const spreadTask = variant({
-  /** Applies the recall to the targets of the first `left` links. */
-  follow: [1, { recall: recallId, from: recallSubject, left: countSchema }],
+  /** Applies the recall to the targets of the first `left` links. `payer` has amended a job (CO-11). */
+  follow: [1, { recall: recallId, from: recallSubject, left: countSchema, payer: trailing(acct) }],
   /** Recomputes the first `left` marks of an assembly. */
   recheck: [2, { unit: unitId, left: countSchema }],
   /** Copies the first `left` marks. `left` is absent until the copy starts. */
@@ -297,6 +297,16 @@ export const waitingCopyCounts = keyspace(
   729,
   recallSubject,
   countSchema,
+  "operator",
+  "blinded",
+);
+
+/** CO-11: the marks that have arrived only through an amendment. */
+export const amendedMarks = keyspace(
+  "amendedMarks",
+  828,
+  tuple({ recall: recallId, subject: recallSubject }),
+  boolean,
   "operator",
   "blinded",
 );
@@ -443,6 +453,7 @@ export const recallsManifest = {
     spreadQueues,
     spreadTasks,
     spreadProgress,
+    amendedMarks,
     pendingCopies,
     waitingCopies,
     waitingCopyCounts,

@@ -1,6 +1,6 @@
 /** RC-3, RC-5: compares the marks with a search of the records' own references. It reads no forward link. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
-import { jobs } from "../../src/records/fabrication.ts";
+import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
 import { batchDetails, batches, lots, recoveredFrom } from "../../src/records/materials.ts";
 import {
   jobPeriods,
@@ -33,6 +33,7 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
     ),
     ...[...readAll(reader, lots)].flatMap(([id, it]) => edges(id, [...it.parents, it.recycledFrom])),
     ...[...readAll(reader, jobs)].flatMap(([id, it]) => it.lots.flatMap(({ lot }) => edges(id, [lot]))),
+    ...[...readAll(reader, jobCorrections)].flatMap(([id, it]) => edges(id, it.linked)),
     ...[...convertedPieces(reader)].flatMap(([unit, lot]) => edges(unit, [lot])),
     ...all.flatMap(([id, it]) => edges(id, [it.job, it.version])),
   ];
@@ -46,9 +47,9 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
 /** CO-2: adds the edges to the inputs that returned after the notice was opened. */
 function withReturns(reader: Reader, edges: Edges, { openedAt }: Recall): Edges {
   const all = new Map(edges);
-  for (const [id, from] of readAll(reader, recoveredFrom))
+  for (const [id, sources] of readAll(reader, recoveredFrom))
     if (openedAt <= must(viewOf(reader).get(lots, id), "a lot").registeredAt)
-      all.set(hex(from), [...(all.get(hex(from)) ?? []), { to: hex(id) }]);
+      for (const from of sources) all.set(hex(from), [...(all.get(hex(from)) ?? []), { to: hex(id) }]);
   return all;
 }
 

@@ -1,6 +1,7 @@
 /** State invariants of remanufacture, recycling, core deposits and warranties. */
 import { bytesToHex, type Id } from "@touchmark/core";
 import { isSameId } from "../../src/engine/checks.ts";
+import { jobInputs } from "../../src/records/fabrication.ts";
 import { licences } from "../../src/records/licences.ts";
 import { lots, type Price } from "../../src/records/materials.ts";
 import { holds } from "../../src/records/payments.ts";
@@ -58,6 +59,11 @@ function* conservationFaults(reader: Reader): Iterable<string> {
       yield "a lot names a unit that was not recycled";
     if (lot.programme !== undefined || lot.parents.length > 0)
       yield "a recycled lot has a programme or parents";
+  }
+  // CO-10: units keep their shares of plain material that an amendment has returned.
+  for (const [key, { returned }] of readAll(reader, jobInputs)) {
+    const lot = view.get(lots, key.lot);
+    left.add(`${lot?.class} ${lot?.unit} in units`, returned);
   }
   for (const [name, rest] of left) if (rest < 0n) yield `${name} exceeds its source by ${-rest}`;
 }

@@ -67,6 +67,13 @@ function pieceCases(build: (it: BatchFixture, portion: { lot: Id<"lot">; quantit
   return { PIECES_MISMATCH: take(20), LIST_FULL: take(1) };
 }
 
+function addInput(quantity: number, material: { class?: string } = {}) {
+  return (it: BatchFixture) => {
+    const lot = it.giveLot("Mia", 100, material);
+    it.trySend("Mia", it.amendOp(it.make(), [{ lot, quantity }]));
+  };
+}
+
 export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(options), {
   "job.produceBatch": {
     ...outputCases(produce),
@@ -117,6 +124,18 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
       });
       return { ...it.reverseOp(portion.lot, portion.quantity), ...portion };
     }),
+  },
+  "job.amend": {
+    ok: addInput(1),
+    QUANTITY_ZERO: addInput(0),
+    QUANTITY_EXCEEDED: addInput(101),
+    MASS_OUT_OF_BOUNDS: addInput(100),
+    MATERIAL_MISMATCH: addInput(1, { class: "Steel" }),
+    LOTS_MISMATCH: (it) => {
+      const { lot } = it.certifiedLot();
+      it.trySend("Mia", it.amendOp(it.make(it.declareBatchOp({}, lot)), [], [{ lot, quantity: 1 }]));
+    },
+    ...pieceCases((it, portion) => it.amendOp(it.make(), [portion])),
   },
   "batch.inspect": {
     NOT_APPOINTED: (it) => {

@@ -38,6 +38,8 @@ export interface StoreFileInput extends FileInput {
   readonly isPublic?: boolean | undefined;
   /** F-13: gives the custodians no share of the key. */
   readonly isDirect?: boolean | undefined;
+  /** I-5: the disputed order for which a suspended party stores the file. The ledger grants access. */
+  readonly evidenceFor?: Id<"ordr"> | undefined;
   /** The participants that are granted access to an encrypted file. */
   readonly readers?: readonly Id<"acct">[] | undefined;
 }
@@ -227,6 +229,8 @@ async function registration(client: TaskClient, upload: Upload) {
   if (upload.isDirect && client.options.for !== undefined)
     ownerCopies.push(await encryptOwnerCopy(key, binding, signingKey));
   const encryption = { plainDigest, ...custody, ownerCopies };
+  const order = upload.evidenceFor;
+  if (order !== undefined) return op("file.registerEvidence", { order, size, mediaType, digest, encryption });
   return op(kind, { size, mediaType, digest, encryption });
 }
 

@@ -39,6 +39,7 @@ export const productionDomain: Domain = {
     "lot.released": "Reservation ended",
     "lot.rescinded": "Transfer cancelled",
     "lot.reserved": "Reserved for a job",
+    "job.amended": "Inputs corrected",
     "lot.restored": "Returned to stock",
     "machine.rescinded": "Transfer cancelled",
     "machine.rotated": "Key replaced",

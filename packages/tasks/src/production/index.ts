@@ -1,3 +1,4 @@
+export * from "./amendment.ts";
 export * from "./batches.ts";
 export * from "./inspections.ts";
 export * from "./job-finish.ts";

@@ -29,6 +29,7 @@ import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
 import { isSuspended } from "../files/documents.ts";
 import { type HashedFile, hashFile, storeDocuments, textFile } from "../files/order-documents.ts";
+import { storeFile } from "../files/store-file.ts";
 import { participantName } from "../records/names.ts";
 import { warningLines } from "../records/warnings.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
@@ -73,12 +74,23 @@ interface Statement {
 
 type FirstOperation = (digest: HashedFile["digest"]) => Op | Promise<Op>;
 
+async function storeEvidence(
+  client: TaskClient,
+  run: Run,
+  evidenceFor: Id<"ordr">,
+  documents: readonly HashedFile[],
+): Promise<{ files: readonly Id<"file">[] }> {
+  const files: Id<"file">[] = [];
+  for (const it of documents) files.push((await storeFile(client, { ...it, evidenceFor }, run)).id);
+  return { files };
+}
+
 /** Records the digests in one transaction, so that a deadline is met even if an upload is slow. */
 async function submitStatement(
   client: TaskClient,
   run: Run,
   { order, text, documents = [] }: Statement,
-  buildFirst: FirstOperation,
+  buildFirst?: FirstOperation,
 ) {
   const evidence = await Promise.all(documents.map(hashFile));
   const all = text === undefined ? evidence : [await textFile(run, text, evidence), ...evidence];
@@ -89,21 +101,29 @@ async function submitStatement(
       "too many files",
       `Give at most ${PARTY_DOCUMENTS_MAX - 1}, or put them in one archive.`,
     );
+  // I-5: a suspended party cannot send a note, but storing its evidence records the digests too.
+  if (buildFirst === undefined && (await isSuspended(client)))
+    return await storeEvidence(client, run, order, all);
   await run.submitOnly(
     async () => [
-      await buildFirst(first.digest),
+      buildFirst === undefined
+        ? op("order.note", { order, digest: first.digest })
+        : await buildFirst(first.digest),
       // I-5: a refused note would also undo the dispute. The statement lists these digests too.
       ...((await isSuspended(client)) ? [] : others).map(({ digest }) => op("order.note", { order, digest })),
     ],
     { isLast: false },
   );
   const { terms } = await client.require(orders, order);
+  const me = await client.me();
+  if ([terms.buyer, terms.maker].some((it) => equalBytes(it, me)) && (await isSuspended(client)))
+    return await storeEvidence(client, run, order, all);
   return { files: await storeDocuments(client, run, all, documentReaders(terms)) };
 }
 
 export const noteOrder = task({
   name: "order.note",
-  operations: ["order.note"],
+  operations: ["order.note", "file.registerEvidence"],
   title: "Add a note",
   summary: "Add a message or evidence to an order",
   details: PRIVACY,
@@ -114,15 +134,14 @@ export const noteOrder = task({
     text: statementField("Message").flag("message").optional(),
     documents: evidenceField,
   },
-  execute: (client, input, run) =>
-    submitStatement(client, run, input, (digest) => op("order.note", { order: input.order, digest })),
+  execute: (client, input, run) => submitStatement(client, run, input),
   report: ({ client, input, result }) =>
     orderReport(client, input.order, "Added the note.", storedFiles(result)),
 });
 
 export const disputeOrder = task({
   name: "order.dispute",
-  operations: ["order.dispute", "order.note"],
+  operations: ["order.dispute", "order.note", "file.registerEvidence"],
   title: "Open a dispute",
   summary: "Ask the arbiter to decide on a delivered order, as its buyer",
   details: `First take custody of the units without releasing the payment. ${PRIVACY}`,

@@ -106,6 +106,8 @@ function recordSamples(records: Records, { chosen }: Question): Samples {
     "Eligible designs": vers,
     "Exact consumption": lot,
     "Inputs that return": lot,
+    "Used, but not recorded": `${lot}=2g`,
+    "Recorded, but not used": `${lot}=2g`,
     Lots: lot,
     "shipment: Parts": `${vers}=2`,
     "purchase: Lines": `${vers}=2`,

@@ -18,6 +18,7 @@ import { bytesToHex, equalBytes, type Id, idToText, isRejection, Nanos } from "@
 import { nativeVerifier } from "@touchmark/core/native";
 import {
   disclosedFiles,
+  evidenceFiles,
   fileCustody,
   fileOwner,
   fileRequests,
@@ -104,7 +105,10 @@ async function authorizeUpload(
     [undefined, account].some((principal) => {
       const actor = resolveActor(view, horizon, key, principal);
       if (isRejection(actor) || actor.participant === undefined || actor.via === "previous") return false;
-      return equalBytes(actor.participant, account) && !actor.isSuspended;
+      return (
+        equalBytes(actor.participant, account) &&
+        (!actor.isSuspended || view.get(evidenceFiles, chunk.file) === true)
+      );
     });
   const message = uploadChunkDigest(salts, chunk);
   const isSigned = nativeVerifier.verify({ algorithm: "ed25519", publicKey: key, message, signature });

@@ -1,5 +1,6 @@
 import type { Module } from "../../engine/module.ts";
 import { setKey } from "./custody.ts";
+import { registerEvidence } from "./evidence.ts";
 import { reportMissing } from "./expiry.ts";
 import { grant, restrict, revoke, setFee } from "./permissions.ts";
 import { accept, challenge, release, request, requestEnds, rule } from "./requests.ts";
@@ -10,6 +11,7 @@ export const filesModule = {
   name: "files",
   operations: {
     "file.register": register,
+    "file.registerEvidence": registerEvidence,
     "file.registerTelemetry": registerTelemetry,
     "file.remove": remove,
     "file.reportMissing": reportMissing,

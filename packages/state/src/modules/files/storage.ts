@@ -42,7 +42,7 @@ import {
   subjectOwner,
   VERSION_IMAGES_MAX,
 } from "../../records/files.ts";
-import { acct, limitFor } from "../../records/identity.ts";
+import { acct, limitFor, type Participant } from "../../records/identity.ts";
 import { kits } from "../../records/kits.ts";
 import { serialLists } from "../../records/materials.ts";
 import { readersOf } from "../../store/visibility.ts";
@@ -55,7 +55,7 @@ import { requireOwnEncryptedFile, requireOwnFile } from "./permissions.ts";
 const MIB = 1024 * 1024;
 
 const stored = { file: fileId, size: fileSize, digest: digestSchema } as const;
-const registered = event(
+export const registered = event(
   "file.registered",
   1100,
   { ...stored, registrant: acct, plainDigest: optional(digestSchema) },
@@ -76,17 +76,17 @@ function chargeFor(size: number): number {
   return Math.max(size, FILE_CHARGE_BYTES_MIN);
 }
 
-const registrationFields = {
+export const registrationFields = {
   size: fileSize,
   mediaType: mediaTypeSchema,
   digest: digestSchema,
   encryption: optional(tuple({ plainDigest: digestSchema, ...custodyFields })),
 } as const;
 
-function addFile(
+export function addFile(
   ctx: Context,
   { size, mediaType, digest, encryption }: TupleOf<typeof registrationFields>,
-): void {
+): Id<"file"> {
   const { acting: registrant, machine } = ctx;
   const id = ctx.newId("file");
   if (encryption !== undefined) {
@@ -107,6 +107,16 @@ function addFile(
   if (machine === undefined || ctx.get(fileDigests, lookup) === undefined) ctx.put(fileDigests, lookup, id);
   addToCounter(ctx, storedFiles, { digest, size }, 1);
   ctx.emit(registered, { file: id, ...summary });
+  return id;
+}
+
+export function chargeStorage(ctx: Context, owner: Participant, size: number): void {
+  const quota = limitFor(owner, "storageQuotaMiB", ctx.parameter("storageQuotaMiB")) * MIB;
+  check(addToCounter(ctx, storageUsage, ctx.acting, chargeFor(size)) <= quota, "STORAGE_QUOTA", {
+    size,
+    quota,
+  });
+  chargeCustomerStorage(ctx, ctx.acting, chargeFor(size));
 }
 
 export const register = operation({
@@ -125,14 +135,7 @@ export const register = operation({
   codes: ["STORAGE_QUOTA", "CUSTOMER_STORAGE_FULL", ...CUSTODY_CODES],
   events: [registered],
   run(ctx, fields) {
-    const { size } = fields;
-    const owner = requireCustomer(ctx, ctx.acting);
-    const quota = limitFor(owner, "storageQuotaMiB", ctx.parameter("storageQuotaMiB")) * MIB;
-    check(addToCounter(ctx, storageUsage, ctx.acting, chargeFor(size)) <= quota, "STORAGE_QUOTA", {
-      size,
-      quota,
-    });
-    chargeCustomerStorage(ctx, ctx.acting, chargeFor(size));
+    chargeStorage(ctx, requireCustomer(ctx, ctx.acting), fields.size);
     addFile(ctx, fields);
   },
 });

@@ -1,15 +1,18 @@
 /** What all corrections of goods share. See docs/spec/modules/corrections.md. */
-import { equalBytes, type Id, Quantity, text } from "@touchmark/core";
+import { equalBytes, type Id, idSchema, optional, Quantity, text } from "@touchmark/core";
+import { withoutId } from "../../engine/checks.ts";
 import { type Context, event } from "../../engine/module.ts";
 import { acct } from "../../records/identity.ts";
 import {
   CORRECTION_REASON_BYTES_MAX,
+  type Lot,
   type LotQuantity,
   lotId,
   lotProducers,
   lots,
   portionFields,
   recoveredFrom,
+  warnedLots,
 } from "../../records/materials.ts";
 import { named } from "../../store/visibility.ts";
 import { showLotOnLabels } from "../unit-lifecycle/piece-labels.ts";
@@ -25,10 +28,11 @@ export function authorOf(ctx: Context): Id<"acct"> {
   return ctx.delegate ?? ctx.acting;
 }
 
+/** `job`: the amended job, if any. */
 export const lotRestored = event(
   "lot.restored",
   3147,
-  { lot: lotId, owner: acct, into: lotId, ...portionFields },
+  { lot: lotId, owner: acct, into: lotId, job: optional(idSchema("job")), ...portionFields },
   named("owner"),
 );
 
@@ -40,6 +44,7 @@ export function restoreToStock(
   ctx: Context,
   { lot: id, quantity, positions }: LotQuantity,
   from: "consumed" | "lost",
+  job?: Id<"job">,
 ): Id<"lot"> {
   const [source, owner] = [ctx.require(lots, id), ctx.acting];
   const moved = addQuantities(source.moved, quantity);
@@ -54,15 +59,32 @@ export function restoreToStock(
     status: source.status === "QUARANTINED" && equalBytes(source.owner, owner) ? "QUARANTINED" : "OPEN",
   });
   movePieces(ctx, source.batch, positions, into);
-  ctx.emit(lotRestored, { lot: id, owner, into, quantity, positions });
+  ctx.emit(lotRestored, { lot: id, owner, into, job, quantity, positions });
   linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: into });
   return into;
 }
 
 /** CO-2: a copy alone would miss the notices that are still spreading, and no withdrawal would remove it. */
 export function inheritPresentMarks(ctx: Context, product: Id<"lot">, restored: Id<"lot">): void {
-  const from = { kind: "lot", id: product } as const;
-  ctx.put(recoveredFrom, restored, product);
-  linkInput(ctx, from, { kind: "lot", id: restored });
-  if (countsOf(ctx, from).open > 0) showLotOnLabels(ctx, restored, ctx.acting);
+  const { batch = product } = ctx.require(lots, product);
+  const sources = [product, ...withoutId(ctx.get(warnedLots, batch) ?? [], product)];
+  ctx.put(recoveredFrom, restored, sources);
+  for (const id of sources) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: restored });
+  if (sources.some((id) => countsOf(ctx, { kind: "lot", id }).open > 0))
+    showLotOnLabels(ctx, restored, ctx.acting);
+}
+
+/** CO-13: whether the merge has made a source's goods worse. No correction separates them again. */
+export function isDevaluedBy(ctx: Context, source: Id<"lot">, merged: Id<"lot">): boolean {
+  const [before, after] = [ctx.require(lots, source), ctx.require(lots, merged)];
+  const isExpired = ({ bestBefore }: Lot) => bestBefore !== undefined && bestBefore <= ctx.now;
+  const mixture = { kind: "lot", id: merged } as const;
+  const { open, isPending } = countsOf(ctx, mixture);
+  return (
+    after.certificates.length < before.certificates.length ||
+    after.findings.length > before.findings.length ||
+    isExpired(after) !== isExpired(before) ||
+    isPending ||
+    open > countsOf(ctx, { kind: "lot", id: source }).open
+  );
 }

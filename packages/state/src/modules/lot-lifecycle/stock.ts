@@ -11,6 +11,7 @@ import {
   initialPositions,
   type Lot,
   type LotQuantity,
+  lotAcquisitions,
   lotDepths,
   lotId,
   lotProducers,
@@ -228,7 +229,9 @@ export function changeOwner(ctx: Context, id: Id<"lot">, to: Id<"acct">, status:
   ctx.put(lots, id, { ...lot, owner: to, transferred: true, offer: undefined });
   // BA-6: the seller may have split the lot off before the failure, or released it.
   setLotStatus(ctx, id, hasFailed(ctx, lot) ? "QUARANTINED" : status);
-  if (!equalBytes(lot.owner, to)) reportMarks(ctx, { kind: "lot", id }, to);
+  if (equalBytes(lot.owner, to)) return;
+  ctx.put(lotAcquisitions, id, ctx.now);
+  reportMarks(ctx, { kind: "lot", id }, to);
 }
 
 function hasFailed(ctx: Context, { batch }: Lot): boolean {

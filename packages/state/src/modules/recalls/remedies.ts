@@ -6,6 +6,7 @@ import { type Context, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { initialPositions, lots, unitPositions } from "../../records/materials.ts";
 import {
+  amendedMarks,
   ISSUER_MARKS_MAX,
   jobPeriods,
   type Recall,
@@ -137,6 +138,8 @@ function isOfSource(
  * make cheap units from it after the recall, and drain the fund.
  */
 function isRefundable(ctx: Context, key: RemedyKey, unit: Unit, recall: Recall): boolean {
+  // CO-11: an amendment can add one gram to a job of any age.
+  if (ctx.get(amendedMarks, { recall: key.recall, subject: { kind: "unit", id: key.unit } })) return false;
   const period = ctx.get(jobPeriods, unit.job);
   const source = ctx.require(recallSources, key.recall);
   const isOlder = period === undefined || period.to < recall.openedAt;

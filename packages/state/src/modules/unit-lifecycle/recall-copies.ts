@@ -1,9 +1,11 @@
 /** RC-13: an operation copies a bounded number of an input's marks, and the timer copies the rest. */
 import type { Id } from "@touchmark/core";
-import { isSameId } from "../../engine/checks.ts";
+import { includesId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
+import { jobCorrections, jobs } from "../../records/fabrication.ts";
 import { lots, recoveredFrom } from "../../records/materials.ts";
 import {
+  amendedMarks,
   INHERITED_MARKS_MAX,
   pendingCopies,
   type RecallMark,
@@ -17,8 +19,8 @@ import {
 } from "../../records/recalls.ts";
 import { installedParts, units } from "../../records/units.ts";
 import { markAdded } from "./recall-events.ts";
-import { applyRecall, countsOf, marksOf, updateUnitMark } from "./recall-marks.ts";
-import { addTask, changeQueue, chargeSteps, originatorOf, queueOf, TURN_STEPS_MAX } from "./recall-queue.ts";
+import { applyRecall, countsOf, markOf, marksOf, updateUnitMark } from "./recall-marks.ts";
+import { addTask, chargeCopySteps, followLater, originatorOf, TURN_STEPS_MAX } from "./recall-queue.ts";
 
 /** After this many quota units, a transaction copies only one mark of each input. */
 const COPY_COST_MAX = 500;
@@ -74,10 +76,41 @@ function mustWait(ctx: Context, copy: Copy): boolean {
   return assemblyOf(copy) === undefined && countsOf(ctx, copy.from).isPending;
 }
 
+function isAmendedLink(ctx: Context, from: RecallSubject, to: RecallSubject): boolean {
+  return (
+    from.kind === "lot" &&
+    to.kind === "job" &&
+    includesId(ctx.get(jobCorrections, to.id)?.linked ?? [], from.id)
+  );
+}
+
+/** Applies the recall across one link. Returns whether the records that were made from `to` need an update. */
+export function passRecall(
+  ctx: Context,
+  recall: Id<"rcll">,
+  from: RecallSubject,
+  to: RecallSubject,
+): boolean {
+  const key = { recall, subject: to };
+  const isAmended = isAmendedLink(ctx, from, to) || ctx.get(amendedMarks, { recall, subject: from }) === true;
+  if (isAmended && ctx.require(recalls, recall).status === "OPEN") {
+    if (markOf(ctx, recall, to)?.isInPart !== false) ctx.put(amendedMarks, key, true);
+  } else if (ctx.get(amendedMarks, key) === true) {
+    // CO-11: an amendment must not take away a refund that the original records give.
+    ctx.remove(amendedMarks, key);
+    return applyRecall(ctx, recall, to) || markOf(ctx, recall, to)?.isInPart === false;
+  }
+  return applyRecall(ctx, recall, to);
+}
+
 function copyMark(ctx: Context, copy: Copy, { recall, isInPart }: RecallMark): void {
   const assembly = assemblyOf(copy);
-  if (assembly !== undefined) updateUnitMark(ctx, recall, assembly);
-  else if (!isInPart) applyRecall(ctx, recall, copy.to);
+  if (assembly !== undefined) return updateUnitMark(ctx, recall, assembly);
+  const { from, to } = copy;
+  if (isInPart || !passRecall(ctx, recall, from, to)) return;
+  // Unlike a new record, an amended job already has products.
+  if (to.kind === "job" && isAmendedLink(ctx, from, to))
+    followLater(ctx, recall, to, ctx.require(jobs, to.id).maker);
 }
 
 /** Never refuses. It needs an acting participant, so a timer cannot call it. */
@@ -100,7 +133,7 @@ export function isAfterReturn(
   from: RecallSubject,
   to: RecallSubject,
 ): boolean {
-  if (from.kind !== "lot" || to.kind !== "lot" || !isSameId(ctx.get(recoveredFrom, to.id), from.id))
+  if (from.kind !== "lot" || to.kind !== "lot" || !includesId(ctx.get(recoveredFrom, to.id) ?? [], from.id))
     return false;
   return ctx.require(recalls, recall).openedAt > ctx.require(lots, to.id).registeredAt;
 }
@@ -113,9 +146,7 @@ function copyStep(ctx: Context, copy: Copy, index: number, sender: Id<"acct">): 
   if (status === "OPEN" && !isAfterReturn(ctx, mark.recall, copy.from, copy.to)) copyMark(ctx, copy, mark);
   // If the sender paid for every step, junk recalls could exhaust its budget.
   const payer = index < INHERITED_MARKS_MAX ? sender : originatorOf(ctx, mark.recall);
-  const { copySteps } = queueOf(ctx, payer);
-  changeQueue(ctx, payer, { copySteps: copySteps + 1 });
-  chargeSteps(ctx, payer, copySteps, copySteps + 1);
+  chargeCopySteps(ctx, payer, 1);
 }
 
 /** Takes one turn. An unfinished copy moves to the end of the queue, so that the sender's own recalls can pass it. */

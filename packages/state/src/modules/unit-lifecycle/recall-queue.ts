@@ -62,6 +62,13 @@ export function changeQueue(ctx: Context, account: Id<"acct">, change: Partial<S
   ctx.put(spreadQueues, account, { ...queueOf(ctx, account), ...change });
 }
 
+/** Charges for steps that belong to no notice of the payer's. */
+export function chargeCopySteps(ctx: Context, payer: Id<"acct">, count: number): void {
+  const { copySteps } = queueOf(ctx, payer);
+  changeQueue(ctx, payer, { copySteps: copySteps + count });
+  chargeSteps(ctx, payer, copySteps, copySteps + count);
+}
+
 /** The timer is due after the end of this block, so it runs at most once per block. */
 export function scheduleSpread(ctx: Context): void {
   ctx.setTimer(RECALL_SPREAD, addNanos(ctx.blockEnd, SPREAD_INTERVAL), {});
@@ -113,11 +120,11 @@ export function setSpreading(ctx: Context, id: Id<"rcll">, isSpreading: boolean)
 }
 
 /** Later links need no step, because their targets inherit (RC-13). */
-export function followLater(ctx: Context, recall: Id<"rcll">, from: RecallSubject): void {
+export function followLater(ctx: Context, recall: Id<"rcll">, from: RecallSubject, payer?: Id<"acct">): void {
   const left = ctx.get(linkCounts, from);
   if (left === undefined) return;
   const { tasks = 0, steps = 0 } = ctx.get(spreadProgress, recall) ?? {};
   ctx.put(spreadProgress, recall, { tasks: tasks + 1, steps });
   if (tasks === 0) setSpreading(ctx, recall, true);
-  addTask(ctx, originatorOf(ctx, recall), { kind: "follow", recall, from, left });
+  addTask(ctx, originatorOf(ctx, recall), { kind: "follow", recall, from, left, payer });
 }

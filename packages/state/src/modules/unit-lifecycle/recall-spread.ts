@@ -1,11 +1,12 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
 
 import { DAY, equalBytes, HOUR, type Id } from "@touchmark/core";
+import { isSameId, withoutId } from "../../engine/checks.ts";
 import { budgetLevel, budgetOf } from "../../engine/limits/budgets.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { batches } from "../../records/materials.ts";
+import { batches, lots, WARNED_LOTS_MAX, warnedLots } from "../../records/materials.ts";
 import {
   forwardLinks,
   ISSUER_MARKS_MAX,
@@ -27,11 +28,12 @@ import {
 import { fundAccount } from "../payments/money.ts";
 import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";
 import { isWaiting, releaseMark, reserveMark } from "./recall-cap.ts";
-import { advanceCopy, isAfterReturn, updatePending } from "./recall-copies.ts";
+import { advanceCopy, isAfterReturn, passRecall, updatePending } from "./recall-copies.ts";
 import { recallOpened, recallWithdrawn } from "./recall-events.ts";
-import { applyRecall, isRepaired, updateUnitMark } from "./recall-marks.ts";
+import { applyRecall, countsOf, isRepaired, updateUnitMark } from "./recall-marks.ts";
 import {
   changeQueue,
+  chargeCopySteps,
   chargeSteps,
   followLater,
   originatorOf,
@@ -44,6 +46,18 @@ const SPREADING_RECALLS_MAX = 64;
 /** Opening is essential (L-57), so without this limit an issuer could add debt without end. */
 const DEBT_LIMIT = { level: DAY, interval: HOUR } as const;
 
+/** CO-2: the maker could otherwise return a marked lot's inputs through an unmarked lot of the same batch. */
+function recordWarnedLot(ctx: Context, lot: Id<"lot">): void {
+  // A preview cannot read a lot that has been sold.
+  const { batch, owner } = ctx.get(lots, lot) ?? {};
+  if (batch === undefined || equalBytes(batch, lot) || !isSameId(ctx.require(batches, batch).maker, owner))
+    return;
+  const others = withoutId(ctx.get(warnedLots, batch) ?? [], lot).filter(
+    (id) => countsOf(ctx, { kind: "lot", id }).open > 0,
+  );
+  ctx.put(warnedLots, batch, [...others, lot].slice(0, WARNED_LOTS_MAX));
+}
+
 function spreadFrom(ctx: Context, recall: Id<"rcll">, subjects: readonly RecallSubject[]): void {
   for (const subject of subjects) {
     if (subject.kind !== "machine") applyRecall(ctx, recall, subject);
@@ -51,8 +65,9 @@ function spreadFrom(ctx: Context, recall: Id<"rcll">, subjects: readonly RecallS
     else if (ctx.require(recalls, recall).status === "OPEN") reserveMark(ctx, recall, subject);
     else releaseMark(ctx, recall, subject);
     followLater(ctx, recall, subject);
-    if (subject.kind === "lot" && ctx.require(recalls, recall).status === "OPEN")
-      showLotOnLabels(ctx, subject.id, originatorOf(ctx, recall));
+    if (subject.kind !== "lot" || ctx.require(recalls, recall).status !== "OPEN") continue;
+    recordWarnedLot(ctx, subject.id);
+    showLotOnLabels(ctx, subject.id, originatorOf(ctx, recall));
   }
 }
 
@@ -163,7 +178,9 @@ function machineRecallCovers(ctx: Context, recall: Id<"rcll">, job: Id<"job">): 
   return period.from <= source.to && (status === "RUNNING" || period.to >= source.from);
 }
 
-function followLink(ctx: Context, recall: Id<"rcll">, from: RecallSubject, index: number): void {
+type Follow = Extract<SpreadTask, { kind: "follow" }>;
+
+function followLink(ctx: Context, { recall, from, payer }: Follow, index: number): void {
   const to = ctx.require(forwardLinks, { from, index });
   const isOpen = ctx.require(recalls, recall).status === "OPEN";
   if (isOpen && isAfterReturn(ctx, recall, from, to)) return;
@@ -171,14 +188,15 @@ function followLink(ctx: Context, recall: Id<"rcll">, from: RecallSubject, index
   if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id))
     return;
   // A version's marks apply to new units without a copy (RC-4), so its recall only passes through its jobs.
-  const isNew = (from.kind === "version" && to.kind === "job") || applyRecall(ctx, recall, to);
+  const isNew = (from.kind === "version" && to.kind === "job") || passRecall(ctx, recall, from, to);
   // A unit's mark also changes with its parts and its version, so it does not show that the links were followed.
-  if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to);
+  if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
 }
 
-function recordSteps(ctx: Context, recall: Id<"rcll">, count: number, isTaskDone: boolean): void {
+function recordSteps(ctx: Context, { recall, payer }: Follow, count: number, isTaskDone: boolean): void {
   const before = ctx.require(spreadProgress, recall);
-  const [tasks, steps] = [before.tasks - Number(isTaskDone), before.steps + count];
+  const [tasks, steps] = [before.tasks - Number(isTaskDone), before.steps + (payer ? 0 : count)];
+  if (payer !== undefined) chargeCopySteps(ctx, payer, count);
   chargeSteps(ctx, originatorOf(ctx, recall), before.steps, steps);
   if (tasks > 0) return ctx.put(spreadProgress, recall, { tasks, steps });
   ctx.remove(spreadProgress, recall);
@@ -203,10 +221,10 @@ export function advanceMarks(
   }
   const left = Math.max(0, task.left - TURN_STEPS_MAX);
   for (let index = task.left - 1; index >= left; index--) {
-    if (task.kind === "follow") followLink(ctx, task.recall, task.from, index);
+    if (task.kind === "follow") followLink(ctx, task, index);
     else recheckMark(ctx, task.unit, index);
   }
-  if (task.kind === "follow") recordSteps(ctx, task.recall, task.left - left, left === 0);
+  if (task.kind === "follow") recordSteps(ctx, task, task.left - left, left === 0);
   else updatePending(ctx, { kind: "unit", id: task.unit });
   return left;
 }

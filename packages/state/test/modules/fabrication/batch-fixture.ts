@@ -1,7 +1,7 @@
 import { type Id, must } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Version } from "../../../src/records/designs.ts";
-import { type Batch, batches, type Lot, lots } from "../../../src/records/materials.ts";
+import { type Batch, batchDetails, batches, type Lot, lots } from "../../../src/records/materials.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { RecallFixture } from "../recalls/recall-fixture.ts";
@@ -53,6 +53,11 @@ export class BatchFixture extends RecallFixture {
 
   reverseOp(lot: Id<"lot">, quantity: number, returned: readonly Changes[] = []): Named {
     return { kind: "batch.reverse", lot, reason: "Mistake", quantity, returned };
+  }
+
+  amendOp(batch: Id<"lot">, added: readonly Changes[], returned: readonly Changes[] = []): Named {
+    const job = this.view.get(batchDetails, batch)?.job;
+    return { kind: "job.amend", job, batch, reason: "Mistake", added, returned };
   }
 
   sampleOp(batch: Id<"lot">, defective = 0, changes: Changes = {}): Named {

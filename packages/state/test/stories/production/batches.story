@@ -25,3 +25,4 @@ when | who                    | action | result
      | expect                 | lot pins left=400 consumed=600 |
 +1 s | Mia | batch.reverse lot=hinges reason=Miscounted quantity=100 returned=[{lot=pins quantity=200}] | ok; lot.restored quantity=200
      | expect | lot pins left=400 consumed=400 moved=200 |
++1 s | Mia | job.amend job=declared batch=hinges reason=Forgotten added=[{lot=coil quantity=10}] returned=[] | ok; job.amended

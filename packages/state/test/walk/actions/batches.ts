@@ -7,6 +7,7 @@ import { designVersions, partMappings, partShares } from "../../../src/records/d
 import { jobs, type LotQuantities } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";
 import {
+  batchDetails,
   batches,
   batchInputs,
   type Lot,
@@ -165,14 +166,44 @@ function produce(world: World): WalkAction | undefined {
 /** Usually a batch that has an input to return. */
 function reverse(world: World): WalkAction | undefined {
   const [key, input] = (world.chance(0.8) && world.pickMatching(batchInputs, () => true)) || [];
-  const found = world.pickLikely(lots, (it) => (key ? isSame(it.batch, key.batch) : it.batch !== undefined));
-  if (found === undefined) return undefined;
+  const found = world.pickLikely(
+    lots,
+    (it) =>
+      it.left > 0 &&
+      it.reserved === 0 &&
+      !it.transferred &&
+      (key ? isSame(it.batch, key.batch) : it.batch !== undefined),
+  );
+  if (found === undefined) return importStock(world);
   const [lot, { owner, left }] = found;
   const quantity = Quantity.of(world.pick([left, left, 1, 0]));
   const returned =
     key && input ? [{ lot: key.lot, quantity: world.pick([input.quantity, Quantity.of(1)]) }] : [];
   const positions = quantity > 0 ? somePieces(world, lot, quantity) : undefined;
   return world.by(owner, { kind: "batch.reverse", lot, reason: "Mistake", returned, quantity, positions });
+}
+
+/** Exchanges an input, adds one or returns one. Declares a batch instead if none has an input. */
+function amend(world: World): WalkAction | undefined {
+  const [key, input] = world.pickMatching(batchInputs, () => true) ?? [];
+  const [made, job] = [key && world.find(lots, key.batch), key && world.find(batchDetails, key.batch)?.job];
+  if (!key || !input || !made || !job) return declare(world);
+  if (world.find(jobs, job)?.status === "RUNNING") return world.by(made.owner, { kind: "job.close", job });
+  const [lot] =
+    world.pickMatching(lots, (it) => isSame(it.owner, made.owner) && it.registeredAt < made.registeredAt) ??
+    [];
+  const quantity = world.pick([input.quantity, Quantity.of(1)]);
+  const added = lot && world.chance(0.8) ? [{ lot, quantity }] : [];
+  const isReturned = added.length === 0 || (!isSame(lot, key.lot) && world.chance(0.7));
+  const returned = isReturned ? [{ lot: key.lot, quantity }] : [];
+  return world.by(made.owner, {
+    kind: "job.amend",
+    job,
+    batch: key.batch,
+    reason: "Mistake",
+    added,
+    returned,
+  });
 }
 
 function inspect(world: World): WalkAction | undefined {
@@ -209,7 +240,8 @@ export const batchActions: ActionTable<BatchOperation> = {
   "lot.import": [2, importStock],
   "batch.declare": [2, declare],
   "job.produceBatch": [3, produce],
-  "batch.reverse": [1, reverse],
+  "batch.reverse": [2, reverse],
+  "job.amend": [2, amend],
   "batch.inspect": [1, inspect],
   "piece.convert": [1.5, convert],
 };

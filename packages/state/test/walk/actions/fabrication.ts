@@ -328,6 +328,7 @@ export type BatchOperation =
   | "job.produceBatch"
   | "batch.declare"
   | "batch.reverse"
+  | "job.amend"
   | "batch.inspect"
   | "lot.import"
   | "piece.convert";

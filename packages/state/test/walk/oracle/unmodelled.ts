@@ -95,6 +95,15 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "job.produceBatch": BATCH,
   "batch.declare": BATCH,
   // The model does not know which key signed a batch, and checks the bill only at production.
+  "job.amend": [
+    "NOT_FOUND",
+    "NOT_YOURS",
+    "WRONG_STATUS",
+    "MASS_OUT_OF_BOUNDS",
+    "MATERIAL_MISMATCH",
+    "LOTS_MISMATCH",
+    "CLOSED",
+  ],
   "batch.reverse": ["WRONG_STATUS", "MASS_OUT_OF_BOUNDS", "CLOSED"],
   "lot.import": BATCH,
   // The model does not spread blocks to other lots.

@@ -21,6 +21,14 @@ const [size, until] = [70_000, SAMPLE_TIME];
 export const fileSamples: Samples = {
   operations: [
     { kind: "file.register", size, mediaType: "model/stl", digest, encryption: { plainDigest, ...custody } },
+    {
+      kind: "file.registerEvidence",
+      order: sampleId("ordr", 9),
+      size,
+      mediaType: "text/csv",
+      digest,
+      encryption: undefined,
+    },
     { kind: "file.registerTelemetry", size, mediaType: "text/csv", digest, encryption: undefined },
     { kind: "file.remove", file },
     { kind: "file.reportMissing", files: [file] },

@@ -37,7 +37,6 @@ import {
   type Batch,
   batchDetails,
   batches,
-  batchInputs,
   batchNumber,
   batchNumbers,
   batchOrigin,
@@ -56,8 +55,7 @@ import { named } from "../../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity } from "../../certification/programmes.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
 import { recordJobStart } from "../../job-lifecycle/periods.ts";
-import { formerLotsOf, requireFewRanges, serialiseBatch } from "../../lot-lifecycle/pieces.ts";
-import { subtractPositions } from "../../lot-lifecycle/positions.ts";
+import { formerLotsOf, serialiseBatch } from "../../lot-lifecycle/pieces.ts";
 import {
   addLot,
   lotQuarantined,
@@ -71,6 +69,7 @@ import {
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
 import { linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
+import { readReturnable, recordInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {
   OUTPUT_CODES,
@@ -218,17 +217,11 @@ function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof
   check(previous === undefined || isNumberReusable(ctx, previous), "DUPLICATE", {
     number: fields.number,
   });
-  // CO-3: what a machine signed cannot be reversed.
-  const returnable = ctx.machine === undefined ? distinctLots(fields.consumed.map((it) => it.lot)) : [];
-  const inputs = returnable.map((lot) => ({ lot, before: ctx.require(lots, lot) }));
+  const inputs = readReturnable(ctx, fields.consumed);
   recordProduction(ctx, id, job, fields);
   const origin = job.machine === undefined ? "declared" : "machine";
   const batch = addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
-  for (const { lot, before } of inputs) {
-    const { left, positions: rest = [] } = ctx.require(lots, lot);
-    const positions = before.positions && requireFewRanges(subtractPositions(before.positions, rest));
-    ctx.put(batchInputs, { batch, lot }, { quantity: Quantity.of(before.left - left), positions });
-  }
+  recordInputs(ctx, { job: id, batch }, inputs);
 }
 
 function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): readonly Uint8Array[] {

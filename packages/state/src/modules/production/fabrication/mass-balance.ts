@@ -1,5 +1,5 @@
 /** Checks the lots of a job against the bill of its version. */
-import type { Id } from "@touchmark/core";
+import { type Id, Quantity } from "@touchmark/core";
 import { requireActing } from "../../../engine/checks.ts";
 import type { Context } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
@@ -65,6 +65,24 @@ export function requireNoShortage(
     ctx.chargeSteps(steps),
   );
   if (imbalance === "shortage") refuse("MASS_OUT_OF_BOUNDS", { imbalance });
+}
+
+/** CO-10: as in J-7, only the recorded materials have bounds. Scrap may have used any quantity up to its maximum. */
+export function checkAmendedMass(
+  ctx: Context,
+  version: Id<"vers">,
+  inputs: { readonly before: LotQuantities; readonly after: LotQuantities },
+  output: { readonly min: number; readonly max: number },
+): void {
+  const supplies = suppliesOf(ctx, version, inputs.after);
+  const lines = lotLines(ctx, version).filter(
+    suppliedBy([...suppliesOf(ctx, version, inputs.before), ...supplies]),
+  );
+  if (lines.length === 0) return;
+  const imbalance = findImbalance(lines, supplies, output.min, (steps) => ctx.chargeSteps(steps));
+  if (imbalance === "shortage") refuse("MASS_OUT_OF_BOUNDS", { imbalance });
+  const maxima = lines.map((it) => ({ ...it, min: Quantity.of(0) }));
+  checkBounds(ctx, maxima, supplies, output.max);
 }
 
 function checkBounds(ctx: Context, lines: BillLines, supplies: readonly Supply[], output: number): void {

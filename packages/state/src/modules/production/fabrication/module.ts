@@ -70,9 +70,11 @@ import { ORDER_HOOK_EVENTS } from "../../trade/orders/lifecycle.ts";
 import { made as unitMade } from "../../unit-lifecycle/events.ts";
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
 import { acknowledgeMarks, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
+import { amendJob } from "./amendment.ts";
 import { declareBatch, importStock, produceBatch } from "./batches.ts";
 import { convertPiece } from "./conversion.ts";
 import { inspect, inspectBatch } from "./inspection.ts";
+import { readReturnable, recordUnitInputs } from "./job-inputs.ts";
 import { jobRequirement } from "./job-requirement.ts";
 import { checkDeclaredMass } from "./mass-balance.ts";
 import { createUnit, newUnit } from "./new-units.ts";
@@ -347,7 +349,9 @@ export const produce = operation({
     const version = ctx.require(designVersions, job.version);
     check(unitOfVersion(version) === "pcs", "WRONG_STATUS", { reason: "the part is not counted in pieces" });
     const count = newUnits.length;
+    const inputs = readReturnable(ctx, consumed);
     recordProduction(ctx, id, job, { quantity: count, scrap, consumed });
+    recordUnitInputs(ctx, id, inputs, count);
     const ids = newUnits.map((unit) => createUnit(ctx, id, job, unit));
     recordMaterialShares(ctx, job.version, { units: ids, scrap, consumed });
     if (job.type === "test") changeJob(ctx, id, { tested: [...job.tested, ...ids] });
@@ -395,6 +399,7 @@ const declare = operation({
     }
     reserveLots(ctx, version, consumed);
     checkDeclaredMass(ctx, version, consumed, qty);
+    const inputs = readReturnable(ctx, consumed);
     for (const it of consumed) consumeLot(ctx, id, it);
     const job: Job = {
       ...NEW_JOB,
@@ -414,6 +419,7 @@ const declare = operation({
     };
     ctx.put(jobs, id, job);
     recordJobStart(ctx, id);
+    recordUnitInputs(ctx, id, inputs, qty);
     emitJobEvent(ctx, declared, { job: id, maker, order, version, units: qty });
     linkJob(ctx, id, acknowledged);
     const ids = serials.map((serial) =>
@@ -440,6 +446,7 @@ export const fabricationModule = {
     "batch.inspect": inspectBatch,
     "job.inspect": inspect,
     "job.acknowledgeRecalls": acknowledgeRecalls,
+    "job.amend": amendJob,
     "job.close": close,
     "job.abort": abort,
   },

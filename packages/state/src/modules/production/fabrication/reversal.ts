@@ -82,10 +82,15 @@ function consumedBy(ctx: Context, batch: Id<"lot">): LotQuantities {
   });
 }
 
-function isCertifiedOrLicensed(ctx: Context, id: Id<"lot">): boolean {
-  const { programme, certificates, version } = ctx.require(lots, id);
+export function isCertifiedLot({ programme, certificates }: Lot): boolean {
+  return programme !== undefined || certificates.length > 0;
+}
+
+export function isCertifiedOrLicensed(ctx: Context, id: Id<"lot">): boolean {
+  const lot = ctx.require(lots, id);
+  const { version } = lot;
   const isDesign = version !== undefined && ctx.require(designVersions, version).part === undefined;
-  return programme !== undefined || certificates.length > 0 || isDesign;
+  return isCertifiedLot(lot) || isDesign;
 }
 
 /**
@@ -101,7 +106,7 @@ export function isNeededForReturn(ctx: Context, { batch, transferred }: Lot): bo
   return consumedBy(ctx, batch).some((it) => isStrict || isCertifiedOrLicensed(ctx, it.lot));
 }
 
-function isOwnPart(ctx: Context, version: Id<"vers">): boolean {
+export function isOwnPart(ctx: Context, version: Id<"vers">): boolean {
   return (
     ctx.require(designVersions, version).part !== undefined &&
     isSameId(ownerOfVersion(ctx, version), ctx.acting)

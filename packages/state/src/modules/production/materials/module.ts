@@ -51,6 +51,7 @@ import {
   returnCapacity,
 } from "../../certification/programmes.ts";
 import { closeObject, requireRole } from "../../identity/guards.ts";
+import { isDevaluedBy } from "../../lot-lifecycle/corrections.ts";
 import { movePieces, requireFewRanges } from "../../lot-lifecycle/pieces.ts";
 import { unitePositions } from "../../lot-lifecycle/positions.ts";
 import { recycledBpsOf } from "../../lot-lifecycle/shares.ts";
@@ -272,7 +273,7 @@ const merge = operation({
   who: "The owner of all the lots",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
   description:
-    "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every failed certificate and recall, and the earliest production and best-before dates.",
+    "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every failed certificate and recall, and the earliest production and best-before dates. It is a write-off if any goods lose a certificate, gain a warning or expire.",
   codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
   events: [lotMerged, lotMovedInto, markAdded, offerLapsed],
   objects: (fields) => fields.lots,
@@ -288,6 +289,7 @@ const merge = operation({
     ctx.emit(lotMerged, { lot, owner: ctx.acting, quantity, digest });
     for (const it of parts) ctx.emit(lotMovedInto, { lot: it.id, into: lot, quantity: it.lot.left });
     for (const id of ids) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
+    if (ctx.delegate !== undefined && ids.some((id) => isDevaluedBy(ctx, id, lot))) ctx.countTrade();
   },
 });
 

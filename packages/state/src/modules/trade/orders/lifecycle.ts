@@ -10,10 +10,8 @@ import {
   Amount,
   addNanos,
   boolean,
-  type Digest,
   Duration,
   digestSchema,
-  equalBytes,
   type Id,
   must,
   Nanos,
@@ -35,15 +33,12 @@ import {
   chargesSchema,
   ORDER_STATUSES,
   type Order,
-  type OrderDocument,
   offerId,
   offers,
-  orderDocuments,
   orderId,
   orderOutcomes,
   orderProposals,
   orders,
-  PARTY_DOCUMENTS_MAX,
   type Terms,
 } from "../../../records/orders.ts";
 import { holds } from "../../../records/payments.ts";
@@ -237,22 +232,6 @@ export function postponeOrder(
       : { purchase: { ...order.purchase, checkUntil: addNanos(order.purchase.checkUntil, by) } };
   ctx.put(orders, id, { ...order, terms: { ...terms, ...dates }, proposal, until, ...purchase });
   return until;
-}
-
-/** Records a document of the acting party. The limit is per party, so no party can displace another's evidence. */
-export function addDocument(
-  ctx: Context,
-  id: Id<"ordr">,
-  purpose: OrderDocument["purpose"],
-  digest: Digest,
-): void {
-  const before = ctx.get(orderDocuments, id) ?? [];
-  const own = before.filter(({ by }) => equalBytes(by, ctx.acting));
-  const dropped = own.length < PARTY_DOCUMENTS_MAX ? undefined : own.find((it) => it.purpose === "note");
-  ctx.put(orderDocuments, id, [
-    ...before.filter((it) => it !== dropped),
-    { by: ctx.acting, purpose, digest },
-  ]);
 }
 
 /** The number of ordered units that are neither made nor planned by an open job. */

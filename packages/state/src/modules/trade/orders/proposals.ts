@@ -31,6 +31,7 @@ import {
 } from "../../../records/orders.ts";
 import { units } from "../../../records/units.ts";
 import { releaseQuota, reserveQuota } from "../../designs/licences/module.ts";
+import { addDocument } from "../../file-lifecycle/order-documents.ts";
 import { requireOwnKey, requireVerified } from "../../identity/guards.ts";
 import { requireNoDefault } from "../../invoice-lifecycle/transitions.ts";
 import { addToHold, HOLDING_CODES, moveHold, releaseHold } from "../../payments/money.ts";
@@ -38,7 +39,6 @@ import { recallAcknowledged } from "../../unit-lifecycle/recall-events.ts";
 import { dropAdvanceRequest, requireConsent } from "./financing.ts";
 import { updateProductionStatus } from "./hooks.ts";
 import {
-  addDocument,
   amended,
   CANCELLATION_EVENTS,
   cancelOrder,

@@ -57,6 +57,7 @@ import { isLicenceFree } from "../../designs/licences/module.ts";
 import { postRoyalties } from "../../designs/royalty-split.ts";
 import { shareVersion } from "../../designs/versions.ts";
 import { granted } from "../../file-lifecycle/grants.ts";
+import { addDocument } from "../../file-lifecycle/order-documents.ts";
 import { awaitsRelease } from "../../files/entitlement.ts";
 import { revealPart } from "../../files/unlisted-parts.ts";
 import { addDependent, isImpartial, removeDependent } from "../../identity/guards.ts";
@@ -75,7 +76,6 @@ import { startWarrantiesOnSettlement } from "../../unit-lifecycle/warranties.ts"
 import { payBonus } from "./bonus.ts";
 import { payMaker } from "./financing.ts";
 import {
-  addDocument,
   CANCELLATION_EVENTS,
   cancelOrder,
   changeOrder,

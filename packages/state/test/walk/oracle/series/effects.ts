@@ -5,7 +5,7 @@ import type { Effect, OpOf } from "../modules/payments.ts";
 import * as batches from "./batches.ts";
 import * as parts from "./parts.ts";
 import * as purchases from "./purchases.ts";
-import { reverse } from "./reversals.ts";
+import { amend, reverse } from "./reversals.ts";
 import * as shipments from "./shipments.ts";
 
 type Handler<T> = (ctx: OracleContext, op: T) => void;
@@ -19,6 +19,7 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "job.produceBatch": (ctx, op) => batches.produce(ctx, show(op.job), op),
   "batch.declare": batches.declare,
   "batch.reverse": reverse,
+  "job.amend": amend,
   "batch.inspect": batches.inspect,
   "lot.import": batches.importRows,
   "lot.quarantine": batches.quarantine,

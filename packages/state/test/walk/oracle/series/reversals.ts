@@ -1,5 +1,6 @@
-/** CO-2 to CO-6: the oracle's model of reversals. */
+/** CO-2 to CO-10: the oracle's model of reversals, and of amendments to batches. */
 import { must } from "@touchmark/core";
+import { unitePositions } from "../../../../src/modules/lot-lifecycle/positions.ts";
 import type { LotQuantity } from "../../../../src/records/materials.ts";
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
@@ -22,6 +23,7 @@ function restore(
   wanted: LotQuantity,
   reversed: bigint,
   remaining: bigint,
+  job?: string,
 ): void {
   const { model, acting: owner = "" } = ctx;
   const [id, quantity] = [show(wanted.lot), BigInt(wanted.quantity)];
@@ -38,7 +40,7 @@ function restore(
   model.lots.set(id, { ...source, consumed: source.consumed - quantity, moved: source.moved + quantity });
   const into = addLot(ctx, quantity, { ...provenanceOf(source), owner, parents: [id], positions });
   if (source.status === "QUARANTINED" && source.owner === owner) setStatus(model, into, "QUARANTINED");
-  ctx.emit("lot.restored", { lot: id, owner, into, quantity, positions });
+  ctx.emit("lot.restored", { lot: id, owner, into, job, quantity, positions });
 }
 
 export function reverse(ctx: OracleContext, op: OpOf<"batch.reverse">): void {
@@ -66,4 +68,30 @@ export function reverse(ctx: OracleContext, op: OpOf<"batch.reverse">): void {
     ([other, it]) => show(it.name) === show(batch.name) && lotOf(model, other).owner === first.owner,
   );
   if (latest?.[0] === id) releaseName(ctx, batch.name);
+}
+
+export function amend(ctx: OracleContext, op: OpOf<"job.amend">): void {
+  const { inputs } = ctx.model.series;
+  const [job, output, changes] = [show(op.job), show(op.batch ?? op.job), [...op.added, ...op.returned]];
+  ctx.check(changes.length > 0 && changes.every((it) => it.quantity > 0), "QUANTITY_ZERO");
+  ctx.check(new Set(changes.map((it) => show(it.lot))).size === changes.length, "DUPLICATE");
+  for (const it of op.added) {
+    const view = readOwnLot(ctx, show(it.lot));
+    if (view === undefined) return;
+    dropExpiredOffer(ctx, view);
+    const { left, reserved, registered, owner } = view.lot;
+    const quantity = it.quantity < left ? BigInt(it.quantity) : left;
+    ctx.check(it.quantity <= registered && quantity <= left - reserved, "QUANTITY_EXCEEDED");
+    const positions =
+      quantity > 0n ? removeFromLot(ctx, view.id, "consumed", quantity, it.positions) : undefined;
+    ctx.emit("lot.consumed", { lot: view.id, owner, quantity, job, positions });
+    if (quantity === 0n) continue;
+    const earlier = inputs.get(`${output} ${view.id}`);
+    inputs.set(`${output} ${view.id}`, {
+      quantity: (earlier?.quantity ?? 0n) + quantity,
+      positions: positions && unitePositions(earlier?.positions ?? [], positions),
+    });
+  }
+  // No share limits an amendment.
+  for (const it of op.returned) restore(ctx, output, it, 1n, 1n, job);
 }

@@ -1,0 +1,208 @@
+/** CO-8 to CO-12: corrects the inputs of a job that has ended. */
+import { bytesToKey, type Id, type Nanos, optional, Quantity } from "@touchmark/core";
+import { includesId, isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
+import { type Context, event, operation } from "../../../engine/module.ts";
+import { check } from "../../../engine/refusal.ts";
+import { certificates } from "../../../records/certification.ts";
+import {
+  JOB_LOTS_MAX,
+  jobCorrections,
+  jobId,
+  jobs,
+  type LotQuantities,
+  lotQuantities,
+} from "../../../records/fabrication.ts";
+import { acct } from "../../../records/identity.ts";
+import {
+  batchDetails,
+  batchReversals,
+  type LotQuantity,
+  lotAcquisitions,
+  lotId,
+  lots,
+} from "../../../records/materials.ts";
+import { jobPeriods } from "../../../records/recalls.ts";
+import { named } from "../../../store/visibility.ts";
+import { changeJob, isJobOpen } from "../../job-lifecycle/transitions.ts";
+import {
+  authorOf,
+  correctionFields,
+  inheritPresentMarks,
+  lotRestored,
+  restoreToStock,
+} from "../../lot-lifecycle/corrections.ts";
+import { movePieces } from "../../lot-lifecycle/pieces.ts";
+import {
+  addQuantities,
+  lotConsumed,
+  offerLapsed,
+  PIECE_CODES,
+  removeFromLot,
+  requireOwnLot,
+  requirePositiveQuantity,
+  STOCK_CODES,
+  ZERO,
+} from "../../lot-lifecycle/stock.ts";
+import { markAdded } from "../../unit-lifecycle/recall-events.ts";
+import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
+import { linkInput } from "../../unit-lifecycle/recalls.ts";
+import { addInput, correctionOf, inputOf, type JobOutput, needsExchange, takeInput } from "./job-inputs.ts";
+import { checkAmendedMass, requireLotsInBill } from "./mass-balance.ts";
+import { isCertifiedLot, isOwnPart } from "./reversal.ts";
+
+const outputFields = { job: jobId, batch: optional(lotId) } as const;
+const jobAmended = event(
+  "job.amended",
+  3148,
+  { ...outputFields, maker: acct, ...correctionFields },
+  named("maker"),
+);
+
+/** Returns the time of the output. A preview cannot read the job's period. */
+function requireAmendable(ctx: Context, { job: id, batch }: JobOutput): Nanos {
+  const job = ctx.require(jobs, id);
+  requireActing(ctx, job.maker);
+  check(!isJobOpen(job), "WRONG_STATUS", { reason: "the job must end first" });
+  check(job.made + job.scrapped > 0, "WRONG_STATUS", { reason: "the job has no output" });
+  if (batch === undefined) return ctx.get(jobPeriods, id)?.to ?? ctx.now;
+  check(isSameId(ctx.get(batchDetails, batch)?.job, id), "WRONG_STATUS", {
+    reason: "the job did not make this batch",
+  });
+  return ctx.require(lots, batch).registeredAt;
+}
+
+/** CO-9: consumes as much of the stated quantity as is left. */
+function consumeTrueLot(ctx: Context, output: JobOutput, stated: LotQuantity, madeAt: Nanos): LotQuantity {
+  const id = stated.lot;
+  const lot = requireOwnLot(ctx, id);
+  check((ctx.get(lotAcquisitions, id) ?? lot.registeredAt) < madeAt, "WRONG_STATUS", {
+    lot: id,
+    reason: "you did not hold the lot before the output",
+  });
+  check(!["OFFERED", "IN_TRANSIT", "WITHDRAWN"].includes(lot.status), "WRONG_STATUS", {
+    lot: id,
+    status: lot.status,
+  });
+  // The lot could be waiting for this job's marks, and the two would then wait for each other.
+  check(!countsOf(ctx, { kind: "lot", id }).isPending, "WRONG_STATUS", {
+    lot: id,
+    reason: "the lot's marks are still arriving, so try again",
+  });
+  check(stated.quantity <= lot.registered, "QUANTITY_EXCEEDED", {
+    max: lot.registered,
+    quantity: stated.quantity,
+  });
+  const quantity = Quantity.of(Math.min(stated.quantity, lot.left));
+  const positions =
+    quantity > 0 ? removeFromLot(ctx, id, lot, { ...stated, quantity }, "consumed") : undefined;
+  const consumed = { lot: id, quantity, positions };
+  movePieces(ctx, lot.batch, positions, id, "CONSUMED");
+  if (quantity > 0) addInput(ctx, output, consumed);
+  ctx.emit(lotConsumed, { ...consumed, owner: lot.owner, job: output.job });
+  return consumed;
+}
+
+function linkTrueLots(ctx: Context, job: Id<"job">, consumed: LotQuantities): void {
+  const [listed, correction] = [ctx.require(jobs, job).lots, correctionOf(ctx, job)];
+  const ids = listed.map((it) => it.lot);
+  const unlisted = consumed.filter((it) => !includesId(ids, it.lot));
+  const unlinked = unlisted.map((it) => it.lot).filter((it) => !includesId(correction.linked, it));
+  const linked = [...correction.linked, ...unlinked];
+  check(new Set([...ids, ...linked].map(bytesToKey)).size <= JOB_LOTS_MAX, "LIST_FULL", {
+    max: JOB_LOTS_MAX,
+  });
+  ctx.put(jobCorrections, job, { ...correction, linked });
+  // Passports show the job's lots, and an empty lot must not give its certificates to a second product.
+  const shown = unlisted.filter((it) => it.quantity > 0).map(({ lot }) => ({ lot, reserved: ZERO }));
+  changeJob(ctx, job, { lots: [...listed, ...shown] });
+  for (const id of unlinked) linkInput(ctx, { kind: "lot", id }, { kind: "job", id: job });
+}
+
+/** CO-10: equal for lots of the same kind. */
+function kindOf(ctx: Context, id: Id<"lot">): string {
+  const lot = ctx.require(lots, id);
+  const standards = lot.certificates
+    .map((it) => ctx.require(certificates, it))
+    .map((it) => `${bytesToKey(it.standard)} ${it.status}`);
+  const origin = [lot.version, lot.programme].map((it) => it && bytesToKey(it));
+  return JSON.stringify([lot.class, lot.unit, lot.recycledBps, origin, [...new Set(standards)].sort()]);
+}
+
+/** The entries of `these` whose kind has a greater total than in `others`. */
+function surplusOf(ctx: Context, these: LotQuantities, others: LotQuantities): LotQuantities {
+  const totals = new Map<string, bigint>();
+  const add = (kind: string, quantity: number) =>
+    totals.set(kind, (totals.get(kind) ?? 0n) + BigInt(quantity));
+  for (const it of these) add(kindOf(ctx, it.lot), it.quantity);
+  for (const it of others) add(kindOf(ctx, it.lot), -it.quantity);
+  return these.filter((it) => (totals.get(kindOf(ctx, it.lot)) ?? 0n) > 0n);
+}
+
+function inputsOf(ctx: Context, output: JobOutput): LotQuantities {
+  return ctx
+    .require(jobs, output.job)
+    .lots.map(({ lot }) => ({ lot, quantity: inputOf(ctx, output, lot).quantity }))
+    .filter((it) => it.quantity > 0);
+}
+
+/** The output that the inputs must suffice for, and the most that can have used them. */
+function boundsOf(ctx: Context, { job, batch }: JobOutput) {
+  const { made, scrapped } = ctx.require(jobs, job);
+  const withScrap = (count: number) => addQuantities(Quantity.of(count), Quantity.of(scrapped));
+  if (batch === undefined) return { min: correctionOf(ctx, job).units, max: withScrap(made) };
+  const { registered } = ctx.require(lots, batch);
+  return { min: ctx.get(batchReversals, batch)?.remaining ?? registered, max: withScrap(registered) };
+}
+
+export const amendJob = operation({
+  name: "job.amend",
+  number: 3147,
+  fields: { ...outputFields, reason: correctionFields.reason, added: lotQuantities, returned: lotQuantities },
+  who: "The job's maker",
+  rights: { staff: ["production", "integration"], session: "scoped", essential: false },
+  description:
+    "Correct the inputs of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange for unmarked lots.",
+  codes: [...STOCK_CODES, ...PIECE_CODES, "LOTS_MISMATCH", "MATERIAL_MISMATCH", "MASS_OUT_OF_BOUNDS"],
+  events: [jobAmended, lotConsumed, lotRestored, markAdded, offerLapsed],
+  objects: ({ job, added, returned }) => [job, ...[...added, ...returned].map((it) => it.lot)],
+  run(ctx, { job, batch, reason, added, returned }) {
+    const [output, changes] = [{ job, batch }, [...added, ...returned]];
+    const madeAt = requireAmendable(ctx, output);
+    check(changes.length > 0, "QUANTITY_ZERO");
+    for (const it of changes) requirePositiveQuantity(it.quantity);
+    requireDistinct(changes.map((it) => bytesToKey(it.lot)));
+    ctx.emit(jobAmended, { ...output, maker: ctx.acting, by: authorOf(ctx), reason });
+
+    const before = inputsOf(ctx, output);
+    const consumed = added.map((it) => consumeTrueLot(ctx, output, it, madeAt));
+    linkTrueLots(ctx, job, consumed);
+    const taken = returned.map((it) => takeInput(ctx, output, it));
+    const unmatched = surplusOf(ctx, taken, consumed);
+    for (const { lot } of unmatched)
+      check(!needsExchange(ctx, lot), "LOTS_MISMATCH", {
+        lot,
+        reason: "it returns only against as much of the same kind",
+      });
+
+    // An empty lot can explain a plain product, but must not make a certified one from nothing.
+    const isCertified = batch !== undefined && isCertifiedLot(ctx.require(lots, batch));
+    const excess = isCertified ? unmatched : surplusOf(ctx, taken, added);
+    for (const it of taken) {
+      const restored = restoreToStock(ctx, it, "consumed", job);
+      // CO-2: without a replacement, this is the same as a reversal of zero.
+      if (batch !== undefined && excess.includes(it))
+        inheritPresentMarks(ctx, ctx.get(batchReversals, batch)?.wholeLot ?? batch, restored);
+    }
+
+    const { version, order } = ctx.require(jobs, job);
+    const isExchange = excess.length === 0 && surplusOf(ctx, added, taken).length === 0;
+    const mayDeviate = isOwnPart(ctx, version) && order === undefined && !isCertified;
+    if (!isExchange && !mayDeviate) {
+      requireLotsInBill(ctx, version, added);
+      checkAmendedMass(ctx, version, { before, after: inputsOf(ctx, output) }, boundsOf(ctx, output));
+    }
+    // CO-12: no correction removes the marks that the products get.
+    const addsMarks = added.some(({ lot }) => countsOf(ctx, { kind: "lot", id: lot }).open > 0);
+    if (!isExchange || unmatched.length > 0 || addsMarks) ctx.countTrade();
+  },
+});

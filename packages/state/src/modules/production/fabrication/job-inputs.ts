@@ -1,0 +1,95 @@
+/** CO-4, CO-8: records the inputs that a correction can return. */
+import { bytesToKey, type Id, Quantity } from "@touchmark/core";
+import type { Context } from "../../../engine/module.ts";
+import { check } from "../../../engine/refusal.ts";
+import { jobCorrections, jobInputs, jobs, type LotQuantities } from "../../../records/fabrication.ts";
+import { batchInputs, type Lot, type LotQuantity, lots, type Portion } from "../../../records/materials.ts";
+import { requireFewRanges, takePositions } from "../../lot-lifecycle/pieces.ts";
+import { subtractPositions, unitePositions } from "../../lot-lifecycle/positions.ts";
+import { addQuantities, ZERO } from "../../lot-lifecycle/stock.ts";
+import { lotLines } from "./mass-balance.ts";
+import { isCertifiedOrLicensed, isOwnPart } from "./reversal.ts";
+
+/** One batch of a job, or else all its units and their scrap. */
+export interface JobOutput {
+  readonly job: Id<"job">;
+  readonly batch?: Id<"lot"> | undefined;
+}
+
+export function inputOf(ctx: Context, { job, batch }: JobOutput, lot: Id<"lot">): Portion {
+  return (
+    (batch ? ctx.get(batchInputs, { batch, lot }) : ctx.get(jobInputs, { job, lot })) ?? { quantity: ZERO }
+  );
+}
+
+export function correctionOf(ctx: Context, job: Id<"job">) {
+  return ctx.get(jobCorrections, job) ?? { units: 0, linked: [] };
+}
+
+function putInput(
+  ctx: Context,
+  { job, batch }: JobOutput,
+  { lot, ...portion }: LotQuantity,
+  returned = ZERO,
+): void {
+  if (batch === undefined) {
+    const earlier = ctx.get(jobInputs, { job, lot })?.returned ?? ZERO;
+    ctx.put(jobInputs, { job, lot }, { returned: addQuantities(earlier, returned), ...portion });
+  } else if (portion.quantity > 0) ctx.put(batchInputs, { batch, lot }, portion);
+  else ctx.remove(batchInputs, { batch, lot });
+}
+
+export function addInput(ctx: Context, output: JobOutput, { lot, quantity, positions }: LotQuantity): void {
+  const earlier = inputOf(ctx, output, lot);
+  putInput(ctx, output, {
+    lot,
+    quantity: addQuantities(earlier.quantity, quantity),
+    positions: positions && requireFewRanges(unitePositions(earlier.positions ?? [], positions)),
+  });
+}
+
+export function takeInput(
+  ctx: Context,
+  output: JobOutput,
+  { lot, quantity, positions }: LotQuantity,
+): LotQuantity {
+  const input = inputOf(ctx, output, lot);
+  check(quantity <= input.quantity, "QUANTITY_EXCEEDED", { max: input.quantity, quantity });
+  const { taken, left } = takePositions(input.positions, quantity, positions);
+  putInput(ctx, output, { lot, quantity: Quantity.of(input.quantity - quantity), positions: left }, quantity);
+  return { lot, quantity, positions: taken };
+}
+
+type Returnable = readonly { readonly lot: Id<"lot">; readonly before: Lot }[];
+
+/** Call this before consuming the lots. CO-1: nothing that a machine signed can return. */
+export function readReturnable(ctx: Context, consumed: LotQuantities): Returnable {
+  if (ctx.machine !== undefined) return [];
+  // The order is that of `consumed`, so it is deterministic.
+  const ids = [...new Map(consumed.map(({ lot }) => [bytesToKey(lot), lot])).values()];
+  return ids.map((lot) => ({ lot, before: ctx.require(lots, lot) }));
+}
+
+export function recordInputs(ctx: Context, output: JobOutput, inputs: Returnable): void {
+  for (const { lot, before } of inputs) {
+    const { left, positions: rest = [] } = ctx.require(lots, lot);
+    const positions = before.positions && subtractPositions(before.positions, rest);
+    addInput(ctx, output, { lot, quantity: Quantity.of(before.left - left), positions });
+  }
+}
+
+/** CO-10: passports claim these properties, so the goods return only in exchange for their like. */
+export function needsExchange(ctx: Context, lot: Id<"lot">): boolean {
+  return isCertifiedOrLicensed(ctx, lot) || ctx.require(lots, lot).recycledBps !== undefined;
+}
+
+export function recordUnitInputs(ctx: Context, job: Id<"job">, inputs: Returnable, units: number): void {
+  if (inputs.length === 0) return;
+  recordInputs(ctx, { job }, inputs);
+  const correction = correctionOf(ctx, job);
+  ctx.put(jobCorrections, job, { ...correction, units: correction.units + units });
+  if (ctx.delegate === undefined || !inputs.some((it) => needsExchange(ctx, it.lot))) return;
+  // CO-12: staff can write the bill of the company's own part, so that bill limits nothing.
+  const { version, made, scrapped } = ctx.require(jobs, job);
+  if (scrapped > made || isOwnPart(ctx, version) || lotLines(ctx, version).length === 0) ctx.countTrade();
+}

@@ -1,0 +1,150 @@
+import type { Id } from "@touchmark/core";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import type { Named } from "../../../src/engine/registry.ts";
+import { accept, register, rotate } from "../../../src/modules/identity/equipment.ts";
+import { bills } from "../../../src/records/bills.ts";
+import { spreadQueues } from "../../../src/records/recalls.ts";
+import { idIn } from "../certification/world.ts";
+import { Company } from "../identity/staff-world.ts";
+import { REFUND } from "../recalls/recall-fixture.ts";
+import { BatchFixture } from "./batch-fixture.ts";
+
+let it: BatchFixture;
+let wrong: Id<"lot">;
+let right: Id<"lot">;
+beforeEach(() => {
+  it = new BatchFixture();
+  [wrong, right] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
+});
+afterEach(() => it.expectInvariants());
+
+const subject = (id: Id<"lot">) => ({ kind: "lot", id }) as const;
+const of = (lot: Id<"lot">, quantity = 10) => [{ lot, quantity }];
+const batchFrom = (lot: Id<"lot">) => it.make(it.declareBatchOp({}, lot));
+const hire = () => new Company(it.ledger, "Mia").hire("Max", "production");
+
+function amendUnits(job: Id<"job">, changes: Partial<Named>) {
+  return it.trySend("Mia", {
+    kind: "job.amend",
+    job,
+    reason: "Mistake",
+    added: [],
+    returned: [],
+    ...changes,
+  });
+}
+
+test.each([false, true])(
+  "CO-8 CO-9 both lots' recalls reach the batch (true lot is empty: %s)",
+  (isEmpty) => {
+    const batch = batchFrom(wrong);
+    if (isEmpty) it.split(right, 100);
+    const recall = it.recall("Sue", subject(right));
+    it.spread();
+    const op = it.amendOp(batch, of(right), of(wrong));
+    expect(hire().code("Max", op)).toBe("APPROVAL_NEEDED");
+    const restored = idIn(it.mustSend("Mia", op), "lot.restored", "lot", "into");
+    it.recall("Sue", subject(wrong));
+    it.spread();
+    expect([it.marksAdded(batch), it.isMarked(recall, subject(restored))]).toEqual([2, false]);
+    expect([it.lot(restored).left, it.lot(right).consumed]).toEqual([10, isEmpty ? 0 : 10]);
+    expect(it.view.get(spreadQueues, it.ledger.id("Mia"))?.copySteps).toBe(1);
+    for (const again of [op, it.reverseOp(batch, 2, of(wrong))])
+      expect(it.trySend("Mia", again)).toBe("QUANTITY_EXCEEDED");
+  },
+);
+
+test("CO-9 attack: a lot that was bought after the output is refused", () => {
+  const [late, batch] = [it.register(10), batchFrom(wrong)];
+  expect(it.trySend("Mia", it.amendOp(batch, of(it.pass(late, "Sue", "Mia"), 1)))).toBe("WRONG_STATUS");
+});
+
+test("CO-10 attack: one certified lot cannot be in two products", () => {
+  const { lot } = it.certifiedLot();
+  const [empty, full] = [it.split(lot, 10), it.split(lot, 10)];
+  batchFrom(empty);
+  const batch = batchFrom(lot);
+  for (const added of [[], of(right), of(empty), of(full, 9)])
+    expect(it.trySend("Mia", it.amendOp(batch, added, of(lot)))).toBe("LOTS_MISMATCH");
+  expect(hire().code("Max", it.amendOp(batch, of(full), of(lot)))).toBe("ok");
+  const { job } = it.madeFrom(wrong);
+  expect(amendUnits(job, { added: of(empty, 1) })).toBe("ok");
+  expect(it.job(job).lots).toHaveLength(1);
+});
+
+test.each([false, true])(
+  "CO-11 attack: an amendment neither gives nor takes a refund (had one: %s)",
+  (hadOne) => {
+    const { job, unit } = it.madeFrom(hadOne ? it.split(it.split(right, 20), 10) : wrong);
+    it.sell(unit, "Mia", "Cy");
+    expect(amendUnits(job, { added: of(right, 1) })).toBe("ok");
+    const recall = it.recall("Sue", subject(right));
+    it.mustSend("Mia", {
+      kind: "pay.transfer",
+      to: it.ledger.id("Sue"),
+      currency: "EUR",
+      amount: 200,
+      memo: "",
+    });
+    it.mustSend("Sue", it.fundOp(recall));
+    it.spread();
+    const claim = it.acceptRemedyOp({ recall, unit }, REFUND);
+    if (!hadOne) {
+      expect(it.trySend("Cy", claim)).not.toBe("ok");
+      it.mustSend("Sue", it.offerRemedyOp({ recall, unit }, REFUND));
+    }
+    expect(it.trySend("Cy", claim)).toBe("ok");
+  },
+);
+
+test("CO-10 attack: invented scrap returns, but not the bill's minimum or what a machine signed", () => {
+  const job = it.running(it.stock(), { lot: wrong, reserve: 100 });
+  it.produce(job, 1);
+  expect(hire().code("Max", it.produceOp(job, 1, 18))).toBe("ok");
+  it.mustSend("Mia", { kind: "job.close", job });
+  expect([96, 95, 90].map((count) => amendUnits(job, { returned: of(wrong, count) }))).toEqual([
+    "QUANTITY_EXCEEDED",
+    "MASS_OUT_OF_BOUNDS",
+    "ok",
+  ]);
+});
+
+test("CO-12 attack: staff can use certified material, but not scrap it all", () => {
+  const [job, mia] = [it.running(it.stock(), { lot: it.certifiedLot().lot, reserve: 100 }), hire()];
+  expect([19, 1].map((scrap) => mia.code("Max", it.produceOp(job, 1, scrap)))).toEqual([
+    "APPROVAL_NEEDED",
+    "ok",
+  ]);
+});
+
+test("CO-12 attack: without a bill, declared material returns or needs an approval", () => {
+  const [mia, bill] = [hire(), it.view.get(bills, it.version)];
+  if (bill) it.ledger.plant(bills, it.version, { ...bill, lines: [] });
+  expect(mia.code("Max", it.declareFromOp(it.certifiedLot().lot, 100))).toBe("APPROVAL_NEEDED");
+  const job = idIn(mia.send("Max", [it.declareFromOp(wrong, 100)]), "job.declared", "job", "job");
+  expect(amendUnits(job, { returned: of(wrong, 100) })).toBe("ok");
+});
+
+test("CO-13 attack: staff cannot merge away a certificate, or merge in a recall", () => {
+  const [certified, recalled, mia] = [it.giveLot("Mia", 5), it.giveLot("Mia", 5), hire()];
+  it.accredit("Moe", "lab");
+  it.certify("Moe", subject(certified));
+  it.recall("Sue", subject(recalled));
+  expect([certified, recalled, right].map((lot) => mia.code("Max", it.mergeOp(wrong, lot)))).toEqual([
+    "APPROVAL_NEEDED",
+    "APPROVAL_NEEDED",
+    "ok",
+  ]);
+});
+
+test("CO-2 attack: inputs that return through a marked lot's sibling get its mark", () => {
+  const batch = it.make(it.declareBatchOp({ version: it.part() }, wrong));
+  it.recall("Mia", subject(it.split(batch, 1)));
+  for (const op of [it.reverseOp(batch, 1, of(wrong, 5)), it.amendOp(batch, [], of(wrong, 5))])
+    expect(it.marksAdded(idIn(it.mustSend("Mia", op), "lot.restored", "lot", "into"))).toBe(1);
+});
+
+test("CO-12 attack: no staff role or session can give a machine a key", () => {
+  for (const { rights } of [register, rotate, accept])
+    expect(rights).toMatchObject({ staff: [], session: "never" });
+});

@@ -1,0 +1,112 @@
+/** Correcting the inputs that a job recorded. */
+import { InputError, op } from "@touchmark/client";
+import { formatMeasurement, quantityIn } from "@touchmark/client/text";
+import { type Id, idToText } from "@touchmark/core";
+import {
+  batchDetails,
+  batches,
+  CORRECTION_REASON_BYTES_MAX,
+  jobs,
+  type LotQuantity,
+  lots,
+  publicLots,
+} from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { wantedField } from "../fields/production.ts";
+import { LOT_QUANTITY } from "../fields/structures.ts";
+import { resolveAnyLot } from "../records/production-names.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
+import type { Values } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { task } from "../runtime/task.ts";
+
+function lotsField(label: string, flag: string) {
+  const lot = field.record(lots, { find: (text, { client }) => resolveAnyLot(client, text) });
+  return wantedField(label, "Each lot with its quantity, as in B200=1.5kg", lot)
+    .structured(LOT_QUANTITY)
+    .flag(flag);
+}
+
+const FIELDS = {
+  batch: field
+    .record(lots, {
+      hint: "The batch whose inputs are wrong",
+      find: (text, { client }) => resolveAnyLot(client, text),
+    })
+    .optional()
+    .flag("batch"),
+  job: field.record(jobs, { hint: "The job, if it made units or only scrap" }).optional(),
+  reason: field.text("Reason", "It stays in the history", { bytesMax: CORRECTION_REASON_BYTES_MAX }),
+  added: lotsField("Used, but not recorded", "add"),
+  returned: lotsField("Recorded, but not used", "return"),
+};
+type Input = Values<typeof FIELDS>;
+
+async function outputOf(
+  client: TaskClient,
+  input: Input,
+): Promise<{ job: Id<"job">; batch: Id<"lot"> | undefined }> {
+  const batch = input.batch && (await client.require(lots, input.batch)).batch;
+  const job = input.job ?? (batch && (await getIfReadable(client, batchDetails, batch))?.job);
+  if (job === undefined)
+    throw new InputError("there is no job to amend", "Name a job, or a batch that you made.");
+  return { job, batch };
+}
+
+async function planChanges(client: TaskClient, wanted: Input["added"], label: "Consume" | "Return") {
+  const portions: LotQuantity[] = [];
+  const lines: SummaryLine[] = [];
+  for (const { id, quantity: stated } of wanted ?? []) {
+    const [material, own] = [await client.get(publicLots, id), await getIfReadable(client, lots, id)];
+    const text = idToText("lot", id);
+    if (material === undefined)
+      throw new InputError(`${text} does not exist`, "Check the lot's id.", "NOT_FOUND");
+    if (stated === undefined) throw new InputError(`${text} has no quantity`, "Add one, as in B200=1.5kg.");
+    const quantity = quantityIn(stated, material.unit);
+    const name = (own?.batch && (await client.get(batches, own.batch))?.number) || material.class;
+    const isShort = label === "Consume" && own !== undefined && own.left < quantity;
+    const shortage = isShort ? `, which has only ${formatMeasurement(own.left, own.unit)} left` : "";
+    portions.push({ lot: id, quantity });
+    lines.push({
+      label: `${label} ${name}`,
+      value: `${formatMeasurement(quantity, material.unit)} of ${text}${shortage}`,
+    });
+  }
+  return { portions, lines };
+}
+
+export const amendJob = task({
+  name: "production.job.amend",
+  operations: ["job.amend"],
+  title: "Correct a job's inputs",
+  summary: "Correct a wrong, forgotten or excessive input of a job",
+  details:
+    "The job must have ended. Staff need an approval, unless they exchange equal quantities of the same kind and add no warning.",
+  examples: ['--batch LOT-2050 --add HEAT-6=20 --return HEAT-5=20 --reason "Wrong bin" --as mia'],
+  input: FIELDS,
+  async execute(client, input, run) {
+    const receipt = await run.submit("amend", async () => {
+      const output = await outputOf(client, input);
+      const added = await planChanges(client, input.added, "Consume");
+      const returned = await planChanges(client, input.returned, "Return");
+      const lines = [...added.lines, ...returned.lines];
+      if (lines.length === 0) throw new InputError("nothing would change", "Name a lot to add or to return.");
+      await client.confirm({
+        title: `Amend job ${idToText("job", output.job)}`,
+        lines,
+        notes: ["Recalls of all these lots will reach the job's products. You cannot undo that."],
+      });
+      return op("job.amend", {
+        ...output,
+        reason: input.reason,
+        added: added.portions,
+        returned: returned.portions,
+      });
+    });
+    return { lots: receipt.eventsOf("lot.restored").map((it) => it.into) };
+  },
+  report: ({ result }) => ({
+    message: `Amended the job.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
+    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
+  }),
+});
