@@ -9,8 +9,10 @@ import {
 } from "../../src/records/files.ts";
 import { arbiterRoster } from "../../src/records/governance.ts";
 import { customerStorageUsage } from "../../src/records/identity.ts";
+import { PARTY_DOCUMENTS_MAX } from "../../src/records/orders.ts";
 import { balances, currencies } from "../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
+import { evidenceOp } from "../modules/files/evidence-fixture.ts";
 import { FEE, FileFixture } from "../modules/files/file-fixture.ts";
 import { admission, machineRegistration } from "../modules/identity/world.ts";
 import { endDrawPeriod } from "../support/draws.ts";
@@ -83,6 +85,23 @@ export const FILES: readonly Case[] = casesOf((options) => new FileFixture(optio
     THRESHOLD_INVALID: (it) => it.code("Cy", it.storeOp(digest, it.custody(1))),
     NOT_A_CUSTODIAN: (it) => it.code("Cy", it.storeOp(digest, it.custody(2, ["Sue", "Cy"]))),
     DUPLICATE: (it) => it.code("Cy", it.storeOp(digest, it.custody(2, ["Sue", "Sue"]))),
+  },
+  "file.registerEvidence": {
+    ok: (it) => it.code("Cy", evidenceOp(it)),
+    NOT_ENCRYPTED: (it) => it.code("Cy", { ...evidenceOp(it), encryption: undefined }),
+    STORAGE_QUOTA: (it) => it.code("Cy", { ...evidenceOp(it), size: FILE_BYTES_MAX }),
+    CUSTOMER_STORAGE_FULL: (it) => [
+      it.ledger.send("Reg", admission(it.ledger, "Nova")),
+      it.ledger.plant(customerStorageUsage, it.ledger.id("Reg"), 100 * FILE_BYTES_MAX),
+      it.code("Nova", evidenceOp(it, "Nova")),
+    ],
+    LIST_FULL: (it) => {
+      const op = evidenceOp(it);
+      for (let at = 0; at <= PARTY_DOCUMENTS_MAX; at++)
+        it.code("Cy", { ...op, digest: digestOf(`page ${at}`) });
+    },
+    THRESHOLD_INVALID: (it) => it.code("Cy", evidenceOp(it, "Cy", it.custody(1))),
+    NOT_A_CUSTODIAN: (it) => it.code("Cy", evidenceOp(it, "Cy", it.custody(2, ["Sue", "Cy"]))),
   },
   "file.registerTelemetry": {
     ok: (it) => storeTelemetry(it, it.storeOp(digest)),

@@ -20,7 +20,7 @@ export const registerEvidence = operation({
   number: 3148,
   fields: { order: orderId, ...registrationFields },
   who: "The buyer or maker of a disputed order",
-  rights: { staff: [], session: "never", essential: true },
+  rights: { staff: [], session: "scoped", essential: true },
   description:
     "Like `file.register`, but also while suspended. The file becomes a document of the order, which the other party and the arbiters can read. Each party can store 16 encrypted files of 16 MiB per order.",
   codes: ["STORAGE_QUOTA", "CUSTOMER_STORAGE_FULL", "NOT_ENCRYPTED", "LIST_FULL", ...CUSTODY_CODES],
@@ -42,10 +42,7 @@ export const registerEvidence = operation({
     chargeStorage(ctx, ctx.require(participants, party), size);
     const file = addFile(ctx, fields);
     ctx.put(evidenceFiles, file, true);
-    for (const reader of withoutId(
-      [buyer, maker, arbiter, backupArbiter].filter((it) => it !== undefined),
-      party,
-    ))
+    for (const reader of withoutId([buyer, maker, arbiter, backupArbiter], party))
       addGrant(ctx, file, party, reader);
     const { plainDigest } = encryption;
     const isListed = ctx

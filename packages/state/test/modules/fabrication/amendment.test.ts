@@ -2,7 +2,6 @@ import type { Id } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import { accept, register, rotate } from "../../../src/modules/identity/equipment.ts";
-import { bills } from "../../../src/records/bills.ts";
 import { spreadQueues } from "../../../src/records/recalls.ts";
 import { idIn } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
@@ -21,7 +20,7 @@ afterEach(() => it.expectInvariants());
 const subject = (id: Id<"lot">) => ({ kind: "lot", id }) as const;
 const of = (lot: Id<"lot">, quantity = 10) => [{ lot, quantity }];
 const batchFrom = (lot: Id<"lot">) => it.make(it.declareBatchOp({}, lot));
-const hire = () => new Company(it.ledger, "Mia").hire("Max", "production");
+const hire = () => new Company(it.ledger, "Mia").hire("Max", "production", 1_000);
 
 function amendUnits(job: Id<"job">, changes: Partial<Named>) {
   return it.trySend("Mia", {
@@ -118,8 +117,8 @@ test("CO-12 attack: staff can use certified material, but not scrap it all", () 
 });
 
 test("CO-12 attack: without a bill, declared material returns or needs an approval", () => {
-  const [mia, bill] = [hire(), it.view.get(bills, it.version)];
-  if (bill) it.ledger.plant(bills, it.version, { ...bill, lines: [] });
+  const mia = hire();
+  it.plantVersion({ materials: [] });
   expect(mia.code("Max", it.declareFromOp(it.certifiedLot().lot, 100))).toBe("APPROVAL_NEEDED");
   const job = idIn(mia.send("Max", [it.declareFromOp(wrong, 100)]), "job.declared", "job", "job");
   expect(amendUnits(job, { returned: of(wrong, 100) })).toBe("ok");
@@ -128,7 +127,8 @@ test("CO-12 attack: without a bill, declared material returns or needs an approv
 test("CO-13 attack: staff cannot merge away a certificate, or merge in a recall", () => {
   const [certified, recalled, mia] = [it.giveLot("Mia", 5), it.giveLot("Mia", 5), hire()];
   it.accredit("Moe", "lab");
-  it.certify("Moe", subject(certified));
+  it.certify("Moe", subject(it.pass(certified, "Mia", "Moe")));
+  it.pass(certified, "Moe", "Mia");
   it.recall("Sue", subject(recalled));
   expect([certified, recalled, right].map((lot) => mia.code("Max", it.mergeOp(wrong, lot)))).toEqual([
     "APPROVAL_NEEDED",

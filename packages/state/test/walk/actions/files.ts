@@ -242,6 +242,16 @@ export const fileActions: ActionTable<keyof (typeof filesModule)["operations"] |
       return ids.length === 0 ? undefined : { sender, op: { kind: "file.reportMissing", files: ids } };
     },
   ],
+  "file.registerEvidence": [
+    1,
+    (world) => {
+      const found = world.pickLikely(orders, (it) => it.status === "DISPUTED" || it.status === "RULED");
+      const { op } = register(world);
+      return found && op.kind === "file.register"
+        ? world.by(found[1].terms.buyer, { ...op, kind: "file.registerEvidence", order: found[0] })
+        : undefined;
+    },
+  ],
   "file.registerTelemetry": [
     0.5,
     (world) => {

@@ -3,7 +3,7 @@ import { bytesToKey, type Id, type Nanos, optional, Quantity } from "@touchmark/
 import { includesId, isSameId, requireActing, requireDistinct } from "../../../engine/checks.ts";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
-import { certificates } from "../../../records/certification.ts";
+import { certificates } from "../../../records/certificates.ts";
 import {
   JOB_LOTS_MAX,
   jobCorrections,
@@ -123,7 +123,7 @@ function kindOf(ctx: Context, id: Id<"lot">): string {
   const lot = ctx.require(lots, id);
   const standards = lot.certificates
     .map((it) => ctx.require(certificates, it))
-    .map((it) => `${bytesToKey(it.standard)} ${it.status}`);
+    .map((it) => `${bytesToKey(it.standard)} ${it.revokedBy === undefined}`);
   const origin = [lot.version, lot.programme].map((it) => it && bytesToKey(it));
   return JSON.stringify([lot.class, lot.unit, lot.recycledBps, origin, [...new Set(standards)].sort()]);
 }
@@ -161,7 +161,7 @@ export const amendJob = operation({
   who: "The job's maker",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description:
-    "Correct the inputs of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange for unmarked lots.",
+    "Correct the inputs of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange of unmarked lots.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "LOTS_MISMATCH", "MATERIAL_MISMATCH", "MASS_OUT_OF_BOUNDS"],
   events: [jobAmended, lotConsumed, lotRestored, markAdded, offerLapsed],
   objects: ({ job, added, returned }) => [job, ...[...added, ...returned].map((it) => it.lot)],
@@ -201,8 +201,8 @@ export const amendJob = operation({
       requireLotsInBill(ctx, version, added);
       checkAmendedMass(ctx, version, { before, after: inputsOf(ctx, output) }, boundsOf(ctx, output));
     }
-    // CO-12: no correction removes the marks that the products get.
-    const addsMarks = added.some(({ lot }) => countsOf(ctx, { kind: "lot", id: lot }).open > 0);
-    if (!isExchange || unmatched.length > 0 || addsMarks) ctx.countTrade();
+    // CO-12: no correction removes the marks that the products or the returned goods get.
+    const hasMarks = changes.some(({ lot }) => countsOf(ctx, { kind: "lot", id: lot }).open > 0);
+    if (!isExchange || unmatched.length > 0 || hasMarks) ctx.countTrade();
   },
 });
