@@ -126,9 +126,8 @@ test("CO-12 attack: without a bill, declared material returns or needs an approv
 
 test("CO-13 attack: staff cannot merge away a certificate, or merge in a recall", () => {
   const [certified, recalled, mia] = [it.giveLot("Mia", 5), it.giveLot("Mia", 5), hire()];
-  it.accredit("Moe", "lab");
-  it.certify("Moe", subject(it.pass(certified, "Mia", "Moe")));
-  it.pass(certified, "Moe", "Mia");
+  it.programme();
+  it.certify("Cert", subject(certified));
   it.recall("Sue", subject(recalled));
   expect([certified, recalled, right].map((lot) => mia.code("Max", it.mergeOp(wrong, lot)))).toEqual([
     "APPROVAL_NEEDED",
