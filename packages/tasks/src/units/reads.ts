@@ -22,7 +22,7 @@ export const showCompanyPrefix = read({
   name: "unit.gtin.show",
   summary: "Show the participant that a GTIN or a company prefix belongs to",
   details:
-    "To show an item, run `touchmark unit show GTIN/SERIAL` or `touchmark production lot show GTIN/BATCH`.",
+    "To show an item instead, name its unit as GTIN/SERIAL or its lot as GTIN/BATCH.",
   examples: ["9521234000013", "9521234"],
   input: {
     gtin: field
