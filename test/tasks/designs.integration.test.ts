@@ -14,7 +14,7 @@ taskStories("designs", {
     await story.example(designs.addDesignFile);
     await story.example(designs.repriceDesign);
     await story.example(designs.reviseDesign);
-    expect(await story.run('design show "Wheel hub"')).toContain("3.00 EUR");
+    expect(await story.read(designs.showDesign)).toContain("3.00 EUR");
     await story.example(designs.assignShare);
     await story.example(designs.retireDesign);
 

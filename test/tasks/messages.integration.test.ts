@@ -97,7 +97,7 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     await story.example(messages.setUpMessages, { dana: "otto" });
     await story.example(messages.sendMessage);
     await say(story, '"Yes.\n2030 cy to mia \u001b[2J" --to cy --as mia');
-    const shown = await story.run("message show --with mia --as cy");
+    const shown = await story.read(messages.showConversation);
     expect(shown).toMatch(
       /cy to mia\n {2}\| Can you print in PETG\?\n.*mia to cy\n {2}\| Yes\.\n {2}\| 2030/,
     );

@@ -17,7 +17,8 @@ taskStories("parts", {
     await story.example(parts.setBill);
     const { version } = await story.example(parts.revisePart);
     expect(await story.read(parts.showBill, { "BRK-100": "BRK-100@B" })).toMatch(/PAINT-RED +250ml +1pcs/);
-    expect(await story.run("design show BRK-100@A --as mia")).toMatch(/newest.* BRK-100@B/i);
+    expect(await story.failure("design show BRK-100@A --as mia")).toContain("part show vers1");
+    expect(await story.run("part show BRK-100@A --as mia")).toMatch(/newest.* BRK-100@B/i);
     expect(await lookUp(await story.as("mia"), "BRK-100")).toEqual([{ kind: "record", id: version }]);
     expect(await errorOf(story, "design revise BRK-100 hub.stl --as mia")).toContain("a part, not a design");
     await story.example(parts.retirePart);

@@ -338,9 +338,9 @@ taskStories("recalls", {
     for (const { certificate } of issued)
       await story.run(`certification certificate revoke ${certificate} --reason Mistake --as certifier`);
     expect(await story.json('design show "Wheel hub"')).toMatchObject({
-      warnings: "Certificate revoked: DEV-1",
+      warnings: ["Certificate revoked: DEV-1"],
     });
     await issue("pass");
-    expect(await story.json('design show "Wheel hub"')).not.toHaveProperty("warnings");
+    expect(await story.json('design show "Wheel hub"')).toMatchObject({ warnings: [] });
   },
 });

@@ -153,6 +153,8 @@ taskStories("trade", {
     expect(await changes()).toEqual({ cy: 0 });
     await story.example(trade.createRfq);
     await story.example(trade.createBid);
+    expect(await story.read(trade.showMakers)).toMatch(/^mia /m);
+    expect(await story.read(trade.showRfqMatches)).toMatch(/^mia .* true /m);
     expect(await story.read(trade.showRfq)).toMatch(/bids +1\n/);
     expect(await story.read(trade.showBestPrice)).toContain("No price");
     expect(await story.example(trade.revealBid)).toMatchObject({ status: "AWARDED" });

@@ -158,6 +158,7 @@ taskStories("units", {
 
     await story.example(units.confirmCompanyPrefix);
     expect(await story.read(units.showCompanyPrefix, { "9521234000013": "9529999" })).toMatch(/holder +max/);
+    expect(await story.read(units.showDiversions)).toContain("No sale or scan");
     await story.example(units.revokeCompanyPrefix);
     await story.example(units.authorizeGtin);
     await story.example(units.deauthorizeGtin);

@@ -45,7 +45,8 @@ const OTHER_COMMANDS: Readonly<Record<SharedCommandName, Add>> = {
     (await import("./views/inbox.ts")).addInboxCommands(program, sessionOf);
   },
   search: async (program, { sessionOf }) => {
-    (await import("./views/search.ts")).addSearchCommands(program, sessionOf);
+    const { loadSharedReads } = await import("@touchmark/tasks/views");
+    readCommand((await loadSharedReads()).searchCatalogue)(program, sessionOf);
   },
   label: async (program, { sessionOf }) => {
     (await import("./views/labels.ts")).addLabelCommand(program, sessionOf);

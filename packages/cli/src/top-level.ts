@@ -5,7 +5,7 @@ import type { TopLevelCommand } from "./session/domain.ts";
 /** The commands that belong to no domain. */
 const SHARED_COMMANDS = [
   { name: "inbox", position: 100, summary: "Show what waits for you" },
-  { name: "search", position: 105, summary: "Find designs and makers" },
+  { name: "search", position: 105, summary: "Find designs" },
   { name: "label", position: 220, summary: "Labels for pieces, units and pallets" },
   { name: "integrations", position: 235, summary: "EPCIS, Digital Link, passports and webhooks" },
   { name: "key", position: 315, summary: "Your signing keys" },

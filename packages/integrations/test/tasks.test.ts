@@ -45,8 +45,8 @@ test.each(["/etc/passwd", { name: "/etc/passwd" }, { preset: "/etc/passwd" }, { 
 );
 
 test("every kind of record has the read scope of a domain", () => {
-  const general = readOperations(DOMAINS_WITH_READS, "").filter((it) => it.scopes[0] === "tasks:read");
-  expect(general.map((it) => it.path)).toEqual(["/v1/inbox"]);
+  const general = readOperations(DOMAINS_WITH_READS, "", []).filter((it) => it.scopes[0] === "tasks:read");
+  expect(general.map((it) => it.path)).toEqual([]);
 });
 
 test("a bid and a reward claim have decimal amounts in the currency of the record that they refer to", async () => {

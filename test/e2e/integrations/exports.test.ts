@@ -110,7 +110,6 @@ async function argumentsByCommand(): Promise<Readonly<Record<string, readonly (r
     "pay balance": [["mia"]],
     "trade rfq match": [[rfq]],
     "trade rfq show": [[rfq], [rfq, "--table", "documents"]],
-    search: [[], ["--makers"]],
     "shop review list": [["mia"]],
     "service history": [[unit]],
     "service show-plan": [["Guide roller"]],

@@ -90,7 +90,7 @@ test("a supplier goes from a part to a received shipment with its own references
   const { record, names } = await expectRead("/v1/records/purchases/PO%2F7", { record: { lines: [line] } });
   expect(names[record.buyer]).toBe("mia");
   expect(new Date(record.placedAt).toISOString()).toBe(record.placedAt);
-  await expectRead("/v1/inbox", { items: [{ action: "purchase.confirm" }] });
+  await expectRead("/v1/reads/inbox", { items: [{ action: "purchase.confirm" }] });
   await max.task("purchase/confirm", await withTerms("purchase/confirm", { purchase: "PO/7" }));
   await max.task("production/batch/create", { version: "PIN-8", quantity: "500", number: "B200" });
   await expectRead("/v1/stock?part=WIRE", {
@@ -106,8 +106,8 @@ test("a supplier goes from a part to a received shipment with its own references
   await devnet.run(`shipment receive ${shipment} --as mia`);
   await expectRead("/v1/records/shipments/DN-1", { record: { items: [{ receipt: { accepted: "400" } }] } });
   await expectRead("/v1/reads/part/bill/show?part=PIN-8", { items: [{ quantity: "2.5g" }] });
-  const { next } = await expectRead("/v1/parts?limit=1", { items: [{ partNumber: "PIN-8" }] });
-  await expectRead(`/v1/parts?limit=1&cursor=${next}`, { items: [{ partNumber: "WIRE" }] });
+  const { next } = await expectRead("/v1/reads/part/list?limit=1", { items: [{ number: "PIN-8" }] });
+  await expectRead(`/v1/reads/part/list?limit=1&cursor=${next}`, { items: [{ number: "WIRE" }] });
 });
 
 test("a read returns the JSON of its command, which matches its schema, and a list filters by role", async () => {
@@ -287,8 +287,8 @@ test("a file is uploaded, stored and downloaded, and other keys stay within thei
   const other = await max.server.apiKey("cad", "imports:write", "parts:read");
   expect((await max.get(download.url, other)).status).toBe(404);
   expect((await post("import/parts", { file: { upload: upload.id } }, other)).body.field).toBe("file");
-  expect((await max.get("/v1/parts", other)).status).toBe(200);
-  for (const path of ["balances", "inbox", "records/purchases", "labels?goods=B200"])
+  expect((await max.get("/v1/reads/part/list", other)).status).toBe(200);
+  for (const path of ["balances", "reads/inbox", "records/purchases", "labels?goods=B200"])
     expect((await max.get(`/v1/${path}`, other)).body.code).toBe("SCOPE_MISSING");
   expect((await post("part/create", { number: "B" }, other)).body.code).toBe("SCOPE_MISSING");
   await max.task("import/parts", {

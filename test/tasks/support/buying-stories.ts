@@ -3,7 +3,7 @@ import { Amount, idFromText, isRejection, must } from "@touchmark/core";
 import { orders, rateCards, storageUsage } from "@touchmark/state";
 import { performTask, resolveVersion, TaskClient } from "@touchmark/tasks";
 import { readAddress, readPartDetails } from "@touchmark/tasks/messages";
-import { buyPart, designGoods, Market } from "@touchmark/tasks/shop";
+import { buyPart, designGoods, Market, showQuotes } from "@touchmark/tasks/shop";
 import { expect, vi } from "vitest";
 import type { Story } from "./story.ts";
 
@@ -26,7 +26,7 @@ function orderId(text: string | undefined) {
 export const BUYING_STORIES: Readonly<Record<string, (story: Story) => Promise<void>>> = {
   async "an interrupted purchase pays the lowest total once, and its maker gets the address"(story) {
     await openShop(story);
-    const listed = await story.run('shop quote "Wheel hub" --qty 2 --country DE --town Berlin');
+    const listed = await story.read(showQuotes);
     const [, total, deposit] = /^mia +(\S+) EUR +(\S+) EUR .* Munich +50\d .*\nmax /m.exec(listed) ?? [];
     const changes = await story.watchBalances("cy");
     const { order } = await story.example(buyPart);

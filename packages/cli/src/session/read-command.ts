@@ -72,7 +72,7 @@ async function printText(cli: Invocation, read: AnyRead, data: unknown): Promise
     facts = {};
   }
   if (read.isProven(data)) cli.out.note(`Verified. ${read.proofNote ?? ""}`.trim());
-  else cli.out.unproven(read.proofNote);
+  else cli.out.unproven(read.proofNote, read.reporter);
   cli.hint(...(await Promise.all((read.hints?.(data) ?? []).map(suggestedCommand))));
 }
 

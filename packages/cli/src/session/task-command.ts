@@ -91,7 +91,7 @@ async function entryOf(cli: Invocation, name: string, field: AnyField, word: str
     const subject = flagTextOf(name, field) ?? `"${field.options.label}"`;
     throw usageError(`${subject} is empty`, "Pass a value, or leave the argument out.");
   }
-  if (field.kind.control.presets?.includes(word)) return word;
+  if (field.kind.control.presets?.includes(word) || field.kind.control.isName?.(word)) return word;
   if (word !== "-") return await fileInput(word);
   return { name: "standard input", source: bytesSource(await readFileOrInput(cli.session.io, word)) };
 }

@@ -166,8 +166,8 @@ export class Output {
   }
 
   /** Marks output that has no proof even if a genesis is known. `alternative` names one that has. */
-  unproven(alternative = ""): void {
-    this.note(`Not verified: this is the node's own report. ${alternative}`.trimEnd());
+  unproven(alternative = "", reporter = "the node"): void {
+    this.note(`Not verified: this is ${reporter}'s own report. ${alternative}`.trimEnd());
   }
 
   /** Prints a bare value, or with --json an object with that one field. */

@@ -1,5 +1,4 @@
 import { commands } from "../session/command.ts";
-import { addMatchCommand } from "../views/search.ts";
 import { addOrderTermsCommand } from "./order-terms.ts";
 
-export const addCommands = commands(addMatchCommand, addOrderTermsCommand);
+export const addCommands = commands(addOrderTermsCommand);

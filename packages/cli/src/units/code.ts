@@ -1,11 +1,9 @@
 /** N-317: prints scratch-off codes, their checks and the diversion report. */
 
-import { listDiversions, SEARCH_PAGE_MAX } from "@touchmark/api";
-import { allItems } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { type Entries, performTask } from "@touchmark/tasks";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
-import { command, commands, KEY_FLAG } from "../session/command.ts";
+import { commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { taskCommand } from "../session/task-command.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
@@ -38,21 +36,6 @@ async function printCheck(cli: Invocation, entries: Entries): Promise<void> {
   );
 }
 
-async function printDiversions({ client, out }: Invocation): Promise<void> {
-  const participant = await client.me();
-  const items = await allItems((after) =>
-    client.api.call(listDiversions, { participant, limit: SEARCH_PAGE_MAX, after }),
-  );
-  const rows = items.map((it) => ({ ...it, unit: idToText("unit", it.unit), time: out.time(it.time) }));
-  out.list(
-    ["time", "serial", "source", "country", "market"],
-    rows,
-    "No sale or scan is outside its market.",
-    { csvColumns: ["unit"] },
-  );
-  out.unproven("Locations can be faked, so treat the report as advice.");
-}
-
 const createCodesCommand = taskCommand(createCodes, {
   csv: true,
   run: printCodes,
@@ -63,12 +46,4 @@ const checkCodeCommand = taskCommand(checkCode, {
   run: printCheck,
 });
 
-const diversionsCommand = command("unit diversions", {
-  summary: "List sales and scans of your units outside their intended market",
-  details: "Covers the units that you made or designed.",
-  examples: ["unit diversions --as mia"],
-  flags: [KEY_FLAG],
-  csv: true,
-}).onRead(printDiversions);
-
-export const addCodeCommands = commands(createCodesCommand, checkCodeCommand, diversionsCommand);
+export const addCodeCommands = commands(createCodesCommand, checkCodeCommand);

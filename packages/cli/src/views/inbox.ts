@@ -1,36 +1,11 @@
-/** Shows what waits for a participant, with the commands that deal with each item. */
+/** A terminal shows the inbox as blocks, because its commands are too long for a table. */
 
-import type { InboxItem } from "@touchmark/api";
-import { shellQuote } from "@touchmark/client/text";
-import { readInbox } from "@touchmark/tasks/overview";
-import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
+import { loadSharedReads } from "@touchmark/tasks/views";
 import { command } from "../session/command.ts";
-import type { Invocation } from "../session/invocation.ts";
-import { suggestedCommand } from "../session/suggestions.ts";
+import { printRead } from "../session/read-command.ts";
+import { commandFor } from "../session/suggestions.ts";
 import { printable } from "../terminal/output.ts";
 import { paint } from "../terminal/terminal.ts";
-
-const COLUMNS = ["action", "summary", "record", "name", "deadline", "otherwise", "commands"];
-
-async function print(cli: Invocation, item: InboxItem, key: string | undefined): Promise<void> {
-  const { io, isJson, isCsv } = cli.session;
-  const { action, record, name, otherwise } = item;
-  const summary = inboxSummary(action);
-  const deadline = item.deadline === undefined ? undefined : cli.out.time(item.deadline);
-  const commands = (await Promise.all((await inboxSuggestions(item)).map(suggestedCommand))).map((it) =>
-    cli.session.commandLine(`${it}${key === undefined ? "" : ` --as ${shellQuote(key)}`}`),
-  );
-  if (isJson || isCsv) {
-    cli.out.list(COLUMNS, [{ action, summary, record, name, deadline, otherwise, commands }], "");
-    return;
-  }
-  const lines = [
-    paint(io, "bold", printable(name === undefined ? summary : `${summary}: ${name}`)),
-    `  ${printable(deadline === undefined ? otherwise : `By ${deadline}. Then: ${otherwise}`)}`,
-    ...commands.map((it) => `    ${it}`),
-  ];
-  io.out(`${lines.join("\n")}\n\n`);
-}
 
 export const addInboxCommands = command("inbox", {
   summary: "Show what waits for you, by deadline, with the command for each item",
@@ -38,9 +13,19 @@ export const addInboxCommands = command("inbox", {
   examples: ["inbox --as mia"],
   csv: true,
 }).onRead(async (cli, flags: { readonly as?: string }) => {
-  const { items, isComplete } = await readInbox(cli.client);
-  for (const item of items) await print(cli, item, flags.as);
-  if (items.length === 0) cli.out.list(COLUMNS, [], "Nothing waits for you.");
-  if (!isComplete)
-    cli.warn("The inbox is too large, or your server did not answer. Some items may be missing.");
+  const { session, client } = cli;
+  const { showInbox } = await loadSharedReads();
+  const inbox = await showInbox(client, { hasApplications: true });
+  if (session.isJson || session.isCsv) return await printRead(cli, showInbox, inbox);
+  for (const { summary, name, deadline, otherwise, steps } of inbox.items) {
+    const commands = await Promise.all(steps.map((it) => commandFor(it, flags.as)));
+    const lines = [
+      paint(session.io, "bold", printable(name === undefined ? summary : `${summary}: ${name}`)),
+      `  ${printable(deadline === undefined ? otherwise : `By ${cli.out.time(deadline)}. Then: ${otherwise}`)}`,
+      ...commands.map((it) => `    ${session.commandLine(it)}`),
+    ];
+    session.io.out(`${lines.join("\n")}\n\n`);
+  }
+  if (inbox.items.length === 0) cli.out.note("Nothing waits for you.");
+  for (const it of inbox.warnings) cli.warn(it);
 });

@@ -4,7 +4,8 @@ import { InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { APPROVAL_PENDING } from "@touchmark/tasks";
 import { DOMAINS, findTask } from "@touchmark/tasks/domains";
-import { listsOf, readsOf } from "@touchmark/tasks/reads";
+import { listsOf, readsIn, readsOf } from "@touchmark/tasks/reads";
+import { loadSharedReads } from "@touchmark/tasks/views";
 import { Requests } from "../journal/requests.ts";
 import { problemOf } from "../server/http-error.ts";
 import type { Integration, Route, ServerContext } from "../server/integration.ts";
@@ -51,6 +52,8 @@ async function servedReads(passportUrl: string): Promise<readonly Operation[]> {
   for (const domain of domains)
     for (const read of await readsOf(domain))
       if (!read.isLocal) operations.push(readOperation(domain.name, read));
+  for (const read of readsIn(await loadSharedReads()))
+    if (!read.isLocal) operations.push(readOperation("tasks", read));
   return operations;
 }
 

@@ -3,7 +3,6 @@ import {
   BYTES_TYPE,
   choiceParameter,
   type Endpoint,
-  getInbox,
   type JsonResponse,
   listRecords,
   type Parameters,
@@ -29,7 +28,6 @@ import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
 import { printLabels } from "@touchmark/tasks/labels";
 import { findShipment, revealPrices } from "@touchmark/tasks/purchasing";
 import { type EntityList, listByRole, type RoleQuery, rolesOf } from "@touchmark/tasks/reads";
-import type { Call } from "../server/integration.ts";
 import { arrayOf, BYTES, LINE, type Operation, operation, scopesOf, TEXT } from "./operation.ts";
 import { outputOf } from "./output.ts";
 
@@ -131,8 +129,6 @@ interface List<T> {
   readonly stricter?: Parameters;
   /** The parameter that receives the company's id. */
   readonly company?: string;
-  /** The entity of the path's `{reference}`. */
-  readonly of?: Entity;
   /** Reads a page if the caller sets the parameter `role`. */
   byRole?(client: TaskClient, role: string, query: RoleQuery): Promise<{ readonly items: readonly T[] }>;
   /** Replaces the node's items with proven ones. */
@@ -143,14 +139,10 @@ export function listOperation<T>(
   route: ReturnType<typeof reading>,
   title: string,
   endpoint: ListEndpoint<T>,
-  { omit = [], stricter, company, of, byRole, prove }: List<T> = {},
+  { omit = [], stricter, company, byRole, prove }: List<T> = {},
 ): Operation {
   const { schema, write } = outputOf(endpoint.response.schema.shape, `${title}Page`);
   const { after, limit, part, ...filters } = endpoint.query ?? {};
-  const supplied = async ({ client, param }: Call) => ({
-    ...(company && { [company]: await client.me() }),
-    ...(of && { id: await keyOf(client, of, param("reference")) }),
-  });
   return operation<Parameters>({
     ...route,
     description: prove
@@ -173,7 +165,7 @@ export function listOperation<T>(
           ? await byRole(client, role, { ...query, after: cursor, limit: Number(query["limit"]) })
           : await client.api.call(endpoint, {
               ...query,
-              ...(await supplied(call)),
+              ...(company && { [company]: await client.me() }),
               after: cursor,
               part: number && (await resolveVersion(client, `${number}`)).id,
             });
@@ -270,7 +262,6 @@ export function readOperations(
   return [
     ...ENTITIES.flatMap((it) => entityOperations(it, lists)),
     ...domains.flatMap((it) => it.reads()),
-    companyList("tasks", "inbox", "inbox", getInbox, { company: "participant" }),
     labelsOperation(passportUrl),
   ];
 }

@@ -63,7 +63,7 @@ export const showCertificate = read({
     report: out.reference("Report", "file", (it) => it.report),
     issuer: out.participant("Issued by", (it) => it.record.issuer),
     issuedAt: out.time("Issued", (it) => it.record.issuedAt),
-    until: out.time("Expires", (it) => it.record.until),
+    until: out.time("Expires", (it) => it.record.until).otherwise("Never"),
     revokedBy: out.participant("Revoked by", (it) => it.record.revokedBy),
   }),
 });

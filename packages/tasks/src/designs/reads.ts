@@ -4,6 +4,8 @@ import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 
+export * from "./design-show.ts";
+
 export const showDesignSale = read({
   name: "design.sale.show",
   summary: "Show the pending offer to transfer a design",

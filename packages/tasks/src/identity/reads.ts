@@ -5,7 +5,7 @@ import { delegations, QUOTA_PERIOD, spentBy } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { limitField } from "../reads/read-fields.ts";
+import { pageFields } from "../reads/read-fields.ts";
 import { collectPages } from "../records/pages.ts";
 import { listEmployers, listStaff } from "../records/staff.ts";
 import { storageWarnings } from "../runtime/storage-watch.ts";
@@ -118,15 +118,16 @@ export const showStaff = read({
   name: "participant.staff.list",
   summary: "List your staff, and the companies that you work for",
   examples: ["--as cy"],
-  input: { limit: limitField("staff", STAFF_DEFAULT, STAFF_MAX) },
-  async load(client, { limit }) {
-    const { items, next } = await collectPages((page) => listStaff(client, page), { limit });
-    const rows = [...items, ...(await listEmployers(client))].map(async (it) => ({
+  input: pageFields("staff", STAFF_DEFAULT, STAFF_MAX),
+  async load(client, { limit, cursor }) {
+    const { items, next } = await collectPages((page) => listStaff(client, page), { limit, after: cursor });
+    const employers = cursor === undefined ? await listEmployers(client) : [];
+    const rows = [...items, ...employers].map(async (it) => ({
       ...it,
       limitText: await limitText(client, it.staff),
       used: it.staff.limit && spentBy(it.staff, client.now()),
     }));
-    return { items: await Promise.all(rows), hasMore: next !== undefined };
+    return { items: await Promise.all(rows), next };
   },
   isProven: true,
   proofNote: "The node could leave out staff.",
@@ -155,7 +156,7 @@ export const showStaff = read({
       },
       "No staff.",
     ),
-    warnings: out.warnings((it) => [it.hasMore && "There are more staff. Raise the limit to see them."]),
+    ...out.page((it) => it),
   }),
 });
 

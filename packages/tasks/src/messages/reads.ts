@@ -1,7 +1,19 @@
-import { idToText } from "@touchmark/core";
+import { timeToText } from "@touchmark/client/text";
+import { equalBytes, idToText } from "@touchmark/core";
+import { orders, rfqs } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import { read } from "../reads/read.ts";
+import { participantName, resolve, resolveParticipant } from "../records/names.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { blockedSenders } from "./blocks.ts";
-import { type ConversationSummary, listConversations } from "./conversations.ts";
+import {
+  type ConversationEntry,
+  type ConversationSummary,
+  chosenSubject,
+  listConversations,
+  readConversation,
+} from "./conversations.ts";
+import { describeMessage } from "./describe.ts";
 
 function recordOf({ subject }: ConversationSummary): string | undefined {
   if (subject.kind === "order") return idToText("ordr", subject.id);
@@ -37,5 +49,76 @@ export const showConversations = read({
       (it) => it.blocked,
       (item) => item.participant("Blocked", (id) => id),
     ),
+  }),
+});
+
+/** `shownIn` is the message that presents this one as evidence. */
+type ListedEntry = ConversationEntry & { readonly shownIn: string | undefined };
+
+function flatten(entries: readonly ConversationEntry[], shownIn?: string): readonly ListedEntry[] {
+  return entries.flatMap((it) => [{ ...it, shownIn }, ...flatten(it.shown, it.id)]);
+}
+
+/** Every line of a text is indented, so that a sender cannot imitate the heading of another message. */
+async function entryLines(client: TaskClient, entry: ListedEntry): Promise<readonly string[]> {
+  const { from, to, author, sentAt } = entry.header;
+  const [sender, recipient, writer] = await Promise.all(
+    [from, to, author].map((it) => participantName(client, it)),
+  );
+  const doubt = entry.isAuthorConfirmed ? "" : ", who claims without proof to write for it";
+  const staff = equalBytes(author, from) ? "" : ` (written by ${writer}${doubt})`;
+  const indent = entry.shownIn === undefined ? "" : "    ";
+  return [
+    `${indent}${timeToText(sentAt)}  ${sender}${staff} to ${recipient}`,
+    ...describeMessage(entry)
+      .split("\n")
+      .map((line) => `${indent}  | ${line}`),
+  ];
+}
+
+export const showConversation = read({
+  name: "message.show",
+  summary: "Show a conversation, with every signature verified",
+  details: "Without an order, an RFQ or an application, it shows enquiries.",
+  examples: ["--with mia --as cy", '--order "Wheel hub" --as cy'],
+  isLocal: true,
+  input: {
+    order: field.text("Order", "The order's id or id prefix, or the title of its design").optional(),
+    rfq: field.text("RFQ", "The RFQ's id or id prefix, or the title of its design").optional(),
+    application: field.flag("Application", "Show the messages about applications"),
+    with: field.text("With", "Show only the messages from and to this participant").optional(),
+  },
+  async load(client, input) {
+    const subject = chosenSubject({
+      order: input.order === undefined ? undefined : (await resolve(client, orders, input.order)).id,
+      rfq: input.rfq === undefined ? undefined : (await resolve(client, rfqs, input.rfq)).id,
+      isApplication: input.application,
+    });
+    const peer = input.with === undefined ? undefined : await resolveParticipant(client, input.with);
+    const messages = flatten(await readConversation(client, subject, peer));
+    const lines: string[] = [];
+    for (const it of messages) lines.push(...(await entryLines(client, it)));
+    return { messages, lines };
+  },
+  isProven: true,
+  proofNote: "The node could leave out messages.",
+  output: (out) => ({
+    lines: out.notes("", ({ lines }) => (lines.length === 0 ? ["No messages yet."] : lines)).only("text"),
+    messages: out
+      .table(
+        "Messages",
+        (it) => it.messages,
+        (row) => ({
+          id: row.text("Id", (it) => it.id),
+          from: row.participant("From", (it) => it.header.from),
+          to: row.participant("To", (it) => it.header.to),
+          author: row.participant("Author", (it) => it.header.author),
+          isAuthorConfirmed: row.flag("Author confirmed", (it) => it.isAuthorConfirmed),
+          sentAt: row.time("Sent", (it) => it.header.sentAt),
+          text: row.text("Text", describeMessage),
+          shownIn: row.text("Shown in", (it) => it.shownIn),
+        }),
+      )
+      .only("json"),
   }),
 });

@@ -4,9 +4,8 @@ import { field } from "../fields/field.ts";
 import { confidentialValues } from "../files/confidential.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { limitField } from "../reads/read-fields.ts";
+import { pageFields } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
-import { limitNotes } from "../records/pages.ts";
 import { searchParts } from "../records/part-lookup.ts";
 import { warningLines } from "../records/warnings.ts";
 import { describeBill } from "./bill.ts";
@@ -29,9 +28,9 @@ export const listOwnParts = read({
   examples: ["--as mia", "bracket --as mia"],
   input: {
     words: field.text("Words", "The words to search for").list().optional().positional(),
-    limit: limitField("parts", ROWS.default, ROWS.max),
+    ...pageFields("parts", ROWS.default, ROWS.max),
   },
-  load: (client, { words, limit }) => searchParts(client, words?.join(" ") ?? "", limit),
+  load: (client, { words, limit, cursor }) => searchParts(client, words?.join(" ") ?? "", limit, cursor),
   isProven: false,
   output: (out) => ({
     items: out.table(
@@ -52,7 +51,7 @@ export const listOwnParts = read({
       }),
       "No parts to show.",
     ),
-    notes: out.notes("", limitNotes),
+    ...out.page((it) => it),
   }),
 });
 

@@ -81,7 +81,7 @@ export const listWithdrawals = read({
     return withdrawals.map((it) => ({ ...it, currency }));
   },
   isProven: false,
-  proofNote: "The list comes from the issuer's server.",
+  reporter: "the issuer",
   output: (out) => ({
     items: out.table(
       "Withdrawals",

@@ -11,10 +11,10 @@ import {
 import { field } from "../fields/field.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { limitField, subjectField } from "../reads/read-fields.ts";
+import { pageFields, subjectField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { resolvePreferred } from "../records/names.ts";
-import { collectPages, limitNotes } from "../records/pages.ts";
+import { collectPages } from "../records/pages.ts";
 import { describeWarning, readWarnings, warningsOf } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withItemNames } from "./lot-items.ts";
@@ -39,12 +39,15 @@ export const showStock = read({
     part: field.text("Part", "Only this part or design, and the suppliers' parts mapped to it").optional(),
     batch: field.text("Batch", "Only this batch number, or this raw material").optional(),
     status: field.choice("Status", "Only lots with this status", STOCK_STATUSES).optional(),
-    limit: limitField("lots", STOCK_ROWS.default, STOCK_ROWS.max),
+    ...pageFields("lots", STOCK_ROWS.default, STOCK_ROWS.max),
   },
-  async load(client, { part, batch, status, limit }) {
+  async load(client, { part, batch, status, limit, cursor }) {
     const version = part === undefined ? undefined : await resolveVersion(client, part);
     const query = { owner: await client.me(), part: version?.id, batch, status };
-    const found = await collectPages((page) => client.api.call(listStock, { ...query, ...page }), { limit });
+    const found = await collectPages((page) => client.api.call(listStock, { ...query, ...page }), {
+      limit,
+      after: cursor,
+    });
     const ids = found.items.map((it) => idToText("lot", it.id));
     const warnings = await readWarnings(client.api, ids);
     const rows = found.items.map(({ id, number, record }) => ({
@@ -77,7 +80,7 @@ export const showStock = read({
       }),
       "No stock matches.",
     ),
-    notes: out.notes("", limitNotes),
+    ...out.page((it) => it),
   }),
 });
 

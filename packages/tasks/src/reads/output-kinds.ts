@@ -1,5 +1,5 @@
 /** The kinds of output. Each has its text, CSV, JSON and JSON Schema here. A selector returns undefined for no value. */
-import type { JsonSchema } from "@touchmark/api";
+import type { JsonSchema, Page } from "@touchmark/api";
 import { ignoreDenial, type Suggestion } from "@touchmark/client";
 import {
   type CurrencyFormat,
@@ -15,6 +15,7 @@ import { type Id, type IdKind, idToText, type Nanos, type Schema, toId, toJson }
 import { type Entity, publicUnits } from "@touchmark/state";
 import type { ListedDocument } from "../records/listed-documents.ts";
 import { participantName } from "../records/names.ts";
+import { limitNotes } from "../records/pages.ts";
 import { isNamedKind, recordName } from "../records/record-names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import { keyText } from "../runtime/ids.ts";
@@ -331,6 +332,14 @@ export class OutputKinds<T> {
       json: (it) => toJson(schema, it),
       part: () => undefined,
     }).only("json");
+  }
+
+  /** The outputs that end a list whose limit can cut it short. */
+  page(select: (data: T) => Page<unknown>) {
+    return {
+      warnings: this.warnings((it) => limitNotes(select(it))),
+      next: this.text("Next", (it) => select(it).next).only("text", "json"),
+    };
   }
 
   /** The outputs `id` and `record`, with which the read of one record starts. */

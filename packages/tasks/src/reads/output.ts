@@ -90,6 +90,15 @@ export class Output<T, Part = Value | Section> {
     return new Output({ ...this.definition, place });
   }
 
+  /** The words that people see if there is no value. JSON and CSV omit them. */
+  otherwise(shown: string): Output<T, Part | Value> {
+    const absent: Value = { kind: "text", shown, text: (it) => (it.isCsv ? "" : shown) };
+    return new Output<T, Part | Value>({
+      ...this.definition,
+      part: (it) => this.definition.part(it) ?? absent,
+    });
+  }
+
   /** A remark for people, after a value or above a table. JSON and CSV omit it. */
   note(note: Select<T, string>): Output<T, Part> {
     return new Output({ ...this.definition, note });

@@ -29,6 +29,12 @@ export function limitField(rows: string, byDefault: number, max: number): Field<
   return field.integer("Limit", `The most ${rows} to show`, 1, max).default(`${byDefault}`);
 }
 
+/** The inputs of a list that has pages. Its outputs end with `out.page`. */
+export function pageFields(rows: string, byDefault: number, max: number) {
+  const cursor = field.text("Cursor", "Start at the next page, using `next` of the previous page");
+  return { limit: limitField(rows, byDefault, max), cursor: cursor.optional().flag("after") };
+}
+
 /** The participant that reads. Undefined if no key is selected, or if the key is not registered. */
 export async function readerOf(client: TaskClient): Promise<Id<"acct"> | undefined> {
   const key = await client.publicKey().catch(() => undefined);

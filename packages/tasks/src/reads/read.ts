@@ -13,6 +13,8 @@ interface Description<Data> extends Pick<AnyTask, "name" | "summary" | "details"
   readonly isLocal?: boolean;
   /** Follows "Verified." or "Not verified". It names the exceptions, or a read that has proofs. */
   readonly proofNote?: string;
+  /** The source of an unproven result, such as "the issuer". The default is the node. */
+  readonly reporter?: string;
   /** The title of the record's page. */
   title?(data: Data): string;
   description?(data: Data): string;

@@ -13,8 +13,8 @@ import { withItemNames } from "../production/lot-items.ts";
 import type { Badge, Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { limitField, subjectField } from "../reads/read-fields.ts";
-import { collectPages, limitNotes } from "../records/pages.ts";
+import { pageFields, subjectField } from "../reads/read-fields.ts";
+import { collectPages } from "../records/pages.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
@@ -50,7 +50,9 @@ export const RECALLED_LOT_COLUMNS = tableColumns<TracedLot & { readonly item: st
     .only("text", "csv", "json"),
   item: out.text("Item", (it) => it.item),
   batch: out.text("Batch", (it) => it.batch),
-  left: out.quantity("Left", ({ left, unit }) => (left === undefined ? undefined : [left, unit])),
+  left: out
+    .quantity("Left", ({ left, unit }) => (left === undefined ? undefined : [left, unit]))
+    .otherwise("Private"),
   supplier: out.participant("Supplier", (it) => it.supplier),
   customer: out.participant("Customer", (it) => it.customer),
 }));
@@ -60,9 +62,12 @@ export const showRecalledLots = read({
   summary: "List the recalled lots with their suppliers and customers",
   details: "If the node restricts reading, it lists the lots that you own or have sold.",
   examples: EXAMPLES,
-  input: { recall: RECALL, limit: limitField("lots", ROWS.default, ROWS.max) },
-  async load(client, { recall: id, limit }) {
-    const found = await collectPages((page) => client.api.call(listRecalledLots, { id, ...page }), { limit });
+  input: { recall: RECALL, ...pageFields("lots", ROWS.default, ROWS.max) },
+  async load(client, { recall: id, limit, cursor }) {
+    const found = await collectPages((page) => client.api.call(listRecalledLots, { id, ...page }), {
+      limit,
+      after: cursor,
+    });
     return { ...found, items: await withItemNames(client, found.items) };
   },
   isProven: false,
@@ -73,7 +78,7 @@ export const showRecalledLots = read({
       () => RECALLED_LOT_COLUMNS,
       NO_LOTS,
     ),
-    warnings: out.warnings(limitNotes),
+    ...out.page((it) => it),
   }),
 });
 
@@ -82,9 +87,9 @@ export const showRecalledUnits = read({
   summary: "List the recalled units with their assemblies, holders and remedies",
   details: "If the node restricts reading, it lists the units that you made or hold.",
   examples: EXAMPLES,
-  input: { recall: RECALL, limit: limitField("units", ROWS.default, ROWS.max) },
-  load: (client, { recall: id, limit }) =>
-    collectPages((page) => client.api.call(listRecalledUnits, { id, ...page }), { limit }),
+  input: { recall: RECALL, ...pageFields("units", ROWS.default, ROWS.max) },
+  load: (client, { recall: id, limit, cursor }) =>
+    collectPages((page) => client.api.call(listRecalledUnits, { id, ...page }), { limit, after: cursor }),
   isProven: false,
   proofNote: "A unit's passport proves whether it is recalled.",
   hints: ({ items }) => (items.length === 0 ? [] : [suggest("service.recall.accept")]),
@@ -115,7 +120,7 @@ export const showRecalledUnits = read({
       }),
       "The recall has reached no unit that you may see.",
     ),
-    warnings: out.warnings(limitNotes),
+    ...out.page((it) => it),
   }),
 });
 

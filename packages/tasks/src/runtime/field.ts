@@ -40,8 +40,14 @@ export type Control =
       load(client: TaskClient): readonly ControlOption[] | Promise<readonly ControlOption[]>;
     }
   | { readonly kind: "participant"; readonly role: Role | undefined }
-  /** `presets` are words that the user can enter instead of a file. */
-  | { readonly kind: "file"; readonly accept: string | undefined; readonly presets?: readonly string[] }
+  | {
+      readonly kind: "file";
+      readonly accept: string | undefined;
+      /** Words that the user can enter instead of a file. */
+      readonly presets?: readonly string[];
+      /** Whether a command's argument names a record instead of a file. */
+      readonly isName?: (word: string) => boolean;
+    }
   | RecordControl
   /** The caller passes the value. Users cannot enter it. */
   | { readonly kind: "provided" };

@@ -1,2 +1,3 @@
+export * from "./maker-reads.ts";
 export * from "./order-reads.ts";
 export * from "./rfq-reads.ts";

@@ -1,9 +1,12 @@
+import { listDiversions } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { findCompanyPrefix } from "@touchmark/client/light";
 import { parseGtin } from "@touchmark/client/text";
 import { companyPrefixes, isCompanyPrefix, normalizeGtin } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { read } from "../reads/read.ts";
+import { pageFields } from "../reads/read-fields.ts";
+import { collectPages } from "../records/pages.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 
@@ -45,5 +48,40 @@ export const showCompanyPrefix = read({
       (item) => item.participant("Predecessors", (it) => it),
     ),
     registrar: out.participant("Registrar", (it) => it.registrar),
+  }),
+});
+
+const DIVERSION_ROWS = { default: 1_000, max: 1_000_000 };
+
+export const showDiversions = read({
+  name: "unit.diversions",
+  summary: "List sales and scans of your units outside their intended market",
+  details: "Covers the units that you made or designed.",
+  examples: ["--as mia"],
+  input: pageFields("sales and scans", DIVERSION_ROWS.default, DIVERSION_ROWS.max),
+  async load(client, { limit, cursor }) {
+    const participant = await client.me();
+    return await collectPages((page) => client.api.call(listDiversions, { participant, ...page }), {
+      limit,
+      after: cursor,
+    });
+  },
+  isProven: false,
+  proofNote: "Locations can be faked, so treat the report as advice.",
+  output: (out) => ({
+    items: out.table(
+      "Diversions",
+      (it) => it.items,
+      (row) => ({
+        time: row.time("Time", (it) => it.time),
+        serial: row.text("Serial", (it) => it.serial),
+        source: row.text("Source", (it) => it.source),
+        country: row.text("Country", (it) => it.country),
+        market: row.text("Market", (it) => it.market),
+        unit: row.reference("Unit", "unit", (it) => it.unit).only("csv", "json"),
+      }),
+      "No sale or scan is outside its market.",
+    ),
+    ...out.page((it) => it),
   }),
 });

@@ -1,12 +1,12 @@
 import { InputError } from "@touchmark/client";
-import { bytesSource, formatRange, formatShare, UNLISTED_PART_TITLE } from "@touchmark/client/files";
+import { bytesSource, formatShare, UNLISTED_PART_TITLE } from "@touchmark/client/files";
 import { readAttachment } from "@touchmark/client/light";
 import { formatSize } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Attachment, designVersions } from "@touchmark/state";
 import { imagesAmong, tasksIn } from "@touchmark/tasks";
 import * as designTasks from "@touchmark/tasks/designs";
-import { readDesignPage } from "@touchmark/tasks/designs";
+import { DESIGN_SPECIFICATION, readDesignPage } from "@touchmark/tasks/designs";
 import { validCertificates } from "@touchmark/tasks/identity";
 import { BadgeCheck } from "lucide-preact";
 import type { ComponentChildren } from "preact";
@@ -15,6 +15,7 @@ import { useRead } from "../account/reads.tsx";
 import { useSlot } from "../declarations/slot.ts";
 import { readModelInWorker } from "../models/examine-model.ts";
 import { valueOfLoad } from "../network/use-load.ts";
+import { factsOf } from "../reads/read-view.tsx";
 import { Confidential } from "../records/confidential.tsx";
 import { AttachedImage, DesignImage } from "../records/design-image.tsx";
 import { parseId } from "../records/ids.ts";
@@ -31,7 +32,6 @@ import { Notice } from "../ui/notice.tsx";
 import { Page } from "../ui/page.tsx";
 import { Redirect } from "../ui/redirect.ts";
 import { Loaded } from "../ui/states.tsx";
-import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { geometryDetails } from "../viewer/geometry-details.ts";
 import { LoadingModel, ModelViewer } from "../viewer/model-viewer.tsx";
@@ -260,7 +260,8 @@ function About({ page: { metadata, files } }: DesignView) {
   );
 }
 
-function Specification({ id, idText, page: { version, metadata, bill } }: DesignView) {
+function Specification({ id, idText, page }: DesignView) {
+  const { version, metadata } = page;
   const certificates = valueOfLoad(
     useRead((client) => validCertificates(client, { kind: "version", id }, "Design"), [idText]),
   );
@@ -277,7 +278,6 @@ function Specification({ id, idText, page: { version, metadata, bill } }: Design
     </div>
   ));
 
-  const authors = lines(version.confirmedAuthors.map((it) => <ParticipantLink id={it} />));
   const shares = version.authors.map(({ payee, bps }) => [
     <ParticipantLink id={payee} />,
     ` (${formatShare(bps)})`,
@@ -287,21 +287,8 @@ function Specification({ id, idText, page: { version, metadata, bill } }: Design
       title="Specification"
       details={[
         ...geometryDetails(metadata?.geometry),
-        [
-          "Material per unit",
-          lines(bill.materials.map((it) => `${it.class}: ${formatRange(it.min, it.max, it.unit)}`)),
-        ],
-        [
-          "Tolerances",
-          lines(
-            version.characteristics.map(
-              (it) => `${capitalize(it.code)}: ${formatRange(it.lower, it.upper, it.unit)}`,
-            ),
-          ),
-        ],
-        ["Required steps", lines(version.requiredSteps.map(capitalize))],
+        ...factsOf(DESIGN_SPECIFICATION, page, shares.length > 1 ? [] : ["authors"]),
         ["Certified to", certified !== undefined && certified.length > 0 && certified],
-        ["Authors", shares.length > 1 && authors],
         ["Royalty shares", shares.length > 1 && lines(shares)],
         ["Access to the file", <PolicyBadge policy={version.policy} />],
         ["Published", <Time value={version.claimedAt} />],
