@@ -164,7 +164,7 @@ test.concurrent("a remix pays every ancestor, and the lowest price in the error 
   expect(out).toMatch(/0\.60 EUR to ben for "Fine cog"/);
   expect(out).toMatch(/1\.44 EUR to ada for "Cog"/);
   expect(out).toMatch(/0\.36 EUR to mia for "Cog"/);
-  const authors = async () => /^Authors +(.*)$/m.exec((await tryAs("cy", "design", "show", "Cog")).out)?.[1];
+  const authors = async () => /^authors +(.*)$/m.exec((await tryAs("cy", "design", "show", "Cog")).out)?.[1];
   expect(await authors()).toBe("ada");
   await as("mia", "design", "confirm", "Cog");
   expect(await authors()).toBe("ada, mia");
@@ -228,12 +228,12 @@ test.concurrent("the arbiter of a contest can read the evidence, and the winner 
     /and (\w+) decides/.exec((await tryAs("ada", "design", "show", "Sheave")).out)?.[1];
   const draw = { timeout: 120_000, interval: 1_000 };
   const arbiter = await vi.waitUntil(arbiterOf, draw);
-  const { contest } = await as(arbiter, "design", "show", "Sheave");
+  const { evidence: file } = await as(arbiter, "design", "show", "Sheave");
   const copy = join(directory, "evidence.txt");
-  expect(await errorAs("cy", "file", "download", contest.evidence, "--out", copy)).toMatch(
+  expect(await errorAs("cy", "file", "download", file, "--out", copy)).toMatch(
     /may not|not allowed|FORBIDDEN/i,
   );
-  await as(arbiter, "file", "download", contest.evidence, "--out", copy);
+  await as(arbiter, "file", "download", file, "--out", copy);
   expect(readFileSync(copy, "utf8")).toBe("My sketch");
   const decision = [
     "design",

@@ -45,7 +45,7 @@ export interface DesignPage {
   readonly contest: (Contest & ContestDocuments) | undefined;
 }
 
-interface ContestDocuments {
+export interface ContestDocuments {
   readonly evidence: Id<"file"> | undefined;
   readonly rulingFile: Id<"file"> | undefined;
   readonly appealFile: Id<"file"> | undefined;

@@ -44,6 +44,10 @@ export async function royaltyLines(client: TaskClient, page: DesignPage): Promis
   return lines;
 }
 
+function metadataJson(metadata: DesignMetadata) {
+  return { ...metadata, images: metadata.images.map((it) => ({ ...it, digest: bytesToHex(it.digest) })) };
+}
+
 function fileLines({ files, content, metadata }: DesignPage): readonly string[] {
   const lines = files.map(({ role, file }) => {
     if (role !== "content") return `${shortId("file", file)}  ${role}`;
@@ -82,6 +86,7 @@ async function loadDesign(client: TaskClient, id: Id<"vers">) {
     ...page,
     id,
     restriction: standard && `only ${certified} certified to ${standard} get the file`,
+    royaltyTexts: await royaltyLines(client, page),
     contestText: page.contest && (await describeContest(client, page.contest)),
     confidential: await confidentialValues(client, page.files.find((it) => it.role === "listing")?.file),
     warnings: await warningLines(client.api, [idToText("vers", id)]),
@@ -97,6 +102,7 @@ function termsOutputs(out: DesignOutputs) {
   return {
     price: money("Price per unit", (it) => it.version.price),
     currency: out.currency((it) => it.version.currency),
+    royaltyTexts: out.texts("Royalties", (it) => it.royaltyTexts).only("text"),
     policy: out.text("Policy", (it) => POLICIES[it.version.policy]).only("text"),
     restriction: out.text("Restriction", (it) =>
       isFeeHidden(it) ? "sign in to see any fee or restriction" : it.restriction,
@@ -146,7 +152,7 @@ function tableOutputs(out: DesignOutputs) {
           version: row.reference("For", "vers", (it) => it.version),
         }),
       )
-      .only("text", "json"),
+      .only("json"),
     ancestors: out
       .table(
         "Ancestors",
@@ -230,6 +236,7 @@ export const showDesign = read({
     ...pendingOutputs(out),
     tags: out.texts("Tags", (it) => it.metadata?.tags),
     size: out.text("Size", (it) => it.metadata && formatGeometry(it.metadata)),
+    metadata: out.content(({ metadata }) => metadata && metadataJson(metadata)),
     ...termsOutputs(out),
     ...DESIGN_SPECIFICATION,
     ...tableOutputs(out),

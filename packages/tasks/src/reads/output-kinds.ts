@@ -334,6 +334,14 @@ export class OutputKinds<T> {
     }).only("json");
   }
 
+  /** The content of a JSON file that has its own specification. Only JSON has it. */
+  content(select: Select<T, object>) {
+    return output<T, object, Value>("", select, {
+      schema: (title) => ({ title, type: "object", additionalProperties: true }),
+      part: () => undefined,
+    }).only("json");
+  }
+
   /** The outputs that end a list whose limit can cut it short. */
   page(select: (data: T) => Page<unknown>) {
     return {
