@@ -14,8 +14,8 @@ import { entityList } from "../reads/entity-list.ts";
 import type { Badge, Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { limitField, subjectField } from "../reads/read-fields.ts";
-import { collectPages, limitNotes } from "../records/pages.ts";
+import { pageFields, subjectField } from "../reads/read-fields.ts";
+import { collectPages } from "../records/pages.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
@@ -51,7 +51,9 @@ export const RECALLED_LOT_COLUMNS = tableColumns<TracedLot & { readonly item: st
     .only("text", "csv", "json"),
   item: out.text("Item", (it) => it.item),
   batch: out.text("Batch", (it) => it.batch),
-  left: out.quantity("Left", ({ left, unit }) => (left === undefined ? undefined : [left, unit])),
+  left: out
+    .quantity("Left", ({ left, unit }) => (left === undefined ? undefined : [left, unit]))
+    .otherwise("Private"),
   supplier: out.participant("Supplier", (it) => it.supplier),
   customer: out.participant("Customer", (it) => it.customer),
 }));
@@ -61,9 +63,12 @@ export const showRecalledLots = read({
   summary: "List the recalled lots with their suppliers and customers",
   details: "If the node restricts reading, it lists the lots that you own or have sold.",
   examples: EXAMPLES,
-  input: { recall: RECALL, limit: limitField("lots", ROWS.default, ROWS.max) },
-  async load(client, { recall: id, limit }) {
-    const found = await collectPages((page) => client.api.call(listRecalledLots, { id, ...page }), { limit });
+  input: { recall: RECALL, ...pageFields("lots", ROWS.default, ROWS.max) },
+  async load(client, { recall: id, limit, cursor }) {
+    const found = await collectPages((page) => client.api.call(listRecalledLots, { id, ...page }), {
+      limit,
+      after: cursor,
+    });
     return { ...found, items: await withItemNames(client, found.items) };
   },
   isProven: false,
@@ -74,7 +79,7 @@ export const showRecalledLots = read({
       () => RECALLED_LOT_COLUMNS,
       NO_LOTS,
     ),
-    warnings: out.warnings(limitNotes),
+    ...out.page((it) => it),
   }),
 });
 
@@ -83,9 +88,9 @@ export const showRecalledUnits = read({
   summary: "List the recalled units with their assemblies, holders and remedies",
   details: "If the node restricts reading, it lists the units that you made or hold.",
   examples: EXAMPLES,
-  input: { recall: RECALL, limit: limitField("units", ROWS.default, ROWS.max) },
-  load: (client, { recall: id, limit }) =>
-    collectPages((page) => client.api.call(listRecalledUnits, { id, ...page }), { limit }),
+  input: { recall: RECALL, ...pageFields("units", ROWS.default, ROWS.max) },
+  load: (client, { recall: id, limit, cursor }) =>
+    collectPages((page) => client.api.call(listRecalledUnits, { id, ...page }), { limit, after: cursor }),
   isProven: false,
   proofNote: "A unit's passport proves whether it is recalled.",
   hints: ({ items }) => (items.length === 0 ? [] : [suggest("service.recall.accept")]),
@@ -116,7 +121,7 @@ export const showRecalledUnits = read({
       }),
       "The recall has reached no unit that you may see.",
     ),
-    warnings: out.warnings(limitNotes),
+    ...out.page((it) => it),
   }),
 });
 
