@@ -1,5 +1,5 @@
 /** The client's and the node's view of metered contracts that the real ledger rules produced. */
-import { usageByPeriod } from "@touchmark/tasks/contracts";
+import { usageByPeriod } from "@touchmark/tasks/internal/contracts";
 import { expect, test } from "vitest";
 import { inboxesOf } from "../../packages/services/test/indexer/inboxes.ts";
 import { ContractFixture } from "../../packages/state/test/modules/contracts/contract-fixture.ts";

@@ -5,7 +5,7 @@ import { loadModules, readModulePackage } from "@touchmark/client/native";
 import { opFromJson } from "@touchmark/client/text";
 import { bytesToHex, decode, encode, isRejection, toJson } from "@touchmark/core";
 import { genesisSchema, registry } from "@touchmark/state";
-import { readTransactionDetails } from "@touchmark/tasks/views";
+import { readTransactionDetails } from "@touchmark/tasks/internal/views";
 import { expect, test } from "vitest";
 import { genesisOf } from "../../packages/node/test/execution/test-chain.ts";
 import { txidOf } from "../../packages/services/test/api/node.ts";

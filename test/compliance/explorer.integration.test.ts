@@ -3,7 +3,12 @@ import { Api, ApiError, ClientError } from "@touchmark/client";
 import { LightClient } from "@touchmark/client/light";
 import { bytesToHex, idToText, must } from "@touchmark/core";
 import { TaskClient } from "@touchmark/tasks";
-import { lookUp, readBlockDetails, readRecordDetails, readTransactionDetails } from "@touchmark/tasks/views";
+import {
+  lookUp,
+  readBlockDetails,
+  readRecordDetails,
+  readTransactionDetails,
+} from "@touchmark/tasks/internal/views";
 import { expect, onTestFinished, test } from "vitest";
 import { keyOf, validatorName } from "../../packages/node/test/execution/test-chain.ts";
 import { payment, txidOf } from "../../packages/services/test/api/node.ts";

@@ -4,7 +4,7 @@ import { getLedgerVersions } from "@touchmark/api";
 import { DAY, Duration, HOUR, SECOND } from "@touchmark/core";
 import { SUPPORTED_VERSION } from "@touchmark/state";
 import { type Summary, TaskClient } from "@touchmark/tasks";
-import { activationHeight, proposeVersion, voteOnProposal } from "@touchmark/tasks/governance";
+import { activationHeight, proposeVersion, voteOnProposal } from "@touchmark/tasks/internal/governance";
 import { expect, test } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ProvableNode, submitterOf, TRUSTED } from "../support/provable-node.ts";

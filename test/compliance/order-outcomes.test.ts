@@ -2,7 +2,7 @@
 
 import { DAY, equalBytes, type Id, must } from "@touchmark/core";
 import { escrowTotal, orderOutcomes, PAY_IN_FULL, type PaymentTerms } from "@touchmark/state";
-import { actualPayouts } from "@touchmark/tasks/trade";
+import { actualPayouts } from "@touchmark/tasks/internal/trade";
 import { expect, test } from "vitest";
 import { NET_60 } from "../../packages/state/test/modules/finance/finance-fixture.ts";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";

@@ -2,7 +2,7 @@
 
 import { DAY, equalBytes, type Id } from "@touchmark/core";
 import { bpsOf, escrowTotal, PAY_IN_FULL } from "@touchmark/state";
-import { type OrderPayout, plannedPayouts, settlementPayouts } from "@touchmark/tasks/trade";
+import { type OrderPayout, plannedPayouts, settlementPayouts } from "@touchmark/tasks/internal/trade";
 import { expect, test } from "vitest";
 import { OrderFixture } from "../../packages/state/test/modules/orders/order-fixture.ts";
 import { amount } from "../../packages/state/test/support/money.ts";

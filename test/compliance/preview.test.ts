@@ -18,7 +18,7 @@ import {
   type Transaction,
   viewOf,
 } from "@touchmark/state";
-import { previewByReading, type ReadEntries } from "@touchmark/tasks";
+import { previewByReading, type ReadEntries } from "@touchmark/tasks/internal";
 import { describe, expect, test } from "vitest";
 import { recordWalk } from "../../packages/state/test/replay/record-walk.ts";
 import { replayOf } from "../../packages/state/test/replay/recording.ts";

@@ -2,7 +2,7 @@
 
 import { equalBytes, type Id, must } from "@touchmark/core";
 import type { Keyspace } from "@touchmark/state";
-import { productionSteps, readOrderProduction } from "@touchmark/tasks/production";
+import { productionSteps, readOrderProduction } from "@touchmark/tasks/internal/production";
 import { expect, test } from "vitest";
 import { PassportFixture } from "../support/passport-fixture.ts";
 

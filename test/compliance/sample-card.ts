@@ -1,6 +1,6 @@
 import { Amount, DAY, Duration, type Id, ZERO_DIGEST } from "@touchmark/core";
 import type { RateCard } from "@touchmark/state";
-import type { Part } from "@touchmark/tasks/shop";
+import type { Part } from "@touchmark/tasks/internal/shop";
 
 const days = (count: bigint) => Duration.of(count * DAY);
 

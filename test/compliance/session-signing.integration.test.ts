@@ -9,7 +9,7 @@ import {
   revokeSession,
   sessionCovers,
   sessionOfKey,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { signerOf } from "../../packages/node/test/execution/test-chain.ts";
 import { ProvableNode, TRUSTED } from "../support/provable-node.ts";

@@ -1,8 +1,8 @@
 import { readUsage } from "@touchmark/client/light";
 import { HOUR, toJson } from "@touchmark/core";
 import { type Keyspace, unitDetails } from "@touchmark/state";
-import { confirmRemoval } from "@touchmark/tasks";
-import { parseReadings, signedReadingSchema, signReading } from "@touchmark/tasks/service";
+import { confirmRemoval } from "@touchmark/tasks/internal";
+import { parseReadings, signedReadingSchema, signReading } from "@touchmark/tasks/internal/service";
 import { expect, test, vi } from "vitest";
 import { hours, installOp, MeterFixture } from "../../packages/state/test/modules/meters/meter-fixture.ts";
 import { signerOf } from "../../packages/state/test/support/parties.ts";

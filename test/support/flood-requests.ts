@@ -32,7 +32,7 @@ import { op, Submitter, TransactionBuilder } from "@touchmark/client";
 import { Amount, bytesToHex, must, type Schema, toJson, ZERO_DIGEST } from "@touchmark/core";
 import type { Route } from "@touchmark/services/api/router";
 import { OPS_MAX, participants, storeKey } from "@touchmark/state";
-import { findKeyring, postMessage, sealMessage } from "@touchmark/tasks/messages";
+import { findKeyring, postMessage, sealMessage } from "@touchmark/tasks/internal/messages";
 import { casesOf } from "./access-cases.ts";
 import { idOf, OPERATOR, type World, type WorldDevnet } from "./access-world.ts";
 

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import * as certification from "@touchmark/tasks/certification";
-import { describeApproval, pendingApprovals } from "@touchmark/tasks/identity";
+import { describeApproval, pendingApprovals } from "@touchmark/tasks/internal/identity";
 import { expect } from "vitest";
 import { taskStories } from "./support/story.ts";
 

@@ -15,9 +15,9 @@ import {
   utf8ToBytes,
 } from "@touchmark/core";
 import { designVersions, messageKeys, orders, rateCards } from "@touchmark/state";
-import { memoryStore, participantName, resolve, TaskClient } from "@touchmark/tasks";
-import * as messages from "@touchmark/tasks/messages";
-import { listEnvelopes, postMessage, readMessages, sealMessage } from "@touchmark/tasks/messages";
+import { memoryStore, participantName, resolve, TaskClient } from "@touchmark/tasks/internal";
+import * as messages from "@touchmark/tasks/internal/messages";
+import { listEnvelopes, postMessage, readMessages, sealMessage } from "@touchmark/tasks/internal/messages";
 import { revealBid } from "@touchmark/tasks/trade";
 import { describe, expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";

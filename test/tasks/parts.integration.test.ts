@@ -1,7 +1,7 @@
 import { listParts } from "@touchmark/api";
-import { searchParts } from "@touchmark/tasks";
-import * as parts from "@touchmark/tasks/parts";
-import { lookUp } from "@touchmark/tasks/views";
+import { searchParts } from "@touchmark/tasks/internal";
+import * as parts from "@touchmark/tasks/internal/parts";
+import { lookUp } from "@touchmark/tasks/internal/views";
 import { expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
 

@@ -1,6 +1,14 @@
 import { ApiError, op } from "@touchmark/client";
 import { holds } from "@touchmark/state";
-import { field, performTask, resolve, type Summary, TaskClient, TaskInput, task } from "@touchmark/tasks";
+import {
+  field,
+  performTask,
+  resolve,
+  type Summary,
+  TaskClient,
+  TaskInput,
+  task,
+} from "@touchmark/tasks/internal";
 import * as payments from "@touchmark/tasks/payments";
 import { expect, vi } from "vitest";
 import { ISSUER_IBAN, PAYER_IBAN } from "../support/bank-files.ts";

@@ -4,7 +4,7 @@ import { exportPassport, PassportProof, readPassport } from "@touchmark/client/l
 import { must } from "@touchmark/core";
 import { jobs, lots as lotRecords, parseToken } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
-import * as production from "@touchmark/tasks/production";
+import * as production from "@touchmark/tasks/internal/production";
 import { expect } from "vitest";
 import { taskStories } from "./support/story.ts";
 

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex } from "@touchmark/core";
 import { loggerReadingDigest } from "@touchmark/state";
-import * as purchasing from "@touchmark/tasks/purchasing";
+import * as purchasing from "@touchmark/tasks/internal/purchasing";
 import { expect } from "vitest";
 import { scratchFile } from "../support/devnet.ts";
 import { pdfText } from "../support/pdf.ts";

@@ -11,15 +11,15 @@ import {
   resolveUnit,
   TaskClient,
   viewerOf,
-} from "@touchmark/tasks";
+} from "@touchmark/tasks/internal";
 import {
   findRelatedLots,
   groupSupplyChain,
   piecesOfLot,
   readSupplyChain,
   releaseLot,
-} from "@touchmark/tasks/production";
-import * as recalls from "@touchmark/tasks/recalls";
+} from "@touchmark/tasks/internal/production";
+import * as recalls from "@touchmark/tasks/internal/recalls";
 import { expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
 

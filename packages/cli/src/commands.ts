@@ -1,6 +1,6 @@
 /** Loads the code of one top-level command, so that a command does not pay for the others' start-up. */
-import { domainsOf } from "@touchmark/tasks/domains";
-import { listsOf, readsOf } from "@touchmark/tasks/reads";
+import { domainsOf } from "@touchmark/tasks/internal/domains";
+import { listsOf, readsOf } from "@touchmark/tasks/internal/reads";
 import type { Command } from "commander";
 import { addRecordCommands } from "./chain/nouns.ts";
 import { DOMAINS } from "./domains.ts";
@@ -45,7 +45,7 @@ const OTHER_COMMANDS: Readonly<Record<SharedCommandName, Add>> = {
     (await import("./views/inbox.ts")).addInboxCommands(program, sessionOf);
   },
   search: async (program, { sessionOf }) => {
-    const { loadSharedReads } = await import("@touchmark/tasks/views");
+    const { loadSharedReads } = await import("@touchmark/tasks/internal/views");
     readCommand((await loadSharedReads()).searchCatalogue)(program, sessionOf);
   },
   label: async (program, { sessionOf }) => {

@@ -1,6 +1,6 @@
 /** Asks the chain before a hidden command runs, and saves the answer for the help. */
 import { unprivilegedOwnerOf } from "@touchmark/client/native";
-import { disabledDomainError, readDisabledDomains } from "@touchmark/tasks";
+import { disabledDomainError, readDisabledDomains } from "@touchmark/tasks/internal";
 import type { Command } from "commander";
 import type { KnownDomains } from "./known-domains.ts";
 import type { Session, SessionOf } from "./session/session.ts";

@@ -1,4 +1,4 @@
-import { disabledDomainError } from "@touchmark/tasks";
+import { disabledDomainError } from "@touchmark/tasks/internal";
 import { Command, CommanderError } from "commander";
 import { addTopLevelCommands } from "./commands.ts";
 import { checkDomains } from "./domain-check.ts";

@@ -2,8 +2,8 @@
 import { INBOX_ACTIONS } from "@touchmark/api";
 import { shellQuote } from "@touchmark/client/text";
 import { idToText, toId } from "@touchmark/core";
-import { DOMAINS, findTask, loadAllTasks } from "@touchmark/tasks/domains";
-import { inboxSuggestions } from "@touchmark/tasks/views";
+import { DOMAINS, findTask, loadAllTasks } from "@touchmark/tasks/internal/domains";
+import { inboxSuggestions } from "@touchmark/tasks/internal/views";
 import type { Command } from "commander";
 import { expect, test } from "vitest";
 import { shellComment, suggestedCommand } from "../src/session/suggestions.ts";

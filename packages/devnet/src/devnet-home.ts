@@ -25,7 +25,7 @@ import {
   parseFounderRequest,
   signFounderRequest,
   signOperatorRequest,
-} from "@touchmark/tasks/governance";
+} from "@touchmark/tasks/internal/governance";
 import { DevnetError } from "./errors.ts";
 import { listenOnLoopback } from "./listen.ts";
 

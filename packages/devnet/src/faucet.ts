@@ -3,7 +3,7 @@ import { writeDurably } from "@touchmark/client/native";
 import { Amount, bytesToHex, type Id, must } from "@touchmark/core";
 import { currencies, supplies } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { hashFile } from "@touchmark/tasks/files";
+import { hashFile } from "@touchmark/tasks/internal/files";
 import { attestReserves, mintMoney } from "@touchmark/tasks/payments";
 import { type Actors, sampleFile } from "./actors.ts";
 import { CURRENCY, type Devnet } from "./devnet-home.ts";

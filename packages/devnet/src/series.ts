@@ -7,8 +7,8 @@ import { type Id, idToText, must, Quantity } from "@touchmark/core";
 import { parseToken } from "@touchmark/state";
 import { acceptAnyTerms, type Input, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { importParts } from "@touchmark/tasks/imports";
+import { createBatch, piecesOfLot } from "@touchmark/tasks/internal/production";
 import { createPart, setBill, sharePart } from "@touchmark/tasks/parts";
-import { createBatch, piecesOfLot } from "@touchmark/tasks/production";
 import {
   confirmPurchase,
   createPurchase,

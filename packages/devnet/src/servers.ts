@@ -6,7 +6,7 @@ import { writeDurably } from "@touchmark/client/native";
 import { Amount, Duration, MINUTE } from "@touchmark/core";
 import type { ServerPlan } from "@touchmark/integrations";
 import { sessionOperations } from "@touchmark/state";
-import { serverOf } from "@touchmark/tasks";
+import { serverOf } from "@touchmark/tasks/internal";
 import {
   appointServer,
   createSession,
@@ -14,7 +14,7 @@ import {
   requestAppointment,
   sessionOfKey,
   setServer,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import type { Actors } from "./actors.ts";
 import { CURRENCY, servicePort, webUrl } from "./devnet-home.ts";
 import { MAIL_HOST, startMail } from "./mail.ts";

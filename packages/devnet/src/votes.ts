@@ -1,7 +1,12 @@
 /** Votes of the devnet's operators. */
 import { equalBytes, hexToBytes, type Id, must } from "@touchmark/core";
 import { followerRoster, proposals, SINGLETON_KEY } from "@touchmark/state";
-import { proposeFollower, proposeLimits, voteOnProposal, waitForProposal } from "@touchmark/tasks/governance";
+import {
+  proposeFollower,
+  proposeLimits,
+  voteOnProposal,
+  waitForProposal,
+} from "@touchmark/tasks/internal/governance";
 import type { Actors } from "./actors.ts";
 import { DevnetError } from "./errors.ts";
 

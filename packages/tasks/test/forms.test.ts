@@ -13,7 +13,7 @@ import {
   isTaskForStaff,
   joinRow,
   splitRow,
-} from "../src/forms/index.ts";
+} from "../src/forms/internal.ts";
 
 const tasks = await loadAllTasks();
 const taskNamed = (name: string) =>

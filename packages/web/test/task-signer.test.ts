@@ -2,7 +2,7 @@ import { op } from "@touchmark/client";
 import { type AsyncSigner, keyFromSeed, signerOf } from "@touchmark/client/keys";
 import { Amount, Nanos, toId } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
-import { operationNamed, type SessionState } from "@touchmark/tasks/identity";
+import { operationNamed, type SessionState } from "@touchmark/tasks/internal/identity";
 import { expect, test } from "vitest";
 import { type Review, TaskSigner } from "../src/account/task-signer.ts";
 

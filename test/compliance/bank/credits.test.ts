@@ -3,7 +3,7 @@ import { DAY, hexToBytes, must, Prng, toDigest } from "@touchmark/core";
 import { reconcile, resumePayments } from "@touchmark/integrations";
 import { inGroups } from "@touchmark/standards/bank";
 import { payerAccounts, recoveryCount, SINGLETON_KEY } from "@touchmark/state";
-import { recoveryTransferText } from "@touchmark/tasks/payments";
+import { recoveryTransferText } from "@touchmark/tasks/internal/payments";
 import { expect, test } from "vitest";
 import { OWN_IBAN } from "../../../packages/integrations/test/bank/support.ts";
 import { admission, code, newCode, newKey } from "../../../packages/state/test/modules/identity/world.ts";

@@ -13,7 +13,7 @@ import {
   participants,
   sessionOperations,
 } from "@touchmark/state";
-import { payInReference, payoutDigest } from "@touchmark/tasks/payments";
+import { payInReference, payoutDigest } from "@touchmark/tasks/internal/payments";
 import { onTestFinished } from "vitest";
 import {
   applyEvent,

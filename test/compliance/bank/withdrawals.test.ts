@@ -1,7 +1,7 @@
 import { DAY, HOUR, must, toId } from "@touchmark/core";
 import { resumePayments } from "@touchmark/integrations";
 import { holds, recoveryCount, SINGLETON_KEY, supplies } from "@touchmark/state";
-import { holdOfPayment, paymentIdOf } from "@touchmark/tasks/payments";
+import { holdOfPayment, paymentIdOf } from "@touchmark/tasks/internal/payments";
 import { expect, test } from "vitest";
 import { PAYER_IBAN, PAYER_NAME, statementXml, statusReportXml } from "../../support/bank-files.ts";
 import { TestIssuer } from "./issuer.ts";

@@ -20,7 +20,7 @@ import {
   channelAnchors,
   parameterOf,
 } from "@touchmark/state";
-import { planRelay, type ReadableChain } from "@touchmark/tasks/channels";
+import { planRelay, type ReadableChain } from "@touchmark/tasks/internal/channels";
 import { describe, expect, test, vi } from "vitest";
 import { certify } from "../../../packages/client/test/light/signed-chain.ts";
 import {

@@ -19,7 +19,7 @@ import {
   Relayer,
   type RelayRound,
   type RelaySource,
-} from "@touchmark/tasks/channels";
+} from "@touchmark/tasks/internal/channels";
 import { expect, test } from "vitest";
 import { anchorBlockOp, claimOp } from "../../support/cross-chain-ops.ts";
 import { START_BALANCE, startMainChain, TestChannel } from "../../support/linked-chains.ts";

@@ -32,7 +32,7 @@ import {
   sealInvitation,
   verifyChannelRequest,
   voteToAddMember,
-} from "@touchmark/tasks/channels";
+} from "@touchmark/tasks/internal/channels";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { startMainChain, TestChannel } from "../../support/linked-chains.ts";
 import { type MemoryChain, NATIVE_CRYPTO, signerNamed } from "../../support/memory-chain.ts";

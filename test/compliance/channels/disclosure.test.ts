@@ -37,7 +37,7 @@ import {
   SINGLETON_KEY,
   storeKey,
 } from "@touchmark/state";
-import { disclosureSummary } from "@touchmark/tasks/channels";
+import { disclosureSummary } from "@touchmark/tasks/internal/channels";
 import { describe, expect, test } from "vitest";
 import { idIn, REASON } from "../../../packages/state/test/modules/certification/world.ts";
 import { DisclosureFixture, validatorsNamed } from "../../support/disclosure-fixture.ts";

@@ -5,7 +5,7 @@ import { nativeHasher as hasher } from "@touchmark/core/native";
 import { totalsOf } from "@touchmark/standards";
 import { type Keyspace, PAY_IN_FULL } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
-import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/invoices";
+import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/internal/invoices";
 import { expect, test } from "vitest";
 import {
   FinanceFixture,

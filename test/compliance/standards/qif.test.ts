@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { bytesSource } from "@touchmark/client/files";
 import { compareWithDesign, qifTolerances, readQif } from "@touchmark/standards/qif";
 import type { Characteristic } from "@touchmark/state";
-import { formatFailures, verdictOf } from "@touchmark/tasks/production";
+import { formatFailures, verdictOf } from "@touchmark/tasks/internal/production";
 import { describe, expect, test } from "vitest";
 import { COVER_RESULTS, hasMachineData, PLATE_RESULTS } from "../../support/machine-data.ts";
 

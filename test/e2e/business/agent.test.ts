@@ -8,8 +8,14 @@ import { installedLine, numberOfKey, orders, rfqs } from "@touchmark/state";
 import { memoryStore } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
 import { repriceDesign } from "@touchmark/tasks/designs";
+import {
+  cancelRfq,
+  createOrder,
+  createRfq,
+  readOrderParts,
+  receiveOrder,
+} from "@touchmark/tasks/internal/trade";
 import { finishJob, startJob } from "@touchmark/tasks/production";
-import { cancelRfq, createOrder, createRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import { afterAll, expect, test, vi } from "vitest";
 import { inProcessDevnet } from "../../support/devnet.ts";
 import { provenBalance, waitFor } from "./support/agent.ts";

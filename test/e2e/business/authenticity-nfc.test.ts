@@ -16,7 +16,7 @@ import {
 } from "@touchmark/client";
 import { type Id, toJson } from "@touchmark/core";
 import { type Op, publicSeals, seals as sealRecords } from "@touchmark/state";
-import { checkTap, submitTap } from "@touchmark/tasks";
+import { checkTap, submitTap } from "@touchmark/tasks/internal";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { inProcessDevnet } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";

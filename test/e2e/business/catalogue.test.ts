@@ -8,8 +8,14 @@ import { bytesSource } from "@touchmark/client/files";
 import { directorySpool } from "@touchmark/client/native";
 import { Amount, portableHasher } from "@touchmark/core";
 import { accountUsage, contentDigests, designs, fileDigests, storageUsage } from "@touchmark/state";
-import { type Input, memoryStore, readMetadata, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { createDesign } from "@touchmark/tasks/designs";
+import {
+  type Input,
+  memoryStore,
+  readMetadata,
+  TaskClient,
+  type TaskClientOptions,
+} from "@touchmark/tasks/internal";
 import { afterAll, expect, test, vi } from "vitest";
 import {
   BOX_TRIANGLES,

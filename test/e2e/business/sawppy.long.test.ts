@@ -9,10 +9,16 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, idToText, must, SECOND } from "@touchmark/core";
 import { type Actors, equipMaker, giveMoney } from "@touchmark/devnet";
 import { jobs, lots, orderOutcomes, orders, rfqs } from "@touchmark/state";
-import { participantName, type TaskClient } from "@touchmark/tasks";
 import { createDesign } from "@touchmark/tasks/designs";
+import { participantName, type TaskClient } from "@touchmark/tasks/internal";
+import {
+  awardedOrder,
+  createRfq,
+  readBids,
+  readOrderParts,
+  receiveOrder,
+} from "@touchmark/tasks/internal/trade";
 import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
-import { awardedOrder, createRfq, readBids, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { inProcessDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";

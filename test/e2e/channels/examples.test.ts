@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { tasksIn } from "@touchmark/tasks";
 import * as channels from "@touchmark/tasks/channels";
+import { tasksIn } from "@touchmark/tasks/internal";
 import { expect, test } from "vitest";
 
 test("the tests in this directory run the help example of every channel task", () => {

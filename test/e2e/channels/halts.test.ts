@@ -23,7 +23,7 @@ import {
   Relayer,
   withdrawFromChannel,
 } from "@touchmark/tasks/channels";
-import { openProposal, voteOnProposal } from "@touchmark/tasks/governance";
+import { openProposal, voteOnProposal } from "@touchmark/tasks/internal/governance";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { ChannelNetwork } from "./support/channel-network.ts";

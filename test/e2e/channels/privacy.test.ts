@@ -9,7 +9,7 @@ import { newKey, signerOf } from "@touchmark/client/keys";
 import { writeKeyFile } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { type Actors, DevnetChannel, nodeHome } from "@touchmark/devnet";
-import { openProposal, voteOnProposal } from "@touchmark/tasks/governance";
+import { openProposal, voteOnProposal } from "@touchmark/tasks/internal/governance";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { realNodeHost } from "../../../packages/cli/test/support/test-io.ts";
 import { ROUTE_NAMES } from "../../../packages/services/test/api/handlers.ts";

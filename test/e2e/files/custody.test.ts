@@ -28,7 +28,13 @@ import { equalBytes, type Id, idToText, must, toId, toJson } from "@touchmark/co
 import type { Op } from "@touchmark/state";
 import { balances, fileCustody, fileRequests, files, keys, licences, standards } from "@touchmark/state";
 import { acceptAnyTerms, memoryStore, resolve, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
-import { fetchFile, fileAccessLog, releaseFileKey, resolveFile, storeFile } from "@touchmark/tasks/files";
+import {
+  fetchFile,
+  fileAccessLog,
+  releaseFileKey,
+  resolveFile,
+  storeFile,
+} from "@touchmark/tasks/internal/files";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { storyHome, TestDevnet } from "../../support/devnet.ts";

@@ -7,7 +7,7 @@ import { listValidators } from "@touchmark/api";
 import { Api, op } from "@touchmark/client";
 import { Amount, bytesToHex } from "@touchmark/core";
 import { files } from "@touchmark/state";
-import { resolveFile } from "@touchmark/tasks/files";
+import { resolveFile } from "@touchmark/tasks/internal/files";
 import { afterAll, expect, test, vi } from "vitest";
 import { privateDevnet, scratchDirectory, scratchFile } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";

@@ -18,7 +18,7 @@ import { bytesToHex, equalBytes, must, ZERO_DIGEST } from "@touchmark/core";
 import { fileCustody, fileDigests, files } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
 import { fetchFile, storeFile } from "@touchmark/tasks/files";
-import { loadSecret, saveSecret, setUpMessages } from "@touchmark/tasks/messages";
+import { loadSecret, saveSecret, setUpMessages } from "@touchmark/tasks/internal/messages";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { contentOf, randomFile, storedPath } from "../../../packages/services/test/files/fixtures.ts";

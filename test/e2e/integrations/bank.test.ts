@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { HOUR, must, Nanos, toJson } from "@touchmark/core";
 import { withCheckDigits } from "@touchmark/standards/bank";
 import { balances } from "@touchmark/state";
-import { callServer } from "@touchmark/tasks";
-import { proveSession } from "@touchmark/tasks/identity";
+import { callServer } from "@touchmark/tasks/internal";
+import { proveSession } from "@touchmark/tasks/internal/identity";
 import {
   BANK_PATHS,
   bankActivity,
@@ -16,7 +16,7 @@ import {
   signedBankRequest,
   signedPayInDetails,
   verifyPayInDetails,
-} from "@touchmark/tasks/payments";
+} from "@touchmark/tasks/internal/payments";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import {
   ISSUER_IBAN,

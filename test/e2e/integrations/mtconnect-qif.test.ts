@@ -5,7 +5,7 @@ import { NodePassportSource, readPassport, readVerifiedEvents } from "@touchmark
 import { bytesToHex, idToText, toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
 import { resolveUnit, type TaskClient } from "@touchmark/tasks";
-import { readInspections } from "@touchmark/tasks/production";
+import { readInspections } from "@touchmark/tasks/internal/production";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { runGuide, runMarkdown } from "../../support/guides/run-page.ts";
 import { COVER_RESULTS, hasMachineData, machineData } from "../../support/machine-data.ts";

@@ -1,8 +1,8 @@
 /** Schemathesis generates valid and invalid requests for every operation of an integration server. */
 import { readFileSync } from "node:fs";
 import { ENTITIES, hasColumns } from "@touchmark/state";
-import type { Control } from "@touchmark/tasks";
-import { loadAllTasks } from "@touchmark/tasks/domains";
+import type { Control } from "@touchmark/tasks/internal";
+import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { afterAll, expect, test } from "vitest";
 import { privateDevnet, scratchFile } from "../../support/devnet.ts";
 import { Company } from "./support/company.ts";

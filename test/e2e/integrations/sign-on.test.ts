@@ -13,7 +13,7 @@ import {
   revokeSession,
   type SessionProof,
   staffMember,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";

@@ -5,7 +5,7 @@ import { Amount, bytesToHex, idToText, must, toId } from "@touchmark/core";
 import { DevnetChannel } from "@touchmark/devnet";
 import { linkClients, requestChannelMembership } from "@touchmark/tasks/channels";
 import { createDesign } from "@touchmark/tasks/designs";
-import { DOMAINS } from "@touchmark/tasks/domains";
+import { DOMAINS } from "@touchmark/tasks/internal/domains";
 import { createMachine, finishJob, startJob } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";

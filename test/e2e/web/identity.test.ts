@@ -4,7 +4,7 @@ import { readKeyFile } from "@touchmark/client/native";
 import { bytesToHex, must } from "@touchmark/core";
 import { participants } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
-import { activeSessions, approveRegistration, requestRegistration } from "@touchmark/tasks/identity";
+import { activeSessions, approveRegistration, requestRegistration } from "@touchmark/tasks/internal/identity";
 import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";

@@ -1,7 +1,7 @@
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText, must, toJson } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
-import { signedReadingSchema, signReading } from "@touchmark/tasks/service";
+import { signedReadingSchema, signReading } from "@touchmark/tasks/internal/service";
 import { expect, test } from "vitest";
 import { actAs, goTo, openTab, visit } from "./support/browser.ts";
 import { button, card, press, submitForm, upload } from "./support/controls.ts";

@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from "node:crypto";
 import { idToText, must } from "@touchmark/core";
 import { resolveVersion } from "@touchmark/tasks";
-import { readDesignPage } from "@touchmark/tasks/designs";
+import { readDesignPage } from "@touchmark/tasks/internal/designs";
 import { expect, test } from "vitest";
 import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
 import { actAs, goTo, openTab, recordRequests, settled, visit } from "./support/browser.ts";

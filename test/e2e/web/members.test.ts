@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { parseMeasurement } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { activeSessions, revokeSession } from "@touchmark/tasks/identity";
+import { activeSessions, revokeSession } from "@touchmark/tasks/internal/identity";
 import { createPart } from "@touchmark/tasks/parts";
 import { createBatch } from "@touchmark/tasks/production";
 import type { Page } from "playwright-core";

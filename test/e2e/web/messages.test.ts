@@ -1,7 +1,7 @@
 import { idToText } from "@touchmark/core";
 import { machines } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
-import { describeMessage, readConversation, sendMessage } from "@touchmark/tasks/messages";
+import { describeMessage, readConversation, sendMessage } from "@touchmark/tasks/internal/messages";
 import { retireMachine } from "@touchmark/tasks/production";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";

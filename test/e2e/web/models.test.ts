@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolveVersion } from "@touchmark/tasks";
-import { readDesignPage } from "@touchmark/tasks/designs";
+import { readDesignPage } from "@touchmark/tasks/internal/designs";
 import { expect, test } from "vitest";
 import { BOX_TRIANGLES, binaryStl } from "../../../packages/client/test/catalogue/models.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";

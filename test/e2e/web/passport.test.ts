@@ -8,7 +8,7 @@ import { bytesToHex, idToText, must } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
 import { lots, publicSeals, storeKey } from "@touchmark/state";
 import { checkSeal, resolve, resolveUnit } from "@touchmark/tasks";
-import { piecesOfLot } from "@touchmark/tasks/production";
+import { piecesOfLot } from "@touchmark/tasks/internal/production";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";

@@ -5,14 +5,14 @@ import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
 import { openChips } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
 import { bytesToHex, idToText, must } from "@touchmark/core";
-import { checkSeal, chipOf } from "@touchmark/tasks";
+import { checkSeal, chipOf } from "@touchmark/tasks/internal";
 import {
   cancelLot,
   createLot,
   createMachine,
   readOrderProduction,
   retireMachine,
-} from "@touchmark/tasks/production";
+} from "@touchmark/tasks/internal/production";
 import { shipOrder } from "@touchmark/tasks/trade";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";

@@ -1,5 +1,5 @@
 import { DAY } from "@touchmark/core";
-import { ownRateCards } from "@touchmark/tasks/shop";
+import { ownRateCards } from "@touchmark/tasks/internal/shop";
 import { expect, test } from "vitest";
 import { checkLayout } from "./support/accessibility.ts";
 import { visit } from "./support/browser.ts";

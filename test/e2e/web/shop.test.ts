@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
-import { readAddress, readPartDetails } from "@touchmark/tasks/messages";
+import { readAddress, readPartDetails } from "@touchmark/tasks/internal/messages";
 import { expect, test } from "vitest";
 import { asciiStl, BOX_TRIANGLES } from "../../../packages/client/test/catalogue/models.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";

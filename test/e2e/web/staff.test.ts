@@ -6,7 +6,7 @@ import {
   parseKeyRequest,
   recoverAccount,
   requestRegistration,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { transferMoney } from "@touchmark/tasks/payments";
 import { expect, test } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";

@@ -1,4 +1,4 @@
-import { participantName, resolveParticipant } from "@touchmark/tasks";
+import { participantName, resolveParticipant } from "@touchmark/tasks/internal";
 import type { Story } from "./story.ts";
 
 /** Skips the draw for one of Ada's cases, and the period to reject it. Returns the name of the arbiter. */

@@ -2,8 +2,8 @@
 import { Amount, idFromText, isRejection, must } from "@touchmark/core";
 import { orders, rateCards, storageUsage } from "@touchmark/state";
 import { performTask, resolveVersion, TaskClient } from "@touchmark/tasks";
-import { readAddress, readPartDetails } from "@touchmark/tasks/messages";
-import { buyPart, designGoods, Market, showQuotes } from "@touchmark/tasks/shop";
+import { readAddress, readPartDetails } from "@touchmark/tasks/internal/messages";
+import { buyPart, designGoods, Market, showQuotes } from "@touchmark/tasks/internal/shop";
 import { expect, vi } from "vitest";
 import type { Story } from "./story.ts";
 

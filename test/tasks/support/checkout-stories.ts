@@ -5,8 +5,8 @@ import { Amount, must } from "@touchmark/core";
 import { balances, files } from "@touchmark/state";
 import { resolveVersion, TaskClient } from "@touchmark/tasks";
 import { enableNotifications } from "@touchmark/tasks/identity";
-import { listEnvelopes, readAddress } from "@touchmark/tasks/messages";
-import * as shop from "@touchmark/tasks/shop";
+import { listEnvelopes, readAddress } from "@touchmark/tasks/internal/messages";
+import * as shop from "@touchmark/tasks/internal/shop";
 import { expect, vi } from "vitest";
 import type { Story } from "./story.ts";
 

@@ -7,7 +7,7 @@ import { must } from "@touchmark/core";
 import { DevnetServers, emailedCode, mailTo } from "@touchmark/devnet";
 import { People } from "@touchmark/integrations";
 import { participants } from "@touchmark/state";
-import * as identity from "@touchmark/tasks/identity";
+import * as identity from "@touchmark/tasks/internal/identity";
 import { expect, onTestFinished } from "vitest";
 import type { Story } from "./story.ts";
 import { storyScope } from "./story.ts";

@@ -1,7 +1,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { collectPages } from "@touchmark/tasks";
-import * as identity from "@touchmark/tasks/identity";
+import { collectPages } from "@touchmark/tasks/internal";
+import * as identity from "@touchmark/tasks/internal/identity";
 import { expect } from "vitest";
 import type { Story } from "./story.ts";
 

@@ -19,8 +19,14 @@ import {
   publicSeals,
   publicUnits,
 } from "@touchmark/state";
-import { warningLines } from "@touchmark/tasks";
-import { type Columns, type EntityList, listByRole, rolesOf, tableText } from "@touchmark/tasks/reads";
+import { warningLines } from "@touchmark/tasks/internal";
+import {
+  type Columns,
+  type EntityList,
+  listByRole,
+  rolesOf,
+  tableText,
+} from "@touchmark/tasks/internal/reads";
 import { type Command, Option } from "commander";
 import { type AddCommands, command } from "../session/command.ts";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";

@@ -4,7 +4,7 @@ import { Journal } from "@touchmark/client/native";
 import { type OperationText, operationTexts, opFromTexts } from "@touchmark/client/text";
 import { bytesToHex, HOUR, hexToBytes, isRejection, SECOND } from "@touchmark/core";
 import { namesOnlyIn, type Op, optionalDomainOf } from "@touchmark/state";
-import { ALREADY_SIGNED, DryRunStop, preview } from "@touchmark/tasks";
+import { ALREADY_SIGNED, DryRunStop, preview } from "@touchmark/tasks/internal";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
 import { type AddCommands, command as declareCommand } from "../session/command.ts";

@@ -1,7 +1,7 @@
 import { describeTransaction, isOutcomeUnknown, type Outcome, readTransaction } from "@touchmark/client";
 import { Journal } from "@touchmark/client/native";
 import { bytesToHex, isRejection } from "@touchmark/core";
-import { isStepKey } from "@touchmark/tasks";
+import { isStepKey } from "@touchmark/tasks/internal";
 import { command, commands } from "../session/command.ts";
 import { outcomeRow, settle } from "../session/outcomes.ts";
 import type { Session } from "../session/session.ts";

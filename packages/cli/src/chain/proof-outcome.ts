@@ -5,7 +5,7 @@
 import type { OnceOutcome } from "@touchmark/client";
 import { type ChipChallenge, verifyAuthenticity } from "@touchmark/client/light";
 import type { Id } from "@touchmark/core";
-import { isChipRefusal } from "@touchmark/tasks";
+import { isChipRefusal } from "@touchmark/tasks/internal";
 import { outcomeRow, printOutcome } from "../session/outcomes.ts";
 import type { Session } from "../session/session.ts";
 import {

@@ -3,8 +3,8 @@
 import { join } from "node:path";
 import { bytesToHex, fromJson, isRejection, type Json } from "@touchmark/core";
 import { ledgerSecretsFromText } from "@touchmark/state";
-import { peerList } from "@touchmark/tasks";
-import { type ChannelRequest, sealInvitation } from "@touchmark/tasks/channels";
+import { peerList } from "@touchmark/tasks/internal";
+import { type ChannelRequest, sealInvitation } from "@touchmark/tasks/internal/channels";
 import { callAdmin } from "../session/admin-call.ts";
 import { SECRET_ROTATED } from "../session/rotated-secret.ts";
 import type { Session } from "../session/session.ts";

@@ -14,8 +14,8 @@ import {
 } from "@touchmark/client/native";
 import { bytesToHex, type Signer } from "@touchmark/core";
 import { ledgerSecretToText } from "@touchmark/state";
-import type { PeerList } from "@touchmark/tasks";
-import type { ChannelAccess, ChannelGenesis, ChannelRequestInput } from "@touchmark/tasks/channels";
+import type { PeerList } from "@touchmark/tasks/internal";
+import type { ChannelAccess, ChannelGenesis, ChannelRequestInput } from "@touchmark/tasks/internal/channels";
 import { checkHost, PORTS, parsePortBase } from "../session/node-address.ts";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";

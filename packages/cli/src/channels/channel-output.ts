@@ -18,7 +18,7 @@ import {
   type ChainSummary,
   type ChannelSummary,
   channelRole,
-} from "@touchmark/tasks/channels";
+} from "@touchmark/tasks/internal/channels";
 import type { Row } from "../terminal/output.ts";
 
 /** `stalled`: the channel's node answers, but the channel makes no blocks. */

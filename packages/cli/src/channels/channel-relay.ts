@@ -3,7 +3,13 @@
 import { timeToText } from "@touchmark/client/text";
 import { Duration, MILLISECOND, MINUTE } from "@touchmark/core";
 import { acceptsClaims } from "@touchmark/state";
-import { CHAIN_NAMES, type ChainName, isFailure, Relayer, type RelayRound } from "@touchmark/tasks/channels";
+import {
+  CHAIN_NAMES,
+  type ChainName,
+  isFailure,
+  Relayer,
+  type RelayRound,
+} from "@touchmark/tasks/internal/channels";
 import { command } from "../session/command.ts";
 import { onMainChain, savedChannelId } from "../session/find-channel.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";

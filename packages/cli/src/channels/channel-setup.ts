@@ -7,7 +7,7 @@ import { readPublicKey } from "@touchmark/client/native";
 import { shellQuote } from "@touchmark/client/text";
 import { equalBytes, type Json } from "@touchmark/core";
 import type { Channel } from "@touchmark/state";
-import { performTask, storageName, type TaskReport } from "@touchmark/tasks";
+import { performTask, storageName, type TaskReport } from "@touchmark/tasks/internal";
 import {
   type ChannelGenesis,
   type ChannelInvitation,
@@ -23,7 +23,7 @@ import {
   readChannelRequest,
   requestChannelMembership,
   requireChannelName,
-} from "@touchmark/tasks/channels";
+} from "@touchmark/tasks/internal/channels";
 import { Argument } from "commander";
 import { commands } from "../session/command.ts";
 import { onMainChain, readSavedGenesis } from "../session/find-channel.ts";

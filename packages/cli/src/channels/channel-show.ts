@@ -2,8 +2,8 @@
 
 import { bytesToKey } from "@touchmark/core";
 import { channels, quorumOf } from "@touchmark/state";
-import { participantName, TaskClient } from "@touchmark/tasks";
-import { channelRole, listChannels, readChannelSummary } from "@touchmark/tasks/channels";
+import { participantName, TaskClient } from "@touchmark/tasks/internal";
+import { channelRole, listChannels, readChannelSummary } from "@touchmark/tasks/internal/channels";
 import { command, commands } from "../session/command.ts";
 import { absentFounders, findChannel, onMainChain, savedChannelId } from "../session/find-channel.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";

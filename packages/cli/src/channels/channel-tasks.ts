@@ -4,7 +4,7 @@ import { InputError } from "@touchmark/client";
 import { shellQuote } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { channels } from "@touchmark/state";
-import { type AnyTask, type Entries, performTask, TaskInput } from "@touchmark/tasks";
+import { type AnyTask, type Entries, performTask, TaskInput } from "@touchmark/tasks/internal";
 import {
   addChannelMember,
   claimChannelPool,
@@ -17,7 +17,7 @@ import {
   removeChannelMember,
   settleChannel,
   withdrawFromChannel,
-} from "@touchmark/tasks/channels";
+} from "@touchmark/tasks/internal/channels";
 import { rethrowInChannel } from "../session/channel-hints.ts";
 import { commands } from "../session/command.ts";
 import { absentFounders, findChannel, onMainChain, savedChannelId } from "../session/find-channel.ts";

@@ -7,7 +7,7 @@ import {
   isFailure,
   type RelayRound,
   transferNoun,
-} from "@touchmark/tasks/channels";
+} from "@touchmark/tasks/internal/channels";
 import { usageError } from "../terminal/errors.ts";
 
 const PREFIX = "touchmark_relay_";

@@ -2,8 +2,8 @@ import { RIGHT_CHALLENGE_BYTES_MAX, verifyRightOfUse } from "@touchmark/client/c
 import { writeDurably } from "@touchmark/client/native";
 import { shellQuote } from "@touchmark/client/text";
 import { idFromText, idToText, isRejection, MILLISECOND, Nanos } from "@touchmark/core";
-import { formatDeadline, resolveUnit } from "@touchmark/tasks";
-import { exportRightOfUse, resolveContract } from "@touchmark/tasks/contracts";
+import { formatDeadline, resolveUnit } from "@touchmark/tasks/internal";
+import { exportRightOfUse, resolveContract } from "@touchmark/tasks/internal/contracts";
 import { command, commands, KEY_FLAG } from "../session/command.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { readJson } from "../terminal/files.ts";

@@ -6,7 +6,7 @@ import {
   readDesignPage,
   reviseDesign,
   royaltyLines,
-} from "@touchmark/tasks/designs";
+} from "@touchmark/tasks/internal/designs";
 import { Option } from "commander";
 import { type AddCommands, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";

@@ -8,7 +8,7 @@ import { shortId } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { contentDigestOf } from "@touchmark/state";
 import { performTask } from "@touchmark/tasks";
-import { defaultFileName, downloadFile, fetchFile, resolveFile } from "@touchmark/tasks/files";
+import { defaultFileName, downloadFile, fetchFile, resolveFile } from "@touchmark/tasks/internal/files";
 import type { Invocation } from "../session/invocation.ts";
 import { taskCommand } from "../session/task-command.ts";
 import { usageError } from "../terminal/errors.ts";

@@ -3,7 +3,7 @@
 import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, type Id, idToText, type Nanos } from "@touchmark/core";
 import { type Participant, participants } from "@touchmark/state";
-import { describeCredit } from "@touchmark/tasks/trade";
+import { describeCredit } from "@touchmark/tasks/internal/trade";
 import { AS_OF, type AsOf, asOf, lightAsOf, printVerification, resolveAccount } from "../session/as-of.ts";
 import { command, commands } from "../session/command.ts";
 import { withInvocation } from "../session/invocation.ts";

@@ -1,4 +1,4 @@
-import { type KeyRequest, keyRequestToJson } from "@touchmark/tasks/identity";
+import { type KeyRequest, keyRequestToJson } from "@touchmark/tasks/internal/identity";
 import type { Invocation } from "../session/invocation.ts";
 import { printable } from "../terminal/output.ts";
 

@@ -3,8 +3,8 @@
 import { bytesToHex } from "@touchmark/core";
 import { isAdmitted, participants } from "@touchmark/state";
 import { performTask } from "@touchmark/tasks";
-import { requestRecovery, rotateKey, setRecoveryKey } from "@touchmark/tasks/identity";
-import { recoveryTransferText } from "@touchmark/tasks/payments";
+import { requestRecovery, rotateKey, setRecoveryKey } from "@touchmark/tasks/internal/identity";
+import { recoveryTransferText } from "@touchmark/tasks/internal/payments";
 import { withChannelFlag } from "../session/channel-hints.ts";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";

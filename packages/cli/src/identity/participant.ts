@@ -1,8 +1,8 @@
 /** N-233: joining a network. */
 
 import { type Digest, idToText, portableHasher } from "@touchmark/core";
-import { participantName, performTask, suggest } from "@touchmark/tasks";
 import { approveRegistration, requestRegistration } from "@touchmark/tasks/identity";
+import { participantName, performTask, suggest } from "@touchmark/tasks/internal";
 import { Option } from "commander";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";

@@ -1,7 +1,7 @@
 import { idToText } from "@touchmark/core";
 import { keys } from "@touchmark/state";
-import { performTask, suggest, TaskInput } from "@touchmark/tasks";
 import { createSession, revokeSession } from "@touchmark/tasks/identity";
+import { performTask, suggest, TaskInput } from "@touchmark/tasks/internal";
 import { Argument } from "commander";
 import { commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";

@@ -2,7 +2,7 @@
 
 import { bytesToHex, hexToBytes, idToText } from "@touchmark/core";
 import { TRADING_ROLES } from "@touchmark/state";
-import { participantName, TaskClient } from "@touchmark/tasks";
+import { participantName, TaskClient } from "@touchmark/tasks/internal";
 import {
   checkSignUp,
   chooseRegistrarServer,
@@ -17,7 +17,7 @@ import {
   sendEmailCode,
   signUp,
   TICKET_BYTES,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";

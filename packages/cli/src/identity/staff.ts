@@ -1,6 +1,6 @@
 import { idToText } from "@touchmark/core";
-import { performTask, TaskInput } from "@touchmark/tasks";
-import { appointStaff, STAFF_FIELDS } from "@touchmark/tasks/identity";
+import { performTask, TaskInput } from "@touchmark/tasks/internal";
+import { appointStaff, STAFF_FIELDS } from "@touchmark/tasks/internal/identity";
 import { Argument } from "commander";
 import { type NewKeyFlags, openOrCreateKey, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";
 import { taskCommand } from "../session/task-command.ts";

@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { idFromText, isRejection } from "@touchmark/core";
-import { parseEmail } from "@touchmark/tasks/identity";
+import { parseEmail } from "@touchmark/tasks/internal/identity";
 import { databaseCommand } from "./settings.ts";
 
 export const eraseCommand = databaseCommand("integrations erase <person>", {

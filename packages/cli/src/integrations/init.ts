@@ -6,7 +6,7 @@ import { newKey } from "@touchmark/client/keys";
 import { nativeSignerOf, writeDurably } from "@touchmark/client/native";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { performTask } from "@touchmark/tasks";
-import { appointServer, requestAppointment } from "@touchmark/tasks/identity";
+import { appointServer, requestAppointment } from "@touchmark/tasks/internal/identity";
 import { printKeyRequest } from "../identity/key-request-output.ts";
 import { command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";

@@ -3,8 +3,8 @@
 import { equalBytes, type Id } from "@touchmark/core";
 import { type Charge, parseParties, ublInvoice } from "@touchmark/standards";
 import { invoices, orders } from "@touchmark/state";
-import { resolvePreferred } from "@touchmark/tasks";
-import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/invoices";
+import { resolvePreferred } from "@touchmark/tasks/internal";
+import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/internal/invoices";
 import { type AddCommands, type CommandDeclaration, command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { readText, saveOutput } from "../terminal/files.ts";

@@ -1,4 +1,4 @@
-import { requestValidator } from "@touchmark/tasks/governance";
+import { requestValidator } from "@touchmark/tasks/internal/governance";
 import { printKeyRequest } from "../identity/key-request-output.ts";
 import { command } from "../session/command.ts";
 

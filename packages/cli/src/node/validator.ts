@@ -3,7 +3,7 @@ import { op } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
 import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
 import { validators } from "@touchmark/state";
-import { claimChannelValidator } from "@touchmark/tasks/channels";
+import { claimChannelValidator } from "@touchmark/tasks/internal/channels";
 import { resolveActor, type SubmitFlags, signAndSubmit } from "../chain/operations.ts";
 import { ChannelNode } from "../channels/channel-node.ts";
 import { command } from "../session/command.ts";

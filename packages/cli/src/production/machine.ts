@@ -12,7 +12,7 @@ import {
   resolveOwnMachine,
   rotateMachineKey,
   serialPrefixOf,
-} from "@touchmark/tasks/production";
+} from "@touchmark/tasks/internal/production";
 import { type AddCommands, command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { type NewKeyFlags, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";

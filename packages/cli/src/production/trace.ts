@@ -1,8 +1,8 @@
 import type { TraceDirection, TraceEdge, TraceNode } from "@touchmark/api";
 import { formatMeasurement, shortIdText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { describeWarning, versionTitle } from "@touchmark/tasks";
-import { TRACE_EDGES_DEFAULT, type Trace, traceGoods } from "@touchmark/tasks/production";
+import { describeWarning, versionTitle } from "@touchmark/tasks/internal";
+import { TRACE_EDGES_DEFAULT, type Trace, traceGoods } from "@touchmark/tasks/internal/production";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { RecordFormatter } from "../session/record-formatter.ts";

@@ -1,4 +1,4 @@
-import { findShipment } from "@touchmark/tasks/purchasing";
+import { findShipment } from "@touchmark/tasks/internal/purchasing";
 import { documentCommand } from "../session/document-command.ts";
 
 export const addCommands = documentCommand(

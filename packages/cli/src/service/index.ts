@@ -1,7 +1,12 @@
 import { nativeSignerOf } from "@touchmark/client/native";
 import { TIME_FORMAT, timeFromText } from "@touchmark/client/text";
 import { MILLISECOND, Nanos, toJson } from "@touchmark/core";
-import { bindMeter, parseMeterValue, signedReadingSchema, signReading } from "@touchmark/tasks/service";
+import {
+  bindMeter,
+  parseMeterValue,
+  signedReadingSchema,
+  signReading,
+} from "@touchmark/tasks/internal/service";
 import { command, commands } from "../session/command.ts";
 import { runTask, taskCommand } from "../session/task-command.ts";
 import { usageError } from "../terminal/errors.ts";

@@ -2,7 +2,7 @@ import { recycledShareText } from "@touchmark/client/light";
 import { timeToText } from "@touchmark/client/text";
 import type { Id, Nanos } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
-import { laterLifeOf } from "@touchmark/tasks/service";
+import { laterLifeOf } from "@touchmark/tasks/internal/service";
 import type { Row } from "../terminal/output.ts";
 
 function dayOf(time: Nanos): string {

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { readAllBytes } from "@touchmark/client/files";
 import type { TaskClient } from "@touchmark/tasks";
-import type * as Documents from "@touchmark/tasks/documents";
+import type * as Documents from "@touchmark/tasks/internal/documents";
 import { fileInput, saveOutput } from "../terminal/files.ts";
 import { command } from "./command.ts";
 
@@ -25,7 +25,7 @@ export function documentCommand(
       ["-o, --out <path>", "Where to save the PDF file"],
     ],
   }).onRead(async (cli, name: string, flags: { readonly font?: string; readonly out?: string }) => {
-    const documents = await import("@touchmark/tasks/documents");
+    const documents = await import("@touchmark/tasks/internal/documents");
     const content = await read(documents, cli.client, name);
     const { out: file = content.fileName, font = SYSTEM_FONTS.find(existsSync) } = flags;
     let pdf = await documents.documentToPdf(content);

@@ -1,4 +1,4 @@
-import type { DomainName } from "@touchmark/tasks/domains";
+import type { DomainName } from "@touchmark/tasks/internal/domains";
 import type { AddCommands } from "./command.ts";
 
 export interface TopLevelCommand {

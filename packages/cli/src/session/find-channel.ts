@@ -1,13 +1,13 @@
 import { InputError, requireGenesisFormat } from "@touchmark/client";
 import { closestMatch, equalBytes, type Id } from "@touchmark/core";
 import type { Channel } from "@touchmark/state";
-import { participantName } from "@touchmark/tasks";
+import { participantName } from "@touchmark/tasks/internal";
 import {
   type ChannelGenesis,
   channelGenesisOf,
   channelRole,
   resolveChannel,
-} from "@touchmark/tasks/channels";
+} from "@touchmark/tasks/internal/channels";
 import { usageError } from "../terminal/errors.ts";
 import type { AddCommands } from "./command.ts";
 import type { Invocation } from "./invocation.ts";

@@ -22,7 +22,7 @@ import {
   TaskClient,
   type TaskClientOptions,
   type TaskReport,
-} from "@touchmark/tasks";
+} from "@touchmark/tasks/internal";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, parseDuration } from "../terminal/flags.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";

@@ -8,7 +8,7 @@ import {
 } from "@touchmark/client";
 import { Journal } from "@touchmark/client/native";
 import { bytesToHex, isRejection } from "@touchmark/core";
-import { explainRefusal, StepReceipt } from "@touchmark/tasks";
+import { explainRefusal, StepReceipt } from "@touchmark/tasks/internal";
 import { CliError, EXIT, toCliError } from "../terminal/errors.ts";
 import { withInvocation } from "./invocation.ts";
 import type { Session } from "./session.ts";

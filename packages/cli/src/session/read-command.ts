@@ -9,7 +9,7 @@ import {
   type TextContext,
   tableText,
   valueText,
-} from "@touchmark/tasks/reads";
+} from "@touchmark/tasks/internal/reads";
 import { withFlags } from "../terminal/flags.ts";
 import { type AddCommands, addCommand, FOR_FLAG } from "./command.ts";
 import { type Invocation, type SigningFlags, withInvocation } from "./invocation.ts";

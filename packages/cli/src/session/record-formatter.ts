@@ -19,7 +19,13 @@ import {
   type Shape,
   toId,
 } from "@touchmark/core";
-import { isNamedKind, isTitledKind, participantName, recordName, type TaskClient } from "@touchmark/tasks";
+import {
+  isNamedKind,
+  isTitledKind,
+  participantName,
+  recordName,
+  type TaskClient,
+} from "@touchmark/tasks/internal";
 import { CliError } from "../terminal/errors.ts";
 import { formatTime, isObject, type JsonObject } from "../terminal/output.ts";
 

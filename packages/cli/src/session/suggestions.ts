@@ -3,8 +3,8 @@
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
 import { ModuleError } from "@touchmark/client/native";
 import { shellQuote, shortIdText } from "@touchmark/client/text";
-import { type AnyField, suggestedEntries } from "@touchmark/tasks";
-import { findTask } from "@touchmark/tasks/domains";
+import { type AnyField, suggestedEntries } from "@touchmark/tasks/internal";
+import { findTask } from "@touchmark/tasks/internal/domains";
 import { CliError } from "../terminal/errors.ts";
 
 /** Interactive zsh has no comments by default, so the text keeps only characters that no shell interprets. */

@@ -9,7 +9,7 @@ import {
   type Entries,
   type Entry,
   performTask,
-} from "@touchmark/tasks";
+} from "@touchmark/tasks/internal";
 import { Argument, type Command, Option } from "commander";
 import { usageError } from "../terminal/errors.ts";
 import { fileInput, readFileOrInput } from "../terminal/files.ts";

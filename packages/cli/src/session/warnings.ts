@@ -1,4 +1,4 @@
-import { describeWarning, readWarnings, warningsOf } from "@touchmark/tasks";
+import { describeWarning, readWarnings, warningsOf } from "@touchmark/tasks/internal";
 import type { Row } from "../terminal/output.ts";
 import type { Session } from "./session.ts";
 

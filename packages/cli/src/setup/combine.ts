@@ -6,7 +6,7 @@ import {
   hasValidator,
   parseFounderRequest,
   sealNetworkFile,
-} from "@touchmark/tasks/governance";
+} from "@touchmark/tasks/internal/governance";
 import { draftPlanOf, explainGenesisError, GENESIS_FLAGS, type GenesisFlags } from "../node/genesis.ts";
 import { foundingGaps, gapLines } from "../node/trade-gaps.ts";
 import { command } from "../session/command.ts";

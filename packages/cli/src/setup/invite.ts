@@ -1,12 +1,12 @@
 import { bytesToHex, fromJson, idToText, isRejection } from "@touchmark/core";
 import { SINGLETON_KEY, secretRotations } from "@touchmark/state";
-import { peerList } from "@touchmark/tasks";
+import { peerList } from "@touchmark/tasks/internal";
 import {
   admitOperator,
   currentPeers,
   parseOperatorRequest,
   sealNetworkFile,
-} from "@touchmark/tasks/governance";
+} from "@touchmark/tasks/internal/governance";
 import { command, KEY_FLAG } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { SECRET_ROTATED } from "../session/rotated-secret.ts";

@@ -6,7 +6,7 @@ import {
   isJoining,
   type NetworkFile,
   parseNetworkFile,
-} from "@touchmark/tasks/governance";
+} from "@touchmark/tasks/internal/governance";
 import { command } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";

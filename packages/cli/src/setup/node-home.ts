@@ -16,7 +16,7 @@ import {
 } from "@touchmark/client/native";
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { type LedgerSecret, ledgerSecretToText } from "@touchmark/state";
-import { type NetworkFile, networkNameOf, type OperatorRequest } from "@touchmark/tasks/governance";
+import { type NetworkFile, networkNameOf, type OperatorRequest } from "@touchmark/tasks/internal/governance";
 import { PORTS } from "../session/node-address.ts";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";

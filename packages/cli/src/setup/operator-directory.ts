@@ -7,7 +7,7 @@ import {
   openLedgerSecret,
   parseFounderRequest,
   parseNetworkFile,
-} from "@touchmark/tasks/governance";
+} from "@touchmark/tasks/internal/governance";
 import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readObjectFile } from "../terminal/files.ts";

@@ -8,7 +8,7 @@ import {
   isJoining,
   signFounderRequest,
   signOperatorRequest,
-} from "@touchmark/tasks/governance";
+} from "@touchmark/tasks/internal/governance";
 import { command } from "../session/command.ts";
 import type { NewKeyFlags } from "../session/new-keys.ts";
 import { checkHost, PORT_BASE_FLAG, PORTS, parsePortBase } from "../session/node-address.ts";

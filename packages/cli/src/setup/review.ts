@@ -3,7 +3,7 @@ import { GenesisDraft } from "@touchmark/client";
 import { formatParameter, timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, portableHasher } from "@touchmark/core";
 import { genesisDigest, isPrivateChain, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
-import { type NetworkFile, parseNetworkFile } from "@touchmark/tasks/governance";
+import { type NetworkFile, parseNetworkFile } from "@touchmark/tasks/internal/governance";
 import { foundingGaps, printGaps } from "../node/trade-gaps.ts";
 import { command } from "../session/command.ts";
 import type { Session } from "../session/session.ts";

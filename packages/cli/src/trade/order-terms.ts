@@ -1,4 +1,4 @@
-import { isPresetName, TERMS_PRESETS, termsTemplate } from "@touchmark/tasks/trade";
+import { isPresetName, TERMS_PRESETS, termsTemplate } from "@touchmark/tasks/internal/trade";
 import { Argument } from "commander";
 import { command } from "../session/command.ts";
 import { usageError } from "../terminal/errors.ts";

@@ -23,8 +23,8 @@ import {
   readUnitUsage,
   type TaskClient,
   versionTitle,
-} from "@touchmark/tasks";
-import { describeFailure } from "@touchmark/tasks/production";
+} from "@touchmark/tasks/internal";
+import { describeFailure } from "@touchmark/tasks/internal/production";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { formatTime, type Row } from "../terminal/output.ts";

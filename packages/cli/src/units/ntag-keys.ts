@@ -4,7 +4,7 @@ import { writeFileSync } from "node:fs";
 import { hasCode, writeDurably } from "@touchmark/client/native";
 import { bytesToHex, fromJson, isRejection, toJson } from "@touchmark/core";
 import type { SoftwareTag, TagOptions, TagSettings } from "@touchmark/standards";
-import { parseTagUid } from "@touchmark/tasks/units";
+import { parseTagUid } from "@touchmark/tasks/internal/units";
 import { command, commands } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { ClientError, DEFAULT_CHIP_TYPE, InputError, newChipRecord, SoftwareChip } from "@touchmark/client";
 import { ChipFile, createDirectory } from "@touchmark/client/native";
-import { performTask, readEntries } from "@touchmark/tasks";
+import { performTask, readEntries } from "@touchmark/tasks/internal";
 import { createSeals, scanSeal } from "@touchmark/tasks/units";
 import { Option } from "commander";
 import { type ChipFlags, chipDirectory } from "../session/chips.ts";

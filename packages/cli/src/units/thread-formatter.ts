@@ -20,7 +20,7 @@ import {
   publicUnits,
   unitDetails,
 } from "@touchmark/state";
-import { describeQuality, namedUnits, TaskClient, versionTitle } from "@touchmark/tasks";
+import { describeQuality, namedUnits, TaskClient, versionTitle } from "@touchmark/tasks/internal";
 import { formatTime, isObject, type JsonObject, objectOf, textOf } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines, passportName } from "./authenticity-output.ts";
 

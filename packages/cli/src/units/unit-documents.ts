@@ -13,7 +13,7 @@ import {
 import { timeToText } from "@touchmark/client/text";
 import { idToText, Nanos } from "@touchmark/core";
 import { disclosures } from "@touchmark/state";
-import { disclosureIdIn } from "@touchmark/tasks/channels";
+import { disclosureIdIn } from "@touchmark/tasks/internal/channels";
 import { command, commands } from "../session/command.ts";
 import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";

@@ -29,10 +29,10 @@ import {
   resolveSeal,
   sealsOnUnits,
   versionTitle,
-} from "@touchmark/tasks";
-import { confidentialValues } from "@touchmark/tasks/files";
-import { describeFailure, findConfidentialResults } from "@touchmark/tasks/production";
-import { usageFields } from "@touchmark/tasks/service";
+} from "@touchmark/tasks/internal";
+import { confidentialValues } from "@touchmark/tasks/internal/files";
+import { describeFailure, findConfidentialResults } from "@touchmark/tasks/internal/production";
+import { usageFields } from "@touchmark/tasks/internal/service";
 import {
   isDisclosureArgument,
   openDisclosure,

@@ -1,6 +1,6 @@
 /** A terminal shows the inbox as blocks, because its commands are too long for a table. */
 
-import { loadSharedReads } from "@touchmark/tasks/views";
+import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { command } from "../session/command.ts";
 import { printRead } from "../session/read-command.ts";
 import { commandFor } from "../session/suggestions.ts";

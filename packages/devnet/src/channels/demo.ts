@@ -7,7 +7,7 @@ import { Amount, type Id } from "@touchmark/core";
 import { channelPools } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { depositToChannel, disclose, linkClients, withdrawFromChannel } from "@touchmark/tasks/channels";
-import { hashFile } from "@touchmark/tasks/files";
+import { hashFile } from "@touchmark/tasks/internal/files";
 import { createLot, inspectUnits } from "@touchmark/tasks/production";
 import { acceptOrder, createOrder } from "@touchmark/tasks/trade";
 import { installUnit, setNamingConsent } from "@touchmark/tasks/units";

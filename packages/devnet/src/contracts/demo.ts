@@ -20,8 +20,8 @@ import {
   reportOutage,
   returnContractUnit,
   STATEMENT_COLUMNS,
-} from "@touchmark/tasks/contracts";
-import { tableText } from "@touchmark/tasks/reads";
+} from "@touchmark/tasks/internal/contracts";
+import { tableText } from "@touchmark/tasks/internal/reads";
 import {
   authoriseService,
   bindMeter,

@@ -1,7 +1,7 @@
 /** The designs in the demo's catalogue. No title is one that the guides publish. */
 
 import type { ThumbnailOptions } from "@touchmark/client/files";
-import type { DesignOptions } from "@touchmark/tasks/designs";
+import type { DesignOptions } from "@touchmark/tasks/internal/designs";
 import {
   controlKnob,
   cornerBracket,

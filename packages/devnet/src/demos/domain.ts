@@ -1,4 +1,4 @@
-import type { DomainName } from "@touchmark/tasks/domains";
+import type { DomainName } from "@touchmark/tasks/internal/domains";
 import type { Demo } from "./demo.ts";
 
 export interface Domain {

@@ -4,8 +4,19 @@ import { digestOfSource, type FileInput, parseMaterial, parseTolerances } from "
 import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, type Id } from "@touchmark/core";
 import type { Input } from "@touchmark/tasks";
-import { createDesign, createKit, type DesignOptions, type PublishedDesign } from "@touchmark/tasks/designs";
-import { closeJob, finishJob, inspectUnits, serialPrefixOf, startJob } from "@touchmark/tasks/production";
+import {
+  createDesign,
+  createKit,
+  type DesignOptions,
+  type PublishedDesign,
+} from "@touchmark/tasks/internal/designs";
+import {
+  closeJob,
+  finishJob,
+  inspectUnits,
+  serialPrefixOf,
+  startJob,
+} from "@touchmark/tasks/internal/production";
 import { type Actors, sampleFile } from "../actors.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import {

@@ -6,8 +6,7 @@ import { formatMeasurement, parseMeasurement } from "@touchmark/client/text";
 import { Amount, DAY, Duration, type Id, idToText, Quantity } from "@touchmark/core";
 import { lots, unhonouredWarranties } from "@touchmark/state";
 import type { PublishedDesign } from "@touchmark/tasks/designs";
-import { documentDigest } from "@touchmark/tasks/files";
-import { createLot, mergeLots } from "@touchmark/tasks/production";
+import { documentDigest } from "@touchmark/tasks/internal/files";
 import {
   grantRemanufacture,
   recycleUnit,
@@ -15,7 +14,7 @@ import {
   remanufactureUnit,
   resolveCoreDeposit,
   returnCore,
-} from "@touchmark/tasks/remanufacture";
+} from "@touchmark/tasks/internal/remanufacture";
 import {
   answerWarrantyClaim,
   createWarrantyClaim,
@@ -23,7 +22,8 @@ import {
   disputeWarrantyAnswer,
   laterLifeOf,
   ruleOnWarrantyClaim,
-} from "@touchmark/tasks/service";
+} from "@touchmark/tasks/internal/service";
+import { createLot, mergeLots } from "@touchmark/tasks/production";
 import { watchBalances } from "../demos/balances.ts";
 import { type Demo, expectEqual, expectRefusal, formatCents, itemOf, sendUnchecked } from "../demos/demo.ts";
 import { equipMaker, makeStock, PRODUCT_MEASUREMENTS, publishProduct } from "../demos/products.ts";

@@ -2,7 +2,7 @@
 import { Amount, DAY, Duration } from "@touchmark/core";
 import { bids, rfqs } from "@touchmark/state";
 import type { PublishedDesign } from "@touchmark/tasks/designs";
-import { awardedOrder, createBid, createRfq } from "@touchmark/tasks/trade";
+import { awardedOrder, createBid, createRfq } from "@touchmark/tasks/internal/trade";
 import { watchBalances } from "../demos/balances.ts";
 import { biddingPeriod, type Demo, mismatchError, POLL_MS } from "../demos/demo.ts";
 import { fulfilOrder } from "../demos/steps.ts";

@@ -5,8 +5,8 @@ import { op } from "@touchmark/client";
 import { newKey } from "@touchmark/client/keys";
 import { nativeSignerOf } from "@touchmark/client/native";
 import { DAY, Duration, type Id, MINUTE, SECOND, type Signer } from "@touchmark/core";
-import { readUnitUsage, type TaskClient } from "@touchmark/tasks";
-import { tableText } from "@touchmark/tasks/reads";
+import { readUnitUsage, type TaskClient } from "@touchmark/tasks/internal";
+import { tableText } from "@touchmark/tasks/internal/reads";
 import {
   authoriseService,
   bindMeter,
@@ -19,7 +19,7 @@ import {
   reportDamage,
   type SignedReading,
   signReading,
-} from "@touchmark/tasks/service";
+} from "@touchmark/tasks/internal/service";
 import { installUnit, removeUnit } from "@touchmark/tasks/units";
 import { type Demo, expectEqual, expectRefusal, itemOf, sendUnchecked } from "../demos/demo.ts";
 import { makeStock, publishProduct } from "../demos/products.ts";

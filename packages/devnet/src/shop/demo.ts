@@ -2,11 +2,16 @@
 
 import { Amount, equalBytes, type Id, must } from "@touchmark/core";
 import { balances, orders } from "@touchmark/state";
-import { participantName, TaskClient } from "@touchmark/tasks";
-import { chooseRegistrarServer, confirmEmail, sendEmailCode, signUp } from "@touchmark/tasks/identity";
-import { readAddress, readConversation, readTracking, sendMessage } from "@touchmark/tasks/messages";
-import { readBankActivity, readPayInInstructions, withdrawMoney } from "@touchmark/tasks/payments";
-import * as shop from "@touchmark/tasks/shop";
+import { participantName, TaskClient } from "@touchmark/tasks/internal";
+import {
+  chooseRegistrarServer,
+  confirmEmail,
+  sendEmailCode,
+  signUp,
+} from "@touchmark/tasks/internal/identity";
+import { readAddress, readConversation, readTracking, sendMessage } from "@touchmark/tasks/internal/messages";
+import { readBankActivity, readPayInInstructions, withdrawMoney } from "@touchmark/tasks/internal/payments";
+import * as shop from "@touchmark/tasks/internal/shop";
 import { watchBalances } from "../demos/balances.ts";
 import { type Demo, expectEqual, formatCents, mismatchError, POLL_MS } from "../demos/demo.ts";
 import { publishOrRevise } from "../demos/designs.ts";

@@ -6,8 +6,8 @@ import { Amount, DAY, Duration, type Id, idToText, MILLISECOND } from "@touchmar
 import { orders, rfqs } from "@touchmark/state";
 import { memoryStore, type TaskClient } from "@touchmark/tasks";
 import { Agent, type AgentEvent, readPolicy } from "@touchmark/tasks/agent";
+import { awardedOrder, createRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/internal/trade";
 import { createLot } from "@touchmark/tasks/production";
-import { awardedOrder, createRfq, readOrderParts, receiveOrder } from "@touchmark/tasks/trade";
 import type { Actors } from "../actors.ts";
 import { watchBalances } from "../demos/balances.ts";
 import { biddingPeriod, type Demo, formatCents, mismatchError } from "../demos/demo.ts";

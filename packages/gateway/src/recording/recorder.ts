@@ -3,7 +3,7 @@ import { ClientError, InputError, TransactionError } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { type Id, idToText } from "@touchmark/core";
 import { TaskClient, type TaskClientOptions } from "@touchmark/tasks";
-import { actingMachine } from "@touchmark/tasks/production";
+import { actingMachine } from "@touchmark/tasks/internal/production";
 import type { Database } from "../buffer/database.ts";
 import { describeEvent } from "../buffer/event.ts";
 import { openOutbox } from "../buffer/outbox.ts";

@@ -21,7 +21,7 @@ import {
   participants,
   supplies,
 } from "@touchmark/state";
-import { findKeyFingerprint, payInReference } from "@touchmark/tasks/payments";
+import { findKeyFingerprint, payInReference } from "@touchmark/tasks/internal/payments";
 import type { Bank } from "./bank.ts";
 import { type Entry, type ReviewReason, shortEntryId } from "./entry.ts";
 import { endWithdrawal, readWithdrawal, relock } from "./withdrawals.ts";

@@ -14,7 +14,7 @@ import {
   requireBankFileSize,
   toMinorUnits,
 } from "@touchmark/standards/bank";
-import { findPayInReferences, holdOfPayment } from "@touchmark/tasks/payments";
+import { findPayInReferences, holdOfPayment } from "@touchmark/tasks/internal/payments";
 import type { ImportedEntry, ReviewReason } from "./entry.ts";
 import type { BankSettings } from "./settings.ts";
 import type { BankStore } from "./store.ts";

@@ -10,7 +10,7 @@ import {
   recoveryCount,
   SINGLETON_KEY,
 } from "@touchmark/state";
-import { getIfReadable, type TaskClient } from "@touchmark/tasks";
+import { getIfReadable, type TaskClient } from "@touchmark/tasks/internal";
 import type { BankStore } from "./store.ts";
 import { WithdrawalStore } from "./withdrawal-store.ts";
 

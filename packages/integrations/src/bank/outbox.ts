@@ -10,7 +10,7 @@ import { existsSync, readdirSync, renameSync, rmSync, truncateSync, writeFileSyn
 import { join } from "node:path";
 import { createDirectory, syncDirectory } from "@touchmark/client/native";
 import { bytesToHex, DIGEST_BYTES, type Digest, hexToBytes, type Id, toDigest } from "@touchmark/core";
-import { paymentIdOf } from "@touchmark/tasks/payments";
+import { paymentIdOf } from "@touchmark/tasks/internal/payments";
 
 /** The bank's software may run as another user of the same group. */
 const FILE_MODE = 0o640;

@@ -14,7 +14,7 @@ import {
 import { parseHolderName, parseIban } from "@touchmark/standards/bank";
 import { keys, participants } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { proveSession, sessionOfKey } from "@touchmark/tasks/identity";
+import { proveSession, sessionOfKey } from "@touchmark/tasks/internal/identity";
 import {
   ACTIVITY_ITEMS_MAX,
   BANK_PATHS,
@@ -27,7 +27,7 @@ import {
   payoutResponse,
   signedBankRequest,
   signedPayInDetails,
-} from "@touchmark/tasks/payments";
+} from "@touchmark/tasks/internal/payments";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, ServerContext } from "../server/integration.ts";
 import { parseBody } from "../server/json-body.ts";

@@ -3,7 +3,7 @@
 import { bytesOf } from "@touchmark/client/native";
 import { Amount, type Digest, type Id, must, Nanos, SECOND, toId } from "@touchmark/core";
 import type { BankAccount } from "@touchmark/standards/bank";
-import { WITHDRAWAL_STATUSES, type WithdrawalStatus } from "@touchmark/tasks/payments";
+import { WITHDRAWAL_STATUSES, type WithdrawalStatus } from "@touchmark/tasks/internal/payments";
 import type { Database, Row } from "../server/database.ts";
 import { DAY_MS } from "./store.ts";
 

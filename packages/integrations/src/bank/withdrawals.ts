@@ -4,7 +4,7 @@ import { formatDecimal } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { creditTransferXml } from "@touchmark/standards/bank";
 import { freezes, isEvent, type Named } from "@touchmark/state";
-import { paymentIdOf, type WithdrawalStatus } from "@touchmark/tasks/payments";
+import { paymentIdOf, type WithdrawalStatus } from "@touchmark/tasks/internal/payments";
 import type { Bank } from "./bank.ts";
 import { requireNotPaused } from "./ledger.ts";
 import { newLockId } from "./outbox.ts";

@@ -4,7 +4,7 @@ import { InputError } from "@touchmark/client";
 import { bytesToHex, hexToBytes, type Id, idToText, must, toId } from "@touchmark/core";
 import { completeEvent, type JsonObject, type PackedGoods, packingEvent } from "@touchmark/standards";
 import { shipments } from "@touchmark/state";
-import { type Pallet, readPackingList, subtractContents } from "@touchmark/tasks/purchasing";
+import { type Pallet, readPackingList, subtractContents } from "@touchmark/tasks/internal/purchasing";
 import type { Database } from "../server/database.ts";
 import type { ServerContext } from "../server/integration.ts";
 

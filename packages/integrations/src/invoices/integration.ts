@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { InputError, inputErrorFrom } from "@touchmark/client";
 import { type Id, type IdKind, idFromText, isRejection } from "@touchmark/core";
 import { type Charge, type Parties, parseParties, ublInvoice } from "@touchmark/standards";
-import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/invoices";
+import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/internal/invoices";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, Integration, ServerContext } from "../server/integration.ts";
 

@@ -3,7 +3,7 @@ import { op, systemTimer } from "@touchmark/client";
 import { numberIn, type Sql, textIn } from "@touchmark/client/native";
 import { hexToBytes, MILLISECOND, must, toTxid } from "@touchmark/core";
 import { APPROVAL_TERM, approvalRequests } from "@touchmark/state";
-import { StepReceipt, type TaskClient } from "@touchmark/tasks";
+import { StepReceipt, type TaskClient } from "@touchmark/tasks/internal";
 
 const POLL_MS = 1_000;
 

@@ -2,7 +2,7 @@
 import { EventEmitter } from "node:events";
 import { readTransaction, systemTimer } from "@touchmark/client";
 import { assert, isRejection, type Json, must } from "@touchmark/core";
-import { isStepKey, type TaskClient } from "@touchmark/tasks";
+import { isStepKey, type TaskClient } from "@touchmark/tasks/internal";
 import { type ApiKey, activeKey } from "../server/api-keys.ts";
 import { reasonOf } from "../server/background.ts";
 import { HttpError } from "../server/http-error.ts";

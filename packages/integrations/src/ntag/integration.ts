@@ -10,7 +10,7 @@ import {
 } from "@touchmark/client";
 import { idToText, type Schema, toJson } from "@touchmark/core";
 import { parseMasterKey, sunKeysOf } from "@touchmark/standards";
-import { requireOwnRole } from "@touchmark/tasks";
+import { requireOwnRole } from "@touchmark/tasks/internal";
 import { toHttpError } from "../server/http-error.ts";
 import type { Call, Integration, ServerContext } from "../server/integration.ts";
 import { parseBody } from "../server/json-body.ts";

@@ -13,7 +13,7 @@ import {
   type NewPasskey,
   PASSKEYS_MAX,
   personDigest,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { reasonOf } from "../server/background.ts";
 import { HttpError } from "../server/http-error.ts";
 import { erasePerson } from "./erasure.ts";

@@ -5,7 +5,7 @@ import {
   CODE_VALID_MINUTES,
   type EmailConfirmation,
   TICKET_BYTES,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import type { Database } from "../server/database.ts";
 import { HttpError } from "../server/http-error.ts";
 import { networkOf } from "../server/rate-limit.ts";

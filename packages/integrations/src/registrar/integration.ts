@@ -3,8 +3,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { publicKeyOfFile } from "@touchmark/client/keys";
 import { MILLISECOND, Nanos } from "@touchmark/core";
 import { isCustomer, participants } from "@touchmark/state";
-import { participantName, requireOwnRole } from "@touchmark/tasks";
-import { CODE_VALID_MINUTES, OPEN_ROUTES, PASSKEYS_MAX, SIGNED_ROUTES } from "@touchmark/tasks/identity";
+import { participantName, requireOwnRole } from "@touchmark/tasks/internal";
+import {
+  CODE_VALID_MINUTES,
+  OPEN_ROUTES,
+  PASSKEYS_MAX,
+  SIGNED_ROUTES,
+} from "@touchmark/tasks/internal/identity";
 import { HttpError } from "../server/http-error.ts";
 import type { Integration } from "../server/integration.ts";
 import { requireSessionFor } from "../server/signing-key.ts";

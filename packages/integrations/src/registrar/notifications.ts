@@ -3,7 +3,7 @@ import { getInboxNotices, type InboxAction, type InboxNotice } from "@touchmark/
 import { ApiError, ignoreDenial } from "@touchmark/client";
 import { bytesToHex, type Id, toId } from "@touchmark/core";
 import { participants, type Recovery } from "@touchmark/state";
-import { formatDeadline } from "@touchmark/tasks";
+import { formatDeadline } from "@touchmark/tasks/internal";
 import { reasonOf } from "../server/background.ts";
 import type { Database } from "../server/database.ts";
 import type { ServerContext } from "../server/integration.ts";

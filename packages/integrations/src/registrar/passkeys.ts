@@ -1,7 +1,7 @@
 /** Verifies WebAuthn registrations and assertions. The server never sees the secret that unwraps a key. */
 import { randomBytes } from "node:crypto";
 import { bytesToHex } from "@touchmark/core";
-import { CHALLENGE_BYTES, type NewPasskey, type PasskeyAssertion } from "@touchmark/tasks/identity";
+import { CHALLENGE_BYTES, type NewPasskey, type PasskeyAssertion } from "@touchmark/tasks/internal/identity";
 import { HttpError } from "../server/http-error.ts";
 import type { People, StoredPasskey } from "./people.ts";
 

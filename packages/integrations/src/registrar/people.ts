@@ -5,7 +5,7 @@
 import { type WrappedKey, wrappedKeySchema } from "@touchmark/client/keys";
 import { bytesOf } from "@touchmark/client/native";
 import { bytesToHex, decode, encode, type Id, isRejection, type Schema, toId } from "@touchmark/core";
-import { type ApplicantDetails, applicantSchema } from "@touchmark/tasks/identity";
+import { type ApplicantDetails, applicantSchema } from "@touchmark/tasks/internal/identity";
 import { Database, type Row } from "../server/database.ts";
 import { HttpError } from "../server/http-error.ts";
 

@@ -9,7 +9,7 @@ import {
   type QueuedRecovery,
   RECOVERY_REQUESTS_MAX,
   RECOVERY_ROUTES,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { HttpError } from "../server/http-error.ts";
 import type { Registrar } from "./registrar.ts";
 import { addOpenRoute, addSignedRoute, requireRegistrarReader } from "./routes.ts";

@@ -7,7 +7,7 @@ import {
   registrarRequestDigest,
   sessionOfKey,
   signedRegistrarRequest,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, ServerContext } from "../server/integration.ts";
 import { parseBody } from "../server/json-body.ts";

@@ -1,6 +1,6 @@
 /** The `registrar` section of the configuration file. */
 import type { ConfigSection } from "@touchmark/client";
-import { ORIGINS_MAX } from "@touchmark/tasks/identity";
+import { ORIGINS_MAX } from "@touchmark/tasks/internal/identity";
 import { readSecretFile, type ServerSettings } from "../server/settings.ts";
 
 export interface SmtpSettings {

@@ -1,7 +1,7 @@
 /** The steps and secrets of tasks, in the shared database. */
 import { equalEntries, hasEntries, type OutboxEntry, type RunStore } from "@touchmark/client";
 import { bytesOf, type Row, type Sql, textIn } from "@touchmark/client/native";
-import { SECRETS_OUTBOX } from "@touchmark/tasks";
+import { SECRETS_OUTBOX } from "@touchmark/tasks/internal";
 import type { SharedDatabase } from "./shared-database.ts";
 
 export const RUN_ENTRIES_TABLE = `CREATE TABLE IF NOT EXISTS run_entries (

@@ -4,7 +4,7 @@ import { timeToText } from "@touchmark/client/text";
 import { DAY, equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { keys, managedAccounts } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { operationNamed, sessionOfKey, staffMember } from "@touchmark/tasks/identity";
+import { operationNamed, sessionOfKey, staffMember } from "@touchmark/tasks/internal/identity";
 import type { ServerContext } from "./integration.ts";
 
 const WARNING_PERIOD = 21n * DAY;

@@ -23,8 +23,13 @@ import {
   type StaffTerms,
   staffFields,
 } from "@touchmark/state";
-import { batchesOf, type TaskClient } from "@touchmark/tasks";
-import { SIGN_ON_RENEWAL_MS, type StaffMember, signOnDigest, staffMember } from "@touchmark/tasks/identity";
+import { batchesOf, type TaskClient } from "@touchmark/tasks/internal";
+import {
+  SIGN_ON_RENEWAL_MS,
+  type StaffMember,
+  signOnDigest,
+  staffMember,
+} from "@touchmark/tasks/internal/identity";
 import { HttpError } from "../server/http-error.ts";
 import type { ServerContext } from "../server/integration.ts";
 import type { SignOnSettings } from "./settings.ts";

@@ -1,6 +1,6 @@
 /** The company's OpenID Connect provider. */
 import { createHmac } from "node:crypto";
-import { STAFF_NAME_BYTES_MAX } from "@touchmark/tasks/identity";
+import { STAFF_NAME_BYTES_MAX } from "@touchmark/tasks/internal/identity";
 import * as oidc from "openid-client";
 import { reasonOf } from "../server/background.ts";
 import { HttpError } from "../server/http-error.ts";

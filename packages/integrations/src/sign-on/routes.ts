@@ -9,7 +9,7 @@ import {
   SIGN_ON_ROUTES,
   type SignedOn,
   verifySession,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { accountOfKey, addSignedRoute } from "../registrar/routes.ts";
 import { reasonOf } from "../server/background.ts";
 import { HttpError } from "../server/http-error.ts";

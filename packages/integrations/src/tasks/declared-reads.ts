@@ -1,7 +1,7 @@
 /** Renders a read as an endpoint. */
 import { type Parameter, pascalCase } from "@touchmark/api";
-import { type AnyField, TaskClient } from "@touchmark/tasks";
-import { type AnyRead, jsonOf, schemaOf } from "@touchmark/tasks/reads";
+import { type AnyField, TaskClient } from "@touchmark/tasks/internal";
+import { type AnyRead, jsonOf, schemaOf } from "@touchmark/tasks/internal/reads";
 import { propertyOf } from "./input.ts";
 import { LINE, type Operation, operation, TEXT } from "./operation.ts";
 import { invalidField } from "./problems.ts";

@@ -1,5 +1,5 @@
 import { disabledDomains } from "@touchmark/state";
-import { disabledDomainError, readDisabledDomains, type TaskClient } from "@touchmark/tasks";
+import { disabledDomainError, readDisabledDomains, type TaskClient } from "@touchmark/tasks/internal";
 
 /** Follows the votes that add domains. An enabled domain stays enabled, so only the others need a request. */
 export class DisabledDomains {

@@ -2,7 +2,7 @@
 import { type JsonSchema, pascalCase } from "@touchmark/api";
 import { bytesSource } from "@touchmark/client/files";
 import { utf8ToBytes } from "@touchmark/core";
-import type { AnyField, AnyTask, Control, Entry, Structure } from "@touchmark/tasks";
+import type { AnyField, AnyTask, Control, Entry, Structure } from "@touchmark/tasks/internal";
 import { arrayOf, objectOf, TEXT } from "./operation.ts";
 import { invalidField } from "./problems.ts";
 

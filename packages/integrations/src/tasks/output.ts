@@ -21,9 +21,9 @@ import {
   unitOfVersion,
   unitPrice,
 } from "@touchmark/state";
-import { currencyOfRecord, type TaskClient } from "@touchmark/tasks";
-import { DOMAINS } from "@touchmark/tasks/domains";
-import { purchaseCurrency } from "@touchmark/tasks/purchasing";
+import { currencyOfRecord, type TaskClient } from "@touchmark/tasks/internal";
+import { DOMAINS } from "@touchmark/tasks/internal/domains";
+import { purchaseCurrency } from "@touchmark/tasks/internal/purchasing";
 import { arrayOf, objectOf, TEXT, TIME } from "./operation.ts";
 
 const DECIMALS_MAX = 18;

@@ -13,7 +13,7 @@ import {
   summaryLines,
   TaskClient,
   type TaskClientOptions,
-} from "@touchmark/tasks";
+} from "@touchmark/tasks/internal";
 import { HttpError } from "../server/http-error.ts";
 import { ACCEPT_TERMS, inputOf } from "./input.ts";
 import { requireUploadSize, type Uploads } from "./uploads.ts";

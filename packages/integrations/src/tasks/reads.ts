@@ -23,11 +23,11 @@ import {
   resolveParticipant,
   resolveVersion,
   TaskClient,
-} from "@touchmark/tasks";
-import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
+} from "@touchmark/tasks/internal";
+import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
+import { findShipment, revealPrices } from "@touchmark/tasks/internal/purchasing";
+import { type EntityList, listByRole, type RoleQuery, rolesOf } from "@touchmark/tasks/internal/reads";
 import { printLabels } from "@touchmark/tasks/labels";
-import { findShipment, revealPrices } from "@touchmark/tasks/purchasing";
-import { type EntityList, listByRole, type RoleQuery, rolesOf } from "@touchmark/tasks/reads";
 import { arrayOf, BYTES, LINE, type Operation, operation, scopesOf, TEXT } from "./operation.ts";
 import { outputOf } from "./output.ts";
 

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer } from "node:net";
-import { parseEmail } from "@touchmark/tasks/identity";
+import { parseEmail } from "@touchmark/tasks/internal/identity";
 import { expect, onTestFinished, test } from "vitest";
 import { ATTEMPTS_MAX, CODES_PER_MAILBOX_PER_DAY, EmailCodes } from "../../src/registrar/email-codes.ts";
 import { smtpMailer } from "../../src/registrar/mailer.ts";

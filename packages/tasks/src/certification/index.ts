@@ -1,5 +1,4 @@
 export {
-  canCertify,
   createAccreditation,
   reinstateAccreditation,
   revokeAccreditation,
@@ -8,5 +7,5 @@ export {
 export * from "./assessors.ts";
 export { acceptCertificate, createCertificate, revokeCertificate } from "./certificates.ts";
 export * from "./programmes.ts";
-export * from "./reads.ts";
+export { showAudit, showCertificate } from "./reads.ts";
 export { createStandard, retireStandard, reviseStandard } from "./standards.ts";

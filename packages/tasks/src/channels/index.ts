@@ -1,30 +1,12 @@
-export { channelClientOf, clientsOf, linkClients } from "./channel-field.ts";
-
+export { linkClients } from "./channel-field.ts";
 export { closeChannel } from "./closing.ts";
-export { confirmRecovery } from "./confirm-recovery.ts";
+export * from "./confirm-recovery.ts";
 export * from "./create.ts";
-export * from "./disclose.ts";
-export * from "./invitation.ts";
-export * from "./join.ts";
-export * from "./lookup.ts";
-export * from "./members.ts";
-export * from "./relay-chain.ts";
-export {
-  anchorInterval,
-  planRelay,
-  type RelayPlan,
-  type RelayProblem,
-  type RelayStep,
-} from "./relay-plan.ts";
-export * from "./relayer.ts";
-export {
-  type ChannelRequest,
-  type ChannelRequestInput,
-  readChannelRequest,
-  requestChannelMembership,
-  requireChannelName,
-  verifyChannelRequest,
-} from "./request.ts";
+export { disclose, type PublishedDisclosure } from "./disclose.ts";
+export { type ChannelGenesis, channelGenesisOf } from "./invitation.ts";
+export { createChannel, joinChannel } from "./join.ts";
+export { addChannelMember, type NodeReplacement, removeChannelMember } from "./members.ts";
+export { type ChannelClients, Relayer, type RelayerOptions, type RelayRound } from "./relayer.ts";
+export { type ChannelRequest, type ChannelRequestInput, requestChannelMembership } from "./request.ts";
 export * from "./settlement.ts";
-export * from "./summary.ts";
-export * from "./transfers.ts";
+export { type ChannelTransfer, depositToChannel, withdrawFromChannel } from "./transfers.ts";

@@ -1,4 +1,13 @@
 export * from "./contract-closing.ts";
-export * from "./contract-page.ts";
-export * from "./contracts.ts";
-export * from "./reads.ts";
+export type { NumberedStatement } from "./contract-page.ts";
+export {
+  acceptContract,
+  cancelContract,
+  createContract,
+  endOutage,
+  fundContract,
+  rejectContract,
+  reportOutage,
+  terminateContract,
+} from "./contracts.ts";
+export { showContract } from "./reads.ts";

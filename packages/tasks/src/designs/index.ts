@@ -1,11 +1,8 @@
-export * from "./design-contests.ts";
-export { type DesignOptions, REMIX_BPS_DEFAULT } from "./design-options.ts";
-export * from "./design-page.ts";
+export { appealContest, createContest, ruleOnContest } from "./design-contests.ts";
 export * from "./design-publish.ts";
-export { mayRemix, type RemixParent, type Royalty } from "./design-royalties.ts";
+export type { RemixParent } from "./design-royalties.ts";
 export * from "./designs.ts";
 export { createKit, repriceKit, retireKit } from "./kits.ts";
 export * from "./licences.ts";
-export * from "./reads.ts";
+export { showDesign, showDesignSale } from "./reads.ts";
 export * from "./sales.ts";
-export * from "./unlisted-part.ts";

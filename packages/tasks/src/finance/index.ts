@@ -1,3 +1,2 @@
 export * from "./advances.ts";
-export * from "./reads.ts";
 export * from "./receivables.ts";

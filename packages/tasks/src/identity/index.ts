@@ -1,27 +1,38 @@
-export { proveSession, type SessionProof, verifySession } from "../records/session-proofs.ts";
-export * from "../records/staff.ts";
-export * from "./applications.ts";
-export * from "./approvals.ts";
-export * from "./auditors.ts";
+export { approveApplication, rejectApplication } from "./applications.ts";
+export { approveRequest, rejectRequest } from "./approvals.ts";
+export {
+  type AuditorAccess,
+  acceptAuditorAccess,
+  grantAuditorAccess,
+  leaveAudit,
+  revokeAuditorAccess,
+} from "./auditors.ts";
 export * from "./credentials.ts";
-export * from "./daily-session.ts";
-export * from "./delegations.ts";
-export * from "./key-requests.ts";
+export { acceptDelegation, createDelegation, revokeDelegations } from "./delegations.ts";
+export type { KeyRequestOf } from "./key-requests.ts";
 export * from "./ledger-limits.ts";
 export * from "./notifications.ts";
-export * from "./participant-keys.ts";
+export { objectToKeyChange, recoverAccount, rotateKey, setRecoveryKey } from "./participant-keys.ts";
 export * from "./participants.ts";
-export * from "./personal-data.ts";
-export * from "./profiles.ts";
-export * from "./reads.ts";
-export { checkRecoveryCode, newRecoveryCode, setRecoveryCode } from "./recovery-code.ts";
-export * from "./recovery-requests.ts";
-export * from "./registrar-api.ts";
-export * from "./registration.ts";
-export { operationNamed, type ScopeInput } from "./scopes.ts";
-export * from "./server-appointment.ts";
+export { erasePersonalData } from "./personal-data.ts";
+export {
+  showApplications,
+  showApprovals,
+  showAuditors,
+  showDelegations,
+  showLimits,
+  showStaff,
+} from "./reads.ts";
+export { setRecoveryCode } from "./recovery-code.ts";
+export { approveRegistration, type RegistrationInput, requestRegistration } from "./registration.ts";
+export { appointServer } from "./server-appointment.ts";
 export * from "./servers.ts";
 export * from "./sessions.ts";
-export * from "./sign-on-api.ts";
-export * from "./sign-up.ts";
-export * from "./staff.ts";
+export {
+  acceptStaffInvitation,
+  appointStaff,
+  changeStaff,
+  inviteStaff,
+  removeAllStaff,
+  removeStaff,
+} from "./staff.ts";

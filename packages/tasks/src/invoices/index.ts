@@ -1,4 +1,3 @@
-export * from "./charges.ts";
-export * from "./invoices.ts";
-export * from "./reads.ts";
+export { payInvoice } from "./invoices.ts";
+export { showInvoice } from "./reads.ts";
 export { waiveReceivable } from "./receivables.ts";

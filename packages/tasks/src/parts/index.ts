@@ -1,5 +1,4 @@
-export * from "./bill.ts";
-export * from "./part-page.ts";
+export { type BillRow, setBill } from "./bill.ts";
 export * from "./reads.ts";
-export * from "./registration.ts";
+export { createPart, retirePart, revisePart } from "./registration.ts";
 export * from "./sharing.ts";

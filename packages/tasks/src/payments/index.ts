@@ -1,9 +1,5 @@
-export * from "./balances.ts";
-export * from "./bank-protocol.ts";
-export * from "./bank-server.ts";
 export * from "./currencies.ts";
 export * from "./holds.ts";
-export * from "./payments.ts";
-export * from "./reads.ts";
-export * from "./sales.ts";
+export { transferMoney } from "./payments.ts";
+export { listWithdrawals, showHold, showPayInDetails } from "./reads.ts";
 export * from "./withdrawals.ts";

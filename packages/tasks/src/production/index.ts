@@ -1,19 +1,40 @@
 export * from "./amendment.ts";
-export * from "./batches.ts";
-export * from "./inspections.ts";
-export * from "./job-finish.ts";
-export { readLotLines, stockLots } from "./job-lots.ts";
-export { materialKindsOf } from "./job-materials.ts";
+export { createBatch, importLot, inspectBatch } from "./batches.ts";
+export { inspectUnits, type MeasuredCharacteristic } from "./inspections.ts";
+export { finishJob, recordStep } from "./job-finish.ts";
+export type { JobTarget } from "./job-plans.ts";
 export * from "./jobs.ts";
-export { requireUsableMaterial, unacknowledgedRecalls } from "./lot-recalls.ts";
-export * from "./lots.ts";
-export * from "./machines.ts";
-export * from "./order-production.ts";
-export * from "./pieces.ts";
+export {
+  acceptLot,
+  blockLot,
+  cancelLot,
+  cancelLotTransfer,
+  createLot,
+  mergeLots,
+  quarantineLot,
+  rejectLot,
+  releaseLot,
+  splitLot,
+  transferLot,
+  unblockLot,
+  writeOffLot,
+} from "./lots.ts";
+export {
+  acceptMachine,
+  calibrateMachine,
+  cancelMachineTransfer,
+  certifyMachine,
+  createMachine,
+  type NewMachineKey,
+  rejectMachine,
+  resumeMachine,
+  retireMachine,
+  rotateMachineKey,
+  suspendMachine,
+  transferMachine,
+  updateMachine,
+} from "./machines.ts";
+export { convertPieces } from "./pieces.ts";
 export * from "./qif-import.ts";
-export * from "./reads.ts";
+export { listMachineConditions, showStock } from "./reads.ts";
 export * from "./reversal.ts";
-export * from "./serials.ts";
-export * from "./supply-chain.ts";
-export * from "./supply-chain-groups.ts";
-export { TRACE_EDGES_DEFAULT, type Trace, type TraceOptions, traceGoods } from "./trace.ts";

@@ -1,18 +1,7 @@
 export * from "./despatch.ts";
-export * from "./differences.ts";
-export { describeContent } from "./packing.ts";
-export { type Pallet, readPackingList, subtractContents } from "./packing-list.ts";
-export { purchaseCurrency, revealPrices } from "./prices.ts";
+export type { Packing } from "./differences.ts";
+export type { PackingRow } from "./packing.ts";
+export type { LineInput } from "./purchase-fields.ts";
 export * from "./purchase-orders.ts";
-export * from "./reads.ts";
-export {
-  describeShortfall,
-  findShipment,
-  findShipmentByScan,
-  isUnderway,
-  readPacking,
-  readShipmentPage,
-  type ShipmentPage,
-} from "./shipment-page.ts";
+export { showPurchase, showShipment } from "./reads.ts";
 export * from "./shipments.ts";
-export { parseSscc, ssccIn } from "./sscc.ts";

@@ -1,5 +1,4 @@
-export * from "./entity-list.ts";
-export * from "./output.ts";
-export * from "./output-kinds.ts";
-export * from "./read.ts";
-export * from "./read-fields.ts";
+export { type EntityList, entityList } from "./entity-list.ts";
+export type { DeclareColumns } from "./output-kinds.ts";
+export { type Read, read } from "./read.ts";
+export { limitField, subjectField } from "./read-fields.ts";

@@ -1,4 +1,4 @@
-export * from "./affected-goods.ts";
-export * from "./reads.ts";
-export * from "./recall-remedies.ts";
-export * from "./recalls.ts";
+export { quarantineAffected, recallAffected } from "./affected-goods.ts";
+export { showRecall, showRecalledLots, showRecalledUnits } from "./reads.ts";
+export { acceptRemedy, offerRemedy } from "./recall-remedies.ts";
+export { cancelRecall, createRecall, fundRecall } from "./recalls.ts";

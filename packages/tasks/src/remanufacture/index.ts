@@ -1,4 +1,4 @@
-export * from "./cores.ts";
+export { disputeCore, refundCoreDeposit, returnCore, ruleOnCore } from "./cores.ts";
 export * from "./licences.ts";
-export * from "./reads.ts";
-export * from "./remanufacture.ts";
+export { showCoreDeposit } from "./reads.ts";
+export { reconditionUnit, recycleUnit, remanufactureUnit, repairUnit } from "./remanufacture.ts";

@@ -1,3 +1,3 @@
-export * from "./reads.ts";
-export * from "./reward-page.ts";
-export * from "./rewards.ts";
+export { showReward } from "./reads.ts";
+export type { DescribedClaim } from "./reward-page.ts";
+export { acceptRewardClaims, claimRewards, createReward, rejectRewardClaim } from "./rewards.ts";

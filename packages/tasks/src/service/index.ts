@@ -1,18 +1,30 @@
-export * from "./later-life.ts";
 export {
   bindMeter,
   certifyTotals,
-  parseMeter,
-  parseMeterValue,
-  parseReadings,
   refreshLimits,
   relayReadings,
   type SignedReading,
-  signedReadingSchema,
   signReading,
   submitReading,
-  usageFields,
 } from "./meters.ts";
-export * from "./reads.ts";
-export * from "./servicing.ts";
-export * from "./warranties.ts";
+export {
+  listDueServices,
+  showMeters,
+  showServiceHistory,
+  showServicePlan,
+  showWarrantyClaim,
+} from "./reads.ts";
+export {
+  authoriseService,
+  declareServicePlan,
+  recordService,
+  reportDamage,
+  revokeService,
+} from "./servicing.ts";
+export {
+  answerWarrantyClaim,
+  closeWarrantyClaim,
+  createWarrantyClaim,
+  disputeWarrantyAnswer,
+  ruleOnWarrantyClaim,
+} from "./warranties.ts";

@@ -1,22 +1,13 @@
-export * from "./buy.ts";
-export { lotsForPurchase } from "./declared-material.ts";
-export * from "./fulfilment.ts";
-export * from "./goods.ts";
-export * from "./market.ts";
-export * from "./price-check.ts";
+export { buyPart } from "./buy.ts";
 export {
-  arrivalTime,
-  type Choice,
-  distanceToMaker,
-  type Part,
-  type PartSize,
-  priceLines,
-  type Quote,
-  quote,
-} from "./quote.ts";
-export * from "./rate-card-text.ts";
-export * from "./rate-cards.ts";
+  acceptPurchase,
+  checkPurchaseFile,
+  leavePurchase,
+  markPurchaseMade,
+  receivePurchase,
+  reportPurchaseProblem,
+  shipPurchase,
+} from "./fulfilment.ts";
+export { setRateCard, withdrawRateCard } from "./rate-cards.ts";
 export * from "./reads.ts";
-export * from "./reviews.ts";
-export * from "./shared-checkout.ts";
-export { findTown, type Position, type Town, townsOf } from "./towns.ts";
+export { createReview, replyToReview, type ShownReview, withdrawReviewText } from "./reviews.ts";

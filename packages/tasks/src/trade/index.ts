@@ -1,16 +1,15 @@
-export * from "../records/listed-documents.ts";
-export * from "./bids.ts";
-export * from "./bills.ts";
-export * from "./offers.ts";
-export * from "./order-checks.ts";
-export * from "./order-delivery.ts";
-export * from "./order-disputes.ts";
-export * from "./order-page.ts";
-export * from "./order-summary.ts";
-export { DEFAULT_LATE_INTEREST, formatPercent } from "./order-terms.ts";
-export * from "./orders.ts";
-export * from "./payouts.ts";
-export * from "./reads.ts";
-export * from "./rfqs.ts";
-export * from "./term-fields.ts";
-export * from "./terms-file.ts";
+export { createBid, type RevealedBid, revealBid } from "./bids.ts";
+export { assembleOrder, type BillPart } from "./bills.ts";
+export { cancelOffer, createOffer } from "./offers.ts";
+export { confirmOrder, deliverOrder, receiveOrder, shipOrder } from "./order-delivery.ts";
+export {
+  approveOrderChange,
+  disputeOrder,
+  noteOrder,
+  proposeOrderChange,
+  ruleOnOrder,
+} from "./order-disputes.ts";
+export { acceptOrder, cancelOrder, createOrder, leaveOrder, rejectOrder } from "./orders.ts";
+export { showBestPrice, showMakers, showOrder, showRfq, showRfqMatches } from "./reads.ts";
+export { cancelRfq, chooseBid, createRfq } from "./rfqs.ts";
+export type { Charge, OrderTerms } from "./term-fields.ts";

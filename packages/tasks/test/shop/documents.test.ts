@@ -1,7 +1,7 @@
 import { PDFDocument } from "@cantoo/pdf-lib";
 import { DAY, Duration, MILLISECOND, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { documentToPdf, trueTypeFont } from "../../src/documents/index.ts";
+import { documentToPdf, trueTypeFont } from "../../src/documents/internal.ts";
 import { arrivalTime } from "../../src/shop/quote.ts";
 
 function slip(...cells: readonly string[]) {

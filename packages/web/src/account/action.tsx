@@ -6,7 +6,7 @@ import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { APPROVAL_PENDING, type Progress, TaskClient } from "@touchmark/tasks";
-import { withRecordNames } from "@touchmark/tasks/forms";
+import { withRecordNames } from "@touchmark/tasks/internal/forms";
 import { readModelInWorker } from "../models/examine-model.ts";
 import { type Chain, mainChain, savedChannel } from "../network/chains.ts";
 import { refreshPages } from "../network/updates.ts";
@@ -91,7 +91,7 @@ function keysOf({ chain, key, client }: Connection, unlocked: AsyncSigner | unde
     methods: unlockMethodsOf(locked),
     unlock: async (passphrase) => signerOf(await unlockStoredKey(locked, passphrase)),
     async session() {
-      const { sessionOfKey } = await import("@touchmark/tasks/identity");
+      const { sessionOfKey } = await import("@touchmark/tasks/internal/identity");
       const signer = sessionSigner(key.file.publicKey, chain);
       // In members mode, a session that has ended cannot even read its own record.
       const state = signer && (await sessionOfKey(client, signer.publicKey).catch(ignoreDenial));

@@ -1,7 +1,7 @@
 /** MS-11: the copies of software chips in the participant's mailbox. A copy never answers until it is restored. */
 import { parseChipRecord } from "@touchmark/client";
 import { bytesToUtf8, utf8ToBytes } from "@touchmark/core";
-import { canSaveSecrets, listSecrets, loadSecret, saveSecret } from "@touchmark/tasks/messages";
+import { canSaveSecrets, listSecrets, loadSecret, saveSecret } from "@touchmark/tasks/internal/messages";
 import { currentClient } from "./account.ts";
 import type { StoredChip } from "./equipment-store.ts";
 

@@ -13,7 +13,7 @@ import {
 } from "@touchmark/client";
 import { bytesToHex, equalBytes, hexToBytes } from "@touchmark/core";
 import { seals } from "@touchmark/state";
-import { getIfReadable, type TaskClient } from "@touchmark/tasks";
+import { getIfReadable, type TaskClient } from "@touchmark/tasks/internal";
 import { equipmentStore, type StoredChip } from "../account/equipment-store.ts";
 import { isDevnet } from "../network/devnet.ts";
 import { download } from "../ui/download.ts";

@@ -4,8 +4,8 @@ import { type AsyncSigner, publicKeyOfFile } from "@touchmark/client/keys";
 import { participantLabel } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText, type Signer } from "@touchmark/core";
 import { keys, type Participant, participants } from "@touchmark/state";
-import { requireChannelId, TaskClient } from "@touchmark/tasks";
-import type { SignedOn } from "@touchmark/tasks/identity";
+import { requireChannelId, TaskClient } from "@touchmark/tasks/internal";
+import type { SignedOn } from "@touchmark/tasks/internal/identity";
 import { type Chain, currentChain } from "../network/chains.ts";
 import { staffNameServer } from "../network/network.ts";
 import { ownerOn, type StoredKey } from "./database.ts";
@@ -133,7 +133,7 @@ export async function connect(
     async messageSecret() {
       if (key.kind === "stored") return signInOf(storedKey(key.file.publicKey), chain).messageSecret;
       return key.kind === "devnet"
-        ? (await import("@touchmark/tasks/overview")).messageSecretOf(client, key.signer)
+        ? (await import("@touchmark/tasks/internal/overview")).messageSecretOf(client, key.signer)
         : undefined;
     },
     store: runStore(ownerOn(chain.trusted.chainId, idToText("acct", device?.account ?? holder.id))),

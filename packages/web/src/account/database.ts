@@ -6,8 +6,8 @@ import type { OutboxEntry } from "@touchmark/client";
 import type { Geometry, LengthUnit } from "@touchmark/client/files";
 import type { KeyFile, WebCryptoKey, WrappedKey } from "@touchmark/client/keys";
 import type { Amount, Id } from "@touchmark/core";
-import type { SignedOn } from "@touchmark/tasks/identity";
-import type { DeliveryAddress } from "@touchmark/tasks/messages";
+import type { SignedOn } from "@touchmark/tasks/internal/identity";
+import type { DeliveryAddress } from "@touchmark/tasks/internal/messages";
 import { type DBSchema, type IDBPDatabase, openDB } from "idb";
 import { network } from "../network/network.ts";
 

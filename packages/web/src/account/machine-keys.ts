@@ -21,7 +21,7 @@ import {
   toSecretKey,
 } from "@touchmark/core";
 import type { Machine } from "@touchmark/state";
-import { canSaveSecrets, loadSecret, saveSecret } from "@touchmark/tasks/messages";
+import { canSaveSecrets, loadSecret, saveSecret } from "@touchmark/tasks/internal/messages";
 import { callEquipment, isDevnet } from "../network/devnet.ts";
 import { currentClient } from "./account.ts";
 import { DURABLE } from "./database.ts";

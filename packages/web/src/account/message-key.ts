@@ -6,7 +6,9 @@ import { storedKey, updateSignIn } from "./stored-keys.ts";
 
 /** Registers the message keys if necessary. A refusal is only a warning, so that it cannot prevent a sign-in. */
 export async function keepMessageKey(client: TaskClient, { key, chain }: Connection): Promise<void> {
-  const { setUpMessages, shareOrderKeys, unlockMessageSecret } = await import("@touchmark/tasks/messages");
+  const { setUpMessages, shareOrderKeys, unlockMessageSecret } = await import(
+    "@touchmark/tasks/internal/messages"
+  );
   const stored = key.kind === "stored" ? storedKey(key.file.publicKey) : undefined;
   if (stored !== undefined)
     await updateSignIn(stored, chain, { messageSecret: await unlockMessageSecret(client) });

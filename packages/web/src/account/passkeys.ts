@@ -9,7 +9,7 @@ import {
 import { InputError } from "@touchmark/client";
 import { signerOf, unwrapKey, type WrappedKey, wrapKey } from "@touchmark/client/keys";
 import { concatBytes, type Id, type SecretKey, utf8ToBytes } from "@touchmark/core";
-import type { NewPasskey, PasskeyAssertion } from "@touchmark/tasks/identity";
+import type { NewPasskey, PasskeyAssertion } from "@touchmark/tasks/internal/identity";
 
 /** The same for every passkey, so that a new device needs only one prompt. */
 const PRF = { prf: { eval: { first: Uint8Array.from(utf8ToBytes("touchmark participant key 1")) } } };

@@ -11,7 +11,7 @@ import {
   revokeSession,
   type ScopeInput,
   sessionOfKey,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { currentChain, isInChannel } from "../network/chains.ts";
 import { currentClient, switchTo } from "./account.ts";
 import { runAction } from "./action.tsx";

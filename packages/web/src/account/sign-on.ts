@@ -9,7 +9,7 @@ import {
   SIGN_ON_ENDED,
   SIGN_ON_RENEWAL_MS,
   SIGN_ON_ROUTES,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { servedChain } from "../network/chains.ts";
 import { signOnCompany } from "../network/network.ts";
 import { type AccountKey, anonymousClient } from "./connection.ts";

@@ -3,7 +3,12 @@
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { equalBytes, type Id } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
-import { callRegistrarAs, proveSession, SIGN_ON_ROUTES, STAFF_NAMES_MAX } from "@touchmark/tasks/identity";
+import {
+  callRegistrarAs,
+  proveSession,
+  SIGN_ON_ROUTES,
+  STAFF_NAMES_MAX,
+} from "@touchmark/tasks/internal/identity";
 
 interface Reader {
   readonly client: TaskClient;

@@ -3,7 +3,7 @@ import { InputError } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import type { Op } from "@touchmark/state";
 import type { StepToSign, Summary } from "@touchmark/tasks";
-import type { SessionState } from "@touchmark/tasks/identity";
+import type { SessionState } from "@touchmark/tasks/internal/identity";
 import type { UnlockMethods } from "./stored-keys.ts";
 
 /** Why a step needs the passphrase or the passkey. */
@@ -112,7 +112,7 @@ export class TaskSigner {
       return this.needsPassphrase(refusal === "SPENDING_LIMIT" ? "overLimit" : "outOfScope");
     const [session, { sessionCovers }] = await Promise.all([
       chain.session(),
-      import("@touchmark/tasks/identity"),
+      import("@touchmark/tasks/internal/identity"),
     ]);
     // If the planned step needs the passphrase, asking now avoids a second dialog.
     const needed = ops.length > 0 ? [...ops, ...this.planned] : [];

@@ -5,8 +5,8 @@ import {
   createCertificate,
   revokeCertificate,
   showCertificate,
-} from "@touchmark/tasks/certification";
-import { isTaskForStaff } from "@touchmark/tasks/forms";
+} from "@touchmark/tasks/internal/certification";
+import { isTaskForStaff } from "@touchmark/tasks/internal/forms";
 import { BadgeCheck } from "lucide-preact";
 import { useWorkplace } from "../account/account.ts";
 import { Read, useRead } from "../account/reads.tsx";

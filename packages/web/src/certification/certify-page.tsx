@@ -1,5 +1,5 @@
 import { shortIdText } from "@touchmark/client/text";
-import { findGoods } from "@touchmark/tasks/views";
+import { findGoods } from "@touchmark/tasks/internal/views";
 import { useState } from "preact/hooks";
 import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";

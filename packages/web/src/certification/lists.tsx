@@ -7,8 +7,8 @@ import {
   programmeList,
   reinstateProgramme,
   suspendProgramme,
-} from "@touchmark/tasks/certification";
-import { quantityText } from "@touchmark/tasks/forms";
+} from "@touchmark/tasks/internal/certification";
+import { quantityText } from "@touchmark/tasks/internal/forms";
 import { BadgeCheck } from "lucide-preact";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";

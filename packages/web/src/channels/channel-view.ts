@@ -1,7 +1,7 @@
 import { formatMoney, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Disclosure, disclosures } from "@touchmark/state";
-import { type ChannelSummary, readChannelSummary } from "@touchmark/tasks/channels";
+import { type ChannelSummary, readChannelSummary } from "@touchmark/tasks/internal/channels";
 import type { Connection } from "../account/connection.ts";
 import { type Chain, savedChannel } from "../network/chains.ts";
 import { parseId } from "../records/ids.ts";

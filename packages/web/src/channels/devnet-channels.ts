@@ -1,5 +1,5 @@
 import { LightApi } from "@touchmark/client";
-import { trustChannelNode } from "@touchmark/tasks";
+import { trustChannelNode } from "@touchmark/tasks/internal";
 import { anonymousClient } from "../account/connection.ts";
 import { mainChain, saveChannel, savedChannel } from "../network/chains.ts";
 import { callDevnet, isDevnet } from "../network/devnet.ts";

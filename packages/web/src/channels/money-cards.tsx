@@ -7,7 +7,7 @@ import {
   depositToChannel,
   type PendingTransfer,
   withdrawFromChannel,
-} from "@touchmark/tasks/channels";
+} from "@touchmark/tasks/internal/channels";
 import { ArrowDownToLine, ArrowUpFromLine } from "lucide-preact";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";

@@ -1,5 +1,5 @@
 import type { Channel } from "@touchmark/state";
-import type { ChannelSummary } from "@touchmark/tasks/channels";
+import type { ChannelSummary } from "@touchmark/tasks/internal/channels";
 import { useClient } from "../account/account.ts";
 import { Notice } from "../ui/notice.tsx";
 import { countOf } from "../ui/text.ts";

@@ -1,7 +1,7 @@
 import { contracts } from "@touchmark/state/contracts";
-import { tasksIn } from "@touchmark/tasks";
-import type { ContractParty, ContractPage as ContractView } from "@touchmark/tasks/contracts";
-import * as tasks from "@touchmark/tasks/contracts";
+import { tasksIn } from "@touchmark/tasks/internal";
+import type { ContractParty, ContractPage as ContractView } from "@touchmark/tasks/internal/contracts";
+import * as tasks from "@touchmark/tasks/internal/contracts";
 import { Download } from "lucide-preact";
 import { ActionButton } from "../account/action-button.tsx";
 import type { Describe } from "../declarations/record-view.ts";

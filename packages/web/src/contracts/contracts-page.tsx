@@ -1,4 +1,4 @@
-import { contractList } from "@touchmark/tasks/contracts";
+import { contractList } from "@touchmark/tasks/internal/contracts";
 import { KeyRound, Plus } from "lucide-preact";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";

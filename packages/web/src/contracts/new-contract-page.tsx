@@ -1,7 +1,7 @@
 import { idToText } from "@touchmark/core";
 import { units } from "@touchmark/state";
-import { type ControlOption, findRelated } from "@touchmark/tasks";
-import { createContract, isFreeForContract } from "@touchmark/tasks/contracts";
+import { type ControlOption, findRelated } from "@touchmark/tasks/internal";
+import { createContract, isFreeForContract } from "@touchmark/tasks/internal/contracts";
 import { Package } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import type { Me } from "../account/account.ts";

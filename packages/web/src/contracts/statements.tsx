@@ -8,7 +8,7 @@ import {
   STATEMENT_COLUMNS,
   STATEMENTS_PAGE,
   usageByPeriod,
-} from "@touchmark/tasks/contracts";
+} from "@touchmark/tasks/internal/contracts";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { useLoad } from "../network/use-load.ts";

@@ -1,8 +1,8 @@
 import type { Id, IdKind } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import type { DomainName } from "@touchmark/tasks/domains";
-import type { AnyRead } from "@touchmark/tasks/reads";
+import type { DomainName } from "@touchmark/tasks/internal/domains";
+import type { AnyRead } from "@touchmark/tasks/internal/reads";
 import type { Me } from "../account/account.ts";
 import type { RecordView } from "./record-view.ts";
 

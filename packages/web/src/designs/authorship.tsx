@@ -3,7 +3,7 @@
 import { equalBytes, type Id } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
-import { appealContest, confirmAuthorship, describeContest } from "@touchmark/tasks/designs";
+import { appealContest, confirmAuthorship, describeContest } from "@touchmark/tasks/internal/designs";
 import { useMe } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { ArbiterDraw } from "../governance/arbiter-draw.tsx";

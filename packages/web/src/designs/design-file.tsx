@@ -4,7 +4,7 @@ import { readAttachment } from "@touchmark/client/light";
 import { formatSize } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
 import { type Attachment, FILE_BYTES_MAX, type FileRecord, standards } from "@touchmark/state";
-import { mayReadFile } from "@touchmark/tasks/files";
+import { mayReadFile } from "@touchmark/tasks/internal/files";
 import { Download } from "lucide-preact";
 import { useClient, useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";

@@ -1,6 +1,6 @@
 import { formatShare } from "@touchmark/client/files";
 import { type Id, idToText } from "@touchmark/core";
-import { findRemixes } from "@touchmark/tasks/designs";
+import { findRemixes } from "@touchmark/tasks/internal/designs";
 import { GitFork } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { Read } from "../account/reads.tsx";

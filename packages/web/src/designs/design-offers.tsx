@@ -3,7 +3,7 @@ import { ignoreDenial } from "@touchmark/client";
 import { DAY, equalBytes, idToText } from "@touchmark/core";
 import type { Offer } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { findOffers } from "@touchmark/tasks/trade";
+import { findOffers } from "@touchmark/tasks/internal/trade";
 import { Factory, FilePen, MessageSquareQuote } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { BusinessesOnly } from "../account/businesses-only.tsx";

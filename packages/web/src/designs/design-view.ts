@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import type { DesignPage } from "@touchmark/tasks/designs";
+import type { DesignPage } from "@touchmark/tasks/internal/designs";
 
 /** The props of every part of a design's page. */
 export interface DesignView {

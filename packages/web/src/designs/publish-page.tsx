@@ -4,7 +4,7 @@ import { extensionOf } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { designVersions, type Version } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { createDesign, mayRemix } from "@touchmark/tasks/designs";
+import { createDesign, mayRemix } from "@touchmark/tasks/internal/designs";
 import { PencilRuler } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";

@@ -2,7 +2,7 @@ import type { BlockResponse } from "@touchmark/api";
 import { listTransactions } from "@touchmark/api";
 import { bytesToHex, equalBytes, Height } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
-import { type BlockDetails, readBlockDetails } from "@touchmark/tasks/views";
+import { type BlockDetails, readBlockDetails } from "@touchmark/tasks/internal/views";
 import { ChevronLeft, ChevronRight } from "lucide-preact";
 import { useLocation, useRoute } from "preact-iso";
 import { useClient } from "../account/account.ts";

@@ -2,7 +2,7 @@ import { findUnitByGtin } from "@touchmark/client/light";
 import { digitalLinkIn, entityOfId } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
-import { type LookupResult, lookUp } from "@touchmark/tasks/views";
+import { type LookupResult, lookUp } from "@touchmark/tasks/internal/views";
 import { SearchX } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { useRead } from "../account/reads.tsx";

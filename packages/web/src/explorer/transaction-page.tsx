@@ -1,6 +1,10 @@
 import { bytesToHex, hexToBytes, idToText, toTxid } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
-import { type ProvenReceipt, readTransactionDetails, type TransactionDetails } from "@touchmark/tasks/views";
+import {
+  type ProvenReceipt,
+  readTransactionDetails,
+  type TransactionDetails,
+} from "@touchmark/tasks/internal/views";
 import { Lock } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useRead } from "../account/reads.tsx";

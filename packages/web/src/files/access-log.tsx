@@ -2,7 +2,12 @@ import { PAGE_MAX } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { fileRequests } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { FILE_LOG_COLUMNS, type LoggedRequest, releaseFileKey, showFileLog } from "@touchmark/tasks/files";
+import {
+  FILE_LOG_COLUMNS,
+  type LoggedRequest,
+  releaseFileKey,
+  showFileLog,
+} from "@touchmark/tasks/internal/files";
 import { ScrollText } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useLiveRead, useRead } from "../account/reads.tsx";

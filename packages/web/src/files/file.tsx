@@ -1,8 +1,8 @@
 import { bytesToHex } from "@touchmark/core";
 import { contentDigestOf } from "@touchmark/state";
-import { tasksIn } from "@touchmark/tasks";
 import * as fileTasks from "@touchmark/tasks/files";
-import { defaultFileName, fileUseOf, mayReadFile, showFile } from "@touchmark/tasks/files";
+import { tasksIn } from "@touchmark/tasks/internal";
+import { defaultFileName, fileUseOf, mayReadFile, showFile } from "@touchmark/tasks/internal/files";
 import { Download } from "lucide-preact";
 import { ActionButton } from "../account/action-button.tsx";
 import type { Describe } from "../declarations/record-view.ts";

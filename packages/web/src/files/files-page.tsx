@@ -9,7 +9,7 @@ import {
   reencryptFile,
   rekeyFile,
   storageQuotaOf,
-} from "@touchmark/tasks/files";
+} from "@touchmark/tasks/internal/files";
 import { Files, Upload } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { type Me, useMe } from "../account/account.ts";

@@ -1,8 +1,8 @@
 import { type Id, idToText } from "@touchmark/core";
 import { type Invoice, invoices, type Receivable } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { advanceList } from "@touchmark/tasks/finance";
-import { INVOICE_STATUSES, receivableList } from "@touchmark/tasks/invoices";
+import { advanceList } from "@touchmark/tasks/internal/finance";
+import { INVOICE_STATUSES, receivableList } from "@touchmark/tasks/internal/invoices";
 import { ReceiptText } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useMe } from "../account/account.ts";

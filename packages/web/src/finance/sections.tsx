@@ -1,8 +1,8 @@
 /** The parts that financing adds to the pages of orders and invoices. */
 
 import { advances, type Receivable, receivables } from "@touchmark/state";
-import { type Found, tasksIn } from "@touchmark/tasks";
-import * as finance from "@touchmark/tasks/finance";
+import { type Found, tasksIn } from "@touchmark/tasks/internal";
+import * as finance from "@touchmark/tasks/internal/finance";
 import { InvoiceLink } from "../invoices/sections.tsx";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import type { OrderView } from "../trade/order-view.ts";

@@ -1,7 +1,7 @@
 import { idToText, toId } from "@touchmark/core";
 import type { ArbitrationCase } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { describeDraw, readDraw, rejectArbiter } from "@touchmark/tasks/governance";
+import { describeDraw, readDraw, rejectArbiter } from "@touchmark/tasks/internal/governance";
 import { useMe } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";

@@ -1,4 +1,4 @@
-import { isVoter } from "@touchmark/tasks/governance";
+import { isVoter } from "@touchmark/tasks/internal/governance";
 import { useLocation } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";

@@ -1,4 +1,4 @@
-import { listParameters, type ParameterRow } from "@touchmark/tasks/governance";
+import { listParameters, type ParameterRow } from "@touchmark/tasks/internal/governance";
 import { useRead } from "../account/reads.tsx";
 import { Card } from "../ui/card.tsx";
 import { Loaded } from "../ui/states.tsx";

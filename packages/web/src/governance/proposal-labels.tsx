@@ -1,6 +1,6 @@
 import type { Action } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { describeAction, parameterChangeOf, subjectOf } from "@touchmark/tasks/governance";
+import { describeAction, parameterChangeOf, subjectOf } from "@touchmark/tasks/internal/governance";
 import { parameterLabel, parameterValueText } from "./parameter-labels.ts";
 
 /** A short title. The proposal's page also shows the full text that a vote signs. */

@@ -2,7 +2,7 @@ import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Proposal, proposals } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { isPendingProposal, listProposals, PROPOSAL_STATUSES } from "@touchmark/tasks/governance";
+import { isPendingProposal, listProposals, PROPOSAL_STATUSES } from "@touchmark/tasks/internal/governance";
 import { Landmark } from "lucide-preact";
 import type { List } from "../lists/list.ts";
 import { useCached } from "../records/cache.ts";

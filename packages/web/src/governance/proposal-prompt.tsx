@@ -1,9 +1,9 @@
 /** The dialog in which an operator chooses a kind of proposal and fills in its fields. */
 
 import { namesOnlyIn, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
-import { type AnyTask, type TaskReport, tasksIn } from "@touchmark/tasks";
-import { spellDurations } from "@touchmark/tasks/forms";
-import * as governance from "@touchmark/tasks/governance";
+import { type AnyTask, type TaskReport, tasksIn } from "@touchmark/tasks/internal";
+import { spellDurations } from "@touchmark/tasks/internal/forms";
+import * as governance from "@touchmark/tasks/internal/governance";
 import { Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";

@@ -1,13 +1,13 @@
 import { bytesToHex, idToText } from "@touchmark/core";
 import { fileDigests, type Proposal } from "@touchmark/state";
-import { getIfReadable } from "@touchmark/tasks";
+import { getIfReadable } from "@touchmark/tasks/internal";
 import {
   ballotsOf,
   isPendingProposal,
   parameterChangeOf,
   readParameter,
   showProposal,
-} from "@touchmark/tasks/governance";
+} from "@touchmark/tasks/internal/governance";
 import type { Describe } from "../declarations/record-view.ts";
 import { recordView } from "../reads/read-view.tsx";
 import { ParticipantLink } from "../records/links.tsx";

@@ -1,6 +1,6 @@
 import { type Id, idToText } from "@touchmark/core";
 import type { Proposal } from "@touchmark/state";
-import { isPendingProposal, type Tally } from "@touchmark/tasks/governance";
+import { isPendingProposal, type Tally } from "@touchmark/tasks/internal/governance";
 import { ParticipantLink } from "../records/links.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
 import { Card } from "../ui/card.tsx";

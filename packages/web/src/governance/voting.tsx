@@ -1,5 +1,5 @@
 import { type Id, idToText } from "@touchmark/core";
-import { type Ballots, type MemberBallot, voteOnProposal } from "@touchmark/tasks/governance";
+import { type Ballots, type MemberBallot, voteOnProposal } from "@touchmark/tasks/internal/governance";
 import { ThumbsDown, ThumbsUp } from "lucide-preact";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";

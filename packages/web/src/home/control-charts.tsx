@@ -7,7 +7,7 @@ import {
   type Figures,
   isOutlier,
   isOutside,
-} from "@touchmark/tasks/views";
+} from "@touchmark/tasks/internal/views";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
 import { parseId } from "../records/ids.ts";

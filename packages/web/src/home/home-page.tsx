@@ -1,5 +1,5 @@
 import { employers } from "@touchmark/state";
-import { type Figures, readFigures } from "@touchmark/tasks/views";
+import { type Figures, readFigures } from "@touchmark/tasks/internal/views";
 import { useLocation } from "preact-iso";
 import { useMe, useWorkplace } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";

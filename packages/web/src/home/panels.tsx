@@ -11,7 +11,7 @@ import {
   total,
   totalsOf,
   yieldOf,
-} from "@touchmark/tasks/views";
+} from "@touchmark/tasks/internal/views";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { DAY_MS } from "../payments/earnings-summary.ts";

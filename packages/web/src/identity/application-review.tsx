@@ -8,7 +8,7 @@ import {
   listApplications,
   type QueuedApplication,
   rejectApplication,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { Inbox, RefreshCw } from "lucide-preact";
 import { useState } from "preact/hooks";
 import type { Connection } from "../account/connection.ts";

@@ -1,6 +1,11 @@
 import { idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
-import { approveRequest, operationsOf, rejectRequest, showApprovals } from "@touchmark/tasks/identity";
+import {
+  approveRequest,
+  operationsOf,
+  rejectRequest,
+  showApprovals,
+} from "@touchmark/tasks/internal/identity";
 import { Read } from "../account/reads.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { OperationView } from "../records/operation-view.tsx";

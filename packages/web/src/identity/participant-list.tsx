@@ -9,7 +9,7 @@ import {
   revokeRoles,
   suspendParticipant,
   verifyParticipant,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { Search } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { declaredList } from "../lists/declared-list.ts";

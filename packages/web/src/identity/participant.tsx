@@ -1,8 +1,8 @@
 import { ignoreDenial } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
-import { participantName } from "@touchmark/tasks";
-import { type Profile, readProfile } from "@touchmark/tasks/identity";
+import { participantName } from "@touchmark/tasks/internal";
+import { type Profile, readProfile } from "@touchmark/tasks/internal/identity";
 import { BusinessesOnly } from "../account/businesses-only.tsx";
 import { Read } from "../account/reads.tsx";
 import type { Describe } from "../declarations/record-view.ts";

@@ -2,7 +2,7 @@
 import { InputError } from "@touchmark/client";
 import { publicKeyOfFile, signerOf } from "@touchmark/client/keys";
 import { concatBytes, equalBytes, idToText } from "@touchmark/core";
-import { listServers, type TaskClient } from "@touchmark/tasks";
+import { listServers, type TaskClient } from "@touchmark/tasks/internal";
 import {
   callRegistrar,
   callRegistrarAs,
@@ -10,7 +10,7 @@ import {
   OPEN_ROUTES,
   type RegistrarServer,
   SIGNED_ROUTES,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { Fingerprint } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";

@@ -1,4 +1,4 @@
-import { erasePersonalData, exportPersonalData } from "@touchmark/tasks/identity";
+import { erasePersonalData, exportPersonalData } from "@touchmark/tasks/internal/identity";
 import { Download } from "lucide-preact";
 import { useAction } from "../account/action.tsx";
 import { type Connection, nameOfHolder } from "../account/connection.ts";

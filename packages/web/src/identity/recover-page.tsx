@@ -2,7 +2,7 @@
 import { InputError } from "@touchmark/client";
 import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
-import { participantName, resolveParticipant, type TaskClient } from "@touchmark/tasks";
+import { participantName, resolveParticipant, type TaskClient } from "@touchmark/tasks/internal";
 import {
   checkRecoveryCode,
   confirmationOf,
@@ -17,8 +17,8 @@ import {
   type SentCode,
   sendEmailCode,
   sendRecoveryRequest,
-} from "@touchmark/tasks/identity";
-import { recoveryTransferText } from "@touchmark/tasks/payments";
+} from "@touchmark/tasks/internal/identity";
+import { recoveryTransferText } from "@touchmark/tasks/internal/payments";
 import { Download } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";

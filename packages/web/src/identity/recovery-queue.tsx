@@ -1,7 +1,11 @@
 /** The requests for a recovery that wait on a registrar's server. */
 import { bytesToHex } from "@touchmark/core";
 import { participants } from "@touchmark/state";
-import { listRecoveryRequests, type QueuedRecovery, recoverAccount } from "@touchmark/tasks/identity";
+import {
+  listRecoveryRequests,
+  type QueuedRecovery,
+  recoverAccount,
+} from "@touchmark/tasks/internal/identity";
 import { useAction } from "../account/action.tsx";
 import type { Connection } from "../account/connection.ts";
 import { readingSigner } from "../account/connection.ts";

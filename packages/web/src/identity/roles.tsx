@@ -1,5 +1,5 @@
 import { type Role, TRADING_ROLES } from "@touchmark/state";
-import { PARTICIPANT_BADGES } from "@touchmark/tasks/identity";
+import { PARTICIPANT_BADGES } from "@touchmark/tasks/internal/identity";
 import { Badge, statusBadge } from "../ui/badge.tsx";
 import { Checkbox } from "../ui/forms/fields.tsx";
 import { humanize } from "../ui/text.ts";

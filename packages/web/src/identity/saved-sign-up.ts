@@ -16,7 +16,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { countryCode, roleSchema, TRADING_ROLES } from "@touchmark/state";
-import { CODE_VALID_MINUTES, TICKET_BYTES } from "@touchmark/tasks/identity";
+import { CODE_VALID_MINUTES, TICKET_BYTES } from "@touchmark/tasks/internal/identity";
 
 const SIGN_UP = "touchmark.sign-up";
 const ENTRY_BYTES_MAX = 1_024;

@@ -1,7 +1,7 @@
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
-import { operationName } from "@touchmark/tasks";
-import { activeSessions, revokeSession, type SessionState } from "@touchmark/tasks/identity";
+import { operationName } from "@touchmark/tasks/internal";
+import { activeSessions, revokeSession, type SessionState } from "@touchmark/tasks/internal/identity";
 import { MonitorSmartphone } from "lucide-preact";
 import { Read } from "../account/reads.tsx";
 import { Money } from "../records/money.tsx";

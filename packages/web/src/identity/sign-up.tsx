@@ -3,7 +3,7 @@ import { InputError } from "@touchmark/client";
 import { encryptKeyFile, newKey, signerOf } from "@touchmark/client/keys";
 import { equalBytes, idToText, type SecretKey } from "@touchmark/core";
 import type { Role } from "@touchmark/state";
-import { participantName, type TaskClient } from "@touchmark/tasks";
+import { participantName, type TaskClient } from "@touchmark/tasks/internal";
 import {
   checkSignUp,
   confirmEmail,
@@ -16,7 +16,7 @@ import {
   type SignUpProfile,
   sendEmailCode,
   signUp,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import type { StoredKey } from "../account/database.ts";

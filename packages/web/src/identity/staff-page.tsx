@@ -10,7 +10,7 @@ import {
   type Nanos,
 } from "@touchmark/core";
 import { STAFF_ROLES, spentBy, staffLog } from "@touchmark/state";
-import { collectPages, type SummaryLine, type TaskClient } from "@touchmark/tasks";
+import { collectPages, type SummaryLine, type TaskClient } from "@touchmark/tasks/internal";
 import {
   type AuditorAccess,
   acceptAuditorAccess,
@@ -31,7 +31,7 @@ import {
   STAFF_ROLE_TEXTS,
   type StaffMember,
   staffMember,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";

@@ -1,6 +1,11 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { payInvoice, RECEIVABLE_COLUMNS, readInvoiceCharge, showInvoice } from "@touchmark/tasks/invoices";
+import {
+  payInvoice,
+  RECEIVABLE_COLUMNS,
+  readInvoiceCharge,
+  showInvoice,
+} from "@touchmark/tasks/internal/invoices";
 import type { Describe } from "../declarations/record-view.ts";
 import { factsOf, recordView } from "../reads/read-view.tsx";
 import { Card } from "../ui/card.tsx";

@@ -1,4 +1,4 @@
-import { invoiceList } from "@touchmark/tasks/invoices";
+import { invoiceList } from "@touchmark/tasks/internal/invoices";
 import { ReceiptText } from "lucide-preact";
 import { allDeclared } from "../declarations/registry.ts";
 import { declaredList } from "../lists/declared-list.ts";

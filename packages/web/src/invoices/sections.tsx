@@ -2,7 +2,7 @@
 import { type Id, idToText } from "@touchmark/core";
 import { type Receivable, receivables } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { readOrderCharge, waiveReceivable } from "@touchmark/tasks/invoices";
+import { readOrderCharge, waiveReceivable } from "@touchmark/tasks/internal/invoices";
 import { RecordTasks } from "../tasks/task-controls.tsx";
 import type { OrderView } from "../trade/order-view.ts";
 import { ButtonLink } from "../ui/button.tsx";

@@ -1,6 +1,6 @@
 import { type IdKind, idToText } from "@touchmark/core";
-import { kindOf } from "@touchmark/tasks";
-import { columnsIn, type EntityList } from "@touchmark/tasks/reads";
+import { kindOf } from "@touchmark/tasks/internal";
+import { columnsIn, type EntityList } from "@touchmark/tasks/internal/reads";
 import type { ComponentChildren } from "preact";
 import { webColumns } from "../reads/values.tsx";
 import { recordPath } from "../records/record-link.tsx";

@@ -2,7 +2,7 @@
 import type { Id, IdKind } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import type { AnyTask, Found, TaskClient } from "@touchmark/tasks";
-import type { Badges } from "@touchmark/tasks/reads";
+import type { Badges } from "@touchmark/tasks/internal/reads";
 import type { LucideIcon } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import type { Me } from "../account/account.ts";

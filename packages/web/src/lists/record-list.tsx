@@ -1,7 +1,7 @@
 /** The list of any kind of record. Unless it has a `source`, the node searches, sorts and pages it. */
 import { type IdKind, idToText } from "@touchmark/core";
 import { listAudienceOf } from "@touchmark/state";
-import { kindOf } from "@touchmark/tasks";
+import { kindOf } from "@touchmark/tasks/internal";
 import { SearchX } from "lucide-preact";
 import { Fragment } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";

@@ -1,7 +1,7 @@
 /** The check boxes of a list, and the actions on the selected rows. */
 import { type IdKind, idToText } from "@touchmark/core";
-import { kindOf, performForEach, recordFieldOf, type TaskClient, viewerOf } from "@touchmark/tasks";
-import { isTaskForStaff } from "@touchmark/tasks/forms";
+import { kindOf, performForEach, recordFieldOf, type TaskClient, viewerOf } from "@touchmark/tasks/internal";
+import { isTaskForStaff } from "@touchmark/tasks/internal/forms";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useMe, useWorkplace } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";

@@ -1,5 +1,5 @@
 import type { AnyTask } from "@touchmark/tasks";
-import { isTaskForStaff } from "@touchmark/tasks/forms";
+import { isTaskForStaff } from "@touchmark/tasks/internal/forms";
 import { useWorkplace } from "../account/account.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 

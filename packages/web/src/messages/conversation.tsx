@@ -2,7 +2,7 @@
 import "./messages.css";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { orders } from "@touchmark/state";
-import { participantName, type TaskClient } from "@touchmark/tasks";
+import { participantName, type TaskClient } from "@touchmark/tasks/internal";
 import {
   activeMessageKey,
   blockedSenders,
@@ -18,7 +18,7 @@ import {
   sendMessage,
   showToArbiter,
   unblockSender,
-} from "@touchmark/tasks/messages";
+} from "@touchmark/tasks/internal/messages";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { type Me, useClient, useHasMessages, useMe, useWorkplace } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";

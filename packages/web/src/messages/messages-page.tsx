@@ -1,6 +1,6 @@
 import { idToText } from "@touchmark/core";
 import { orders, rfqs } from "@touchmark/state";
-import type { ConversationSummary, Subject } from "@touchmark/tasks/messages";
+import type { ConversationSummary, Subject } from "@touchmark/tasks/internal/messages";
 import { MessagesSquare } from "lucide-preact";
 import { useState } from "preact/hooks";
 import type { Me } from "../account/account.ts";

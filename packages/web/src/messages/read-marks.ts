@@ -35,7 +35,7 @@ export function useIsUnread(): (conversation: ConversationSummary) => boolean {
 
 /** Undefined if messages are not set up. The code is loaded on demand, because every page shows the count. */
 async function readOverview(client: TaskClient): Promise<readonly ConversationSummary[] | undefined> {
-  const { findKeyring, listConversations } = await import("@touchmark/tasks/overview");
+  const { findKeyring, listConversations } = await import("@touchmark/tasks/internal/overview");
   return (await findKeyring(client)) && (await listConversations(client));
 }
 

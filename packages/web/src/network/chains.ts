@@ -3,7 +3,7 @@ import { signal } from "@preact/signals";
 import { LightApi } from "@touchmark/client";
 import { LightClient, readAnchoredSet, type WebConfig } from "@touchmark/client/light";
 import { equalBytes, fromJson, type Id, idToText, isRejection, toJson } from "@touchmark/core";
-import { type ChannelNode, channelNodes } from "@touchmark/tasks";
+import { type ChannelNode, channelNodes } from "@touchmark/tasks/internal";
 import { network, nodeUrl } from "./network.ts";
 import { withTrustStore } from "./trust-store.ts";
 

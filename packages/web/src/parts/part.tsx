@@ -2,7 +2,7 @@ import { ignoreDenial } from "@touchmark/client";
 import { partLabel } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
-import * as partTasks from "@touchmark/tasks/parts";
+import * as partTasks from "@touchmark/tasks/internal/parts";
 import { Certify } from "../certification/certificate.tsx";
 import type { Describe } from "../declarations/record-view.ts";
 import { outputView, recordView } from "../reads/read-view.tsx";

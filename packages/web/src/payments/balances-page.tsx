@@ -1,4 +1,4 @@
-import { type CurrencyBalance, createHold, transferMoney } from "@touchmark/tasks/payments";
+import { type CurrencyBalance, createHold, transferMoney } from "@touchmark/tasks/internal/payments";
 import { Send, ShieldCheck, Wallet } from "lucide-preact";
 import { type Me, useMe } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";

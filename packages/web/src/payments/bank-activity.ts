@@ -1,4 +1,4 @@
-import { type BankActivity, readBankActivity } from "@touchmark/tasks/payments";
+import { type BankActivity, readBankActivity } from "@touchmark/tasks/internal/payments";
 import { useEffect } from "preact/hooks";
 import { useConnection } from "../account/account.ts";
 import { readingSigner } from "../account/connection.ts";

@@ -8,7 +8,7 @@ import {
   readBalances,
   WITHDRAWAL_BADGES,
   withdrawMoney,
-} from "@touchmark/tasks/payments";
+} from "@touchmark/tasks/internal/payments";
 import { Landmark, Plus } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLiveRead } from "../account/reads.tsx";

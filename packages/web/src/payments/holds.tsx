@@ -1,15 +1,15 @@
 import type { HoldPurpose } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
-import { type Found, type TaskClient, tasksIn } from "@touchmark/tasks";
-import * as payments from "@touchmark/tasks/payments";
+import { type Found, type TaskClient, tasksIn } from "@touchmark/tasks/internal";
 import {
   type CurrencyBalance,
   type ProvenHold,
   readHolds,
   readHoldsOfOthers,
   unexplainedHeld,
-} from "@touchmark/tasks/payments";
+} from "@touchmark/tasks/internal/payments";
+import * as payments from "@touchmark/tasks/payments";
 import { useLiveRead, useRead } from "../account/reads.tsx";
 import { findDeclared } from "../declarations/registry.ts";
 import { valueOfLoad } from "../network/use-load.ts";

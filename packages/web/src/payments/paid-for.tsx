@@ -1,7 +1,7 @@
 import { entityOfId, shortIdText } from "@touchmark/client/text";
 import { type Id, idToText, toId } from "@touchmark/core";
 import { fileRequests, files } from "@touchmark/state";
-import { getIfReadable, recordName, type TaskClient } from "@touchmark/tasks";
+import { getIfReadable, recordName, type TaskClient } from "@touchmark/tasks/internal";
 import { useCached } from "../records/cache.ts";
 import { fileTitle } from "../records/file-title.ts";
 import { recordHref } from "../records/ids.ts";

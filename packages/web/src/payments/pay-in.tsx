@@ -1,7 +1,7 @@
 import { qrPath } from "@touchmark/client/light";
 import { balances } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { type PayInInstructions, readPayInInstructions } from "@touchmark/tasks/payments";
+import { type PayInInstructions, readPayInInstructions } from "@touchmark/tasks/internal/payments";
 import { ExternalLink, ShieldCheck } from "lucide-preact";
 import { useEffect, useRef } from "preact/hooks";
 import { Read, useLiveRead } from "../account/reads.tsx";

@@ -3,14 +3,14 @@
 import { type NamedMeasurement, parseMeasurement } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { type Machine, machines, type Version } from "@touchmark/state";
-import { type Found, findMine, type TaskClient } from "@touchmark/tasks";
-import { quantityText } from "@touchmark/tasks/forms";
+import { type Found, findMine, type TaskClient } from "@touchmark/tasks/internal";
+import { quantityText } from "@touchmark/tasks/internal/forms";
 import {
   compareWithTolerances,
   inspectUnits,
   isCalibrated,
   type SealedUnit,
-} from "@touchmark/tasks/production";
+} from "@touchmark/tasks/internal/production";
 import { useState } from "preact/hooks";
 import { Read } from "../account/reads.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";

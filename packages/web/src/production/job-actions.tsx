@@ -3,7 +3,7 @@
 import { idToText } from "@touchmark/core";
 import { designVersions, type Job, lots, machines, materialsOf } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { quantityText } from "@touchmark/tasks/forms";
+import { quantityText } from "@touchmark/tasks/internal/forms";
 import {
   acknowledgeJobRecalls,
   cancelJob,
@@ -14,7 +14,7 @@ import {
   readLotLines,
   startJob,
   unacknowledgedRecalls,
-} from "@touchmark/tasks/production";
+} from "@touchmark/tasks/internal/production";
 import { hasMachineKey } from "../account/machine-keys.ts";
 import { Read, useLiveRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

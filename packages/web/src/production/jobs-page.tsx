@@ -1,6 +1,6 @@
 import { idToText } from "@touchmark/core";
 import type { Job } from "@touchmark/state";
-import { createJob, jobList, startJob } from "@touchmark/tasks/production";
+import { createJob, jobList, startJob } from "@touchmark/tasks/internal/production";
 import { Hammer } from "lucide-preact";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";

@@ -1,7 +1,7 @@
 import { idToText } from "@touchmark/core";
 import type { Lot } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { LOT_STATUSES } from "@touchmark/tasks/production";
+import { LOT_STATUSES } from "@touchmark/tasks/internal/production";
 import { WarningBadges } from "../records/warnings.tsx";
 import { Badge, statusBadge } from "../ui/badge.tsx";
 import { dateOf } from "../ui/time.tsx";

@@ -10,7 +10,7 @@ import {
   rejectMachine,
   resumeMachine,
   suspendMachine,
-} from "@touchmark/tasks/production";
+} from "@touchmark/tasks/internal/production";
 import { Plus, Printer } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { hasMachineKey, provideNewKey } from "../account/machine-keys.ts";

@@ -1,7 +1,7 @@
 import { idToText } from "@touchmark/core";
 import { batches, type Lot, lots } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { quantityText } from "@touchmark/tasks/forms";
+import { quantityText } from "@touchmark/tasks/internal/forms";
 import {
   acceptLot,
   cancelLotTransfer,
@@ -14,7 +14,7 @@ import {
   rejectLot,
   releaseLot,
   transferLot,
-} from "@touchmark/tasks/production";
+} from "@touchmark/tasks/internal/production";
 import { Layers, Plus } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { declaredList } from "../lists/declared-list.ts";

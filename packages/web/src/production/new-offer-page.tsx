@@ -3,7 +3,7 @@
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { createOffer, ownFabricators } from "@touchmark/tasks/trade";
+import { createOffer, ownFabricators } from "@touchmark/tasks/internal/trade";
 import { useLocation } from "preact-iso";
 import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";

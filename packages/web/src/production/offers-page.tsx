@@ -1,7 +1,7 @@
 import { idToText } from "@touchmark/core";
 import { designVersions, type Offer, offerSales } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { cancelOffer, offerList } from "@touchmark/tasks/trade";
+import { cancelOffer, offerList } from "@touchmark/tasks/internal/trade";
 import { Plus, Tag } from "lucide-preact";
 import { useClient } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";

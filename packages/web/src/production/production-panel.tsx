@@ -3,14 +3,14 @@
 import { type Id, idToText } from "@touchmark/core";
 import type { Job } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { defaultFileName, resolveFile } from "@touchmark/tasks/files";
+import { defaultFileName, resolveFile } from "@touchmark/tasks/internal/files";
 import {
   type OrderProduction,
   type ProductionStep,
   productionSteps,
   readOrderProduction,
   type SealedUnit,
-} from "@touchmark/tasks/production";
+} from "@touchmark/tasks/internal/production";
 import { Clock, Download } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { ActionButton } from "../account/action-button.tsx";

@@ -5,7 +5,7 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { kits, type Lot, materialsOf } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { quantityText } from "@touchmark/tasks/forms";
+import { quantityText } from "@touchmark/tasks/internal/forms";
 import {
   createJob,
   materialKindsOf,
@@ -13,8 +13,8 @@ import {
   readLotLines,
   startJob,
   stockLots,
-} from "@touchmark/tasks/production";
-import { ownFabricators } from "@touchmark/tasks/trade";
+} from "@touchmark/tasks/internal/production";
+import { ownFabricators } from "@touchmark/tasks/internal/trade";
 import { useState } from "preact/hooks";
 import { hasMachineKey } from "../account/machine-keys.ts";
 import { Read } from "../account/reads.tsx";

@@ -1,14 +1,14 @@
 /** The controls for one production step of the viewer. */
 
 import { type Id, idToText } from "@touchmark/core";
-import type { OrderProduction, ProductionStep, SealedUnit } from "@touchmark/tasks/production";
+import type { OrderProduction, ProductionStep, SealedUnit } from "@touchmark/tasks/internal/production";
 import {
   assembleOrder,
   deliverOrder,
   receiveOrder,
   settlesOnCustody,
   shipOrder,
-} from "@touchmark/tasks/trade";
+} from "@touchmark/tasks/internal/trade";
 import { activateSeals, reworkUnit, scrapUnit } from "@touchmark/tasks/units";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { AttachSeals, WithChips } from "../units/seal-actions.tsx";

@@ -1,5 +1,5 @@
-import type { OrderProduction, ProductionStep } from "@touchmark/tasks/production";
-import { settlesOnCustody } from "@touchmark/tasks/trade";
+import type { OrderProduction, ProductionStep } from "@touchmark/tasks/internal/production";
+import { settlesOnCustody } from "@touchmark/tasks/internal/trade";
 import { countOf } from "../ui/text.ts";
 
 interface StepText {

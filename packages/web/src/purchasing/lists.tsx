@@ -8,7 +8,7 @@ import {
   despatchShipment,
   purchaseList,
   shipmentList,
-} from "@touchmark/tasks/purchasing";
+} from "@touchmark/tasks/internal/purchasing";
 import { ClipboardList, ScanLine, Truck } from "lucide-preact";
 import { Read } from "../account/reads.tsx";
 import { declaredList } from "../lists/declared-list.ts";

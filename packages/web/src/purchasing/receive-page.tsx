@@ -12,7 +12,7 @@ import {
   parseSscc,
   receiveShipment,
   type ShipmentPage as ShipmentView,
-} from "@touchmark/tasks/purchasing";
+} from "@touchmark/tasks/internal/purchasing";
 import { useState } from "preact/hooks";
 import { useLocation, useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";

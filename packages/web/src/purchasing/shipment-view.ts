@@ -1,6 +1,6 @@
 import { type Id, idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
-import { isUnderway, readPacking, readShipmentPage } from "@touchmark/tasks/purchasing";
+import { isUnderway, readPacking, readShipmentPage } from "@touchmark/tasks/internal/purchasing";
 import type { Me } from "../account/account.ts";
 import { cached } from "../records/cache.ts";
 import { isMe } from "../records/own-records.tsx";

@@ -6,7 +6,7 @@ import {
   type Place,
   partsIn,
   type Section,
-} from "@touchmark/tasks/reads";
+} from "@touchmark/tasks/internal/reads";
 import { type ComponentChildren, Fragment } from "preact";
 import type { RecordView } from "../declarations/record-view.ts";
 import { DocumentList } from "../records/document-list.tsx";

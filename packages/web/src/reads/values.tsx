@@ -1,5 +1,5 @@
 /** Renders the values that a read or a list declares. */
-import { type Columns, columnsIn, type Value } from "@touchmark/tasks/reads";
+import { type Columns, columnsIn, type Value } from "@touchmark/tasks/internal/reads";
 import type { ComponentChildren } from "preact";
 import { parseId, recordHref } from "../records/ids.ts";
 import { DesignLink, DesignTitle, ParticipantLink, ParticipantName, UnitSerial } from "../records/links.tsx";

@@ -2,7 +2,7 @@ import { type RecalledUnit, SEARCH_PAGE_MAX } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import type { Recall } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import * as recallTasks from "@touchmark/tasks/recalls";
+import * as recallTasks from "@touchmark/tasks/internal/recalls";
 import { useMe } from "../account/account.ts";
 import { Read, useRead } from "../account/reads.tsx";
 import type { Describe } from "../declarations/record-view.ts";

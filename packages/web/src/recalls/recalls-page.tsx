@@ -1,6 +1,6 @@
 import type { Recall } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { describeRecalled, recallList } from "@touchmark/tasks/recalls";
+import { describeRecalled, recallList } from "@touchmark/tasks/internal/recalls";
 import { ShieldCheck } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";

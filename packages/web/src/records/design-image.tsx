@@ -2,7 +2,13 @@
 
 import { type Id, idToText } from "@touchmark/core";
 import type { Attachment } from "@touchmark/state";
-import { imagesAmong, metadataAmong, readImage, type TaskClient, versionFiles } from "@touchmark/tasks";
+import {
+  imagesAmong,
+  metadataAmong,
+  readImage,
+  type TaskClient,
+  versionFiles,
+} from "@touchmark/tasks/internal";
 import { Box } from "lucide-preact";
 import { useContext, useEffect, useState } from "preact/hooks";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

@@ -1,4 +1,4 @@
-import { findVersions } from "@touchmark/tasks/views";
+import { findVersions } from "@touchmark/tasks/internal/views";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";

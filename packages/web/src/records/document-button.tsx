@@ -1,5 +1,5 @@
 import type { TaskClient } from "@touchmark/tasks";
-import type * as Documents from "@touchmark/tasks/documents";
+import type * as Documents from "@touchmark/tasks/internal/documents";
 import { Download } from "lucide-preact";
 import { ActionButton } from "../account/action-button.tsx";
 import { download } from "../ui/download.ts";
@@ -12,7 +12,7 @@ interface DocumentButtonProps {
 /** The PDF is made in this browser, because no node can read the address. */
 export function DocumentButton({ title, read }: DocumentButtonProps) {
   const save = async (client: TaskClient): Promise<void> => {
-    const documents = await import("@touchmark/tasks/documents");
+    const documents = await import("@touchmark/tasks/internal/documents");
     const content = await read(documents, client);
     const { bytes } = await documents.documentToPdf(content, documents.canvasFont());
     download(content.fileName, new Uint8Array(bytes));

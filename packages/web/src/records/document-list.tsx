@@ -2,8 +2,8 @@
 import { extensionOf } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
-import { fetchFile, messageOf } from "@touchmark/tasks/files";
-import type { ListedDocument } from "@touchmark/tasks/trade";
+import { fetchFile, messageOf } from "@touchmark/tasks/internal/files";
+import type { ListedDocument } from "@touchmark/tasks/internal/trade";
 import { FileText } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { ActionButton } from "../account/action-button.tsx";

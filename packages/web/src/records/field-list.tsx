@@ -3,14 +3,14 @@
 import { formatShare } from "@touchmark/client/files";
 import { entityOfId, type Units, unitsOf } from "@touchmark/client/text";
 import { Amount, type FieldShapes, type Json, Nanos, Quantity, type Shape } from "@touchmark/core";
-import { operationName } from "@touchmark/tasks";
+import { operationName } from "@touchmark/tasks/internal";
 import {
   fieldLabel,
   isCryptographic,
   quantityText,
   readUnitsOf,
   spellDurations,
-} from "@touchmark/tasks/forms";
+} from "@touchmark/tasks/internal/forms";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Details } from "../ui/details.tsx";
 import { Hex } from "../ui/hex.tsx";

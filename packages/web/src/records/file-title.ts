@@ -1,8 +1,8 @@
 import { extensionOf, shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import type { Attachment } from "@touchmark/state";
-import { type TaskClient, versionTitle } from "@touchmark/tasks";
-import { type FileRef, fileUseOf } from "@touchmark/tasks/files";
+import { type TaskClient, versionTitle } from "@touchmark/tasks/internal";
+import { type FileRef, fileUseOf } from "@touchmark/tasks/internal/files";
 import { cached } from "./cache.ts";
 
 const ROLE_NAMES: Readonly<Record<Attachment["role"], string>> = {

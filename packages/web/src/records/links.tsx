@@ -2,7 +2,7 @@
 import { shortId } from "@touchmark/client/text";
 import { type Id, type IdKind, idToText } from "@touchmark/core";
 import { publicUnits } from "@touchmark/state";
-import { participantName, versionTitle } from "@touchmark/tasks";
+import { participantName, versionTitle } from "@touchmark/tasks/internal";
 import type { Load } from "../network/use-load.ts";
 import { Copyable } from "../ui/copyable.tsx";
 import { LoadingText } from "../ui/states.tsx";

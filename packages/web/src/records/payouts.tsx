@@ -1,5 +1,5 @@
 /** Who receives what from an order. */
-import type { OrderPayout } from "@touchmark/tasks/trade";
+import type { OrderPayout } from "@touchmark/tasks/internal/trade";
 import type { ComponentChildren } from "preact";
 import { ParticipantName } from "./links.tsx";
 import { Money } from "./money.tsx";

@@ -1,7 +1,7 @@
 import { entityOfId, shortIdText } from "@touchmark/client/text";
 import type { Role } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { type PickerOption, participantOptions } from "@touchmark/tasks/forms";
+import { type PickerOption, participantOptions } from "@touchmark/tasks/internal/forms";
 import { useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
 import { Combobox } from "../ui/forms/combobox.tsx";

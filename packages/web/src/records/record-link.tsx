@@ -1,8 +1,8 @@
 import { entityOfId, shortIdText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, toId, toJson } from "@touchmark/core";
 import { certificateSubject, certificates, channelLink, SINGLETON_KEY } from "@touchmark/state";
-import { withRecordNames } from "@touchmark/tasks/forms";
-import { recordTitle } from "@touchmark/tasks/views";
+import { withRecordNames } from "@touchmark/tasks/internal/forms";
+import { recordTitle } from "@touchmark/tasks/internal/views";
 import { currentChain, isInChannel } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { capitalize } from "../ui/text.ts";

@@ -2,7 +2,7 @@
 import { ignoreDenial } from "@touchmark/client";
 import { bytesToHex } from "@touchmark/core";
 import { type StaffAction, staffActions } from "@touchmark/state";
-import { operationName } from "@touchmark/tasks";
+import { operationName } from "@touchmark/tasks/internal";
 import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";

@@ -1,6 +1,6 @@
 /** The open recalls and the failed or revoked certificates of designs, lots and units, as badges or notices. */
 import type { Warning } from "@touchmark/api";
-import { readWarnings, type TaskClient, WARNING_LABELS, warningsOf } from "@touchmark/tasks";
+import { readWarnings, type TaskClient, WARNING_LABELS, warningsOf } from "@touchmark/tasks/internal";
 import type { ComponentChildren } from "preact";
 import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";

@@ -1,6 +1,6 @@
 import { coreDeposits } from "@touchmark/state";
-import { tasksIn } from "@touchmark/tasks";
-import * as remanufacture from "@touchmark/tasks/remanufacture";
+import { tasksIn } from "@touchmark/tasks/internal";
+import * as remanufacture from "@touchmark/tasks/internal/remanufacture";
 import { Undo2 } from "lucide-preact";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";

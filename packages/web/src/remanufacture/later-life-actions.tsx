@@ -4,15 +4,15 @@ import { formatMeasurement } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { designVersions, type Unit } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { formatTolerance } from "@touchmark/tasks/production";
+import { formatTolerance } from "@touchmark/tasks/internal/production";
 import {
   reconditionUnit,
   recyclableMaterial,
   recycleUnit,
   remanufactureUnit,
   repairUnit,
-} from "@touchmark/tasks/remanufacture";
-import { laterLifeOf } from "@touchmark/tasks/service";
+} from "@touchmark/tasks/internal/remanufacture";
+import { laterLifeOf } from "@touchmark/tasks/internal/service";
 import { useLiveRead, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { isMe } from "../records/own-records.tsx";

@@ -1,8 +1,8 @@
 import { durationInWords, shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { type Licence, licences, type RemanufactureTerms, remanufactureQuotaAt } from "@touchmark/state";
-import { findOwnVersions, type TaskClient, versionTitle } from "@touchmark/tasks";
 import { revokeLicence } from "@touchmark/tasks/designs";
+import { findOwnVersions, type TaskClient, versionTitle } from "@touchmark/tasks/internal";
 import { grantRemanufacture } from "@touchmark/tasks/remanufacture";
 import { RefreshCw } from "lucide-preact";
 import { useClient } from "../account/account.ts";

@@ -1,7 +1,7 @@
 import { idToText } from "@touchmark/core";
 import { rewardClaims, rewards } from "@touchmark/state/rewards";
-import { tasksIn } from "@touchmark/tasks";
-import * as tasks from "@touchmark/tasks/rewards";
+import { tasksIn } from "@touchmark/tasks/internal";
+import * as tasks from "@touchmark/tasks/internal/rewards";
 import type { Describe } from "../declarations/record-view.ts";
 import { recordView } from "../reads/read-view.tsx";
 import { webColumns } from "../reads/values.tsx";

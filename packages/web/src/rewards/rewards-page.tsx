@@ -1,4 +1,4 @@
-import { rewardList } from "@touchmark/tasks/rewards";
+import { rewardList } from "@touchmark/tasks/internal/rewards";
 import { Gift, Plus } from "lucide-preact";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";

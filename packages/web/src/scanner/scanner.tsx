@@ -1,4 +1,4 @@
-import { ssccIn } from "@touchmark/tasks/purchasing";
+import { ssccIn } from "@touchmark/tasks/internal/purchasing";
 import { Camera } from "lucide-preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";

@@ -4,7 +4,7 @@ import {
   ruleOnWarrantyClaim,
   showWarrantyClaim,
   warrantyClaimList,
-} from "@touchmark/tasks/service";
+} from "@touchmark/tasks/internal/service";
 import { ShieldCheck } from "lucide-preact";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";

@@ -1,6 +1,6 @@
 import type { Maintenance } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
-import { dueColumns } from "@touchmark/tasks/service";
+import { dueColumns } from "@touchmark/tasks/internal/service";
 import type { ComponentChildren } from "preact";
 import { webColumns } from "../reads/values.tsx";
 import { UnitSerial } from "../records/links.tsx";

@@ -2,8 +2,8 @@
 
 import { type Id, idToText } from "@touchmark/core";
 import type { CoreDeposit, WarrantyClaim } from "@touchmark/state";
-import { type TaskClient, tasksIn } from "@touchmark/tasks";
-import type { AnyRead } from "@touchmark/tasks/reads";
+import { type TaskClient, tasksIn } from "@touchmark/tasks/internal";
+import type { AnyRead } from "@touchmark/tasks/internal/reads";
 import * as service from "@touchmark/tasks/service";
 import type { ComponentProps } from "preact";
 import { useLiveRead } from "../account/reads.tsx";

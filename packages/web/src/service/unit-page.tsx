@@ -10,7 +10,13 @@ import {
 } from "@touchmark/client/light";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { publicUnits, serviceAuthorisations, units } from "@touchmark/state";
-import { type AnyTask, getIfReadable, namedUnits, readUnitUsage, type TaskClient } from "@touchmark/tasks";
+import {
+  type AnyTask,
+  getIfReadable,
+  namedUnits,
+  readUnitUsage,
+  type TaskClient,
+} from "@touchmark/tasks/internal";
 import {
   authoriseService,
   readServiceHistory,
@@ -19,7 +25,7 @@ import {
   revokeService,
   serviceColumns,
   submitReading,
-} from "@touchmark/tasks/service";
+} from "@touchmark/tasks/internal/service";
 import { useMemo } from "preact/hooks";
 import { useRoute } from "preact-iso";
 import { type Me, useClient, useMe } from "../account/account.ts";

@@ -1,5 +1,5 @@
 import { idToText } from "@touchmark/core";
-import { claimableWarranties, createWarrantyClaim } from "@touchmark/tasks/service";
+import { claimableWarranties, createWarrantyClaim } from "@touchmark/tasks/internal/service";
 import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { isMe } from "../records/own-records.tsx";

@@ -100,7 +100,7 @@ export async function readTraits(client: TaskClient, me: Me | undefined): Promis
   if (me === undefined) return [];
   const holds = async (entity: ListedEntity<unknown, unknown>) =>
     (await client.api.list(entity, { of: me.idText, limit: 1 })).items.length > 0;
-  const isOperator = async () => (await import("@touchmark/tasks/overview")).isVoter(client);
+  const isOperator = async () => (await import("@touchmark/tasks/internal/overview")).isVoter(client);
   const checks: readonly (readonly [readonly Trait[], Promise<boolean> | boolean])[] = [
     ...allDeclared((it) => it.partyPages).map(
       ({ entity, pages }) => [pages.map((it) => `party ${it}` as const), holds(entity)] as const,

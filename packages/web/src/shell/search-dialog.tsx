@@ -1,6 +1,6 @@
 /** Finds the pages, tasks and records of this user. */
 
-import { bestMatches, type PickerOption, searchOptions } from "@touchmark/tasks/forms";
+import { bestMatches, type PickerOption, searchOptions } from "@touchmark/tasks/internal/forms";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import type { Trait } from "../declarations/destination.ts";

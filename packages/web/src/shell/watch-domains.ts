@@ -1,4 +1,4 @@
-import { readDisabledDomains } from "@touchmark/tasks";
+import { readDisabledDomains } from "@touchmark/tasks/internal";
 import { currentClient } from "../account/account.ts";
 import { disabledDomains } from "../declarations/registry.ts";
 import { ledgerRevision, refreshPages } from "../network/updates.ts";

@@ -1,5 +1,5 @@
 import { ORDER_UNITS_MAX } from "@touchmark/state";
-import type { MakerQuote } from "@touchmark/tasks/shop";
+import type { MakerQuote } from "@touchmark/tasks/internal/shop";
 import { ShieldCheck, ShoppingCart } from "lucide-preact";
 import { valueOfLoad } from "../network/use-load.ts";
 import { ParticipantLink } from "../records/links.tsx";

@@ -9,7 +9,7 @@ import {
   Market,
   noQuoteError,
   purchaseTerms,
-} from "@touchmark/tasks/shop";
+} from "@touchmark/tasks/internal/shop";
 import { CircleCheck, ShoppingCart } from "lucide-preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { useLocation } from "preact-iso";

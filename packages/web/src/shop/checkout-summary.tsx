@@ -1,5 +1,5 @@
 import { idToText } from "@touchmark/core";
-import { type MakerQuote, priceLines } from "@touchmark/tasks/shop";
+import { type MakerQuote, priceLines } from "@touchmark/tasks/internal/shop";
 import { FileBox } from "lucide-preact";
 import type { Checkout } from "../account/database.ts";
 import { DesignImage } from "../records/design-image.tsx";

@@ -1,5 +1,5 @@
 import type { Duration } from "@touchmark/core";
-import { arrivalTime } from "@touchmark/tasks/shop";
+import { arrivalTime } from "@touchmark/tasks/internal/shop";
 import { useClient } from "../account/account.ts";
 import { dateOf } from "../ui/time.tsx";
 

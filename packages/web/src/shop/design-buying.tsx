@@ -1,4 +1,4 @@
-import { designPart, type Market, type MarketPart } from "@touchmark/tasks/shop";
+import { designPart, type Market, type MarketPart } from "@touchmark/tasks/internal/shop";
 import { useMemo } from "preact/hooks";
 import type { BuyingProps } from "../designs/slots.ts";
 import { valueOfLoad } from "../network/use-load.ts";

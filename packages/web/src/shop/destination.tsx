@@ -1,7 +1,7 @@
 /** Where the visitor wants orders delivered. It is guessed and kept in this browser, and no request carries it. */
 import { signal } from "@preact/signals";
-import { findTown, townsOf } from "@touchmark/tasks/overview";
-import type { Town } from "@touchmark/tasks/shop";
+import { findTown, townsOf } from "@touchmark/tasks/internal/overview";
+import type { Town } from "@touchmark/tasks/internal/shop";
 import { useMemo } from "preact/hooks";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { countryOptions } from "../records/countries.ts";

@@ -1,6 +1,6 @@
 import { idToText } from "@touchmark/core";
 import type { Rating as RatingRecord } from "@touchmark/state";
-import { averageStars, distanceToMaker, loadRatings, type MakerQuote } from "@touchmark/tasks/shop";
+import { averageStars, distanceToMaker, loadRatings, type MakerQuote } from "@touchmark/tasks/internal/shop";
 import { useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";

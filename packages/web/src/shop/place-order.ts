@@ -3,8 +3,8 @@
 import { InputError } from "@touchmark/client";
 import { blobSource, digestOfSource } from "@touchmark/client/files";
 import { bytesToHex, type Id, must } from "@touchmark/core";
-import { storageName, TaskClient } from "@touchmark/tasks";
-import { addressDigest, newAddressSalt } from "@touchmark/tasks/messages";
+import { storageName, TaskClient } from "@touchmark/tasks/internal";
+import { addressDigest, newAddressSalt } from "@touchmark/tasks/internal/messages";
 import {
   buyPart,
   cancelTicket,
@@ -13,7 +13,7 @@ import {
   type MakerQuote,
   mayHavePaid,
   shareCheckout,
-} from "@touchmark/tasks/shop";
+} from "@touchmark/tasks/internal/shop";
 import { useLocation } from "preact-iso";
 import { useClient } from "../account/account.ts";
 import { useAction } from "../account/action.tsx";

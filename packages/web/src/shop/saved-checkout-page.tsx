@@ -3,7 +3,7 @@
 import { inMillimetres, measureModel } from "@touchmark/client/files";
 import { equalBytes } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
-import { findSharedCheckout } from "@touchmark/tasks/shop";
+import { findSharedCheckout } from "@touchmark/tasks/internal/shop";
 import { ShoppingCart } from "lucide-preact";
 import { useEffect, useState } from "preact/hooks";
 import { useLocation } from "preact-iso";

@@ -1,4 +1,4 @@
-import type { Market } from "@touchmark/tasks/shop";
+import type { Market } from "@touchmark/tasks/internal/shop";
 import { Lock } from "lucide-preact";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { readCheckoutFile, savedCheckout } from "../account/saved-checkout.ts";

@@ -1,5 +1,5 @@
 import { type EdgeLabel, Graph, type GraphLabel, layout, type NodeLabel, type Point } from "@dagrejs/dagre";
-import { type ChainBox, groupSupplyChain, type SupplyChain } from "@touchmark/tasks/production";
+import { type ChainBox, groupSupplyChain, type SupplyChain } from "@touchmark/tasks/internal/production";
 import { Maximize, ZoomIn, ZoomOut } from "lucide-preact";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { Button } from "../ui/button.tsx";

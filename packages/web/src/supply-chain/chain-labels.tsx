@@ -1,7 +1,7 @@
 /** How the records and quantities of a supply chain appear. */
-import { WARNING_LABELS } from "@touchmark/tasks";
-import { quantityText } from "@touchmark/tasks/forms";
-import type { ChainNode, Movement } from "@touchmark/tasks/production";
+import { WARNING_LABELS } from "@touchmark/tasks/internal";
+import { quantityText } from "@touchmark/tasks/internal/forms";
+import type { ChainNode, Movement } from "@touchmark/tasks/internal/production";
 import { Box, Boxes, Building2, Cog, Factory, Layers, Lock, Truck } from "lucide-preact";
 import { recordPath } from "../records/record-link.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";

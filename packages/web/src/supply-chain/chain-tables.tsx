@@ -1,5 +1,11 @@
-import { describeWarning } from "@touchmark/tasks";
-import type { ChainBox, ChainNode, Delivery, Movement, SupplyChain } from "@touchmark/tasks/production";
+import { describeWarning } from "@touchmark/tasks/internal";
+import type {
+  ChainBox,
+  ChainNode,
+  Delivery,
+  Movement,
+  SupplyChain,
+} from "@touchmark/tasks/internal/production";
 import { recordPath } from "../records/record-link.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Details, lines } from "../ui/details.tsx";

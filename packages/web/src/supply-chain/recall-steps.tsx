@@ -1,13 +1,13 @@
 /** The cards beside the graph: who has the goods, the company's own stock, and the recall. */
 import { roleCovers } from "@touchmark/state";
-import type { ChainNode, SupplyChain } from "@touchmark/tasks/production";
+import type { ChainNode, SupplyChain } from "@touchmark/tasks/internal/production";
 import {
   type Impact,
   quarantineAffected,
   readAverageProgress,
   readRecallProgress,
   recallAffected,
-} from "@touchmark/tasks/recalls";
+} from "@touchmark/tasks/internal/recalls";
 import { ShieldAlert, TriangleAlert } from "lucide-preact";
 import { useWorkplace } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";

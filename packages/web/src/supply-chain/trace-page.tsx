@@ -1,6 +1,11 @@
 import type { TaskClient } from "@touchmark/tasks";
-import { CHAIN_GAPS, CHAIN_MOVEMENTS, findRelatedLots, readSupplyChain } from "@touchmark/tasks/production";
-import { impactOf } from "@touchmark/tasks/recalls";
+import {
+  CHAIN_GAPS,
+  CHAIN_MOVEMENTS,
+  findRelatedLots,
+  readSupplyChain,
+} from "@touchmark/tasks/internal/production";
+import { impactOf } from "@touchmark/tasks/internal/recalls";
 import { RefreshCw } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRoute } from "preact-iso";

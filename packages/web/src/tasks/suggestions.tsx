@@ -1,8 +1,8 @@
 /** Shows the tasks that the SDK suggests as links. */
 
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
-import { suggestedEntries } from "@touchmark/tasks";
-import { findTask } from "@touchmark/tasks/domains";
+import { suggestedEntries } from "@touchmark/tasks/internal";
+import { findTask } from "@touchmark/tasks/internal/domains";
 import { closeAction } from "../account/action.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { recordHref } from "../records/ids.ts";

@@ -11,8 +11,8 @@ import {
   type TaskClient,
   type TaskReport,
   viewerOf,
-} from "@touchmark/tasks";
-import { isTaskForStaff } from "@touchmark/tasks/forms";
+} from "@touchmark/tasks/internal";
+import { isTaskForStaff } from "@touchmark/tasks/internal/forms";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient, useMe, useWorkplace } from "../account/account.ts";

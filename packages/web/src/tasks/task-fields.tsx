@@ -8,8 +8,14 @@ import {
   type ControlOption,
   type Entries,
   type Entry,
-} from "@touchmark/tasks";
-import { type Editor, editorOf, type FieldError, fieldErrorOf, formHint } from "@touchmark/tasks/forms";
+} from "@touchmark/tasks/internal";
+import {
+  type Editor,
+  editorOf,
+  type FieldError,
+  fieldErrorOf,
+  formHint,
+} from "@touchmark/tasks/internal/forms";
 import type { ComponentChildren } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { useRead } from "../account/reads.tsx";

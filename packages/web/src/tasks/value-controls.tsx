@@ -1,6 +1,12 @@
 /** The controls for one value of a field, and for rows of values. */
-import type { ControlOption } from "@touchmark/tasks";
-import { type Editor, joinRow, type RowEditor, recordOptions, splitRow } from "@touchmark/tasks/forms";
+import type { ControlOption } from "@touchmark/tasks/internal";
+import {
+  type Editor,
+  joinRow,
+  type RowEditor,
+  recordOptions,
+  splitRow,
+} from "@touchmark/tasks/internal/forms";
 import { Plus, X } from "lucide-preact";
 import type { ComponentChildren } from "preact";
 import { useId } from "preact/hooks";

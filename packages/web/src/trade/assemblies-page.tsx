@@ -2,8 +2,8 @@
 
 import { equalBytes, idToText } from "@touchmark/core";
 import { type Order, orders } from "@touchmark/state";
-import { type Found, findMine, type TaskClient } from "@touchmark/tasks";
-import { describeGoods, isInProduction, readOrderParts } from "@touchmark/tasks/trade";
+import { type Found, findMine, type TaskClient } from "@touchmark/tasks/internal";
+import { describeGoods, isInProduction, readOrderParts } from "@touchmark/tasks/internal/trade";
 import { Boxes } from "lucide-preact";
 import { Read } from "../account/reads.tsx";
 import { listPage } from "../lists/record-list.tsx";

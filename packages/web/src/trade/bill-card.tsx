@@ -3,7 +3,7 @@
 import { PIECES } from "@touchmark/client/files";
 import { type Id, idToText } from "@touchmark/core";
 import { versionsOfLine } from "@touchmark/state";
-import { type BillOfMaterials, findAssemblies, lineQuantityText } from "@touchmark/tasks/trade";
+import { type BillOfMaterials, findAssemblies, lineQuantityText } from "@touchmark/tasks/internal/trade";
 import type { ComponentChildren } from "preact";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";

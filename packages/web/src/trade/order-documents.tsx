@@ -1,5 +1,5 @@
 import { equalBytes, idToText } from "@touchmark/core";
-import { documentReaders, type ListedDocument, noteOrder } from "@touchmark/tasks/trade";
+import { documentReaders, type ListedDocument, noteOrder } from "@touchmark/tasks/internal/trade";
 import { Plus } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import { DocumentList } from "../records/document-list.tsx";

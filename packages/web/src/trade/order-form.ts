@@ -4,8 +4,8 @@ import { SEARCH_PAGE_MAX, searchMakers } from "@touchmark/api";
 import type { CurrencyFormat } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { designs, designVersions, type Offer, type Version } from "@touchmark/state";
-import { type Found, participantName, type TaskClient, versionTitle } from "@touchmark/tasks";
-import { findOffers } from "@touchmark/tasks/trade";
+import { type Found, participantName, type TaskClient, versionTitle } from "@touchmark/tasks/internal";
+import { findOffers } from "@touchmark/tasks/internal/trade";
 
 export interface OrderChoices {
   readonly id: Id<"vers">;

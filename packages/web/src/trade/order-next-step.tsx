@@ -1,7 +1,7 @@
 /** Who an order waits for, and until when. */
 
 import { finalDeadline, type Order } from "@touchmark/state";
-import type { OrderParty } from "@touchmark/tasks/trade";
+import type { OrderParty } from "@touchmark/tasks/internal/trade";
 import type { ComponentChildren } from "preact";
 import { ParticipantName } from "../records/links.tsx";
 import { Notice } from "../ui/notice.tsx";

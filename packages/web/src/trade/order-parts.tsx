@@ -1,7 +1,12 @@
 /** The parts that an order needs, and the sub-orders that supply them. */
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { type OrderPart, type SubOrderRow, subOrderRows, unorderedParts } from "@touchmark/tasks/trade";
+import {
+  type OrderPart,
+  type SubOrderRow,
+  subOrderRows,
+  unorderedParts,
+} from "@touchmark/tasks/internal/trade";
 import { DesignLink, ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
 import { Badge } from "../ui/badge.tsx";

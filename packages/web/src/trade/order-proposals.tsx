@@ -2,7 +2,7 @@
 
 import { idToText } from "@touchmark/core";
 import type { Summary } from "@touchmark/tasks";
-import { approveOrderChange, partyIn } from "@touchmark/tasks/trade";
+import { approveOrderChange, partyIn } from "@touchmark/tasks/internal/trade";
 import type { ComponentChildren } from "preact";
 import { Notes } from "../records/payouts.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";

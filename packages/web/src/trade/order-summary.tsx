@@ -2,8 +2,8 @@
 
 import { durationInWords } from "@touchmark/client/text";
 import { balances, escrowTotal, makerShare, orderTotal } from "@touchmark/state";
-import { type Entries, getIfReadable, type TaskClient } from "@touchmark/tasks";
-import { describeTerms, needsLicenceGrant, previewOrder } from "@touchmark/tasks/trade";
+import { type Entries, getIfReadable, type TaskClient } from "@touchmark/tasks/internal";
+import { describeTerms, needsLicenceGrant, previewOrder } from "@touchmark/tasks/internal/trade";
 import { useRef } from "preact/hooks";
 import { useClient } from "../account/account.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

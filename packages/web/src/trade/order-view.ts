@@ -1,5 +1,5 @@
 import type { Id } from "@touchmark/core";
-import { sealsOnUnits, type TaskClient } from "@touchmark/tasks";
+import { sealsOnUnits, type TaskClient } from "@touchmark/tasks/internal";
 import {
   describeGoods,
   needsLicenceGrant,
@@ -7,7 +7,7 @@ import {
   partyIn,
   readOrderPage,
   type ShownOrder,
-} from "@touchmark/tasks/trade";
+} from "@touchmark/tasks/internal/trade";
 
 /** An order as one viewer sees it. */
 export interface OrderView extends ShownOrder {

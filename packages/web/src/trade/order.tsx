@@ -1,10 +1,10 @@
 import type { InboxAction } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { orders } from "@touchmark/state";
-import { type AnyTask, goodsOfOrder, tasksIn } from "@touchmark/tasks";
+import { type AnyTask, goodsOfOrder, tasksIn } from "@touchmark/tasks/internal";
+import { isInProduction, payoutTotal, showOrder } from "@touchmark/tasks/internal/trade";
 import * as production from "@touchmark/tasks/production";
 import * as trade from "@touchmark/tasks/trade";
-import { isInProduction, payoutTotal, showOrder } from "@touchmark/tasks/trade";
 import type { Describe } from "../declarations/record-view.ts";
 import { Conversation } from "../messages/conversation.tsx";
 import { recordView } from "../reads/read-view.tsx";

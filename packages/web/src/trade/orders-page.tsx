@@ -1,6 +1,6 @@
 import { idToText } from "@touchmark/core";
 import type { Order } from "@touchmark/state";
-import { acceptOrder, orderList, rejectOrder } from "@touchmark/tasks/trade";
+import { acceptOrder, orderList, rejectOrder } from "@touchmark/tasks/internal/trade";
 import { ClipboardList } from "lucide-preact";
 import { useMe } from "../account/account.ts";
 import type { List } from "../lists/list.ts";

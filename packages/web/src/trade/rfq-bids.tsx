@@ -1,7 +1,7 @@
 import { idToText } from "@touchmark/core";
 import type { Bid } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { BID_COLUMNS, chooseBid } from "@touchmark/tasks/trade";
+import { BID_COLUMNS, chooseBid } from "@touchmark/tasks/internal/trade";
 import { Gavel } from "lucide-preact";
 import { useLocation } from "preact-iso";
 import { webColumns } from "../reads/values.tsx";

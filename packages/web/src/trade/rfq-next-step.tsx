@@ -2,7 +2,7 @@
 
 import { idToText } from "@touchmark/core";
 import { rfqs } from "@touchmark/state";
-import { tasksIn } from "@touchmark/tasks";
+import { tasksIn } from "@touchmark/tasks/internal";
 import * as trade from "@touchmark/tasks/trade";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";

@@ -1,5 +1,5 @@
 import { idToText } from "@touchmark/core";
-import { rfqList } from "@touchmark/tasks/trade";
+import { rfqList } from "@touchmark/tasks/internal/trade";
 import { MessageSquareQuote, Plus } from "lucide-preact";
 import { listPage } from "../lists/record-list.tsx";
 import { webColumns } from "../reads/values.tsx";

@@ -1,6 +1,6 @@
 import type { PublicUnit } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { findConfidentialResults } from "@touchmark/tasks/production";
+import { findConfidentialResults } from "@touchmark/tasks/internal/production";
 import { Confidential } from "../records/confidential.tsx";
 import { QualityBadge } from "./labels.tsx";
 

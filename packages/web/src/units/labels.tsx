@@ -3,8 +3,8 @@
 import { formatMeasurement, parseMeasurement, shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { type Job, type Machine, type PublicUnit, publicMachines } from "@touchmark/state";
-import type { Found, UnitSeal } from "@touchmark/tasks";
-import { JOB_STATUSES } from "@touchmark/tasks/production";
+import type { Found, UnitSeal } from "@touchmark/tasks/internal";
+import { JOB_STATUSES } from "@touchmark/tasks/internal/production";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
 import { Money } from "../records/money.tsx";

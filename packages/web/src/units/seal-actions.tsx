@@ -1,9 +1,9 @@
 /** The actions that need chips. Each asks for the chip files first if some are out of reach. */
 
 import { equalBytes, idToText } from "@touchmark/core";
-import type { TaskClient, UnitSeal } from "@touchmark/tasks";
-import type { SealedUnit } from "@touchmark/tasks/production";
-import { attachSeals, findBlankSeals } from "@touchmark/tasks/units";
+import type { TaskClient, UnitSeal } from "@touchmark/tasks/internal";
+import type { SealedUnit } from "@touchmark/tasks/internal/production";
+import { attachSeals, findBlankSeals } from "@touchmark/tasks/internal/units";
 import type { ComponentChildren } from "preact";
 import { chipsInReach } from "../account/chips.ts";
 import { Read } from "../account/reads.tsx";

@@ -10,7 +10,7 @@ import {
   namedUnits,
   tasksIn,
   type UnitSeal,
-} from "@touchmark/tasks";
+} from "@touchmark/tasks/internal";
 import * as tasks from "@touchmark/tasks/units";
 import type { Me } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";

@@ -2,7 +2,7 @@
 
 import { type Id, idToText } from "@touchmark/core";
 import { units } from "@touchmark/state";
-import { sealsOnUnits, type TaskClient } from "@touchmark/tasks";
+import { sealsOnUnits, type TaskClient } from "@touchmark/tasks/internal";
 import { Nfc } from "lucide-preact";
 import type { Me } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";

@@ -8,7 +8,7 @@ import {
 } from "@touchmark/client/light";
 import { type Id, idToText } from "@touchmark/core";
 import type { Unit } from "@touchmark/state";
-import { acceptRemedy, availableRemedies } from "@touchmark/tasks/recalls";
+import { acceptRemedy, availableRemedies } from "@touchmark/tasks/internal/recalls";
 import { useClient } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";

@@ -1,7 +1,7 @@
 import { ignoreDenial } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
 import { unitCertificates, units } from "@touchmark/state";
-import { namedUnits } from "@touchmark/tasks";
+import { namedUnits } from "@touchmark/tasks/internal";
 import { Certificates, Certify } from "../certification/certificate.tsx";
 import type { Describe } from "../declarations/record-view.ts";
 import { DesignLink, DesignTitle, ParticipantLink } from "../records/links.tsx";

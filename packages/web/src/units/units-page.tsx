@@ -1,6 +1,6 @@
 import { idToText } from "@touchmark/core";
 import type { Unit } from "@touchmark/state";
-import { acceptUnit, rejectUnit, unitList } from "@touchmark/tasks/units";
+import { acceptUnit, rejectUnit, unitList } from "@touchmark/tasks/internal/units";
 import { Package } from "lucide-preact";
 import { declaredList } from "../lists/declared-list.ts";
 import type { List } from "../lists/list.ts";

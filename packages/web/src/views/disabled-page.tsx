@@ -1,4 +1,4 @@
-import { disabledDomainError } from "@touchmark/tasks";
+import { disabledDomainError } from "@touchmark/tasks/internal";
 import { CircleOff } from "lucide-preact";
 import { Page } from "../ui/page.tsx";
 import { Empty } from "../ui/states.tsx";

@@ -4,7 +4,7 @@ import { ignoreDenial } from "@touchmark/client";
 import { type Id, type IdKind, toJson } from "@touchmark/core";
 import type { ListedEntity } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { describeEvent, statusOfRecord } from "@touchmark/tasks/views";
+import { describeEvent, statusOfRecord } from "@touchmark/tasks/internal/views";
 import { useState } from "preact/hooks";
 import { useLiveRead } from "../account/reads.tsx";
 import { declaredKind } from "../declarations/registry.ts";

@@ -1,7 +1,7 @@
 import type { Inbox, InboxItem } from "@touchmark/api";
-import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks";
-import { findTask } from "@touchmark/tasks/domains";
-import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/views";
+import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks/internal";
+import { findTask } from "@touchmark/tasks/internal/domains";
+import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/internal/views";
 import { Bell, CircleCheck } from "lucide-preact";
 import { signedInPage } from "../account/signed-in.tsx";
 import { allDeclared, findDeclared } from "../declarations/registry.ts";

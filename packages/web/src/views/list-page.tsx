@@ -2,8 +2,8 @@
 import { shortId, unitsOf } from "@touchmark/client/text";
 import { type Id, type IdKind, idToText, type Json, toJson } from "@touchmark/core";
 import { ENTITIES, type ListedEntity } from "@touchmark/state";
-import { kindOf } from "@touchmark/tasks";
-import { DOMAINS } from "@touchmark/tasks/domains";
+import { kindOf } from "@touchmark/tasks/internal";
+import { DOMAINS } from "@touchmark/tasks/internal/domains";
 import { ListX } from "lucide-preact";
 import type { ComponentType } from "preact";
 import { useRoute } from "preact-iso";

@@ -1,7 +1,7 @@
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
-import { DOMAINS, type DomainName } from "@touchmark/tasks/domains";
-import { isTaskForStaff } from "@touchmark/tasks/forms";
-import { tasksForRecord } from "@touchmark/tasks/views";
+import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
+import { isTaskForStaff } from "@touchmark/tasks/internal/forms";
+import { tasksForRecord } from "@touchmark/tasks/internal/views";
 import { useState } from "preact/hooks";
 import { useWorkplace } from "../account/account.ts";
 import { provideNewKey } from "../account/machine-keys.ts";

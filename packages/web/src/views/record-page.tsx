@@ -3,14 +3,14 @@ import { fetchProof, verifyProofFile } from "@touchmark/client/light";
 import { entityOfId, shortIdText } from "@touchmark/client/text";
 import { isCurrencyCode } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import type { AnyRead } from "@touchmark/tasks/reads";
+import type { AnyRead } from "@touchmark/tasks/internal/reads";
 import {
   keyFieldsOf,
   type RecordDetails,
   readRecordDetails,
   recordTitle,
   statusOfRecord,
-} from "@touchmark/tasks/views";
+} from "@touchmark/tasks/internal/views";
 import { Download, Waypoints } from "lucide-preact";
 import { useRoute } from "preact-iso";
 import { useClient, useMe } from "../account/account.ts";

@@ -1,6 +1,6 @@
 import type { AnyTask } from "@touchmark/tasks";
-import { DOMAINS } from "@touchmark/tasks/domains";
-import { bestMatches, isTaskFor, isTaskForStaff } from "@touchmark/tasks/forms";
+import { DOMAINS } from "@touchmark/tasks/internal/domains";
+import { bestMatches, isTaskFor, isTaskForStaff } from "@touchmark/tasks/internal/forms";
 import { useMe, useWorkplace } from "../account/account.ts";
 import { findDeclared, isEnabled } from "../declarations/registry.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
@@ -25,7 +25,7 @@ export function useTaskFilter(): (task: AnyTask) => boolean {
   const voter = useCached(
     "is operator",
     async (client) =>
-      me?.isVerified === true && (await (await import("@touchmark/tasks/overview")).isVoter(client)),
+      me?.isVerified === true && (await (await import("@touchmark/tasks/internal/overview")).isVoter(client)),
   );
   const traits: string[] = ["participant", ...(me?.roles ?? [])];
   if (me?.isVerified) traits.push("verified");

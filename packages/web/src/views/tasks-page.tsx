@@ -2,8 +2,8 @@
 
 import { InputError } from "@touchmark/client";
 import type { AnyTask, TaskReport } from "@touchmark/tasks";
-import { domainsOf } from "@touchmark/tasks/domains";
-import { withRecordNames } from "@touchmark/tasks/forms";
+import { domainsOf } from "@touchmark/tasks/internal/domains";
+import { withRecordNames } from "@touchmark/tasks/internal/forms";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useRoute } from "preact-iso";

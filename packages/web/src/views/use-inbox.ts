@@ -15,7 +15,7 @@ export function useInbox<T>(prepare: (inbox: Inbox, client: TaskClient) => T | P
   const signer = connection && me?.roles.includes("registrar") ? readingSigner(connection) : undefined;
   const staffRoles = useWorkplace()?.roles;
   const read = async (client: TaskClient) => {
-    const { applicationItems, readInbox } = await import("@touchmark/tasks/overview");
+    const { applicationItems, readInbox } = await import("@touchmark/tasks/internal/overview");
     const key = `applications ${Math.floor(Date.now() / APPLICATIONS_CACHE_MS)}`;
     const readApplications = async () =>
       signer ? await cached(client, key, () => applicationItems(client, signer)) : [];

@@ -1,7 +1,7 @@
 /** What a user would enter in each control, on a devnet with the manufacturing demo. */
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, equalBytes, type IdKind, idToText, toId } from "@touchmark/core";
-import { TaskClient, TaskInput } from "@touchmark/tasks";
+import { TaskClient, TaskInput } from "@touchmark/tasks/internal";
 import { vi } from "vitest";
 import { stl } from "../../../../test/support/guides/sample-files.ts";
 import type { Answers, Question } from "./variants.ts";

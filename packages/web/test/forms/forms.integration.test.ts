@@ -1,7 +1,7 @@
 /** Each form, in each of its variants, produces an input that its task accepts. */
 import { must } from "@touchmark/core";
 import type { Entries } from "@touchmark/tasks";
-import { DOMAINS } from "@touchmark/tasks/domains";
+import { DOMAINS } from "@touchmark/tasks/internal/domains";
 import { createPart, setBill } from "@touchmark/tasks/parts";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
 import { h } from "preact";

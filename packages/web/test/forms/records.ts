@@ -3,13 +3,13 @@ import { newKey, signerOf } from "@touchmark/client/keys";
 import { idToText, must } from "@touchmark/core";
 import { kits, machines, orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
-import { requestValidator } from "@touchmark/tasks/governance";
+import { requestValidator } from "@touchmark/tasks/internal/governance";
 import {
   keyRequestToJson,
   requestAppointment,
   requestRecovery,
   requestRegistration,
-} from "@touchmark/tasks/identity";
+} from "@touchmark/tasks/internal/identity";
 import { scratchFile, type TestDevnet } from "../../../../test/support/devnet.ts";
 import type { Records, Samples } from "./answers.ts";
 

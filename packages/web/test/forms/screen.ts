@@ -5,7 +5,7 @@ import { readModel } from "@touchmark/client/files";
 import { newKey, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { participants } from "@touchmark/state";
-import { type AnyTask, DryRunStop, TaskClient, TaskInput } from "@touchmark/tasks";
+import { type AnyTask, DryRunStop, TaskClient, TaskInput } from "@touchmark/tasks/internal";
 import { Window } from "happy-dom";
 import { type ComponentChild, Fragment, h, options, render } from "preact";
 import { LocationProvider } from "preact-iso";

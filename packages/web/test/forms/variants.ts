@@ -3,8 +3,8 @@
 import { setImmediate } from "node:timers/promises";
 import { InputError, TransactionError } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import { type AnyField, type AnyTask, DryRunStop, type Entries } from "@touchmark/tasks";
-import { editorOf, splitRow } from "@touchmark/tasks/forms";
+import { type AnyField, type AnyTask, DryRunStop, type Entries } from "@touchmark/tasks/internal";
+import { editorOf, splitRow } from "@touchmark/tasks/internal/forms";
 import { type Element, type HTMLInputElement, HTMLSelectElement, type HTMLTextAreaElement } from "happy-dom";
 import { h } from "preact";
 import { expect } from "vitest";

@@ -5,7 +5,7 @@ import { bytesSource } from "@touchmark/client/files";
 import { Amount, type Id, idToText, must } from "@touchmark/core";
 import { balances, machines } from "@touchmark/state";
 import { resolve, type TaskClient } from "@touchmark/tasks";
-import { createDesign, type DesignOptions } from "@touchmark/tasks/designs";
+import { createDesign, type DesignOptions } from "@touchmark/tasks/internal/designs";
 import { finishJob, startJob } from "@touchmark/tasks/production";
 import { acceptOrder, createOrder, type OrderTerms, receiveOrder, shipOrder } from "@touchmark/tasks/trade";
 import { browserDevnet, type TestDevnet } from "../../../support/devnet.ts";

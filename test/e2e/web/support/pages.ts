@@ -7,10 +7,16 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { Amount, bytesToHex, DAY, equalBytes, type Id, idToText, must } from "@touchmark/core";
 import type { Actors } from "@touchmark/devnet";
 import { advances, type Order, orders, rfqs } from "@touchmark/state";
-import { type Found, resolveVersion, sealsOnUnits, type TaskClient, versionFiles } from "@touchmark/tasks";
 import { cancelContract, createContract } from "@touchmark/tasks/contracts";
 import { acceptAdvance, consentToChange, createAdvance } from "@touchmark/tasks/finance";
 import { proposeSpending } from "@touchmark/tasks/governance";
+import {
+  type Found,
+  resolveVersion,
+  sealsOnUnits,
+  type TaskClient,
+  versionFiles,
+} from "@touchmark/tasks/internal";
 import { createLot } from "@touchmark/tasks/production";
 import { createRecall } from "@touchmark/tasks/recalls";
 import { createReward } from "@touchmark/tasks/rewards";

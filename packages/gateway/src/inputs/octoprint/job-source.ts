@@ -6,7 +6,7 @@ import { bytesToHex, type Digest, equalBytes, type Id } from "@touchmark/core";
 import { attachments, files } from "@touchmark/state";
 import { acceptAnyTerms, memoryStore, TaskClient } from "@touchmark/tasks";
 import { fetchFile } from "@touchmark/tasks/files";
-import { requireUsableMaterial, startJob } from "@touchmark/tasks/production";
+import { requireUsableMaterial, startJob } from "@touchmark/tasks/internal/production";
 import type { Ledger, MachineJob } from "../../machine-data/input.ts";
 
 export interface GcodeFile {

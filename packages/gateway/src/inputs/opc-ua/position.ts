@@ -1,6 +1,6 @@
 /** The last stored value of each variable, from which the input resumes. */
 import { Nanos } from "@touchmark/core";
-import { storageName } from "@touchmark/tasks";
+import { storageName } from "@touchmark/tasks/internal";
 import { listField, textField } from "../json-field.ts";
 import type { Sample } from "./sample.ts";
 

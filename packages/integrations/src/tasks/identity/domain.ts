@@ -1,5 +1,5 @@
 import { idToText } from "@touchmark/core";
-import { participantName } from "@touchmark/tasks";
+import { participantName } from "@touchmark/tasks/internal";
 import { objectOf, operation, TEXT } from "../operation.ts";
 import { type Domain, reading } from "../reads.ts";
 

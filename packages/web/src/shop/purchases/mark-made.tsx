@@ -1,7 +1,7 @@
 import { shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { quantityText } from "@touchmark/tasks/forms";
-import { lotsForPurchase, markPurchaseMade } from "@touchmark/tasks/shop";
+import { quantityText } from "@touchmark/tasks/internal/forms";
+import { lotsForPurchase, markPurchaseMade } from "@touchmark/tasks/internal/shop";
 import { useState } from "preact/hooks";
 import { Read } from "../../account/reads.tsx";
 import { TaskButton } from "../../tasks/task-controls.tsx";

@@ -3,7 +3,7 @@
 import { idToText } from "@touchmark/core";
 import type { CancellationReason } from "@touchmark/state";
 import type { AnyTask, Entries, TaskClient, TaskReport } from "@touchmark/tasks";
-import * as shop from "@touchmark/tasks/shop";
+import * as shop from "@touchmark/tasks/internal/shop";
 import { cancelOrder, noteOrder, proposeOrderChange, rejectOrder } from "@touchmark/tasks/trade";
 import { Download } from "lucide-preact";
 import type { ComponentChildren } from "preact";

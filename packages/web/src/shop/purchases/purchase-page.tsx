@@ -2,8 +2,8 @@
 
 import { idToText } from "@touchmark/core";
 import { orderTotal } from "@touchmark/state";
-import { goodsOfOrder } from "@touchmark/tasks";
-import type { AddressReading } from "@touchmark/tasks/messages";
+import { goodsOfOrder } from "@touchmark/tasks/internal";
+import type { AddressReading } from "@touchmark/tasks/internal/messages";
 import {
   addressLines,
   arrivalTime,
@@ -12,8 +12,8 @@ import {
   makerReceipts,
   type OrderedPart,
   orderPriceLines,
-} from "@touchmark/tasks/shop";
-import { SHOP_ORDER_STATUSES } from "@touchmark/tasks/trade";
+} from "@touchmark/tasks/internal/shop";
+import { SHOP_ORDER_STATUSES } from "@touchmark/tasks/internal/trade";
 import type { ComponentChildren } from "preact";
 import { useHasMessages } from "../../account/account.ts";
 import { useLiveRead } from "../../account/reads.tsx";

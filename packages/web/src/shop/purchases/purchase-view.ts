@@ -1,8 +1,13 @@
 import type { Id } from "@touchmark/core";
 import { orders } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
-import { readAddress, readTracking } from "@touchmark/tasks/messages";
-import { checkPurchasePrice, isPurchase, type PurchaseOrder, readOrderedPart } from "@touchmark/tasks/shop";
+import { readAddress, readTracking } from "@touchmark/tasks/internal/messages";
+import {
+  checkPurchasePrice,
+  isPurchase,
+  type PurchaseOrder,
+  readOrderedPart,
+} from "@touchmark/tasks/internal/shop";
 import type { OrderView } from "../../trade/order-view.ts";
 
 /** A rate-card order as its buyer or its maker sees it. */

@@ -1,7 +1,7 @@
 /** The one form with which a maker sets up or changes a rate card. */
 
 import { participants, type RateCard, rateCards } from "@touchmark/state";
-import { type Entries, readEntries, type TaskClient } from "@touchmark/tasks";
+import { type Entries, readEntries, type TaskClient } from "@touchmark/tasks/internal";
 import {
   defaultRateCard,
   describeSize,
@@ -13,7 +13,7 @@ import {
   rateCardEntries,
   setRateCard,
   townsOf,
-} from "@touchmark/tasks/shop";
+} from "@touchmark/tasks/internal/shop";
 import { useState } from "preact/hooks";
 import { useLocation, useRoute } from "preact-iso";
 import { Read, useRead } from "../../account/reads.tsx";

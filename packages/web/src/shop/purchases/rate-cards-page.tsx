@@ -2,7 +2,7 @@ import { durationInWords } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import type { RateCard } from "@touchmark/state";
 import type { Found } from "@touchmark/tasks";
-import { ownRateCards, withdrawRateCard } from "@touchmark/tasks/shop";
+import { ownRateCards, withdrawRateCard } from "@touchmark/tasks/internal/shop";
 import { Tag } from "lucide-preact";
 import { Read } from "../../account/reads.tsx";
 import { SignedIn } from "../../account/signed-in.tsx";

@@ -1,5 +1,5 @@
 import { type Id, idToText } from "@touchmark/core";
-import { ratingText, readLatestReviews, readReviews } from "@touchmark/tasks/shop";
+import { ratingText, readLatestReviews, readReviews } from "@touchmark/tasks/internal/shop";
 import { useState } from "preact/hooks";
 import { Read, useRead } from "../../account/reads.tsx";
 import { Button } from "../../ui/button.tsx";

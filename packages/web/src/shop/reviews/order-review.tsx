@@ -1,7 +1,12 @@
 import { InputError } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { type Order, orders } from "@touchmark/state";
-import { createReview, readOrderReview, replyToReview, withdrawReviewText } from "@touchmark/tasks/shop";
+import {
+  createReview,
+  readOrderReview,
+  replyToReview,
+  withdrawReviewText,
+} from "@touchmark/tasks/internal/shop";
 import { Star } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useClient, useMe } from "../../account/account.ts";

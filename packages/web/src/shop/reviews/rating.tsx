@@ -1,6 +1,6 @@
 import { type Id, idToText } from "@touchmark/core";
 import { NO_RATING, ratings, STARS_MAX } from "@touchmark/state";
-import { averageStars, ratingText } from "@touchmark/tasks/shop";
+import { averageStars, ratingText } from "@touchmark/tasks/internal/shop";
 import { Star } from "lucide-preact";
 import { useClient } from "../../account/account.ts";
 import { useLoad, valueOfLoad } from "../../network/use-load.ts";

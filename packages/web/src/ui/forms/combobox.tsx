@@ -1,4 +1,4 @@
-import type { PickerOption } from "@touchmark/tasks/forms";
+import type { PickerOption } from "@touchmark/tasks/internal/forms";
 import { useEffect, useId, useState } from "preact/hooks";
 import { Field, type ValueProps } from "./fields.tsx";
 import "./controls.css";

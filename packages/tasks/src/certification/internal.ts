@@ -1,0 +1,3 @@
+export { canCertify } from "./accreditations.ts";
+export * from "./index.ts";
+export * from "./reads.ts";

@@ -1,0 +1,29 @@
+export { activationHeight } from "./activation.ts";
+export { admitOperator, currentPeers } from "./admission.ts";
+export * from "./arbitration.ts";
+export * from "./index.ts";
+export * from "./network-file.ts";
+export {
+  checkOperatorDetails,
+  type FounderRequest,
+  hasValidator,
+  isJoining,
+  networkNameOf,
+  type OperatorRequest,
+  parseFounderRequest,
+  parseOperatorRequest,
+  signFounderRequest,
+  signOperatorRequest,
+} from "./operator-request.ts";
+export { listParameters, readParameter } from "./parameters.ts";
+export * from "./proposal-text.ts";
+export {
+  isPendingProposal,
+  isVoter,
+  listProposals,
+  openProposal,
+  requestValidator,
+  waitForProposal,
+} from "./proposals.ts";
+export { PROPOSAL_STATUSES } from "./reads.ts";
+export * from "./votes.ts";

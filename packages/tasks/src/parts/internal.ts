@@ -1,0 +1,4 @@
+export * from "./bill.ts";
+export * from "./index.ts";
+export * from "./part-page.ts";
+export * from "./registration.ts";

@@ -1,0 +1,5 @@
+export * from "./affected-goods.ts";
+export * from "./index.ts";
+export * from "./reads.ts";
+export * from "./recall-remedies.ts";
+export * from "./recalls.ts";

@@ -1,0 +1,17 @@
+export * from "../records/listed-documents.ts";
+export * from "./bids.ts";
+export * from "./bills.ts";
+export * from "./index.ts";
+export * from "./offers.ts";
+export * from "./order-checks.ts";
+export * from "./order-delivery.ts";
+export * from "./order-disputes.ts";
+export * from "./order-page.ts";
+export * from "./order-summary.ts";
+export { DEFAULT_LATE_INTEREST, formatPercent } from "./order-terms.ts";
+export * from "./orders.ts";
+export * from "./payouts.ts";
+export * from "./reads.ts";
+export * from "./rfqs.ts";
+export * from "./term-fields.ts";
+export * from "./terms-file.ts";

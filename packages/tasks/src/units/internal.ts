@@ -1,0 +1,4 @@
+export * from "./index.ts";
+export * from "./reads.ts";
+export * from "./seal-tags.ts";
+export * from "./seals.ts";
