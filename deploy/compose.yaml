@@ -32,7 +32,18 @@ services:
     build: { context: .., dockerfile: deploy/Dockerfile }
     pull_policy: build
     entrypoint: [/usr/bin/tini, --, /opt/touchmark/bin/touchmark]
-    command: [node, testnet, /var/lib/touchmark/network, node-0, node-1, node-2, node-3, --domains, "${DOMAINS:-all}"]
+    command:
+      [
+        node,
+        testnet,
+        /var/lib/touchmark/network,
+        node-0,
+        node-1,
+        node-2,
+        node-3,
+        --domains,
+        "${DOMAINS:-all}",
+      ]
     healthcheck: { disable: true }
 
   node-0:

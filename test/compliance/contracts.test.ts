@@ -12,9 +12,15 @@ test("the usage chart shows late and corrected usage in its own period, and no v
   it.passDeadline(id, 2);
   it.usePeriod(id, 30);
   it.passDeadline(id);
+  const { terms } = it.contract(id);
   const chart = (...numbers: readonly number[]) => {
-    const statements = numbers.map((number) => ({ ...it.statement(id, number), number, isFinal: false }));
-    return usageByPeriod(it.contract(id).terms, it.account(id), statements).map(({ usage }) => usage);
+    const statements = numbers.map((number) => ({
+      ...it.statement(id, number),
+      terms,
+      number,
+      isFinal: false,
+    }));
+    return usageByPeriod(terms, it.account(id), statements).map(({ usage }) => usage);
   };
   expect(chart(1, 2, 3, 4, 5)).toEqual([15, 10, 10, 10, undefined]);
   expect(chart(3, 4, 5)).toEqual([10, 10, undefined]);

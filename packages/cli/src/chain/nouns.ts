@@ -237,6 +237,10 @@ async function declaredTable(
   return { ...text, rows: rows.map((it, at): Row => ({ ...it, ...text.rows[at], id: idOf(it) })) };
 }
 
+function counterColumnsOf(rows: readonly JsonObject[]): readonly string[] {
+  return rows.some((row) => COUNTER_COLUMNS.every((it) => it in row)) ? COUNTER_COLUMNS : [];
+}
+
 function listCommand(parent: string, entity: ListedEntity, list: EntityList | undefined): AddCommands {
   const { noun: name, path, columns } = entity;
   const hasFilters = entity.linkIndex !== undefined;
@@ -285,8 +289,7 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
           ? await declaredTable(session, list.columns, page.records, page.items)
           : { headers: columns, rows: await readableRows(session, entity, page.items) };
       const table = await withWarnings(session, rows, ids);
-      const hasCounters = page.items.some((row) => COUNTER_COLUMNS.every((it) => it in row));
-      const counted = hasCounters ? COUNTER_COLUMNS : [];
+      const counted = counterColumnsOf(page.items);
       out.list([...leading, ...headers, ...counted, ...table.columns], table.rows, `No ${path} found.`);
     }
     if (light !== undefined)

@@ -1,6 +1,5 @@
 import { csvLines, exactTimeText, printable, shortId, timeToText } from "@touchmark/client/text";
-import { type Id, type IdKind, idToText, type Json, type Nanos, toJson } from "@touchmark/core";
-import type { Entity } from "@touchmark/state";
+import { type Id, type IdKind, idToText, type Json, type Nanos } from "@touchmark/core";
 import type { Io } from "./io.ts";
 
 export type JsonObject = { readonly [name: string]: Json };
@@ -18,14 +17,6 @@ export function objectOf(json: Json | undefined): JsonObject {
 export function rowsOf(json: Json): readonly JsonObject[] {
   const { items } = objectOf(json);
   return Array.isArray(items) ? items.filter(isObject) : [];
-}
-
-/** A record with its id, as --json prints it. */
-export function recordJson<K, V>(
-  entity: Entity<K, V>,
-  { id, record }: { readonly id: K; readonly record: V },
-) {
-  return { id: toJson(entity.key, id), record: toJson(entity.value, record) };
 }
 
 export function textOf(json: Json | undefined): string {

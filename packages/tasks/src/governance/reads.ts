@@ -6,6 +6,7 @@ import { describeCustodyImpact } from "../files/custodians.ts";
 import { type Badges, partsIn } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
+import { type Found } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { activationOutlook } from "./activation.ts";
@@ -149,7 +150,7 @@ export const showProposals = read({
   examples: ["--as operator-0"],
   input: {},
   async load(client) {
-    const rows = [];
+    const rows: (Found<"prop", Proposal> & { readonly action: string })[] = [];
     for (const it of await listProposals(client))
       rows.push({ ...it, action: await describeAction(client, it.record.action) });
     return rows;

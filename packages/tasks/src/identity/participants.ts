@@ -174,8 +174,7 @@ export const verifyParticipant = task({
   audience: ["registrar"],
   title: "Verify",
   summary: "Verify a customer or a participant that registered itself, as a registrar",
-  details:
-    "A verified participant can vote. Check that the person has no other verified account.",
+  details: "A verified participant can vote. Check that the person has no other verified account.",
   examples: ["acct1… --as registrar"],
   input: {
     participant: managedParticipant(

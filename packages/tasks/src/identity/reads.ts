@@ -1,14 +1,23 @@
 import { budgetWaitText, statePercentOf } from "@touchmark/client";
 import { formatSize, participantLabel } from "@touchmark/client/text";
 import { equalBytes, idToText, SECOND } from "@touchmark/core";
-import { delegations, type Participant, participants, QUOTA_PERIOD, spentBy } from "@touchmark/state";
+import {
+  type ApprovalRequest,
+  delegations,
+  type Participant,
+  participants,
+  QUOTA_PERIOD,
+  spentBy,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { entityList } from "../reads/entity-list.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
 import { pageFields } from "../reads/read-fields.ts";
+import { type Found } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
 import { listEmployers, listStaff } from "../records/staff.ts";
+import { type Summary } from "../runtime/client.ts";
 import { storageWarnings } from "../runtime/storage-watch.ts";
 import { applicationId, listApplications } from "./applications.ts";
 import { describeApproval, pendingApprovals } from "./approvals.ts";
@@ -161,6 +170,12 @@ export const showStaff = read({
   }),
 });
 
+interface ListedRequest extends Found<"aprq", ApprovalRequest> {
+  readonly mayDecide: boolean;
+  readonly isOwn: boolean;
+  readonly summary: Summary;
+}
+
 export const showApprovals = read({
   name: "participant.approval.list",
   summary: "List the undecided requests of your company and of those that you work for",
@@ -172,7 +187,7 @@ export const showApprovals = read({
       { company: me, mayDecide: true },
       ...employers.map(({ company, staff }) => ({ company, mayDecide: staff.roles.includes("approver") })),
     ];
-    const requests = [];
+    const requests: ListedRequest[] = [];
     for (const { company, mayDecide } of companies)
       for (const { id, record } of await pendingApprovals(client, company)) {
         const isOwn = equalBytes(record.requester, me);

@@ -24,8 +24,7 @@ async function findPrefix(client: TaskClient, text: string) {
 export const showCompanyPrefix = read({
   name: "unit.gtin.show",
   summary: "Show the participant that a GTIN or a company prefix belongs to",
-  details:
-    "To show an item instead, name its unit as GTIN/SERIAL or its lot as GTIN/BATCH.",
+  details: "To show an item instead, name its unit as GTIN/SERIAL or its lot as GTIN/BATCH.",
   examples: ["9521234000013", "9521234"],
   input: {
     gtin: field

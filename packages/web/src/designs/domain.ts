@@ -1,12 +1,8 @@
 import { Factory, PencilRuler, Store } from "lucide-preact";
 import type { Domain } from "../declarations/domain.ts";
-import { isEnabled } from "../declarations/registry.ts";
 import { PARTICIPANT_WORK } from "../identity/slots.ts";
 import { kind } from "../records/record-kind.ts";
-
-export function catalogueName(): string {
-  return isEnabled("shop") ? "Shop" : "Catalogue";
-}
+import { catalogueName } from "./catalogue-name.ts";
 
 export const designsDomain: Domain = {
   name: "designs",

@@ -4,7 +4,7 @@ import { Route, Router, useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import type { PageLoader } from "../declarations/domain.ts";
 import { isEnabled } from "../declarations/registry.ts";
-import { catalogueName } from "../designs/domain.ts";
+import { catalogueName } from "../designs/catalogue-name.ts";
 import { loadSignInPage } from "../identity/domain.ts";
 import { isInChannel } from "../network/chains.ts";
 import { useLoad } from "../network/use-load.ts";

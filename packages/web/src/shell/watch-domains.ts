@@ -3,6 +3,9 @@ import { currentClient } from "../account/account.ts";
 import { disabledDomains } from "../declarations/registry.ts";
 import { ledgerRevision, refreshPages } from "../network/updates.ts";
 
+/** A node that does not answer must not keep the page blank. */
+const FIRST_READ_WAIT_MS = 5_000;
+
 /**
  * Reads the chain's domains, and again after new blocks until all are enabled. The app offers every domain until a
  * read succeeds, which in a channel needs a sign-in.
@@ -21,5 +24,5 @@ export async function watchDomains(): Promise<void> {
   };
   const first = read();
   ledgerRevision.subscribe(() => void read());
-  await first;
+  await Promise.race([first, new Promise((resolve) => setTimeout(resolve, FIRST_READ_WAIT_MS))]);
 }

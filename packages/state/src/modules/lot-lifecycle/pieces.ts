@@ -128,7 +128,7 @@ export function releaseSerials(ctx: Context, batch: Id<"lot">, version: Id<"vers
   const { serials, count = 0 } = ctx.get(pieceSeeds, batch) ?? {};
   if (serials?.kind !== "pattern") return;
   const pages = [...serialPages(ctx, version, serials, count)];
-  if (pages.some(({ key }) => ctx.get(releasedSerials, key)?.length === PAGE_RELEASES_MAX)) return;
+  if (pages.some((it) => ctx.get(releasedSerials, it.key)?.length === PAGE_RELEASES_MAX)) return;
   for (const { key, range } of pages) {
     ctx.put(releasedSerials, key, [...(ctx.get(releasedSerials, key) ?? []), { ...range, lot }]);
     const used = subtractPositions(ctx.get(usedSerials, key) ?? [], [range]);
