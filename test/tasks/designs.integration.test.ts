@@ -1,4 +1,5 @@
 import * as designs from "@touchmark/tasks/designs";
+import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { expect } from "vitest";
 import { drawnArbiter } from "./support/arbiters.ts";
 import { type Story, taskStories } from "./support/story.ts";
@@ -15,6 +16,9 @@ taskStories("designs", {
     await story.example(designs.repriceDesign);
     await story.example(designs.reviseDesign);
     expect(await story.read(designs.showDesign)).toContain("3.00 EUR");
+    const { searchCatalogue, showInbox } = await loadSharedReads();
+    expect(await story.read(searchCatalogue)).toContain("Wheel hub");
+    expect((await story.attempt("search hub --json")).err).toContain('{"list":{"isProven":false}}');
     await story.example(designs.assignShare);
     await story.example(designs.retireDesign);
 
@@ -27,6 +31,7 @@ taskStories("designs", {
       await story.example(end, wheel);
     }
     await story.run("design sale create Wheel --to ben --price 500 --share-keys --as ada");
+    expect(await story.read(showInbox, { mia: "ben" })).toContain("design sale accept");
     await story.example(designs.acceptDesignSale, wheel);
     expect(await changes()).toEqual({ ada: 50_000, ben: -50_000 });
   },

@@ -7,7 +7,8 @@ import { durationFromText, MILLISECOND, must } from "@touchmark/core";
 import { balances, CLAIM_AGE_MIN, type Transaction } from "@touchmark/state";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
-import { type AnyRead, readsOf, schemaOf } from "@touchmark/tasks/internal/reads";
+import { type AnyRead, readsIn, readsOf, schemaOf } from "@touchmark/tasks/internal/reads";
+import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { RunOptions, RunResult } from "../../../packages/cli/test/support/test-io.ts";
 import { violationsOf } from "../../../packages/standards/test/json-schema.ts";
@@ -194,7 +195,7 @@ export class Story extends TestDevnet {
 
 /**
  * Declares one test for each story, each on a new devnet. A last test fails unless the stories have passed every
- * task of the domains to `example`, and every read to `read`.
+ * task of the domains to `example`, and every read to `read`. The stories of `designs` also cover the shared reads.
  */
 export function taskStories(
   domains: DomainName | readonly DomainName[],
@@ -214,6 +215,7 @@ export function taskStories(
     test("the stories run the help example of every task and read", async () => {
       const tasks = (await Promise.all(names.map((it) => DOMAINS[it].load()))).flat();
       const reads = (await Promise.all(names.map((it) => readsOf(DOMAINS[it])))).flat();
+      if (names.includes("designs")) reads.push(...readsIn(await loadSharedReads()));
       expect([...tasks, ...reads].map((it) => it.name).filter((it) => !covered.has(it))).toEqual([]);
     });
   });

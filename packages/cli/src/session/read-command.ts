@@ -87,11 +87,13 @@ async function printCsv(cli: Invocation, read: AnyRead, data: unknown): Promise<
 
 function printJson(cli: Invocation, read: AnyRead, data: unknown): void {
   const json = jsonOf(read.outputs, data);
-  const { items, next, warnings } = json;
+  const { items, next, warnings, ...list } = json;
   if (!Array.isArray(items)) return cli.out.record(json);
   cli.out.list([], items, "");
   if (next !== undefined) cli.out.record({ next });
   if (Array.isArray(warnings)) for (const it of warnings) cli.warn(it);
+  // On standard output, a script would take this for a row.
+  cli.session.io.err(`${JSON.stringify({ list })}\n`);
 }
 
 export async function printRead(cli: Invocation, read: AnyRead, data: unknown): Promise<void> {

@@ -22,7 +22,7 @@ export const addInboxCommands = command("inbox", {
     const lines = [
       paint(session.io, "bold", printable(name === undefined ? summary : `${summary}: ${name}`)),
       `  ${printable(deadline === undefined ? otherwise : `By ${cli.out.time(deadline)}. Then: ${otherwise}`)}`,
-      ...commands.map((it) => `    ${session.commandLine(it)}`),
+      ...commands.map((it) => `    ${printable(session.commandLine(it))}`),
     ];
     session.io.out(`${lines.join("\n")}\n\n`);
   }

@@ -42,7 +42,7 @@ export const showFile = read({
   input: FILE_INPUT,
   load: (client, { file }) => readFileDetails(client, file),
   isProven: true,
-  proofNote: "The node could leave out grants.",
+  proofNote: "The node could leave out grants, and the number of copies is its own report.",
   hints: ({ id, record }) =>
     record.status === "LIVE" ? [suggest("file.download", idToText("file", id))] : [],
   output: (out) => ({
@@ -144,6 +144,8 @@ export const showFileLog = read({
   name: "file.log",
   summary: "List who has requested a file's key",
   examples: ['"Wheel hub" --as ada'],
+  // It proves every request, and others can add any number of them.
+  isLocal: true,
   input: FILE_INPUT,
   async load(client, { file }) {
     const entries = (await fileAccessLog(client, { file })).map(async (it) => {

@@ -119,6 +119,8 @@ export const showStaff = read({
   name: "participant.staff.list",
   summary: "List your staff, and the companies that you work for",
   examples: ["--as cy"],
+  // It shows what each person has spent.
+  isLocal: true,
   input: pageFields("staff", STAFF_DEFAULT, STAFF_MAX),
   async load(client, { limit, cursor }) {
     const { items, next } = await collectPages((page) => listStaff(client, page), { limit, after: cursor });
@@ -165,6 +167,8 @@ export const showApprovals = read({
   name: "participant.approval.list",
   summary: "List the undecided requests of your company and of those that you work for",
   examples: ["--as ada"],
+  // Its summaries quote the private records of other domains.
+  isLocal: true,
   input: {},
   async load(client) {
     const [me, employers] = [await client.me(), await listEmployers(client)];

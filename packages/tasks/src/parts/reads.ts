@@ -66,6 +66,7 @@ export const showPart = read({
     return { ...page, names, warnings: await warningLines(client.api, [idToText("vers", id)]) };
   },
   isProven: true,
+  proofNote: "Warnings come from the node's index.",
   // It decrypts a hidden name.
   isLocal: true,
   title: (it) => partLabel(it.part),

@@ -71,6 +71,7 @@ export const showPurchase = read({
     return { id, ...page, differing: await findRelated(client, shipments, idToText("pord", id), differs) };
   },
   isProven: true,
+  proofNote: "The node could leave out shipments with differences.",
   title: (it) => `Purchase order ${it.order.reference}`,
   description: (it) => `Ordered by ${it.buyer} from ${it.supplier}`,
   output: (out) => ({
@@ -140,6 +141,7 @@ export const showShipment = read({
     return { ...page, sscc, packing: await readPacking(client, page.shipment) };
   },
   isProven: true,
+  proofNote: "The contents of pallets are the sender's own statement.",
   title: (it) => `Shipment ${it.shipment.reference}`,
   description: (it) => `From ${it.sender} to ${it.receiver}`,
   output: (out) => ({

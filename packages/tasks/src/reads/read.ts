@@ -9,7 +9,7 @@ import type { Outputs } from "./output.ts";
 import { OutputKinds } from "./output-kinds.ts";
 
 interface Description<Data> extends Pick<AnyTask, "name" | "summary" | "details" | "examples"> {
-  /** A server must not serve the read, because it shows a secret or needs the participant's own key. */
+  /** A server must not serve the read, because it shows a secret, needs the participant's own key or has no bound. */
   readonly isLocal?: boolean;
   /** Follows "Verified." or "Not verified". It names the exceptions, or a read that has proofs. */
   readonly proofNote?: string;
@@ -55,7 +55,11 @@ export function read({ load, output, isProven: proven, ...described }: Declarati
   const properties: AnyRead = {
     ...described,
     isProven,
-    outputs: { ...output(out), isProven: out.flag("Proven", isProven).only("json") },
+    outputs: {
+      ...output(out),
+      isProven: out.flag("Proven", isProven).only("json"),
+      proofNote: out.text("Proof note", () => described.proofNote).only("json"),
+    },
     perform: (client, entries, given = {}) => run(client, { given, entries }),
   };
   const call = (client: TaskClient, given: object) => run(client, { given });

@@ -41,6 +41,8 @@ export const showReward = read({
   name: "finance.reward.show",
   summary: "Show a programme's budget, terms and claims",
   examples: ['"Made in Bavaria" --as cy'],
+  // It proves every claim, and others can add any number of them.
+  isLocal: true,
   input: { reward: subjectField(rewards, "The programme's name, id or id prefix", findReward) },
   async load(client, { reward: id }) {
     const record = await client.require(rewards, id);
