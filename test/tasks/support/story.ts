@@ -137,7 +137,9 @@ export class Story extends TestDevnet {
   /** Runs the read's first help example, and checks its JSON against its schema. Returns its text. */
   async read(read: AnyRead, replacements: Readonly<Fields> = {}): Promise<string> {
     const line = exampleLine(read, replacements);
-    const items = (await this.run(`${line} --json`))
+    const { code, out, err } = await this.attempt(`${line} --json`);
+    expect(code, err).toBe(0);
+    const items = out
       .split("\n")
       .filter(Boolean)
       .map((it) => JSON.parse(it));
