@@ -23,7 +23,9 @@ async function enact(story: Story, task: AnyTask, action: string, replacements =
 }
 
 const STORIES: Parameters<typeof taskStories>[1] = {
-  async "N-167 suspended parties ship, dispute, reveal and vote, but read nothing through a role"(story) {
+  async "I-5 N-167 suspended parties ship, give evidence, reveal and vote, but read nothing through a role"(
+    story,
+  ) {
     const suspend = (name: string) =>
       enact(story, governance.proposeSuspension, `Suspend ${name}`, { moe: name });
     await story.run("design create hub.stl --title Hub --price 1.00 --policy open --as ada");
@@ -44,14 +46,21 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     await suspend("cy");
     const dispute = "order dispute Hub --reason Cracked --evidence photo.png --as cy";
     const { executed } = await story.runUntilExecuted(dispute);
-    const { out, err } = await story.attempt(dispute);
-    expect(out).toContain("Opened a dispute");
-    const statement = Buffer.from(/keep it: (\S+)/.exec(err)?.[1] ?? "", "base64");
+    const readAsArbiter = async (file: string | undefined) => {
+      await story.run(`file download ${file} --out ${file}.bin --as arbiter`);
+      return readFileSync(`${file}.bin`);
+    };
+    const opened = await story.json<{ status: string; files: string[] }>(dispute);
+    expect(opened.status).toBe("DISPUTED");
+    const statement = await readAsArbiter(opened.files[0]);
+    expect(await readAsArbiter(opened.files[1])).toEqual(readFileSync("photo.png"));
     const digestOf = (bytes: Uint8Array) => bytesToHex(portableHasher.sha256(bytes));
     const signed = executed[0]?.ops[0]?.["digest"];
     expect(signed instanceof Uint8Array && bytesToHex(signed)).toBe(digestOf(statement));
     expect(statement.toString()).toContain(digestOf(readFileSync("photo.png")));
     expect(messageOf(statement.toString())).toBe("Cracked");
+    const reply = await story.json<{ files: string[] }>("order note Hub --message Intact --as mia");
+    expect(messageOf((await readAsArbiter(reply.files[0])).toString())).toBe("Intact");
     await story.advance("1d");
     await story.run(`trade bid reveal ${rfq} --as mia`);
     await story.run("pay transfer 'Community fund' 1.00 --as sue");

@@ -165,6 +165,9 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
   payments: new ActionPicker(paymentActions),
   channels: MAIN_CHAIN_THEME,
   series: SERIES_THEME,
+  corrections: new ActionPicker(
+    actionsMatching(/^(?:part\.register|lot\.(?:import|split)|batch\.|job\.amend)/),
+  ),
 };
 
 /** The first operations of every walk. They create standards, accreditations, money and programmes. */

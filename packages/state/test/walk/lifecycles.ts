@@ -247,7 +247,8 @@ const LIFECYCLES: readonly Lifecycle[] = [
         current.left > previous.left ||
         current.moved < previous.moved ||
         current.lost < previous.lost ||
-        current.consumed < previous.consumed;
+        // CO-2: a returned input counts as moved instead of consumed.
+        current.consumed + current.moved < previous.consumed + previous.moved;
       return isReversed ? "remaining quantity increased or a running total decreased" : undefined;
     },
   }),

@@ -72,6 +72,14 @@ test.each([
   expect(missing).toEqual([]);
 });
 
+test("CO-2 CO-3 CO-8 invariants hold in a short walk that declares, reverses and amends batches", () => {
+  const result = walk(1, { ops: 200, focus: "corrections" });
+  summary.add(result);
+  expect(lines(result)).toEqual([]);
+  for (const kind of ["batch.declare", "batch.reverse", "job.amend"])
+    expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(1);
+});
+
 /** A few walks reach most transitions. */
 const UNCOVERED_MAX = sampleSize({ quick: 160, full: 25 });
 

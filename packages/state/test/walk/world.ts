@@ -36,7 +36,14 @@ import { signerOf } from "./keys.ts";
 type Acct = Id<"acct">;
 export type Entry<K, V> = readonly [key: K, value: V];
 
-export type Focus = "identity" | "governance" | "materials" | "payments" | "channels" | "series";
+export type Focus =
+  | "identity"
+  | "governance"
+  | "materials"
+  | "payments"
+  | "channels"
+  | "series"
+  | "corrections";
 
 /** An operation and the key that sends it. */
 export interface WalkAction {

@@ -74,17 +74,23 @@ export function inheritPresentMarks(ctx: Context, product: Id<"lot">, restored: 
     showLotOnLabels(ctx, restored, ctx.acting);
 }
 
+export function isExpired(ctx: Context, { bestBefore }: Lot): boolean {
+  return bestBefore !== undefined && bestBefore <= ctx.now;
+}
+
+/** Whether the product has, or may yet get, marks that its source lacks. */
+export function hasMoreMarks(ctx: Context, product: Id<"lot">, source: Id<"lot">): boolean {
+  const { open, isPending } = countsOf(ctx, { kind: "lot", id: product });
+  return isPending || open > countsOf(ctx, { kind: "lot", id: source }).open;
+}
+
 /** CO-13: whether the merge has made a source's goods worse. No correction separates them again. */
 export function isDevaluedBy(ctx: Context, source: Id<"lot">, merged: Id<"lot">): boolean {
   const [before, after] = [ctx.require(lots, source), ctx.require(lots, merged)];
-  const isExpired = ({ bestBefore }: Lot) => bestBefore !== undefined && bestBefore <= ctx.now;
-  const mixture = { kind: "lot", id: merged } as const;
-  const { open, isPending } = countsOf(ctx, mixture);
   return (
     after.certificates.length < before.certificates.length ||
     after.findings.length > before.findings.length ||
-    isExpired(after) !== isExpired(before) ||
-    isPending ||
-    open > countsOf(ctx, { kind: "lot", id: source }).open
+    isExpired(ctx, after) !== isExpired(ctx, before) ||
+    hasMoreMarks(ctx, merged, source)
   );
 }

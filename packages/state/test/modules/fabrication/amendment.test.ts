@@ -1,4 +1,4 @@
-import type { Id } from "@touchmark/core";
+import { DAY, type Id } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import { accept, register, rotate } from "../../../src/modules/identity/equipment.ts";
@@ -122,6 +122,44 @@ test("CO-12 attack: without a bill, declared material returns or needs an approv
   expect(mia.code("Max", it.declareFromOp(it.certifiedLot().lot, 100))).toBe("APPROVAL_NEEDED");
   const job = idIn(mia.send("Max", [it.declareFromOp(wrong, 100)]), "job.declared", "job", "job");
   expect(amendUnits(job, { returned: of(wrong, 100) })).toBe("ok");
+});
+
+test("CO-12 attack: staff cannot exchange good stock for expired stock, or end a quarantine", () => {
+  const [version, mia] = [it.part(), hire()];
+  const stock = (changes = {}) => it.imported({ version, quantity: 10, ...changes });
+  const [used, good, held] = [stock(), stock(), stock({ isQuarantined: true })];
+  const old = stock({ bestBefore: it.after(DAY) });
+  const batch = it.make(it.declareBatchOp({ version: it.part(), consumed: [...of(used), ...of(old)] }));
+  it.ledger.wait(2n * DAY);
+  const exchange = (added: Id<"lot">, returned: Id<"lot">) =>
+    mia.code("Max", it.amendOp(batch, of(added), of(returned)));
+  expect([exchange(held, used), exchange(good, old), exchange(good, used)]).toEqual([
+    "APPROVAL_NEEDED",
+    "APPROVAL_NEEDED",
+    "ok",
+  ]);
+});
+
+test("CO-12 attack: staff cannot mark good stock by declaring a batch of it and a recalled lot", () => {
+  const [version, mia] = [it.part(), hire()];
+  it.recall("Sue", subject(wrong));
+  const codes = [[...of(wrong, 1), ...of(right, 100)], of(wrong, 1)].map((consumed) =>
+    mia.code("Max", it.declareBatchOp({ version, consumed, acknowledged: 1 })),
+  );
+  expect(codes).toEqual(["APPROVAL_NEEDED", "ok"]);
+});
+
+test("CO-11 attack: a recall and its withdrawal finish when a job has consumed its own batch", () => {
+  const job = it.running({ ...it.stock(), version: it.part() }, { lot: wrong, reserve: 100, qty: 4 });
+  const [first, second] = [it.make(it.produceBatchOp(job)), it.make(it.produceBatchOp(job))];
+  it.mustSend("Mia", { kind: "job.close", job });
+  it.mustSend("Mia", it.amendOp(second, of(first, 1)));
+  const recall = it.recall("Mia", subject(first));
+  it.spread();
+  expect(it.isMarked(recall, subject(second))).toBe(true);
+  it.mustSend("Mia", { kind: "recall.withdraw", recall });
+  it.spread();
+  expect(it.isMarked(recall, subject(second))).toBe(false);
 });
 
 test("CO-13 attack: staff cannot merge away a certificate, or merge in a recall", () => {

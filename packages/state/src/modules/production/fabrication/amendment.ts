@@ -22,12 +22,13 @@ import {
   lots,
 } from "../../../records/materials.ts";
 import { jobPeriods } from "../../../records/recalls.ts";
-import { named } from "../../../store/visibility.ts";
-import { changeJob, isJobOpen } from "../../job-lifecycle/transitions.ts";
+import { readersOf } from "../../../store/visibility.ts";
+import { changeJob, emitJobEvent, isJobOpen } from "../../job-lifecycle/transitions.ts";
 import {
   authorOf,
   correctionFields,
   inheritPresentMarks,
+  isExpired,
   lotRestored,
   restoreToStock,
 } from "../../lot-lifecycle/corrections.ts";
@@ -55,7 +56,7 @@ const jobAmended = event(
   "job.amended",
   3148,
   { ...outputFields, maker: acct, ...correctionFields },
-  named("maker"),
+  readersOf(jobs, "job"),
 );
 
 /** Returns the time of the output. A preview cannot read the job's period. */
@@ -154,6 +155,13 @@ function boundsOf(ctx: Context, { job, batch }: JobOutput) {
   return { min: ctx.get(batchReversals, batch)?.remaining ?? registered, max: withScrap(registered) };
 }
 
+/** CO-12: an exchange with such a lot could spoil good stock or products for ever, or end a quarantine. */
+function isImpaired(ctx: Context, id: Id<"lot">): boolean {
+  const lot = ctx.require(lots, id);
+  const isMarked = countsOf(ctx, { kind: "lot", id }).open > 0;
+  return isMarked || lot.status === "QUARANTINED" || lot.findings.length > 0 || isExpired(ctx, lot);
+}
+
 export const amendJob = operation({
   name: "job.amend",
   number: 3147,
@@ -161,7 +169,7 @@ export const amendJob = operation({
   who: "The job's maker",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description:
-    "Correct the inputs of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange of unmarked lots.",
+    "Correct the inputs of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange of lots that are not marked, failed, expired or in quarantine.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "LOTS_MISMATCH", "MATERIAL_MISMATCH", "MASS_OUT_OF_BOUNDS"],
   events: [jobAmended, lotConsumed, lotRestored, markAdded, offerLapsed],
   objects: ({ job, added, returned }) => [job, ...[...added, ...returned].map((it) => it.lot)],
@@ -171,9 +179,11 @@ export const amendJob = operation({
     check(changes.length > 0, "QUANTITY_ZERO");
     for (const it of changes) requirePositiveQuantity(it.quantity);
     requireDistinct(changes.map((it) => bytesToKey(it.lot)));
-    ctx.emit(jobAmended, { ...output, maker: ctx.acting, by: authorOf(ctx), reason });
+    emitJobEvent(ctx, jobAmended, { ...output, maker: ctx.acting, by: authorOf(ctx), reason });
 
     const before = inputsOf(ctx, output);
+    // Consuming all of a lot ends its quarantine, so this comes first.
+    const addsImpaired = added.some((it) => isImpaired(ctx, it.lot));
     const consumed = added.map((it) => consumeTrueLot(ctx, output, it, madeAt));
     linkTrueLots(ctx, job, consumed);
     const taken = returned.map((it) => takeInput(ctx, output, it));
@@ -201,8 +211,7 @@ export const amendJob = operation({
       requireLotsInBill(ctx, version, added);
       checkAmendedMass(ctx, version, { before, after: inputsOf(ctx, output) }, boundsOf(ctx, output));
     }
-    // CO-12: no correction removes the marks that the products or the returned goods get.
-    const hasMarks = changes.some(({ lot }) => countsOf(ctx, { kind: "lot", id: lot }).open > 0);
-    if (!isExchange || unmatched.length > 0 || hasMarks) ctx.countTrade();
+    const hasImpaired = addsImpaired || taken.some((it) => isImpaired(ctx, it.lot));
+    if (!isExchange || unmatched.length > 0 || hasImpaired) ctx.countTrade();
   },
 });

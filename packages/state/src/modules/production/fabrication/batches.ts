@@ -69,7 +69,7 @@ import {
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
 import { linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
-import { readReturnable, recordInputs } from "./job-inputs.ts";
+import { readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {
   OUTPUT_CODES,
@@ -221,7 +221,7 @@ function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof
   recordProduction(ctx, id, job, fields);
   const origin = job.machine === undefined ? "declared" : "machine";
   const batch = addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
-  recordInputs(ctx, { job: id, batch }, inputs);
+  recordBatchInputs(ctx, id, batch, inputs);
 }
 
 function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): readonly Uint8Array[] {

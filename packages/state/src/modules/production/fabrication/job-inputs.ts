@@ -4,6 +4,7 @@ import type { Context } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { jobCorrections, jobInputs, jobs, type LotQuantities } from "../../../records/fabrication.ts";
 import { batchInputs, type Lot, type LotQuantity, lots, type Portion } from "../../../records/materials.ts";
+import { hasMoreMarks } from "../../lot-lifecycle/corrections.ts";
 import { requireFewRanges, takePositions } from "../../lot-lifecycle/pieces.ts";
 import { subtractPositions, unitePositions } from "../../lot-lifecycle/positions.ts";
 import { addQuantities, ZERO } from "../../lot-lifecycle/stock.ts";
@@ -70,7 +71,7 @@ export function readReturnable(ctx: Context, consumed: LotQuantities): Returnabl
   return ids.map((lot) => ({ lot, before: ctx.require(lots, lot) }));
 }
 
-export function recordInputs(ctx: Context, output: JobOutput, inputs: Returnable): void {
+function recordInputs(ctx: Context, output: JobOutput, inputs: Returnable): void {
   for (const { lot, before } of inputs) {
     const { left, positions: rest = [] } = ctx.require(lots, lot);
     const positions = before.positions && subtractPositions(before.positions, rest);
@@ -83,13 +84,24 @@ export function needsExchange(ctx: Context, lot: Id<"lot">): boolean {
   return isCertifiedOrLicensed(ctx, lot) || ctx.require(lots, lot).recycledBps !== undefined;
 }
 
+/** CO-12: staff can write the bill of the company's own part, so that bill limits nothing. */
+function hasNoInputLimit(ctx: Context, job: Id<"job">): boolean {
+  const { version, made, scrapped } = ctx.require(jobs, job);
+  return scrapped > made || isOwnPart(ctx, version) || lotLines(ctx, version).length === 0;
+}
+
+export function recordBatchInputs(ctx: Context, job: Id<"job">, batch: Id<"lot">, inputs: Returnable): void {
+  recordInputs(ctx, { job, batch }, inputs);
+  // CO-12: the inputs would return with the batch's marks (CO-2), so a reversal could not undo this.
+  if (ctx.delegate === undefined || !inputs.some((it) => hasMoreMarks(ctx, batch, it.lot))) return;
+  if (hasNoInputLimit(ctx, job)) ctx.countTrade();
+}
+
 export function recordUnitInputs(ctx: Context, job: Id<"job">, inputs: Returnable, units: number): void {
   if (inputs.length === 0) return;
   recordInputs(ctx, { job }, inputs);
   const correction = correctionOf(ctx, job);
   ctx.put(jobCorrections, job, { ...correction, units: correction.units + units });
   if (ctx.delegate === undefined || !inputs.some((it) => needsExchange(ctx, it.lot))) return;
-  // CO-12: staff can write the bill of the company's own part, so that bill limits nothing.
-  const { version, made, scrapped } = ctx.require(jobs, job);
-  if (scrapped > made || isOwnPart(ctx, version) || lotLines(ctx, version).length === 0) ctx.countTrade();
+  if (hasNoInputLimit(ctx, job)) ctx.countTrade();
 }
