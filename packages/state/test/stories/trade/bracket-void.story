@@ -5,6 +5,9 @@ after: bracket-made.story
 when | who    | action                                            | result
 +1 d | Moe    | order.deliver order=three                         | ok; order.statusChanged status=DELIVERED
 +1 d | Cy     | order.dispute order=three digest=digest(it broke) | ok; order.disputed by=Cy
+=    | Cy     | file.registerEvidence order=three size=5000 mediaType=image/png digest=digest(locked photo)
+                ... encryption={plainDigest=digest(photo) threshold=0 ownerCopies=[{key=key(owner) encrypted=key(copy)}] shares=[]}
+                ... | ok; file.granted grantee=Arb
 +1 d | Backup | order.rule order=three ruling={voidUnits=[b2] buyerBps=3333 feeOnBuyerBps=0 bondBps=0} digest=digest(reasons)
                 ... | NOT_YOURS
 =    | Arb    | order.rule order=three ruling={voidUnits=[b2] buyerBps=3333 feeOnBuyerBps=0 bondBps=0} digest=digest(reasons)
