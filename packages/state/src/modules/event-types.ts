@@ -6,9 +6,12 @@ import type { Fields, TupleOf } from "@touchmark/core";
 import type { Module } from "../engine/module.ts";
 import type { Named } from "../engine/registry.ts";
 import type { MODULES } from "./all.ts";
+import type { THREAD_EVENTS } from "./unit-lifecycle/events.ts";
 
 type HandlersOf<M> = M extends Module ? M["operations"][keyof M["operations"]] | M["timers"][number] : never;
-type Definition = HandlersOf<(typeof MODULES)[number]>["events"][number];
+type Emitted = HandlersOf<(typeof MODULES)[number]>["events"][number];
+/** Passports know every event of a digital thread, even in a build without the domain that emits it. */
+type Definition = Emitted | (typeof THREAD_EVENTS)[number];
 type FieldsByName = { [D in Definition as D["name"]]: D["fields"] };
 
 /** `F` is a union with one copy of the fields for each handler that emits the event. `Pick` merges them. */

@@ -5,6 +5,7 @@ import { PieceTree } from "../../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { toPositions } from "../../../src/modules/lot-lifecycle/positions.ts";
 import { JOB_LOTS_MAX } from "../../../src/records/fabrication.ts";
 import { licences } from "../../../src/records/licences.ts";
+import { lots } from "../../../src/records/materials.ts";
 import { idIn, REASON } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
 import { TestBatch } from "../materials/piece-fixture.ts";
@@ -182,4 +183,13 @@ test("CO-4 attack: a batch with the most inputs can be reversed in steps", () =>
   const batch = it.make(consumeOp(stock, { consumed: groups.flat() }));
   for (const [at, returned] of groups.entries())
     expect(tryReverse(batch, at === 0 ? 2 : 0, returned)).toBe("ok");
+});
+
+test("CO-4 attack: recycled material cannot return while it is in a product", () => {
+  const batch = it.make(consumeOp());
+  const plain = it.lot(stock);
+  it.ledger.plant(lots, stock, { ...plain, recycledBps: 5_000 });
+  expect(tryReverse(batch, 0, back(1))).toBe("QUANTITY_EXCEEDED");
+  it.ledger.plant(lots, stock, plain);
+  expect(tryReverse(batch, 0, back(1))).toBe("ok");
 });

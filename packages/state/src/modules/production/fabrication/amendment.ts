@@ -47,9 +47,9 @@ import {
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
 import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
 import { linkInput } from "../../unit-lifecycle/recalls.ts";
-import { addInput, correctionOf, inputOf, type JobOutput, needsExchange, takeInput } from "./job-inputs.ts";
+import { addInput, correctionOf, inputOf, type JobOutput, takeInput } from "./job-inputs.ts";
 import { checkAmendedMass, requireLotsInBill } from "./mass-balance.ts";
-import { isCertifiedLot, isOwnPart } from "./reversal.ts";
+import { isCertifiedLot, isClaimedInput, isOwnPart } from "./reversal.ts";
 
 const outputFields = { job: jobId, batch: optional(lotId) } as const;
 const jobAmended = event(
@@ -126,7 +126,13 @@ function kindOf(ctx: Context, id: Id<"lot">): string {
     .map((it) => ctx.require(certificates, it))
     .map((it) => `${bytesToKey(it.standard)} ${it.revokedBy === undefined}`);
   const origin = [lot.version, lot.programme].map((it) => it && bytesToKey(it));
-  return JSON.stringify([lot.class, lot.unit, lot.recycledBps, origin, [...new Set(standards)].sort()]);
+  return JSON.stringify([
+    lot.class,
+    lot.unit,
+    lot.recycledBps,
+    origin,
+    [...new Set(standards)].sort((a, b) => (a < b ? -1 : 1)),
+  ]);
 }
 
 /** The entries of `these` whose kind has a greater total than in `others`. */
@@ -189,7 +195,7 @@ export const amendJob = operation({
     const taken = returned.map((it) => takeInput(ctx, output, it));
     const unmatched = surplusOf(ctx, taken, consumed);
     for (const { lot } of unmatched)
-      check(!needsExchange(ctx, lot), "LOTS_MISMATCH", {
+      check(!isClaimedInput(ctx, lot), "LOTS_MISMATCH", {
         lot,
         reason: "it returns only against as much of the same kind",
       });

@@ -9,7 +9,7 @@ import { requireFewRanges, takePositions } from "../../lot-lifecycle/pieces.ts";
 import { subtractPositions, unitePositions } from "../../lot-lifecycle/positions.ts";
 import { addQuantities, ZERO } from "../../lot-lifecycle/stock.ts";
 import { lotLines } from "./mass-balance.ts";
-import { isCertifiedOrLicensed, isOwnPart } from "./reversal.ts";
+import { isClaimedInput, isOwnPart } from "./reversal.ts";
 
 /** One batch of a job, or else all its units and their scrap. */
 export interface JobOutput {
@@ -79,11 +79,6 @@ function recordInputs(ctx: Context, output: JobOutput, inputs: Returnable): void
   }
 }
 
-/** CO-10: passports claim these properties, so the goods return only in exchange for their like. */
-export function needsExchange(ctx: Context, lot: Id<"lot">): boolean {
-  return isCertifiedOrLicensed(ctx, lot) || ctx.require(lots, lot).recycledBps !== undefined;
-}
-
 /** CO-12: staff can write the bill of the company's own part, so that bill limits nothing. */
 function hasNoInputLimit(ctx: Context, job: Id<"job">): boolean {
   const { version, made, scrapped } = ctx.require(jobs, job);
@@ -102,6 +97,6 @@ export function recordUnitInputs(ctx: Context, job: Id<"job">, inputs: Returnabl
   recordInputs(ctx, { job }, inputs);
   const correction = correctionOf(ctx, job);
   ctx.put(jobCorrections, job, { ...correction, units: correction.units + units });
-  if (ctx.delegate === undefined || !inputs.some((it) => needsExchange(ctx, it.lot))) return;
+  if (ctx.delegate === undefined || !inputs.some((it) => isClaimedInput(ctx, it.lot))) return;
   if (hasNoInputLimit(ctx, job)) ctx.countTrade();
 }

@@ -86,11 +86,16 @@ export function isCertifiedLot({ programme, certificates }: Lot): boolean {
   return programme !== undefined || certificates.length > 0;
 }
 
-export function isCertifiedOrLicensed(ctx: Context, id: Id<"lot">): boolean {
+function isCertifiedOrLicensed(ctx: Context, id: Id<"lot">): boolean {
   const lot = ctx.require(lots, id);
   const { version } = lot;
   const isDesign = version !== undefined && ctx.require(designVersions, version).part === undefined;
   return isCertifiedLot(lot) || isDesign;
+}
+
+/** CO-4, CO-10: passports claim these properties, so the goods cannot return while their product keeps them. */
+export function isClaimedInput(ctx: Context, lot: Id<"lot">): boolean {
+  return isCertifiedOrLicensed(ctx, lot) || ctx.require(lots, lot).recycledBps !== undefined;
 }
 
 /**
@@ -103,7 +108,7 @@ export function isNeededForReturn(ctx: Context, { batch, transferred }: Lot): bo
   if (!isSameId(maker, ctx.acting)) return false;
   if (!isOwnPart(ctx, version) && lotLines(ctx, version).length > 0) return false;
   const isStrict = isOwnPart(ctx, version) && isCertifiedOrLicensed(ctx, batch);
-  return consumedBy(ctx, batch).some((it) => isStrict || isCertifiedOrLicensed(ctx, it.lot));
+  return consumedBy(ctx, batch).some((it) => isStrict || isClaimedInput(ctx, it.lot));
 }
 
 export function isOwnPart(ctx: Context, version: Id<"vers">): boolean {
@@ -120,7 +125,7 @@ function returnInput(ctx: Context, batch: Id<"lot">, wanted: LotQuantity, shareO
   requirePositiveQuantity(quantity);
   const input = ctx.get(batchInputs, { batch, lot }) ?? refuse("QUANTITY_EXCEEDED", { max: 0, quantity });
   // CO-4: the passports of the remaining output still name this lot.
-  const max = isCertifiedOrLicensed(ctx, lot) ? shareOf(input.quantity) : input.quantity;
+  const max = isClaimedInput(ctx, lot) ? shareOf(input.quantity) : input.quantity;
   check(quantity <= max, "QUANTITY_EXCEEDED", { max, quantity });
   const { taken, left } = takePositions(input.positions, quantity, wanted.positions);
   if (quantity === input.quantity) ctx.remove(batchInputs, { batch, lot });
