@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { newKey, signerOf } from "@touchmark/client/keys";
+import { NodePassportSource, readDelivery } from "@touchmark/client/light";
 import { bytesToHex } from "@touchmark/core";
 import { loggerReadingDigest } from "@touchmark/state";
 import * as purchasing from "@touchmark/tasks/internal/purchasing";
@@ -50,6 +51,57 @@ taskStories("purchasing", {
     expect(out + err).toMatch(/S9 of sue.* 2\.5kg at 8\.00 EUR per kg/i);
     expect((await story.attempt("purchase show PO1004 --csv --as sue")).out).toMatch(/^line,part,.*\r\n1,/);
     expect(await story.run("purchase show PO1004 --as sue")).toContain("20.00 EUR");
+  },
+
+  async "one company alone traces raw material from an outside supplier to its outside customers"(story) {
+    const run = (line: string) => story.run(`${line} --as mia`);
+    await story.example(purchasing.setPartner);
+    for (const part of ["BRASS --unit kg", "STEM", "VALVE"]) await run(`part create ${part}`);
+    await run('purchase create PO71 --outside-supplier "Acme Metals" --line BRASS=20kg');
+    for (const heat of [1, 2]) {
+      await run(`purchase receive PO71 --line BRASS=10kg --batch HEAT-${heat}`);
+      await run(`production batch create STEM 30 --number ST-${heat} --consumed HEAT-${heat}=3kg`);
+      await run(`production batch create VALVE 30 --number VA-${heat} --consumed ST-${heat}=30`);
+    }
+    const { link: replaced } = await story.example<{ link: string }>(purchasing.createDelivery);
+    await story.example(purchasing.replaceDeliveryLink);
+    await run("shipment delivery create DN-72 --to Weser --part VALVE=12");
+    // This outside customer has the name of a member.
+    await run("shipment delivery create DN-73 --to sue --part VALVE=8");
+    await run("shipment delivery create DN-74 --to Spared --lot VA-2=5");
+    await run('service recall create --lot HEAT-1 --reason "Cracks under load"');
+
+    const customers = await story.read(purchasing.listRecalledDeliveries);
+    expect(customers).toMatch(
+      /DN-73 +sue \(outside the network\).* 8pcs.*DN-72 +Weser.* 12pcs.*DN-71 +Nord Pumps.* 10pcs/s,
+    );
+    expect(customers).not.toContain("Spared");
+    expect(await run("production trace HEAT-1")).toMatch(/Acme Metals.*DN-71 to Nord Pumps/s);
+    await run('shipment delivery notices "Cracks under load" --out notice.pdf');
+    const notice = pdfText(readFileSync("notice-3.pdf"));
+    expect(notice).toMatch(/Nord Pumps.*DN-71/s);
+    expect(notice).not.toContain("DN-72");
+
+    const mia = await story.as("mia");
+    const open = (link: string) => readDelivery(new NodePassportSource(mia.api, mia.light), link);
+    const seenWith = async (delivery: string) =>
+      await open((await purchasing.showDelivery(mia, { delivery })).link);
+    for (const delivery of ["DN-71", "DN-72", "DN-73"])
+      expect(await seenWith(delivery)).toMatchObject({
+        items: [{ recalls: [{ record: { reason: "Cracks under load" } }] }],
+      });
+    expect(await seenWith("DN-74")).toMatchObject({ items: [{ recalls: [] }] });
+    expect(await open(replaced)).toEqual({ status: "replaced" });
+
+    await story.example(purchasing.takeBackDelivery);
+    await story.example(purchasing.offerDelivery);
+    expect(await story.read(purchasing.showDelivery)).toMatch(/10pcs +2pcs +8pcs/);
+    expect(await story.read(purchasing.listDeliveries)).toContain("Spared");
+    await run("participant staff invite cy --role warehouse");
+    await story.run("participant staff accept mia --as cy");
+    expect(await story.run("purchase partner list --as cy --for mia")).toContain("Nord Pumps");
+    await story.example(purchasing.sharePartners);
+    expect(await story.read(purchasing.listPartners)).toContain("quality@nord.example");
   },
 
   async "pallets are despatched, received in part, breached and taken back"(story) {

@@ -246,6 +246,7 @@ export {
   type StoredParameter,
 } from "./records/parameter-definitions.ts";
 export * from "./records/parameters.ts";
+export * from "./records/partners.ts";
 export { Snapshot } from "./snapshot/export.ts";
 export {
   ENTRY_KEY_BYTES_MAX,

@@ -44,6 +44,7 @@ import { materialsManifest } from "./records/materials.ts";
 import { metersManifest } from "./records/meters.ts";
 import { ordersManifest } from "./records/orders.ts";
 import { engineParameters } from "./records/parameter-definitions.ts";
+import { partnersManifest } from "./records/partners.ts";
 import { paymentsManifest } from "./records/payments.ts";
 import { rateCardsManifest } from "./records/rate-cards.ts";
 import { recallsManifest } from "./records/recalls.ts";
@@ -91,6 +92,7 @@ export const ALL_MANIFESTS = [
   channelsManifest,
   messagesManifest,
   purchasingManifest,
+  partnersManifest,
 ] as const;
 
 export const ALL_PARAMETERS = {

@@ -121,6 +121,10 @@ when | who     | action | result
 +1 s | Mia     | purchase.confirm purchase=sale
      | and     | shipment.despatch reference=<B-2~B-3> receiver=<Cy~Ben> order=sale ssccs=[] until=@9 d
                  ... items=[{lot lot=boards line=0 quantity=<20~150>}] -> ship outbound
++1 s | Mia     | partner.record fingerprint=digest(<one~two>) partners=[{reference=digest(<one~two>) details=digest(<one~two>)}] copies=[]
+     | and     | delivery.send reference=<B-2~B-3> partner=digest(<one~two>) token=digest(<one~two>) items=[{lot=boards quantity=<2~5>}] -> lot outside
++1 s | Mia     | delivery.takeBack items=[{lot=outside quantity=<1~4>}] reason=<Timer~Driver>
+     | and     | delivery.replaceLink reference=<B-2~B-3> token=digest(<two~one>)
 +1 s | <Cy~Ben> | shipment.receive shipment=outbound differences=[{item=0 missing=0 damaged=<0~9> rejected=0}]
 +1 s | <Sue~Moe> | lot.import rows=[{version=secretChip quantity=<50~600> number=S-1 isQuarantined=no}] -> lot rejects
 +1 s | <Sue~Moe> | batch.inspect batch=rejects result={stated verdict=FAIL} digest=digest(report)

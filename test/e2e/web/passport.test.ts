@@ -236,3 +236,13 @@ test("a visitor sees the passports of a piece and of its batch", async () => {
   await settled(page);
   expect(await page.locator("main").innerText()).toMatch(/B-Pin.*Declared by the maker/s);
 });
+
+test("an outside customer sees a recall through its delivery link, without an account", async () => {
+  await devnet.run("part create OUTSIDE-VALVE --as max");
+  const { lot } = await devnet.json("production lot import OUTSIDE-VALVE 9 --as max");
+  const { link } = await devnet.json(`shipment delivery create DN-71 --to Nord --lot ${lot}=4 --as max`);
+  await devnet.run(`service recall create --lot ${lot} --reason "The valve leaks" --as max`);
+  const page = await openTab(new URL(must(link, "the link")).pathname);
+  expect(await resultOf(page)).toBe("This delivery has recalled goods");
+  expect(await page.locator("main").innerText()).toMatch(/4pcs of OUTSIDE-VALVE.*The valve leaks/s);
+});

@@ -3,7 +3,7 @@ import type { Op, Transaction } from "@touchmark/state";
 import type { AnyTask } from "@touchmark/tasks";
 import { expect } from "vitest";
 
-/** Any task may store, share or open a file, which can need a licence, set up messages or ask for an approval. */
+/** Any task may store, share or open a file, which can need a licence, set up messages, add a partner or ask for an approval. */
 const SHARED_STEPS: readonly Op["kind"][] = [
   "file.register",
   "file.grant",
@@ -11,6 +11,7 @@ const SHARED_STEPS: readonly Op["kind"][] = [
   "licence.take",
   "participant.setMessageKey",
   "approval.request",
+  "partner.record",
 ];
 
 export function expectDeclaredOperations(

@@ -1,4 +1,14 @@
-import { boolean, idSchema, list, optional, Quantity, text, tuple, type ValueOf } from "@touchmark/core";
+import {
+  boolean,
+  idSchema,
+  list,
+  optional,
+  Quantity,
+  text,
+  trailing,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import {
   batchNumber,
   CERTIFICATES_MAX,
@@ -67,6 +77,8 @@ export const TRACE_EDGE_KINDS = [
   "inTransit",
   "shipped",
   "received",
+  "deliveredOutside",
+  "returnedFromOutside",
   "despatched",
   "accepted",
   "notAccepted",
@@ -112,6 +124,7 @@ const traceNode = tuple({
   status: optional(text(1, 16)),
   unit: optional(unitName),
   balance: optional(lotBalance),
+  /** The reference of an outside partner, in hexadecimal. */
   outsideSupplier: optional(searchLine),
   /** Absent once the caller has sold the goods. */
   owner: optional(idText()),
@@ -123,6 +136,8 @@ const traceNode = tuple({
   edges: list(traceEdge, 0, SEARCH_PAGE_MAX),
   /** The `after` of this node's next page of edges. */
   next: optional(countSchema),
+  /** For a lot that was delivered outside the network. `customer` is like `outsideSupplier`. */
+  delivery: trailing(tuple({ reference: searchLine, customer: searchLine })),
 });
 export type TraceNode = ValueOf<typeof traceNode>;
 

@@ -50,6 +50,8 @@ const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>
   inTransit: ["in transit to"],
   shipped: ["shipped to"],
   received: ["received from"],
+  deliveredOutside: ["delivered outside the network"],
+  returnedFromOutside: ["deducted from the delivery, unconfirmed"],
   despatched: ["despatched as"],
   accepted: ["accepted as"],
   notAccepted: ["not accepted, left in"],
@@ -132,8 +134,13 @@ function edgeText(
 }
 
 function noteLines(node: NamedNode, indent: string): readonly string[] {
-  const { edges, hasMore, warnings, outsideSupplier } = node;
-  const notes = [balanceText(node), outsideSupplier && `Outside supplier: ${outsideSupplier}`, ...warnings];
+  const { edges, hasMore, warnings, outsideSupplier, delivery } = node;
+  const notes = [
+    balanceText(node),
+    outsideSupplier && `Supplier: ${outsideSupplier}`,
+    delivery && `Delivery ${delivery.reference} to ${delivery.customer}`,
+    ...warnings,
+  ];
   return notes.filter(Boolean).map((it) => `${indent}${edges.length > 0 || hasMore ? "│" : " "} ${it}`);
 }
 

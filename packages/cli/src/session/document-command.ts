@@ -12,11 +12,15 @@ const SYSTEM_FONTS = [
   "C:/Windows/Fonts/arial.ttf",
 ];
 
-/** A command that saves one record's document as a PDF file. */
+/** A command that saves one record's documents as PDF files. */
 export function documentCommand(
   usage: string,
   help: { readonly summary: string; readonly argument: string; readonly examples: readonly [string] },
-  read: (documents: typeof Documents, client: TaskClient, name: string) => Promise<Documents.PrintedDocument>,
+  read: (
+    documents: typeof Documents,
+    client: TaskClient,
+    name: string,
+  ) => Promise<Documents.PrintedDocument | readonly Documents.PrintedDocument[]>,
 ) {
   return command(usage, {
     ...help,
@@ -26,18 +30,22 @@ export function documentCommand(
     ],
   }).onRead(async (cli, name: string, flags: { readonly font?: string; readonly out?: string }) => {
     const documents = await import("@touchmark/tasks/internal/documents");
-    const content = await read(documents, cli.client, name);
-    const { out: file = content.fileName, font = SYSTEM_FONTS.find(existsSync) } = flags;
-    let pdf = await documents.documentToPdf(content);
-    if (!pdf.isComplete && font !== undefined) {
-      const bytes = await readAllBytes((await fileInput(font)).source.stream(0));
-      pdf = await documents.documentToPdf(content, await documents.trueTypeFont(font, bytes));
+    const contents = [await read(documents, cli.client, name)].flat();
+    const { out, font = SYSTEM_FONTS.find(existsSync) } = flags;
+    for (const [at, content] of contents.entries()) {
+      const file =
+        (contents.length > 1 ? out?.replace(/(\.pdf)?$/, `-${at + 1}.pdf`) : out) ?? content.fileName;
+      let pdf = await documents.documentToPdf(content);
+      if (!pdf.isComplete && font !== undefined) {
+        const bytes = await readAllBytes((await fileInput(font)).source.stream(0));
+        pdf = await documents.documentToPdf(content, await documents.trueTypeFont(font, bytes));
+      }
+      if (!pdf.isComplete)
+        cli.warn(
+          'Some letters are printed as "?". Name a font that has them with --font. For Arabic, Hebrew, Thai and Indic scripts, use the web app.',
+        );
+      saveOutput(file, pdf.bytes);
+      cli.done({ message: `Saved the ${content.title.toLowerCase()}.`, fields: { file } });
     }
-    if (!pdf.isComplete)
-      cli.warn(
-        'Some letters are printed as "?". Name a font that has them with --font. For Arabic, Hebrew, Thai and Indic scripts, use the web app.',
-      );
-    saveOutput(file, pdf.bytes);
-    cli.done({ message: `Saved the ${content.title.toLowerCase()}.`, fields: { file } });
   });
 }

@@ -23,6 +23,7 @@ export {
 } from "./authenticity.ts";
 export { certificateVerifier } from "./certificate-verifier.ts";
 export { readAnchoredSet } from "./channel-checkpoint.ts";
+export * from "./delivery.ts";
 export * from "./digital-thread.ts";
 export * from "./disclosure/evidence.ts";
 export type { ExcerptNode } from "./disclosure/excerpts.ts";

@@ -253,6 +253,36 @@ function distinct<T extends Uint8Array>(ids: readonly T[]): readonly T[] {
   return [...new Map(ids.map((it) => [bytesToHex(it), it])).values()];
 }
 
+async function requireRecord<K, V>(source: PassportSource, space: Keyspace<K, V>, key: K): Promise<V> {
+  const { value } = await source.read(space, key);
+  if (value !== undefined) return value;
+  throw new ClientError("UNPROVEN", space.name, "a record that the unit refers to does not exist");
+}
+
+export async function readParty(source: PassportSource, id: Id<"acct">): Promise<PassportParty> {
+  const record = await requireRecord(source, participants, id);
+  if (isPrivatePerson(record)) return { id, name: PRIVATE_CUSTOMER, country: "", isSuspended: false };
+  const name = await provenName(
+    source.chain,
+    async (space, key) => (await source.read(space, key)).value,
+    id,
+  );
+  return { id, name, country: record.country, isSuspended: record.status === "SUSPENDED" };
+}
+
+export async function readCertificate(source: PassportSource, id: Id<"cert">): Promise<PassportCertificate> {
+  const record = await requireRecord(source, certificates, id);
+  const [{ code, version }, accreditation, holder, issuer, { time }] = await Promise.all([
+    requireRecord(source, standards, record.standard),
+    requireRecord(source, accreditations, record.accreditation),
+    requireRecord(source, participants, record.issuer),
+    readParty(source, record.issuer),
+    source.read(certificates, id),
+  ]);
+  const status = certificateStatusOf(record, accreditation, holder, time);
+  return { id, record, standard: `${code}:${version}`, issuer, status };
+}
+
 class ProductReader {
   private readonly source: PassportSource;
   private readonly unit: PublicUnit;
@@ -419,25 +449,12 @@ class ProductReader {
       "certificates",
       distinct([...failed, ...own, ...records.flatMap((it) => it.certificates)]),
     );
-    return [materials, await Promise.all(ids.map((id) => this.certificate(id)))] as const;
+    return [materials, await Promise.all(ids.map((id) => readCertificate(this.source, id)))] as const;
   }
 
   private async material(id: Id<"lot">): Promise<PassportMaterial> {
     const record = await this.require(publicLots, id);
     return { id, record, suppliers: await Promise.all(record.suppliers.map((it) => this.party(it))) };
-  }
-
-  private async certificate(id: Id<"cert">): Promise<PassportCertificate> {
-    const record = await this.require(certificates, id);
-    const [{ code, version }, accreditation, holder, issuer, { time }] = await Promise.all([
-      this.require(standards, record.standard),
-      this.require(accreditations, record.accreditation),
-      this.require(participants, record.issuer),
-      this.party(record.issuer),
-      this.source.read(certificates, id),
-    ]);
-    const status = certificateStatusOf(record, accreditation, holder, time);
-    return { id, record, standard: `${code}:${version}`, issuer, status };
   }
 
   private async inspections(): Promise<readonly PassportInspection[]> {
@@ -545,11 +562,8 @@ class ProductReader {
     return threadEvents(this.items, name).toReversed();
   }
 
-  private async party(id: Id<"acct">): Promise<PassportParty> {
-    const record = await this.require(participants, id);
-    if (isPrivatePerson(record)) return { id, name: PRIVATE_CUSTOMER, country: "", isSuspended: false };
-    const name = await provenName(this.source.chain, this.get, id);
-    return { id, name, country: record.country, isSuspended: record.status === "SUSPENDED" };
+  private party(id: Id<"acct">): Promise<PassportParty> {
+    return readParty(this.source, id);
   }
 
   private limit<T>(list: keyof typeof LIMITS, items: readonly T[]): readonly T[] {
@@ -557,9 +571,7 @@ class ProductReader {
     return items.slice(0, LIMITS[list]);
   }
 
-  private async require<K, V>(space: Keyspace<K, V>, key: K): Promise<V> {
-    const { value } = await this.source.read(space, key);
-    if (value !== undefined) return value;
-    throw new ClientError("UNPROVEN", space.name, "a record that the unit refers to does not exist");
+  private require<K, V>(space: Keyspace<K, V>, key: K): Promise<V> {
+    return requireRecord(this.source, space, key);
   }
 }

@@ -42,6 +42,9 @@ export function subjectUrl(base: string, subject: PassportSubject): string {
   return pageUrl(base, subjectToText(subject));
 }
 
+/** OP-4: starts the id in the link of a delivery note. */
+export const DELIVERY_PREFIX = "delivery-";
+
 export function pageUrl(base: string, id: string): string {
   return base.endsWith(".html") ? `${base}#${id}` : `${base.replace(/\/$/, "")}/p/${id}`;
 }

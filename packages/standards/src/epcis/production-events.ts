@@ -1,5 +1,5 @@
 /** The EPCIS events for lots, batches, jobs and orders. */
-import type { Id } from "@touchmark/core";
+import { bytesToHex, type Id } from "@touchmark/core";
 import type { EventOf } from "@touchmark/state";
 import { recordUri } from "../record-uri.ts";
 import {
@@ -162,7 +162,7 @@ export const BATCH_MAPPINGS: Mappings = {
         ...(it.number !== "" && { "cbvmda:lotNumber": it.number }),
         "touchmark:version": recordUri("vers", it.version),
         "touchmark:origin": it.origin,
-        ...(it.supplier !== undefined && { "touchmark:supplier": it.supplier }),
+        ...(it.supplier !== undefined && { "touchmark:supplier": bytesToHex(it.supplier) }),
       },
       "touchmark:quantity": it.quantity,
     };
@@ -187,6 +187,21 @@ export const BATCH_MAPPINGS: Mappings = {
     ...step("repackaging", "active"),
     ...heldBy(it.owner),
   }),
+  "delivery.sent": (it, facts) =>
+    measuredLotEvent(facts, it, {
+      ...step("shipping", "in_transit"),
+      "touchmark:customer": bytesToHex(it.partner),
+      "touchmark:deliveryNote": it.reference,
+    }),
+  // An offer moves no goods, and its shipment has its own events.
+  "delivery.reduced": (it, facts) =>
+    it.isOffered
+      ? undefined
+      : measuredLotEvent(
+          facts,
+          { lot: it.into, quantity: it.quantity },
+          { ...step("receiving", "returned"), ...heldBy(it.sender), "touchmark:deliveryNote": it.reference },
+        ),
   "purchase.received": (it, facts) =>
     measuredLotEvent(facts, it, { ...step("receiving", "active"), ...heldBy(it.buyer), ...transactions(it) }),
 };

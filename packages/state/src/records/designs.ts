@@ -425,10 +425,10 @@ export const partShares = keyspace(
   "blinded",
 );
 
-/** An outside supplier is unverified text. */
+/** OP-1: an outside supplier is a reference to one of the owner's partners. */
 export const partSource = variant({
   version: [1, { version: versionId }],
-  outside: [2, { supplier: where(text(1, PART_NUMBER_BYTES_MAX), isPartText), number: partNumber }],
+  outside: [2, { supplier: digestSchema, number: partNumber }],
 });
 export type PartSource = ValueOf<typeof partSource>;
 

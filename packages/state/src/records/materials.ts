@@ -149,7 +149,7 @@ const piecePlace = tuple({
   first: piecePosition,
   /** The lot that holds the pieces, or held them last. */
   lot: lotId,
-  status: choice(["IN_LOT", "CONSUMED", "LOST", "UNIT"]),
+  status: choice(["IN_LOT", "CONSUMED", "LOST", "UNIT", "DELIVERED"]),
 });
 export type PiecePlace = ValueOf<typeof piecePlace>;
 
@@ -232,7 +232,7 @@ const lot = tuple({
   suppliers: list(acct, 0, PRODUCERS_MAX),
   class: className,
   unit: unitName,
-  /** B-1: registered = left + consumed + moved (to other lots) + lost, and reserved ≤ left. */
+  /** B-1: registered = left + consumed + moved (to other lots or outside customers) + lost, and reserved ≤ left. */
   registered: Quantity.schema,
   left: Quantity.schema,
   reserved: Quantity.schema,
@@ -262,6 +262,8 @@ const lot = tuple({
   batch: trailing(lotId),
   /** The pieces that are left, if the batch is serialised. */
   positions: portionFields.positions,
+  /** OP-5: some of the goods have been outside the network, and only their sender states that they came back. */
+  wasOutside: trailing(boolean),
 });
 export type Lot = ValueOf<typeof lot>;
 
@@ -276,6 +278,7 @@ const publicLot = tuple({
   bestBefore: optional(Nanos.schema),
   isBlocked: boolean,
   recycledBps: recyclingFields.recycledBps,
+  wasOutside: trailing(boolean),
 });
 export type PublicLot = ValueOf<typeof publicLot>;
 export const publicLots = keyspace("publicLots", 41, lotId, publicLot, "label");
@@ -322,9 +325,8 @@ export const batchNumber = text(0, BATCH_NUMBER_BYTES_MAX);
 export const batchOrigin = choice(["machine", "declared", "imported"]);
 export const LOT_REFERENCE_BYTES_MAX = 64;
 export const lotReference = text(1, LOT_REFERENCE_BYTES_MAX);
-export const SUPPLIER_BYTES_MAX = 100;
-/** BA-4: the unverified name of a supplier outside the network. */
-export const supplierText = text(1, SUPPLIER_BYTES_MAX);
+/** OP-1: a partner outside the network. It has a meaning only in the list of the company that uses it. */
+export const partnerReference = digestSchema;
 
 const batch = tuple({
   version: idSchema("vers"),
@@ -351,12 +353,14 @@ export const batches = keyspace("batches", 830, lotId, batch, "label");
 /** Only imported stock of a part, without serial numbers, has no job. */
 const batchDetail = tuple({
   job: optional(idSchema("job")),
-  supplier: optional(supplierText),
+  supplier: optional(partnerReference),
   /** BA-4: the maker's previous batch of this version and number. */
   previous: trailing(lotId),
   /** CO-6: the reversed lots whose batch number or serial numbers this batch reuses. */
   replaces: trailing(list(lotId, 1, REPLACED_LOTS_MAX)),
   isMachineSigned: trailing(boolean),
+  /** OP-7: an earlier delivery of the same outside batch, from which `previous` links lead to all the others. */
+  firstDelivery: trailing(lotId),
 });
 export const batchDetails = keyspace("batchDetails", 831, lotId, batchDetail, {
   who: "The batch's maker",
@@ -374,6 +378,16 @@ export const batchNumbers = keyspace(
   tuple({ maker: acct, version: idSchema("vers"), number: batchNumber }),
   lotId,
   keyParties("The maker", (key) => [key.maker]),
+  "blinded",
+);
+
+/** OP-7: the first delivery of each numbered batch of an outside supplier. */
+export const outsideBatches = keyspace(
+  "outsideBatches",
+  3409,
+  tuple({ maker: acct, supplier: partnerReference, version: idSchema("vers"), number: batchNumber }),
+  lotId,
+  "operator",
   "blinded",
 );
 
@@ -460,6 +474,7 @@ export const materialsManifest = {
     batches,
     batchDetails,
     batchNumbers,
+    outsideBatches,
     batchInputs,
     batchReversals,
     recoveredFrom,

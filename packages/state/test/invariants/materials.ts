@@ -4,6 +4,7 @@ import { certificates } from "../../src/records/certificates.ts";
 import { programmes, usedCapacity } from "../../src/records/certification.ts";
 import { participants } from "../../src/records/identity.ts";
 import { type Lot, lotProducers, lots } from "../../src/records/materials.ts";
+import { deliveredLots } from "../../src/records/partners.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
 /** Describes a broken invariant and the record that breaks it. */
@@ -25,7 +26,8 @@ export function materialViolations(reader: Reader): readonly Violation[] {
     violations.push(...faults.map((it) => `${name}: ${it}`));
     const programme = lot.programme === undefined ? "" : bytesToKey(lot.programme);
     const goods = JSON.stringify([lot.class, lot.unit, programme, lot.batch && bytesToKey(lot.batch)]);
-    addTo(inTransit, goods, lot.moved);
+    const outside = viewOf(reader).get(deliveredLots, { company: lot.owner, lot: id })?.quantity ?? 0;
+    addTo(inTransit, goods, lot.moved - outside);
     if (lot.parents.length > 0) addTo(inTransit, goods, -lot.registered);
     else if (lot.status !== "WITHDRAWN") addTo(used, programme, lot.registered);
   }

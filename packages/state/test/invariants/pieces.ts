@@ -13,6 +13,7 @@ import {
   pieceSeeds,
   type SerialisedBatch,
 } from "../../src/records/materials.ts";
+import { deliveredLots } from "../../src/records/partners.ts";
 import { units } from "../../src/records/units.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
@@ -72,6 +73,9 @@ function* batchFaults(reader: Reader, batch: Id<"lot">, record: SerialisedBatch)
     if (!isSameId(lot.batch, batch)) continue;
     const own = runs.filter((it) => isSameId(it.lot, id));
     placed += sizeOf(own);
+    const outside = viewOf(reader).get(deliveredLots, { company: lot.owner, lot: id })?.positions ?? [];
+    if (listPositions(outside).join() !== listPositions(own.filter((it) => it.status === "DELIVERED")).join())
+      yield `lot ${hex(id)} delivered other pieces than the pages show`;
     for (const fault of lotFaults(lot, own)) yield `lot ${hex(id)} ${fault}`;
   }
   if (placed !== record.count) yield `${placed} of ${record.count} pieces have a place`;

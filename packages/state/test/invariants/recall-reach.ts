@@ -64,6 +64,10 @@ function startsOf(reader: Reader, id: Id<"rcll">, recall: Recall, marked: Readon
   const view = viewOf(reader);
   if (recall.status === "WITHDRAWN") return [];
   const source = view.get(recallSources, id);
+  // OP-7
+  const first =
+    source?.kind === "lot" && recall.cause === "recall" && view.get(batchDetails, source.id)?.firstDelivery;
+  if (source?.kind === "lot" && first) return [hex(source.id), hex(first)];
   if (source === undefined)
     return must(view.get(qualitySources, id), "a source").subjects.map((it) => hex(it.id));
   if (source.kind !== "machine")

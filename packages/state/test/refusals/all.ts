@@ -17,6 +17,7 @@ import { MATERIALS } from "./materials.ts";
 import { METERS } from "./meters.ts";
 import { ORDERS } from "./orders.ts";
 import { PARTICIPANTS } from "./participants.ts";
+import { PARTNERS } from "./partners.ts";
 import { PARTS } from "./parts.ts";
 import { PAYMENTS } from "./payments.ts";
 import { PIECES } from "./pieces.ts";
@@ -62,6 +63,7 @@ export const CASES: readonly Case[] = [
   ...PIECES,
   ...GTINS,
   ...REVIEWS,
+  ...PARTNERS,
   ...PURCHASING,
   ...METERS,
   ...GOVERNANCE,

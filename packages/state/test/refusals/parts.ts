@@ -1,5 +1,6 @@
 import { PART_SOURCES_MAX } from "../../src/records/designs.ts";
 import { PartFixture, registerPartsOp } from "../modules/designs/part-fixture.ts";
+import { digestOf } from "../support/parties.ts";
 import { casesOf, close, dropRoles } from "./cases.ts";
 
 export const PARTS = casesOf((options) => new PartFixture(options), {
@@ -34,7 +35,7 @@ export const PARTS = casesOf((options) => new PartFixture(options), {
       const version = it.part("Mia");
       const mappings = Array.from({ length: PART_SOURCES_MAX + 1 }, (_, at) => ({
         version,
-        source: { kind: "outside", supplier: "Bolt & Co", number: `${at}` } as const,
+        source: { kind: "outside", supplier: digestOf("Bolt & Co"), number: `${at}` } as const,
       }));
       it.code("Mia", { kind: "part.map", mappings });
     },

@@ -165,6 +165,11 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
   payments: new ActionPicker(paymentActions),
   channels: MAIN_CHAIN_THEME,
   series: SERIES_THEME,
+  outside: new ActionPicker(
+    actionsMatching(
+      /^(?:part\.register|lot\.(?:import|merge|release)|partner\.|delivery\.|shipment\.receive)/,
+    ),
+  ),
   corrections: new ActionPicker(
     actionsMatching(/^(?:part\.register|lot\.(?:import|split)|batch\.|job\.amend)/),
   ),

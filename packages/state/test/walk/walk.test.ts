@@ -100,3 +100,16 @@ test("L-12 a seed gives the same blocks, refusals and state root for any cache s
   for (const cacheSize of [0, 3]) expect(walk(7, { ops: 120, cacheSize })).toEqual(once);
   expect(walk(8, { ops: 120 }).root).not.toBe(once.root);
 });
+
+test("a walk of outside deliveries agrees with the oracle", () => {
+  const result = walk(1, { ops: 200, focus: "outside" });
+  expect(lines(result)).toEqual([]);
+  for (const kind of [
+    "partner.record",
+    "delivery.send",
+    "delivery.takeBack",
+    "delivery.replaceLink",
+    "shipment.despatch",
+  ])
+    expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(0);
+});

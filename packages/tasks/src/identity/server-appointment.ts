@@ -6,6 +6,7 @@ import { endorse } from "@touchmark/client/light";
 import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { keys, type StaffRole } from "@touchmark/state";
+import { sharePartnersWith } from "../files/partner-list.ts";
 import { type StaffMember, staffMember } from "../records/staff.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
@@ -77,6 +78,7 @@ export const appointServer = task({
     const server = await findServer(client, key);
     if (server === undefined) throw unusableKey();
     const { member, until } = server;
+    await sharePartnersWith(client, run, member);
     const endorsement = await endorse(client.light.chain, await client.participantSigner(), key, until);
     return { member, until, endorsement };
   },

@@ -26,6 +26,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpParticipant } from "../fields/records.ts";
+import { sharePartnersWith } from "../files/partner-list.ts";
 import { shareOrderKeys } from "../messages/staff.ts";
 import { participantName } from "../records/names.ts";
 import { staffMember } from "../records/staff.ts";
@@ -220,6 +221,7 @@ export const inviteStaff = task({
       return op("delegation.invite", { to, ...terms, person: await personOf(client, input) });
     });
     await shareOrderKeys(client, [to]);
+    await sharePartnersWith(client, run, to);
     return receipt;
   },
   report: async ({ client, shown }) => ({
@@ -284,7 +286,9 @@ export const appointStaff = task({
         keyUntil: terms.until,
       });
     });
-    return { member: receipt.event("delegation.appointed").to };
+    const member = receipt.event("delegation.appointed").to;
+    await sharePartnersWith(client, run, member);
+    return { member };
   },
   report: ({ result }) => ({
     message: "Created a managed account.",

@@ -4,6 +4,7 @@ import { InputError } from "@touchmark/client";
 import { field } from "../fields/field.ts";
 import { ROWS } from "../fields/rows.ts";
 import { IMPORT_COLUMN, NAMED_VALUE } from "../fields/structures.ts";
+import type { PartnerList } from "../files/partner-list.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import type { TaskReport } from "../runtime/task.ts";
@@ -77,6 +78,8 @@ export const FILL_DOWN = field
 
 export interface Plan {
   readonly changes: readonly Change[];
+  /** Has the outside suppliers that the file adds. */
+  readonly partners?: PartnerList;
   /** The rows of one record, which are imported together or not at all. */
   readonly groups?: readonly (readonly Row[])[];
   /** Rows with a quantity of zero, which are skipped without an error. */
@@ -122,7 +125,7 @@ export async function importFile(
   if (await run.hasEffects()) client.reportResumed();
   client.progress({ message: `Checking ${input.file.name}` });
   const { rows, unusedColumns } = await readRows(input.layout, input);
-  const { changes, groups = [], emptyRows = [] } = await plan(rows);
+  const { changes, partners, groups = [], emptyRows = [] } = await plan(rows);
   if (!input.skipInvalid) requireNoProblems(input.file.name, rows);
   for (const row of emptyRows) row.reject("quantity", "the quantity is zero");
   for (const group of groups) {
@@ -147,6 +150,7 @@ export async function importFile(
       lines: Object.entries(describeNeeds(needs, available)).map(([label, value]) => ({ label, value })),
       notes: unusedColumns.length === 0 ? [] : [`Unused columns: ${unusedColumns.join(", ")}.`],
     });
+    await partners?.save(run);
     await submitAll(client, run, transactions);
   }
   return {

@@ -1,6 +1,7 @@
 /** Finds the records that a file names, with one request for many rows. */
 import { type Id, must } from "@touchmark/core";
 import { designVersions, type Keyspace, type Part, partNumbers } from "@touchmark/state";
+import { PARTNER_NAME_BYTES_MAX, type Partner, type PartnerList } from "../files/partner-list.ts";
 import { resolveParticipant } from "../records/names.ts";
 import { findPart, isPartNumber } from "../records/part-lookup.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -101,4 +102,9 @@ export async function memberPartIn(client: TaskClient, row: Row, own: FoundPart)
   const { unit } = must((await client.require(designVersions, version)).part, "the numbered part");
   if (unit !== own.unit) row.fail("supplierPart", `${name} has another unit than ${own.number}`);
   return version;
+}
+
+export function supplierIn(row: Row, partners: PartnerList): Partner {
+  const name = row.required("supplier", PARTNER_NAME_BYTES_MAX);
+  return row.parse("supplier", () => partners.findOrAdd(name));
 }

@@ -15,12 +15,13 @@ import {
   partSource,
   partSources,
 } from "@touchmark/state";
+import { PartnerList } from "../files/partner-list.ts";
 import { defaultCurrency } from "../parts/registration.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
 import type { Change } from "./changes.ts";
 import { detailsOf, IMPORT_INPUT, importFile, importReport, type Plan } from "./import-file.ts";
-import { type FoundPart, follow, memberPartIn, nameIn, OwnParts } from "./lookup.ts";
+import { type FoundPart, follow, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
 
@@ -93,9 +94,14 @@ const SUPPLIER_PARTS: Layout = {
 const SOURCE_COST = { stateBytes: -24, eventBytes: 55, quotaUnits: 0.6 };
 const FIRST_SOURCE_COST = { ...SOURCE_COST, stateBytes: 60 };
 
-async function sourceIn(client: TaskClient, row: Row, part: FoundPart): Promise<PartSource> {
+async function sourceIn(
+  client: TaskClient,
+  row: Row,
+  part: FoundPart,
+  partners: PartnerList,
+): Promise<PartSource> {
   if (row.has("member")) return { kind: "version", version: await memberPartIn(client, row, part) };
-  const supplier = row.required("supplier", PART_NUMBER_BYTES_MAX);
+  const supplier = supplierIn(row, partners).reference;
   return { kind: "outside", supplier, number: row.required("supplierPart", PART_NUMBER_BYTES_MAX) };
 }
 
@@ -105,9 +111,10 @@ async function planSources(client: TaskClient, rows: readonly Row[]): Promise<Pl
     client,
     rows.map((it) => nameIn(it)),
   );
+  const partners = await PartnerList.read(client);
   const wanted = await checkEach(rows, async (row) => {
     const part = parts.named(row);
-    return { row, version: part.version, source: await sourceIn(client, row, part) };
+    return { row, version: part.version, source: await sourceIn(client, row, part, partners) };
   });
   const groups = groupsOf(wanted, (it) => bytesToKey(it.version));
   const stored = await client.getMany(
@@ -134,7 +141,7 @@ async function planSources(client: TaskClient, rows: readonly Row[]): Promise<Pl
       changes.push({ rows: [row], op: op("part.map", { mappings: [{ version, source }] }), cost });
     });
   }
-  return { changes };
+  return { changes, partners };
 }
 
 export const importSupplierParts = task({

@@ -11,7 +11,6 @@ import {
 } from "@touchmark/client/text";
 import { Amount, equalBytes, idToText, Quantity } from "@touchmark/core";
 import {
-  PART_NUMBER_BYTES_MAX,
   PURCHASE_LINES_MAX,
   type PurchaseOrder,
   purchaseOrders,
@@ -20,12 +19,13 @@ import {
   TRADE_REFERENCE_BYTES_MAX,
   type UnitPrice,
 } from "@touchmark/state";
+import { PartnerList } from "../files/partner-list.ts";
 import { formatUnitPrice, parseUnitPrice, purchaseCurrency } from "../purchasing/prices.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
 import type { Change } from "./changes.ts";
 import { detailsOf, FILL_DOWN, IMPORT_INPUT, importFile, importReport, type Plan } from "./import-file.ts";
-import { follow, memberIn, memberPartIn, nameIn, OwnParts } from "./lookup.ts";
+import { follow, memberIn, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import { areValid, checkEach, type Group, groupsOf, type Row } from "./row.ts";
 
@@ -87,7 +87,7 @@ async function lineIn(client: TaskClient, row: Row, parts: OwnParts, currency: C
 async function orderIn(
   client: TaskClient,
   rows: Group<Row>,
-  parts: OwnParts,
+  { parts, partners }: { readonly parts: OwnParts; readonly partners: PartnerList },
   currencies: Map<string, CurrencyFormat>,
 ) {
   const [first] = rows;
@@ -97,7 +97,7 @@ async function orderIn(
   const supplier = first.has("member") ? await memberIn(client, first) : undefined;
   if (supplier && equalBytes(supplier, await client.me()))
     first.fail("member", "you cannot order from yourself");
-  const outsideSupplier = supplier ? undefined : first.required("supplier", PART_NUMBER_BYTES_MAX);
+  const outsideSupplier = supplier ? undefined : supplierIn(first, partners).reference;
   const code = rows.some((it) => it.has("price")) ? first.required("currency") : first.text("currency");
   const currency =
     currencies.get(code) ??
@@ -117,9 +117,13 @@ type Order = NonNullable<Awaited<ReturnType<typeof orderIn>>>;
 function requireSameOrder(
   { rows, supplier, outsideSupplier, currency, lines }: Order,
   known: PurchaseOrder,
+  partners: PartnerList,
 ): void {
   rows[0].requireUnchanged({
-    supplier: [known.outsideSupplier, outsideSupplier],
+    supplier: [
+      known.outsideSupplier && partners.get(known.outsideSupplier)?.name,
+      outsideSupplier && partners.get(outsideSupplier)?.name,
+    ],
     member: [known.supplier && idToText("acct", known.supplier), supplier && idToText("acct", supplier)],
     currency: [known.currency, currency.code],
     reference: [`${known.lines.length} lines`, `${lines.length} lines`],
@@ -179,7 +183,8 @@ async function planOrders(client: TaskClient, rows: readonly Row[]): Promise<Pla
   );
   const groups = groupsOf(rows, (it) => it.raw("reference"));
   const currencies = new Map<string, CurrencyFormat>();
-  const orders = await checkEach(groups, (it) => orderIn(client, it, parts, currencies));
+  const partners = await PartnerList.read(client);
+  const orders = await checkEach(groups, (it) => orderIn(client, it, { parts, partners }, currencies));
   const ids = await client.getMany(
     purchaseReferences,
     orders.map(({ reference }) => ({ buyer, reference })),
@@ -188,10 +193,10 @@ async function planOrders(client: TaskClient, rows: readonly Row[]): Promise<Pla
   const changes = await checkEach(orders, (order, at) => {
     const known = stored[at];
     if (known === undefined) return orderChange(client, order);
-    requireSameOrder(order, known);
+    requireSameOrder(order, known, partners);
     return undefined;
   });
-  return { changes, groups };
+  return { changes, groups, partners };
 }
 
 export const importPurchaseOrders = task({

@@ -10,13 +10,13 @@ import {
   lots,
   type Op,
   type Pieces,
-  SUPPLIER_BYTES_MAX,
 } from "@touchmark/state";
+import type { PartnerList } from "../files/partner-list.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { follow, type OwnParts, requireLive } from "./lookup.ts";
+import { follow, type OwnParts, requireLive, supplierIn } from "./lookup.ts";
 import type { Row } from "./row.ts";
 
-export function stockIn(row: Row, parts: OwnParts) {
+export function stockIn(row: Row, parts: OwnParts, partners: PartnerList) {
   const part = parts.named(row);
   const isInstalled = row.has("installedIn");
   if (isInstalled)
@@ -24,12 +24,12 @@ export function stockIn(row: Row, parts: OwnParts) {
   const terms = {
     version: part.version,
     number: row.text("batch", BATCH_NUMBER_BYTES_MAX),
-    supplier: row.text("supplier", SUPPLIER_BYTES_MAX) || undefined,
+    supplier: row.has("supplier") ? supplierIn(row, partners).reference : undefined,
     producedAt: row.date("madeOn", "start"),
     bestBefore: row.date("bestBefore", "end"),
     isQuarantined: row.choice("status", ["available", "quarantined"]) === "quarantined" || isInstalled,
   };
-  return { row, part, terms };
+  return { row, part, terms, partners };
 }
 export type Stock = ReturnType<typeof stockIn>;
 
@@ -64,13 +64,19 @@ export async function readImportedLots(client: TaskClient, references: readonly 
 }
 export type ImportedLot = NonNullable<Awaited<ReturnType<typeof readImportedLots>>[number]>;
 
-export function requireSameStock({ row, terms }: Stock, { lot, number, supplier }: ImportedLot): void {
+export function requireSameStock(
+  { row, terms, partners }: Stock,
+  { lot, number, supplier }: ImportedLot,
+): void {
   const dateText = (time: Nanos | undefined) => (time === undefined ? "" : timeToText(time));
   if (lot.version === undefined || !equalBytes(lot.version, terms.version))
     row.fail("part", "the row has changed: the ledger has another part or revision");
   row.requireUnchanged({
     batch: [number, terms.number],
-    supplier: [supplier, terms.supplier],
+    supplier: [
+      supplier && partners.get(supplier)?.name,
+      terms.supplier && partners.get(terms.supplier)?.name,
+    ],
     madeOn: [dateText(lot.producedAt), dateText(terms.producedAt ?? lot.producedAt)],
     bestBefore: [dateText(lot.bestBefore), dateText(terms.bestBefore)],
   });

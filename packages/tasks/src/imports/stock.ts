@@ -3,6 +3,7 @@
 import { formatMeasurement, parseMeasurement, quantityIn } from "@touchmark/client/text";
 import { LOT_REFERENCE_BYTES_MAX } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { PartnerList } from "../files/partner-list.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
@@ -84,7 +85,8 @@ async function planStock(client: TaskClient, rows: readonly Row[], serialsPerPar
   );
   const isEmpty = (row: Row) => row.has("quantity") && Number.parseFloat(row.amount("quantity")) === 0;
   const emptyRows = new Set(await checkEach(rows, (it) => (isEmpty(it) ? it : undefined)));
-  const stock = await checkEach(rows, (it) => (emptyRows.has(it) ? undefined : stockIn(it, parts)));
+  const partners = await PartnerList.read(client);
+  const stock = await checkEach(rows, (it) => (emptyRows.has(it) ? undefined : stockIn(it, parts, partners)));
   const isPiece = ({ row }: Stock) => row.has("serial") || !row.cells.has("quantity");
   const pieces = await planPieces(client, stock.filter(isPiece), serialsPerPart);
   const lots = await planLots(
@@ -92,7 +94,7 @@ async function planStock(client: TaskClient, rows: readonly Row[], serialsPerPar
     stock.filter((it) => !isPiece(it)),
     derivedReferences(rows),
   );
-  return { changes: [...pieces, ...lots], emptyRows };
+  return { changes: [...pieces, ...lots], emptyRows, partners };
 }
 
 const STOCK_INPUT = {

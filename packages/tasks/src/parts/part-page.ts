@@ -11,6 +11,7 @@ import {
   partSources,
 } from "@touchmark/state";
 import { findConfidential } from "../files/confidential.ts";
+import { describePartner } from "../files/partner-list.ts";
 import { ownerOf, quotedTitle } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
@@ -29,7 +30,8 @@ export async function requirePart(client: TaskClient, id: Id<"vers">): Promise<P
 }
 
 export async function describeSource(client: TaskClient, source: PartSource): Promise<string> {
-  if (source.kind === "outside") return `${source.number} from ${source.supplier} (outside the network)`;
+  if (source.kind === "outside")
+    return `${source.number} from ${await describePartner(client, source.supplier)}`;
   const supplier = await participantName(client, await ownerOf(client, source.version));
   return `${await versionTitle(client, source.version)} from ${supplier}`;
 }

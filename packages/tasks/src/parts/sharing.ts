@@ -1,9 +1,10 @@
 /** PT-3, PT-4: connects a company's parts with its customers and suppliers. */
 import { InputError, op } from "@touchmark/client";
-import type { Id } from "@touchmark/core";
+import { type Digest, type Id } from "@touchmark/core";
 import { PART_NUMBER_BYTES_MAX, PARTS_PER_OPERATION_MAX, type PartSource } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { partField } from "../fields/version.ts";
+import { partnerNamed } from "../files/partner-list.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { Values } from "../runtime/field.ts";
 import { task } from "../runtime/task.ts";
@@ -57,7 +58,7 @@ const MAPPING = {
   outside: OUTSIDE,
 };
 
-function sourceOf({ to, outside }: Values<typeof MAPPING>): PartSource {
+function sourceOf({ to }: Values<typeof MAPPING>, outside: Digest | undefined): PartSource {
   if (typeof to !== "string") return { kind: "version", version: to };
   if (outside !== undefined) return { kind: "outside", supplier: outside, number: to };
   throw new InputError(
@@ -75,10 +76,18 @@ export const mapPart = task({
   details: "Lots of a member's part then count as your part in your bills.",
   examples: ["SCREW-M4 --to sue/SK4012 --as mia", 'SCREW-M4 --to 77-104 --outside "Bolt & Co" --as mia'],
   input: MAPPING,
-  execute: (_, input, run) =>
-    run.submitOnly(() => op("part.map", { mappings: [{ version: input.part, source: sourceOf(input) }] })),
-  report: async ({ client, input, shown }) =>
-    partReport(input.part, `You buy ${shown.part} as ${await describeSource(client, sourceOf(input))}.`),
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { reference, ops } = await partnerNamed(client, input.outside);
+      return [
+        ...ops,
+        op("part.map", { mappings: [{ version: input.part, source: sourceOf(input, reference) }] }),
+      ];
+    }),
+  async report({ client, input, shown }) {
+    const source = sourceOf(input, (await partnerNamed(client, input.outside)).reference);
+    return partReport(input.part, `You buy ${shown.part} as ${await describeSource(client, source)}.`);
+  },
 });
 
 export const unmapPart = task({
@@ -89,7 +98,10 @@ export const unmapPart = task({
   summary: "Remove a mapping from your part to a supplier's part",
   examples: ["SCREW-M4 --to sue/SK4012 --as mia"],
   input: MAPPING,
-  execute: (_, input, run) =>
-    run.submitOnly(() => op("part.unmap", { version: input.part, source: sourceOf(input) })),
+  execute: (client, input, run) =>
+    run.submitOnly(async () => {
+      const { reference } = await partnerNamed(client, input.outside);
+      return op("part.unmap", { version: input.part, source: sourceOf(input, reference) });
+    }),
   report: "Removed the mapping.",
 });

@@ -23,7 +23,6 @@ import {
   lotReferences,
   lots,
   programmes,
-  SUPPLIER_BYTES_MAX,
   unitOfVersion,
 } from "@touchmark/state";
 import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
@@ -40,6 +39,7 @@ import { LOT_QUANTITY } from "../fields/structures.ts";
 import { partField } from "../fields/version.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
+import { PARTNER_NAME_BYTES_MAX, partnerNamed } from "../files/partner-list.ts";
 import { dueLines } from "../payments/sales.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { findMine } from "../records/related.ts";
@@ -273,7 +273,7 @@ export const importLot = task({
     ...GOODS_FIELDS,
     number: numberField.optional(),
     supplier: field
-      .text("Supplier", "Its name, which nobody verifies", { bytesMax: SUPPLIER_BYTES_MAX })
+      .text("Supplier", "The name of an outside partner", { bytesMax: PARTNER_NAME_BYTES_MAX })
       .optional(),
     reference: field
       .text("Reference", "Your own id for this stock. Importing it again changes nothing", {
@@ -293,8 +293,18 @@ export const importLot = task({
       const terms = isRepeated
         ? { version, licence: undefined, maxPerUnit: Amount.of(0) }
         : await agreeTerms(client, run, version, quantity);
-      const row = { ...terms, quantity, pieces, number, supplier, reference, producedAt, bestBefore };
-      return op("lot.import", { rows: [{ ...row, isQuarantined: false }] });
+      const partner = await partnerNamed(client, supplier);
+      const row = {
+        ...terms,
+        quantity,
+        pieces,
+        number,
+        supplier: partner.reference,
+        reference,
+        producedAt,
+        bestBefore,
+      };
+      return [...partner.ops, op("lot.import", { rows: [{ ...row, isQuarantined: false }] })];
     });
     const [made] = receipt.eventsOf("batch.made");
     return {

@@ -32,7 +32,8 @@ function withoutIntermediates({ root, nodes, movements }: SupplyChain): readonly
     if (kind === "made" && nodes.get(to)?.kind === "batch" && outgoing.get(from)?.length === 1)
       replacements.set(from, to);
     const isDelivered =
-      kind === "split" && outgoing.get(to)?.every((it) => ["shipped", "inTransit", "sold"].includes(it.kind));
+      kind === "split" &&
+      outgoing.get(to)?.every((it) => ["shipped", "inTransit", "sold", "deliveredOutside"].includes(it.kind));
     const part = nodes.get(to);
     if (
       isDelivered &&

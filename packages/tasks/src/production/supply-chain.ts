@@ -17,7 +17,7 @@ export interface ChainNode {
   readonly key: string;
   readonly kind: "supplier" | "lot" | "batch" | "job" | "unit" | "shipment" | "customer" | "hidden";
   readonly name: string;
-  /** Absent for a hidden record, and for a supplier outside the network. */
+  /** Absent for a hidden record, and for a partner outside the network. */
   readonly id?: string;
   readonly product?: string | undefined;
   readonly record?: TraceNode & { readonly warnings: readonly Warning[] };
@@ -121,8 +121,9 @@ class ChainBuilder {
     const id = edge.partner && idToText("acct", edge.partner);
     if (id !== undefined)
       return this.keep({ key: `${kind} ${id}`, id, kind, name: this.names.get(id) ?? id });
-    const name = edge.kind === "imported" ? record?.outsideSupplier : undefined;
-    return name === undefined ? undefined : this.keep({ key: `outside ${name}`, kind, name });
+    const customer = edge.kind === "deliveredOutside" ? record?.delivery?.customer : undefined;
+    const name = edge.kind === "imported" ? record?.outsideSupplier : customer;
+    return name === undefined ? undefined : this.keep({ key: `outside ${kind} ${name}`, kind, name });
   }
 
   private nodeOf(key: string): ChainNode {

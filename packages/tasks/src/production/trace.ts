@@ -22,6 +22,7 @@ import {
   shipments,
   unitOfPiece,
 } from "@touchmark/state";
+import { PartnerList } from "../files/partner-list.ts";
 import { candidates } from "../records/names.ts";
 import { resolveBatchLabel, resolveUnit } from "../records/production-names.ts";
 import { readWarnings } from "../records/warnings.ts";
@@ -212,6 +213,21 @@ async function readGraph(
   return { nodes, isComplete };
 }
 
+/** Replaces the references of outside partners, whose names no node can read. */
+async function namePartners(client: TaskClient, nodes: Map<string, TraceNode>): Promise<void> {
+  let partners: PartnerList | undefined;
+  for (const [id, node] of nodes) {
+    const { outsideSupplier, delivery } = node;
+    if (outsideSupplier === undefined && delivery === undefined) continue;
+    partners ??= await PartnerList.read(client);
+    nodes.set(id, {
+      ...node,
+      outsideSupplier: outsideSupplier && partners.describe(outsideSupplier),
+      delivery: delivery && { ...delivery, customer: partners.describe(delivery.customer) },
+    });
+  }
+}
+
 /** `subject` is an id, a label, a batch number, a material, a unit's serial number or a shipment's reference. */
 export async function traceGoods(client: TaskClient, subject: string, options: TraceOptions): Promise<Trace> {
   const start = await findStart(client, subject, options.direction);
@@ -224,6 +240,7 @@ export async function traceGoods(client: TaskClient, subject: string, options: T
       'Check the spelling. Goods that you have sold need their full id. For a piece, give its label, or its batch with the option "piece".',
       "NOT_FOUND",
     );
+  await namePartners(client, nodes);
   const warnings = await readWarnings(client.api, [...nodes.keys()]);
   const traced = new Map<string, TraceNode & { warnings: Warning[] }>(
     [...nodes].map(([id, node]) => [id, { ...node, warnings: [] }]),

@@ -6,10 +6,12 @@ export const purchasingDomain: Domain = {
   title: "Purchase orders and shipments",
   prefixes: ["purchase", "shipment"],
   load: async () => tasksIn(await import("./index.ts")),
-  reads: () => import("./reads.ts"),
+  reads: async () => ({ ...(await import("./reads.ts")), ...(await import("./delivery-reads.ts")) }),
   entities: ["purchases", "shipments"],
   records: { pord: { isSearched: true }, ship: { isSearched: true } },
   events: {
+    "delivery.sent": "Delivered outside the network",
+    "delivery.reduced": "Unconfirmed return from outside",
     "purchase.created": "Purchase order placed",
     "purchase.proposed": "Change proposed",
     "purchase.received": "Goods received",

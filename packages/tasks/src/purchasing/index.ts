@@ -1,6 +1,9 @@
+export * from "./deliveries.ts";
+export * from "./delivery-reads.ts";
 export * from "./despatch.ts";
 export type { Packing } from "./differences.ts";
 export type { PackingRow } from "./packing.ts";
+export * from "./partners.ts";
 export type { LineInput } from "./purchase-fields.ts";
 export * from "./purchase-orders.ts";
 export { showPurchase, showShipment } from "./reads.ts";

@@ -12,6 +12,7 @@ import {
   TRADE_REFERENCE_BYTES_MAX,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { PARTNER_NAME_BYTES_MAX, partnerNamed } from "../files/partner-list.ts";
 import { participantName } from "../records/names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Field, Viewer } from "../runtime/field.ts";
@@ -22,7 +23,7 @@ import { describeCredit } from "../trade/order-summary.ts";
 import { DEFAULT_LATE_INTEREST } from "../trade/order-terms.ts";
 import { hidePrices, pricedLines, purchaseCurrency } from "./prices.ts";
 import { findLine, type LineInput, linesField, purchaseField } from "./purchase-fields.ts";
-import { describePurchasePayment, readableLines, summaryOfLines, supplierName } from "./purchase-page.ts";
+import { describePurchasePayment, readableLines, summaryOfLines } from "./purchase-page.ts";
 
 const fixes = {
   WRONG_STATUS: "purchase.show",
@@ -57,7 +58,7 @@ async function submitDraft(
   run: Run,
   draft: Draft,
   hiding: { readonly reader: Id<"acct"> | undefined } | undefined,
-  build: (terms: PurchaseChange) => Op,
+  build: (terms: PurchaseChange) => Op | readonly Op[],
 ) {
   if (hiding === undefined)
     return await run.submitOnly(async () => {
@@ -110,7 +111,11 @@ export const createPurchase = task({
       .duration("Payment period", "For an invoice, the time from receipt until it is due")
       .default("30d"),
     currency: currencyField,
-    outsideSupplier: field.text("Outside supplier", "The name of a supplier that is not a member").optional(),
+    outsideSupplier: field
+      .text("Outside supplier", "The name of a supplier that is not a member", {
+        bytesMax: PARTNER_NAME_BYTES_MAX,
+      })
+      .optional(),
     hidesPrices: field
       .flag("Hide prices", "Keep the prices from validators")
       .flag("hide-prices")
@@ -134,19 +139,24 @@ export const createPurchase = task({
       price,
       dueAt: client.after(due),
     }));
-    const draft = { title: `Order from ${await supplierName(client, input)}`, lines, currency, payment };
+    const partner = await partnerNamed(client, outsideSupplier);
+    const name = supplier
+      ? await participantName(client, supplier)
+      : `${outsideSupplier} (outside the network)`;
+    const draft = { title: `Order from ${name}`, lines, currency, payment };
     const hiding = input.hidesPrices ? { reader: supplier } : undefined;
-    const receipt = await submitDraft(client, run, draft, hiding, (it) =>
+    const receipt = await submitDraft(client, run, draft, hiding, (it) => [
+      ...partner.ops,
       op("purchase.create", {
         reference,
         supplier,
-        outsideSupplier,
+        outsideSupplier: partner.reference,
         currency,
         payment,
         hiddenPrices: it.hiddenPrices,
         lines: it.lines.map((line) => ({ ...line, received: Quantity.of(0) })),
       }),
-    );
+    ]);
     return { purchase: receipt.event("purchase.created").purchase };
   },
   report({ input, shown, result }) {

@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { type CurrencyFormat, durationInWords, formatMeasurement, formatMoney } from "@touchmark/client/text";
-import { equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, must } from "@touchmark/core";
 import {
   designVersions,
   type LineTerms,
@@ -14,6 +14,7 @@ import {
   purchaseTotal,
   unitOfVersion,
 } from "@touchmark/state";
+import { describePartner } from "../files/partner-list.ts";
 import { ownerOf } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
@@ -91,7 +92,7 @@ export async function supplierName(
   { supplier, outsideSupplier }: Pick<PurchaseOrder, "supplier" | "outsideSupplier">,
 ): Promise<string> {
   return supplier === undefined
-    ? `${outsideSupplier} (outside the network)`
+    ? await describePartner(client, must(outsideSupplier, "the order's supplier"))
     : await participantName(client, supplier);
 }
 

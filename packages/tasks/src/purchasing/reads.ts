@@ -214,10 +214,7 @@ export const purchaseList = entityList(purchaseOrders, {
     reference: out.text("Order", (it) => it.record.reference),
     status: out.status(PURCHASE_STATUSES, (it) => it.record.status),
     buyer: out.participant("Buyer", (it) => it.record.buyer).wide(),
-    supplier: out.participant(
-      "Supplier",
-      ({ record: it }) => it.supplier ?? `${it.outsideSupplier} (outside)`,
-    ),
+    supplier: out.participant("Supplier", ({ record: it }) => it.supplier ?? "Outside the network"),
     placed: out.time("Placed", (it) => it.record.placedAt).wide(),
   }),
 });

@@ -153,7 +153,9 @@ export const showRecall = read({
   title: ({ record: { cause }, source }) =>
     cause === "recall" && source ? `Recall of ${source}` : TITLES[cause],
   hints: ({ id }) =>
-    [showRecalledLots, showRecalledUnits].map((it) => suggest(it.name, idToText("rcll", id))),
+    [showRecalledLots.name, showRecalledUnits.name, "shipment.delivery.recalled"].map((it) =>
+      suggest(it, idToText("rcll", id)),
+    ),
   output: (out) => ({
     ...out.record(recalls, (it) => it),
     reason: out.text("Reason", (it) => it.record.reason),

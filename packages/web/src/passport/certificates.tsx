@@ -30,7 +30,7 @@ export function Certificates({ product: { certificates, isRestricted } }: { read
   );
 }
 
-function Certificate({ record, standard, issuer, status }: PassportCertificate) {
+export function Certificate({ record, standard, issuer, status }: PassportCertificate) {
   const { subject, verdict, values, issuedAt, until } = record;
   const [text, tone] = STATUSES[status];
   return (

@@ -1,5 +1,6 @@
 /** The passport that a node serves at /p/{id of a unit, seal or disclosure}, and at /01/{GTIN}/21/{serial}. */
 
+import { DELIVERY_PREFIX } from "@touchmark/client/light";
 import { digitalLinkIn } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { unitUrl } from "@touchmark/standards";
@@ -51,6 +52,10 @@ function NodePassport(props: NodePassportProps) {
 async function content() {
   await loadNetwork();
   const text = location.pathname.split("/")[2] ?? "";
+  if (text.startsWith(DELIVERY_PREFIX)) {
+    const { DeliveryPage } = await import("./delivery-page.tsx");
+    return <DeliveryPage link={text} />;
+  }
   const subject =
     (await withOwnTap(subjectWithOwnScan(text))) ?? digitalLinkIn(location.pathname + location.search);
   const site: Site = {

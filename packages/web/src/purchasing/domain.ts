@@ -9,6 +9,7 @@ export const purchasingDomain: Domain = {
     "/purchase-orders": async () => (await import("./lists.tsx")).PurchaseOrdersPage,
     "/shipments": async () => (await import("./lists.tsx")).ShipmentsPage,
     "/shipments/:shipment/receive": async () => (await import("./receive-page.tsx")).ReceivePage,
+    "/outside": async () => (await import("./outside-page.tsx")).OutsidePage,
     "/receive": async () => (await import("./receive-page.tsx")).ScanPage,
     "/00/:sscc": async () => (await import("./receive-page.tsx")).ScanPage,
   },
@@ -27,7 +28,7 @@ export const purchasingDomain: Domain = {
     },
     {
       href: "/shipments",
-      alsoAt: ["/receive"],
+      alsoAt: ["/receive", "/outside"],
       label: "Shipments",
       icon: Truck,
       menu: ["Work", 80],

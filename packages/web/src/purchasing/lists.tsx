@@ -52,6 +52,7 @@ export const ShipmentsPage = listPage({
         Receive by scan
       </ButtonLink>
       <StaffTaskButton task={despatchShipment} />
+      <ButtonLink href="/outside">Outside the network</ButtonLink>
     </>
   ),
   searchHint: "Reference",

@@ -19,6 +19,7 @@ import { PagedTable } from "../ui/tables/paged.tsx";
 import type { Column } from "../ui/tables/table.tsx";
 import { humanize } from "../ui/text.ts";
 import { PassportLink } from "../units/labels.tsx";
+import { OutsideCustomers } from "./outside-customers.tsx";
 import { OverallProgress } from "./recall-progress.tsx";
 
 export const describe: Describe<"rcll"> = async (client, id, me) => {
@@ -27,7 +28,12 @@ export const describe: Describe<"rcll"> = async (client, id, me) => {
   return {
     ...recordView(recallTasks.showRecall, { ...recall, progress: undefined, lots: undefined }),
     primaryTasks: [recallTasks.fundRecall],
-    bottom: me && record.status === "OPEN" && <Reach id={id} record={record} />,
+    bottom: me && record.status === "OPEN" && (
+      <>
+        <Reach id={id} record={record} />
+        <OutsideCustomers recall={id} isSpreading={record.isSpreading} />
+      </>
+    ),
   };
 };
 

@@ -102,6 +102,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/shipments/:shipment",
     "/shipments/:shipment/receive",
     "/receive",
+    "/outside",
     "/00/:sscc",
     "/recalls/:recall",
     "/trace/:goods",

@@ -32,6 +32,17 @@ function sale(goods: string, quantity: number, from: Id<"acct">, to: Id<"acct">)
 }
 
 function tradeFlows(event: Named, { shipped }: Relations): readonly Flow[] {
+  if (isEvent(event, "delivery.sent", "delivery.reduced")) {
+    const [lot, goods] = [
+      lotText(event.lot),
+      { company: event.sender, quantity: event.quantity, positions: event.positions },
+    ];
+    return [
+      event.kind === "delivery.sent"
+        ? { ...goods, kind: "deliveredOutside", source: lot }
+        : { ...goods, kind: "returnedFromOutside", target: lot },
+    ];
+  }
   if (isEvent(event, "lot.accepted")) return sale(lotText(event.lot), event.quantity, event.from, event.to);
   if (isEvent(event, "unit.accepted") && event.what !== "custody" && !shipped.has(unitText(event.unit)))
     return sale(unitText(event.unit), 1, event.from, event.to);

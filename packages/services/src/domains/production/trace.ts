@@ -7,12 +7,22 @@ import {
   type TraceEdge,
   type TraceNode,
 } from "@touchmark/api";
-import { equalBytes, type Id, idFromText, idToText, isRejection, must, type Nanos } from "@touchmark/core";
+import {
+  bytesToHex,
+  equalBytes,
+  type Id,
+  idFromText,
+  idToText,
+  isRejection,
+  must,
+  type Nanos,
+} from "@touchmark/core";
 import {
   batchDetails,
   batches,
   certificateStatus,
   certificates,
+  deliveredLots,
   designs,
   designVersions,
   jobs,
@@ -21,6 +31,7 @@ import {
   lotProducers,
   lots,
   orders,
+  outsideDeliveries,
   type ShipmentItem,
   shipments,
   standards,
@@ -105,7 +116,20 @@ export class Tracer {
     }));
     const next = found.edges.length > limit ? after + limit : undefined;
     const quality = { producers, certificates: passes, hasFailedInspection };
-    return { id, name, version, status, unit, balance, outsideSupplier, owner, ...quality, edges, next };
+    return {
+      id,
+      name,
+      version,
+      status,
+      unit,
+      balance,
+      outsideSupplier,
+      owner,
+      ...quality,
+      edges,
+      next,
+      delivery: found.delivery,
+    };
   }
 
   /** Companies outside the scope are left out, because a buyer must not learn the seller's suppliers. */
@@ -145,12 +169,22 @@ export class Tracer {
       status: readable?.status,
       unit: lot.unit,
       balance: this.balanceOf(lot, incoming, outgoing) ?? (readable && recordedBalance(lot)),
-      outsideSupplier: this.read(batchDetails, id)?.supplier,
+      ...this.outsidePartners(id, lot.owner),
       owner: readable && accountText(readable.owner),
       producers: this.producersOf(state.get(lotProducers, lot.batch ?? id) ?? [], lot.version),
       certificates: this.validPasses(lot.certificates),
       hasFailedInspection: batch?.verdict === "FAIL",
       edges: await this.edges(text, await this.pieceFilter(text)),
+    };
+  }
+
+  private outsidePartners(lot: Id<"lot">, company: Id<"acct">) {
+    const supplier = this.read(batchDetails, lot)?.supplier;
+    const delivered = this.read(deliveredLots, { company, lot });
+    const delivery = delivered && this.read(outsideDeliveries, { company, index: delivered.index });
+    return {
+      outsideSupplier: supplier && bytesToHex(supplier),
+      delivery: delivery && { reference: delivery.note.reference, customer: bytesToHex(delivery.partner) },
     };
   }
 
@@ -169,7 +203,7 @@ export class Tracer {
       inStock: left - withdrawn,
       split: sumOf("split", "merged") + restored,
       consumed: sumOf("consumed") - restored,
-      shipped: sumOf("sold", "shipped", "inTransit"),
+      shipped: sumOf("sold", "shipped", "inTransit", "deliveredOutside"),
       lost: sumOf("lost", "reversed") + withdrawn,
       converted: sumOf("converted"),
     };

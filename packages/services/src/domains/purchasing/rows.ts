@@ -2,9 +2,9 @@ import { purchaseOrders, shipments } from "@touchmark/state";
 import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
 export const PURCHASING_ROWS: readonly RowRule[] = [
-  rowRule("pord", purchaseOrders, ({ reference, buyer, supplier, outsideSupplier }) => ({
+  rowRule("pord", purchaseOrders, ({ reference, buyer, supplier }) => ({
     name: reference,
-    listing: { words: [outsideSupplier], partners: [buyer, supplier] },
+    listing: { partners: [buyer, supplier] },
   })),
   // Taking a shipment back changes its lots without naming them in an event.
   rowRule("ship", shipments, ({ reference, items, status, sender, receiver }) => ({

@@ -190,7 +190,7 @@ const LISTS: Readonly<Record<DashboardListName, (list: ListReader) => Promise<re
     const expected = ordered
       .filter((it) => it.outsideSupplier !== undefined)
       .flatMap((it) =>
-        outstanding(list.source, it).map((due) => ({ ...due, record: it.record, note: it.outsideSupplier })),
+        outstanding(list.source, it).map((due) => ({ ...due, record: it.record, note: "Outside supplier" })),
       );
     return [...onTheWay.sort(byTime), ...expected.sort(byTime)];
   },

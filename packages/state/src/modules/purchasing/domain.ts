@@ -1,4 +1,5 @@
 import { domain } from "../../engine/module.ts";
+import { partnersManifest } from "../../records/partners.ts";
 import { purchasingModule } from "./module.ts";
 import { purchasingManifest } from "./records.ts";
 
@@ -7,6 +8,6 @@ export const purchasingDomain = domain({
   isOptional: false,
   dependsOn: ["files", "identity", "payments", "production"],
   modules: [purchasingModule],
-  manifests: [purchasingManifest],
+  manifests: [purchasingManifest, partnersManifest],
   parameters: {},
 });

@@ -1,5 +1,7 @@
 import type { Module } from "../../engine/module.ts";
+import { replaceDeliveryLink, sendDelivery, takeBackDelivery } from "./deliveries.ts";
 import { agree, cancel, close, confirm, create, propose } from "./orders.ts";
+import { recordPartners } from "./partners.ts";
 import { receive, receiveOutside } from "./receipts.ts";
 import { despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
 
@@ -7,6 +9,10 @@ import { despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
 export const purchasingModule = {
   name: "purchasing",
   operations: {
+    "partner.record": recordPartners,
+    "delivery.send": sendDelivery,
+    "delivery.takeBack": takeBackDelivery,
+    "delivery.replaceLink": replaceDeliveryLink,
     "purchase.create": create,
     "purchase.confirm": confirm,
     "purchase.propose": propose,

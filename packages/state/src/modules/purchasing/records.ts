@@ -27,7 +27,7 @@ import { paymentTermsSchema } from "../../records/finance.ts";
 import { gtinCheckDigit } from "../../records/gtins.ts";
 import { acct, publicKey } from "../../records/identity.ts";
 import { entity, type Manifest } from "../../records/manifest.ts";
-import { lotId, supplierText } from "../../records/materials.ts";
+import { lotId, partnerReference } from "../../records/materials.ts";
 import { unitId } from "../../records/units.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { canRead, isAmong, keyParties, recordParties } from "../../store/visibility.ts";
@@ -77,9 +77,9 @@ export type PurchaseLine = ValueOf<typeof purchaseLine>;
 
 export const purchaseTermsFields = {
   reference: tradeReference,
-  /** Exactly one of these is set. The name of a supplier outside the network is unverified. */
+  /** Exactly one of these is set. */
   supplier: optional(acct),
-  outsideSupplier: optional(supplierText),
+  outsideSupplier: optional(partnerReference),
   /** Amounts in a currency that the ledger does not have are in hundredths. */
   currency: currencyCode,
   payment: variant({ outside: [1, {}], receipt: [2, {}], invoice: [3, { terms: paymentTermsSchema }] }),
@@ -125,7 +125,7 @@ export const purchaseOrders = entity(
     noun: "purchase",
     namedBy: "reference",
     path: "purchases",
-    columns: ["reference", "status", "buyer", "supplier", "outsideSupplier"],
+    columns: ["reference", "status", "buyer", "supplier"],
     linkIndex: 85,
   },
 );

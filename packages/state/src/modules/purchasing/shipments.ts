@@ -22,6 +22,7 @@ import { type ChainHasher, type Context, chainDigest, event, operation } from ".
 import { check, refuse } from "../../engine/refusal.ts";
 import { acct, keys } from "../../records/identity.ts";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
+import { deliveredLots } from "../../records/partners.ts";
 import { unitId } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
 import { requireOwnFile } from "../files/permissions.ts";
@@ -41,6 +42,7 @@ import { offerLapsed } from "../unit-lifecycle/events.ts";
 import { markAdded } from "../unit-lifecycle/recall-events.ts";
 import { openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
 import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
+import { deliveryReduced, reduceDelivery } from "./deliveries.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
 import {
   itemIndex,
@@ -119,8 +121,26 @@ export const despatchItem = variant({
 });
 export type DespatchItem = ValueOf<typeof despatchItem>;
 
+/** OP-6: offers an earlier outside delivery. It fills no order line, so it is never paid twice. */
+function lockDelivered(
+  ctx: Context,
+  item: Extract<DespatchItem, { kind: "lot" }>,
+): Omit<ShipmentItem, "receipt"> {
+  const id = reduceDelivery(ctx, item, "offered", "The customer has joined the network");
+  const { version, unit, positions = [] } = ctx.require(lots, id);
+  requireFewRanges(positions, SHIPPED_RANGES_MAX);
+  setLotStatus(ctx, id, "IN_TRANSIT");
+  return { goods: { kind: "lot", id }, version, quantity: item.quantity, unit, line: undefined };
+}
+
 function lockGoods(ctx: Context, item: DespatchItem): Omit<ShipmentItem, "receipt"> {
   const { line } = item;
+  if (
+    item.kind === "lot" &&
+    line === undefined &&
+    ctx.get(deliveredLots, { company: ctx.acting, lot: item.lot })
+  )
+    return lockDelivered(ctx, item);
   if (item.kind === "lot") {
     const { version, unit } = requireOpenLot(ctx, item.lot);
     // Even a whole lot is split, because its record shows what the sender has used and sold to others.
@@ -207,7 +227,7 @@ export const despatch = operation({
     ...STOCK_CODES,
     ...SELLABLE_CODES,
   ],
-  events: [despatched, itemDespatched, ...SPLIT_EVENTS, lotOfferLapsed, offerLapsed],
+  events: [despatched, itemDespatched, deliveryReduced, ...SPLIT_EVENTS, lotOfferLapsed, offerLapsed],
   objects: ({ order, items }) => [
     ...(order === undefined ? [] : [order]),
     ...items.map((it) => (it.kind === "lot" ? it.lot : it.unit)),
@@ -322,9 +342,11 @@ export const reportBreach = operation({
   },
 });
 
+/** OP-6: a refused offer of an outside delivery must not become usable stock. */
 export function unlockGoods(ctx: Context, goods: ShipmentItem["goods"], isSuspect: boolean): void {
   if (goods.kind === "unit") changeUnit(ctx, goods.id, { isInTransit: undefined });
-  else setLotStatus(ctx, goods.id, isSuspect ? "QUARANTINED" : "OPEN");
+  else
+    setLotStatus(ctx, goods.id, isSuspect || ctx.require(lots, goods.id).wasOutside ? "QUARANTINED" : "OPEN");
 }
 
 export const takeBack = operation({

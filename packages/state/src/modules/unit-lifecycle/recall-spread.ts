@@ -6,7 +6,7 @@ import { budgetLevel, budgetOf } from "../../engine/limits/budgets.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { batches, lots, WARNED_LOTS_MAX, warnedLots } from "../../records/materials.ts";
+import { batchDetails, batches, lots, WARNED_LOTS_MAX, warnedLots } from "../../records/materials.ts";
 import {
   forwardLinks,
   ISSUER_MARKS_MAX,
@@ -58,8 +58,20 @@ function recordWarnedLot(ctx: Context, lot: Id<"lot">): void {
   ctx.put(warnedLots, batch, [...others, lot].slice(0, WARNED_LOTS_MAX));
 }
 
+/** OP-7: a recall of one delivery also starts at the first delivery of its outside batch. */
+function firstDeliveries(
+  ctx: Context,
+  recall: Id<"rcll">,
+  subjects: readonly RecallSubject[],
+): readonly RecallSubject[] {
+  return subjects.flatMap((it) => {
+    const id = it.kind === "lot" ? ctx.get(batchDetails, it.id)?.firstDelivery : undefined;
+    return id && ctx.require(recalls, recall).cause === "recall" ? [{ kind: "lot", id } as const] : [];
+  });
+}
+
 function spreadFrom(ctx: Context, recall: Id<"rcll">, subjects: readonly RecallSubject[]): void {
-  for (const subject of subjects) {
+  for (const subject of [...subjects, ...firstDeliveries(ctx, recall, subjects)]) {
     if (subject.kind !== "machine") applyRecall(ctx, recall, subject);
     // A machine has no marks, but its recalls have the same limit.
     else if (ctx.require(recalls, recall).status === "OPEN") reserveMark(ctx, recall, subject);

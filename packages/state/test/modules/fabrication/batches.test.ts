@@ -6,6 +6,7 @@ import { licences } from "../../../src/records/licences.ts";
 import { batchDetails, IMPORT_ROWS_MAX, lots } from "../../../src/records/materials.ts";
 import { allows } from "../../../src/store/visibility.ts";
 import { readAll } from "../../invariants/reader.ts";
+import { digestOf } from "../../support/parties.ts";
 import { REASON } from "../certification/world.ts";
 import { BatchFixture } from "./batch-fixture.ts";
 
@@ -82,7 +83,7 @@ test("BA-2 BA-4 nobody makes a batch in another maker's name, or of its part wit
   expect(it.trySend("Max", it.importOp({ version }))).toBe("LICENCE_MISMATCH");
   expect(it.trySend("Max", it.declareBatchOp({ version, consumed: [] }))).toBe("LICENCE_MISMATCH");
   share(true);
-  expect(it.batch(it.make(it.importOp({ version, supplier: "Mia" }), "Max")).maker).toEqual(
+  expect(it.batch(it.make(it.importOp({ version, supplier: digestOf("Mia") }), "Max")).maker).toEqual(
     it.ledger.id("Max"),
   );
 });
@@ -121,8 +122,8 @@ test("BA-4 a repeated import changes nothing, and a reference cannot name other 
   expect(it.trySend("Mia", it.importOp({ reference: "7", quantity: 3 }))).toBe("DUPLICATE");
 });
 
-test("BA-4 only the importer reads the name of an outside supplier", () => {
-  const key = it.make(it.importOp({ supplier: "Acme" }));
+test("BA-4 only the importer reads the reference of an outside supplier", () => {
+  const key = it.make(it.importOp({ supplier: digestOf("Acme") }));
   const entry = { key, value: it.view.get(batchDetails, key) };
   const reads = (name: string) =>
     allows(batchDetails.visibility, { id: it.ledger.id(name), state: it.view, now: it.ledger.now }, entry);

@@ -16,7 +16,7 @@ export type Changes<Kind> = Partial<Extract<Op, { kind: Kind }>>;
 
 export const OUTSIDE = {
   supplier: undefined,
-  outsideSupplier: "Acme",
+  outsideSupplier: digestOf("Acme"),
   payment: { kind: "outside" },
 } as const;
 export const LOGGED = {

@@ -11,6 +11,7 @@ import { change, session } from "../../refusals/cases.ts";
 import { freeze, pause } from "../../refusals/orders.ts";
 import { eventsOf } from "../../support/ledger.ts";
 import { expectMoneyConserved, free } from "../../support/money.ts";
+import { digestOf } from "../../support/parties.ts";
 import { idIn, quantity, REASON } from "../certification/world.ts";
 import { NET_60 } from "../finance/finance-fixture.ts";
 import { Company } from "../identity/staff-world.ts";
@@ -205,7 +206,7 @@ test("PO-6 an outside delivery becomes stock, but not of another owner's part or
     "Mia",
   );
   const lot = idIn(it.send("Mia", it.deliveryOp(purchase, 30)), "purchase.received", "lot", "lot");
-  expect(it.ledger.view.get(batchDetails, lot)?.supplier).toBe("Acme");
+  expect(it.ledger.view.get(batchDetails, lot)?.supplier).toEqual(digestOf("Acme"));
   expect(it.purchase(purchase).status).toBe("COMPLETED");
   expect(it.trySend("Cy", it.deliveryOp(it.placed(OUTSIDE), 1))).toBe("NOT_YOURS");
   expect(it.trySend("Mia", it.deliveryOp(it.confirmed(), 1))).toBe("WRONG_STATUS");

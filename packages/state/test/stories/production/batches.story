@@ -9,7 +9,7 @@ when | who                    | action | result
 +1 s | Mia                    | part.register currency=EUR parts=[{number=PIN revision=A name=Pin unit=pcs}] -> vers pin | ok
 +1 s | Mia                    | part.register currency=EUR parts=[{number=HINGE revision=A name=Hinge unit=pcs}] -> vers hinge | ok
 +1 s | Max                    | lot.import rows=[{version=wire quantity=9000 number=W-1 isQuarantined=no}] | LICENCE_MISMATCH
-+1 s | Mia                    | lot.import rows=[{version=wire quantity=9000 number=W-1 reference=S-1 supplier=Acme isQuarantined=no}] -> lot coil | ok; batch.made origin=imported
++1 s | Mia                    | lot.import rows=[{version=wire quantity=9000 number=W-1 reference=S-1 supplier=digest(Acme) isQuarantined=no}] -> lot coil | ok; batch.made origin=imported
 +1 s | Mia                    | machine.register type=fabricator model=P400 serial=A1 site="" region="" tags=[] key=key(press)
                                 ... proof=possession(machine, press, Mia) -> mach press | ok
 +1 s | Mia                    | job.open purpose={stock version=pin} machine=press lots=[{lot=coil quantity=5000}] qty=1000

@@ -6,7 +6,7 @@ times: due = @10 d
 
 when  | who    | action | result
 +1 s  | Sue    | part.register currency=EUR parts=[{number=R100K revision="" name="" unit=pcs}] -> vers part | ok
-+1 s  | Sue    | purchase.create reference=S-1 outsideSupplier=Acme currency=USD payment={outside}
++1 s  | Sue    | purchase.create reference=S-1 outsideSupplier=digest(Acme) currency=USD payment={outside}
                  ... lines=[{version=part quantity=500 dueAt=due received=0}] -> pord supply | ok
 +1 s  | Sue    | purchase.receive purchase=supply deliveries=[{line=0 quantity=500 number=A077}] -> lot reel | ok; purchase.ended status=COMPLETED
 +1 s  | Cy     | purchase.create reference=PO-1 supplier=Sue currency=EUR payment={outside}

@@ -1,4 +1,4 @@
-import { type Id, must, Quantity } from "@touchmark/core";
+import { type Id, must, Quantity, ZERO_DIGEST } from "@touchmark/core";
 import { type BillLine, fixedBills } from "../../../src/records/bills.ts";
 import { designVersions, ownerOfVersion, partMappings, partSources } from "../../../src/records/designs.ts";
 import { type Lot, lots } from "../../../src/records/materials.ts";
@@ -59,7 +59,7 @@ function map(world: World): WalkAction | undefined {
   const other = pickPart(world, (it) => !isSame(it.owner, part.owner));
   const source =
     other === undefined
-      ? ({ kind: "outside", supplier: "Acme", number: newName(world) } as const)
+      ? ({ kind: "outside", supplier: ZERO_DIGEST, number: newName(world) } as const)
       : ({ kind: "version", version: other.version } as const);
   return world.by(part.owner, { kind: "part.map", mappings: [{ version: part.version, source }] });
 }

@@ -1,4 +1,4 @@
-import { DAY, Duration, type Id, Quantity } from "@touchmark/core";
+import { DAY, Duration, type Id, Quantity, ZERO_DIGEST } from "@touchmark/core";
 import type { purchasingModule } from "../../../src/modules/purchasing/module.ts";
 import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts.ts";
 import {
@@ -18,6 +18,7 @@ import { units } from "../../../src/records/units.ts";
 import { signerOf } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { lotWith, somePieces } from "./materials.ts";
+import { partnerActions } from "./partners.ts";
 import { newName, pickPart } from "./parts.ts";
 
 const ZERO = Quantity.of(0);
@@ -50,7 +51,7 @@ function create(world: World): WalkAction | undefined {
     kind: "purchase.create",
     reference: newName(world),
     supplier: isOutside ? undefined : owner,
-    outsideSupplier: isOutside ? "Acme" : undefined,
+    outsideSupplier: isOutside ? ZERO_DIGEST : undefined,
     currency: funded?.currency ?? world.currency(),
     payment: world.chance(isOutside ? 0.95 : 0.15) ? { kind: "outside" } : onLedger,
     hiddenPrices: undefined,
@@ -193,6 +194,7 @@ function receive(world: World, shipment: Id<"ship">, { receiver, items }: Shipme
 }
 
 export const purchasingActions: ActionTable<keyof (typeof purchasingModule)["operations"]> = {
+  ...partnerActions,
   "purchase.create": [3, create],
   "purchase.confirm": [3, changeStatus("purchase.confirm", "PLACED")],
   "purchase.propose": [1.5, propose],

@@ -4,6 +4,7 @@ import { registry } from "../../../src/modules/all.ts";
 import { contracts } from "../../../src/modules/contracts/records.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";
+import { deliveredLots, deliveryLinks, outsidePartners, partnerKeys } from "../../../src/records/partners.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import type { DecodedStore } from "../../support/decoded-store.ts";
 import { type Violation, violationsNamed } from "../invariants.ts";
@@ -62,6 +63,23 @@ function* losses<K extends Uint8Array, V>(
 /** Anyone may end an offer or a lien without harm to the owner, but not make one. */
 function addsNobody(old: unknown, next: unknown): boolean {
   return idsIn(next).every((it) => names(old, it));
+}
+
+/** OP-1, OP-4, OP-5: only a company changes its partners and its deliveries. */
+function* outsideRecordsChanged(step: Step): Iterable<string> {
+  yield* losses(
+    step,
+    deliveryLinks,
+    (it) => it.note?.sender,
+    () => false,
+  );
+  for (const { key } of [
+    ...changesOf(step, outsidePartners),
+    ...changesOf(step, partnerKeys),
+    ...changesOf(step, deliveredLots),
+  ])
+    if (!isSame(key.company, step.signer))
+      yield `the outside records of ${hex(key.company)} changed without its consent`;
 }
 
 function* goodsLost(step: Step): Iterable<string> {
@@ -191,7 +209,7 @@ export class ConsentOracle {
       this.pieces.set(bytesToKey(id), Number(step.op?.["position"]));
     return [
       ...violationsNamed("money", [...this.moneyLost(step)]),
-      ...violationsNamed("goods", [...goodsLost(step)]),
+      ...violationsNamed("goods", [...goodsLost(step), ...outsideRecordsChanged(step)]),
       ...violationsNamed("rights", [
         ...forgedGrants(step),
         ...unlicensedOutput(step),

@@ -84,6 +84,7 @@ export interface ModelLot {
   readonly digest: string;
   readonly registeredAt: bigint;
   readonly transferred: boolean;
+  readonly wasOutside?: boolean | undefined;
   readonly offer:
     | { readonly to: string; readonly price: Price | undefined; readonly until: bigint }
     | undefined;

@@ -112,6 +112,9 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "batch.inspect": ["NOT_APPOINTED", "NOT_YOURS", "NOT_ACCREDITED", "NOT_CALIBRATED"],
   // The oracle does not verify the proof of the serial number.
   "piece.convert": ["PIECES_MISMATCH"],
+  // The model has no partners or tokens.
+  "delivery.send": ["NOT_FOUND", "CLOSED", "DUPLICATE"],
+  "delivery.takeBack": ["CLOSED"],
   "purchase.create": [...PURCHASE, "DEADLINE_OUT_OF_BOUNDS"],
   "purchase.propose": PURCHASE,
   "purchase.agree": PURCHASE,

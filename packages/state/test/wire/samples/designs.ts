@@ -48,7 +48,11 @@ export const designSamples: Samples = {
     { kind: "part.register", parts: [part, { ...part, name: "", hiddenName: digest }], currency },
     { kind: "part.share", versions: [version], with: ben, mayMake: true },
     { kind: "part.map", mappings: [{ version, source: { kind: "version", version: parent } }] },
-    { kind: "part.unmap", version, source: { kind: "outside", supplier: "Bolt & Co", number: "77-104" } },
+    {
+      kind: "part.unmap",
+      version,
+      source: { kind: "outside", supplier: sampleDigest(34), number: "77-104" },
+    },
     { kind: "design.approveRemix", version, designer: ben },
     { kind: "design.assign", version, to: cy },
     { kind: "design.offer", design, to: cy, price, until },

@@ -51,7 +51,7 @@ export const fabricationSamples: Samples = {
           ...terms,
           ...batch,
           reference: "7",
-          supplier: "Acme",
+          supplier: sampleDigest(34),
           producedAt: SAMPLE_TIME,
           isQuarantined: true,
         },
@@ -98,7 +98,7 @@ export const fabricationSamples: Samples = {
       number: "B-1",
       quantity: 500,
       origin: "imported",
-      supplier: "Acme",
+      supplier: sampleDigest(34),
     },
     {
       kind: "batch.inspected",

@@ -21,13 +21,33 @@ const item = {
   line: 2,
 };
 
+const [partner, token] = [sampleDigest(34), sampleDigest(35)];
+const delivered = { lot, quantity: 6, positions };
+const deliveryNote = { sender: supplier, reference: "DN-7" };
+
 export const purchasingSamples: Samples = {
   operations: [
+    {
+      kind: "partner.record",
+      fingerprint: sampleDigest(36),
+      partners: [{ reference: partner, details: sampleDigest(37) }],
+      copies: [{ key: sampleDigest(38), encrypted: new Uint8Array(64).fill(39) }],
+    },
+    {
+      kind: "delivery.send",
+      reference: "DN-7",
+      partner,
+      customerOrder: "4500017",
+      token,
+      items: [delivered],
+    },
+    { kind: "delivery.takeBack", items: [delivered], reason: "Unused" },
+    { kind: "delivery.replaceLink", reference: "DN-7", token },
     {
       kind: "purchase.create",
       reference: "PO-1",
       supplier,
-      outsideSupplier: "Acme",
+      outsideSupplier: sampleDigest(34),
       currency: "EUR",
       payment: { kind: "invoice", terms: { period: DAY, lateInterest: { bpsPerYear: 800, capBps: 500 } } },
       hiddenPrices,
@@ -68,6 +88,18 @@ export const purchasingSamples: Samples = {
   ],
   timers: [],
   events: [
+    { kind: "partner.recorded", company: supplier },
+    { kind: "delivery.sent", ...deliveryNote, partner, ...delivered },
+    {
+      kind: "delivery.reduced",
+      ...deliveryNote,
+      by: supplier,
+      reason: "Unused",
+      isOffered: true,
+      into: sampleId("lot", 40),
+      ...delivered,
+    },
+    { kind: "delivery.linkReplaced", ...deliveryNote },
     { kind: "purchase.created", ...order, reference: "PO-1" },
     { kind: "purchase.confirmed", ...order },
     { kind: "purchase.proposed", ...order, by: buyer },

@@ -4,6 +4,7 @@ import {
   boolean,
   bytesToKey,
   DAY,
+  type Digest,
   type Id,
   idSchema,
   list,
@@ -46,8 +47,9 @@ import {
   lotReference,
   lotReferences,
   lots,
+  outsideBatches,
+  partnerReference,
   piecesSchema,
-  supplierText,
 } from "../../../records/materials.ts";
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
 import { passportKind } from "../../../records/units.ts";
@@ -101,7 +103,7 @@ const batchMade = event(
     number: batchNumber,
     quantity: Quantity.schema,
     origin: batchOrigin,
-    supplier: optional(supplierText),
+    supplier: optional(partnerReference),
   },
   named("maker"),
 );
@@ -132,7 +134,7 @@ type NewBatch = TupleOf<typeof batchFields> &
     readonly job: Id<"job"> | undefined;
     readonly programme?: Id<"prog"> | undefined;
     readonly producedAt?: Nanos | undefined;
-    readonly supplier?: string | undefined;
+    readonly supplier?: Digest | undefined;
   };
 
 /** BA-2: a batch has a class of material only if it uses the capacity of a programme for that class. */
@@ -157,6 +159,15 @@ function replacedLots(
   const byNumber = previous && ctx.get(batchReversals, previous)?.wholeLot;
   const bySerial = pieces ? formerLotsOf(ctx, version, pieces, quantity) : [];
   return distinctLots(byNumber ? [byNumber, ...bySerial] : bySerial);
+}
+
+/** OP-7: returns the first delivery of the same outside batch, unless this lot is the first. */
+function joinOutsideBatch(ctx: Context, lot: Id<"lot">, { supplier, version, number }: NewBatch) {
+  if (supplier === undefined || number === "") return undefined;
+  const key = { maker: ctx.acting, supplier, version, number };
+  const first = ctx.get(outsideBatches, key);
+  if (first === undefined) ctx.put(outsideBatches, key, lot);
+  return first;
 }
 
 function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
@@ -192,7 +203,14 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   if (number !== "") ctx.put(batchNumbers, { maker, version, number }, lot);
   const replaced = replacedLots(ctx, batch, previous);
   const replaces = replaced.length > 0 ? replaced : undefined;
-  ctx.put(batchDetails, lot, { job, supplier, previous, replaces, isMachineSigned: ctx.machine && true });
+  ctx.put(batchDetails, lot, {
+    job,
+    supplier,
+    previous,
+    replaces,
+    isMachineSigned: ctx.machine && true,
+    firstDelivery: joinOutsideBatch(ctx, lot, batch),
+  });
   ctx.emit(batchMade, { lot, maker, version, job, number, quantity, origin, supplier });
   // BA-5: unlike a unit, a lot has copies of all its version's marks, so that they reach what is made from it.
   linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
@@ -340,7 +358,7 @@ const importRow = tuple({
   ...termsFields,
   ...batchFields,
   reference: optional(lotReference),
-  supplier: optional(supplierText),
+  supplier: optional(partnerReference),
   producedAt: optional(Nanos.schema),
   isQuarantined: boolean,
 });

@@ -312,6 +312,7 @@ function mergeAttributes(
     batch: first.batch,
     transferred: parts.some((it) => it.transferred),
     positions: first.positions && requireFewRanges(unitePositions(...parts.map((it) => it.positions ?? []))),
+    wasOutside: parts.some((it) => it.wasOutside) || undefined,
     class: first.class,
     unit: first.unit,
     programme: first.programme,

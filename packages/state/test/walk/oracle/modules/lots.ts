@@ -156,6 +156,7 @@ export function provenanceOf(lot: ModelLot): Omit<Provenance, "owner" | "parents
     recycledBps: lot.recycledBps,
     version: lot.version,
     batch: lot.batch,
+    wasOutside: lot.wasOutside,
   };
 }
 
@@ -248,6 +249,7 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
       findings,
       certificates: union([common]),
       parents: ids,
+      wasOutside: lots.find((it) => it.wasOutside)?.wasOutside,
       positions: first.positions && joinPieces(lots.flatMap((it) => it.positions ?? [])),
       recycledBps: mixedBps(lots.map((it) => [it.left, it.recycledBps])),
       producedAt: earliest(lots.map((it) => it.producedAt)) ?? 0n,

@@ -3,6 +3,7 @@ import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
 import type { Effect, OpOf } from "../modules/payments.ts";
 import * as batches from "./batches.ts";
+import { sendOutside, takeBackOutside } from "./deliveries.ts";
 import * as parts from "./parts.ts";
 import * as purchases from "./purchases.ts";
 import { amend, reverse } from "./reversals.ts";
@@ -25,6 +26,8 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "lot.quarantine": batches.quarantine,
   "lot.release": batches.release,
   "piece.convert": batches.convert,
+  "delivery.send": sendOutside,
+  "delivery.takeBack": takeBackOutside,
   "purchase.create": purchases.create,
   "purchase.confirm": purchases.changeStatus,
   "purchase.cancel": purchases.changeStatus,

@@ -58,6 +58,8 @@ export class SeriesModel {
   batches = new Map<string, ModelBatch>();
   /** What can still return, keyed by batch and lot. */
   inputs = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
+  /** What outside customers have, keyed by sender and lot. */
+  outside = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
   /** The pieces with which each serialised lot was created. */
   initialPieces = new Map<string, Positions>();
   /** The piece from which each unit was converted. */
@@ -70,6 +72,7 @@ export class SeriesModel {
     copy.partUnits = new Map(this.partUnits);
     copy.consents = new Map(this.consents);
     copy.mappings = new Map(this.mappings);
+    copy.outside = new Map(this.outside);
     copy.names = new Set(this.names);
     copy.imports = new Map(this.imports);
     copy.inputs = new Map(this.inputs);

@@ -11,6 +11,7 @@ import {
   splitOff,
 } from "../modules/lots.ts";
 import type { OpOf } from "../modules/payments.ts";
+import { bringBack } from "./deliveries.ts";
 import type { ModelItem, ModelShipment } from "./model.ts";
 import { useName } from "./parts.ts";
 import { dividePieces } from "./pieces.ts";
@@ -27,6 +28,11 @@ function despatchItem(
   if (item.kind === "unit") {
     const version = model.jobs.get(model.unitJobs.get(show(item.unit)) ?? "")?.version;
     return { lot: undefined, version, quantity: 1n, line };
+  }
+  const offered = line === undefined ? bringBack(ctx, item) : undefined;
+  if (offered !== undefined) {
+    setStatus(model, offered, "IN_TRANSIT");
+    return { lot: offered, version: lotOf(model, offered).version, quantity: BigInt(item.quantity), line };
   }
   const [view, quantity] = [readOpenLot(ctx, show(item.lot)), BigInt(item.quantity)];
   if (view === undefined) return undefined;
@@ -105,7 +111,12 @@ export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): voi
   const delay = shipment.logger !== undefined && shipment.status === "IN_TRANSIT" ? 14n * DAY : 0n;
   ctx.check(ctx.now > shipment.until + delay, "WRONG_STATUS");
   for (const item of shipment.items) {
-    if (item.lot !== undefined) setStatus(ctx.model, item.lot, statusOnArrival(shipment));
+    if (item.lot !== undefined)
+      setStatus(
+        ctx.model,
+        item.lot,
+        lotOf(ctx.model, item.lot).wasOutside ? "QUARANTINED" : statusOnArrival(shipment),
+      );
     if (shipment.order !== undefined) deliver(ctx, shipment.order, item, { inTransit: -item.quantity });
   }
   ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "TAKEN_BACK" });
@@ -126,7 +137,7 @@ function receiveItem(
   ctx.check(accepted >= 0n, "QUANTITY_EXCEEDED");
   if (lot === undefined) return accepted;
   const status = statusOnArrival(shipment);
-  setStatus(model, lot, missing > 0 || damaged > 0 ? "QUARANTINED" : status);
+  setStatus(model, lot, missing > 0 || damaged > 0 || lotOf(model, lot).wasOutside ? "QUARANTINED" : status);
   if (accepted <= 0n) return 0n;
   const shipped = lotOf(model, lot);
   ctx.check(!shipped.isBlocked, "WRONG_STATUS");

@@ -1,0 +1,90 @@
+/** OP-4: what an outside customer reads with the link on its delivery note. All of it is proven. */
+import { bytesToHex, type Digest, hexToBytes, isRejection, toDigest } from "@touchmark/core";
+import {
+  attachments,
+  batches,
+  type DeliveryItem,
+  deliveryLinks,
+  designVersions,
+  type Keyspace,
+  publicLots,
+  versionCertificates,
+} from "@touchmark/state";
+import { METADATA_BYTES_MAX, parseMetadata } from "../files/catalogue/metadata.ts";
+import { readCertificate, readParty } from "./passport-product.ts";
+import type { PassportSource } from "./passport-source.ts";
+import { type OpenRecall, openRecallsOn } from "./recalls.ts";
+import { DELIVERY_PREFIX, pageUrl } from "./unit-label.ts";
+
+const RECALLS_SHOWN_MAX = 16;
+
+/** OP-5: for a lot with `wasOutside`. */
+export const UNCONFIRMED_RETURN =
+  "Unconfirmed return: these goods were delivered outside the network before. Only their sender states that they are the same goods.";
+
+export function deliveryUrl(base: string, token: Digest): string {
+  return pageUrl(base, DELIVERY_PREFIX + bytesToHex(token));
+}
+
+async function titleOf(source: PassportSource, { version: id }: DeliveryItem): Promise<string | undefined> {
+  if (id === undefined) return undefined;
+  const part = (await source.read(designVersions, id)).value?.part;
+  if (part !== undefined) return `${part.number} ${part.revision}`.trim();
+  const file = (await source.read(attachments, { kind: "version", id })).value?.find(
+    (it) => it.role === "metadata",
+  );
+  const bytes = file && (await source.file(file, METADATA_BYTES_MAX));
+  const metadata = bytes && parseMetadata(bytes);
+  return isRejection(metadata) ? undefined : metadata?.title;
+}
+
+async function readItem(source: PassportSource, item: DeliveryItem) {
+  const get = async <K, V>(space: Keyspace<K, V>, key: K) => (await source.read(space, key)).value;
+  const [lot, batch, ofVersion, title] = await Promise.all([
+    get(publicLots, item.lot),
+    item.batch && get(batches, item.batch),
+    item.version && get(versionCertificates, item.version),
+    titleOf(source, item),
+  ]);
+  const warnings: string[] = lot?.wasOutside ? [UNCONFIRMED_RETURN] : [];
+  const onPending = () =>
+    void warnings.push("The ledger is still copying warnings to these goods. Check again shortly.");
+  const recalls: OpenRecall[] = [];
+  for await (const recall of openRecallsOn(get, { kind: "lot", id: item.lot }, onPending)) {
+    if (recalls.length === RECALLS_SHOWN_MAX) {
+      warnings.push("These goods have further recalls. Ask the sender for them.");
+      break;
+    }
+    recalls.push(recall);
+  }
+  const ids = [lot, ofVersion].flatMap((it) => (it ? [...it.findings, ...it.certificates] : []));
+  const certificates = await Promise.all(ids.map((id) => readCertificate(source, id)));
+  return {
+    ...item,
+    title: title ?? lot?.class ?? "",
+    number: batch?.number ?? "",
+    recalls,
+    warnings,
+    certificates,
+  };
+}
+export type ProvenDeliveryItem = Awaited<ReturnType<typeof readItem>>;
+
+/** `link` is the address on the delivery note, or its last part. Throws if the node cannot prove a record. */
+export async function readDelivery(source: PassportSource, link: string) {
+  const hex = new RegExp(`${DELIVERY_PREFIX}([0-9a-f]{64})$`).exec(link)?.[1];
+  const token = hex === undefined ? undefined : hexToBytes(hex);
+  const proven = token && (await source.read(deliveryLinks, toDigest(token)));
+  if (proven?.value === undefined) return { status: "unknown" } as const;
+  const { note } = proven.value;
+  if (note === undefined) return { status: "replaced" } as const;
+  const items: ProvenDeliveryItem[] = [];
+  for (const item of note.items) items.push(await readItem(source, item));
+  return {
+    status: "found",
+    note,
+    items,
+    sender: await readParty(source, note.sender),
+    time: proven.time,
+  } as const;
+}

@@ -1,0 +1,230 @@
+/** OP-3 to OP-6: deliveries to customers outside the network. */
+import {
+  boolean,
+  type Digest,
+  digestSchema,
+  equalBytes,
+  type Id,
+  list,
+  optional,
+  Quantity,
+  tuple,
+} from "@touchmark/core";
+import { type Context, event, operation } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { acct } from "../../records/identity.ts";
+import { type LotQuantity, lotId, lots, partnerReference, portionFields } from "../../records/materials.ts";
+import {
+  DELIVERY_ITEMS_MAX,
+  type DeliveryItem,
+  deliveredLots,
+  deliveryCounts,
+  deliveryIndexes,
+  deliveryLinks,
+  deliveryReference,
+  type OutsideDelivery,
+  outsideDeliveries,
+  partnerIndexes,
+} from "../../records/partners.ts";
+import { named } from "../../store/visibility.ts";
+import { openObject, requireVerified } from "../identity/guards.ts";
+import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
+import { movePieces, takePositions } from "../lot-lifecycle/pieces.ts";
+import {
+  addQuantities,
+  offerLapsed,
+  PIECE_CODES,
+  removeFromLot,
+  requireOpenLot,
+  requirePositiveQuantity,
+  SPLIT_EVENTS,
+  STOCK_CODES,
+  splitOff,
+  ZERO,
+} from "../lot-lifecycle/stock.ts";
+
+const noteFields = { sender: acct, reference: deliveryReference } as const;
+const goodsFields = { lot: lotId, ...portionFields } as const;
+const goodsList = list(tuple(goodsFields), 1, DELIVERY_ITEMS_MAX);
+
+/** Emitted once per item. */
+const sent = event(
+  "delivery.sent",
+  3401,
+  { ...noteFields, partner: partnerReference, ...goodsFields },
+  named("sender"),
+);
+/** The goods of the delivered `lot` are now in the lot `into`. */
+export const deliveryReduced = event(
+  "delivery.reduced",
+  3402,
+  { ...noteFields, ...correctionFields, isOffered: boolean, into: lotId, ...goodsFields },
+  named("sender"),
+);
+const linkReplaced = event("delivery.linkReplaced", 3403, noteFields, named("sender"));
+
+function putDelivery(ctx: Context, index: number, delivery: OutsideDelivery): void {
+  ctx.put(outsideDeliveries, { company: ctx.acting, index }, delivery);
+  ctx.put(deliveryLinks, delivery.token, { note: delivery.note });
+}
+
+/** OP-4: a customer knows its token, and could otherwise overwrite the note. */
+function requireNewToken(ctx: Context, token: Digest): void {
+  check(ctx.get(deliveryLinks, token) === undefined, "DUPLICATE", { reason: "the token has been used" });
+}
+
+/** OP-3: the new lot is empty at once, so it is neither stock nor an open object. Marks still reach it. */
+function deliverLot(ctx: Context, index: number, goods: LotQuantity) {
+  const { version, batch, unit } = requireOpenLot(ctx, goods.lot);
+  const [lot, { quantity }] = [splitOff(ctx, goods.lot, goods), goods];
+  // CO-3: goods that have left their maker cannot be reversed.
+  const positions = removeFromLot(
+    ctx,
+    lot,
+    { ...ctx.require(lots, lot), transferred: true },
+    { quantity },
+    "moved",
+  );
+  movePieces(ctx, batch, positions, lot, "DELIVERED");
+  ctx.put(deliveredLots, { company: ctx.acting, lot }, { index, quantity, positions });
+  const item: DeliveryItem = { lot, version, batch, unit, quantity, returned: ZERO, offered: ZERO };
+  return { item, positions };
+}
+
+export const sendDelivery = operation({
+  name: "delivery.send",
+  number: 3401,
+  fields: {
+    reference: deliveryReference,
+    partner: partnerReference,
+    customerOrder: optional(deliveryReference),
+    token: digestSchema,
+    items: goodsList,
+  },
+  who: "The verified owner of the goods",
+  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
+  description:
+    "Deliver quantities of OPEN lots to one of your outside partners. They leave your stock, and recalls still reach them. Anyone who knows the random `token` can read the delivery note.",
+  codes: ["REFERENCE_USED", ...PIECE_CODES, ...STOCK_CODES],
+  events: [sent, ...SPLIT_EVENTS, offerLapsed],
+  objects: ({ items }) => items.map((it) => it.lot),
+  run(ctx, { reference, partner, customerOrder, token, items: goods }) {
+    const company = ctx.acting;
+    requireVerified(ctx, company);
+    ctx.require(partnerIndexes, { company, reference: partner });
+    check(ctx.get(deliveryIndexes, { company, reference }) === undefined, "REFERENCE_USED", { reference });
+    requireNewToken(ctx, token);
+    const index = ctx.get(deliveryCounts, { company }) ?? 0;
+    const items = goods.map((it) => {
+      const { item, positions } = deliverLot(ctx, index, it);
+      ctx.emit(sent, {
+        sender: company,
+        reference,
+        partner,
+        lot: item.lot,
+        quantity: item.quantity,
+        positions,
+      });
+      return item;
+    });
+    // I-21: like a shipment without an order, it has no value that a limit could measure.
+    ctx.countTrade();
+    ctx.put(deliveryCounts, { company }, index + 1);
+    ctx.put(deliveryIndexes, { company, reference }, index);
+    putDelivery(ctx, index, {
+      partner,
+      token,
+      note: { sender: company, reference, customerOrder, sentAt: ctx.now, items },
+    });
+  },
+});
+
+/** OP-5, OP-6: moves delivered goods to a new lot in quarantine, and deducts them from the delivery note. */
+export function reduceDelivery(
+  ctx: Context,
+  goods: LotQuantity,
+  as: "returned" | "offered",
+  reason: string,
+): Id<"lot"> {
+  const [company, { lot: id, quantity }] = [ctx.acting, goods];
+  const { index, ...outside } = ctx.require(deliveredLots, { company, lot: id });
+  requirePositiveQuantity(quantity);
+  check(quantity <= outside.quantity, "QUANTITY_EXCEEDED", { free: outside.quantity, quantity });
+  const { taken: positions, left } = takePositions(outside.positions, quantity, goods.positions);
+  ctx.put(
+    deliveredLots,
+    { company, lot: id },
+    { index, quantity: Quantity.of(outside.quantity - quantity), positions: left },
+  );
+
+  // The delivered lot holds the goods only for the split, which gives the new lot its history.
+  const lot = ctx.require(lots, id);
+  ctx.put(lots, id, {
+    ...lot,
+    left: quantity,
+    moved: Quantity.of(lot.moved - quantity),
+    positions,
+    wasOutside: true,
+    status: "QUARANTINED",
+  });
+  openObject(ctx, company);
+  const into = splitOff(ctx, id, { quantity });
+  ctx.put(lots, id, lot);
+
+  const { note, ...delivery } = ctx.require(outsideDeliveries, { company, index });
+  const items = note.items.map((it) =>
+    equalBytes(it.lot, id) ? { ...it, [as]: addQuantities(it[as], quantity) } : it,
+  );
+  putDelivery(ctx, index, { ...delivery, note: { ...note, items } });
+  const change = { by: authorOf(ctx), reason, isOffered: as === "offered", into };
+  ctx.emit(deliveryReduced, {
+    sender: company,
+    reference: note.reference,
+    ...change,
+    lot: id,
+    quantity,
+    positions,
+  });
+  return into;
+}
+
+export const takeBackDelivery = operation({
+  name: "delivery.takeBack",
+  number: 3402,
+  fields: { items: goodsList, reason: correctionFields.reason },
+  who: "The sender",
+  rights: {
+    staff: ["production", "warehouse", "quality", "integration"],
+    session: "scoped",
+    essential: false,
+  },
+  description:
+    "Record that delivered goods have come back. They form new lots in quarantine, which show an unconfirmed return. The delivery's link no longer vouches for them.",
+  codes: [...PIECE_CODES, ...STOCK_CODES],
+  events: [deliveryReduced, ...SPLIT_EVENTS],
+  objects: ({ items }) => items.map((it) => it.lot),
+  run(ctx, { items, reason }) {
+    for (const goods of items) reduceDelivery(ctx, goods, "returned", reason);
+    // It needs the same approval as the delivery, because it removes a customer from the lists of recalls.
+    ctx.countTrade();
+  },
+});
+
+export const replaceDeliveryLink = operation({
+  name: "delivery.replaceLink",
+  number: 3403,
+  fields: { reference: deliveryReference, token: digestSchema },
+  who: "The sender",
+  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
+  description: "Give a delivery a new random token. The old link then says only that it was replaced.",
+  events: [linkReplaced],
+  run(ctx, { reference, token }) {
+    const company = ctx.acting;
+    const index = ctx.require(deliveryIndexes, { company, reference });
+    const delivery = ctx.require(outsideDeliveries, { company, index });
+    requireNewToken(ctx, token);
+    ctx.put(deliveryLinks, delivery.token, { note: undefined });
+    putDelivery(ctx, index, { ...delivery, token });
+    ctx.emit(linkReplaced, { sender: company, reference });
+  },
+});

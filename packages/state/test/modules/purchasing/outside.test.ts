@@ -1,0 +1,113 @@
+import type { Id } from "@touchmark/core";
+import { beforeEach, expect, test } from "vitest";
+import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { publicLots } from "../../../src/records/materials.ts";
+import { deliveryLinks, outsideDeliveries, partnerLists } from "../../../src/records/partners.ts";
+import { allows, allowsListing } from "../../../src/store/visibility.ts";
+import { digestOf } from "../../support/parties.ts";
+import { idIn } from "../certification/world.ts";
+import { ADD_PARTNER, OutsideFixture } from "./outside-fixture.ts";
+import { difference } from "./purchasing-fixture.ts";
+
+let it: OutsideFixture;
+beforeEach(() => {
+  it = new OutsideFixture();
+});
+
+const FIRST = [{ first: 0, last: 0 }];
+
+test("OP-1 OP-2 a partner belongs to one company's list, which has one key", () => {
+  it.mustSend("Mia", ADD_PARTNER);
+  expect(it.ledger.view.get(partnerLists, { company: it.ledger.id("Mia") })?.count).toBe(1);
+  expect(it.trySend("Mia", { ...ADD_PARTNER, fingerprint: digestOf("other") })).toBe("TERMS_CHANGED");
+  expect(it.trySend("Max", it.sendOp(1))).toBe("NOT_FOUND");
+});
+
+test("OP-3 a piece that was delivered outside cannot also be sold to a member, or delivered again", () => {
+  const lot = it.delivered(10);
+  expect([it.stock(it.pieces).left, it.stock(lot).left]).toEqual([990, 0]);
+  expect(it.trySend("Mia", it.despatchOp(it.portion(1, it.pieces, FIRST)))).toBe("PIECES_MISMATCH");
+  expect(it.trySend("Mia", it.despatchOp(it.portion(1, lot), { order: it.confirmed() }))).toBe(
+    "WRONG_STATUS",
+  );
+  expect(it.trySend("Mia", it.sendOp(1, { reference: "D2", lot }))).toBe("WRONG_STATUS");
+});
+
+test("OP-4 a token opens one delivery, and never another after its replacement", () => {
+  const lot = it.delivered(10);
+  it.delivered(5, { reference: "D2" });
+  expect(it.note()?.items.map((item) => item.lot)).toEqual([lot]);
+  const rival = { id: it.ledger.id("Max"), state: it.ledger.view, now: it.ledger.now, isBusiness: true };
+  const key = { company: it.ledger.id("Mia"), index: 1 };
+  expect(
+    allows(outsideDeliveries.visibility, rival, { key, value: it.ledger.view.get(outsideDeliveries, key) }),
+  ).toBe(false);
+  expect(
+    allowsListing(deliveryLinks.visibility, rival, { key: digestOf("D2"), value: { note: it.note("D2") } }),
+  ).toBe(false);
+  const replace = (reference: string, token: string) =>
+    it.trySend("Mia", { kind: "delivery.replaceLink", reference, token: digestOf(token) });
+  expect([replace("D1", "new"), replace("D2", "D1")]).toEqual(["ok", "DUPLICATE"]);
+  expect([it.note(), it.note("new")?.reference]).toEqual([undefined, "D1"]);
+});
+
+test("OP-5 OP-6 only the sender takes goods back or offers them, and each piece only once", () => {
+  const lot = it.delivered(10);
+  expect(it.trySend("Max", it.backOp(lot, 1))).toBe("NOT_FOUND");
+  it.mustSend("Mia", it.backOp(lot, 4));
+  expect(it.trySend("Mia", it.backOp(lot, 1, FIRST))).toBe("PIECES_MISMATCH");
+  expect(it.trySend("Mia", it.despatchOp(it.portion(7, lot)))).toBe("QUANTITY_EXCEEDED");
+  const shipment = it.despatched(it.portion(6, lot));
+  expect(it.trySend("Mia", it.backOp(lot, 1))).toBe("QUANTITY_EXCEEDED");
+  expect(it.note()?.items).toMatchObject([{ quantity: 10, returned: 4, offered: 6 }]);
+  it.mustSend("Cy", it.receiveOp(shipment, difference({ rejected: 2 })));
+  expect(it.lotsOf(shipment)).toMatchObject({
+    shipped: { left: 2, status: "QUARANTINED" },
+    received: { left: 4, status: "OPEN" },
+  });
+});
+
+test("OP-5 a fictitious return shows on the first link and to the next customer, even after a merge", () => {
+  const back = idIn(it.send("Mia", it.backOp(it.delivered(10), 10)), "delivery.reduced", "lot", "into");
+  expect(it.stock(back)).toMatchObject({ status: "QUARANTINED", transferred: true });
+  it.mustSend("Mia", { kind: "lot.release", lot: back });
+  const lot = idIn(
+    it.send("Mia", { kind: "lot.merge", lots: [it.pieces, back], digest: digestOf("mix") }),
+    "lot.merged",
+    "lot",
+    "lot",
+  );
+  const resold = it.delivered(10, { reference: "D2", lot });
+  expect(it.ledger.view.get(publicLots, resold)?.wasOutside).toBe(true);
+  expect(it.note()?.items).toMatchObject([{ returned: 10 }]);
+});
+
+test("OP-7 a recall and its withdrawal reach the earlier and later deliveries of an outside batch", () => {
+  const receive = (supplier: string, number: string) => {
+    const rows = [
+      { version: it.part, quantity: 5, number, supplier: digestOf(supplier), isQuarantined: false },
+    ];
+    return idIn(it.send("Mia", { kind: "lot.import", rows }), "batch.made", "lot", "lot");
+  };
+  const marks = (ids: readonly Id<"lot">[]) => {
+    // Another block lets the timer spread the marks.
+    it.mustSend("Mia", ADD_PARTNER);
+    return ids.map((id) => countsOf(it.ledger.view, { kind: "lot", id }).open);
+  };
+  const others = [receive("Bolt", "A7"), receive("Acme", "A8"), receive("Acme", "")];
+  const [earlier, id] = [receive("Acme", "A7"), receive("Acme", "A7")];
+  const delivered = it.delivered(2, { lot: earlier });
+  const opened = it.send("Mia", {
+    kind: "recall.open",
+    source: { kind: "lot", id },
+    reason: "Cracks",
+    certificates: [],
+  });
+  const batch = [earlier, delivered, id, receive("Acme", "A7")];
+  expect([marks(batch), marks(others)]).toEqual([
+    [1, 1, 1, 1],
+    [0, 0, 0],
+  ]);
+  it.mustSend("Mia", { kind: "recall.withdraw", recall: idIn(opened, "recall.opened", "rcll", "recall") });
+  expect(marks(batch)).toEqual([0, 0, 0, 0]);
+});

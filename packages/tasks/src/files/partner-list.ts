@@ -1,0 +1,287 @@
+/** OP-1, OP-2: reads and extends a company's encrypted list of partners outside the network. */
+import { InputError, ignoreDenial } from "@touchmark/client";
+import {
+  decryptReleasedKey,
+  type EncryptionKeyPair,
+  encryptReleasedKey,
+  newEncryptionKeyPair,
+  recipientOfSigningKey,
+} from "@touchmark/client/files";
+import {
+  bytesToHex,
+  concatBytes,
+  type Digest,
+  equalBytes,
+  type Id,
+  portableHasher,
+  utf8ToBytes,
+} from "@touchmark/core";
+import {
+  managedAccounts,
+  type Op,
+  outsidePartners,
+  PARTNER_KEY_COPIES_MAX,
+  PARTNERS_PER_OPERATION_MAX,
+  participants,
+  partnerKeys,
+  partnerLists,
+} from "@touchmark/state";
+import { listStaff } from "../records/staff.ts";
+import { batchesOf } from "../runtime/batches.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { type Run, storageName } from "../runtime/run.ts";
+import { decryptionKeyOf, unlockKey } from "./file-key.ts";
+
+export const PARTNER_NAME_BYTES_MAX = 100;
+export const PARTNER_CONTACT_BYTES_MAX = 600;
+/** Validators see the size, which must not reveal the length of a name. */
+const PADDING_BYTES = 128;
+const SPACE = 0x20;
+const NONCE_BYTES = 12;
+/** Every reader can name a partner like this, even without the key. */
+const NUMBERED = /^partner (\d+)$/i;
+
+export interface Partner {
+  readonly reference: Digest;
+  readonly number: number;
+  readonly name: string;
+  readonly contact: string;
+}
+
+/** By encrypted copy. A browser would otherwise ask for the passphrase on every page. */
+const unlockedKeys = new Map<string, EncryptionKeyPair>();
+
+function derive({ secret }: EncryptionKeyPair, purpose: string): Digest {
+  return portableHasher.sha256(concatBytes(portableHasher.sha256(utf8ToBytes(purpose)), secret));
+}
+
+function cipherKeyOf(key: EncryptionKeyPair, reference: Digest) {
+  const bytes = new Uint8Array(derive(key, `details ${bytesToHex(reference)}`));
+  return crypto.subtle.importKey("raw", bytes, "AES-GCM", false, ["encrypt", "decrypt"]);
+}
+
+async function encryptPartner(key: EncryptionKeyPair, { reference, name, contact }: Partner) {
+  const plain = utf8ToBytes(`${name}\n${contact}`);
+  const padded = new Uint8Array(Math.ceil(plain.length / PADDING_BYTES) * PADDING_BYTES).fill(SPACE);
+  padded.set(plain);
+  const iv = crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
+  const encrypted = await crypto.subtle.encrypt(
+    { name: "AES-GCM", iv },
+    await cipherKeyOf(key, reference),
+    padded,
+  );
+  return { reference, details: concatBytes(iv, new Uint8Array(encrypted)) };
+}
+
+/** The ledger cannot check the details, so one damaged entry must not hide the others. */
+async function decryptPartner(key: EncryptionKeyPair, reference: Digest, details: Uint8Array) {
+  const bytes = new Uint8Array(details);
+  const plain = await crypto.subtle
+    .decrypt(
+      { name: "AES-GCM", iv: bytes.slice(0, NONCE_BYTES) },
+      await cipherKeyOf(key, reference),
+      bytes.slice(NONCE_BYTES),
+    )
+    .catch(() => undefined);
+  if (plain === undefined) return undefined;
+  const [name = "", ...contact] = new TextDecoder().decode(plain).trimEnd().split("\n");
+  return { name, contact: contact.join("\n") };
+}
+
+/** Also tries the company's previous signing key, which this computer may still have. */
+async function unlockList(client: TaskClient, fingerprint: Digest, companyKey: Uint8Array | undefined) {
+  const company = await client.me();
+  const binding = { chainId: client.chainId, registrant: company, digest: fingerprint };
+  const previous = companyKey && client.options.for === undefined ? [companyKey] : [];
+  for (const signingKey of [await client.publicKey(), ...previous]) {
+    const copy = await client.get(partnerKeys, { company, key: signingKey });
+    if (copy === undefined) continue;
+    const name = bytesToHex(concatBytes(signingKey, fingerprint, copy));
+    if (unlockedKeys.has(name)) return unlockedKeys.get(name);
+    // A client that only reads cannot unlock a key.
+    const own = decryptionKeyOf(await unlockKey(client, signingKey).catch(() => undefined));
+    const key = own && decryptReleasedKey(own, binding, copy);
+    if (key === undefined || !equalBytes(derive(key, "fingerprint"), fingerprint)) continue;
+    unlockedKeys.set(name, key);
+    return key;
+  }
+  return undefined;
+}
+
+async function signingKeysOf(client: TaskClient, person: Id<"acct">): Promise<readonly Uint8Array[]> {
+  const record = await getIfReadable(client, participants, person);
+  if (record !== undefined) return [record.key];
+  return (await getIfReadable(client, managedAccounts, person))?.devices.map((it) => it.key) ?? [];
+}
+
+/** The company, and as much of the first page of its staff as the caller may list. */
+async function colleagues(client: TaskClient): Promise<readonly Id<"acct">[]> {
+  const company = await client.me();
+  const { staffGeneration } = await client.require(participants, company);
+  const staff = staffGeneration === undefined ? undefined : await listStaff(client).catch(ignoreDenial);
+  return [company, ...(staff?.items.map((it) => it.member) ?? [])];
+}
+
+function tidyName(name: string): string {
+  return name.normalize("NFC").replace(/\s+/g, " ").trim();
+}
+
+export class PartnerList {
+  private readonly client: TaskClient;
+  private readonly key: EncryptionKeyPair | undefined;
+  private readonly byReference = new Map<string, Partner>();
+  private readonly byName = new Map<string, Partner>();
+  private readonly unsaved = new Map<string, Partner>();
+
+  private constructor(client: TaskClient, key: EncryptionKeyPair | undefined) {
+    this.client = client;
+    this.key = key;
+  }
+
+  /** Proven and complete. A caller without the key gets numbers instead of names. */
+  static async read(client: TaskClient): Promise<PartnerList> {
+    const company = await client.me().catch(() => undefined);
+    const head = company && (await getIfReadable(client, partnerLists, { company }));
+    if (company === undefined || head === undefined) return new PartnerList(client, newEncryptionKeyPair());
+    const key = await unlockList(client, head.fingerprint, head.companyKey);
+    const list = new PartnerList(client, key);
+    const indexes = Array.from({ length: head.count }, (_, index) => ({ company, index }));
+    for (const [index, entry] of (await client.getMany(outsidePartners, indexes)).entries()) {
+      if (entry === undefined) continue;
+      const [{ reference, details }, number] = [entry, index + 1];
+      const known = key && (await decryptPartner(key, reference, details));
+      list.keep({ reference, number, ...(known ?? { name: `Partner ${number}`, contact: "" }) });
+    }
+    return list;
+  }
+
+  get all(): readonly Partner[] {
+    return [...this.byReference.values()];
+  }
+
+  get isLocked(): boolean {
+    return this.key === undefined;
+  }
+
+  /** The index gives references in hexadecimal. */
+  get(reference: Digest | string): Partner | undefined {
+    return this.byReference.get(typeof reference === "string" ? reference : bytesToHex(reference));
+  }
+
+  /** OP-1: a company chooses these names freely, so they never appear without this suffix. */
+  describe(reference: Digest | string): string {
+    return `${this.get(reference)?.name ?? "A partner"} (outside the network)`;
+  }
+
+  /** Finds a partner by its number, its name or the name with which it was created. */
+  find(name: string): Partner | undefined {
+    const number = NUMBERED.exec(name)?.[1];
+    if (number !== undefined) return this.all[Number(number) - 1];
+    return this.byName.get(tidyName(name).toLowerCase()) ?? this.get(this.referenceOf(name));
+  }
+
+  require(name: string): Partner {
+    const found = this.find(name);
+    if (found !== undefined) return found;
+    throw new InputError(
+      `you have no outside partner ${JSON.stringify(name)}`,
+      "Check the spelling, or list your partners.",
+      "NOT_FOUND",
+    );
+  }
+
+  /** A new partner is stored by the operations of `changes`. */
+  findOrAdd(name: string): Partner {
+    if (NUMBERED.test(name)) return this.require(name);
+    return (
+      this.find(name) ??
+      this.change({ reference: this.referenceOf(name), number: this.byReference.size + 1, name, contact: "" })
+    );
+  }
+
+  change(partner: Partner): Partner {
+    const changed = { ...partner, name: tidyName(partner.name) };
+    this.keep(changed);
+    this.unsaved.set(bytesToHex(changed.reference), changed);
+    return changed;
+  }
+
+  /** The operations that store the changed partners, and share the key with colleagues who lack it. */
+  async changes(): Promise<readonly Op[]> {
+    if (this.unsaved.size === 0) return [];
+    const key = this.requireKey();
+    const all = await Promise.all([...this.unsaved.values()].map((it) => encryptPartner(key, it)));
+    const sharing = await this.sharing();
+    return batchesOf(all, PARTNERS_PER_OPERATION_MAX).map((partners, at) => ({
+      ...sharing,
+      partners,
+      copies: at === 0 ? sharing.copies : [],
+    }));
+  }
+
+  /** Submits `changes` as steps of their own, for more partners than one transaction holds. */
+  async save(run: Run): Promise<void> {
+    const name = storageName([...this.unsaved.keys()]);
+    for (const [at, change] of (await this.changes()).entries())
+      await run.submit(`partners ${name} ${at}`, () => change);
+  }
+
+  /** The operation that gives the key to the caller, and to `people` or else its colleagues. */
+  async sharing(people?: readonly Id<"acct">[]) {
+    const [{ client }, listKey] = [this, this.requireKey()];
+    const [company, fingerprint] = [await client.me(), derive(listKey, "fingerprint")];
+    const binding = { chainId: client.chainId, registrant: company, digest: fingerprint };
+    const found: Uint8Array[] = [await client.publicKey()];
+    for (const person of people ?? (await colleagues(client)))
+      found.push(...(await signingKeysOf(client, person)));
+    const wanted = [...new Map(found.map((key) => [bytesToHex(key), { company, key }])).values()];
+    const stored = await client.getMany(partnerKeys, wanted);
+    const copies = wanted
+      .map(({ key }) => ({
+        key,
+        encrypted: encryptReleasedKey(listKey, binding, recipientOfSigningKey(key)),
+      }))
+      .filter((it, at) => !equalBytes(it.encrypted, stored[at] ?? new Uint8Array()))
+      .slice(0, PARTNER_KEY_COPIES_MAX);
+    return { kind: "partner.record", fingerprint, partners: [], copies } as const;
+  }
+
+  private keep(partner: Partner): void {
+    this.byReference.set(bytesToHex(partner.reference), partner);
+    this.byName.set(partner.name.toLowerCase(), partner);
+  }
+
+  /** Two colleagues who add the same name at once get the same partner. */
+  private referenceOf(name: string): Digest {
+    return derive(this.requireKey(), `name ${tidyName(name).toLowerCase()}`);
+  }
+
+  private requireKey(): EncryptionKeyPair {
+    if (this.key !== undefined) return this.key;
+    throw new InputError(
+      "your key cannot decrypt the names of your company's outside partners",
+      'Ask the company to share its list with you, or name a partner by its number, as in "Partner 3".',
+    );
+  }
+}
+
+/** Finds or creates a partner. Submit `ops` before the operation that names it. */
+export async function partnerNamed(client: TaskClient, name: string | undefined) {
+  if (name === undefined) return { reference: undefined, ops: [] };
+  const list = await PartnerList.read(client);
+  return { reference: list.findOrAdd(name).reference, ops: await list.changes() };
+}
+
+export async function describePartner(client: TaskClient, reference: Digest): Promise<string> {
+  return (await PartnerList.read(client)).describe(reference);
+}
+
+/** Gives new staff the key, if the company has a list and appoints them itself. */
+export async function sharePartnersWith(client: TaskClient, run: Run, person: Id<"acct">): Promise<void> {
+  if (client.options.for !== undefined) return;
+  const list = await PartnerList.read(client);
+  if (list.all.length === 0 || list.isLocked) return;
+  const sharing = await list.sharing([person]);
+  if (sharing.copies.length > 0) await run.submit("share partners", () => sharing);
+}

@@ -1,0 +1,103 @@
+/** Proven reads of the caller's deliveries to outside customers. */
+import { InputError } from "@touchmark/client";
+import { deliveryUrl } from "@touchmark/client/light";
+import { bytesToKey, type Id } from "@touchmark/core";
+import {
+  batches,
+  type DeliveryItem,
+  deliveryCounts,
+  deliveryIndexes,
+  type OutsideDelivery,
+  outsideDeliveries,
+  publicLots,
+  quantityOutside,
+  recallMarkIndexes,
+  recalls,
+} from "@touchmark/state";
+import { PartnerList } from "../files/partner-list.ts";
+import { versionTitle } from "../records/design-metadata.ts";
+import type { TaskClient } from "../runtime/client.ts";
+
+export const DELIVERIES_READ_MAX = 100_000;
+
+export async function findDelivery(client: TaskClient, reference: string): Promise<OutsideDelivery> {
+  const company = await client.me();
+  const index = await client.get(deliveryIndexes, { company, reference });
+  const found = index === undefined ? undefined : await client.get(outsideDeliveries, { company, index });
+  if (found !== undefined) return found;
+  throw new InputError(
+    `you have no outside delivery ${JSON.stringify(reference)}`,
+    "Check the spelling, or list your deliveries.",
+    "NOT_FOUND",
+  );
+}
+
+/** Newest first. */
+export async function latestDeliveries(client: TaskClient, limit: number) {
+  const company = await client.me();
+  const count = (await client.get(deliveryCounts, { company })) ?? 0;
+  const keys = Array.from({ length: Math.min(count, limit) }, (_, at) => ({
+    company,
+    index: count - 1 - at,
+  }));
+  return {
+    deliveries: (await client.getMany(outsideDeliveries, keys)).filter((it) => it !== undefined),
+    gap: count > limit ? `Only the latest ${limit} of ${count} deliveries were read.` : undefined,
+  };
+}
+
+export async function nameItem(client: TaskClient, item: DeliveryItem) {
+  const { version, batch, lot } = item;
+  return {
+    ...item,
+    part: version ? await versionTitle(client, version) : ((await client.get(publicLots, lot))?.class ?? ""),
+    number: (batch && (await client.get(batches, batch))?.number) ?? "",
+  };
+}
+
+/** One row for each item that passes `where`. */
+export async function deliveryRows(
+  client: TaskClient,
+  deliveries: readonly OutsideDelivery[],
+  where: (item: DeliveryItem) => boolean = () => true,
+) {
+  if (deliveries.length === 0) return [];
+  const partners = await PartnerList.read(client);
+  const rows = [];
+  for (const { partner, token, note } of deliveries) {
+    const customer = {
+      partner,
+      customer: partners.describe(partner),
+      contact: partners.get(partner)?.contact,
+    };
+    for (const item of note.items.filter(where))
+      rows.push({
+        ...(await nameItem(client, item)),
+        ...customer,
+        note,
+        link: deliveryUrl(client.api.url, token),
+      });
+  }
+  return rows;
+}
+export type DeliveryRow = Awaited<ReturnType<typeof deliveryRows>>[number];
+
+/** OP-4: goods that were offered to a member stay in the list, because the member may not have accepted them. */
+export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">) {
+  // If the recall has finished spreading here, the later reads miss no mark.
+  const record = await client.require(recalls, recall);
+  const { deliveries, gap } = await latestDeliveries(client, DELIVERIES_READ_MAX);
+  const items = deliveries
+    .flatMap((it) => it.note.items)
+    .filter((it) => quantityOutside(it) + it.offered > 0);
+  const marks = await client.getMany(
+    recallMarkIndexes,
+    items.map((it) => ({ recall, subject: { kind: "lot", id: it.lot } as const })),
+  );
+  const marked = new Set(items.filter((_, at) => marks[at] !== undefined).map((it) => bytesToKey(it.lot)));
+  return {
+    record,
+    gap,
+    rows: await deliveryRows(client, deliveries, (it) => marked.has(bytesToKey(it.lot))),
+  };
+}

@@ -1,0 +1,143 @@
+import { deliveryUrl } from "@touchmark/client/light";
+import { bytesToHex, idToText } from "@touchmark/core";
+import { DELIVERY_REFERENCE_BYTES_MAX, recalls } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { PartnerList } from "../files/partner-list.ts";
+import { tableColumns } from "../reads/output-kinds.ts";
+import { read } from "../reads/read.ts";
+import { limitField, subjectField } from "../reads/read-fields.ts";
+import { STILL_SPREADING } from "../records/recall-spread.ts";
+import { checkedWarningLines } from "../records/warnings.ts";
+import {
+  DELIVERIES_READ_MAX,
+  type DeliveryRow,
+  deliveryRows,
+  findDelivery,
+  latestDeliveries,
+  recalledDeliveries,
+} from "./delivery-lookup.ts";
+
+const DELIVERIES_SHOWN = 50;
+
+export const listPartners = read({
+  name: "purchase.partner.list",
+  summary: "List your suppliers and customers outside the network",
+  examples: ["--as mia"],
+  input: {},
+  async load(client) {
+    const { all, isLocked } = await PartnerList.read(client);
+    return { all, isLocked };
+  },
+  isProven: true,
+  proofNote: "The names are your company's own, and nobody has checked them.",
+  output: (out) => ({
+    items: out.table(
+      "Outside partners",
+      (it) => it.all,
+      (row) => ({
+        number: row.integer("Number", (it) => it.number),
+        name: row.text("Name", (it) => it.name),
+        contact: row.text("Contact", (it) => it.contact),
+        reference: row.text("Reference", (it) => bytesToHex(it.reference)).only("csv", "json"),
+      }),
+      "You have no outside partners.",
+    ),
+  }),
+});
+
+const CUSTOMER_COLUMNS = tableColumns<DeliveryRow>((out) => ({
+  delivery: out.text("Delivery note", (it) => it.note.reference),
+  customer: out.text("Customer", (it) => it.customer),
+  customerOrder: out.text("Order", (it) => it.note.customerOrder).wide(),
+  contact: out.text("Contact", (it) => it.contact).only("csv", "json"),
+  link: out.text("Link", (it) => it.link).only("csv", "json"),
+}));
+
+const GOODS_COLUMNS = tableColumns<DeliveryRow>((out) => ({
+  part: out.text("Part", (it) => it.part),
+  batch: out.text("Batch", (it) => it.number).wide(),
+  sent: out.quantity("Sent", (it) => [it.quantity, it.unit]),
+  returned: out
+    .quantity("Taken back", (it) => (it.returned > 0 ? [it.returned, it.unit] : undefined))
+    .optional(),
+  offered: out.quantity("Offered", (it) => (it.offered > 0 ? [it.offered, it.unit] : undefined)).optional(),
+  lot: out.reference("Lot", "lot", (it) => it.lot).only("csv", "json"),
+}));
+
+export const listDeliveries = read({
+  name: "shipment.delivery.list",
+  summary: "List your deliveries to outside customers, newest first",
+  examples: ["--as mia"],
+  input: { limit: limitField("deliveries", DELIVERIES_SHOWN, DELIVERIES_READ_MAX) },
+  async load(client, { limit }) {
+    const { deliveries, gap } = await latestDeliveries(client, limit);
+    return { gap, rows: await deliveryRows(client, deliveries) };
+  },
+  isProven: true,
+  output: (out) => ({
+    items: out.table(
+      "Outside deliveries",
+      (it) => it.rows,
+      () => ({ ...CUSTOMER_COLUMNS, ...GOODS_COLUMNS }),
+      "You have no outside deliveries.",
+    ),
+    warnings: out.warnings((it) => [it.gap]),
+  }),
+});
+
+export const showDelivery = read({
+  name: "shipment.delivery.show",
+  summary: "Show a delivery to an outside customer, with its link",
+  examples: ["DN-71 --as mia"],
+  input: {
+    delivery: field
+      .text("Delivery note", "Your number for the delivery", { bytesMax: DELIVERY_REFERENCE_BYTES_MAX })
+      .positional(),
+  },
+  async load(client, { delivery: reference }) {
+    const delivery = await findDelivery(client, reference);
+    const { note, token } = delivery;
+    const warnings = await checkedWarningLines(
+      client,
+      note.items.map((it) => idToText("lot", it.lot)),
+    );
+    return {
+      note,
+      warnings,
+      link: deliveryUrl(client.api.url, token),
+      rows: await deliveryRows(client, [delivery]),
+    };
+  },
+  isProven: true,
+  output: (out) => ({
+    reference: out.text("Delivery note", (it) => it.note.reference),
+    customer: out.text("Customer", (it) => it.rows[0]?.customer),
+    customerOrder: out.text("Customer's order", (it) => it.note.customerOrder),
+    sent: out.time("Sent", (it) => it.note.sentAt),
+    link: out.text("Link", (it) => it.link),
+    warnings: out.warnings((it) => it.warnings),
+    goods: out.table(
+      "Items",
+      (it) => it.rows.map((row, at) => ({ ...row, item: at + 1 })),
+      (row) => ({ item: row.integer("Item", (it) => it.item), ...GOODS_COLUMNS }),
+    ),
+  }),
+});
+
+export const listRecalledDeliveries = read({
+  name: "shipment.delivery.recalled",
+  summary: "List the outside customers that have recalled goods from you",
+  examples: ['"Cracks under load" --as mia'],
+  input: { recall: subjectField(recalls, "The recall's reason or id") },
+  load: (client, { recall }) => recalledDeliveries(client, recall),
+  isProven: true,
+  output: (out) => ({
+    items: out.table(
+      "Outside customers",
+      (it) => it.rows,
+      () => ({ ...CUSTOMER_COLUMNS, ...GOODS_COLUMNS }),
+      "The recall has reached none of your outside deliveries.",
+    ),
+    warnings: out.warnings((it) => [it.gap, it.record.isSpreading && STILL_SPREADING]),
+  }),
+});

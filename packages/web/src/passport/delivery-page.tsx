@@ -1,0 +1,102 @@
+/** OP-4: the page behind the link on a delivery note. It needs no account. */
+import { LightApi } from "@touchmark/client";
+import {
+  LightClient,
+  NodePassportSource,
+  type ProvenDeliveryItem,
+  readDelivery,
+} from "@touchmark/client/light";
+import { formatMeasurement } from "@touchmark/client/text";
+import { quantityOutside } from "@touchmark/state";
+import { network, nodeUrl } from "../network/network.ts";
+import { Card } from "../ui/card.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { Time } from "../ui/time.tsx";
+import { Certificate } from "./certificates.tsx";
+import { Party } from "./party.tsx";
+import { Checking, UnreadableResult } from "./result.tsx";
+import { useResolved } from "./use-resolved.ts";
+
+const MISSING = {
+  unknown: "No delivery has this link",
+  replaced: "The sender has replaced this link",
+} as const;
+
+function Item({ item }: { readonly item: ProvenDeliveryItem }) {
+  const { title, number, quantity, returned, offered, recalls, warnings, certificates } = item;
+  const amount = (value: number) => formatMeasurement(value, item.unit);
+  const left = quantityOutside(item);
+  return (
+    <Card title={`${amount(quantity)} of ${title}${number && `, batch ${number}`}`}>
+      <div class="stack">
+        {recalls.map(({ record }) => (
+          <Notice tone="danger" title={record.cause === "recall" ? "Recalled" : "Quality warning"}>
+            <bdi>{record.reason}</bdi> (<Time value={record.openedAt} />)
+          </Notice>
+        ))}
+        {warnings.map((it) => (
+          <Notice tone="warning" title="Warning">
+            {it}
+          </Notice>
+        ))}
+        {left < quantity && (
+          <Notice tone="warning" title={`This link no longer vouches for ${amount(quantity - left)}`}>
+            {returned > 0 && `The sender states that ${amount(returned)} came back. `}
+            {offered > 0 && `The sender has offered ${amount(offered)} to a member of the network. `}
+            If you did not agree to this, contact the sender.
+          </Notice>
+        )}
+        {left > 0 && certificates.map((it) => <Certificate {...it} />)}
+        {certificates.length === 0 && <p class="muted small">These goods have no certificate.</p>}
+      </div>
+    </Card>
+  );
+}
+
+function headingOf(items: readonly ProvenDeliveryItem[]): string {
+  if (items.some((it) => it.recalls.some(({ record }) => record.cause === "recall")))
+    return "This delivery has recalled goods";
+  const hasWarning = (it: ProvenDeliveryItem) =>
+    it.recalls.length + it.warnings.length + it.returned + it.offered > 0 ||
+    it.certificates.some(({ record, status }) => record.verdict === "FAIL" || status === "REVOKED");
+  return items.some(hasWarning) ? "This delivery has warnings" : "No recall has reached this delivery";
+}
+
+export function DeliveryPage({ link }: { readonly link: string }) {
+  const state = useResolved(() => {
+    document.title = "Delivery note";
+    const api = new LightApi({ url: nodeUrl() });
+    return readDelivery(new NodePassportSource(api, new LightClient(api, network().trusted)), link);
+  }, [link]);
+  if (state === undefined) return <Checking />;
+  if (state.status === "failed") return <UnreadableResult error={state.error} />;
+  const delivery = state.value;
+  if (delivery.status !== "found")
+    return (
+      <Card>
+        <h1>{MISSING[delivery.status]}</h1>
+        <p>This page cannot show recalls of your goods. Ask the sender for the current link.</p>
+      </Card>
+    );
+  const { note, items, sender, time } = delivery;
+  return (
+    <div class="stack passport-page">
+      <h1>{headingOf(items)}</h1>
+      <p>
+        <Party party={sender} /> sent delivery <bdi>{note.reference}</bdi> on <Time value={note.sentAt} />.{" "}
+        {note.customerOrder && (
+          <>
+            Your order number is <bdi>{note.customerOrder}</bdi>.
+          </>
+        )}
+      </p>
+      {items.map((item) => (
+        <Item item={item} />
+      ))}
+      <p class="muted small">
+        This browser verified the records against the validators' signatures of <Time value={time} />. It has
+        not checked the goods.
+      </p>
+    </div>
+  );
+}

@@ -1,0 +1,27 @@
+import { ignoreDenial } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import { listRecalledDeliveries } from "@touchmark/tasks/internal/purchasing";
+import { Read } from "../account/reads.tsx";
+import { outputView } from "../reads/read-view.tsx";
+import { DocumentButton } from "../records/document-button.tsx";
+
+/** The list is read again when the recall has finished spreading. */
+export function OutsideCustomers({
+  recall,
+  isSpreading,
+}: {
+  readonly recall: Id<"rcll">;
+  readonly isSpreading: boolean;
+}) {
+  const notices = (
+    <DocumentButton title="Recall notices" read={(it, client) => it.recallNotices(client, recall)} />
+  );
+  return (
+    <Read
+      read={(client) => listRecalledDeliveries(client, { recall }).catch(ignoreDenial)}
+      inputs={[idToText("rcll", recall), isSpreading]}
+    >
+      {(data) => data && data.rows.length > 0 && outputView(listRecalledDeliveries, data, "items", notices)}
+    </Read>
+  );
+}
