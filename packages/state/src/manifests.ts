@@ -16,6 +16,7 @@ import { identityParameters } from "./modules/identity/parameters.ts";
 import { invoicesParameters } from "./modules/invoices/parameters.ts";
 import { paymentsParameters } from "./modules/payments/parameters.ts";
 import { productionParameters } from "./modules/production/parameters.ts";
+import { creditsManifest } from "./modules/purchasing/credit-records.ts";
 import { purchasingManifest } from "./modules/purchasing/records.ts";
 import { remanufactureParameters } from "./modules/remanufacture/parameters.ts";
 import { reputationParameters } from "./modules/reputation/parameters.ts";
@@ -90,6 +91,7 @@ export const ALL_MANIFESTS = [
   rewardsManifest,
   channelsManifest,
   messagesManifest,
+  creditsManifest,
   purchasingManifest,
 ] as const;
 

@@ -3,6 +3,6 @@ import type { Domain } from "../declaration/domain.ts";
 export const invoicesDomain = {
   name: "invoices",
   inboxActions: ["invoice.pay"],
-  movementReasons: ["invoice"],
+  movementReasons: ["invoice", "creditNote"],
   holdPurposes: ["invoicePool"],
 } as const satisfies Domain;

@@ -7,6 +7,7 @@ export const purchasingDomain = {
     "purchase.agree",
     "purchase.despatch",
     "shipment.receive",
+    "shipment.acceptAdjustment",
     "shipment.takeBack",
     "shipment.short",
   ],

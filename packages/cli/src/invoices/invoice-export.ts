@@ -39,7 +39,7 @@ async function orderCharge(cli: Invocation, name: string): Promise<Charge> {
   return await readOrderCharge(cli.client, id);
 }
 
-function exportCommand(
+export function exportCommand(
   usage: string,
   declaration: CommandDeclaration,
   read: (cli: Invocation, name: string) => Promise<Charge>,
@@ -62,7 +62,7 @@ function exportCommand(
     saveOutput(flags.out, xml);
     const money = (amount: number) => cli.amount(amount, charge.currency.code);
     cli.done({
-      message: `Wrote the invoice to ${flags.out}.`,
+      message: `Wrote the ${charge.credits === undefined ? "invoice" : "credit note"} to ${flags.out}.`,
       fields: {
         number: flags.number ?? charge.id,
         total: await money(charge.total),

@@ -6,6 +6,6 @@ export const purchasingDomain: Domain = {
     { name: "purchase", position: 130, summary: "Purchase orders between companies" },
     { name: "shipment", position: 135, summary: "Despatch and receive lots and units" },
   ],
-  nouns: ["purchase", "shipment"],
+  nouns: ["purchase", "purchase credit", "shipment"],
   load: () => import("./index.ts"),
 };

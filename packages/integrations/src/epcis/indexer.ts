@@ -45,6 +45,10 @@ function retractConsumption(store: EventStore, entry: LoggedEvent): LoggedEvent 
   return { ...entry, event: { kind: "lot.split", lot, owner, part, quantity } };
 }
 
+function receiptKey(shipment: Id<"ship">): Uint8Array {
+  return new TextEncoder().encode(`receipt ${idToText("ship", shipment)}`);
+}
+
 export function indexEvent(
   repository: Repository,
   owner: { readonly organisation: Id<"acct">; readonly chainId: string },
@@ -55,8 +59,12 @@ export function indexEvent(
   if (isEvent(event, "file.registered") && equalBytes(event.registrant, owner.organisation))
     jobs.addAnchor(entry.seq, event.file);
   facts.apply(event);
+  if (isEvent(event, "shipment.adjusted") && event.purpose === "lower")
+    store.retractCreation(receiptKey(event.shipment), { ...retractionBy(entry), reason: "incorrect_data" });
   for (const mapped of toEpcisEvents(retractConsumption(store, entry), owner.chainId, facts)) {
     addMappedEvent(repository, mapped);
+    if (isEvent(event, "shipment.received", "shipment.adjusted") && mapped["bizStep"] === "receiving")
+      store.setCreation(receiptKey(event.shipment), mapped);
     if (isEvent(event, "batch.made")) store.setCreation(event.lot, mapped);
     if (isEvent(event, "lot.consumed"))
       store.setCreation(consumptionKey(event.job, event.lot, event.quantity), mapped);

@@ -1,6 +1,6 @@
 /** The EPCIS events for shipments and their packages. */
 import { type Id, must } from "@touchmark/core";
-import { type EventOf, LOGGER_DECIMALS, type Shipment, type ShipmentItem } from "@touchmark/state";
+import { type EventOf, isSuspectShipment, LOGGER_DECIMALS, type Shipment, type ShipmentItem } from "@touchmark/state";
 import {
   type EventBody,
   epc,
@@ -85,7 +85,8 @@ const OBSERVATION = { type: "ObjectEvent", action: "OBSERVE" };
 
 function wholeShipment(facts: LedgerFacts, id: Id<"ship">, fields: JsonObject): EventBody | undefined {
   const record = facts.shipment(id);
-  if (record === undefined) return undefined;
+  // RT-4: no goods travel in the correction of a receipt.
+  if (record === undefined || (record.adjusts && record.adjusts.purpose !== "return")) return undefined;
   const shipment = { id, record, identifiers: record.items.map((it) => itemIdentifier(facts, it)) };
   const contents = record.items.map(({ quantity }, item) => ({ item, quantity }));
   return {
@@ -102,8 +103,9 @@ function receiptEvents(
   facts: LedgerFacts,
 ): readonly EventBody[] {
   const record = facts.shipment(id);
-  if (record === undefined) return [];
+  if (record === undefined || record.adjusts?.purpose === "lower") return [];
   const { items, breach } = record;
+  const condition = breach === undefined ? "active" : "non_sellable_other";
   const outcome = (name: "accepted" | "missing" | "damaged" | "rejected", fields: JsonObject) => {
     const contents = items
       .map((it, item) => ({ item, quantity: it.receipt?.[name] ?? 0 }))
@@ -119,7 +121,7 @@ function receiptEvents(
   };
   return [
     ...outcome("accepted", {
-      ...step("receiving", breach === undefined ? "active" : "non_sellable_other"),
+      ...step("receiving", record.adjusts?.purpose === "return" ? "returned" : condition),
       ...heldBy(receiver),
       ...transfer("both", sender, receiver),
     }),
@@ -129,7 +131,25 @@ function receiptEvents(
   ];
 }
 
+/** Replaces the receiving event, for which the repository declares an error. */
+function loweredReceipt({ shipment: id, sender, receiver, purpose, received }: EventOf<"shipment.adjusted">, facts: LedgerFacts): EventBody | undefined {
+  const record = facts.shipment(id);
+  const contents = received.map((quantity, item) => ({ item, quantity })).filter((it) => it.quantity > 0);
+  if (record === undefined || purpose !== "lower" || contents.length === 0) return undefined;
+  const identifiers = record.items.map((it) => (it.receipt?.lot ? lotClass(facts, it.receipt.lot) : itemIdentifier(facts, it)));
+  const shipment = { id, record, identifiers };
+  return {
+    ...OBSERVATION,
+    ...listGoods(shipment, [], contents),
+    ...references(shipment),
+    // It has the time of the correction, so a disposition or a location could override a later one.
+    ...step("receiving"),
+    ...transfer("both", sender, receiver),
+  };
+}
+
 export const SHIPMENT_MAPPINGS: Mappings = {
+  "shipment.adjusted": loweredReceipt,
   "shipment.despatched": (it, facts) =>
     wholeShipment(facts, it.shipment, {
       ...step("shipping", "in_transit"),
@@ -152,7 +172,8 @@ export const SHIPMENT_MAPPINGS: Mappings = {
   },
   "shipment.received": receiptEvents,
   "shipment.takenBack": (it, facts) => {
-    const disposition = facts.shipment(it.shipment)?.breach === undefined ? "active" : "non_sellable_other";
+    const record = facts.shipment(it.shipment);
+    const disposition = record && isSuspectShipment(record) ? "non_sellable_other" : "active";
     return wholeShipment(facts, it.shipment, { ...step("void_shipping", disposition), ...heldBy(it.sender) });
   },
 };

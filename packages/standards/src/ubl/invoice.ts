@@ -1,7 +1,8 @@
-/** Writes an EN 16931 invoice in UBL 2.1. The UBL schema fixes the order of the elements. */
+/** Writes an EN 16931 invoice or credit note in UBL 2.1. The UBL schema fixes the order of the elements. */
 import { InputError } from "@touchmark/client";
-import { timeToText } from "@touchmark/client/text";
+import { baseUnitsOf, formatUnit, timeToText } from "@touchmark/client/text";
 import type { Nanos } from "@touchmark/core";
+import { toCodedMeasure } from "../epcis/measures.ts";
 import { element, leaf, type XmlChild, xmlDocument } from "../xml/xml-writer.ts";
 import type { Charge, LedgerParty } from "./charge.ts";
 import { detailsOf, type InvoiceParty } from "./invoice-details.ts";
@@ -10,16 +11,16 @@ import { decimalText, type Totals, totalsOf } from "./totals.ts";
 
 const SCHEMA = "urn:oasis:names:specification:ubl:schema:xsd";
 const NAMESPACES = {
-  xmlns: `${SCHEMA}:Invoice-2`,
   "xmlns:cac": `${SCHEMA}:CommonAggregateComponents-2`,
   "xmlns:cbc": `${SCHEMA}:CommonBasicComponents-2`,
 };
-/** UNTDID 1001. */
-const COMMERCIAL_INVOICE = "380";
+/** The codes are from UNTDID 1001. */
+const INVOICE = { root: "Invoice", code: "380", quantity: "cbc:InvoicedQuantity" };
+const CREDIT_NOTE = { root: "CreditNote", code: "381", quantity: "cbc:CreditedQuantity" };
 /** UNTDID 4461. */
 const MUTUALLY_DEFINED_PAYMENT = "ZZZ";
 /** UN/ECE Recommendation 20: "one". */
-const PIECES = { unitCode: "C62" };
+const PIECES = "C62";
 const EXEMPTION_CODES: Readonly<Partial<Record<VatCategory, string>>> = {
   AE: "VATEX-EU-AE",
   K: "VATEX-EU-IC",
@@ -123,25 +124,28 @@ function amounts(totals: Totals, vat: Vat, money: Money): readonly XmlChild[] {
   return [...allowances, element("cac:TaxTotal", money("cbc:TaxAmount", totals.vat), subtotal), total];
 }
 
-function invoiceLine({ item }: Charge, line: bigint, vat: Vat, money: Money): XmlChild {
-  const quantity = BigInt(item.quantity);
-  // If the net price of one piece is not exact, the price is stated for the whole quantity.
-  const base = line % quantity === 0n ? 1n : quantity;
-  return element(
-    "cac:InvoiceLine",
-    leaf("cbc:ID", "1"),
-    leaf("cbc:InvoicedQuantity", `${quantity}`, PIECES),
-    money("cbc:LineExtensionAmount", line),
+/** Writes base units in their familiar unit, such as kilograms. */
+function measure(name: string, quantity: bigint, unit = "pcs"): XmlChild {
+  const text = decimalText(quantity, `${baseUnitsOf(unit)}`.length - 1);
+  const code = unit === "pcs" ? undefined : toCodedMeasure(1, formatUnit(unit))?.uom;
+  return leaf(name, text.includes(".") ? text.replace(/\.?0+$/, "") : text, { unitCode: code ?? PIECES });
+}
+
+function documentLines(kind: typeof INVOICE, { lines, decimals }: Totals, vat: Vat, currencyID: string): readonly XmlChild[] {
+  return lines.map(({ line, amount, price, base }, at) =>
     element(
-      "cac:Item",
-      leaf("cbc:Name", item.name.trim() || item.version),
-      identified("cac:SellersItemIdentification", item.version),
-      taxCategory("cac:ClassifiedTaxCategory", vat),
-    ),
-    element(
-      "cac:Price",
-      money("cbc:PriceAmount", (line * base) / quantity),
-      leaf("cbc:BaseQuantity", `${base}`, PIECES),
+      `cac:${kind.root}Line`,
+      leaf("cbc:ID", `${at + 1}`),
+      measure(kind.quantity, BigInt(line.quantity), line.unit),
+      leaf("cbc:LineExtensionAmount", decimalText(amount, decimals), { currencyID }),
+      line.orderLine === undefined ? undefined : element("cac:OrderLineReference", leaf("cbc:LineID", `${line.orderLine}`)),
+      element(
+        "cac:Item",
+        leaf("cbc:Name", line.name.trim() || line.version),
+        identified("cac:SellersItemIdentification", line.version),
+        taxCategory("cac:ClassifiedTaxCategory", vat),
+      ),
+      element("cac:Price", leaf("cbc:PriceAmount", price, { currencyID }), measure("cbc:BaseQuantity", base, line.unit)),
     ),
   );
 }
@@ -162,28 +166,31 @@ export function ublInvoice(charge: Charge, parties: Parties, number = charge.id)
     ...charge.notes,
     ...(code === currency ? [] : [`The ledger records these amounts in ${code}.`]),
   ];
+  const kind = charge.credits === undefined ? INVOICE : CREDIT_NOTE;
+  const credited = identified("cac:InvoiceDocumentReference", charge.credits);
   const invoice = element(
-    "Invoice",
+    kind.root,
     leaf("cbc:CustomizationID", "urn:cen.eu:en16931:2017"),
     leaf("cbc:ID", number.trim()),
     leaf("cbc:IssueDate", dateOf(charge.issuedAt)),
     leaf("cbc:DueDate", dateOf(charge.dueAt)),
-    leaf("cbc:InvoiceTypeCode", COMMERCIAL_INVOICE),
+    leaf(`cbc:${kind.root}TypeCode`, kind.code),
     ...notes.map((it) => leaf("cbc:Note", it)),
     leaf("cbc:DocumentCurrencyCode", currency),
     identified("cac:OrderReference", charge.order),
+    credited && element("cac:BillingReference", credited),
     element("cac:AccountingSupplierParty", party(seller, vat)),
     element("cac:AccountingCustomerParty", party(buyer, vat)),
     payee && payeeParty(payee),
     delivery(charge, vat),
-    element(
+    charge.isPaidOutside ? undefined : element(
       "cac:PaymentMeans",
       leaf("cbc:PaymentMeansCode", MUTUALLY_DEFINED_PAYMENT, { name: "Touchmark ledger" }),
       leaf("cbc:PaymentID", charge.id),
     ),
     element("cac:PaymentTerms", leaf("cbc:Note", charge.paymentTerms)),
     ...amounts(totals, vat, money),
-    invoiceLine(charge, totals.line, vat, money),
+    ...documentLines(kind, totals, vat, currency),
   );
-  return xmlDocument({ ...invoice, attributes: NAMESPACES });
+  return xmlDocument({ ...invoice, attributes: { xmlns: `${SCHEMA}:${kind.root}-2`, ...NAMESPACES } });
 }

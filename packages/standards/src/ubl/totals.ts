@@ -1,17 +1,28 @@
 /** The amounts of an invoice. The ledger charges gross amounts, so VAT is taken out and never added. */
 import { InputError } from "@touchmark/client";
-import { formatMoney } from "@touchmark/client/text";
-import type { Charge } from "./charge.ts";
+import { baseUnitsOf, formatMoney } from "@touchmark/client/text";
+import type { Charge, ChargeLine } from "./charge.ts";
 
 /** EN 16931 allows no more in an amount. */
 const DECIMALS_MAX = 2;
+/** A unit price can have more. */
+const PRICE_EXTRA_DECIMALS = 6;
 const BPS = 10_000n;
+
+interface NetLine {
+  readonly line: ChargeLine;
+  readonly amount: bigint;
+  /** The net price of `base` units, in the currency's major unit. */
+  readonly price: string;
+  readonly base: bigint;
+}
 
 /** Amounts are in units of 10^-decimals. */
 export interface Totals {
   readonly decimals: number;
-  /** The line's net amount, before the allowances. */
+  /** The lines' net amount, before the allowances. */
   readonly line: bigint;
+  readonly lines: readonly NetLine[];
   readonly allowances: readonly { readonly reason: string; readonly amount: bigint }[];
   readonly allowanceTotal: bigint;
   readonly net: bigint;
@@ -35,6 +46,23 @@ function checkRate({ taxBps = 0 }: Charge, rateBps: number): void {
   );
 }
 
+/**
+ * States the agreed price without VAT, or the price of one unit, if that gives the line's amount. Otherwise the price
+ * is stated for the whole quantity.
+ */
+function priceOf({ price, unit = "pcs", ...line }: ChargeLine, amount: bigint, decimals: number, netOf: (amount: bigint) => bigint) {
+  const quantity = BigInt(line.quantity);
+  if (price === undefined) {
+    const base = amount % quantity === 0n ? 1n : quantity;
+    return { price: decimalText((amount * base) / quantity, decimals), base };
+  }
+  const [base, precision] = [BigInt(baseUnitsOf(unit)), 10n ** BigInt(PRICE_EXTRA_DECIMALS)];
+  const agreed = divide(netOf(BigInt(price.amount) * base * precision), BigInt(price.per));
+  const exact = [agreed, divide(amount * base * precision, quantity)].find((it) => divide(it * quantity, base * precision) === amount);
+  if (exact === undefined) return { price: decimalText(amount, decimals), base: quantity };
+  return { price: decimalText(exact, decimals + PRICE_EXTRA_DECIMALS).replace(/(\.\d{2,}?)0+$/, "$1"), base };
+}
+
 export function totalsOf(charge: Charge, rateBps: number): Totals {
   const { currency, total, paid, allowances: deductions } = charge;
   checkRate(charge, rateBps);
@@ -48,7 +76,7 @@ export function totalsOf(charge: Charge, rateBps: number): Totals {
       "AMOUNT_TOO_PRECISE",
     );
   };
-  const netOf = (amount: number) => divide(BigInt(amount) * BPS, (BPS + BigInt(rateBps)) * scale);
+  const netOf = (amount: number | bigint) => divide(BigInt(amount) * BPS, (BPS + BigInt(rateBps)) * scale);
   const [gross, net] = [exact("total", total), netOf(total)];
   // Rounding the running sum keeps the line equal to the net total plus the allowances.
   let [subtotal, line] = [total, net];
@@ -58,9 +86,17 @@ export function totalsOf(charge: Charge, rateBps: number): Totals {
     line = netOf(subtotal);
     return { reason, amount: line - before };
   });
+  let charged = 0;
+  const lines = charge.lines.map((it, at) => {
+    const before = netOf(charged);
+    charged = at === charge.lines.length - 1 ? subtotal : charged + (it.amount ?? 0);
+    const amount = netOf(charged) - before;
+    return { line: it, amount, ...priceOf(it, amount, decimals, netOf) };
+  });
   return {
     decimals,
     line,
+    lines,
     allowances,
     allowanceTotal: line - net,
     net,

@@ -97,7 +97,7 @@ export const receivables = entity(
   },
 );
 
-export const invoiceOrigin = choice(["order", "advance", "recourse", "purchase"]);
+export const invoiceOrigin = choice(["order", "advance", "recourse", "purchase", "credit"]);
 
 const invoice = tuple({
   debtor: acct,
@@ -132,6 +132,11 @@ const invoice = tuple({
   status: choice(["OPEN", "DEFAULTED", "PAID", "WAIVED"]),
   /** PO-5: set instead of `order`. `version` is then the first part that was received. */
   purchaseOrder: trailing(idSchema("pord")),
+  /** The receipt that it charges, or the credit note that it refunds. */
+  shipment: trailing(idSchema("ship")),
+  creditNote: trailing(idSchema("crdn")),
+  /** RT-7: what credit notes have deducted from `amount`. */
+  credited: trailing(Amount.schema),
 });
 export type Invoice = ValueOf<typeof invoice>;
 

@@ -2,9 +2,10 @@
 import { InputError } from "@touchmark/client";
 import { formatDecimal, shortId } from "@touchmark/client/text";
 import { Amount, equalBytes, type Id, idToText } from "@touchmark/core";
-import type { Charge, LedgerParty } from "@touchmark/standards";
+import type { Charge } from "@touchmark/standards";
 import {
   bpsOf,
+  creditNotes,
   type Invoice,
   invoicedOrderText,
   invoices,
@@ -13,13 +14,14 @@ import {
   orderOutcomes,
   orders,
   type Receivable,
+  receiptCharges,
   receivables,
 } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
-import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { paidFees, payoutTotal } from "../trade/payouts.ts";
+import { partyOf, purchaseCharge, readCreditCharge } from "./purchase-charges.ts";
 
 type Settlement = Extract<OrderOutcome, { readonly kind: "settled" }>;
 
@@ -27,13 +29,10 @@ const BPS_DECIMALS = 2;
 const ITEM_NAMES: Readonly<Record<Invoice["origin"], string>> = {
   order: "Maker's share of the order of",
   purchase: "Goods received on a purchase order, including",
+  credit: "Refund of a credit note for",
   advance: "Unpaid advance on the order of",
   recourse: "Recourse for an unpaid invoice for",
 };
-
-async function partyOf(client: TaskClient, id: Id<"acct">): Promise<LedgerParty> {
-  return { id: idToText("acct", id), name: await participantName(client, id) };
-}
 
 function termsOf({ lateInterest: { bpsPerYear, capBps } }: Invoice): string {
   const payment = "Payable on the Touchmark ledger, which debits any unpaid amount on the due date.";
@@ -52,7 +51,11 @@ function holdersOf({ creditor }: Invoice, parts: readonly (Receivable | undefine
 
 export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Promise<Charge> {
   const invoice = await client.require(invoices, id);
-  const { amount, unpaid, pooled, origin } = invoice;
+  const { amount, unpaid, pooled, origin, shipment, creditNote, credited = 0 } = invoice;
+  // A refund is no second sale, so the parties export its credit note.
+  if (creditNote && (await getIfReadable(client, creditNotes, creditNote))) return await readCreditCharge(client, creditNote);
+  const receipt = shipment && (await getIfReadable(client, receiptCharges, shipment));
+  const goods = shipment && receipt && (await purchaseCharge(client, shipment, receipt));
   const parts = await Promise.all(invoice.receivables.map((it) => getIfReadable(client, receivables, it)));
   const { isAssigned, payee } = holdersOf(invoice, parts);
   const isSale = origin === "order" || origin === "purchase";
@@ -65,31 +68,44 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
   const notes = [
     isAssigned &&
       "All or part of this claim has been assigned. A payment on the ledger reaches every holder.",
+    ...(goods?.notes ?? []),
+    credited > 0 && `Separate credit notes reduce the amount due by ${await client.money(credited, invoice.currency)}.`,
     isWaived && "The paid amount includes a part that its holder waived.",
   ];
   return {
     id: idToText("inv", id),
-    order: invoicedOrderText(invoice),
+    order: goods?.order ?? invoicedOrderText(invoice),
     issuedAt: invoice.issuedAt,
     dueAt: invoice.dueAt,
-    deliveredAt: order?.deliveredAt,
+    deliveredAt: goods?.deliveredAt ?? order?.deliveredAt,
     seller: await partyOf(client, invoice.creditor),
     buyer: await partyOf(client, invoice.debtor),
     payee: payee && (await partyOf(client, payee)),
     isFinancial: !isSale,
-    item: {
+    lines: goods?.lines ?? [{
       name: `${ITEM_NAMES[origin]} ${await versionTitle(client, invoice.version)}`,
       version: origin === "order" ? idToText("vers", invoice.version) : undefined,
       quantity: 1,
-    },
+    }],
     currency: await client.currency(invoice.currency),
     allowances: [],
-    total: amount,
+    total: amount + credited,
     // A payment before the due date waits in the pool, but the debtor has made it.
     paid: Math.min(amount, amount - unpaid + pooled),
     paymentTerms: termsOf(invoice),
     notes: notes.filter((it) => it !== false),
   };
+}
+
+export async function readReceiptCharge(client: TaskClient, id: Id<"ship">): Promise<Charge> {
+  const receipt = await getIfReadable(client, receiptCharges, id);
+  if (receipt === undefined)
+    throw new InputError(
+      `shipment ${shortId("ship", id)} has no charge that you can read`,
+      "Name a received shipment of one of your purchase orders.",
+      "WRONG_STATUS",
+    );
+  return await (receipt.invoice ? readInvoiceCharge(client, receipt.invoice) : purchaseCharge(client, id, receipt));
 }
 
 /** The buyer pays royalties and fees from escrow. The maker's share comes from escrow unless it is invoiced. */
@@ -152,11 +168,11 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
     buyer: await partyOf(client, terms.buyer),
     payee: undefined,
     isFinancial: false,
-    item: {
+    lines: [{
       name: await versionTitle(client, terms.version),
       version: idToText("vers", terms.version),
       quantity: outcome.units,
-    },
+    }],
     currency: await client.currency(terms.currency),
     paid: amounts.total,
     paymentTerms: "Paid from escrow on the Touchmark ledger.",

@@ -2,3 +2,4 @@ export * from "./charges.ts";
 export * from "./index.ts";
 export * from "./invoices.ts";
 export * from "./reads.ts";
+export { readCreditCharge } from "./purchase-charges.ts";

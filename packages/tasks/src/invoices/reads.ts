@@ -31,6 +31,7 @@ export const INVOICE_STATUSES: Badges<Invoice["status"] | Receivable["status"]> 
 const ORIGINS: Readonly<Record<Invoice["origin"], string>> = {
   order: "The invoice is the maker's share of a settled order, and can no longer be disputed.",
   purchase: "The invoice is for goods that the debtor has received on a purchase order.",
+  credit: "The invoice is the part of a credit note that the supplier must refund.",
   advance: "The invoice is the part of an advance that its order did not repay.",
   recourse: "The invoice is a claim of recourse against the seller of an invoice in default.",
 };
@@ -135,6 +136,7 @@ export const showInvoice = read({
       dueAt: out.time("Due date", (it) => it.invoice.dueAt),
       currency: out.currency((it) => it.invoice.currency),
       amount: money("Face value", (it) => it.invoice.amount),
+      credited: money("Deducted by credit notes", (it) => it.invoice.credited),
       paid: money("Paid to holders", (it) => it.invoice.paid),
       pooled: money("Paid into the pool", (it) => it.invoice.pooled || undefined),
       interest: money(

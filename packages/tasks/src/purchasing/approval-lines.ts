@@ -1,8 +1,9 @@
 import { formatMeasurement } from "@touchmark/client/text";
-import { type DespatchItem, lots, type Op, purchaseOrders, units } from "@touchmark/state";
+import { type DespatchItem, lots, type Op, purchaseOrders, shipments, units } from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
+import { adjustmentSummary, creditSummary } from "./credit-page.ts";
 import { readableLines, summaryOfLines, supplierName } from "./purchase-page.ts";
 
 async function itemLine(client: TaskClient, item: DespatchItem): Promise<SummaryLine> {
@@ -12,13 +13,24 @@ async function itemLine(client: TaskClient, item: DespatchItem): Promise<Summary
   return { label, value: formatMeasurement(item.quantity, lot.unit) };
 }
 
-/** What an approver must see of a purchase order, a change or a despatch. Empty for other operations. */
+/** What an approver must see of a purchase order, a despatch, a return or a credit. Otherwise empty. */
 export async function purchasingLines(client: TaskClient, it: Op): Promise<readonly SummaryLine[]> {
   if (it.kind === "shipment.despatch")
     return [
       { label: "Receiver", value: await participantName(client, it.receiver) },
       ...(await Promise.all(it.items.map((item) => itemLine(client, item)))),
     ];
+  if (it.kind === "shipment.adjust")
+    return await adjustmentSummary(client, { ...it, items: it.items.map(({ item }) => item) }, it.items.map(({ quantity }) => quantity));
+  if (it.kind === "credit.issue" && it.basis.kind === "goods") return await creditSummary(client, it.shipment, it.basis.items);
+  if (it.kind === "shipment.receive") {
+    const { adjusts, items } = await client.require(shipments, it.shipment);
+    const accepted = items.map(({ quantity }, at) => {
+      const found = it.differences.find(({ item }) => item === at);
+      return found ? Math.max(0, quantity - found.missing - found.damaged - found.rejected) : quantity;
+    });
+    return adjusts ? await adjustmentSummary(client, adjusts, accepted) : [];
+  }
   if (it.kind === "purchase.create")
     return [
       { label: "Supplier", value: await supplierName(client, it) },

@@ -7,9 +7,11 @@ export const purchasingDomain: Domain = {
   prefixes: ["purchase", "shipment"],
   load: async () => tasksIn(await import("./index.ts")),
   reads: () => import("./reads.ts"),
-  entities: ["purchases", "shipments"],
-  records: { pord: { isSearched: true }, ship: { isSearched: true } },
+  entities: ["purchases", "shipments", "credits"],
+  records: { pord: { isSearched: true }, ship: { isSearched: true }, crdn: { isSearched: true } },
   events: {
+    "credit.issued": "Credit note issued",
+    "shipment.adjusted": "Return or correction accepted",
     "purchase.created": "Purchase order placed",
     "purchase.proposed": "Change proposed",
     "purchase.received": "Goods received",
@@ -26,6 +28,11 @@ export const purchasingDomain: Domain = {
     },
     "shipment.receive": {
       summary: "Receive a shipment when it arrives",
+      commands: ["shipment.show"],
+      departments: ["warehouse"],
+    },
+    "shipment.acceptAdjustment": {
+      summary: "Accept a return, or the correction of a receipt",
       commands: ["shipment.show"],
       departments: ["warehouse"],
     },

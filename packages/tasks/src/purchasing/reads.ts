@@ -1,5 +1,6 @@
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
+  creditNotes,
   isPurchaseOpen,
   type PurchaseOrder,
   purchaseOrders,
@@ -14,8 +15,10 @@ import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
 import { resolvePreferred } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
+import { ADJUSTMENT_TITLES, readCreditPage } from "./credit-page.ts";
 import { findPackage, type Packing } from "./differences.ts";
 import { describeContent } from "./packing.ts";
+import { formatUnitPrice } from "./prices.ts";
 import { describeTotal, type PurchaseRow, readPurchasePage } from "./purchase-page.ts";
 import { findShipment, hasDifferences, itemRows, readPacking, readShipmentPage } from "./shipment-page.ts";
 import { ssccIn } from "./sscc.ts";
@@ -155,6 +158,9 @@ export const showShipment = read({
     sender: out.participant("Sender", (it) => it.shipment.sender),
     receiver: out.participant("Receiver", (it) => it.shipment.receiver),
     purchase: out.reference("Purchase order", "pord", (it) => it.shipment.order),
+    adjusts: out.reference("Original shipment", "ship", (it) => it.shipment.adjusts?.shipment),
+    purpose: out.text("Purpose", ({ shipment: { adjusts: it } }) => it && `${ADJUSTMENT_TITLES[it.purpose]} that shipment: ${it.reason}`),
+    adjusted: out.texts("Later changes", (it) => it.adjusted),
     despatched: out.time("Despatched", (it) => it.shipment.despatchedAt),
     deadline: out.time("Deadline", ({ shipment: it }) => (it.endedAt ? undefined : it.until)),
     ended: out.time("Ended", (it) => it.shipment.endedAt),
@@ -204,6 +210,54 @@ export const showShipment = read({
       "No pallets are listed.",
     ),
     arePackagesProven: out.flag("Packages proven", () => false).only("json"),
+  }),
+});
+
+export const showCreditNote = read({
+  name: "purchase.credit.show",
+  summary: "Show a credit note, and how it is settled",
+  examples: ["RMA-1 --as mia"],
+  input: { credit: subjectField(creditNotes, "The credit note's reference or id") },
+  load: (client, { credit }) => readCreditPage(client, credit),
+  isProven: true,
+  title: (it) => `Credit note ${it.note.reference}`,
+  output: (out) => ({
+    ...out.record(creditNotes, ({ id, note }) => ({ id, record: note })),
+    supplier: out.participant("Supplier", (it) => it.note.supplier),
+    buyer: out.participant("Buyer", (it) => it.note.buyer),
+    purchase: out.reference("Purchase order", "pord", (it) => it.note.purchase),
+    shipment: out.reference("Shipment", "ship", (it) => it.note.shipment),
+    reason: out.text("Reason", (it) => it.note.reason),
+    issued: out.time("Issued", (it) => it.note.issuedAt),
+    currency: out.currency((it) => it.currency.code),
+    total: out.outsideMoney("Total", (it) => it.total, (it) => it.currency),
+    invoice: out.reference("Invoice", "inv", (it) => it.note.invoice),
+    deducted: out.moneyIn((it) => it.note.currency)("Deducted from the invoice", (it) => it.note.deducted || undefined),
+    refund: out.reference("Refund", "inv", (it) => it.note.refund),
+    lines: out.table(
+      "Lines",
+      (it) => it.rows,
+      (row) => ({
+        part: row.text("Part", (it) => it.part),
+        quantity: row.quantity("Quantity", (it) => [it.quantity, it.unit]),
+        price: row.text("Price", (it) => it.price && formatUnitPrice(it.price, it.currency, it.unit)),
+        amount: row.outsideMoney("Amount", (it) => it.amount, (it) => it.currency),
+        currency: row.currency((it) => it.currency.code),
+      }),
+      "This is a price reduction.",
+    ),
+  }),
+});
+
+export const creditNoteList = entityList(creditNotes, {
+  title: "Credit notes",
+  roles: { any: "All", buyer: "Received", supplier: "Issued by you" },
+  columns: (out) => ({
+    reference: out.text("Credit note", (it) => it.record.reference),
+    supplier: out.participant("Supplier", (it) => it.record.supplier),
+    buyer: out.participant("Buyer", (it) => it.record.buyer),
+    reason: out.text("Reason", (it) => it.record.reason).wide(),
+    issued: out.time("Issued", (it) => it.record.issuedAt).wide(),
   }),
 });
 

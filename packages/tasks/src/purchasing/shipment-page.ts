@@ -7,6 +7,8 @@ import {
   LOGGER_DECIMALS,
   publicLots,
   publicUnits,
+  receiptAdjustments,
+  receiptCharges,
   type Shipment,
   type ShipmentItem,
   shipments,
@@ -143,14 +145,27 @@ export async function shipmentWarnings(client: TaskClient, shipment: Shipment): 
   );
 }
 
+async function describeAdjustments(client: TaskClient, id: Id<"ship">, { items }: Shipment): Promise<readonly string[]> {
+  const totals = (await getIfReadable(client, receiptAdjustments, id))?.items;
+  return items.flatMap(({ unit }, at) => {
+    const it = totals?.[at];
+    return Object.entries({ returned: it?.return, "fewer received": it?.lower, "more received": it?.raise }).flatMap(([label, quantity]) =>
+      quantity ? [`Item ${at + 1}: ${formatMeasurement(quantity, unit)} ${label}`] : [],
+    );
+  });
+}
+
 export async function readShipmentPage(client: TaskClient, id: Id<"ship">) {
   const shipment = await client.require(shipments, id);
   const { logger } = shipment;
+  const isReceived = shipment.status === "RECEIVED";
   return {
     id,
     shipment,
     sender: await participantName(client, shipment.sender),
     receiver: await participantName(client, shipment.receiver),
+    isCharged: isReceived && (await getIfReadable(client, receiptCharges, id)) !== undefined,
+    adjusted: isReceived ? await describeAdjustments(client, id, shipment) : [],
     limits:
       logger?.limits.map((it) => `${it.measure}: ${readingText(it.min)} to ${readingText(it.max)}`) ?? [],
     warnings: await shipmentWarnings(client, shipment),

@@ -32,6 +32,7 @@ import type { Values, Viewer } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
+import { adjustmentSummary } from "./credit-page.ts";
 import { differencesOf } from "./differences.ts";
 import { describeContent } from "./packing.ts";
 import {
@@ -222,6 +223,8 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
     if (difference === undefined && acknowledged === undefined) return [];
     return [{ ...NO_DIFFERENCE, item, ...difference, acknowledged }];
   });
+  const { adjusts } = shipment;
+  if (adjusts !== undefined) lines.push(...(await adjustmentSummary(client, adjusts, accepted)));
   if (shipment.order !== undefined)
     lines.push(...(await paymentLines(client, shipment.order, shipment, accepted)));
   await client.confirm({
@@ -235,7 +238,8 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
       "A shipment is received only once.",
     ],
     // An acknowledgement must not cover a warning that arrived after the caller looked.
-    ...(marks.some((it) => it !== undefined) && { terms: termsDigest(input.shipment, marks.join()) }),
+    // The id fixes the terms of an adjustment, whose credit can only decrease.
+    ...((adjusts !== undefined || marks.some((it) => it !== undefined)) && { terms: termsDigest(input.shipment, marks.join()) }),
   });
   return op("shipment.receive", { shipment: input.shipment, differences });
 }
@@ -250,7 +254,7 @@ export const receiveShipment = task({
     "Goods that you do not accept stay the sender's. Name serialised pieces by their serial numbers, because a quantity means the lowest ones.",
   examples: ["DN-1 --damaged PIN-0007 --as mia", "DN-1 --scans scans.txt --missing PIN-8=5 --as mia"],
   input: RECEIPT_FIELDS,
-  inbox: ["shipment.receive"],
+  inbox: ["shipment.receive", "shipment.acceptAdjustment"],
   async execute(client, input, run) {
     const receipt = await run.submitOnly(() => buildReceipt(client, input));
     const items = receipt.eventsOf("shipment.itemReceived");

@@ -30,7 +30,7 @@ export const invoicesDomain: Domain = {
       view: () => import("./invoice.tsx"),
     }),
   ],
-  statementLabels: { invoice: "Invoice" },
+  statementLabels: { invoice: "Invoice", creditNote: "Credit note" },
   holdLabels: { invoicePool: ["Paid towards an invoice", "Goes to its holders on the due date"] },
   parameterLabels: { paymentPeriodMax: { group: "money", label: "Longest payment terms of an order" } },
   sections: [

@@ -7,18 +7,21 @@ export const purchasingDomain: Domain = {
   name: "purchasing",
   routes: {
     "/purchase-orders": async () => (await import("./lists.tsx")).PurchaseOrdersPage,
+    "/credit-notes": async () => (await import("./lists.tsx")).CreditNotesPage,
     "/shipments": async () => (await import("./lists.tsx")).ShipmentsPage,
     "/shipments/:shipment/receive": async () => (await import("./receive-page.tsx")).ReceivePage,
     "/receive": async () => (await import("./receive-page.tsx")).ScanPage,
     "/00/:sscc": async () => (await import("./receive-page.tsx")).ScanPage,
   },
   lists: {
+    credits: async () => (await import("./lists.tsx")).CreditNotesPage,
     purchases: async () => (await import("./lists.tsx")).PurchaseOrdersPage,
     shipments: async () => (await import("./lists.tsx")).ShipmentsPage,
   },
   destinations: [
     {
       href: "/purchase-orders",
+      alsoAt: ["/credit-notes"],
       label: "Purchase orders",
       icon: ShoppingCart,
       menu: ["Work", 70],
@@ -40,6 +43,7 @@ export const purchasingDomain: Domain = {
     { entity: shipments, pages: ["/shipments"] },
   ],
   kinds: [
+    kind("crdn", { list: ["/credit-notes", "Credit notes"], view: () => import("./credit-note.tsx") }),
     kind("pord", {
       path: "/purchase-orders",
       list: ["/purchase-orders", "Purchase orders"],

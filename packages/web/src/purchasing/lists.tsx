@@ -5,11 +5,12 @@ import {
   closePurchase,
   confirmPurchase,
   createPurchase,
+  creditNoteList,
   despatchShipment,
   purchaseList,
   shipmentList,
 } from "@touchmark/tasks/internal/purchasing";
-import { ClipboardList, ScanLine, Truck } from "lucide-preact";
+import { ClipboardList, ReceiptText, ScanLine, Truck } from "lucide-preact";
 import { Read } from "../account/reads.tsx";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";
@@ -58,9 +59,18 @@ export const ShipmentsPage = listPage({
   empty: { icon: Truck, title: "No shipments yet" },
 });
 
+export const CreditNotesPage = listPage({
+  ...declaredList(creditNoteList),
+  searchHint: "Reference",
+  empty: { icon: ReceiptText, title: "No credit notes yet" },
+});
+
 export const PurchaseOrdersPage = listPage({
   ...declaredList(purchaseList),
-  actions: () => <StaffTaskButton task={createPurchase} variant="primary" />,
+  actions: () => (<>
+<StaffTaskButton task={createPurchase} variant="primary" />
+<ButtonLink href="/credit-notes">Credit notes</ButtonLink>
+</>),
   searchHint: "Order number",
   isProven: true,
   bulkTasks: [confirmPurchase, closePurchase, cancelPurchase],

@@ -1,7 +1,9 @@
 import { idToText } from "@touchmark/core";
+import { readReceiptCharge } from "@touchmark/tasks/internal/invoices";
 import { showShipment } from "@touchmark/tasks/purchasing";
 import { ScanLine } from "lucide-preact";
 import type { Describe } from "../declarations/record-view.ts";
+import { ExportPrompt } from "../invoices/export-prompt.tsx";
 import { recordView } from "../reads/read-view.tsx";
 import { DocumentButton } from "../records/document-button.tsx";
 import { ButtonLink } from "../ui/button.tsx";
@@ -23,6 +25,7 @@ export const describe: Describe<"ship"> = async (client, id, me) => {
           </ButtonLink>
         )}
         <DocumentButton title="Packing slip" read={(it, reader) => it.shipmentPackingSlip(reader, id)} />
+        {view.isCharged && <ExportPrompt read={(signer) => readReceiptCharge(signer, id)} />}
         {packing.pallets.length > 0 && <PrintLabels shipment={idToText("ship", id)} />}
       </>
     ),

@@ -1,4 +1,4 @@
-import { lineAmount, purchaseOrders, shipments } from "@touchmark/state";
+import { lineAmount, purchaseOrders, receiptCharges, shipments } from "@touchmark/state";
 import type { Domain } from "../domain.ts";
 import { delivery } from "../production/activity.ts";
 import { PURCHASING_INBOX } from "./inbox.ts";
@@ -13,8 +13,8 @@ export const purchasingDomain: Domain = {
       const id = state.get(shipments, shipment)?.order;
       const order = id && state.get(purchaseOrders, id);
       if (order === undefined || line === undefined || accepted === 0) return [];
-      // PO-3: a line with deliveries keeps its price.
-      const price = order.lines[line]?.price;
+      // The order's price can change after a return.
+      const price = state.get(receiptCharges, shipment)?.lines.find((it) => it.line === line)?.price;
       const amount = lineAmount(price, accepted);
       const earned = order.payment.kind === "outside" ? 0 : amount;
       return [{ seller: sender, version, currency: order.currency, amount: price && amount, earned }];

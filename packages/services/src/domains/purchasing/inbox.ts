@@ -46,7 +46,9 @@ function* shortReceiptEntries(ctx: InboxContext, { items, endedAt }: Shipment): 
 function* shipmentEntries(ctx: InboxContext, shipment: Shipment): Iterable<InboxEntry> {
   const { sender, receiver, breach, endedAt } = shipment;
   if (endedAt !== undefined) return;
-  if (isMe(ctx, receiver))
+  if (isMe(ctx, receiver) && shipment.adjusts !== undefined)
+    yield entry("shipment.acceptAdjustment", undefined, "The receipt and its charge stay as they are.");
+  else if (isMe(ctx, receiver))
     yield entry(
       "shipment.receive",
       undefined,

@@ -1,7 +1,11 @@
-import { purchaseOrders, shipments } from "@touchmark/state";
+import { creditNotes, purchaseOrders, shipments } from "@touchmark/state";
 import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
 export const PURCHASING_ROWS: readonly RowRule[] = [
+  rowRule("crdn", creditNotes, ({ reference, buyer, supplier }) => ({
+    name: reference,
+    listing: { partners: [buyer, supplier] },
+  })),
   rowRule("pord", purchaseOrders, ({ reference, buyer, supplier, outsideSupplier }) => ({
     name: reference,
     listing: { words: [outsideSupplier], partners: [buyer, supplier] },

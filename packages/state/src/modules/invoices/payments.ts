@@ -82,7 +82,7 @@ function fundPool(ctx: Context, id: Id<"inv">, amount: Amount): void {
 }
 
 /** FI-7: divides the pool in proportion to what each receivable is owed. No share exceeds that amount. */
-function distributePool(ctx: Context, id: Id<"inv">): void {
+export function distributePool(ctx: Context, id: Id<"inv">): void {
   const invoice = ctx.require(invoices, id);
   const { debtor, currency, pool, pooled } = invoice;
   if (pool === undefined) return;

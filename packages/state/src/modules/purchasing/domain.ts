@@ -1,12 +1,13 @@
 import { domain } from "../../engine/module.ts";
+import { creditsManifest } from "./credit-records.ts";
 import { purchasingModule } from "./module.ts";
 import { purchasingManifest } from "./records.ts";
 
 export const purchasingDomain = domain({
   name: "purchasing",
   isOptional: false,
-  dependsOn: ["files", "identity", "payments", "production"],
+  dependsOn: ["files", "identity", "invoices", "payments", "production"],
   modules: [purchasingModule],
-  manifests: [purchasingManifest],
+  manifests: [creditsManifest, purchasingManifest],
   parameters: {},
 });

@@ -1,6 +1,8 @@
 import type { Module } from "../../engine/module.ts";
+import { issueCredit } from "./credits.ts";
 import { agree, cancel, close, confirm, create, propose } from "./orders.ts";
 import { receive, receiveOutside } from "./receipts.ts";
+import { adjust } from "./returns.ts";
 import { despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
 
 /** Purchase orders and shipments. See docs/spec/modules/purchasing.md. */
@@ -14,6 +16,8 @@ export const purchasingModule = {
     "purchase.cancel": cancel,
     "purchase.close": close,
     "purchase.receive": receiveOutside,
+    "credit.issue": issueCredit,
+    "shipment.adjust": adjust,
     "shipment.despatch": despatch,
     "shipment.handOver": handOver,
     "shipment.reportBreach": reportBreach,

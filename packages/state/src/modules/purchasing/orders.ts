@@ -38,7 +38,7 @@ const created = event("purchase.created", 3240, { ...eventFields, reference: tra
 const confirmed = event("purchase.confirmed", 3241, eventFields, PARTIES);
 const proposed = event("purchase.proposed", 3242, { ...eventFields, by: acct }, PARTIES);
 const proposalDropped = event("purchase.proposalDropped", 3243, { ...eventFields, by: acct }, PARTIES);
-const changed = event("purchase.changed", 3244, eventFields, PARTIES);
+export const changed = event("purchase.changed", 3244, eventFields, PARTIES);
 export const purchaseEnded = event(
   "purchase.ended",
   3245,

@@ -1,5 +1,5 @@
 /** SH-3, PO-6: receiving goods. Ownership and payment change in one step, once for each shipment. */
-import { Amount, type Id, list, Nanos, optional, Quantity, tuple, type ValueOf } from "@touchmark/core";
+import { type Id, list, Nanos, optional, Quantity, tuple, type ValueOf } from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -10,7 +10,6 @@ import { recallAcknowledgement } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
 import { closeObject } from "../identity/guards.ts";
-import { invoiceIssued } from "../invoice-lifecycle/events.ts";
 import { takePositions } from "../lot-lifecycle/pieces.ts";
 import {
   ACCEPTANCE_CODES,
@@ -28,17 +27,17 @@ import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
 import { requireAcknowledged } from "../unit-lifecycle/recalls.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
+import { chargeReceipt } from "./credits.ts";
 import { purchaseEnded, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
-import { payForReceipt } from "./payment.ts";
 import {
+  isGoingBack,
+  isSuspectShipment,
   itemIndex,
   itemReceiptFields,
   lineIndex,
   PURCHASE_LINES_MAX,
-  type PurchaseOrder,
   purchaseOrderId,
   purchaseOrders,
-  purchaseTotal,
   SHIPMENT_ITEMS_MAX,
   type Shipment,
   type ShipmentItem,
@@ -47,6 +46,7 @@ import {
   shipments,
   shortfallFields,
 } from "./records.ts";
+import { ADJUSTMENT_EVENTS, acceptAdjustment } from "./returns.ts";
 import {
   eventOf,
   requireShipment,
@@ -101,18 +101,19 @@ function acceptUnit(
 /** Returns the receiver's lot. */
 function acceptLot(
   ctx: Context,
-  { receiver, breach }: Shipment,
+  shipment: Shipment,
   shipped: Id<"lot">,
   quantity: Quantity,
   { positions, acknowledged }: Difference,
 ): Id<"lot"> {
+  const { receiver, breach } = shipment;
   const lot = ctx.require(lots, shipped);
   requireAcceptable(ctx, shipped, lot, acknowledged);
   const { left } = takePositions(lot.positions, Quantity.of(lot.left - quantity), positions);
   // The new lot is the receiver's from the start, so that the sender's limit of open objects cannot stop it.
   const id =
     quantity === lot.left ? shipped : splitOff(ctx, shipped, { quantity, positions: left }, receiver);
-  changeOwner(ctx, id, receiver, breach === undefined ? "OPEN" : "QUARANTINED");
+  changeOwner(ctx, id, receiver, breach === undefined && !isGoingBack(shipment) ? "OPEN" : "QUARANTINED");
   return id;
 }
 
@@ -130,25 +131,11 @@ function receiveItem(
   const accepted = Quantity.of(quantity - shortfall);
   const receipt = { accepted, missing, damaged, rejected, lot: undefined };
   // Missing and damaged goods must not count as usable stock until the sender has checked them.
-  unlockGoods(ctx, goods, missing + damaged > 0 || shipment.breach !== undefined);
+  unlockGoods(ctx, goods, missing + damaged > 0 || isSuspectShipment(shipment));
   if (accepted === 0) return receipt;
   if (goods.kind === "lot") return { ...receipt, lot: acceptLot(ctx, shipment, goods.id, accepted, found) };
   acceptUnit(ctx, shipment, goods.id, found);
   return receipt;
-}
-
-function receivedTotal({ lines }: PurchaseOrder): number {
-  return purchaseTotal(lines.map((it) => ({ ...it, quantity: it.received })));
-}
-
-function bookReceipt(ctx: Context, id: Id<"pord">, items: readonly ShipmentItem[]): void {
-  const before = ctx.require(purchaseOrders, id);
-  const after = withShipmentEnded(before, items);
-  // PO-5: rounding each line's cumulative amount makes the total independent of how deliveries are split.
-  const amount = Amount.of(receivedTotal(after) - receivedTotal(before));
-  const version = items.find((it) => it.receipt?.accepted !== 0)?.version;
-  if (version !== undefined) payForReceipt(ctx, id, version, after, amount);
-  putPurchase(ctx, id, after);
 }
 
 export const receive = operation({
@@ -162,7 +149,7 @@ export const receive = operation({
   // Daily work, because it pays only what the buyer has already committed to.
   rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
-    "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine.",
+    "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine. Accepting a return or a lower receipt issues a credit note.",
   codes: ["QUANTITY_EXCEEDED", ...PIECE_CODES, ...ACCEPTANCE_CODES, "UNIT_FLAGGED"],
   events: [
     received,
@@ -172,7 +159,7 @@ export const receive = operation({
     recallAcknowledged,
     warrantyStarted,
     transferred,
-    invoiceIssued,
+    ...ADJUSTMENT_EVENTS,
     purchaseEnded,
   ],
   objects: (fields) => [fields.shipment],
@@ -192,7 +179,10 @@ export const receive = operation({
     for (const [item, { receipt, ...sent }] of items.entries())
       ctx.emit(itemReceived, { ...eventOf(id, shipment), item, ...sent, ...receipt });
     ctx.emit(received, { ...eventOf(id, shipment), purchase: order });
-    if (order !== undefined) bookReceipt(ctx, order, items);
+    if (shipment.adjusts !== undefined) acceptAdjustment(ctx, id, shipment.adjusts);
+    if (order === undefined) return;
+    chargeReceipt(ctx, id, order, items);
+    putPurchase(ctx, order, withShipmentEnded(ctx.require(purchaseOrders, order), items));
   },
 });
 

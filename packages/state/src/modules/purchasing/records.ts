@@ -2,6 +2,7 @@
 import {
   Amount,
   addNanos,
+  boolean,
   DAY,
   Duration,
   digestSchema,
@@ -27,7 +28,7 @@ import { paymentTermsSchema } from "../../records/finance.ts";
 import { gtinCheckDigit } from "../../records/gtins.ts";
 import { acct, publicKey } from "../../records/identity.ts";
 import { entity, type Manifest } from "../../records/manifest.ts";
-import { lotId, supplierText } from "../../records/materials.ts";
+import { CORRECTION_REASON_BYTES_MAX, lotId, supplierText } from "../../records/materials.ts";
 import { unitId } from "../../records/units.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { canRead, isAmong, keyParties, recordParties } from "../../store/visibility.ts";
@@ -239,6 +240,21 @@ export const itemReceiptFields = {
 const shipmentItem = tuple({ ...shipmentItemFields, receipt: optional(tuple(itemReceiptFields)) });
 export type ShipmentItem = ValueOf<typeof shipmentItem>;
 
+/** RT-1: goods travel only in a return. The other two purposes correct a receipt. */
+export const adjustmentPurpose = choice(["return", "lower", "raise"]);
+export const adjustmentReason = text(1, CORRECTION_REASON_BYTES_MAX);
+const adjustment = tuple({
+  /** The received shipment. */
+  shipment: shipmentId,
+  purpose: adjustmentPurpose,
+  reopens: boolean,
+  /** For each item, its index in the received shipment. */
+  items: list(itemIndex, 1, SHIPMENT_ITEMS_MAX),
+  by: acct,
+  reason: adjustmentReason,
+});
+export type Adjustment = ValueOf<typeof adjustment>;
+
 const shipment = tuple({
   sender: acct,
   ...shipmentTermsFields,
@@ -249,6 +265,7 @@ const shipment = tuple({
   endedAt: optional(Nanos.schema),
   status: choice(["IN_TRANSIT", "QUARANTINED", "RECEIVED", "TAKEN_BACK"]),
   packingKey: packingKeySchema,
+  adjusts: trailing(adjustment),
 });
 export type Shipment = ValueOf<typeof shipment>;
 
@@ -258,6 +275,15 @@ const LOGGER_READING_PERIOD = Duration.of(14n * DAY);
 /** SH-4: the sender can take the shipment back after this time. */
 export function takeBackTime({ until, logger, breach }: Shipment): Nanos {
   return logger !== undefined && breach === undefined ? addNanos(until, LOGGER_READING_PERIOD) : until;
+}
+
+export function isGoingBack({ adjusts }: Shipment): boolean {
+  return adjusts !== undefined && adjusts.purpose !== "raise";
+}
+
+/** SH-5, RT-1: whether the lots that stay with the sender enter quarantine. */
+export function isSuspectShipment({ breach, adjusts }: Shipment): boolean {
+  return breach !== undefined || adjusts !== undefined;
 }
 
 export function shipmentParties({ sender, receiver, handovers }: Shipment): readonly Id<"acct">[] {

@@ -31,6 +31,7 @@ import {
   offerLapsed as lotOfferLapsed,
   PIECE_CODES,
   requireOpenLot,
+  requireOwnLot,
   SPLIT_EVENTS,
   STOCK_CODES,
   setLotStatus,
@@ -43,6 +44,8 @@ import { openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
 import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
 import {
+  type Adjustment,
+  isSuspectShipment,
   itemIndex,
   lineIndex,
   loggerReadingFields,
@@ -119,10 +122,11 @@ export const despatchItem = variant({
 });
 export type DespatchItem = ValueOf<typeof despatchItem>;
 
-function lockGoods(ctx: Context, item: DespatchItem): Omit<ShipmentItem, "receipt"> {
+function lockGoods(ctx: Context, item: DespatchItem, allowsQuarantine: boolean): Omit<ShipmentItem, "receipt"> {
   const { line } = item;
   if (item.kind === "lot") {
-    const { version, unit } = requireOpenLot(ctx, item.lot);
+    const { version, unit, status } = requireOwnLot(ctx, item.lot);
+    if (!allowsQuarantine || status !== "QUARANTINED") requireOpenLot(ctx, item.lot);
     // Even a whole lot is split, because its record shows what the sender has used and sold to others.
     const id = splitOff(ctx, item.lot, item);
     requireFewRanges(ctx.require(lots, id).positions ?? [], SHIPPED_RANGES_MAX);
@@ -144,17 +148,18 @@ function lockGoods(ctx: Context, item: DespatchItem): Omit<ShipmentItem, "receip
 }
 
 /** PO-4: every item of a shipment for an order fills one of its lines. */
-function bookDespatch(ctx: Context, { order: id, receiver, items }: Shipment): void {
+function bookDespatch(ctx: Context, { order: id, receiver, items, adjusts }: Shipment): void {
   if (id === undefined) {
     check(
       items.every((it) => it.line === undefined),
       "LINE_MISMATCH",
       { reason: "the shipment names no order" },
     );
-    ctx.countTrade();
+    if (adjusts === undefined || adjusts.purpose === "raise") ctx.countTrade();
     return;
   }
-  let order = requirePurchase(ctx, id, "CONFIRMED");
+  // RT-4: the goods of a raised receipt arrived before the order was closed.
+  let order = adjusts ? requirePurchase(ctx, id, "CONFIRMED", "CLOSED") : requirePurchase(ctx, id, "CONFIRMED");
   requireActing(ctx, order.supplier);
   check(equalBytes(receiver, order.buyer), "LINE_MISMATCH", { reason: "the receiver is not the buyer" });
   for (const [item, { line, version, quantity }] of items.entries()) {
@@ -184,20 +189,13 @@ function recordSsccs(ctx: Context, blocks: SsccBlocks): void {
   }
 }
 
-export const despatch = operation({
-  name: "shipment.despatch",
-  number: 3220,
-  fields: {
+const despatchFields = {
     ...shipmentTermsFields,
     items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX),
     packingKey: packingKeySchema,
     caseCodes: trailing(ssccBlocksSchema),
-  },
-  who: "The verified owner of the goods. For a purchase order, its supplier",
-  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
-  description:
-    "Send quantities of OPEN lots, and units that you hold and could sell, to a verified participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line.",
-  codes: [
+  } as const;
+export const DESPATCH_CODES = [
     "REFERENCE_USED",
     "SSCC_USED",
     "SAME_PARTY",
@@ -206,16 +204,28 @@ export const despatch = operation({
     ...PIECE_CODES,
     ...STOCK_CODES,
     ...SELLABLE_CODES,
-  ],
-  events: [despatched, itemDespatched, ...SPLIT_EVENTS, lotOfferLapsed, offerLapsed],
+  ] as const;
+export const DESPATCH_EVENTS = [despatched, itemDespatched, ...SPLIT_EVENTS, lotOfferLapsed, offerLapsed] as const;
+
+export const despatch = operation({
+  name: "shipment.despatch",
+  number: 3220,
+  fields: despatchFields,
+  who: "The verified owner of the goods. For a purchase order, its supplier",
+  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
+  description:
+    "Send quantities of OPEN lots, and units that you hold and could sell, to a verified participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line.",
+  codes: DESPATCH_CODES,
+  events: DESPATCH_EVENTS,
   objects: ({ order, items }) => [
     ...(order === undefined ? [] : [order]),
     ...items.map((it) => (it.kind === "lot" ? it.lot : it.unit)),
   ],
-  run(
-    ctx,
-    { reference, receiver, order, packingList, ssccs, logger, until, items, packingKey, caseCodes = [] },
-  ) {
+  run: (ctx, fields) => sendShipment(ctx, fields),
+});
+
+export function sendShipment(ctx: Context, fields: TupleOf<typeof despatchFields>, adjusts?: Adjustment): void {
+  const { reference, receiver, order, packingList, ssccs, logger, until, items, packingKey, caseCodes = [] } = fields;
     const sender = ctx.acting;
     check(!equalBytes(sender, receiver), "SAME_PARTY");
     for (const party of [sender, receiver]) requireVerified(ctx, party);
@@ -227,9 +237,9 @@ export const despatch = operation({
     if (packingList !== undefined) requireOwnFile(ctx, packingList);
     if (logger !== undefined) checkLogger(ctx, logger);
     const id = ctx.newId("ship");
-    const locked = items.map((it) => lockGoods(ctx, it));
+    const locked = items.map((it) => lockGoods(ctx, it, adjusts !== undefined));
     const shipment: Shipment = {
-      ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey },
+      ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey, adjusts },
       items: locked.map((it) => ({ ...it, receipt: undefined })),
       despatchedAt: ctx.now,
       handovers: [],
@@ -245,8 +255,7 @@ export const despatch = operation({
     for (const [item, it] of locked.entries())
       ctx.emit(itemDespatched, { ...eventOf(id, shipment), item, ...it });
     ctx.emit(despatched, { ...eventOf(id, shipment), reference, purchase: order });
-  },
-});
+}
 
 export const handOver = operation({
   name: "shipment.handOver",
@@ -340,11 +349,11 @@ export const takeBack = operation({
   objects,
   run(ctx, { shipment: id }) {
     const shipment = requireShipment(ctx, id);
-    const { sender, items, breach } = shipment;
+    const { sender, items } = shipment;
     const until = takeBackTime(shipment);
     requireActing(ctx, sender);
     check(ctx.now > until, "WRONG_STATUS", { reason: "the shipment's deadline has not passed", until });
-    for (const { goods } of items) unlockGoods(ctx, goods, breach !== undefined);
+    for (const { goods } of items) unlockGoods(ctx, goods, isSuspectShipment(shipment));
     if (shipment.order !== undefined)
       ctx.put(
         purchaseOrders,

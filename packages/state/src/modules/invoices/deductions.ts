@@ -1,0 +1,60 @@
+/** RT-7: deducting a credit note from an invoice. */
+import { Amount, equalBytes, type Id } from "@touchmark/core";
+import { type Context, event } from "../../engine/module.ts";
+import { invoiceId, invoices, type Receivable, receivableId, receivables } from "../../records/finance.ts";
+import { acct } from "../../records/identity.ts";
+import { named } from "../../store/visibility.ts";
+import { invoiceClosed, invoiceDistributed, receivablePaid } from "../invoice-lifecycle/events.ts";
+import { putReceivable } from "../invoice-lifecycle/transitions.ts";
+import { moneyFields } from "../payments/money.ts";
+import { chargeInterest, closeIfNothingOwed, distributePool } from "./payments.ts";
+
+const receivableCredited = event(
+  "receivable.credited",
+  3802,
+  { invoice: invoiceId, receivable: receivableId, holder: acct, ...moneyFields },
+  named("holder"),
+);
+export const DEDUCTION_EVENTS = [receivableCredited, invoiceDistributed, receivablePaid, invoiceClosed] as const;
+
+function isOwnAndFree(ctx: Context, { holder, pledge, offer }: Receivable): boolean {
+  return equalBytes(holder, ctx.acting) && pledge === undefined && (offer === undefined || ctx.now > offer.until);
+}
+
+function reduceReceivable(ctx: Context, id: Id<"rcv">, amount: Amount): void {
+  const before = ctx.require(receivables, id);
+  const { invoice, holder, currency } = before;
+  const debt = ctx.require(invoices, invoice);
+  const isSettled = amount === before.unpaid;
+  // FI-9: interest cannot outlast the face value.
+  const waived = isSettled ? before.interest : 0;
+  ctx.countOutflow(holder, currency, waived);
+  const reduced = (it: Pick<Receivable, "amount" | "unpaid" | "interest">) => ({
+    amount: Amount.of(it.amount - amount),
+    unpaid: Amount.of(it.unpaid - amount),
+    interest: Amount.of(it.interest - waived),
+  });
+  putReceivable(ctx, id, { ...before, ...reduced(before), offer: undefined, ...(isSettled && { status: "PAID", recourse: undefined }) });
+  ctx.put(invoices, invoice, { ...debt, ...reduced(debt), credited: Amount.of((debt.credited ?? 0) + amount) });
+  ctx.emit(receivableCredited, { invoice, receivable: id, holder, currency, amount });
+}
+
+/** Reduces the acting participant's own receivables by up to `max`, and returns the reduction. */
+export function deductFromInvoice(ctx: Context, id: Id<"inv">, max: Amount): Amount {
+  const { unpaid, pooled, receivables: parts } = ctx.require(invoices, id);
+  const due = unpaid - pooled;
+  let deducted = 0;
+  for (const part of parts) {
+    const record = ctx.require(receivables, part);
+    const amount = Math.min(record.unpaid, Math.min(max, due) - deducted);
+    if (amount === 0 || !isOwnAndFree(ctx, record)) continue;
+    chargeInterest(ctx, id);
+    reduceReceivable(ctx, part, Amount.of(amount));
+    deducted += amount;
+  }
+  if (deducted > 0 && deducted === due) {
+    if (pooled > 0) distributePool(ctx, id);
+    else closeIfNothingOwed(ctx, id);
+  }
+  return Amount.of(deducted);
+}

@@ -1,0 +1,167 @@
+/**
+ * RT-1 to RT-4: returns and corrections of a receipt. Each is a shipment, so its goods are locked until the other
+ * party agrees, and keep their links and marks. See docs/spec/modules/returns.md.
+ */
+import { Amount, boolean, equalBytes, type Id, list, must, Nanos, optional, Quantity, tuple, type ValueOf } from "@touchmark/core";
+import { requireActing } from "../../engine/checks.ts";
+import { type Context, event, operation } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { lotId, lots, portionFields } from "../../records/materials.ts";
+import { named } from "../../store/visibility.ts";
+import { openObject } from "../identity/guards.ts";
+import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
+import { requireOwnLot, ZERO } from "../lot-lifecycle/stock.ts";
+import { creditFor, type ItemQuantity, quantityOfItem, type ReceiptAdjustment, type ReceiptCharge, receiptAdjustments, receiptCharges } from "./credit-records.ts";
+import { CREDIT_EVENTS, issueCreditNote } from "./credits.ts";
+import { changed as purchaseChanged, putPurchase } from "./orders.ts";
+import { commitBuyer } from "./payment.ts";
+import { type Adjustment, adjustmentPurpose, adjustmentReason, isGoingBack, itemIndex, lineAmount, purchaseOrders, SHIPMENT_ITEMS_MAX, type Shipment, shipmentId, shipments, tradeReference } from "./records.ts";
+import { DESPATCH_CODES, DESPATCH_EVENTS, type DespatchItem, eventOf, sendShipment, shipmentEventFields } from "./shipments.ts";
+
+/** The lots that can lie between a returned lot and its delivery. */
+const RETURN_ANCESTORS_MAX = 32;
+
+/** `shipment` is the original. `received` has each item's accepted quantity, less what corrections have removed. */
+const adjusted = event(
+  "shipment.adjusted",
+  3800,
+  { ...shipmentEventFields, adjustment: shipmentId, purpose: adjustmentPurpose, received: list(Quantity.schema, 1, SHIPMENT_ITEMS_MAX), ...correctionFields },
+  named("sender", "receiver"),
+);
+export const ADJUSTMENT_EVENTS = [adjusted, purchaseChanged, ...CREDIT_EVENTS] as const;
+
+/** `lot` is needed only for goods that were split off the delivered lot. */
+const adjustedGoods = tuple({ item: itemIndex, lot: optional(lotId), ...portionFields });
+export type AdjustedGoods = ValueOf<typeof adjustedGoods>;
+
+/** RT-2: goods that have been with the other party since then belong to a later delivery. */
+function requireFromDelivery(ctx: Context, lot: Id<"lot">, delivered: Id<"lot">, other: Id<"acct">): void {
+  const ancestors = [lot];
+  for (const id of ancestors) {
+    if (equalBytes(id, delivered)) continue;
+    const { parents, owner } = ctx.require(lots, id);
+    ancestors.push(...parents);
+    check(parents.length > 0 && !equalBytes(owner, other) && ancestors.length <= RETURN_ANCESTORS_MAX, "RECEIPT_MISMATCH", { lot });
+  }
+}
+
+function toDespatchItem(ctx: Context, original: Shipment, isRaise: boolean, { item, lot: part, ...portion }: AdjustedGoods): DespatchItem {
+  const { goods, receipt, line: ordered } = original.items[item] ?? refuse("NOT_FOUND", { item });
+  const line = isRaise ? ordered : undefined;
+  if (goods.kind === "unit") {
+    check(part === undefined && portion.quantity === 1, "RECEIPT_MISMATCH", { item });
+    return { kind: "unit", unit: goods.id, line };
+  }
+  const delivered = (isRaise ? goods.id : receipt?.lot) ?? refuse("RECEIPT_MISMATCH", { item });
+  const lot = part ?? delivered;
+  // Ownership comes first, so that nobody can probe the origin of another company's lot.
+  requireOwnLot(ctx, lot);
+  requireFromDelivery(ctx, lot, delivered, isRaise ? original.receiver : original.sender);
+  return { kind: "lot", lot, line, ...portion };
+}
+
+/** RT-2: the totals with these quantities added. Refuses if they exceed the receipt. */
+function totalsWith(ctx: Context, { shipment, purpose }: Adjustment, added: readonly ItemQuantity[]): ReceiptAdjustment {
+  const { sender, receiver, items } = ctx.require(shipments, shipment);
+  const earlier = ctx.get(receiptAdjustments, shipment)?.items;
+  const totals = items.map(({ quantity: sent, receipt }, item) => {
+    const { accepted } = must(receipt, "the item's receipt");
+    const before = earlier?.[item] ?? { return: ZERO, lower: ZERO, raise: ZERO };
+    const free = purpose === "raise" ? sent - accepted - before.raise : accepted - before.return - before.lower;
+    const quantity = quantityOfItem(added, item);
+    check(quantity <= free, "QUANTITY_EXCEEDED", { item, reason: "the delivery does not have this quantity left" });
+    return { ...before, [purpose]: Quantity.of(before[purpose] + quantity) };
+  });
+  return { sender, receiver, items: totals };
+}
+
+/** RT-8: staff may exchange goods for their cost, but not give them away. A replacement is a new commitment. */
+function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: readonly ItemQuantity[]): void {
+  const charge = ctx.get(receiptCharges, shipment);
+  if (charge === undefined) {
+    ctx.countTrade();
+    return;
+  }
+  if (!reopens) return;
+  const order = ctx.require(purchaseOrders, charge.purchase);
+  check(order.status !== "CLOSED", "WRONG_STATUS", { reason: "a closed order cannot reopen" });
+  const cost = charge.lines.reduce((sum, it, at) => sum + lineAmount(it.price, quantityOfItem(items, at)), 0);
+  check(Amount.is(cost), "OVERFLOW");
+  commitBuyer(ctx, order, cost);
+}
+
+export const adjust = operation({
+  name: "shipment.adjust",
+  number: 3800,
+  fields: {
+    shipment: shipmentId,
+    purpose: adjustmentPurpose,
+    reference: tradeReference,
+    reason: adjustmentReason,
+    reopens: boolean,
+    until: Nanos.schema,
+    items: list(adjustedGoods, 1, SHIPMENT_ITEMS_MAX),
+  },
+  who: "The receiver of a received shipment. To raise the receipt, its sender",
+  rights: { staff: ["buyer", "production", "warehouse", "quality", "integration"], session: "scoped", essential: false },
+  description:
+    "Return received goods, or propose to lower or raise a wrong receipt. This creates a shipment, which can carry quarantined lots, and which the other party accepts with `shipment.receive`. With `reopens`, the supplier is to deliver the goods again.",
+  codes: [...DESPATCH_CODES, "RECEIPT_MISMATCH", "IN_DEFAULT"],
+  events: DESPATCH_EVENTS,
+  objects: ({ shipment, items }) => [shipment, ...items.flatMap((it) => (it.lot ? [it.lot] : []))],
+  run(ctx, { shipment, purpose, reference, reason, reopens, until, items }) {
+    const original = ctx.require(shipments, shipment);
+    const { sender, receiver, status, order } = original;
+    const isRaise = purpose === "raise";
+    requireActing(ctx, isRaise ? sender : receiver);
+    check(status === "RECEIVED", "WRONG_STATUS", { status, expected: "RECEIVED" });
+    check(!isGoingBack(original), "WRONG_STATUS", { reason: "the receipt of a return is final" });
+    check(!reopens || (!isRaise && order !== undefined), "WRONG_STATUS", { reason: "there is no order line to reopen" });
+    const adjusts = { shipment, purpose, reopens, items: items.map((it) => it.item), by: authorOf(ctx), reason };
+    const goods = items.map((it) => toDespatchItem(ctx, original, isRaise, it));
+    totalsWith(ctx, adjusts, items);
+    if (!isRaise) countReturn(ctx, adjusts, items);
+    const route = isRaise ? { receiver, order } : { receiver: sender, order: undefined };
+    const packing = { packingList: undefined, ssccs: [], logger: undefined };
+    sendShipment(ctx, { ...route, ...packing, reference, until, items: goods }, adjusts);
+  },
+});
+
+/** RT-3: an open proposal ends, because the buyer committed to it against the old quantities. */
+function reduceOrder(ctx: Context, { purchase, lines: charged }: ReceiptCharge, { reopens }: Adjustment, items: readonly ItemQuantity[]): void {
+  const order = ctx.require(purchaseOrders, purchase);
+  const { buyer, supplier } = order;
+  const lines = [...order.lines];
+  for (const { item, quantity: back } of items) {
+    const at = must(charged[item], "the item's charge").line;
+    const line = must(lines[at], "the order's line");
+    const excess = Math.max(0, line.received + line.inTransit - line.quantity);
+    const quantity = reopens ? line.quantity : Quantity.of(line.quantity - Math.max(0, back - excess));
+    lines[at] = { ...line, quantity, received: Quantity.of(line.received - back) };
+  }
+  const isReopened = reopens && order.status === "COMPLETED";
+  if (isReopened) openObject(ctx, buyer);
+  const status = isReopened ? "CONFIRMED" : order.status;
+  ctx.emit(purchaseChanged, { purchase, buyer, supplier });
+  putPurchase(ctx, purchase, { ...order, lines, status, proposal: undefined, revision: order.revision + 1 });
+}
+
+/** RT-3, RT-4: applies the accepted part of an adjustment that has just been received. */
+export function acceptAdjustment(ctx: Context, id: Id<"ship">, adjusts: Adjustment): void {
+  const { reference, items: moved, order } = ctx.require(shipments, id);
+  const { shipment, purpose, by, reason } = adjusts;
+  const items = adjusts.items.map((item, at) => ({ item, quantity: moved[at]?.receipt?.accepted ?? ZERO }));
+  if (items.every((it) => it.quantity === 0)) return;
+  const original = ctx.require(shipments, shipment);
+  const totals = totalsWith(ctx, adjusts, items);
+  ctx.put(receiptAdjustments, shipment, totals);
+  const received = totals.items.map((it, at) => Quantity.of((original.items[at]?.receipt?.accepted ?? 0) - it.lower));
+  ctx.emit(adjusted, { ...eventOf(shipment, original), adjustment: id, purpose, received, by, reason });
+  // RT-8: closing an order must stop staff from paying for more.
+  if (order !== undefined && ctx.require(purchaseOrders, order).status === "CLOSED") ctx.requireApproval();
+  const charge = ctx.get(receiptCharges, shipment);
+  if (purpose === "raise" || charge === undefined) return;
+  reduceOrder(ctx, charge, adjusts, items);
+  const credit = creditFor(charge, items);
+  if (credit.lines.length > 0) issueCreditNote(ctx, { shipment, reference, reason }, credit);
+}

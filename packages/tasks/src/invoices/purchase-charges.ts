@@ -1,0 +1,74 @@
+/** Reads the charge of a receipt or a credit note with proofs, for its export. */
+import { InputError } from "@touchmark/client";
+import { type Id, idToText, must } from "@touchmark/core";
+import type { Charge, LedgerParty } from "@touchmark/standards";
+import { type CreditNote, creditNotes, type ReceiptCharge, shipments } from "@touchmark/state";
+import { readChargedLines } from "../purchasing/credit-page.ts";
+import { participantName } from "../records/names.ts";
+import type { TaskClient } from "../runtime/client.ts";
+
+export async function partyOf(client: TaskClient, id: Id<"acct">): Promise<LedgerParty> {
+  return { id: idToText("acct", id), name: await participantName(client, id) };
+}
+
+/** Ignores any invoice on the ledger. `amount` is the total of a credit note. */
+export async function purchaseCharge(client: TaskClient, shipment: Id<"ship">, document: ReceiptCharge | CreditNote, amount?: number): Promise<Charge> {
+  const { order, currency, rows, total } = await readChargedLines(client, document, amount);
+  if (total === undefined)
+    throw new InputError(
+      `you cannot read a price for every line of ${order.reference}`,
+      "If the prices are hidden, export with a key that can open them.",
+      "NOTHING_CHARGED",
+    );
+  const { endedAt, reference } = await client.require(shipments, shipment);
+  const isPaidOutside = order.payment.kind === "outside";
+  return {
+    id: idToText("ship", shipment),
+    order: order.reference,
+    issuedAt: must(endedAt, "the time of the receipt"),
+    dueAt: undefined,
+    deliveredAt: endedAt,
+    seller: await partyOf(client, document.supplier),
+    buyer: await partyOf(client, document.buyer),
+    payee: undefined,
+    isFinancial: false,
+    lines: rows.map((it) => ({
+      name: it.part,
+      version: idToText("vers", it.version),
+      orderLine: it.line + 1,
+      quantity: it.quantity,
+      unit: it.unit,
+      price: it.price,
+      amount: it.amount,
+    })),
+    currency,
+    allowances: [],
+    total,
+    paid: isPaidOutside ? 0 : total,
+    isPaidOutside,
+    paymentTerms: isPaidOutside ? "Payable as agreed." : "Paid at receipt on the Touchmark ledger.",
+    notes: [`Delivery note ${reference}.`],
+  };
+}
+
+export async function readCreditCharge(client: TaskClient, id: Id<"crdn">): Promise<Charge> {
+  const note = await client.require(creditNotes, id);
+  const { invoice, refund, deducted } = note;
+  const charge = await purchaseCharge(client, note.shipment, note, note.amount);
+  const earlier = charge.lines.reduce((sum, it) => sum + (it.amount ?? 0), 0) - charge.total;
+  const terms = [
+    deducted > 0 && `${await client.money(deducted, note.currency)} is deducted from the invoice.`,
+    refund !== undefined && `${await client.money(note.amount - deducted, note.currency)} is refunded under ${idToText("inv", refund)}.`,
+  ];
+  return {
+    ...charge,
+    id: idToText("crdn", id),
+    credits: invoice === undefined ? charge.id : idToText("inv", invoice),
+    issuedAt: note.issuedAt,
+    lines: charge.lines.length > 0 ? charge.lines : [{ name: "Price reduction", version: undefined, quantity: 1 }],
+    allowances: earlier > 0 ? [{ reason: "Credited earlier", amount: earlier }] : [],
+    paid: 0,
+    paymentTerms: terms.filter((it) => it !== false).join(" ") || "Settled as agreed.",
+    notes: [...charge.notes, `${note.reference}: ${note.reason}`],
+  };
+}

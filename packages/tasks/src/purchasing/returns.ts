@@ -1,0 +1,151 @@
+/** The tasks for a shipment after its receipt. */
+import { InputError, op } from "@touchmark/client";
+import { formatMoney } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText } from "@touchmark/core";
+import { type Adjustment, CORRECTION_REASON_BYTES_MAX, isGoingBack, lots, purchaseOrders, type Shipment, shipments } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { ITEM_QUANTITY } from "../fields/structures.ts";
+import { participantName } from "../records/names.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Values, Viewer } from "../runtime/field.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { adjustmentSummary, creditSummary } from "./credit-page.ts";
+import { parseUnitPrice, purchaseCurrency } from "./prices.ts";
+import { namedGoods, pickAdjustedGoods } from "./returned-goods.ts";
+import { hasDifferences } from "./shipment-page.ts";
+
+function deliveryField(where: (shipment: Shipment, viewer: Viewer) => boolean) {
+  return field
+    .record(shipments, {
+      hint: "The reference or id of the shipment that delivered the goods",
+      where: (it, viewer) => it.status === "RECEIVED" && !isGoingBack(it) && where(it, viewer),
+      display: async (id, { client }) => (await client.require(shipments, id)).reference,
+    })
+    .positional();
+}
+
+const DOCUMENT_FIELDS = {
+  reference: field.text("Reference", "Your number for this document"),
+  reason: field.text("Reason", "It stays in the history", { bytesMax: CORRECTION_REASON_BYTES_MAX }),
+};
+const GOODS = field.text("Goods", "An SSCC, a serial number or range, or a quantity such as PIN-8=5").structured(ITEM_QUANTITY).list();
+
+const RETURN_FIELDS = {
+  shipment: deliveryField((it, { isMe }) => isMe(it.receiver)),
+  goods: GOODS,
+  ...DOCUMENT_FIELDS,
+  replace: field.flag("Ask for a replacement", "The order line reopens. Otherwise it is reduced"),
+  lot: field.record(lots, { hint: "Take the goods from this lot", where: (it, { isMe }) => isMe(it.owner) }).optional().under("Advanced"),
+  until: field.deadline("Deadline", "If it is not accepted by then, you can take it back").default("30d").under("Advanced"),
+};
+
+async function buildAdjustment(client: TaskClient, input: Values<typeof RETURN_FIELDS>, purpose: Adjustment["purpose"]) {
+  const { shipment, reference, reason } = input;
+  const original = await client.require(shipments, shipment);
+  const { items, lines } = await pickAdjustedGoods(client, original, input);
+  const terms = { shipment, purpose, reason, reopens: input.replace === true };
+  const summary = await adjustmentSummary(client, { ...terms, items: items.map((it) => it.item) }, items.map((it) => it.quantity));
+  await client.confirm({
+    title: `Send ${reference} to ${await participantName(client, purpose === "raise" ? original.receiver : original.sender)}`,
+    lines: [...lines, ...summary],
+    notes: ["The goods cannot be used meanwhile. Any that are not accepted stay yours, in quarantine."],
+  });
+  return () => op("shipment.adjust", { ...terms, reference, items, until: client.after(input.until) });
+}
+
+function adjustmentReport(reference: string, id: Id<"ship">) {
+  const shipment = idToText("ship", id);
+  return {
+    message: `Sent ${reference}. It takes effect when the other party receives it.`,
+    fields: { shipment },
+    next: [suggest("shipment.show", shipment)],
+  };
+}
+
+export const returnGoods = task({
+  name: "shipment.return",
+  operations: ["shipment.adjust"],
+  title: "Return goods",
+  summary: "Send received goods back to their supplier, for a credit note",
+  details: "Lots in quarantine are taken first. Returned lots arrive in the supplier's quarantine.",
+  examples: ['DN-5 --goods BUSH=10 --reference RMA-1 --reason "Out of round" --replace --as mia'],
+  input: RETURN_FIELDS,
+  async execute(client, input, run) {
+    const receipt = await run.submitOnly(() => buildAdjustment(client, input, "return"));
+    return receipt.event("shipment.despatched").shipment;
+  },
+  report: ({ input, result }) => adjustmentReport(input.reference, result),
+});
+
+export const correctReceipt = task({
+  name: "shipment.correct-receipt",
+  operations: ["shipment.adjust"],
+  title: "Correct the receipt",
+  summary: "Propose to correct the quantities of a receipt",
+  details:
+    "The receiver names goods that it recorded but did not get. The sender names goods that arrived but were not recorded. The other party agrees by receiving the correction.",
+  examples: ['DN-5 --goods BUSH=5 --reference FIX-1 --reason "Miscounted" --as mia'],
+  input: {
+    ...RETURN_FIELDS,
+    shipment: deliveryField((it, { isMe }) => isMe(it.receiver) || (isMe(it.sender) && hasDifferences(it))),
+  },
+  async execute(client, input, run) {
+    const receipt = await run.submitOnly(async () => {
+      const { sender } = await client.require(shipments, input.shipment);
+      return await buildAdjustment(client, input, equalBytes(sender, await client.me()) ? "raise" : "lower");
+    });
+    return receipt.event("shipment.despatched").shipment;
+  },
+  report: ({ input, result }) => adjustmentReport(input.reference, result),
+});
+
+const CREDIT_FIELDS = {
+  shipment: deliveryField((it, { isMe }) => isMe(it.sender) && it.order !== undefined),
+  ...DOCUMENT_FIELDS,
+  goods: GOODS.optional(),
+  // The order's currency need not be one of the ledger's, so this is not a money field.
+  amount: field.text("Amount", "A price reduction instead of goods, such as 12.50").optional().hiddenBy("goods"),
+};
+
+async function creditBasis(client: TaskClient, { shipment: id, goods, amount: text }: Values<typeof CREDIT_FIELDS>) {
+  const shipment = await client.require(shipments, id);
+  if (shipment.order === undefined)
+    throw new InputError(`${shipment.reference} charged nothing`, "Name a shipment of a purchase order.", "WRONG_STATUS");
+  if ((goods === undefined) === (text === undefined))
+    throw new InputError("a credit note is for goods or for an amount", "Give exactly one of them.");
+  if (text === undefined) {
+    const items = (await namedGoods(client, shipment, goods ?? [])).map(({ item, quantity }) => ({ item, quantity }));
+    return { basis: { kind: "goods", items } as const, lines: await creditSummary(client, id, items) };
+  }
+  const currency = await purchaseCurrency(client, (await client.require(purchaseOrders, shipment.order)).currency);
+  const { amount, per } = parseUnitPrice(text, currency, "pcs");
+  if (per !== 1) throw new InputError(`${text} has too many decimal places`, `Use at most ${currency.decimals}.`);
+  return { basis: { kind: "price", amount } as const, lines: [{ label: "Credit note", value: formatMoney(amount, currency) }] };
+}
+
+export const createCreditNote = task({
+  name: "purchase.credit.create",
+  operations: ["credit.issue"],
+  title: "Issue a credit note",
+  summary: "Credit goods that the buyer keeps, or reduce their price",
+  examples: ['DN-5 --amount 3.00 --reference CN-1 --reason "Late delivery" --as max'],
+  input: CREDIT_FIELDS,
+  async execute(client, input, run) {
+    const { shipment, reference, reason } = input;
+    const receipt = await run.submitOnly(async () => {
+      const { basis, lines } = await creditBasis(client, input);
+      const { receiver } = await client.require(shipments, shipment);
+      await client.confirm({
+        title: `Issue ${reference} to ${await participantName(client, receiver)}`,
+        lines,
+        notes: ["With payment on the ledger, it reduces your part of the unpaid invoice. You owe the buyer the rest."],
+      });
+      return op("credit.issue", { shipment, reference, reason, basis });
+    });
+    return receipt.event("credit.issued").credit;
+  },
+  report({ input, result }) {
+    const credit = idToText("crdn", result);
+    return { message: `Issued credit note ${input.reference}.`, fields: { credit }, next: [suggest("purchase.credit.show", credit)] };
+  },
+});
