@@ -82,6 +82,11 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
   ],
   ["QUANTITY_ZERO", "shipment.receive", "It skips zero."],
   [
+    "SSCC_USED SAME_PARTY LINE_MISMATCH",
+    "shipment.adjust",
+    "It has no packages, and the original's parties and lines.",
+  ],
+  [
     "LICENCE_MISMATCH LICENCE_EXHAUSTED KIT_MISMATCH TERMS_CHANGED AMOUNT_ZERO CURRENCY_PAUSED FROZEN INSUFFICIENT_FUNDS",
     "purchase.receive",
     "A part that the buyer may make needs no licence or royalty.",

@@ -55,6 +55,7 @@ const PARTIES = {
   invoices: "mia",
   receivables: "financier",
   advances: "mia",
+  credits: "mia",
   purchases: "mia",
   shipments: "mia",
   jobs: "mia",

@@ -52,6 +52,35 @@ taskStories("purchasing", {
     expect(await story.run("purchase show PO1004 --as sue")).toContain("20.00 EUR");
   },
 
+  async "goods are returned, a receipt is corrected, and credit notes follow"(story) {
+    await story.run("part create BUSH --as max");
+    await story.run("part share BUSH --with mia --as max");
+    await story.run("production batch create BUSH 200 --number B500 --as max");
+    const deliver = async (number: number, terms: string) => {
+      await story.run(
+        `purchase create PO-${number} --from max --line "max/BUSH=100 at 0.50" ${terms} --as mia`,
+      );
+      await story.run(`purchase confirm PO-${number} --as max`);
+      await story.run(`shipment despatch DN-${number} --purchase PO-${number} --as max`);
+      await story.run(`shipment receive DN-${number} --as mia`);
+    };
+    await deliver(5, "--payment invoice");
+    await story.example(purchasing.returnGoods);
+    expect(await story.run("inbox --as max")).toContain("Accept a return");
+    await story.run("shipment receive RMA-1 --as max");
+    expect(await story.read(purchasing.showCreditNote)).toMatch(/10pcs +0\.50 EUR +5\.00 EUR/);
+    await story.example(purchasing.correctReceipt);
+    await story.run("shipment receive FIX-1 --as max");
+    await story.example(purchasing.createCreditNote);
+    expect(await story.run("shipment show DN-5 --as mia")).toMatch(/10pcs returned.*5pcs fewer received/s);
+    expect(await story.run("finance invoice list --as mia")).toContain("39.50 EUR");
+
+    await deliver(6, "--hide-prices");
+    await story.run("purchase credit create DN-6 --goods BUSH=7 --reference CN-2 --reason Rust --as max");
+    expect(await story.run("purchase credit show CN-2 --as mia")).toContain("3.50 EUR");
+    expect(await story.run("purchase credit list --as mia")).toContain("CN-2");
+  },
+
   async "pallets are despatched, received in part, breached and taken back"(story) {
     await story.run("part create PIN-8 --as max");
     await story.run("part share PIN-8 --with mia --as max");

@@ -2,17 +2,25 @@
 
 import { DAY, idToText, must } from "@touchmark/core";
 import { nativeHasher as hasher } from "@touchmark/core/native";
-import { totalsOf } from "@touchmark/standards";
-import { type Keyspace, PAY_IN_FULL } from "@touchmark/state";
+import { parseParties, totalsOf, ublInvoice } from "@touchmark/standards";
+import { type Keyspace, PAY_IN_FULL, type PurchaseOrder } from "@touchmark/state";
 import { TaskClient } from "@touchmark/tasks";
-import { readInvoiceCharge, readOrderCharge } from "@touchmark/tasks/internal/invoices";
+import {
+  readCreditCharge,
+  readInvoiceCharge,
+  readOrderCharge,
+  readReceiptCharge,
+} from "@touchmark/tasks/internal/invoices";
 import { expect, test } from "vitest";
+import { brokenRules, isAbsent, textsAt } from "../../../packages/standards/test/ubl/schematron.ts";
 import {
   FinanceFixture,
   NET_60,
   SHARE,
 } from "../../../packages/state/test/modules/finance/finance-fixture.ts";
 import { PurchaseFixture } from "../../../packages/state/test/modules/orders/purchase-fixture.ts";
+import { difference } from "../../../packages/state/test/modules/purchasing/purchasing-fixture.ts";
+import { ON_TERMS, ReturnFixture } from "../../../packages/state/test/modules/purchasing/return-fixture.ts";
 import { amount } from "../../../packages/state/test/support/money.ts";
 
 /** Reads the fixture's state directly. */
@@ -54,7 +62,8 @@ test.each([
       fixture.codeAt(fixture.after(delay + 1_000_000_000n), "Cy", { kind: "order.approve", order, proposal }),
     ).toBe("ok");
 
-    const { total, paid, allowances, item } = await readOrderCharge(readerOf(fixture), order);
+    const { total, paid, allowances, lines } = await readOrderCharge(readerOf(fixture), order);
+    const item = must(lines[0], "a line");
     const inspection = fixture.order(order).isInspectionPaid ? terms.inspectionFee : 0;
     expect([before - total - inspection]).toEqual(fixture.free("Cy"));
     expect({ paid, quantity: item.quantity, reasons: allowances.map((it) => it.reason) }).toEqual({
@@ -129,3 +138,60 @@ test("a rate-card order is invoiced with its shipping and tax, and only at the r
   expect(totalsOf(charge, 1_900)).toMatchObject({ line: 4_450n, net: 4_126n, vat: 784n });
   expect(() => totalsOf(charge, 700)).toThrow("the order charged 19.00% tax");
 });
+
+/** The invoice for a receipt of two lines, and the credit note for a return from the first. */
+async function purchaseDocuments(payment: PurchaseOrder["payment"]) {
+  const it = new ReturnFixture();
+  const order = it.confirmed({
+    reference: "4500017",
+    payment,
+    lines: [it.line(120, 119, 10), it.line(7, 238, 1)],
+  });
+  const items = [120, 7].map((count, line) => ({ ...it.portion(count), line }));
+  const shipment = it.despatched(0, { order, items });
+  it.mustSend("Cy", it.receiveOp(shipment, difference({ missing: 5 })));
+  const { id } = it.creditNote(it.adjustment(shipment, 20));
+  const charge = await readReceiptCharge(readerOf(it), shipment);
+  const party = { name: "Firm", country: "DE", "vat-id": "DE123456789" };
+  const file = {
+    parties: { [charge.seller.id]: party, [charge.buyer.id]: party },
+    vat: { category: "S", rate: 19 },
+  };
+  const parties = parseParties("parties.yaml", JSON.stringify(file));
+  return {
+    invoice: ublInvoice(charge, parties),
+    credit: ublInvoice(await readCreditCharge(readerOf(it), id), parties),
+  };
+}
+
+test.each([ON_TERMS.payment, { kind: "receipt" }, { kind: "outside" }] as const)(
+  "with the payment $kind, the lines of an invoice and a credit note match the receipt and the return",
+  async (payment) => {
+    const { invoice, credit } = await purchaseDocuments(payment);
+    const contents = (xml: string, line: string, quantity: string) =>
+      [
+        "OrderReference/ID",
+        `${line}/${quantity}`,
+        `${line}/Price/PriceAmount`,
+        "LegalMonetaryTotal/TaxInclusiveAmount",
+      ].map((it) => textsAt(xml, it).join(" "));
+    expect(contents(invoice, "InvoiceLine", "InvoicedQuantity")).toEqual([
+      "4500017",
+      "115 7",
+      "0.10 2.00",
+      "30.35",
+    ]);
+    expect(contents(credit, "CreditNoteLine", "CreditedQuantity")).toEqual(["4500017", "20", "0.10", "2.38"]);
+    expect(textsAt(credit, "BillingReference/InvoiceDocumentReference/ID")).toEqual(textsAt(invoice, "ID"));
+  },
+);
+
+const SCHEMATRON_TIMEOUT_MS = 120_000;
+
+test.skipIf(isAbsent)(
+  "a receipt's invoice and its credit note break no fatal rule of EN 16931",
+  async () => {
+    expect(Object.values(await purchaseDocuments(ON_TERMS.payment)).flatMap(brokenRules)).toEqual([]);
+  },
+  SCHEMATRON_TIMEOUT_MS,
+);

@@ -122,6 +122,10 @@ when | who     | action | result
      | and     | shipment.despatch reference=<B-2~B-3> receiver=<Cy~Ben> order=sale ssccs=[] until=@9 d
                  ... items=[{lot lot=boards line=0 quantity=<20~150>}] -> ship outbound
 +1 s | <Cy~Ben> | shipment.receive shipment=outbound differences=[{item=0 missing=0 damaged=<0~9> rejected=0}]
++1 s | <Cy~Ben> | shipment.adjust shipment=outbound purpose=<return~lower> reference=S-2 reason=<Timer~Driver> reopens=<no~yes> until=@9 d
+                 ... items=[{item=0 quantity=<2~30>}] -> ship sentBack
++1 s | Mia     | shipment.receive shipment=sentBack differences=[]
++1 s | <Sue~Moe> | credit.issue shipment=inbound reference=S-2 reason=<Timer~Driver> basis={price amount=<5~90>}
 +1 s | <Sue~Moe> | lot.import rows=[{version=secretChip quantity=<50~600> number=S-1 isQuarantined=no}] -> lot rejects
 +1 s | <Sue~Moe> | batch.inspect batch=rejects result={stated verdict=FAIL} digest=digest(report)
 +1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=S-1 isQuarantined=no}] -> lot timers
@@ -142,6 +146,8 @@ when | who     | action | result
 =    | Max     | unit.accept unit=restricted what=both | REFUSED
 =    | Max     | lot.accept lot=powder quantity=1000 | REFUSED
 =    | Max     | job.close job=openJob | REFUSED
+=    | Max     | shipment.adjust shipment=outbound purpose=return reference=S-2 reason=Timer reopens=no until=@9 d items=[{item=0 quantity=50}] | REFUSED
+=    | Max     | credit.issue shipment=inbound reference=S-2 reason=Timer basis={price amount=100} | REFUSED
 =    | Max     | lot.split lot=boards quantities=[100] | REFUSED
 =    | Max     | batch.reverse lot=boards reason=Timer quantity=100 returned=[] | REFUSED
 =    | Max     | job.amend job=openJob reason=Timer added=[] returned=[] | REFUSED

@@ -24,7 +24,11 @@ const receiptExport = exportCommand(
     argument: "The shipment's reference or id",
     examples: ["shipment export DN-1 --parties parties.yaml --out invoice.xml --as max"],
   },
-  async ({ client }, name) => readReceiptCharge(client, (await resolvePreferred(client, shipments, name, (it) => it.status === "RECEIVED")).id),
+  async ({ client }, name) =>
+    readReceiptCharge(
+      client,
+      (await resolvePreferred(client, shipments, name, (it) => it.status === "RECEIVED")).id,
+    ),
 );
 
 const creditExport = exportCommand(

@@ -3,7 +3,12 @@ import { readFileSync } from "node:fs";
 import { InputError, inputErrorFrom } from "@touchmark/client";
 import { type Id, type IdKind, idFromText, isRejection } from "@touchmark/core";
 import { type Charge, type Parties, parseParties, ublInvoice } from "@touchmark/standards";
-import { readCreditCharge, readInvoiceCharge, readOrderCharge, readReceiptCharge } from "@touchmark/tasks/internal/invoices";
+import {
+  readCreditCharge,
+  readInvoiceCharge,
+  readOrderCharge,
+  readReceiptCharge,
+} from "@touchmark/tasks/internal/invoices";
 import { HttpError } from "../server/http-error.ts";
 import type { Call, Integration, ServerContext } from "../server/integration.ts";
 
@@ -99,7 +104,9 @@ export const invoices: Integration = {
       addRoute(server, "/invoices/:id/ubl", file, (call) =>
         readInvoiceCharge(call.client, idOf("inv", call)),
       );
-      addRoute(server, "/shipments/:id/ubl", file, (call) => readReceiptCharge(call.client, idOf("ship", call)));
+      addRoute(server, "/shipments/:id/ubl", file, (call) =>
+        readReceiptCharge(call.client, idOf("ship", call)),
+      );
       addRoute(server, "/credits/:id/ubl", file, (call) => readCreditCharge(call.client, idOf("crdn", call)));
       addRoute(server, "/orders/:id/ubl", file, (call) => readOrderCharge(call.client, idOf("ordr", call)));
     };

@@ -56,6 +56,7 @@ const ENTITIES = {
   invoices: "inv",
   receivables: "rcv",
   advances: "advn",
+  credits: "crdn",
   purchases: "pord",
   shipments: "ship",
   approvals: "aprq",

@@ -1,6 +1,12 @@
 /** The EPCIS events for shipments and their packages. */
 import { type Id, must } from "@touchmark/core";
-import { type EventOf, isSuspectShipment, LOGGER_DECIMALS, type Shipment, type ShipmentItem } from "@touchmark/state";
+import {
+  type EventOf,
+  isSuspectShipment,
+  LOGGER_DECIMALS,
+  type Shipment,
+  type ShipmentItem,
+} from "@touchmark/state";
 import {
   type EventBody,
   epc,
@@ -132,11 +138,16 @@ function receiptEvents(
 }
 
 /** Replaces the receiving event, for which the repository declares an error. */
-function loweredReceipt({ shipment: id, sender, receiver, purpose, received }: EventOf<"shipment.adjusted">, facts: LedgerFacts): EventBody | undefined {
+function loweredReceipt(
+  { shipment: id, sender, receiver, purpose, received }: EventOf<"shipment.adjusted">,
+  facts: LedgerFacts,
+): EventBody | undefined {
   const record = facts.shipment(id);
   const contents = received.map((quantity, item) => ({ item, quantity })).filter((it) => it.quantity > 0);
   if (record === undefined || purpose !== "lower" || contents.length === 0) return undefined;
-  const identifiers = record.items.map((it) => (it.receipt?.lot ? lotClass(facts, it.receipt.lot) : itemIdentifier(facts, it)));
+  const identifiers = record.items.map((it) =>
+    it.receipt?.lot ? lotClass(facts, it.receipt.lot) : itemIdentifier(facts, it),
+  );
   const shipment = { id, record, identifiers };
   return {
     ...OBSERVATION,

@@ -131,21 +131,32 @@ function measure(name: string, quantity: bigint, unit = "pcs"): XmlChild {
   return leaf(name, text.includes(".") ? text.replace(/\.?0+$/, "") : text, { unitCode: code ?? PIECES });
 }
 
-function documentLines(kind: typeof INVOICE, { lines, decimals }: Totals, vat: Vat, currencyID: string): readonly XmlChild[] {
+function documentLines(
+  kind: typeof INVOICE,
+  { lines, decimals }: Totals,
+  vat: Vat,
+  currencyID: string,
+): readonly XmlChild[] {
   return lines.map(({ line, amount, price, base }, at) =>
     element(
       `cac:${kind.root}Line`,
       leaf("cbc:ID", `${at + 1}`),
       measure(kind.quantity, BigInt(line.quantity), line.unit),
       leaf("cbc:LineExtensionAmount", decimalText(amount, decimals), { currencyID }),
-      line.orderLine === undefined ? undefined : element("cac:OrderLineReference", leaf("cbc:LineID", `${line.orderLine}`)),
+      line.orderLine === undefined
+        ? undefined
+        : element("cac:OrderLineReference", leaf("cbc:LineID", `${line.orderLine}`)),
       element(
         "cac:Item",
         leaf("cbc:Name", line.name.trim() || line.version),
         identified("cac:SellersItemIdentification", line.version),
         taxCategory("cac:ClassifiedTaxCategory", vat),
       ),
-      element("cac:Price", leaf("cbc:PriceAmount", price, { currencyID }), measure("cbc:BaseQuantity", base, line.unit)),
+      element(
+        "cac:Price",
+        leaf("cbc:PriceAmount", price, { currencyID }),
+        measure("cbc:BaseQuantity", base, line.unit),
+      ),
     ),
   );
 }
@@ -183,11 +194,13 @@ export function ublInvoice(charge: Charge, parties: Parties, number = charge.id)
     element("cac:AccountingCustomerParty", party(buyer, vat)),
     payee && payeeParty(payee),
     delivery(charge, vat),
-    charge.isPaidOutside ? undefined : element(
-      "cac:PaymentMeans",
-      leaf("cbc:PaymentMeansCode", MUTUALLY_DEFINED_PAYMENT, { name: "Touchmark ledger" }),
-      leaf("cbc:PaymentID", charge.id),
-    ),
+    charge.isPaidOutside
+      ? undefined
+      : element(
+          "cac:PaymentMeans",
+          leaf("cbc:PaymentMeansCode", MUTUALLY_DEFINED_PAYMENT, { name: "Touchmark ledger" }),
+          leaf("cbc:PaymentID", charge.id),
+        ),
     element("cac:PaymentTerms", leaf("cbc:Note", charge.paymentTerms)),
     ...amounts(totals, vat, money),
     ...documentLines(kind, totals, vat, currency),

@@ -50,7 +50,12 @@ function checkRate({ taxBps = 0 }: Charge, rateBps: number): void {
  * States the agreed price without VAT, or the price of one unit, if that gives the line's amount. Otherwise the price
  * is stated for the whole quantity.
  */
-function priceOf({ price, unit = "pcs", ...line }: ChargeLine, amount: bigint, decimals: number, netOf: (amount: bigint) => bigint) {
+function priceOf(
+  { price, unit = "pcs", ...line }: ChargeLine,
+  amount: bigint,
+  decimals: number,
+  netOf: (amount: bigint) => bigint,
+) {
   const quantity = BigInt(line.quantity);
   if (price === undefined) {
     const base = amount % quantity === 0n ? 1n : quantity;
@@ -58,7 +63,9 @@ function priceOf({ price, unit = "pcs", ...line }: ChargeLine, amount: bigint, d
   }
   const [base, precision] = [BigInt(baseUnitsOf(unit)), 10n ** BigInt(PRICE_EXTRA_DECIMALS)];
   const agreed = divide(netOf(BigInt(price.amount) * base * precision), BigInt(price.per));
-  const exact = [agreed, divide(amount * base * precision, quantity)].find((it) => divide(it * quantity, base * precision) === amount);
+  const exact = [agreed, divide(amount * base * precision, quantity)].find(
+    (it) => divide(it * quantity, base * precision) === amount,
+  );
   if (exact === undefined) return { price: decimalText(amount, decimals), base: quantity };
   return { price: decimalText(exact, decimals + PRICE_EXTRA_DECIMALS).replace(/(\.\d{2,}?)0+$/, "$1"), base };
 }

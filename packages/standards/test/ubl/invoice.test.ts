@@ -98,7 +98,7 @@ test("the total and the amount due equal the ledger's exactly, and the parts add
     expect(sum("LegalMonetaryTotal/TaxInclusiveAmount")).toBe(BigInt(charge.total));
     expect(sum("LegalMonetaryTotal/PayableAmount")).toBe(BigInt(charge.total - charge.paid));
     expect(net + sum("TaxTotal/TaxAmount")).toBe(BigInt(charge.total));
-    expect(sum("InvoiceLine/Price/PriceAmount") * BigInt(charge.item.quantity)).toBe(
+    expect(sum("InvoiceLine/Price/PriceAmount") * BigInt(charge.lines[0]?.quantity ?? 0)).toBe(
       sum("InvoiceLine/LineExtensionAmount") * BigInt(textsAt(xml, "InvoiceLine/Price/BaseQuantity").join()),
     );
   }
@@ -116,6 +116,16 @@ test.each([
   );
 });
 
+test("a line states its quantity and net price in the familiar unit", () => {
+  const line = { name: "Resin", version: undefined, unit: "mg", price: { amount: 952, per: 1_000_000 } };
+  const xml = invoice({ lines: [{ ...line, quantity: 2_500_000 }], total: 2_380 });
+  expect(xml).toContain('<cbc:InvoicedQuantity unitCode="KGM">2.5<');
+  expect(["PriceAmount", "BaseQuantity"].flatMap((it) => textsAt(xml, `InvoiceLine/Price/${it}`))).toEqual([
+    "8.00",
+    "1",
+  ]);
+});
+
 test("an amount with a third decimal place is rejected, not rounded", () => {
   const currency = { code: "KWD", decimals: 3 };
   expect(() => invoice({ currency, total: 10_005 })).toThrow(
@@ -126,7 +136,7 @@ test("an amount with a third decimal place is rejected, not rounded", () => {
 
 test("a title cannot inject markup or characters that XML forbids", () => {
   const name = '</cbc:Name><x a="1"/>&lt;]]>';
-  const xml = invoice({ item: { ...CHARGE.item, name: `${name}\u0000\ud800` } });
+  const xml = invoice({ lines: [{ version: undefined, quantity: 1, name: `${name}\u0000\ud800` }] });
   expect(textsAt(xml, "InvoiceLine/Item/Name")).toEqual([`${name}\ufffd\ufffd`]);
 });
 

@@ -24,6 +24,7 @@ import { PURCHASES } from "./purchases.ts";
 import { PURCHASING } from "./purchasing.ts";
 import { RECALLS_AND_CODES } from "./recalls.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
+import { RETURNS } from "./returns.ts";
 import { REVIEWS } from "./reviews.ts";
 import { REWARDS } from "./rewards.ts";
 import { RFQS } from "./rfqs.ts";
@@ -62,6 +63,7 @@ export const CASES: readonly Case[] = [
   ...PIECES,
   ...GTINS,
   ...REVIEWS,
+  ...RETURNS,
   ...PURCHASING,
   ...METERS,
   ...GOVERNANCE,

@@ -163,6 +163,12 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
     actionsMatching(/^(?:programme\.|assessor\.|audit\.|certificate\.|accreditation\.grant)/),
   ),
   payments: new ActionPicker(paymentActions),
+  returns: new ActionPicker(
+    actionsMatching(
+      /^(?:part\.register|lot\.import|purchase\.(?:create|confirm)|shipment\.despatch|credit\.)/,
+    ),
+    ...Array.from({ length: 3 }, () => actionsMatching(/^shipment\.(?:adjust|receive)/)),
+  ),
   channels: MAIN_CHAIN_THEME,
   series: SERIES_THEME,
   corrections: new ActionPicker(

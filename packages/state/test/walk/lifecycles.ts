@@ -452,7 +452,8 @@ const LIFECYCLES: readonly Lifecycle[] = [
     statusOf: (it) => it.status,
     transitions: { OPEN: ["DEFAULTED", "PAID"], DEFAULTED: ["PAID", "WAIVED"], PAID: [], WAIVED: [] },
     fieldViolation: (previous, current) =>
-      previous.amount === current.amount && isSame(previous.debtor, current.debtor)
+      previous.amount + (previous.credited ?? 0) === current.amount + (current.credited ?? 0) &&
+      isSame(previous.debtor, current.debtor)
         ? undefined
         : "the debt changed",
   }),

@@ -41,6 +41,14 @@ test.each([
   expect(missing).toEqual([]);
 });
 
+test("RT-1 RT-5 RT-7 invariants hold in a short walk that returns and credits goods", () => {
+  const result = walk(1, { ops: 400, focus: "returns" });
+  summary.add(result);
+  expect(lines(result)).toEqual([]);
+  for (const kind of ["shipment.adjust", "credit.issue"])
+    expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(0);
+});
+
 const FOCUSED_WALKS_MIN = sampleSize({ quick: 1, full: 8 });
 const FOCUSED_WALKS_MAX = 12;
 /** Walks only send these to be refused. modules/identity/staff.test.ts and cost-cap.story cover the rest. */

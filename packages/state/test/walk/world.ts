@@ -42,6 +42,7 @@ export type Focus =
   | "materials"
   | "payments"
   | "channels"
+  | "returns"
   | "series"
   | "corrections";
 

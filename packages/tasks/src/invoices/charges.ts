@@ -53,7 +53,8 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
   const invoice = await client.require(invoices, id);
   const { amount, unpaid, pooled, origin, shipment, creditNote, credited = 0 } = invoice;
   // A refund is no second sale, so the parties export its credit note.
-  if (creditNote && (await getIfReadable(client, creditNotes, creditNote))) return await readCreditCharge(client, creditNote);
+  if (creditNote && (await getIfReadable(client, creditNotes, creditNote)))
+    return await readCreditCharge(client, creditNote);
   const receipt = shipment && (await getIfReadable(client, receiptCharges, shipment));
   const goods = shipment && receipt && (await purchaseCharge(client, shipment, receipt));
   const parts = await Promise.all(invoice.receivables.map((it) => getIfReadable(client, receivables, it)));
@@ -69,7 +70,8 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
     isAssigned &&
       "All or part of this claim has been assigned. A payment on the ledger reaches every holder.",
     ...(goods?.notes ?? []),
-    credited > 0 && `Separate credit notes reduce the amount due by ${await client.money(credited, invoice.currency)}.`,
+    credited > 0 &&
+      `Separate credit notes reduce the amount due by ${await client.money(credited, invoice.currency)}.`,
     isWaived && "The paid amount includes a part that its holder waived.",
   ];
   return {
@@ -82,11 +84,13 @@ export async function readInvoiceCharge(client: TaskClient, id: Id<"inv">): Prom
     buyer: await partyOf(client, invoice.debtor),
     payee: payee && (await partyOf(client, payee)),
     isFinancial: !isSale,
-    lines: goods?.lines ?? [{
-      name: `${ITEM_NAMES[origin]} ${await versionTitle(client, invoice.version)}`,
-      version: origin === "order" ? idToText("vers", invoice.version) : undefined,
-      quantity: 1,
-    }],
+    lines: goods?.lines ?? [
+      {
+        name: `${ITEM_NAMES[origin]} ${await versionTitle(client, invoice.version)}`,
+        version: origin === "order" ? idToText("vers", invoice.version) : undefined,
+        quantity: 1,
+      },
+    ],
     currency: await client.currency(invoice.currency),
     allowances: [],
     total: amount + credited,
@@ -105,7 +109,9 @@ export async function readReceiptCharge(client: TaskClient, id: Id<"ship">): Pro
       "Name a received shipment of one of your purchase orders.",
       "WRONG_STATUS",
     );
-  return await (receipt.invoice ? readInvoiceCharge(client, receipt.invoice) : purchaseCharge(client, id, receipt));
+  return await (receipt.invoice
+    ? readInvoiceCharge(client, receipt.invoice)
+    : purchaseCharge(client, id, receipt));
 }
 
 /** The buyer pays royalties and fees from escrow. The maker's share comes from escrow unless it is invoiced. */
@@ -168,11 +174,13 @@ export async function readOrderCharge(client: TaskClient, id: Id<"ordr">): Promi
     buyer: await partyOf(client, terms.buyer),
     payee: undefined,
     isFinancial: false,
-    lines: [{
-      name: await versionTitle(client, terms.version),
-      version: idToText("vers", terms.version),
-      quantity: outcome.units,
-    }],
+    lines: [
+      {
+        name: await versionTitle(client, terms.version),
+        version: idToText("vers", terms.version),
+        quantity: outcome.units,
+      },
+    ],
     currency: await client.currency(terms.currency),
     paid: amounts.total,
     paymentTerms: "Paid from escrow on the Touchmark ledger.",

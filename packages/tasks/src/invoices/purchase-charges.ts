@@ -12,7 +12,12 @@ export async function partyOf(client: TaskClient, id: Id<"acct">): Promise<Ledge
 }
 
 /** Ignores any invoice on the ledger. `amount` is the total of a credit note. */
-export async function purchaseCharge(client: TaskClient, shipment: Id<"ship">, document: ReceiptCharge | CreditNote, amount?: number): Promise<Charge> {
+export async function purchaseCharge(
+  client: TaskClient,
+  shipment: Id<"ship">,
+  document: ReceiptCharge | CreditNote,
+  amount?: number,
+): Promise<Charge> {
   const { order, currency, rows, total } = await readChargedLines(client, document, amount);
   if (total === undefined)
     throw new InputError(
@@ -58,14 +63,16 @@ export async function readCreditCharge(client: TaskClient, id: Id<"crdn">): Prom
   const earlier = charge.lines.reduce((sum, it) => sum + (it.amount ?? 0), 0) - charge.total;
   const terms = [
     deducted > 0 && `${await client.money(deducted, note.currency)} is deducted from the invoice.`,
-    refund !== undefined && `${await client.money(note.amount - deducted, note.currency)} is refunded under ${idToText("inv", refund)}.`,
+    refund !== undefined &&
+      `${await client.money(note.amount - deducted, note.currency)} is refunded under ${idToText("inv", refund)}.`,
   ];
   return {
     ...charge,
     id: idToText("crdn", id),
     credits: invoice === undefined ? charge.id : idToText("inv", invoice),
     issuedAt: note.issuedAt,
-    lines: charge.lines.length > 0 ? charge.lines : [{ name: "Price reduction", version: undefined, quantity: 1 }],
+    lines:
+      charge.lines.length > 0 ? charge.lines : [{ name: "Price reduction", version: undefined, quantity: 1 }],
     allowances: earlier > 0 ? [{ reason: "Credited earlier", amount: earlier }] : [],
     paid: 0,
     paymentTerms: terms.filter((it) => it !== false).join(" ") || "Settled as agreed.",

@@ -21,8 +21,13 @@ export async function purchasingLines(client: TaskClient, it: Op): Promise<reado
       ...(await Promise.all(it.items.map((item) => itemLine(client, item)))),
     ];
   if (it.kind === "shipment.adjust")
-    return await adjustmentSummary(client, { ...it, items: it.items.map(({ item }) => item) }, it.items.map(({ quantity }) => quantity));
-  if (it.kind === "credit.issue" && it.basis.kind === "goods") return await creditSummary(client, it.shipment, it.basis.items);
+    return await adjustmentSummary(
+      client,
+      { ...it, items: it.items.map(({ item }) => item) },
+      it.items.map(({ quantity }) => quantity),
+    );
+  if (it.kind === "credit.issue" && it.basis.kind === "goods")
+    return await creditSummary(client, it.shipment, it.basis.items);
   if (it.kind === "shipment.receive") {
     const { adjusts, items } = await client.require(shipments, it.shipment);
     const accepted = items.map(({ quantity }, at) => {

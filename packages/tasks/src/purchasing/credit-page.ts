@@ -1,7 +1,20 @@
 /** The lines of receipts and credit notes with their prices, for confirmations, pages and exports. */
 import { type CurrencyFormat, formatMeasurement, formatMoney } from "@touchmark/client/text";
 import { type Id, Quantity } from "@touchmark/core";
-import { type Adjustment, type ChargedLine, type CreditNote, chargedTotal, creditFor, creditNotes, designVersions, type ItemQuantity, purchaseOrders, receiptCharges, shipments, unitOfVersion } from "@touchmark/state";
+import {
+  type Adjustment,
+  type ChargedLine,
+  type CreditNote,
+  chargedTotal,
+  creditFor,
+  creditNotes,
+  designVersions,
+  type ItemQuantity,
+  purchaseOrders,
+  receiptCharges,
+  shipments,
+  unitOfVersion,
+} from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { purchaseCurrency } from "./prices.ts";
@@ -16,13 +29,19 @@ async function describeLine(client: TaskClient, line: ChargedLine, currency: Cur
 }
 
 /** `amount` is the ledger's total, if it has one. `total` is undefined if the caller cannot read every price. */
-export async function readChargedLines(client: TaskClient, { purchase, hiddenPrices, lines }: Document, amount?: number) {
+export async function readChargedLines(
+  client: TaskClient,
+  { purchase, hiddenPrices, lines }: Document,
+  amount?: number,
+) {
   const order = await client.require(purchaseOrders, purchase);
   const currency = await purchaseCurrency(client, order.currency);
   // The order's current prices can differ from those at the receipt.
   const unpriced = order.lines.map((it) => ({ ...it, price: undefined }));
   const hidden = await readableLines(client, { lines: unpriced, hiddenPrices });
-  const priced = lines.filter((it) => it.quantity > 0).map((it) => ({ ...it, price: it.price ?? hidden[it.line]?.price }));
+  const priced = lines
+    .filter((it) => it.quantity > 0)
+    .map((it) => ({ ...it, price: it.price ?? hidden[it.line]?.price }));
   const rows = await Promise.all(priced.map((it) => describeLine(client, it, currency)));
   const total = hiddenPrices === undefined && amount !== undefined ? amount : chargedTotal(priced);
   return { order, currency, rows, total: priced.every((it) => it.price !== undefined) ? total : undefined };
@@ -34,7 +53,11 @@ export async function readCreditPage(client: TaskClient, id: Id<"crdn">) {
 }
 
 /** Empty if the shipment charged nothing. */
-export async function creditSummary(client: TaskClient, shipment: Id<"ship">, items: readonly ItemQuantity[]): Promise<readonly SummaryLine[]> {
+export async function creditSummary(
+  client: TaskClient,
+  shipment: Id<"ship">,
+  items: readonly ItemQuantity[],
+): Promise<readonly SummaryLine[]> {
   const { order } = await client.require(shipments, shipment);
   if (order === undefined) return [];
   // A node must not be able to hide the cost by denying this read.
@@ -43,7 +66,10 @@ export async function creditSummary(client: TaskClient, shipment: Id<"ship">, it
   const { rows, total, currency } = await readChargedLines(client, { ...charge, lines }, amount);
   return [
     ...rows.map((it) => ({ label: `Credit for ${it.part}`, value: formatMeasurement(it.quantity, it.unit) })),
-    { label: "Credit note", value: total === undefined ? "at the original prices" : formatMoney(total, currency) },
+    {
+      label: "Credit note",
+      value: total === undefined ? "at the original prices" : formatMoney(total, currency),
+    },
   ];
 }
 
@@ -60,12 +86,18 @@ export async function adjustmentSummary(
   quantities: readonly number[],
 ): Promise<readonly SummaryLine[]> {
   const { reference, order } = await client.require(shipments, shipment);
-  const subject = [{ label: ADJUSTMENT_TITLES[purpose], value: reference }, { label: "Reason", value: reason }];
+  const subject = [
+    { label: ADJUSTMENT_TITLES[purpose], value: reference },
+    { label: "Reason", value: reason },
+  ];
   if (purpose === "raise" || order === undefined) return subject;
   const moved = items.map((item, at) => ({ item, quantity: Quantity.of(quantities[at] ?? 0) }));
   return [
     ...subject,
     ...(await creditSummary(client, shipment, moved)),
-    { label: "Purchase order", value: reopens ? "The goods are to be delivered again" : "Its quantities are reduced" },
+    {
+      label: "Purchase order",
+      value: reopens ? "The goods are to be delivered again" : "Its quantities are reduced",
+    },
   ];
 }

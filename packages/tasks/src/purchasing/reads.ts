@@ -159,7 +159,10 @@ export const showShipment = read({
     receiver: out.participant("Receiver", (it) => it.shipment.receiver),
     purchase: out.reference("Purchase order", "pord", (it) => it.shipment.order),
     adjusts: out.reference("Original shipment", "ship", (it) => it.shipment.adjusts?.shipment),
-    purpose: out.text("Purpose", ({ shipment: { adjusts: it } }) => it && `${ADJUSTMENT_TITLES[it.purpose]} that shipment: ${it.reason}`),
+    purpose: out.text(
+      "Purpose",
+      ({ shipment: { adjusts: it } }) => it && `${ADJUSTMENT_TITLES[it.purpose]} that shipment: ${it.reason}`,
+    ),
     adjusted: out.texts("Later changes", (it) => it.adjusted),
     despatched: out.time("Despatched", (it) => it.shipment.despatchedAt),
     deadline: out.time("Deadline", ({ shipment: it }) => (it.endedAt ? undefined : it.until)),
@@ -230,9 +233,16 @@ export const showCreditNote = read({
     reason: out.text("Reason", (it) => it.note.reason),
     issued: out.time("Issued", (it) => it.note.issuedAt),
     currency: out.currency((it) => it.currency.code),
-    total: out.outsideMoney("Total", (it) => it.total, (it) => it.currency),
+    total: out.outsideMoney(
+      "Total",
+      (it) => it.total,
+      (it) => it.currency,
+    ),
     invoice: out.reference("Invoice", "inv", (it) => it.note.invoice),
-    deducted: out.moneyIn((it) => it.note.currency)("Deducted from the invoice", (it) => it.note.deducted || undefined),
+    deducted: out.moneyIn((it) => it.note.currency)(
+      "Deducted from the invoice",
+      (it) => it.note.deducted || undefined,
+    ),
     refund: out.reference("Refund", "inv", (it) => it.note.refund),
     lines: out.table(
       "Lines",
@@ -241,7 +251,11 @@ export const showCreditNote = read({
         part: row.text("Part", (it) => it.part),
         quantity: row.quantity("Quantity", (it) => [it.quantity, it.unit]),
         price: row.text("Price", (it) => it.price && formatUnitPrice(it.price, it.currency, it.unit)),
-        amount: row.outsideMoney("Amount", (it) => it.amount, (it) => it.currency),
+        amount: row.outsideMoney(
+          "Amount",
+          (it) => it.amount,
+          (it) => it.currency,
+        ),
         currency: row.currency((it) => it.currency.code),
       }),
       "This is a price reduction.",

@@ -2,7 +2,15 @@
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, shortId } from "@touchmark/client/text";
 import { bytesToKey, equalBytes, type Id, must, Quantity } from "@touchmark/core";
-import { type AdjustedGoods, countPositions, type Lot, lots, type Positions, type Shipment, subtractPositions } from "@touchmark/state";
+import {
+  type AdjustedGoods,
+  countPositions,
+  type Lot,
+  lots,
+  type Positions,
+  type Shipment,
+  subtractPositions,
+} from "@touchmark/state";
 import type { Found } from "../records/names.ts";
 import { findMine } from "../records/related.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
@@ -30,9 +38,12 @@ function stockFrom(own: readonly Stock[], delivered: Id<"lot">): readonly Stock[
   for (let size = 0; size < known.size; ) {
     size = known.size;
     for (const { id, record } of own)
-      if (record.parents.length > 0 && record.parents.every((it) => known.has(bytesToKey(it)))) known.add(bytesToKey(id));
+      if (record.parents.length > 0 && record.parents.every((it) => known.has(bytesToKey(it))))
+        known.add(bytesToKey(id));
   }
-  return ["QUARANTINED", "OPEN"].flatMap((status) => own.filter((it) => known.has(bytesToKey(it.id)) && it.record.status === status));
+  return ["QUARANTINED", "OPEN"].flatMap((status) =>
+    own.filter((it) => known.has(bytesToKey(it.id)) && it.record.status === status),
+  );
 }
 
 function commonPositions(named: Positions, held: Positions = []): Positions {
@@ -49,7 +60,11 @@ export async function pickAdjustedGoods(
   const own = chosen ?? (await findMine(client, lots, (it, me) => equalBytes(it.owner, me)));
   const items: AdjustedGoods[] = [];
   const lines: SummaryLine[] = [];
-  for (const { item, description: label, unit, ...wanted } of await namedGoods(client, shipment, input.goods)) {
+  for (const { item, description: label, unit, ...wanted } of await namedGoods(
+    client,
+    shipment,
+    input.goods,
+  )) {
     const { goods, receipt } = must(shipment.items[item], "the item");
     if (goods.kind === "unit") {
       items.push({ item, lot: undefined, quantity: wanted.quantity });
@@ -61,7 +76,9 @@ export async function pickAdjustedGoods(
     for (const { id: lot, record } of chosen ?? (delivered ? stockFrom(own, delivered) : [])) {
       const positions = wanted.positions && commonPositions(wanted.positions, record.positions);
       const taken = items.reduce((sum, it) => sum + (it.lot && equalBytes(it.lot, lot) ? it.quantity : 0), 0);
-      const quantity = positions ? countPositions(positions) : Math.min(missing, record.left - record.reserved - taken);
+      const quantity = positions
+        ? countPositions(positions)
+        : Math.min(missing, record.left - record.reserved - taken);
       if (quantity <= 0) continue;
       missing -= quantity;
       items.push({ item, lot, quantity: Quantity.of(quantity), positions });

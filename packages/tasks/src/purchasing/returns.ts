@@ -2,7 +2,15 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMoney } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { type Adjustment, CORRECTION_REASON_BYTES_MAX, isGoingBack, lots, purchaseOrders, type Shipment, shipments } from "@touchmark/state";
+import {
+  type Adjustment,
+  CORRECTION_REASON_BYTES_MAX,
+  isGoingBack,
+  lots,
+  purchaseOrders,
+  type Shipment,
+  shipments,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { ITEM_QUANTITY } from "../fields/structures.ts";
 import { participantName } from "../records/names.ts";
@@ -28,23 +36,40 @@ const DOCUMENT_FIELDS = {
   reference: field.text("Reference", "Your number for this document"),
   reason: field.text("Reason", "It stays in the history", { bytesMax: CORRECTION_REASON_BYTES_MAX }),
 };
-const GOODS = field.text("Goods", "An SSCC, a serial number or range, or a quantity such as PIN-8=5").structured(ITEM_QUANTITY).list();
+const GOODS = field
+  .text("Goods", "An SSCC, a serial number or range, or a quantity such as PIN-8=5")
+  .structured(ITEM_QUANTITY)
+  .list();
 
 const RETURN_FIELDS = {
   shipment: deliveryField((it, { isMe }) => isMe(it.receiver)),
   goods: GOODS,
   ...DOCUMENT_FIELDS,
   replace: field.flag("Ask for a replacement", "The order line reopens. Otherwise it is reduced"),
-  lot: field.record(lots, { hint: "Take the goods from this lot", where: (it, { isMe }) => isMe(it.owner) }).optional().under("Advanced"),
-  until: field.deadline("Deadline", "If it is not accepted by then, you can take it back").default("30d").under("Advanced"),
+  lot: field
+    .record(lots, { hint: "Take the goods from this lot", where: (it, { isMe }) => isMe(it.owner) })
+    .optional()
+    .under("Advanced"),
+  until: field
+    .deadline("Deadline", "If it is not accepted by then, you can take it back")
+    .default("30d")
+    .under("Advanced"),
 };
 
-async function buildAdjustment(client: TaskClient, input: Values<typeof RETURN_FIELDS>, purpose: Adjustment["purpose"]) {
+async function buildAdjustment(
+  client: TaskClient,
+  input: Values<typeof RETURN_FIELDS>,
+  purpose: Adjustment["purpose"],
+) {
   const { shipment, reference, reason } = input;
   const original = await client.require(shipments, shipment);
   const { items, lines } = await pickAdjustedGoods(client, original, input);
   const terms = { shipment, purpose, reason, reopens: input.replace === true };
-  const summary = await adjustmentSummary(client, { ...terms, items: items.map((it) => it.item) }, items.map((it) => it.quantity));
+  const summary = await adjustmentSummary(
+    client,
+    { ...terms, items: items.map((it) => it.item) },
+    items.map((it) => it.quantity),
+  );
   await client.confirm({
     title: `Send ${reference} to ${await participantName(client, purpose === "raise" ? original.receiver : original.sender)}`,
     lines: [...lines, ...summary],
@@ -104,23 +129,43 @@ const CREDIT_FIELDS = {
   ...DOCUMENT_FIELDS,
   goods: GOODS.optional(),
   // The order's currency need not be one of the ledger's, so this is not a money field.
-  amount: field.text("Amount", "A price reduction instead of goods, such as 12.50").optional().hiddenBy("goods"),
+  amount: field
+    .text("Amount", "A price reduction instead of goods, such as 12.50")
+    .optional()
+    .hiddenBy("goods"),
 };
 
-async function creditBasis(client: TaskClient, { shipment: id, goods, amount: text }: Values<typeof CREDIT_FIELDS>) {
+async function creditBasis(
+  client: TaskClient,
+  { shipment: id, goods, amount: text }: Values<typeof CREDIT_FIELDS>,
+) {
   const shipment = await client.require(shipments, id);
   if (shipment.order === undefined)
-    throw new InputError(`${shipment.reference} charged nothing`, "Name a shipment of a purchase order.", "WRONG_STATUS");
+    throw new InputError(
+      `${shipment.reference} charged nothing`,
+      "Name a shipment of a purchase order.",
+      "WRONG_STATUS",
+    );
   if ((goods === undefined) === (text === undefined))
     throw new InputError("a credit note is for goods or for an amount", "Give exactly one of them.");
   if (text === undefined) {
-    const items = (await namedGoods(client, shipment, goods ?? [])).map(({ item, quantity }) => ({ item, quantity }));
+    const items = (await namedGoods(client, shipment, goods ?? [])).map(({ item, quantity }) => ({
+      item,
+      quantity,
+    }));
     return { basis: { kind: "goods", items } as const, lines: await creditSummary(client, id, items) };
   }
-  const currency = await purchaseCurrency(client, (await client.require(purchaseOrders, shipment.order)).currency);
+  const currency = await purchaseCurrency(
+    client,
+    (await client.require(purchaseOrders, shipment.order)).currency,
+  );
   const { amount, per } = parseUnitPrice(text, currency, "pcs");
-  if (per !== 1) throw new InputError(`${text} has too many decimal places`, `Use at most ${currency.decimals}.`);
-  return { basis: { kind: "price", amount } as const, lines: [{ label: "Credit note", value: formatMoney(amount, currency) }] };
+  if (per !== 1)
+    throw new InputError(`${text} has too many decimal places`, `Use at most ${currency.decimals}.`);
+  return {
+    basis: { kind: "price", amount } as const,
+    lines: [{ label: "Credit note", value: formatMoney(amount, currency) }],
+  };
 }
 
 export const createCreditNote = task({
@@ -138,7 +183,9 @@ export const createCreditNote = task({
       await client.confirm({
         title: `Issue ${reference} to ${await participantName(client, receiver)}`,
         lines,
-        notes: ["With payment on the ledger, it reduces your part of the unpaid invoice. You owe the buyer the rest."],
+        notes: [
+          "With payment on the ledger, it reduces your part of the unpaid invoice. You owe the buyer the rest.",
+        ],
       });
       return op("credit.issue", { shipment, reference, reason, basis });
     });
@@ -146,6 +193,10 @@ export const createCreditNote = task({
   },
   report({ input, result }) {
     const credit = idToText("crdn", result);
-    return { message: `Issued credit note ${input.reference}.`, fields: { credit }, next: [suggest("purchase.credit.show", credit)] };
+    return {
+      message: `Issued credit note ${input.reference}.`,
+      fields: { credit },
+      next: [suggest("purchase.credit.show", credit)],
+    };
   },
 });

@@ -145,11 +145,19 @@ export async function shipmentWarnings(client: TaskClient, shipment: Shipment): 
   );
 }
 
-async function describeAdjustments(client: TaskClient, id: Id<"ship">, { items }: Shipment): Promise<readonly string[]> {
+async function describeAdjustments(
+  client: TaskClient,
+  id: Id<"ship">,
+  { items }: Shipment,
+): Promise<readonly string[]> {
   const totals = (await getIfReadable(client, receiptAdjustments, id))?.items;
   return items.flatMap(({ unit }, at) => {
     const it = totals?.[at];
-    return Object.entries({ returned: it?.return, "fewer received": it?.lower, "more received": it?.raise }).flatMap(([label, quantity]) =>
+    return Object.entries({
+      returned: it?.return,
+      "fewer received": it?.lower,
+      "more received": it?.raise,
+    }).flatMap(([label, quantity]) =>
       quantity ? [`Item ${at + 1}: ${formatMeasurement(quantity, unit)} ${label}`] : [],
     );
   });

@@ -239,7 +239,9 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
     ],
     // An acknowledgement must not cover a warning that arrived after the caller looked.
     // The id fixes the terms of an adjustment, whose credit can only decrease.
-    ...((adjusts !== undefined || marks.some((it) => it !== undefined)) && { terms: termsDigest(input.shipment, marks.join()) }),
+    ...((adjusts !== undefined || marks.some((it) => it !== undefined)) && {
+      terms: termsDigest(input.shipment, marks.join()),
+    }),
   });
   return op("shipment.receive", { shipment: input.shipment, differences });
 }

@@ -67,10 +67,12 @@ export const CreditNotesPage = listPage({
 
 export const PurchaseOrdersPage = listPage({
   ...declaredList(purchaseList),
-  actions: () => (<>
-<StaffTaskButton task={createPurchase} variant="primary" />
-<ButtonLink href="/credit-notes">Credit notes</ButtonLink>
-</>),
+  actions: () => (
+    <>
+      <StaffTaskButton task={createPurchase} variant="primary" />
+      <ButtonLink href="/credit-notes">Credit notes</ButtonLink>
+    </>
+  ),
   searchHint: "Order number",
   isProven: true,
   bulkTasks: [confirmPurchase, closePurchase, cancelPurchase],

@@ -58,6 +58,8 @@ const BY_LABEL: Samples = {
   "production.lot.import: Quantity": "2",
   "production.job.inspect: Units": "in,deg",
   "production.lot.create: Programme": "none",
+  "purchase.credit: Goods": "1=2",
+  "shipment: Goods": "1=2",
   "shipment: Limits": "temperature C=2..8",
   "shipment: Logger key": "3f9a".repeat(16),
   "shipment: Packing file": new File(["pallet,part,quantity\nP1,Gear,2"], "packing.csv"),

@@ -98,6 +98,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/labels",
     "/purchase-orders",
     "/purchase-orders/:purchase",
+    "/credit-notes",
     "/shipments",
     "/shipments/:shipment",
     "/shipments/:shipment/receive",

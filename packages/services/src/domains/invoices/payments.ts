@@ -13,6 +13,8 @@ function reasonOf(state: StateView, invoice: Id<"inv">): MovementReason {
 }
 
 export const INVOICE_PAYMENTS: EventRules<Payment> = {
-  "invoice.distributed": (it, state) => [{ ...invoicePayment(it, reasonOf(state, it.invoice)), from: it.debtor }],
+  "invoice.distributed": (it, state) => [
+    { ...invoicePayment(it, reasonOf(state, it.invoice)), from: it.debtor },
+  ],
   "receivable.paid": (it, state) => [{ ...invoicePayment(it, reasonOf(state, it.invoice)), to: it.payee }],
 };

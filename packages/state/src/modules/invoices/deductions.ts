@@ -15,10 +15,17 @@ const receivableCredited = event(
   { invoice: invoiceId, receivable: receivableId, holder: acct, ...moneyFields },
   named("holder"),
 );
-export const DEDUCTION_EVENTS = [receivableCredited, invoiceDistributed, receivablePaid, invoiceClosed] as const;
+export const DEDUCTION_EVENTS = [
+  receivableCredited,
+  invoiceDistributed,
+  receivablePaid,
+  invoiceClosed,
+] as const;
 
 function isOwnAndFree(ctx: Context, { holder, pledge, offer }: Receivable): boolean {
-  return equalBytes(holder, ctx.acting) && pledge === undefined && (offer === undefined || ctx.now > offer.until);
+  return (
+    equalBytes(holder, ctx.acting) && pledge === undefined && (offer === undefined || ctx.now > offer.until)
+  );
 }
 
 function reduceReceivable(ctx: Context, id: Id<"rcv">, amount: Amount): void {
@@ -34,8 +41,17 @@ function reduceReceivable(ctx: Context, id: Id<"rcv">, amount: Amount): void {
     unpaid: Amount.of(it.unpaid - amount),
     interest: Amount.of(it.interest - waived),
   });
-  putReceivable(ctx, id, { ...before, ...reduced(before), offer: undefined, ...(isSettled && { status: "PAID", recourse: undefined }) });
-  ctx.put(invoices, invoice, { ...debt, ...reduced(debt), credited: Amount.of((debt.credited ?? 0) + amount) });
+  putReceivable(ctx, id, {
+    ...before,
+    ...reduced(before),
+    offer: undefined,
+    ...(isSettled && { status: "PAID", recourse: undefined }),
+  });
+  ctx.put(invoices, invoice, {
+    ...debt,
+    ...reduced(debt),
+    credited: Amount.of((debt.credited ?? 0) + amount),
+  });
   ctx.emit(receivableCredited, { invoice, receivable: id, holder, currency, amount });
 }
 

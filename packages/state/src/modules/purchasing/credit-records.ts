@@ -1,5 +1,15 @@
 /** What each receipt has charged, and the credit notes against it. Carriers and financiers can read neither. */
-import { Amount, type Id, idSchema, list, Nanos, optional, Quantity, tuple, type ValueOf } from "@touchmark/core";
+import {
+  Amount,
+  type Id,
+  idSchema,
+  list,
+  Nanos,
+  optional,
+  Quantity,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { versionId } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { invoiceId } from "../../records/finance.ts";
@@ -7,7 +17,18 @@ import { acct } from "../../records/identity.ts";
 import { entity, type Manifest } from "../../records/manifest.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { isAmong, recordParties } from "../../store/visibility.ts";
-import { adjustmentReason, hiddenPricesSchema, itemIndex, lineAmount, lineIndex, purchaseOrderId, SHIPMENT_ITEMS_MAX, shipmentId, tradeReference, unitPrice } from "./records.ts";
+import {
+  adjustmentReason,
+  hiddenPricesSchema,
+  itemIndex,
+  lineAmount,
+  lineIndex,
+  purchaseOrderId,
+  SHIPMENT_ITEMS_MAX,
+  shipmentId,
+  tradeReference,
+  unitPrice,
+} from "./records.ts";
 
 export const creditNoteId = idSchema("crdn");
 
@@ -27,7 +48,8 @@ export type ChargedLine = ValueOf<typeof chargedLine>;
 
 export function chargedTotal(lines: readonly ChargedLine[]): number {
   return lines.reduce(
-    (sum, { price, offset, quantity }) => sum + lineAmount(price, offset + quantity) - lineAmount(price, offset),
+    (sum, { price, offset, quantity }) =>
+      sum + lineAmount(price, offset + quantity) - lineAmount(price, offset),
     0,
   );
 }
@@ -54,7 +76,9 @@ export const receiptCharges = keyspace(
   3800,
   shipmentId,
   receiptCharge,
-  recordParties<Id<"ship">, ReceiptCharge>("The buyer and the supplier", (member, it) => isAmong(member, [it.buyer, it.supplier])),
+  recordParties<Id<"ship">, ReceiptCharge>("The buyer and the supplier", (member, it) =>
+    isAmong(member, [it.buyer, it.supplier]),
+  ),
   "blinded",
 );
 
@@ -78,7 +102,11 @@ export function quantityOfItem(items: readonly ItemQuantity[], item: number): nu
 }
 
 const adjustedItem = tuple({ return: Quantity.schema, lower: Quantity.schema, raise: Quantity.schema });
-const receiptAdjustment = tuple({ sender: acct, receiver: acct, items: list(adjustedItem, 1, SHIPMENT_ITEMS_MAX) });
+const receiptAdjustment = tuple({
+  sender: acct,
+  receiver: acct,
+  items: list(adjustedItem, 1, SHIPMENT_ITEMS_MAX),
+});
 export type ReceiptAdjustment = ValueOf<typeof receiptAdjustment>;
 /** RT-2: the quantities of each item that adjustments have moved, by purpose. */
 export const receiptAdjustments = keyspace(
@@ -86,7 +114,9 @@ export const receiptAdjustments = keyspace(
   3801,
   shipmentId,
   receiptAdjustment,
-  recordParties<Id<"ship">, ReceiptAdjustment>("The sender and the receiver", (member, it) => isAmong(member, [it.sender, it.receiver])),
+  recordParties<Id<"ship">, ReceiptAdjustment>("The sender and the receiver", (member, it) =>
+    isAmong(member, [it.sender, it.receiver]),
+  ),
   "blinded",
 );
 
@@ -113,9 +143,17 @@ export const creditNotes = entity(
     3802,
     creditNoteId,
     creditNote,
-    recordParties<Id<"crdn">, CreditNote>("The buyer and the supplier", (member, it) => isAmong(member, [it.buyer, it.supplier])),
+    recordParties<Id<"crdn">, CreditNote>("The buyer and the supplier", (member, it) =>
+      isAmong(member, [it.buyer, it.supplier]),
+    ),
   ),
-  { noun: "credit", namedBy: "reference", path: "credits", columns: ["reference", "supplier", "buyer"], linkIndex: 77 },
+  {
+    noun: "credit",
+    namedBy: "reference",
+    path: "credits",
+    columns: ["reference", "supplier", "buyer"],
+    linkIndex: 77,
+  },
 );
 
 export const creditsManifest = {
@@ -123,8 +161,18 @@ export const creditsManifest = {
   keyspaces: [receiptCharges, receiptAdjustments, creditNotes],
   commands: { credit: "Credit notes for received goods" },
   refusals: {
-    RECEIPT_MISMATCH: [3800, "The goods are not from this delivery", "Name the shipment that delivered them. A lot that was merged with other goods cannot be returned."],
-    CREDIT_EXCEEDED: [3801, "Credits would exceed what the receipt charged", "Credit less. If prices are hidden, credit quantities instead of an amount."],
+    RECEIPT_MISMATCH: [
+      3800,
+      "The goods are not from this delivery",
+      "Name the shipment that delivered them. A lot that was merged with other goods cannot be returned.",
+    ],
+    CREDIT_EXCEEDED: [
+      3801,
+      "Credits would exceed what the receipt charged",
+      "Credit less. If prices are hidden, credit quantities instead of an amount.",
+    ],
   },
-  staffAreas: { orders: { reads: ["receiptCharges", "receiptAdjustments", "creditNotes"], events: ["credit"] } },
+  staffAreas: {
+    orders: { reads: ["receiptCharges", "receiptAdjustments", "creditNotes"], events: ["credit"] },
+  },
 } as const satisfies Manifest;

@@ -10,20 +10,51 @@ import { invoiceIssued } from "../invoice-lifecycle/events.ts";
 import { issueInvoice } from "../invoice-lifecycle/transitions.ts";
 import { DEDUCTION_EVENTS, deductFromInvoice } from "../invoices/deductions.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
-import { type CreditNote, chargedTotal, creditFor, creditNoteId, creditNotes, itemQuantity, quantityOfItem, receiptCharges } from "./credit-records.ts";
+import {
+  type CreditNote,
+  chargedTotal,
+  creditFor,
+  creditNoteId,
+  creditNotes,
+  itemQuantity,
+  quantityOfItem,
+  receiptCharges,
+} from "./credit-records.ts";
 import { commitSupplier, NO_INTEREST, payForReceipt } from "./payment.ts";
-import { adjustmentReason, purchaseOrderId, purchaseOrders, SHIPMENT_ITEMS_MAX, type ShipmentItem, shipmentId, shipments, tradeReference } from "./records.ts";
+import {
+  adjustmentReason,
+  purchaseOrderId,
+  purchaseOrders,
+  SHIPMENT_ITEMS_MAX,
+  type ShipmentItem,
+  shipmentId,
+  shipments,
+  tradeReference,
+} from "./records.ts";
 
 const creditIssued = event(
   "credit.issued",
   3801,
-  { credit: creditNoteId, supplier: acct, buyer: acct, purchase: purchaseOrderId, shipment: shipmentId, invoice: optional(invoiceId), ...correctionFields },
+  {
+    credit: creditNoteId,
+    supplier: acct,
+    buyer: acct,
+    purchase: purchaseOrderId,
+    shipment: shipmentId,
+    invoice: optional(invoiceId),
+    ...correctionFields,
+  },
   named("supplier", "buyer"),
 );
 export const CREDIT_EVENTS = [creditIssued, invoiceIssued, ...DEDUCTION_EVENTS] as const;
 
 /** PO-5, RT-5: pays for a receipt, and records its lines. Call it before the order counts the receipt. */
-export function chargeReceipt(ctx: Context, shipment: Id<"ship">, purchase: Id<"pord">, items: readonly ShipmentItem[]): void {
+export function chargeReceipt(
+  ctx: Context,
+  shipment: Id<"ship">,
+  purchase: Id<"pord">,
+  items: readonly ShipmentItem[],
+): void {
   const order = ctx.require(purchaseOrders, purchase);
   // Rounding each line's cumulative amount makes the total independent of how deliveries are split.
   const offsets = new Map<number, Quantity>();
@@ -60,13 +91,30 @@ export function issueCreditNote(
   const order = ctx.require(purchaseOrders, purchase);
   const { currency } = order;
   commitSupplier(ctx, { ...order, lines }, amount);
-  ctx.put(receiptCharges, shipment, { ...charge, lines: chargedLines, credited: Amount.of(charge.credited + amount) });
+  ctx.put(receiptCharges, shipment, {
+    ...charge,
+    lines: chargedLines,
+    credited: Amount.of(charge.credited + amount),
+  });
   const credit = ctx.newId("crdn");
   const deducted = invoice === undefined ? Amount.of(0) : deductFromInvoice(ctx, invoice, amount);
   const rest = Amount.of(order.payment.kind === "outside" ? 0 : amount - deducted);
   const { version } = must(lines[0] ?? chargedLines[0], "a line");
-  const source = { origin: "credit", order: undefined, purchaseOrder: purchase, creditNote: credit, version } as const;
-  const debt = { ...source, debtor: supplier, creditor: buyer, currency, amount: rest, lateInterest: NO_INTEREST };
+  const source = {
+    origin: "credit",
+    order: undefined,
+    purchaseOrder: purchase,
+    creditNote: credit,
+    version,
+  } as const;
+  const debt = {
+    ...source,
+    debtor: supplier,
+    creditor: buyer,
+    currency,
+    amount: rest,
+    lateInterest: NO_INTEREST,
+  };
   const refund = rest === 0 ? undefined : issueInvoice(ctx, debt, ctx.parameter("repaymentTerm"));
   const subject = { supplier, buyer, purchase, shipment, invoice, reason };
   const money = { hiddenPrices, currency, amount, deducted, refund };
@@ -82,7 +130,10 @@ export const issueCredit = operation({
     shipment: shipmentId,
     reference: tradeReference,
     reason: adjustmentReason,
-    basis: variant({ goods: [1, { items: list(itemQuantity, 1, SHIPMENT_ITEMS_MAX) }], price: [2, { amount: Amount.schema }] }),
+    basis: variant({
+      goods: [1, { items: list(itemQuantity, 1, SHIPMENT_ITEMS_MAX) }],
+      price: [2, { amount: Amount.schema }],
+    }),
   },
   who: "The supplier",
   rights: { staff: ["finance", "integration"], session: "scoped", essential: false },
@@ -94,7 +145,9 @@ export const issueCredit = operation({
   run(ctx, fields) {
     const { shipment, basis } = fields;
     requireActing(ctx, ctx.require(shipments, shipment).sender);
-    const charge = ctx.get(receiptCharges, shipment) ?? refuse("WRONG_STATUS", { reason: "nothing was received on a purchase order" });
+    const charge =
+      ctx.get(receiptCharges, shipment) ??
+      refuse("WRONG_STATUS", { reason: "nothing was received on a purchase order" });
     if (basis.kind === "price") {
       check(basis.amount > 0, "AMOUNT_ZERO");
       check(basis.amount <= chargedTotal(charge.lines) - charge.credited, "CREDIT_EXCEEDED");

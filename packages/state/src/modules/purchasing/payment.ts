@@ -16,9 +16,9 @@ interface PricedLines {
 }
 
 function countOutsidePayment(ctx: Context, { currency, lines }: PricedLines, amount: number): void {
-    const isMeasured =
-      ctx.get(currencies, currency) !== undefined && lines.every((it) => it.price !== undefined);
-    ctx.countTrade(isMeasured ? { currency, amount: Amount.of(amount) } : undefined);
+  const isMeasured =
+    ctx.get(currencies, currency) !== undefined && lines.every((it) => it.price !== undefined);
+  ctx.countTrade(isMeasured ? { currency, amount: Amount.of(amount) } : undefined);
 }
 
 function requireOwnKeyOrStaff(ctx: Context): void {
@@ -27,7 +27,11 @@ function requireOwnKeyOrStaff(ctx: Context): void {
 }
 
 /** RT-8: the acting supplier gives up `amount`. A default does not prevent it, because the buyer only gains. */
-export function commitSupplier(ctx: Context, terms: PricedLines & Pick<PurchaseOrder, "payment">, amount: number): void {
+export function commitSupplier(
+  ctx: Context,
+  terms: PricedLines & Pick<PurchaseOrder, "payment">,
+  amount: number,
+): void {
   if (terms.payment.kind === "outside") countOutsidePayment(ctx, terms, amount);
   else if (amount > 0) {
     requireOwnKeyOrStaff(ctx);
@@ -73,5 +77,9 @@ export function payForReceipt(
   }
   const { period, lateInterest } = payment.kind === "invoice" ? payment.terms : DUE_AT_ONCE;
   const source = { origin: "purchase", order: undefined, ...receipt } as const;
-  return issueInvoice(ctx, { ...source, debtor: buyer, creditor: supplier, currency, amount, lateInterest }, period);
+  return issueInvoice(
+    ctx,
+    { ...source, debtor: buyer, creditor: supplier, currency, amount, lateInterest },
+    period,
+  );
 }

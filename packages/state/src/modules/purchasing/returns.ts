@@ -2,7 +2,19 @@
  * RT-1 to RT-4: returns and corrections of a receipt. Each is a shipment, so its goods are locked until the other
  * party agrees, and keep their links and marks. See docs/spec/modules/returns.md.
  */
-import { Amount, boolean, equalBytes, type Id, list, must, Nanos, optional, Quantity, tuple, type ValueOf } from "@touchmark/core";
+import {
+  Amount,
+  boolean,
+  equalBytes,
+  type Id,
+  list,
+  must,
+  Nanos,
+  optional,
+  Quantity,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -11,12 +23,40 @@ import { named } from "../../store/visibility.ts";
 import { openObject } from "../identity/guards.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { requireOwnLot, ZERO } from "../lot-lifecycle/stock.ts";
-import { creditFor, type ItemQuantity, quantityOfItem, type ReceiptAdjustment, type ReceiptCharge, receiptAdjustments, receiptCharges } from "./credit-records.ts";
+import {
+  creditFor,
+  type ItemQuantity,
+  quantityOfItem,
+  type ReceiptAdjustment,
+  type ReceiptCharge,
+  receiptAdjustments,
+  receiptCharges,
+} from "./credit-records.ts";
 import { CREDIT_EVENTS, issueCreditNote } from "./credits.ts";
 import { changed as purchaseChanged, putPurchase } from "./orders.ts";
 import { commitBuyer } from "./payment.ts";
-import { type Adjustment, adjustmentPurpose, adjustmentReason, isGoingBack, itemIndex, lineAmount, purchaseOrders, SHIPMENT_ITEMS_MAX, type Shipment, shipmentId, shipments, tradeReference } from "./records.ts";
-import { DESPATCH_CODES, DESPATCH_EVENTS, type DespatchItem, eventOf, sendShipment, shipmentEventFields } from "./shipments.ts";
+import {
+  type Adjustment,
+  adjustmentPurpose,
+  adjustmentReason,
+  isGoingBack,
+  itemIndex,
+  lineAmount,
+  purchaseOrders,
+  SHIPMENT_ITEMS_MAX,
+  type Shipment,
+  shipmentId,
+  shipments,
+  tradeReference,
+} from "./records.ts";
+import {
+  DESPATCH_CODES,
+  DESPATCH_EVENTS,
+  type DespatchItem,
+  eventOf,
+  sendShipment,
+  shipmentEventFields,
+} from "./shipments.ts";
 
 /** The lots that can lie between a returned lot and its delivery. */
 const RETURN_ANCESTORS_MAX = 32;
@@ -25,7 +65,13 @@ const RETURN_ANCESTORS_MAX = 32;
 const adjusted = event(
   "shipment.adjusted",
   3800,
-  { ...shipmentEventFields, adjustment: shipmentId, purpose: adjustmentPurpose, received: list(Quantity.schema, 1, SHIPMENT_ITEMS_MAX), ...correctionFields },
+  {
+    ...shipmentEventFields,
+    adjustment: shipmentId,
+    purpose: adjustmentPurpose,
+    received: list(Quantity.schema, 1, SHIPMENT_ITEMS_MAX),
+    ...correctionFields,
+  },
   named("sender", "receiver"),
 );
 export const ADJUSTMENT_EVENTS = [adjusted, purchaseChanged, ...CREDIT_EVENTS] as const;
@@ -41,11 +87,20 @@ function requireFromDelivery(ctx: Context, lot: Id<"lot">, delivered: Id<"lot">,
     if (equalBytes(id, delivered)) continue;
     const { parents, owner } = ctx.require(lots, id);
     ancestors.push(...parents);
-    check(parents.length > 0 && !equalBytes(owner, other) && ancestors.length <= RETURN_ANCESTORS_MAX, "RECEIPT_MISMATCH", { lot });
+    check(
+      parents.length > 0 && !equalBytes(owner, other) && ancestors.length <= RETURN_ANCESTORS_MAX,
+      "RECEIPT_MISMATCH",
+      { lot },
+    );
   }
 }
 
-function toDespatchItem(ctx: Context, original: Shipment, isRaise: boolean, { item, lot: part, ...portion }: AdjustedGoods): DespatchItem {
+function toDespatchItem(
+  ctx: Context,
+  original: Shipment,
+  isRaise: boolean,
+  { item, lot: part, ...portion }: AdjustedGoods,
+): DespatchItem {
   const { goods, receipt, line: ordered } = original.items[item] ?? refuse("NOT_FOUND", { item });
   const line = isRaise ? ordered : undefined;
   if (goods.kind === "unit") {
@@ -61,15 +116,23 @@ function toDespatchItem(ctx: Context, original: Shipment, isRaise: boolean, { it
 }
 
 /** RT-2: the totals with these quantities added. Refuses if they exceed the receipt. */
-function totalsWith(ctx: Context, { shipment, purpose }: Adjustment, added: readonly ItemQuantity[]): ReceiptAdjustment {
+function totalsWith(
+  ctx: Context,
+  { shipment, purpose }: Adjustment,
+  added: readonly ItemQuantity[],
+): ReceiptAdjustment {
   const { sender, receiver, items } = ctx.require(shipments, shipment);
   const earlier = ctx.get(receiptAdjustments, shipment)?.items;
   const totals = items.map(({ quantity: sent, receipt }, item) => {
     const { accepted } = must(receipt, "the item's receipt");
     const before = earlier?.[item] ?? { return: ZERO, lower: ZERO, raise: ZERO };
-    const free = purpose === "raise" ? sent - accepted - before.raise : accepted - before.return - before.lower;
+    const free =
+      purpose === "raise" ? sent - accepted - before.raise : accepted - before.return - before.lower;
     const quantity = quantityOfItem(added, item);
-    check(quantity <= free, "QUANTITY_EXCEEDED", { item, reason: "the delivery does not have this quantity left" });
+    check(quantity <= free, "QUANTITY_EXCEEDED", {
+      item,
+      reason: "the delivery does not have this quantity left",
+    });
     return { ...before, [purpose]: Quantity.of(before[purpose] + quantity) };
   });
   return { sender, receiver, items: totals };
@@ -103,7 +166,11 @@ export const adjust = operation({
     items: list(adjustedGoods, 1, SHIPMENT_ITEMS_MAX),
   },
   who: "The receiver of a received shipment. To raise the receipt, its sender",
-  rights: { staff: ["buyer", "production", "warehouse", "quality", "integration"], session: "scoped", essential: false },
+  rights: {
+    staff: ["buyer", "production", "warehouse", "quality", "integration"],
+    session: "scoped",
+    essential: false,
+  },
   description:
     "Return received goods, or propose to lower or raise a wrong receipt. This creates a shipment, which can carry quarantined lots, and which the other party accepts with `shipment.receive`. With `reopens`, the supplier is to deliver the goods again.",
   codes: [...DESPATCH_CODES, "RECEIPT_MISMATCH", "IN_DEFAULT"],
@@ -116,8 +183,17 @@ export const adjust = operation({
     requireActing(ctx, isRaise ? sender : receiver);
     check(status === "RECEIVED", "WRONG_STATUS", { status, expected: "RECEIVED" });
     check(!isGoingBack(original), "WRONG_STATUS", { reason: "the receipt of a return is final" });
-    check(!reopens || (!isRaise && order !== undefined), "WRONG_STATUS", { reason: "there is no order line to reopen" });
-    const adjusts = { shipment, purpose, reopens, items: items.map((it) => it.item), by: authorOf(ctx), reason };
+    check(!reopens || (!isRaise && order !== undefined), "WRONG_STATUS", {
+      reason: "there is no order line to reopen",
+    });
+    const adjusts = {
+      shipment,
+      purpose,
+      reopens,
+      items: items.map((it) => it.item),
+      by: authorOf(ctx),
+      reason,
+    };
     const goods = items.map((it) => toDespatchItem(ctx, original, isRaise, it));
     totalsWith(ctx, adjusts, items);
     if (!isRaise) countReturn(ctx, adjusts, items);
@@ -128,7 +204,12 @@ export const adjust = operation({
 });
 
 /** RT-3: an open proposal ends, because the buyer committed to it against the old quantities. */
-function reduceOrder(ctx: Context, { purchase, lines: charged }: ReceiptCharge, { reopens }: Adjustment, items: readonly ItemQuantity[]): void {
+function reduceOrder(
+  ctx: Context,
+  { purchase, lines: charged }: ReceiptCharge,
+  { reopens }: Adjustment,
+  items: readonly ItemQuantity[],
+): void {
   const order = ctx.require(purchaseOrders, purchase);
   const { buyer, supplier } = order;
   const lines = [...order.lines];
@@ -155,7 +236,9 @@ export function acceptAdjustment(ctx: Context, id: Id<"ship">, adjusts: Adjustme
   const original = ctx.require(shipments, shipment);
   const totals = totalsWith(ctx, adjusts, items);
   ctx.put(receiptAdjustments, shipment, totals);
-  const received = totals.items.map((it, at) => Quantity.of((original.items[at]?.receipt?.accepted ?? 0) - it.lower));
+  const received = totals.items.map((it, at) =>
+    Quantity.of((original.items[at]?.receipt?.accepted ?? 0) - it.lower),
+  );
   ctx.emit(adjusted, { ...eventOf(shipment, original), adjustment: id, purpose, received, by, reason });
   // RT-8: closing an order must stop staff from paying for more.
   if (order !== undefined && ctx.require(purchaseOrders, order).status === "CLOSED") ctx.requireApproval();

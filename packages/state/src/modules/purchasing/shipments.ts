@@ -122,7 +122,11 @@ export const despatchItem = variant({
 });
 export type DespatchItem = ValueOf<typeof despatchItem>;
 
-function lockGoods(ctx: Context, item: DespatchItem, allowsQuarantine: boolean): Omit<ShipmentItem, "receipt"> {
+function lockGoods(
+  ctx: Context,
+  item: DespatchItem,
+  allowsQuarantine: boolean,
+): Omit<ShipmentItem, "receipt"> {
   const { line } = item;
   if (item.kind === "lot") {
     const { version, unit, status } = requireOwnLot(ctx, item.lot);
@@ -159,7 +163,9 @@ function bookDespatch(ctx: Context, { order: id, receiver, items, adjusts }: Shi
     return;
   }
   // RT-4: the goods of a raised receipt arrived before the order was closed.
-  let order = adjusts ? requirePurchase(ctx, id, "CONFIRMED", "CLOSED") : requirePurchase(ctx, id, "CONFIRMED");
+  let order = adjusts
+    ? requirePurchase(ctx, id, "CONFIRMED", "CLOSED")
+    : requirePurchase(ctx, id, "CONFIRMED");
   requireActing(ctx, order.supplier);
   check(equalBytes(receiver, order.buyer), "LINE_MISMATCH", { reason: "the receiver is not the buyer" });
   for (const [item, { line, version, quantity }] of items.entries()) {
@@ -190,22 +196,25 @@ function recordSsccs(ctx: Context, blocks: SsccBlocks): void {
 }
 
 const despatchFields = {
-    ...shipmentTermsFields,
-    items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX),
-    packingKey: packingKeySchema,
-    caseCodes: trailing(ssccBlocksSchema),
-  } as const;
+  ...shipmentTermsFields,
+  items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX),
+  packingKey: packingKeySchema,
+  caseCodes: trailing(ssccBlocksSchema),
+} as const;
 export const DESPATCH_CODES = [
-    "REFERENCE_USED",
-    "SSCC_USED",
-    "SAME_PARTY",
-    "LINE_MISMATCH",
-    "LINE_EXCEEDED",
-    ...PIECE_CODES,
-    ...STOCK_CODES,
-    ...SELLABLE_CODES,
-  ] as const;
-export const DESPATCH_EVENTS = [despatched, itemDespatched, ...SPLIT_EVENTS, lotOfferLapsed, offerLapsed] as const;
+  "REFERENCE_USED",
+  "LINE_EXCEEDED",
+  ...PIECE_CODES,
+  ...STOCK_CODES,
+  ...SELLABLE_CODES,
+] as const;
+export const DESPATCH_EVENTS = [
+  despatched,
+  itemDespatched,
+  ...SPLIT_EVENTS,
+  lotOfferLapsed,
+  offerLapsed,
+] as const;
 
 export const despatch = operation({
   name: "shipment.despatch",
@@ -215,7 +224,7 @@ export const despatch = operation({
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
     "Send quantities of OPEN lots, and units that you hold and could sell, to a verified participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line.",
-  codes: DESPATCH_CODES,
+  codes: [...DESPATCH_CODES, "SSCC_USED", "SAME_PARTY", "LINE_MISMATCH"],
   events: DESPATCH_EVENTS,
   objects: ({ order, items }) => [
     ...(order === undefined ? [] : [order]),
@@ -224,37 +233,52 @@ export const despatch = operation({
   run: (ctx, fields) => sendShipment(ctx, fields),
 });
 
-export function sendShipment(ctx: Context, fields: TupleOf<typeof despatchFields>, adjusts?: Adjustment): void {
-  const { reference, receiver, order, packingList, ssccs, logger, until, items, packingKey, caseCodes = [] } = fields;
-    const sender = ctx.acting;
-    check(!equalBytes(sender, receiver), "SAME_PARTY");
-    for (const party of [sender, receiver]) requireVerified(ctx, party);
-    check(ctx.get(shipmentReferences, { sender, reference }) === undefined, "REFERENCE_USED", { reference });
-    check(until > ctx.now, "DEADLINE_PASSED");
-    requireWithin(ctx, until, "deadlineMax");
-    requireDistinct(ssccs);
-    recordSsccs(ctx, [...toSsccBlocks(ssccs), ...caseCodes]);
-    if (packingList !== undefined) requireOwnFile(ctx, packingList);
-    if (logger !== undefined) checkLogger(ctx, logger);
-    const id = ctx.newId("ship");
-    const locked = items.map((it) => lockGoods(ctx, it, adjusts !== undefined));
-    const shipment: Shipment = {
-      ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey, adjusts },
-      items: locked.map((it) => ({ ...it, receipt: undefined })),
-      despatchedAt: ctx.now,
-      handovers: [],
-      breach: undefined,
-      endedAt: undefined,
-      status: "IN_TRANSIT",
-    };
-    bookDespatch(ctx, shipment);
-    // This also keeps the sender's account open for its payment.
-    openObject(ctx, sender);
-    ctx.put(shipments, id, shipment);
-    ctx.put(shipmentReferences, { sender, reference }, id);
-    for (const [item, it] of locked.entries())
-      ctx.emit(itemDespatched, { ...eventOf(id, shipment), item, ...it });
-    ctx.emit(despatched, { ...eventOf(id, shipment), reference, purchase: order });
+export function sendShipment(
+  ctx: Context,
+  fields: TupleOf<typeof despatchFields>,
+  adjusts?: Adjustment,
+): void {
+  const {
+    reference,
+    receiver,
+    order,
+    packingList,
+    ssccs,
+    logger,
+    until,
+    items,
+    packingKey,
+    caseCodes = [],
+  } = fields;
+  const sender = ctx.acting;
+  check(!equalBytes(sender, receiver), "SAME_PARTY");
+  for (const party of [sender, receiver]) requireVerified(ctx, party);
+  check(ctx.get(shipmentReferences, { sender, reference }) === undefined, "REFERENCE_USED", { reference });
+  check(until > ctx.now, "DEADLINE_PASSED");
+  requireWithin(ctx, until, "deadlineMax");
+  requireDistinct(ssccs);
+  recordSsccs(ctx, [...toSsccBlocks(ssccs), ...caseCodes]);
+  if (packingList !== undefined) requireOwnFile(ctx, packingList);
+  if (logger !== undefined) checkLogger(ctx, logger);
+  const id = ctx.newId("ship");
+  const locked = items.map((it) => lockGoods(ctx, it, adjusts !== undefined));
+  const shipment: Shipment = {
+    ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey, adjusts },
+    items: locked.map((it) => ({ ...it, receipt: undefined })),
+    despatchedAt: ctx.now,
+    handovers: [],
+    breach: undefined,
+    endedAt: undefined,
+    status: "IN_TRANSIT",
+  };
+  bookDespatch(ctx, shipment);
+  // This also keeps the sender's account open for its payment.
+  openObject(ctx, sender);
+  ctx.put(shipments, id, shipment);
+  ctx.put(shipmentReferences, { sender, reference }, id);
+  for (const [item, it] of locked.entries())
+    ctx.emit(itemDespatched, { ...eventOf(id, shipment), item, ...it });
+  ctx.emit(despatched, { ...eventOf(id, shipment), reference, purchase: order });
 }
 
 export const handOver = operation({

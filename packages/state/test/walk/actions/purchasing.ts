@@ -2,6 +2,7 @@ import { DAY, Duration, type Id, Quantity } from "@touchmark/core";
 import type { purchasingModule } from "../../../src/modules/purchasing/module.ts";
 import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts.ts";
 import {
+  isGoingBack,
   isPurchaseOpen,
   type LineTerms,
   type PurchaseOrder,
@@ -158,6 +159,43 @@ function onShipment(draw: (world: World, id: Id<"ship">, shipment: Shipment) => 
   };
 }
 
+function adjust(world: World): WalkAction | undefined {
+  const found = world.pickLikely(shipments, (it) => it.status === "RECEIVED" && !isGoingBack(it));
+  if (found === undefined) return undefined;
+  const [shipment, { sender, receiver, items, order }] = found;
+  const [item, { quantity: sent, receipt }] = world.pick([...items.entries()]);
+  const accepted = receipt?.accepted ?? 0;
+  const isRaise = accepted === 0 || (accepted < sent && world.chance(0.3));
+  const party = isRaise ? sender : receiver;
+  const lot = world.chance(0.2) ? lotWith(world, "OPEN", (it) => isSame(it.owner, party))?.[0] : undefined;
+  return world.by(party, {
+    kind: "shipment.adjust",
+    shipment,
+    purpose: isRaise ? "raise" : world.pick(["return", "lower"] as const),
+    reference: newName(world),
+    reason: "Cracked",
+    reopens: !isRaise && order !== undefined && world.chance(0.5),
+    until: world.deadline(DAY),
+    items: [{ item, lot, quantity: world.quantityNear(isRaise ? sent - accepted : accepted) }],
+  });
+}
+
+function issueCredit(world: World): WalkAction | undefined {
+  const found = world.pickLikely(shipments, (it) => it.status === "RECEIVED" && it.order !== undefined);
+  if (found === undefined) return undefined;
+  const [shipment, { sender, items }] = found;
+  const quantity = world.quantityNear(items[0]?.receipt?.accepted ?? 0);
+  return world.by(sender, {
+    kind: "credit.issue",
+    shipment,
+    reference: newName(world),
+    reason: "Late",
+    basis: world.chance(0.5)
+      ? { kind: "price", amount: world.amountUpTo(9) }
+      : { kind: "goods", items: [{ item: 0, quantity }] },
+  });
+}
+
 function handOver(world: World, shipment: Id<"ship">, { handovers, sender }: Shipment): WalkAction {
   const carrier = world.withRole("carrier");
   return world.by(handovers.at(-1)?.carrier ?? sender, { kind: "shipment.handOver", shipment, carrier });
@@ -200,6 +238,8 @@ export const purchasingActions: ActionTable<keyof (typeof purchasingModule)["ope
   "purchase.cancel": [1, changeStatus("purchase.cancel", "PLACED")],
   "purchase.close": [0.5, changeStatus("purchase.close", "CONFIRMED")],
   "purchase.receive": [1.5, receiveOutside],
+  "credit.issue": [1.5, issueCredit],
+  "shipment.adjust": [2, adjust],
   "shipment.despatch": [6, despatch],
   "shipment.handOver": [1.2, onShipment(handOver)],
   "shipment.reportBreach": [1.5, onShipment(reportBreach)],

@@ -2,6 +2,7 @@
 import { bytesToKey, DAY, bytesToHex as hex, type Id, must, type Nanos } from "@touchmark/core";
 import { registry } from "../../../src/modules/all.ts";
 import { contracts } from "../../../src/modules/contracts/records.ts";
+import { creditNotes } from "../../../src/modules/purchasing/credit-records.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
@@ -118,8 +119,13 @@ function* goodsLost(step: Step): Iterable<string> {
     records.receivables,
     (it) => it.holder,
     (old, next) =>
-      addsNobody(old.offer, next.offer) && (isSame(old.holder, next.holder) || isOffered(old.offer)),
+      next.amount === old.amount &&
+      addsNobody(old.offer, next.offer) &&
+      (isSame(old.holder, next.holder) || isOffered(old.offer)),
   );
+  for (const { key, old, next } of changesOf(step, records.receivables))
+    if (old?.pledge !== undefined && next?.amount !== old.amount)
+      yield `pledged receivable ${hex(key)} was reduced`;
 }
 
 /** The other checks rely on these records as proof of consent. */
@@ -131,6 +137,7 @@ function* forgedGrants(step: Step): Iterable<string> {
       it.taken || it.order ? [] : [it.grantor],
     ),
     appointment: changesOf(step, records.assessors).map(({ key }) => key.company),
+    "credit note": createdIn(step, creditNotes).map(([, it]) => it.supplier),
     session: createdIn(step, records.sessions).map(([, it]) => it.grantor),
     delegation: createdIn(step, records.delegations).map(([key]) => key.from),
     "offer of a design": createdIn(step, records.designOffers).map(

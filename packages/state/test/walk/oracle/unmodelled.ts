@@ -117,6 +117,8 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "purchase.agree": PURCHASE,
   "purchase.receive": ["WRONG_STATUS", "JOB_REQUIRED"],
   "shipment.despatch": [...SHIPMENT, "NOT_YOURS", "WRONG_STATUS", "DUPLICATE", "KEY_INVALID"],
+  "shipment.adjust": [...SHIPMENT, ...PURCHASE, "NOT_YOURS", "WRONG_STATUS"],
+  "credit.issue": ["NOT_FOUND", "CLOSED", "WRONG_STATUS"],
   "shipment.handOver": ["NOT_FOUND", "CLOSED"],
   "shipment.reportBreach": ["READING_UNSIGNED"],
   // WRONG_STATUS: a block has spread to a shipped lot.

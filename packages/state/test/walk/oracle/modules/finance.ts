@@ -298,7 +298,7 @@ function claimRecourse(execution: Execution, id: string): void {
 
 function followReceivable(execution: Execution, event: Named): void {
   const { ctx } = execution;
-  if (event.kind === "receivable.split" || event.kind === "receivable.paid") return;
+  if (["receivable.split", "receivable.paid", "receivable.credited"].includes(event.kind)) return;
   if (event.kind === "receivable.offered") return offer(execution, event);
   const id = show(event["receivable"]);
   const { invoice, pledge } = receivableOf(ctx, id);
@@ -317,10 +317,60 @@ function followReceivable(execution: Execution, event: Named): void {
   }
 }
 
-/** Applies an event of an invoice, receivable or advance to the model. */
+/** RT-7: returns the part of the credit that the invoice does not absorb. */
+function deduct(execution: Execution, id: string, credit: bigint): bigint {
+  const { ctx } = execution;
+  const { parts } = invoiceOf(ctx, id);
+  const pooled = leftIn(ctx, poolOf(execution, id));
+  const due = () => sum(parts.map((it) => receivableOf(ctx, it).unpaid)) - pooled;
+  let rest = credit;
+  for (const part of parts) {
+    const { holder, pledge, offer, unpaid, amount } = receivableOf(ctx, part);
+    const cut = min(min(rest, unpaid), due());
+    if (cut === 0n || holder !== ctx.acting || pledge !== undefined || (offer?.until ?? -1n) >= ctx.now)
+      continue;
+    chargeInterest(ctx, id);
+    setReceivable(ctx, part, {
+      amount: amount - cut,
+      unpaid: unpaid - cut,
+      ...(cut === unpaid && { interest: 0n, recourse: undefined }),
+    });
+    setInvoice(ctx, id, { face: invoiceOf(ctx, id).face - cut });
+    rest -= cut;
+  }
+  if (pooled > 0n && due() === 0n) distribute(execution, id);
+  return rest;
+}
+
+function followCredit(execution: Execution, event: Named): void {
+  const { ctx } = execution;
+  const { receipts, purchases } = ctx.model.series;
+  const id = show(event["shipment"]);
+  const receipt = must(receipts.get(id), "a receipt");
+  const [credit, ...credits] = receipt.credits;
+  if (credit === undefined) return expect(execution, false, `RT-5 unexpected credit note for ${id}`);
+  receipts.set(id, { ...receipt, credits });
+  const {
+    buyer,
+    supplier = "",
+    currency,
+    payment,
+  } = must(purchases.get(show(event["purchase"])), "an order");
+  if (payment.kind === "outside") return;
+  const amount = receipt.invoice === undefined ? credit : deduct(execution, receipt.invoice, credit);
+  const lateInterest = { bpsPerYear: 0, capBps: 0 };
+  issue(
+    execution,
+    { debtor: supplier, creditor: buyer, order: undefined, currency, amount, lateInterest },
+    ctx.parameter("repaymentTerm"),
+  );
+}
+
+/** Applies an event of an invoice, receivable, credit note or advance to the model. */
 export function followFinance(execution: Execution, event: Named): void {
   const isTimer = execution.ctx.acting === undefined;
   if (event.kind.startsWith("advance.")) followAdvance(execution, event);
+  else if (event.kind === "credit.issued") followCredit(execution, event);
   else if (event.kind.startsWith("receivable.")) followReceivable(execution, event);
   else if (isTimer && event === execution.events[0]) mature(execution, show(event["invoice"]));
   else if (!isTimer && event.kind === "invoice.funded") pay(execution, event);

@@ -5,6 +5,7 @@ import type { Effect, OpOf } from "../modules/payments.ts";
 import * as batches from "./batches.ts";
 import * as parts from "./parts.ts";
 import * as purchases from "./purchases.ts";
+import { adjust, issueCredit } from "./returns.ts";
 import { amend, reverse } from "./reversals.ts";
 import * as shipments from "./shipments.ts";
 
@@ -32,6 +33,8 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "purchase.propose": purchases.propose,
   "purchase.agree": purchases.agree,
   "purchase.receive": purchases.receive,
+  "credit.issue": issueCredit,
+  "shipment.adjust": adjust,
   "shipment.despatch": shipments.despatch,
   "shipment.handOver": shipments.handOver,
   "shipment.reportBreach": shipments.reportBreach,

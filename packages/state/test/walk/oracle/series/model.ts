@@ -1,5 +1,6 @@
 /** The oracle's records of parts, batches, purchase orders and shipments. */
 
+import type { Op } from "../../../../src/modules/all.ts";
 import type { LineTerms, PurchaseOrder, Shipment } from "../../../../src/modules/purchasing/records.ts";
 import type { Positions } from "../../../../src/records/materials.ts";
 import { show } from "../encoding.ts";
@@ -35,9 +36,27 @@ export interface ModelItem {
   readonly line: number | undefined;
 }
 
+interface ReceivedItem extends ModelItem {
+  /** The receiver's lot, and the order's line before this item. */
+  readonly into: string | undefined;
+  readonly before: ModelLine | undefined;
+  readonly kept: bigint;
+  readonly unaccepted: bigint;
+  readonly uncredited: bigint;
+}
+
+export interface ModelReceipt {
+  readonly items: readonly ReceivedItem[];
+  readonly invoice: string | undefined;
+  readonly creditable: bigint;
+  /** The credits whose events have yet to be followed. */
+  readonly credits: readonly bigint[];
+}
+
 export interface ModelShipment extends Pick<Shipment, "until" | "logger" | "status"> {
   readonly sender: string;
   readonly receiver: string;
+  readonly adjusts?: Extract<Op, { kind: "shipment.adjust" }>;
   readonly carriers: readonly string[];
   readonly order: string | undefined;
   readonly despatchedAt: bigint;
@@ -62,6 +81,7 @@ export class SeriesModel {
   initialPieces = new Map<string, Positions>();
   /** The piece from which each unit was converted. */
   unitPieces = new Map<string, { readonly batch: string; readonly position: number }>();
+  receipts = new Map<string, ModelReceipt>();
   purchases = new Map<string, ModelPurchase>();
   shipments = new Map<string, ModelShipment>();
 
@@ -76,6 +96,7 @@ export class SeriesModel {
     copy.batches = new Map(this.batches);
     copy.initialPieces = new Map(this.initialPieces);
     copy.unitPieces = new Map(this.unitPieces);
+    copy.receipts = new Map(this.receipts);
     copy.purchases = new Map(this.purchases);
     copy.shipments = new Map(this.shipments);
     return copy;

@@ -31,7 +31,7 @@ function checkLines(ctx: OracleContext, { lines, payment }: ModelPurchase): void
   }
 }
 
-function putOrder(ctx: OracleContext, id: string, order: ModelPurchase): void {
+export function putOrder(ctx: OracleContext, id: string, order: ModelPurchase): void {
   checkLines(ctx, order);
   const isComplete =
     OPEN.includes(order.status) && order.lines.every((it) => it.received === BigInt(it.quantity));
@@ -105,7 +105,7 @@ export function agree(ctx: OracleContext, op: OpOf<"purchase.agree">): void {
   putOrder(ctx, show(op.purchase), withLines(ctx, order, order.proposal.lines));
 }
 
-function amountReceived({ price, received }: ModelLine): bigint {
+export function amountReceived({ price, received }: ModelLine): bigint {
   if (price === undefined) return 0n;
   const [product, per] = [BigInt(price.amount) * received, BigInt(price.per)];
   return product / per + (2n * (product % per) >= per ? 1n : 0n);
@@ -142,11 +142,11 @@ export function receive(ctx: OracleContext, op: OpOf<"purchase.receive">): void 
 
 const DUE_AT_ONCE = { period: 1n, lateInterest: { bpsPerYear: 0, capBps: 0 } };
 
-/** PO-5: no spending limit applies. */
-export function pay(ctx: OracleContext, id: string, amount: bigint): void {
+/** PO-5: no spending limit applies. Returns any invoice. */
+export function pay(ctx: OracleContext, id: string, amount: bigint): string | undefined {
   const { model, eventsIfBalancesLag } = ctx;
   const { buyer, supplier = "", currency, payment } = must(model.series.purchases.get(id), "an order");
-  if (payment.kind === "outside" || amount === 0n) return;
+  if (payment.kind === "outside" || amount === 0n) return undefined;
   const invoice = ctx.newId("inv");
   const { free, frozen } = model.balance(buyer, currency);
   const isShort = eventsIfBalancesLag?.some((it) => show(it["invoice"]) === invoice) ?? free < amount;
@@ -155,9 +155,10 @@ export function pay(ctx: OracleContext, id: string, amount: bigint): void {
     addFree(model, buyer, currency, -amount);
     addFree(model, supplier, currency, amount);
     ctx.emit("pay.transferred", { from: buyer, to: supplier, currency, amount });
-    return;
+    return undefined;
   }
   const { period, lateInterest } = payment.kind === "invoice" ? payment.terms : DUE_AT_ONCE;
   const debt = { debtor: buyer, creditor: supplier, order: undefined, currency, amount, lateInterest };
   addInvoice(ctx, invoice, ctx.newId("rcv"), debt, period);
+  return invoice;
 }

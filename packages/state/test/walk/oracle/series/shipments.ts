@@ -15,6 +15,7 @@ import type { ModelItem, ModelShipment } from "./model.ts";
 import { useName } from "./parts.ts";
 import { dividePieces } from "./pieces.ts";
 import { deliver, pay, readOrder } from "./purchases.ts";
+import { acceptAdjustment } from "./returns.ts";
 
 const CARRIERS_MAX = 8;
 
@@ -94,8 +95,8 @@ export function reportBreach(ctx: OracleContext, op: OpOf<"shipment.reportBreach
   ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "QUARANTINED" });
 }
 
-function statusOnArrival({ status }: ModelShipment) {
-  return status === "QUARANTINED" ? status : "OPEN";
+function statusOnArrival({ status, adjusts }: ModelShipment) {
+  return status === "QUARANTINED" || adjusts ? "QUARANTINED" : "OPEN";
 }
 
 export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): void {
@@ -113,28 +114,29 @@ export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): voi
 
 type Difference = OpOf<"shipment.receive">["differences"][number];
 
-/** Returns the accepted quantity. */
+/** Returns the accepted quantity, and the receiver's lot. */
 function receiveItem(
   ctx: OracleContext,
   shipment: ModelShipment,
   { lot, quantity }: ModelItem,
   difference: Difference | undefined,
-): bigint {
+): readonly [bigint, string?] {
   const { model } = ctx;
   const { missing = 0, damaged = 0, rejected = 0, positions } = difference ?? {};
   const accepted = quantity - BigInt(missing) - BigInt(damaged) - BigInt(rejected);
   ctx.check(accepted >= 0n, "QUANTITY_EXCEEDED");
-  if (lot === undefined) return accepted;
+  if (lot === undefined) return [accepted];
   const status = statusOnArrival(shipment);
   setStatus(model, lot, missing > 0 || damaged > 0 ? "QUARANTINED" : status);
-  if (accepted <= 0n) return 0n;
+  if (accepted <= 0n) return [0n];
   const shipped = lotOf(model, lot);
   ctx.check(!shipped.isBlocked, "WRONG_STATUS");
   const { rest } = dividePieces(ctx, shipped.positions, quantity - accepted, positions);
   const id = accepted === quantity ? lot : splitOff(ctx, lot, accepted, rest);
   model.lots.set(id, { ...lotOf(model, id), owner: shipment.receiver, transferred: true, status });
+  if (shipment.adjusts?.purpose === "raise") setStatus(model, id, "OPEN");
   quarantineIfFailed(model, id);
-  return accepted;
+  return [accepted, id];
 }
 
 export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void {
@@ -145,10 +147,30 @@ export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void 
   ctx.check(ctx.acting === receiver, "NOT_YOURS");
   ctx.check(differences.size === op.differences.length, "DUPLICATE");
   let amount = 0n;
-  for (const [at, item] of items.entries()) {
-    const received = receiveItem(ctx, shipment, item, differences.get(at));
+  const results = items.map((item, at) => {
+    const [received, into] = receiveItem(ctx, shipment, item, differences.get(at));
+    const before = ctx.model.series.purchases.get(order ?? "")?.lines[item.line ?? -1];
     if (order !== undefined) amount += deliver(ctx, order, item, { inTransit: -item.quantity, received });
-  }
-  if (order !== undefined) pay(ctx, order, amount);
+    return {
+      ...item,
+      into,
+      before,
+      kept: received,
+      uncredited: received,
+      unaccepted: item.quantity - received,
+    };
+  });
+  const invoice = order && pay(ctx, order, amount);
+  ctx.model.series.receipts.set(show(op.shipment), {
+    items: results,
+    invoice,
+    creditable: amount,
+    credits: [],
+  });
+  acceptAdjustment(
+    ctx,
+    shipment,
+    results.map((it) => it.kept),
+  );
   ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "RECEIVED" });
 }

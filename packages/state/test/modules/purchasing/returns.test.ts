@@ -1,0 +1,178 @@
+import { DAY, must } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { creditRecords, invoices, receivables } from "../../../src/records/finance.ts";
+import { balances } from "../../../src/records/payments.ts";
+import { idIn, plantRole } from "../certification/world.ts";
+import { Company } from "../identity/staff-world.ts";
+import { difference } from "./purchasing-fixture.ts";
+import { ON_TERMS, ReturnFixture } from "./return-fixture.ts";
+
+function freeOf({ ledger }: ReturnFixture, name: string): number {
+  return ledger.view.get(balances, { account: ledger.id(name), currency: "EUR" })?.free ?? 0;
+}
+
+test("RT-1 RT-3 returned goods stay in quarantine, and only the accepted ones are refunded", () => {
+  const it = new ReturnFixture();
+  const before = freeOf(it, "Cy");
+  const { shipment, order, lot } = it.delivery();
+  it.mustSend("Cy", { kind: "lot.quarantine", lot });
+  const [back, ignored] = [it.adjustment(shipment, 30), it.adjustment(shipment, 5)];
+  it.mustSend("Mia", it.receiveOp(back, difference({ rejected: 10 })));
+  expect(it.lotsOf(back)).toMatchObject({
+    shipped: { status: "QUARANTINED", left: 10 },
+    received: { status: "QUARANTINED", left: 20 },
+  });
+  expect(it.purchase(order)).toMatchObject({ status: "COMPLETED", lines: [{ quantity: 80, received: 80 }] });
+  it.ledger.wait(60n * DAY);
+  it.mustSend("Cy", { kind: "shipment.takeBack", shipment: ignored });
+  expect([before - freeOf(it, "Cy"), it.lotsOf(ignored).shipped?.status]).toEqual([800, "QUARANTINED"]);
+});
+
+test("RT-2 attack: goods cannot be returned twice, or against another delivery", () => {
+  const it = new ReturnFixture();
+  const [dear, cheap] = [it.delivery(), it.delivery({ lines: [it.line(100, 1, 1)] })];
+  expect(it.trySend("Cy", it.adjustOp(dear.shipment, 1, {}, cheap.lot))).toBe("RECEIPT_MISMATCH");
+  const back = it.adjustment(dear.shipment, 60);
+  it.creditNote(back);
+  expect(it.trySend("Cy", it.adjustOp(dear.shipment, 41))).toBe("QUANTITY_EXCEEDED");
+  const lot = it.lotsOf(back).id;
+  it.mustSend("Mia", { kind: "lot.release", lot });
+  const gift = it.despatched(it.portion(60, lot));
+  it.mustSend("Cy", it.receiveOp(gift));
+  expect(it.trySend("Cy", it.adjustOp(dear.shipment, 1, {}, it.lotsOf(gift).id))).toBe("RECEIPT_MISMATCH");
+});
+
+test("RT-2 a unit returns once for each delivery", () => {
+  const it = new ReturnFixture();
+  const unit = it.liveUnit();
+  const first = it.despatched(unit);
+  it.mustSend("Cy", it.receiveOp(first));
+  it.mustSend("Mia", it.receiveOp(it.adjustment(first, 1)));
+  it.mustSend("Cy", it.receiveOp(it.despatched(unit)));
+  expect(it.trySend("Cy", it.adjustOp(first, 1))).toBe("QUANTITY_EXCEEDED");
+});
+
+test("RT-3 attack: a proposal from before a return cannot restore the quantity without a commitment", () => {
+  const it = new ReturnFixture();
+  const { shipment, order } = it.delivery({}, 10);
+  const agreement = it.proposed("Cy", order, it.line(100, 10, 1));
+  it.creditNote(it.adjustment(shipment, 50));
+  expect(it.trySend("Mia", agreement)).toBe("WRONG_STATUS");
+});
+
+test("RT-4 a receipt changes only when both parties agree", () => {
+  const it = new ReturnFixture();
+  const { shipment, order } = it.delivery(ON_TERMS, 10);
+  it.mustSend("Cy", { kind: "purchase.close", purchase: order });
+  expect(it.trySend("Cy", it.adjustOp(shipment, 4, { purpose: "raise" }))).toBe("NOT_YOURS");
+  const more = it.adjustment(shipment, 4, { purpose: "raise" });
+  expect(it.trySend("Mia", it.receiveOp(more))).toBe("NOT_YOURS");
+  expect(new Company(it.ledger).hire("Ada", "warehouse").code("Ada", it.receiveOp(more))).toBe(
+    "APPROVAL_NEEDED",
+  );
+  it.mustSend("Cy", it.receiveOp(more));
+  it.creditNote(it.adjustment(shipment, 20, { purpose: "lower" }));
+  expect([it.invoiceOf(more).unpaid, it.invoiceOf(shipment).unpaid]).toEqual([40, 700]);
+  expect([it.purchase(order).lines[0]?.received, it.lotsOf(more).received?.status]).toEqual([74, "OPEN"]);
+});
+
+test("RT-5 RT-6 credits never total more than was charged, however they are rounded", () => {
+  const it = new ReturnFixture();
+  const { shipment } = it.delivery({ ...ON_TERMS, lines: [it.line(100, 1, 2)] });
+  expect([1, 1, 1, 1].map((count) => it.creditNote(it.adjustment(shipment, count)).amount)).toEqual([
+    0, 1, 0, 1,
+  ]);
+  expect([49, 40].map((cents) => it.trySend("Mia", it.creditOp(shipment, cents)))).toEqual([
+    "CREDIT_EXCEEDED",
+    "ok",
+  ]);
+  expect(it.creditNote(it.adjustment(shipment, 96)).amount).toBe(8);
+  expect(it.invoiceOf(shipment)).toMatchObject({ status: "PAID", unpaid: 0, credited: 50 });
+});
+
+test.each(["offered", "sold", "pledged"])(
+  "RT-7 attack: a credit leaves a receivable whole that is %s",
+  (state) => {
+    const it = new ReturnFixture();
+    const { ledger } = it;
+    plantRole(ledger, "Max", "financier");
+    const { shipment } = it.delivery(ON_TERMS);
+    const terms = {
+      amount: 700,
+      price: 1,
+      repayment: state === "pledged" ? 700 : undefined,
+      hasRecourse: false,
+    };
+    const offer = {
+      kind: "receivable.offer",
+      receivable: it.invoiceOf(shipment).receivables[0],
+      to: ledger.id("Max"),
+      until: it.after(DAY),
+    };
+    const receivable = idIn(
+      it.send("Mia", { ...offer, ...terms }),
+      "receivable.offered",
+      "rcv",
+      "receivable",
+    );
+    it.mustSend("Cy", new Company(ledger).pay(1));
+    if (state !== "offered")
+      it.mustSend("Max", { kind: "receivable.accept", receivable, from: ledger.id("Mia"), ...terms });
+    const { deducted, refund } = it.creditNote(it.adjustment(shipment, 50));
+    expect([deducted, ledger.view.get(receivables, receivable)?.unpaid]).toEqual([300, 700]);
+    expect(ledger.view.get(invoices, must(refund, "a refund"))).toMatchObject({
+      amount: 200,
+      debtor: ledger.id("Mia"),
+    });
+  },
+);
+
+test("RT-7 a credit that covers the rest of an invoice pays out its pool", () => {
+  const it = new ReturnFixture();
+  const { shipment } = it.delivery(ON_TERMS);
+  it.mustSend("Cy", { kind: "invoice.pay", invoice: it.invoiceOf(shipment).id, amount: 900 });
+  expect(it.creditNote(it.adjustment(shipment, 30))).toMatchObject({ amount: 300, deducted: 100 });
+  expect(it.invoiceOf(shipment)).toMatchObject({ status: "PAID", paid: 900, pooled: 0 });
+});
+
+test("RT-7 attack: a return ends a default, but does not remove it from the credit record", () => {
+  const it = new ReturnFixture();
+  const { shipment } = it.delivery(ON_TERMS);
+  it.mustSend("Cy", new Company(it.ledger).pay(freeOf(it, "Cy")));
+  it.ledger.wait(90n * DAY);
+  it.creditNote(it.adjustment(shipment, 100));
+  expect(it.invoiceOf(shipment)).toMatchObject({ status: "PAID", interest: 0 });
+  expect(it.ledger.view.get(creditRecords, it.ledger.id("Cy"))).toEqual({ defaults: 1, overdue: 0 });
+});
+
+test("RT-7 without visible prices, a credit note has only quantities", () => {
+  const it = new ReturnFixture();
+  const { shipment } = it.delivery({
+    payment: { kind: "outside" },
+    lines: [{ ...it.line(), price: undefined }],
+  });
+  expect(it.creditNote(it.adjustment(shipment, 30))).toMatchObject({
+    amount: 0,
+    refund: undefined,
+    lines: [{ quantity: 30, offset: 70 }],
+  });
+  const mia = new Company(it.ledger, "Mia").hire("Ben", "finance", 500);
+  expect(mia.code("Ben", it.creditOp(shipment, 1, "goods"))).toBe("APPROVAL_NEEDED");
+  expect([71, 70].map((count) => it.trySend("Mia", it.creditOp(shipment, count, "goods")))).toEqual([
+    "CREDIT_EXCEEDED",
+    "ok",
+  ]);
+});
+
+test("RT-8 attack: cycles of returns and deliveries stay within the limits of both parties' staff", () => {
+  const it = new ReturnFixture();
+  const { shipment, order } = it.delivery();
+  const cy = new Company(it.ledger).hire("Ada", "buyer", 500);
+  const mia = new Company(it.ledger, "Mia").hire("Ben", "warehouse", 500);
+  const sent = cy.send("Ada", [it.adjustOp(shipment, 30, { reopens: true })]);
+  expect(mia.code("Ben", it.receiveOp(idIn(sent, "shipment.despatched", "ship", "shipment")))).toBe("ok");
+  const again = it.despatched(30, { order });
+  expect(cy.code("Ada", it.receiveOp(again))).toBe("ok");
+  expect(cy.code("Ada", it.adjustOp(again, 30, { reopens: true }))).toBe("APPROVAL_NEEDED");
+  expect(mia.code("Ben", it.receiveOp(it.adjustment(again, 30)))).toBe("APPROVAL_NEEDED");
+});
