@@ -77,6 +77,18 @@ taskStories("production", {
     );
   },
 
+  async "a contractor records a deviation that the part's owner has approved"(story) {
+    for (const part of ["BAR-36", "PEG-36"]) await story.run(`part create ${part} --as mia`);
+    await story.run("part bill set PEG-36 BAR-36=1 --as mia");
+    await story.run("part share BAR-36 PEG-36 --with max --may-make --as mia");
+    await story.example(production.approveDeviation);
+    await story.run("production lot import mia/BAR-36 50 --number HEAT-36 --as max");
+    await story.run(
+      "production batch create mia/PEG-36 4 --number LOT-3600 --consumed HEAT-36=5 --deviation Offcut --as max",
+    );
+    expect(await story.read(production.showDeviation)).toContain("Offcut");
+  },
+
   async "an amendment consumes the true lot, and returns the wrong one"(story) {
     for (const part of ["BAR-5", "PEG-5"]) await story.run(`part create ${part} --as mia`);
     await story.run("production lot import BAR-5 50 --number HEAT-5 --as mia");

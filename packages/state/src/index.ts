@@ -128,8 +128,10 @@ export {
   maximumOf,
   minimumOf,
   type Supply,
+  type SupplyKind,
   suppliedBy,
 } from "./modules/bills/matching.ts";
+export { versionsOfSupplies, withRevisions } from "./modules/bills/revisions.ts";
 export { isAppointed } from "./modules/certification/assessors.ts";
 export {
   type CertificateStatus,

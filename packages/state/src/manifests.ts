@@ -31,6 +31,7 @@ import { certificatesManifest } from "./records/certificates.ts";
 import { certificationManifest } from "./records/certification.ts";
 import { channelsManifest } from "./records/channels.ts";
 import { designsManifest, partsManifest } from "./records/designs.ts";
+import { deviationsManifest } from "./records/deviations.ts";
 import { engineManifest } from "./records/engine.ts";
 import { fabricationManifest } from "./records/fabrication.ts";
 import { filesManifest } from "./records/files.ts";
@@ -76,6 +77,7 @@ export const ALL_MANIFESTS = [
   financeManifest,
   billsManifest,
   fabricationManifest,
+  deviationsManifest,
   unitsManifest,
   gtinsManifest,
   reviewsManifest,

@@ -128,6 +128,9 @@ when | who     | action | result
 +1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=S-9 isQuarantined=no}] -> lot spares
 +1 s | Mia | batch.declare version=board quantity=<10~30> number=B-3 scrap=0 consumed=[{lot=timers quantity=<20~90>}] -> job mistaken, lot mistake
 +1 s | Mia | job.amend job=mistaken batch=mistake reason=<Timer~Driver> added=[{lot=spares quantity=<2~7>}] returned=[]
++1 s | Mia | batch.declare version=board quantity=<3~4> number=S-2 scrap=0 consumed=[] deviation=<Timer~Driver>
+     | and | part.share versions=[board] with=<Sue~Moe> mayMake=yes
+     | and | part.approveDeviation version=board maker=<Sue~Moe> quantity=<5~500> until=@9 d reason=<Timer~Driver>
 +1 s | Mia | batch.reverse lot=mistake reason=<Timer~Driver> quantity=<10~5> returned=[{lot=timers quantity=<20~15>}]
 
 # The notices are the same, but the recalls reach different companies and quantities.
@@ -145,5 +148,6 @@ when | who     | action | result
 =    | Max     | lot.split lot=boards quantities=[100] | REFUSED
 =    | Max     | batch.reverse lot=boards reason=Timer quantity=100 returned=[] | REFUSED
 =    | Max     | job.amend job=openJob reason=Timer added=[] returned=[] | REFUSED
+=    | Max     | part.approveDeviation version=board maker=Sue quantity=0 until=@9 d reason=Timer | REFUSED
 =    | Max     | offer.take offer=offer qty=10 | REFUSED
 +1 s | Ada     | pay.transfer to=Max currency=EUR amount=1

@@ -120,6 +120,8 @@ const traceNode = tuple({
   /** The valid passes. `/v1/warnings` has the failed and revoked ones. */
   certificates: list(tuple({ id: idText(), standard: searchLine }), 0, CERTIFICATES_MAX),
   hasFailedInspection: boolean,
+  /** DV-1: set for a lot whose batch differs from its bill. */
+  hasDeviation: boolean,
   edges: list(traceEdge, 0, SEARCH_PAGE_MAX),
   /** The `after` of this node's next page of edges. */
   next: optional(countSchema),
@@ -166,6 +168,11 @@ export const listStock = get("/v1/stock", {
     part: optionalId(
       "vers",
       "Only lots of this version, and of the suppliers' parts that the owner buys as it.",
+    ),
+    revisions: choiceParameter(
+      "Whether `part` stands for all its revisions.",
+      ["one", "all"] as const,
+      "one",
     ),
     batch: textParameter("Only this batch number, or this class of raw material, in any case.", SEARCH_TEXT),
     status: choiceParameter("Only lots with this status.", STOCK_STATUSES, "ANY"),

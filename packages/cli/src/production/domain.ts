@@ -5,6 +5,12 @@ export const productionDomain: Domain = {
   topLevel: [
     { name: "production", position: 210, summary: "Machines, lots, jobs, the agent and the gateway" },
   ],
-  nouns: ["production batch", "production job", "production lot", "production machine"],
+  nouns: [
+    "production batch",
+    "production deviation",
+    "production job",
+    "production lot",
+    "production machine",
+  ],
   load: () => import("./index.ts"),
 };

@@ -152,6 +152,7 @@ export function batchFields(batch: Batch | undefined): Row {
     batch: batch.number,
     "made on": timeToText(batch.madeOn).split("T")[0],
     evidence: ORIGIN_TEXT[batch.origin],
+    ...(batch.hasDeviation && { deviation: "The material differs from the bill" }),
     ...(batch.verdict === "FAIL" && { warning: "The batch failed its inspection" }),
   };
 }

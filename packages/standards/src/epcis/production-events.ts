@@ -86,7 +86,7 @@ export const LOT_MAPPINGS: Mappings = {
   "lot.withdrawn": (it, facts) =>
     measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning", "inactive") }),
   "lot.blocked": (it, facts) => lotEvent(wholeLot(facts, it.lot), step("holding", "non_sellable_other")),
-  "lot.unblocked": (it, facts) => lotEvent(wholeLot(facts, it.lot), step("other", "active")),
+  "lot.unblocked": (it, facts) => lotEvent(wholeLot(facts, it.lot), step("other")),
   "lot.quarantined": (it) => quarantineEvent(it, step("holding", "non_sellable_other")),
   "lot.quarantineEnded": (it) => quarantineEvent(it, step("other", "active")),
   "lot.gtinAssigned": (it, facts) =>
@@ -175,6 +175,9 @@ export const BATCH_MAPPINGS: Mappings = {
     it.isWhole || it.quantity === 0
       ? undefined
       : measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning", "inactive") }),
+  "part.deviated": (it, facts) =>
+    it.lot &&
+    lotEvent(wholeLot(facts, it.lot), { ...step("other", "active"), "touchmark:deviation": it.reason }),
   "batch.inspected": (it, facts) =>
     lotEvent(wholeLot(facts, it.lot), {
       ...step("inspecting", it.verdict === "PASS" ? "conformant" : "non_conformant"),

@@ -9,6 +9,7 @@ export * from "./certificates.ts";
 export * from "./certification.ts";
 export * from "./channels.ts";
 export * from "./designs.ts";
+export * from "./deviations.ts";
 export * from "./fabrication.ts";
 export * from "./files.ts";
 export * from "./finance.ts";

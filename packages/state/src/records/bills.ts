@@ -12,6 +12,7 @@ import {
   optional,
   Quantity,
   type Schema,
+  trailing,
   tuple,
   type ValueOf,
   variant,
@@ -49,6 +50,8 @@ const billLine = tuple({
   isOptional: boolean,
   /** Met by installed units instead of lots. */
   isInstalled: boolean,
+  /** DV-6: later revisions of the part count as substitutes. */
+  acceptsRevisions: trailing(boolean),
 });
 export type BillLine = ValueOf<typeof billLine>;
 export type BillLines = readonly BillLine[];

@@ -239,6 +239,8 @@ const version = tuple({
   hasBill: trailing(boolean),
   /** PT-1: set if the version is a part. */
   part: trailing(partSchema),
+  /** DV-6: the number of earlier revisions of the part, if any. One operation can register several. */
+  earlierRevisions: trailing(countSchema),
 });
 export type Version = ValueOf<typeof version>;
 const versionSpace: Keyspace<Id<"vers">, Version> = keyspace("designVersions", 82, versionId, version, {

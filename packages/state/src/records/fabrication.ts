@@ -177,7 +177,11 @@ export const fabricationManifest = {
     ],
     CONTENT_MISMATCH: [702, "Content digest differs from the design's", "Use the registered design file."],
     STEPS_MISSING: [703, "Required steps have not been recorded", "Record them with `job.step` first."],
-    MASS_OUT_OF_BOUNDS: [704, "Material consumed is outside the bill's range", "Check quantities and scrap."],
+    MASS_OUT_OF_BOUNDS: [
+      704,
+      "Material consumed is outside the bill's range",
+      "Check quantities and scrap. For a part, you can record a deviation.",
+    ],
     NOT_CALIBRATED: [705, "Instrument is not calibrated", "Use an active, calibrated instrument."],
     MEASUREMENTS_MISMATCH: [
       706,

@@ -343,6 +343,8 @@ const batch = tuple({
   failure: trailing(idSchema("rcll")),
   /** CO-3: all of the batch has been reversed. */
   isReversed: trailing(boolean),
+  /** DV-1: its inputs differ from its bill. */
+  hasDeviation: trailing(boolean),
 });
 export type Batch = ValueOf<typeof batch>;
 /** BA-1: keyed by the batch's first lot. Anyone with a label reads it, so it has no quantity or input. */

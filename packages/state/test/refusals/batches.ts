@@ -83,6 +83,7 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
     ...markedLotCases((it: BatchFixture, lot) => it.produceBatchOp(it.running(it.stock(), { lot }))),
     ...pieceCases((it, used) => it.produceBatchOp(it.running(it.stock(), used), { consumed: [used] })),
     MASS_OUT_OF_BOUNDS: (it) => it.trySend("Mia", produce(it, { scrap: 1 })),
+    DEVIATION_REFUSED: (it) => it.trySend("Mia", produce(it, { deviation: "Spill" })),
     STEPS_MISSING: (it) => [it.plantVersion({ requiredSteps: ["cure"] }), it.trySend("Mia", produce(it))],
     LICENCE_EXHAUSTED: (it) =>
       it.trySend(
@@ -96,6 +97,7 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
     ...programmeCases((it, version, programme) => declare(it, { version, programme })),
     ...markedLotCases((it: BatchFixture, lot) => it.declareBatchOp({}, lot)),
     ...pieceCases((it, used) => declare(it, { consumed: [used] })),
+    DEVIATION_REFUSED: (it) => it.trySend("Mia", declare(it, { deviation: "Spill" })),
     RECALLS_PENDING: (it) => withPendingLot(it, declare(it), "consumed"),
     MASS_OUT_OF_BOUNDS: (it) => it.trySend("Mia", declare(it, { scrap: 1 })),
     MATERIAL_MISMATCH: (it) => it.trySend("Mia", it.declareBatchOp({}, it.imported())),
@@ -163,9 +165,14 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
     ...portion,
     quantities: [portion.quantity],
   })),
-  "job.produce": pieceCases((it, used) => ({
-    ...it.produceOp(it.running(it.stock(), used), 2),
-    consumed: [used],
-  })),
+  "job.produce": {
+    ...pieceCases((it, used) => ({ ...it.produceOp(it.running(it.stock(), used), 2), consumed: [used] })),
+    DEVIATION_REFUSED: (it) => it.trySend("Mia", { ...it.produceOp(it.running(), 1), deviation: "Spill" }),
+  },
+  "part.approveDeviation": {
+    ok: (it) => it.trySend("Max", it.approveDeviationOp()),
+    NOT_YOURS: (it) => it.trySend("Mia", it.approveDeviationOp()),
+    SAME_PARTY: (it) => it.trySend("Max", { ...it.approveDeviationOp(), maker: it.ledger.id("Max") }),
+  },
   "job.declare": pieceCases((it, used) => ({ ...it.declareOp(it.plantPurchase()), consumed: [used] })),
 });

@@ -165,6 +165,9 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
   payments: new ActionPicker(paymentActions),
   channels: MAIN_CHAIN_THEME,
   series: SERIES_THEME,
+  deviations: new ActionPicker(
+    actionsMatching(/^(?:part\.(?:register|setBill|approveDeviation)|lot\.import|batch\.declare)/),
+  ),
   corrections: new ActionPicker(
     actionsMatching(/^(?:part\.register|lot\.(?:import|split)|batch\.|job\.amend)/),
   ),

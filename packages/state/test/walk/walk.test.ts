@@ -72,6 +72,14 @@ test.each([
   expect(missing).toEqual([]);
 });
 
+test("DV-1 DV-2 invariants hold in a short walk with deviations and their approvals", () => {
+  const result = walk(1, { ops: 250, focus: "deviations" });
+  summary.add(result);
+  expect(lines(result)).toEqual([]);
+  for (const kind of ["batch.declare", "part.approveDeviation"])
+    expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(1);
+});
+
 test("CO-2 CO-3 CO-8 invariants hold in a short walk that declares, reverses and amends batches", () => {
   const result = walk(1, { ops: 200, focus: "corrections" });
   summary.add(result);

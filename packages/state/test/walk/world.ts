@@ -42,6 +42,7 @@ export type Focus =
   | "materials"
   | "payments"
   | "channels"
+  | "deviations"
   | "series"
   | "corrections";
 

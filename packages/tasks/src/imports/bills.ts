@@ -95,6 +95,8 @@ function lineIn(row: Row, parts: OwnParts, known: BillLines): BillLine {
     per,
     isOptional: row.flag("optional"),
     isInstalled,
+    // No column sets this, so the line keeps it.
+    acceptsRevisions: known.find((it) => itemOf(it, version))?.acceptsRevisions,
   };
 }
 

@@ -9,7 +9,7 @@ import {
   parseMeasurement,
   quantityIn,
 } from "@touchmark/client/text";
-import { type Id, idToText, must, Quantity } from "@touchmark/core";
+import { equalBytes, type Id, idToText, must, Quantity } from "@touchmark/core";
 import {
   BILL_LINES_MAX,
   type BillLine,
@@ -24,7 +24,7 @@ import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
 import { ROWS } from "../fields/rows.ts";
 import { BILL_LINE, NAMED_VALUE } from "../fields/structures.ts";
-import { resolveVersion } from "../records/design-lookup.ts";
+import { ownerOf, resolveVersion } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -67,6 +67,12 @@ async function parseLine(client: TaskClient, text: string, output: number): Prom
   return { item, min, max, per, isOptional: false, isInstalled: false };
 }
 
+async function namesOwnPart(client: TaskClient, { item }: BillLine): Promise<boolean> {
+  if (item.kind !== "version") return false;
+  const { part } = await client.require(designVersions, item.version);
+  return part !== undefined && equalBytes(await ownerOf(client, item.version), await client.me());
+}
+
 function linesField(label: string, hint: string, structure = BILL_LINE) {
   return field.text(label, hint).structured(structure).list().optional();
 }
@@ -88,6 +94,10 @@ export const setBill = task({
     materials: linesField("Materials", "Classes of material, such as steel=90g..110g", NAMED_VALUE)
       .inForm(ROWS.materialRange)
       .flag("material"),
+    laterRevisions: field.flag(
+      "Accept later revisions",
+      "Each line of your own part also accepts its later revisions",
+    ),
     per: measurementField(
       "Output",
       "The quantity that the lines make. The default is 1 piece, kg, m or l",
@@ -109,6 +119,9 @@ export const setBill = task({
           `the bill has ${lines.length} lines, and the limit is ${BILL_LINES_MAX}`,
           "Group some parts into a subassembly.",
         );
+      if (input.laterRevisions)
+        for (const [at, line] of lines.entries())
+          if (await namesOwnPart(client, line)) lines[at] = { ...line, acceptsRevisions: true };
       if (lines.length === 0) await client.confirm({ title: "Remove every line of the bill", lines: [] });
       return op("part.setBill", { version: input.part, lines });
     }),
@@ -139,6 +152,7 @@ export async function describeBill(client: TaskClient, id: Id<"vers">): Promise<
     const notes = [
       line.isOptional && "optional",
       line.isInstalled && "installed",
+      line.acceptsRevisions && "or a later revision",
       ...substitutes.map((it) => `or ${it}`),
     ];
     return {

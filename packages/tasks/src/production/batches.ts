@@ -28,15 +28,8 @@ import {
 } from "@touchmark/state";
 import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
 import { field } from "../fields/field.ts";
-import {
-  batchField,
-  machineField,
-  measurementField,
-  measurementsField,
-  wantedField,
-} from "../fields/production.ts";
+import { batchField, machineField, measurementField, measurementsField } from "../fields/production.ts";
 import { ROWS } from "../fields/rows.ts";
-import { LOT_QUANTITY } from "../fields/structures.ts";
 import { partField } from "../fields/version.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
@@ -49,6 +42,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
+import { EXACT_FIELDS, exactConsumption } from "./consumption.ts";
 import { chooseInstrument } from "./inspections.ts";
 import { ownJobField, requireJob } from "./job-fields.ts";
 import { recordMissingSteps } from "./job-finish.ts";
@@ -133,14 +127,7 @@ const BATCH_FIELDS = {
     .inForm(ROWS.material)
     .flag("used")
     .under("Material"),
-  consumed: wantedField(
-    "Exact consumption",
-    "Every lot that was used, with its quantity, as in B200=1.5kg. A lot alone means all of it",
-    ownLotField(["OPEN"]),
-  )
-    .structured(LOT_QUANTITY)
-    .flag("consumed")
-    .under("Material"),
+  ...EXACT_FIELDS,
   acknowledgeWarnings: acknowledgeLotField.under("Material"),
   programme: field
     .record(programmes, { hint: "A programme of yours whose capacity the batch uses" })
@@ -175,12 +162,14 @@ async function produceOps(
       `the job makes ${await versionTitle(client, job.version)}`,
       "Choose a job for this part.",
     );
-  if ((input.lots ?? input.consumed ?? input.passport) !== undefined || input.acknowledgeWarnings)
+  if ((input.lots ?? input.passport) !== undefined || input.acknowledgeWarnings)
     throw new InputError(
       "the job already has its lots, passport and acknowledged recalls",
       "Leave them out.",
     );
-  const consumed = await consumptionOfBatch(client, job, output.quantity + output.scrap, input.used);
+  const consumed =
+    (await exactConsumption(client, input, job)) ??
+    (await consumptionOfBatch(client, job, output.quantity + output.scrap, input.used));
   await recordMissingSteps(client, run, id);
   const closes = job.made + output.quantity === job.qty && !(await actingMachine(client));
   return [
@@ -190,23 +179,10 @@ async function produceOps(
 }
 
 async function declaredConsumption(client: TaskClient, input: BatchInput, total: number) {
-  const { version, consumed, used } = input;
-  if (consumed === undefined) {
-    const available = await lotsToReserve(client, version, total, input.lots);
-    return await lotsToConsume(client, version, total, available, used);
-  }
-  if ((input.lots ?? used) !== undefined)
-    throw new InputError(
-      "the material is given twice",
-      "Give the exact consumption, or lots and totals.",
-      "MATERIAL_MISMATCH",
-    );
-  const stated: { lot: Id<"lot">; quantity: Quantity }[] = [];
-  for (const { id, quantity } of consumed) {
-    const { unit, left, reserved } = await client.require(lots, id);
-    stated.push({ lot: id, quantity: quantity ? quantityIn(quantity, unit) : Quantity.of(left - reserved) });
-  }
-  return stated;
+  const exact = await exactConsumption(client, input);
+  if (exact !== undefined) return exact;
+  const available = await lotsToReserve(client, input.version, total, input.lots);
+  return await lotsToConsume(client, input.version, total, available, input.used);
 }
 
 async function declareOp(client: TaskClient, run: Run, input: BatchInput, output: BatchOutput) {
@@ -231,7 +207,7 @@ export const createBatch = task({
   ],
   input: BATCH_FIELDS,
   async execute(client, input, run) {
-    const { version, number, programme, job, shelfLife } = input;
+    const { version, number, programme, job, shelfLife, deviation } = input;
     const { unit, ...goods } = await prepareGoods(client, run, input);
     const receipt = await run.submit("batch", async () => {
       const previous = await getIfReadable(client, batchNumbers, {
@@ -247,7 +223,14 @@ export const createBatch = task({
           "DUPLICATE",
         );
       const bestBefore = shelfLife === undefined ? undefined : client.after(shelfLife);
-      const output = { ...goods, number, programme, bestBefore, scrap: scrapIn(input.scrap, unit) };
+      const output = {
+        ...goods,
+        number,
+        programme,
+        bestBefore,
+        deviation,
+        scrap: scrapIn(input.scrap, unit),
+      };
       return await (job === undefined
         ? declareOp(client, run, input, output)
         : produceOps(client, run, job, input, output));

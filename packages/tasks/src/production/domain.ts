@@ -43,6 +43,7 @@ export const productionDomain: Domain = {
     "job.amended": "Inputs corrected",
     "lot.restored": "Returned to stock",
     "machine.rescinded": "Transfer cancelled",
+    "part.deviated": "Deviation from the bill",
     "machine.rotated": "Key replaced",
   },
   inbox: {

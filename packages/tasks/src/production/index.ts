@@ -1,5 +1,6 @@
 export * from "./amendment.ts";
 export { createBatch, importLot, inspectBatch } from "./batches.ts";
+export * from "./deviations.ts";
 export { inspectUnits, type MeasuredCharacteristic } from "./inspections.ts";
 export { finishJob, recordStep } from "./job-finish.ts";
 export type { JobTarget } from "./job-plans.ts";
@@ -36,5 +37,5 @@ export {
 } from "./machines.ts";
 export { convertPieces } from "./pieces.ts";
 export * from "./qif-import.ts";
-export { listMachineConditions, showStock } from "./reads.ts";
+export { listMachineConditions, showDeviation, showStock } from "./reads.ts";
 export * from "./reversal.ts";

@@ -24,6 +24,7 @@ import type { Input, Values } from "../runtime/field.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { EXACT_FIELDS, exactConsumption } from "./consumption.ts";
 import { digestField } from "./digest-field.ts";
 import { jobField, requireJob } from "./job-fields.ts";
 import { lotsToConsume } from "./job-lots.ts";
@@ -103,6 +104,7 @@ const FINISH_FIELDS = {
   )
     .inForm(ROWS.material)
     .flag("used"),
+  ...EXACT_FIELDS,
   prefix: field
     .text(
       "Prefix",
@@ -156,12 +158,14 @@ async function serialsFor(client: TaskClient, input: Output, { maker, version, q
 }
 
 async function planProduction(client: TaskClient, input: Output): Promise<readonly Op[]> {
-  const { job: id, scrap = 0, used = [], shelfLife } = input;
+  const { job: id, scrap = 0, used = [], shelfLife, deviation } = input;
   const job = await requireJob(client, id, ["RUNNING"]);
   const serials = await serialsFor(client, input, job);
   const reserved = job.lots.map((it) => ({ lot: it.lot, quantity: it.reserved }));
   const pieces = serials.length + scrap;
-  const consumed = await lotsToConsume(client, job.version, pieces, reserved, used);
+  const consumed =
+    (await exactConsumption(client, input, job)) ??
+    (await lotsToConsume(client, job.version, pieces, reserved, used));
   const bestBefore = shelfLife === undefined ? undefined : client.after(shelfLife);
   const units = serials.map((serial) => ({ serial, fingerprints: [], bestBefore }));
   // Closing a test job scraps its units, which must be inspected first.
@@ -171,7 +175,7 @@ async function planProduction(client: TaskClient, input: Output): Promise<readon
       fix: suggest("production.job.close", idToText("job", id)),
     });
   return [
-    ...(pieces === 0 ? [] : [op("job.produce", { job: id, units, scrap, consumed })]),
+    ...(pieces === 0 ? [] : [op("job.produce", { job: id, units, scrap, consumed, deviation })]),
     ...(closes ? [op("job.close", { job: id })] : []),
   ];
 }

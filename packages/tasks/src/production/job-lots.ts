@@ -9,12 +9,13 @@ import {
   type Lot,
   type LotQuantities,
   lots,
+  type Order,
   partLine,
   partMappings,
   partSources,
   versionsOfLine,
 } from "@touchmark/state";
-import { type NamedLine, nameLines, readBillLines } from "../records/bill-lines.ts";
+import { addRevisions, type NamedLine, nameLines, readBillLines } from "../records/bill-lines.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { ownerOf } from "../records/design-lookup.ts";
 import type { Found } from "../records/names.ts";
@@ -91,12 +92,19 @@ function freeStock({ id, record }: Found<"lot", Lot>): Stock {
   return { ...record, lot: id, quantity: record.left - record.reserved };
 }
 
+/** DV-3: an escrow order cannot use its maker's own batch if that has a deviation. */
+async function isFitForEscrow(client: TaskClient, { batch, owner }: Lot): Promise<boolean> {
+  const record = batch && (await client.get(batches, batch));
+  return !(record?.hasDeviation && equalBytes(record.maker, owner));
+}
+
 /** The lots for `output` base units of a version: the named ones, and the caller's stock for the other lines. */
 export async function lotsToReserve(
   client: TaskClient,
   version: Id<"vers">,
   output: number,
   named: readonly Id<"lot">[] = [],
+  order?: Order,
 ): Promise<LotQuantities> {
   const chosen: Stock[] = [];
   for (const id of named) {
@@ -105,8 +113,14 @@ export async function lotsToReserve(
     requireStatus(`lot ${shortId("lot", id)}`, record.status, ["OPEN"], "Choose another lot.");
     chosen.push(freeStock({ id, record }));
   }
-  const lines = await readLotLines(client, version);
-  const owned = (await usableLots(client, lines)).map(freeStock);
+  const allStock = async () => {
+    const open = await findOpenLots(client, (it) => it.version !== undefined);
+    return await withMappings(client, version, [...chosen, ...open.map(freeStock)]);
+  };
+  const lines = await addRevisions(client, await readLotLines(client, version), allStock, order?.placedAt);
+  const owned: Stock[] = [];
+  for (const it of await usableLots(client, lines))
+    if (order === undefined || (await isFitForEscrow(client, it.record))) owned.push(freeStock(it));
   return planReservations(lines, output, {
     chosen: await withMappings(client, version, chosen),
     owned: await withMappings(client, version, owned),
@@ -124,6 +138,7 @@ export async function lotsToConsume(
   const stocks: Stock[] = [];
   for (const { lot, quantity } of reserved)
     if (quantity > 0) stocks.push({ ...(await client.require(lots, lot)), lot, quantity });
-  const lines = await readLotLines(client, version);
-  return planConsumption(lines, output, { reserved: await withMappings(client, version, stocks), used });
+  const supplies = await withMappings(client, version, stocks);
+  const lines = await addRevisions(client, await readLotLines(client, version), () => supplies);
+  return planConsumption(lines, output, { reserved: supplies, used });
 }

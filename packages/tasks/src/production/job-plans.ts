@@ -26,6 +26,7 @@ import {
   type Machine,
   machines,
   materialsOf,
+  type Order,
   PASSPORT_KINDS,
   STOCK_PIECES_MAX,
   standards,
@@ -154,8 +155,14 @@ async function chooseMachine(
   );
 }
 
-function reserveMaterial(client: TaskClient, input: JobOptions, version: Id<"vers">, qty: number) {
-  return lotsToReserve(client, version, qty + (input.spare ?? 0), input.lots);
+function reserveMaterial(
+  client: TaskClient,
+  input: JobOptions,
+  version: Id<"vers">,
+  qty: number,
+  order?: Order,
+) {
+  return lotsToReserve(client, version, qty + (input.spare ?? 0), input.lots, order);
 }
 
 /** A digest that no kit has. Anyone could publish a kit for a fixed one, and charge its fee. */
@@ -199,7 +206,7 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
   const latest = client.after(Duration.of((await client.parameter("deadlineMax")) / 2n));
   const failsAt = addNanos(terms.dueAt, terms.lateMax);
   const defaultDue = failsAt < latest ? failsAt : latest;
-  const reserved = await reserveMaterial(client, input, terms.version, qty);
+  const reserved = await reserveMaterial(client, input, terms.version, qty, order);
   if (terms.releaseCertificates) await warnOfUncertified(client, reserved, terms.lotStandards);
   return {
     purpose: { kind: "order", order: id },

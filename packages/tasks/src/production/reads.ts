@@ -1,8 +1,15 @@
 import { listStock, STOCK_STATUSES } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
-import { MACHINE_CONDITIONS_MAX, type Machine, machineConditions, machines } from "@touchmark/state";
+import {
+  deviations,
+  MACHINE_CONDITIONS_MAX,
+  type Machine,
+  machineConditions,
+  machines,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { batchField } from "../fields/production.ts";
 import { read } from "../reads/read.ts";
 import { pageFields, subjectField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
@@ -22,14 +29,21 @@ export const showStock = read({
   summary: "List your stock by part, batch number and status",
   examples: ["--as mia", "--part SPACER-8 --status QUARANTINED --as mia"],
   input: {
-    part: field.text("Part", "Only this part or design, and the suppliers' parts mapped to it").optional(),
+    part: field
+      .text(
+        "Part",
+        "Only this part or design, and the suppliers' parts mapped to it. A number alone covers all revisions",
+      )
+      .optional(),
     batch: field.text("Batch", "Only this batch number, or this raw material").optional(),
     status: field.choice("Status", "Only lots with this status", STOCK_STATUSES).optional(),
     ...pageFields("lots", STOCK_ROWS.default, STOCK_ROWS.max),
   },
   async load(client, { part, batch, status, limit, cursor }) {
     const version = part === undefined ? undefined : await resolveVersion(client, part);
-    const query = { owner: await client.me(), part: version?.id, batch, status };
+    const isNumberOnly = part !== undefined && !part.includes("@") && !part.startsWith("vers1");
+    const revisions = isNumberOnly ? "all" : "one";
+    const query = { owner: await client.me(), part: version?.id, revisions, batch, status } as const;
     const found = await collectPages((page) => client.api.call(listStock, { ...query, ...page }), {
       limit,
       after: cursor,
@@ -67,6 +81,21 @@ export const showStock = read({
       "No stock matches.",
     ),
     ...out.page((it) => it),
+  }),
+});
+
+export const showDeviation = read({
+  name: "production.deviation.show",
+  summary: "Show why a batch differs from its bill, as its maker or the part's owner",
+  examples: ["LOT-3600 --as max"],
+  input: { batch: batchField().positional() },
+  load: async (client, { batch: id }) => ({ latest: await client.get(deviations, { kind: "batch", id }) }),
+  isProven: true,
+  output: (out) => ({
+    reason: out.text("Reason", (it) => it.latest?.reason),
+    by: out.participant("Recorded by", (it) => it.latest?.by),
+    recorded: out.time("Recorded", (it) => it.latest?.at),
+    notes: out.notes("", (it) => [it.latest === undefined && "The batch has no deviation."]),
   }),
 });
 

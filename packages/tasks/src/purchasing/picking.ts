@@ -12,6 +12,7 @@ import {
   type Lot,
   lots,
   lowestPositions,
+  maxDelivery,
   type Positions,
   type PurchaseOrder,
   pieceSeeds,
@@ -64,13 +65,23 @@ class Picker {
   private readonly stock = new Map<string, Stock>();
   /** The order's lines, earliest first. */
   private readonly lines:
-    | readonly { readonly line: number; readonly version: Id<"vers">; open: number }[]
+    | readonly {
+        readonly line: number;
+        readonly version: Id<"vers">;
+        readonly tolerance: number;
+        open: number;
+      }[]
     | undefined;
 
   constructor(client: TaskClient, order: PurchaseOrder | undefined) {
     this.client = client;
     this.lines = order?.lines
-      .map((it, line) => ({ ...it, line, open: it.quantity - it.inTransit - it.received }))
+      .map((it, line) => ({
+        ...it,
+        line,
+        tolerance: maxDelivery(it) - it.quantity,
+        open: it.quantity - it.inTransit - it.received,
+      }))
       .sort((a, b) => Number(a.dueAt - b.dueAt));
   }
 
@@ -151,14 +162,20 @@ class Picker {
         "Split the shipment.",
       );
     if (this.lines === undefined) return { line: undefined, quantity: Quantity.of(wanted) };
-    const next = this.openLines(version)?.[0];
+    const open = this.openLines(version) ?? [];
+    const next =
+      open[0] ??
+      this.lines.find(
+        (it) => it.open + it.tolerance > 0 && version !== undefined && equalBytes(it.version, version),
+      );
     if (next === undefined)
       throw new InputError(
         `the order has no open line for ${formatMeasurement(wanted, unit)} of these goods`,
         "Check the part and its revision. Despatch less, or agree on a change first.",
         "LINE_EXCEEDED",
       );
-    const quantity = Quantity.of(Math.min(wanted, next.open));
+    // DV-7: a tolerance is used only once no other line needs the goods.
+    const quantity = Quantity.of(Math.min(wanted, next.open + (open.length > 1 ? 0 : next.tolerance)));
     next.open -= quantity;
     return { line: next.line, quantity };
   }

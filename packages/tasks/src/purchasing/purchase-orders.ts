@@ -75,6 +75,10 @@ const currencyField = field
   .text("Currency", "Needed if the network has several. Any code, such as EUR, for payment outside")
   .optional();
 
+const toleranceField = field
+  .percent("Over-delivery", "How much more of each of these lines the buyer accepts and pays for")
+  .optional();
+
 export const createPurchase = task({
   name: "purchase.create",
   operations: ["purchase.create"],
@@ -98,6 +102,7 @@ export const createPurchase = task({
       currency: await context.valueOf(currencyField),
       lines: [],
     })),
+    tolerance: toleranceField,
     due: field.deadline("Due date", "For the lines that have no date").default("30d"),
     payment: field
       .choice("Payment", "Outside the ledger, at each receipt, or by invoice", [
@@ -133,6 +138,7 @@ export const createPurchase = task({
       quantity,
       price,
       dueAt: client.after(due),
+      toleranceBps: input.tolerance,
     }));
     const draft = { title: `Order from ${await supplierName(client, input)}`, lines, currency, payment };
     const hiding = input.hidesPrices ? { reader: supplier } : undefined;
@@ -195,19 +201,29 @@ async function changedLines(
   run: Run,
   order: PurchaseOrder,
   changes: readonly LineInput[],
+  tolerance: number | undefined,
 ): Promise<readonly LineTerms[]> {
-  const lines = (await pricedLines(client, order, run)).map(({ version, quantity, dueAt, price }) => ({
-    version,
-    quantity,
-    dueAt,
-    price,
-  }));
+  const lines = (await pricedLines(client, order, run)).map(
+    ({ version, quantity, dueAt, price, toleranceBps }) => ({
+      version,
+      quantity,
+      dueAt,
+      price,
+      toleranceBps,
+    }),
+  );
   const latest = lines.map((it) => it.dueAt).reduce((a, b) => (a > b ? a : b));
   for (const change of changes) {
     const index = findLine(order, change) ?? lines.length;
     const before = lines[index];
     const { version, quantity, price = before?.price, due = { at: before?.dueAt ?? latest } } = change;
-    lines[index] = { version, quantity, price, dueAt: client.after(due) };
+    lines[index] = {
+      version,
+      quantity,
+      price,
+      dueAt: client.after(due),
+      toleranceBps: tolerance ?? before?.toleranceBps,
+    };
   }
   return lines;
 }
@@ -225,14 +241,15 @@ export const changePurchase = task({
   input: {
     purchase: openPurchase,
     lines: linesOf(openPurchase, 'PART=QUANTITY, then optionally "at PRICE" and "by DATE"'),
+    tolerance: toleranceField,
   },
-  async execute(client, { purchase, lines }, run) {
+  async execute(client, { purchase, lines, tolerance }, run) {
     const order = await client.require(purchaseOrders, purchase);
     const { buyer, supplier, reference, revision } = order;
     const draft = {
       ...order,
       title: `Change ${reference}`,
-      lines: await changedLines(client, run, order, lines),
+      lines: await changedLines(client, run, order, lines, tolerance),
     };
     const reader = equalBytes(await client.me(), buyer) ? supplier : buyer;
     await submitDraft(client, run, draft, order.hiddenPrices && { reader }, (change) =>
@@ -331,7 +348,7 @@ const outsidePurchase = purchaseField(
 function deliveriesOf(order: PurchaseOrder, named: readonly LineInput[] | undefined) {
   if (named === undefined)
     return order.lines
-      .map((it, line) => ({ line, quantity: Quantity.of(it.quantity - it.received) }))
+      .map((it, line) => ({ line, quantity: Quantity.of(Math.max(0, it.quantity - it.received)) }))
       .filter((it) => it.quantity > 0);
   return named.map((it) => {
     if (it.price !== undefined || it.due !== undefined)

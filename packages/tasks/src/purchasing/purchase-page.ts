@@ -7,6 +7,7 @@ import {
   designVersions,
   type LineTerms,
   lineAmount,
+  maxDelivery,
   type PurchaseChange,
   type PurchaseLine,
   type PurchaseOrder,
@@ -28,13 +29,15 @@ async function describeLines(
   currency: CurrencyFormat,
   delivered: readonly PurchaseLine[] = [],
 ) {
-  const rows = lines.map(async ({ version, quantity, price, dueAt }, index) => {
+  const rows = lines.map(async (terms, index) => {
+    const { version, quantity, price, dueAt } = terms;
     const unit = unitOfVersion(await client.require(designVersions, version));
     return {
       // People count lines from 1.
       line: index + 1,
       part: await versionTitle(client, version),
       quantity,
+      max: terms.toleranceBps ? maxDelivery(terms) : undefined,
       unit,
       inTransit: delivered[index]?.inTransit ?? 0,
       received: delivered[index]?.received ?? 0,
@@ -72,7 +75,7 @@ export async function summaryOfLines(
   return [
     ...table.rows.map((it, index) => ({
       label: `${it.line}. ${it.part}${owners[index]}`,
-      value: `${formatMeasurement(it.quantity, it.unit)}${it.price ? ` at ${it.price}` : ""} by ${formatDeadline(it.dueAt).slice(0, "YYYY-MM-DD".length)}`,
+      value: `${formatMeasurement(it.quantity, it.unit)}${it.max ? ` (up to ${formatMeasurement(it.max, it.unit)})` : ""}${it.price ? ` at ${it.price}` : ""} by ${formatDeadline(it.dueAt).slice(0, "YYYY-MM-DD".length)}`,
     })),
     { label: "Total", value: describeTotal(table) },
   ];

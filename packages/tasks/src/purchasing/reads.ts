@@ -43,6 +43,9 @@ const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
   line: out.integer("Line", (it) => it.line).wide(),
   part: out.text("Part", (it) => it.part),
   quantity: out.quantity("Quantity", (it) => [it.quantity, it.unit]),
+  maxQuantity: out
+    .quantity("Up to", (it) => (it.max === undefined ? undefined : [it.max, it.unit]))
+    .optional(),
   price: out.text("Price", (it) => it.price),
   amount: out
     .outsideMoney(

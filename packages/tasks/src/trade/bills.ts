@@ -12,6 +12,7 @@ import {
   type BillLines,
   bills,
   designVersions,
+  deviations,
   isListed,
   type Material,
   matchBill,
@@ -19,6 +20,7 @@ import {
   minimumOf,
   type Order,
   orders,
+  outputKeyOf,
   type PartCount,
   type PublicUnit,
   type Rfq,
@@ -32,7 +34,7 @@ import {
   versionsOfLine,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { type NamedLine, nameLines, readBillLines } from "../records/bill-lines.ts";
+import { addRevisions, type NamedLine, nameLines, readBillLines } from "../records/bill-lines.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
 import { detailedUnits, namedUnits } from "../records/production-names.ts";
@@ -221,7 +223,9 @@ export async function checkSubOrder(
 ): Promise<void> {
   if (parent === undefined) return;
   const record = await requireOrderFor(client, parent, { by: ["maker"], in: IN_PRODUCTION });
-  const lines = (await installedLinesOf(client, record)).filter(suppliedBy([{ version }]));
+  const installed = await installedLinesOf(client, record);
+  const accepted = await addRevisions(client, installed, () => [{ version }], record.placedAt);
+  const lines = accepted.filter(suppliedBy([{ version }]));
   // The messages below do not describe lines that leave the maker a choice.
   if (lines.some((it) => versionsOfLine(it).length > 1 || minimumOf(it, 1) < it.max)) return;
   const parts = await readOrderParts(client, { id: parent, record });
@@ -269,7 +273,15 @@ async function availableParts(
   const bought = ((await client.get(subOrders, order)) ?? []).flatMap((it) => it.order ?? []);
   const isBought = ({ record }: Found<"unit", Unit>) =>
     bought.some((it) => record.order !== undefined && equalBytes(it, record.order));
-  return (await findMine(client, units, fits)).toSorted((a, b) => Number(isBought(b)) - Number(isBought(a)));
+  const usable: Found<"unit", Unit>[] = [];
+  for (const it of await findMine(client, units, fits)) {
+    const { maker, job, batch } = it.record;
+    // DV-3: the order cannot use its maker's own goods that have a deviation.
+    const deviation =
+      equalBytes(maker, me) && (await getIfReadable(client, deviations, outputKeyOf(job, batch)));
+    if (!deviation) usable.push(it);
+  }
+  return usable.toSorted((a, b) => Number(isBought(b)) - Number(isBought(a)));
 }
 
 /** For example `2.1` for the first part of the bill's second line. */
@@ -331,8 +343,8 @@ export const assembleOrder = task({
   async execute(client, input, run) {
     if (await run.hasEffects()) client.reportResumed();
     const order = await requireOrderFor(client, input.order, ORDER_ACTIONS.assemble);
-    const lines = await installedLinesOf(client, order);
-    if (lines.length === 0)
+    const listed = await installedLinesOf(client, order);
+    if (listed.length === 0)
       throw new InputError(
         "the order's design has no bill of materials",
         "You can still install a single part.",
@@ -340,6 +352,11 @@ export const assembleOrder = task({
         { fix: suggest("unit.install") },
       );
     const assemblies = await readAssemblies(client, order.units);
+    const allParts = async () => [
+      ...assemblies.flatMap((it) => it.parts),
+      ...(await findMine(client, units, isUsablePart)).map((it) => it.record),
+    ];
+    const lines = await addRevisions(client, listed, allParts, order.placedAt);
     const available = await availableParts(client, input.order, input.parts, lines);
     const { installs, lacking } = planInstalls(lines, assemblies, available);
     const missing: BillPart[] = [];

@@ -40,6 +40,7 @@ function ownFlags({ record, hasMore, kind, id }: ChainNode): readonly Flag[] {
   const flags: readonly (Flag | false | undefined)[] = [
     ...(record?.warnings ?? []).map((it): Flag => [WARNING_LABELS[it.kind], "danger"]),
     record?.hasFailedInspection && ["Failed inspection", "danger"],
+    record?.hasDeviation && ["Deviation", "info"],
     record?.status === "QUARANTINED" && ["In quarantine", "warning"],
     record?.status === "IN_TRANSIT" && ["In transit", "info"],
     ...(record?.certificates ?? []).map((it): Flag => [`Certified: ${it.standard}`, "success"]),

@@ -4,7 +4,7 @@ import { batches, lots, partSources, type StateView } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
-import { findStock } from "./stock.ts";
+import { findRevisions, findStock } from "./stock.ts";
 import { Tracer } from "./trace.ts";
 
 /** Another company's mappings are left out, because they would reveal its suppliers. */
@@ -15,10 +15,12 @@ function withSupplierParts(state: StateView, viewer: Viewer, part: Id<"vers">): 
 }
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
-  route(listStock, async (service, { query: { owner, part, ...query }, viewer }) => {
+  route(listStock, async (service, { query: { owner, part, revisions, ...query }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
-    const versions = part && withSupplierParts(service.chain.view, viewer, part);
-    const page = await findStock(await currentIndex(service), owner, { ...query, versions });
+    const sql = await currentIndex(service);
+    const parts = part && (revisions === "all" ? await findRevisions(sql, service.chain.view, part) : [part]);
+    const versions = parts?.flatMap((it) => withSupplierParts(service.chain.view, viewer, it));
+    const page = await findStock(sql, owner, { ...query, versions });
     const state = service.chain.view;
     const items = page.items.flatMap((id) => {
       const record = state.get(lots, id);

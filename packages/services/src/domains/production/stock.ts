@@ -1,6 +1,7 @@
 /** The lots that a company has in stock. */
 import type { Page } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
+import { designVersions, ownerOfVersion, type StateView } from "@touchmark/state";
 import { type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { nameKey } from "../../indexer/terms.ts";
@@ -36,4 +37,27 @@ export async function findStock(
   );
   const ids = rows.slice(0, limit).map((it) => textIn(it, "id"));
   return { items: ids.map((it) => storedId("lot", it)), next: rows.length > limit ? ids.at(-1) : undefined };
+}
+
+/** With 32 suppliers' parts each, these stay within the databases' limits on parameters. */
+const REVISIONS_MAX = 512;
+
+/** DV-6: the version, and the other revisions if it is a part. */
+export async function findRevisions(
+  sql: Sql,
+  state: StateView,
+  id: Id<"vers">,
+): Promise<readonly Id<"vers">[]> {
+  const numberOf = (it: Id<"vers">) => state.get(designVersions, it)?.part?.number;
+  const [number, owner] = [numberOf(id), ownerOfVersion(state, id)];
+  if (number === undefined || owner === undefined) return [id];
+  const rows = await sql.query(
+    "SELECT id FROM parts WHERE number_key = ? AND owner = ? AND id <> ? ORDER BY id LIMIT ?",
+    [nameKey(number), accountText(owner), idToText("vers", id), REVISIONS_MAX],
+  );
+  // The index ignores case, but part numbers do not.
+  return [
+    id,
+    ...rows.map((it) => storedId("vers", textIn(it, "id"))).filter((it) => numberOf(it) === number),
+  ];
 }

@@ -104,7 +104,12 @@ export class Tracer {
       unit: it.unit,
     }));
     const next = found.edges.length > limit ? after + limit : undefined;
-    const quality = { producers, certificates: passes, hasFailedInspection };
+    const quality = {
+      producers,
+      certificates: passes,
+      hasFailedInspection,
+      hasDeviation: found.hasDeviation === true,
+    };
     return { id, name, version, status, unit, balance, outsideSupplier, owner, ...quality, edges, next };
   }
 
@@ -150,6 +155,7 @@ export class Tracer {
       producers: this.producersOf(state.get(lotProducers, lot.batch ?? id) ?? [], lot.version),
       certificates: this.validPasses(lot.certificates),
       hasFailedInspection: batch?.verdict === "FAIL",
+      hasDeviation: batch?.hasDeviation === true,
       edges: await this.edges(text, await this.pieceFilter(text)),
     };
   }

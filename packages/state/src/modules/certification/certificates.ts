@@ -29,6 +29,7 @@ import { orders } from "../../records/orders.ts";
 import { linkCounts, recalls } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
+import { recordCertification } from "../bills/strict-output.ts";
 import { isImpartial, requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
@@ -100,6 +101,8 @@ export const issue = operation({
       check(subject.kind === "machine" && isUsableEncryptionKey(encryptionKey), "KEY_INVALID");
     // I-21: a certified machine gives access to other companies' restricted files.
     if (subject.kind === "machine" && result !== "FAIL") ctx.requireApproval();
+    if (result === "PASS" && (subject.kind === "lot" || subject.kind === "unit"))
+      recordCertification(ctx, subject);
     const certificate = ctx.newId("cert");
     const statement = { subject, standard, issuer, verdict: result, values, digest, until, encryptionKey };
     const issuedAt = ctx.now;

@@ -1,6 +1,6 @@
 /** BM-1: validates and stores a version's bill of materials. No check reads below the bills of its direct parts. */
 import { bytesToKey, type Id } from "@touchmark/core";
-import { includesId } from "../../engine/checks.ts";
+import { includesId, isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -18,6 +18,7 @@ import {
   canFindVersion,
   designVersions,
   isListed,
+  ownerOfVersion,
   unitOfVersion,
   VERSION_MATERIALS_MAX,
 } from "../../records/designs.ts";
@@ -38,6 +39,10 @@ function checkLine(ctx: Context, id: Id<"vers">, line: BillLine, number: number)
   }
   const measures = new Set(parts.map(unitOfVersion));
   requireValid(measures.size <= 1, "a substitute must have the same unit as its part");
+  if (line.acceptsRevisions) {
+    const owner = parts[0]?.part && ids[0] && ownerOfVersion(ctx, ids[0]);
+    requireValid(isSameId(owner, ctx.acting), "a line accepts later revisions only of your own part");
+  }
   if (!line.isInstalled) return;
   const isCounted = measures.has("pcs") && unitOfVersion(ctx.require(designVersions, id)) === "pcs";
   requireValid(

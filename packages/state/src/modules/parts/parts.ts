@@ -71,11 +71,13 @@ function addPart(ctx: Context, part: Part, currency: string): void {
   const { number, revision } = part;
   check(ctx.get(partNumbers, { owner, number, revision }) === undefined, "PART_EXISTS", { number, revision });
   const [version, design] = [ctx.newId("vers"), ctx.newId("dsgn")];
+  const latest = ctx.get(partNumbers, { owner, number, revision: undefined });
   ctx.put(designs, design, { owner, head: version, seq: 1, current: 0, status: "PART" });
   ctx.put(designVersions, version, {
     ...BLANK_VERSION,
     design,
     part,
+    earlierRevisions: latest && (ctx.require(designVersions, latest).earlierRevisions ?? 0) + 1,
     currency,
     contentDigest: ZERO_DIGEST,
     claimedAt: ctx.now,

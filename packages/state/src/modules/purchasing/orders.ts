@@ -12,10 +12,12 @@ import { closeObject, openObject, requireVerified } from "../identity/guards.ts"
 import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { commitBuyer } from "./payment.ts";
 import {
+  committedTotal,
   hiddenPricesSchema,
   isPurchaseOpen,
   lineAmount,
   lineTermsFields,
+  maxDelivery,
   PURCHASE_LINES_MAX,
   type PurchaseChange,
   type PurchaseLine,
@@ -26,7 +28,7 @@ import {
   purchaseReferences,
   purchaseStatus,
   purchaseTermsFields,
-  purchaseTotal,
+  toleranceField,
   tradeReference,
 } from "./records.ts";
 
@@ -78,12 +80,12 @@ function endPurchase(
 
 /** Writes the order, and completes it if every line has been received. */
 export function putPurchase(ctx: Context, id: Id<"pord">, order: PurchaseOrder): void {
-  const isComplete = isPurchaseOpen(order) && order.lines.every((it) => it.received === it.quantity);
+  const isComplete = isPurchaseOpen(order) && order.lines.every((it) => it.received >= it.quantity);
   if (isComplete) endPurchase(ctx, id, order, "COMPLETED");
   else ctx.put(purchaseOrders, id, order);
 }
 
-/** PO-4: adds to a line's delivered quantities, which never exceed the ordered quantity. */
+/** PO-4: adds to a line's delivered quantities, which never exceed the ordered quantity and its tolerance. */
 export function withDelivery(
   order: PurchaseOrder,
   index: number,
@@ -97,8 +99,8 @@ export function withDelivery(
   return { ...order, lines: order.lines.with(index, { ...line, ...delivered }) };
 }
 
-function requireOrdered({ version, quantity }: PurchaseLine, delivered: number): void {
-  check(delivered <= quantity, "LINE_EXCEEDED", { version, ordered: quantity });
+function requireOrdered(line: PurchaseLine, delivered: number): void {
+  check(delivered <= maxDelivery(line), "LINE_EXCEEDED", { version: line.version, ordered: line.quantity });
 }
 
 function checkTerm(condition: boolean, reason: string): void {
@@ -115,7 +117,7 @@ function checkLines(ctx: Context, { lines, payment, hiddenPrices }: PurchaseOrde
     else checkTerm(hiddenPrices === undefined, "a line shows a price although prices are hidden");
     requireOrdered(line, line.inTransit + line.received);
   }
-  check(Amount.is(purchaseTotal(lines)), "OVERFLOW");
+  check(Amount.is(committedTotal(lines)), "OVERFLOW");
 }
 
 function checkSupplier(
@@ -141,7 +143,11 @@ export const create = operation({
   fields: {
     ...purchaseTermsFields,
     hiddenPrices: hiddenPricesSchema,
-    lines: list(tuple({ ...lineTermsFields, received: Quantity.schema }), 1, PURCHASE_LINES_MAX),
+    lines: list(
+      tuple({ ...lineTermsFields, received: Quantity.schema, ...toleranceField }),
+      1,
+      PURCHASE_LINES_MAX,
+    ),
   },
   who: "A verified participant, as the buyer",
   // PO-2: not daily work, because no session's limit bounds what the order commits the buyer to.
@@ -167,7 +173,7 @@ export const create = operation({
     checkLines(ctx, order);
     if (payment.kind !== "outside") ctx.require(currencies, currency);
     if (payment.kind === "invoice") checkPaymentTerms(ctx, payment.terms);
-    commitBuyer(ctx, order, purchaseTotal(lines));
+    commitBuyer(ctx, order, committedTotal(lines));
     // PO-1: nothing is counted against the supplier, so unwanted orders cost it nothing.
     openObject(ctx, buyer);
     const id = ctx.newId("pord");
@@ -209,7 +215,7 @@ function withChange(ctx: Context, order: PurchaseOrder, change: PurchaseChange):
       isSamePrice || before.inTransit + before.received === 0,
       "a line with deliveries keeps its price",
     );
-    return { ...before, ...terms };
+    return { ...before, ...terms, toleranceBps: terms.toleranceBps };
   });
   const after: PurchaseOrder = { ...order, ...change, lines, proposal: undefined, status: "CONFIRMED" };
   checkLines(ctx, after);
@@ -218,10 +224,10 @@ function withChange(ctx: Context, order: PurchaseOrder, change: PurchaseChange):
 
 /** PO-2: the cost of added quantities and higher prices. A reduction offsets neither, as it also removes goods. */
 function raisedAmount(order: PurchaseOrder, { lines }: PurchaseChange): number {
-  return lines.reduce((sum, { price, quantity }, index) => {
-    const before = order.lines[index];
-    const committed = lineAmount(before?.price, Math.min(quantity, before?.quantity ?? 0));
-    return sum + Math.max(0, lineAmount(price, quantity) - committed);
+  return lines.reduce((sum, line, index) => {
+    const [before, quantity] = [order.lines[index], maxDelivery(line)];
+    const committed = lineAmount(before?.price, Math.min(quantity, before ? maxDelivery(before) : 0));
+    return sum + Math.max(0, lineAmount(line.price, quantity) - committed);
   }, 0);
 }
 

@@ -20,7 +20,7 @@ import {
   where,
 } from "@touchmark/core";
 import { unitName } from "../../records/certification.ts";
-import { versionId } from "../../records/designs.ts";
+import { BPS, bps, versionId } from "../../records/designs.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
 import { fileId } from "../../records/files.ts";
 import { paymentTermsSchema } from "../../records/finance.ts";
@@ -68,11 +68,28 @@ export const lineTermsFields = {
   dueAt: Nanos.schema,
   price: optional(unitPrice),
 } as const;
-const lineTerms = tuple(lineTermsFields);
+/** DV-7: the over-delivery that the buyer accepts and pays for. */
+export const toleranceField = { toleranceBps: trailing(bps) } as const;
+const lineTerms = tuple({ ...lineTermsFields, ...toleranceField });
 export type LineTerms = ValueOf<typeof lineTerms>;
 
-/** PO-4: inTransit + received ≤ quantity. */
-const purchaseLine = tuple({ ...lineTermsFields, inTransit: Quantity.schema, received: Quantity.schema });
+/** DV-7: the ordered quantity and its tolerance, rounded down. */
+export function maxDelivery({ quantity, toleranceBps = 0 }: LineTerms): number {
+  return Math.min(Quantity.max, quantity + Number((BigInt(quantity) * BigInt(toleranceBps)) / BigInt(BPS)));
+}
+
+/** DV-7: the most that the lines can cost. */
+export function committedTotal(lines: readonly LineTerms[]): number {
+  return lines.reduce((sum, it) => sum + lineAmount(it.price, maxDelivery(it)), 0);
+}
+
+/** PO-4: inTransit + received ≤ `maxDelivery`. */
+const purchaseLine = tuple({
+  ...lineTermsFields,
+  inTransit: Quantity.schema,
+  received: Quantity.schema,
+  ...toleranceField,
+});
 export type PurchaseLine = ValueOf<typeof purchaseLine>;
 
 export const purchaseTermsFields = {

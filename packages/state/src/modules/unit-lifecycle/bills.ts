@@ -5,14 +5,17 @@ import { check } from "../../engine/refusal.ts";
 import { bills } from "../../records/bills.ts";
 import { installedParts, type Unit, units } from "../../records/units.ts";
 import { findImbalance } from "../bills/matching.ts";
+import { linesFor } from "../bills/revisions.ts";
 
 /** A unit whose bill has no installed lines is always complete. */
 export function isComplete(ctx: Pick<Context, "get" | "require">, id: Id<"unit">): boolean {
-  const lines = ctx.get(bills, ctx.require(units, id).version)?.lines.filter((it) => it.isInstalled) ?? [];
+  const unit = ctx.require(units, id);
+  const lines = ctx.get(bills, unit.version)?.lines.filter((it) => it.isInstalled) ?? [];
   if (lines.length === 0) return true;
   const parts = installedParts(ctx, id).map((it) => ctx.require(units, it.unit));
   const supplies = parts.map(({ version }) => ({ version, quantity: 1 }));
-  return parts.every((it) => it.quality !== "FAIL") && findImbalance(lines, supplies, 1) === undefined;
+  const accepted = linesFor(ctx, lines, supplies, unit.order);
+  return parts.every((it) => it.quality !== "FAIL") && findImbalance(accepted, supplies, 1) === undefined;
 }
 
 /**

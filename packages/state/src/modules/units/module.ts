@@ -39,6 +39,7 @@ import {
   unitId,
   units,
 } from "../../records/units.ts";
+import { requireFitForEscrow } from "../bills/strict-output.ts";
 import { requireAppointed } from "../certification/assessors.ts";
 import { feePaid } from "../designs/kits/module.ts";
 import { royaltiesPaid, royaltiesWithheld, royaltyPerUnit } from "../designs/royalty-split.ts";
@@ -333,6 +334,8 @@ export function installUnit(
   check(height <= ASSEMBLY_DEPTH_MAX, "ASSEMBLY_TOO_DEEP");
   requireAcknowledged(ctx, id, acknowledged);
   requireCompletePart(ctx, id, assembly);
+  if (assembly.order !== undefined && assembly.status === "MADE")
+    requireFitForEscrow(ctx, { kind: "unit", id });
   startAccrual(ctx, id, into);
   const child = {
     unit: id,

@@ -170,9 +170,13 @@ export class BillFixture extends DesignFixture {
     this.ledger.plant(subOrders, parent, new Array<typeof entry>(SUB_ORDERS_MAX).fill(entry));
   }
 
-  openJob(purpose: Purpose, qty: number, lots: JobOpen["lots"] = []): Id<"job"> {
+  openOp(purpose: Purpose, qty: number, lots: JobOpen["lots"]): Op {
     const settings = { lots, qty, settingsDigest: digestOf("settings"), dueBy: this.after(30n * DAY) };
-    const opened = this.send("Mia", { kind: "job.open", purpose, machine: this.printer, ...settings });
+    return { kind: "job.open", purpose, machine: this.printer, ...settings };
+  }
+
+  openJob(purpose: Purpose, qty: number, lots: JobOpen["lots"] = []): Id<"job"> {
+    const opened = this.send("Mia", this.openOp(purpose, qty, lots));
     return idIn(opened, "job.opened", "job", "job");
   }
 

@@ -1,4 +1,4 @@
-import { type Id, must } from "@touchmark/core";
+import { DAY, type Id, must } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Version } from "../../../src/records/designs.ts";
 import { type Batch, batchDetails, batches, type Lot, lots } from "../../../src/records/materials.ts";
@@ -58,6 +58,20 @@ export class BatchFixture extends RecallFixture {
   amendOp(batch: Id<"lot">, added: readonly Changes[], returned: readonly Changes[] = []): Named {
     const job = this.view.get(batchDetails, batch)?.job;
     return { kind: "job.amend", job, batch, reason: "Mistake", added, returned };
+  }
+
+  /** Shares Max's part with Mia, and returns his approval for two pieces. */
+  approveDeviationOp(version = this.part("Max")): Named {
+    const maker = this.ledger.id("Mia");
+    this.mustSend("Max", { kind: "part.share", versions: [version], with: maker, mayMake: true });
+    return {
+      kind: "part.approveDeviation",
+      version,
+      maker,
+      quantity: 2,
+      until: this.after(DAY),
+      reason: "Shortage",
+    };
   }
 
   sampleOp(batch: Id<"lot">, defective = 0, changes: Changes = {}): Named {

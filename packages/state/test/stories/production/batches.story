@@ -26,3 +26,7 @@ when | who                    | action | result
 +1 s | Mia | batch.reverse lot=hinges reason=Miscounted quantity=100 returned=[{lot=pins quantity=200}] | ok; lot.restored quantity=200
      | expect | lot pins left=400 consumed=400 moved=200 |
 +1 s | Mia | job.amend job=declared batch=hinges reason=Forgotten added=[{lot=coil quantity=10}] returned=[] | ok; job.amended
++1 s | Mia | part.share versions=[hinge] with=Max mayMake=yes | ok
++1 s | Max | batch.declare version=hinge quantity=5 number=H-9 scrap=0 consumed=[] deviation=Unpinned | DEVIATION_REFUSED
++1 s | Mia | part.approveDeviation version=hinge maker=Max quantity=5 until=due reason=Unpinned | ok; part.deviationApproved
++1 s | Max | batch.declare version=hinge quantity=5 number=H-9 scrap=0 consumed=[] deviation=Unpinned | ok; part.deviated

@@ -109,6 +109,7 @@ function production(world: World, { maker, version }: Work, quantity: number, in
     scrap: Quantity.of(world.chance(0.2) ? 1 : 0),
     consumed: inputs.map((it) => ({ ...it, positions: somePieces(world, it.lot, it.quantity) })),
     programme: world.chance(0.3) ? programme : undefined,
+    deviation: world.chance(0.15) ? "Spill" : undefined,
   };
 }
 
@@ -206,6 +207,26 @@ function amend(world: World): WalkAction | undefined {
   });
 }
 
+function approveDeviation(world: World): WalkAction | undefined {
+  const [shared] = world.pickMatching(partShares, (it) => it.mayMake) ?? [];
+  const part = pickPart(world, (it) => shared === undefined || isSame(it.version, shared.version));
+  if (part === undefined) return undefined;
+  const { owner, version } = part;
+  if (shared === undefined)
+    return world.by(owner, {
+      kind: "part.share",
+      versions: [version],
+      with: world.otherThan(owner),
+      mayMake: true,
+    });
+  const terms = {
+    quantity: Quantity.of(world.pick([0, 4, 40, 40])),
+    until: world.after(30n * DAY),
+    reason: "Spill",
+  };
+  return world.by(owner, { kind: "part.approveDeviation", version, maker: shared.with, ...terms });
+}
+
 function inspect(world: World): WalkAction | undefined {
   const found = world.pickLikely(batches, (it) => it.verdict !== "FAIL");
   if (found === undefined) return undefined;
@@ -242,6 +263,7 @@ export const batchActions: ActionTable<BatchOperation> = {
   "job.produceBatch": [3, produce],
   "batch.reverse": [2, reverse],
   "job.amend": [2, amend],
+  "part.approveDeviation": [0.7, approveDeviation],
   "batch.inspect": [1, inspect],
   "piece.convert": [1.5, convert],
 };

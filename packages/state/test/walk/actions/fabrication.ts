@@ -329,6 +329,7 @@ export type BatchOperation =
   | "batch.declare"
   | "batch.reverse"
   | "job.amend"
+  | "part.approveDeviation"
   | "batch.inspect"
   | "lot.import"
   | "piece.convert";

@@ -89,6 +89,7 @@ function lineFor(world: World, { owner, version, class: name, unit }: Lot): Bill
     per: Quantity.of(world.pick([1, 3, 100])),
     isOptional: world.chance(0.2),
     isInstalled: false,
+    acceptsRevisions: version !== undefined && world.chance(0.2),
   };
 }
 
@@ -118,4 +119,6 @@ export const partActions = {
   "part.map": [1, map],
   "part.unmap": [0.7, unmap],
   "part.setBill": [2, setBill],
-} satisfies ActionTable<Extract<WalkAction["op"]["kind"], `part.${string}`>>;
+} satisfies ActionTable<
+  Exclude<Extract<WalkAction["op"]["kind"], `part.${string}`>, "part.approveDeviation">
+>;

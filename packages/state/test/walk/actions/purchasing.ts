@@ -4,6 +4,7 @@ import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts
 import {
   isPurchaseOpen,
   type LineTerms,
+  maxDelivery,
   type PurchaseOrder,
   purchaseOrders,
   type Shipment,
@@ -27,7 +28,14 @@ const LIMIT = { measure: "temperature", min: 2, max: 8 };
 function newLine(world: World, version: Id<"vers">): LineTerms {
   const price = { amount: world.amountUpTo(9), per: Quantity.of(world.pick([1, 2, 7])) };
   const quantity = Quantity.of(world.prng.between(1, 30));
-  return { version, quantity, dueAt: world.after(DAY), price: world.chance(0.97) ? price : undefined };
+  const toleranceBps = world.chance(0.3) ? 2_500 : undefined;
+  return {
+    version,
+    quantity,
+    toleranceBps,
+    dueAt: world.after(DAY),
+    price: world.chance(0.97) ? price : undefined,
+  };
 }
 
 function create(world: World): WalkAction | undefined {
@@ -116,7 +124,7 @@ function pickItem(
   line?: number,
 ): DespatchItem | undefined {
   const terms = line === undefined ? undefined : order?.lines[line];
-  const wanted = terms === undefined ? Quantity.max : terms.quantity - terms.inTransit - terms.received;
+  const wanted = terms === undefined ? Quantity.max : maxDelivery(terms) - terms.inTransit - terms.received;
   if (wanted === 0 && world.chance(0.9)) return undefined;
   const fits = (owner?: Id<"acct">, version?: Id<"vers">) =>
     isSame(owner, sender) && (terms === undefined || isSame(version, terms.version));

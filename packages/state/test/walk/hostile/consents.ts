@@ -130,6 +130,9 @@ function* forgedGrants(step: Step): Iterable<string> {
     licence: createdIn(step, records.licences).flatMap(([, it]) =>
       it.taken || it.order ? [] : [it.grantor],
     ),
+    "approval of a deviation": changesOf(step, records.deviationApprovals)
+      .filter(({ old, next }) => next && (!old || next.quantity > old.quantity || next.until > old.until))
+      .map(({ key }) => designOwner(before, key.version)),
     appointment: changesOf(step, records.assessors).map(({ key }) => key.company),
     session: createdIn(step, records.sessions).map(([, it]) => it.grantor),
     delegation: createdIn(step, records.delegations).map(([key]) => key.from),
@@ -179,6 +182,19 @@ function* unlicensedOutput(step: Step): Iterable<string> {
   }
 }
 
+/** DV-2 */
+function* unapprovedDeviations(step: Step): Iterable<string> {
+  const { before, after, now } = step;
+  for (const { key } of changesOf(step, records.deviations)) {
+    const origin =
+      key.kind === "batch" ? after.find(records.batches, key.id) : after.find(records.jobs, key.id);
+    const { version, maker } = must(origin, "an output");
+    const approval = before.find(records.deviationApprovals, { version, maker });
+    if (!isSame(designOwner(before, version), maker) && (approval === undefined || approval.until < now))
+      yield `version ${hex(version)} deviated without its owner's approval`;
+  }
+}
+
 export class ConsentOracle {
   /** Each lot as it was created, and the position of each converted piece. */
   private readonly newLots = new Map<string, records.Lot>();
@@ -195,6 +211,7 @@ export class ConsentOracle {
       ...violationsNamed("rights", [
         ...forgedGrants(step),
         ...unlicensedOutput(step),
+        ...unapprovedDeviations(step),
         ...this.defaults(step, records.coreDeposits, (it) => it.dispute?.arbiter),
         ...this.defaults(step, records.warrantyClaims, (it) => it.arbiters[0]),
         ...this.defaults(step, records.orders, (it) => it.terms.backupArbiter),

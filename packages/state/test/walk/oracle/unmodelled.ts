@@ -92,8 +92,10 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "part.map": ["NOT_FOUND", "LIST_FULL"],
   "part.unmap": ["NOT_FOUND", "WRONG_STATUS"],
   "part.setBill": ["NOT_FOUND", "WRONG_STATUS", "BILL_FIXED", "BILL_LINE_INVALID", "INVALID_BOUNDS"],
-  "job.produceBatch": BATCH,
-  "batch.declare": BATCH,
+  // The hostile walk checks the approvals of deviations.
+  "part.approveDeviation": ["WRONG_STATUS", "DEADLINE_PASSED", "DEADLINE_OUT_OF_BOUNDS"],
+  "job.produceBatch": [...BATCH, "DEVIATION_REFUSED"],
+  "batch.declare": [...BATCH, "DEVIATION_REFUSED"],
   // The model does not know which key signed a batch, and checks the bill only at production.
   "job.amend": [
     "NOT_FOUND",
@@ -140,6 +142,8 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
     "CLOSED",
   ],
   "certificate.issue": [
+    // The model does not know which corrections recorded a deviation.
+    "WRONG_STATUS",
     "NOT_APPOINTED",
     "NOT_FOUND",
     "NOT_ACCREDITED",

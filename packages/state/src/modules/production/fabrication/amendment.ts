@@ -23,6 +23,7 @@ import {
 } from "../../../records/materials.ts";
 import { jobPeriods } from "../../../records/recalls.ts";
 import { readersOf } from "../../../store/visibility.ts";
+import { requireFitForEscrow } from "../../bills/strict-output.ts";
 import { changeJob, emitJobEvent, isJobOpen } from "../../job-lifecycle/transitions.ts";
 import {
   authorOf,
@@ -47,9 +48,10 @@ import {
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
 import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
 import { linkInput } from "../../unit-lifecycle/recalls.ts";
+import { checkBillOrDeviate, deviated, isCertifiedBatch } from "./deviations.ts";
 import { addInput, correctionOf, inputOf, type JobOutput, takeInput } from "./job-inputs.ts";
 import { checkAmendedMass, requireLotsInBill } from "./mass-balance.ts";
-import { isCertifiedLot, isClaimedInput, isOwnPart } from "./reversal.ts";
+import { isClaimedInput } from "./reversal.ts";
 
 const outputFields = { job: jobId, batch: optional(lotId) } as const;
 const jobAmended = event(
@@ -177,7 +179,7 @@ export const amendJob = operation({
   description:
     "Correct the inputs of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange of lots that are not marked, failed, expired or in quarantine.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "LOTS_MISMATCH", "MATERIAL_MISMATCH", "MASS_OUT_OF_BOUNDS"],
-  events: [jobAmended, lotConsumed, lotRestored, markAdded, offerLapsed],
+  events: [jobAmended, deviated, lotConsumed, lotRestored, markAdded, offerLapsed],
   objects: ({ job, added, returned }) => [job, ...[...added, ...returned].map((it) => it.lot)],
   run(ctx, { job, batch, reason, added, returned }) {
     const [output, changes] = [{ job, batch }, [...added, ...returned]];
@@ -201,7 +203,7 @@ export const amendJob = operation({
       });
 
     // An empty lot can explain a plain product, but must not make a certified one from nothing.
-    const isCertified = batch !== undefined && isCertifiedLot(ctx.require(lots, batch));
+    const isCertified = batch !== undefined && isCertifiedBatch(ctx, batch);
     const excess = isCertified ? unmatched : surplusOf(ctx, taken, added);
     for (const it of taken) {
       const restored = restoreToStock(ctx, it, "consumed", job);
@@ -210,13 +212,16 @@ export const amendJob = operation({
         inheritPresentMarks(ctx, ctx.get(batchReversals, batch)?.wholeLot ?? batch, restored);
     }
 
-    const { version, order } = ctx.require(jobs, job);
+    const record = ctx.require(jobs, job);
+    if (record.order !== undefined)
+      for (const it of added) requireFitForEscrow(ctx, { kind: "lot", id: it.lot });
     const isExchange = excess.length === 0 && surplusOf(ctx, added, taken).length === 0;
-    const mayDeviate = isOwnPart(ctx, version) && order === undefined && !isCertified;
-    if (!isExchange && !mayDeviate) {
-      requireLotsInBill(ctx, version, added);
-      checkAmendedMass(ctx, version, { before, after: inputsOf(ctx, output) }, boundsOf(ctx, output));
-    }
+    const bounds = boundsOf(ctx, output);
+    if (!isExchange)
+      checkBillOrDeviate(ctx, { ...output, quantity: bounds.min, reason }, () => {
+        requireLotsInBill(ctx, record, added);
+        checkAmendedMass(ctx, record, { before, after: inputsOf(ctx, output) }, bounds);
+      });
     const hasImpaired = addsImpaired || taken.some((it) => isImpaired(ctx, it.lot));
     if (!isExchange || unmatched.length > 0 || hasImpaired) ctx.countTrade();
   },

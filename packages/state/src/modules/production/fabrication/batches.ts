@@ -12,6 +12,7 @@ import {
   Quantity,
   type TupleOf,
   text,
+  trailing,
   tuple,
   type ValueOf,
   ZERO_DIGEST,
@@ -21,6 +22,7 @@ import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { programmeId, programmes } from "../../../records/certification.ts";
 import { designVersions, mayMakePart, unitOfVersion, versionId } from "../../../records/designs.ts";
+import { deviationReason } from "../../../records/deviations.ts";
 import {
   type Job,
   jobId,
@@ -59,9 +61,7 @@ import { formerLotsOf, serialiseBatch } from "../../lot-lifecycle/pieces.ts";
 import {
   addLot,
   lotQuarantined,
-  lotReserved,
   newProvenance,
-  offerLapsed,
   PIECE_CODES,
   quarantineLot,
   requireLotDates,
@@ -75,8 +75,10 @@ import {
   OUTPUT_CODES,
   OUTPUT_EVENTS,
   PRODUCTION_CODES,
+  PRODUCTION_EVENTS,
   recordOutput,
   recordProduction,
+  recordStatedDeviation,
   reportToOwner,
   requireActiveJob,
 } from "./output.ts";
@@ -211,7 +213,9 @@ function isNumberReusable(ctx: Context, batch: Id<"lot">): boolean {
   );
 }
 
-function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof productionFields>): void {
+type Production = TupleOf<typeof productionFields> & { readonly deviation?: string | undefined };
+
+function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: Production): void {
   const { maker, version } = job;
   const previous = ctx.get(batchNumbers, { maker, version, number: fields.number });
   check(previous === undefined || isNumberReusable(ctx, previous), "DUPLICATE", {
@@ -222,6 +226,7 @@ function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof
   const origin = job.machine === undefined ? "declared" : "machine";
   const batch = addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
   recordBatchInputs(ctx, id, batch, inputs);
+  recordStatedDeviation(ctx, id, fields, batch);
 }
 
 function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): readonly Uint8Array[] {
@@ -231,13 +236,13 @@ function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): re
 export const produceBatch = operation({
   name: "job.produceBatch",
   number: 3142,
-  fields: { job: jobId, ...productionFields },
+  fields: { job: jobId, ...productionFields, deviation: trailing(deviationReason) },
   who: "The job's maker or its machine",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
-    "Create a batch in a running stock job whose required steps are done. The maker must not have used the number for this version. Material, licence quota and royalties are counted as for units. With `programme`, the batch uses that programme's capacity.",
+    "Create a batch in a running stock job whose required steps are done. The maker must not have used the number for this version. Material, licence quota and royalties are counted as for units. With `programme`, the batch uses that programme's capacity. With the reason for a `deviation`, a part need not follow its bill.",
   codes: [...OUTPUT_CODES, ...PRODUCTION_CODES, ...CAPACITY_CODES],
-  events: [batchMade, ...OUTPUT_EVENTS],
+  events: [batchMade, ...PRODUCTION_EVENTS],
   by: ["key", "session", "delegation", "machine"],
   objects: (fields) => [fields.job, ...inputsOf(fields)],
   run(ctx, fields) {
@@ -313,11 +318,12 @@ export const declareBatch = operation({
     ...productionFields,
     passport: optional(passportKind),
     acknowledged: acknowledgedRecalls,
+    deviation: trailing(deviationReason),
   },
   who: "A maker, or a company that may make the part",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description:
-    "Create a batch on your own word, without a machine. Its job is completed at once, and counts material, licence quota and royalties like any stock job. Refused if the version or the licence requires a machine's records.",
+    "Create a batch on your own word, without a machine. Its job is completed at once, and counts material, licence quota and royalties like any stock job. Refused if the version or the licence requires a machine's records. With the reason for a `deviation`, a part need not follow its bill.",
   codes: [
     ...IMPORT_CODES,
     ...PIECE_CODES,
@@ -325,12 +331,13 @@ export const declareBatch = operation({
     ...CAPACITY_CODES,
     "MATERIAL_MISMATCH",
     "MASS_OUT_OF_BOUNDS",
+    "DEVIATION_REFUSED",
   ],
-  events: [batchMade, lotReserved, offerLapsed, ...OUTPUT_EVENTS],
+  events: [batchMade, ...PRODUCTION_EVENTS],
   objects: (fields) => [fields.version, ...inputsOf(fields)],
   run(ctx, fields) {
     const plan = planWithoutMachine(ctx, fields, fields.quantity);
-    reserveLots(ctx, fields.version, fields.consumed);
+    reserveLots(ctx, plan, fields.consumed, fields.deviation);
     const { id, job } = addDeclaredJob(ctx, plan, fields);
     makeBatch(ctx, id, job, fields);
   },

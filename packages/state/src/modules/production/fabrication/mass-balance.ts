@@ -5,10 +5,10 @@ import type { Context } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
 import { type BillLines, bills } from "../../../records/bills.ts";
 import { mappedPart, ownerOfVersion } from "../../../records/designs.ts";
-import type { LotQuantities } from "../../../records/fabrication.ts";
+import { type Job, type LotQuantities } from "../../../records/fabrication.ts";
 import { lots } from "../../../records/materials.ts";
 import { acceptedBy, findImbalance, type Supply, suppliedBy } from "../../bills/matching.ts";
-import { fixBill } from "../../designs/bills.ts";
+import { linesFor } from "../../bills/revisions.ts";
 
 export function lotLines(ctx: Context, version: Id<"vers">): BillLines {
   return ctx.get(bills, version)?.lines.filter((it) => !it.isInstalled) ?? [];
@@ -28,40 +28,38 @@ function ownSupplies(ctx: Context, version: Id<"vers">, quantities: LotQuantitie
   return suppliesOf(ctx, version, quantities);
 }
 
-/** Every new job calls this, even if it has no lots, because it also fixes the bill (BM-7). */
-export function requireLotsInBill(ctx: Context, version: Id<"vers">, reserved: LotQuantities): void {
-  const supplies = ownSupplies(ctx, version, reserved);
+export type BillUse = Pick<Job, "version" | "order">;
+
+/** DV-6: each line that accepts later revisions is compared with each supply. */
+function linesOf(ctx: Context, { version, order }: BillUse, supplies: readonly Supply[]): BillLines {
   const lines = lotLines(ctx, version);
+  ctx.chargeSteps(lines.filter((it) => it.acceptsRevisions).length * supplies.length);
+  return linesFor(ctx, lines, supplies, order);
+}
+
+export function requireLotsInBill(ctx: Context, job: BillUse, reserved: LotQuantities): void {
+  const supplies = ownSupplies(ctx, job.version, reserved);
+  const lines = linesOf(ctx, job, supplies);
   // J-1: a recall of a lot must also reach the units of designs that list no materials.
   check(lines.length === 0 || supplies.every(acceptedBy(lines)), "MATERIAL_MISMATCH");
-  fixBill(ctx, version);
 }
 
 /** BM-6: requires the consumption to be within the bill's bounds for `output` base units, including scrap. */
-export function checkMass(ctx: Context, version: Id<"vers">, consumed: LotQuantities, output: number): void {
-  checkBounds(ctx, lotLines(ctx, version), ownSupplies(ctx, version, consumed), output);
+export function checkMass(ctx: Context, job: BillUse, consumed: LotQuantities, output: number): void {
+  const supplies = ownSupplies(ctx, job.version, consumed);
+  checkBounds(ctx, linesOf(ctx, job, supplies), supplies, output);
 }
 
 /** J-7: the bounds apply only to the materials that the maker records. */
-export function checkDeclaredMass(
-  ctx: Context,
-  version: Id<"vers">,
-  consumed: LotQuantities,
-  output: number,
-): void {
-  const supplies = ownSupplies(ctx, version, consumed);
-  checkBounds(ctx, lotLines(ctx, version).filter(suppliedBy(supplies)), supplies, output);
+export function checkDeclaredMass(ctx: Context, job: BillUse, consumed: LotQuantities, output: number): void {
+  const supplies = ownSupplies(ctx, job.version, consumed);
+  checkBounds(ctx, linesOf(ctx, job, supplies).filter(suppliedBy(supplies)), supplies, output);
 }
 
 /** CO-4: an excess is material that the reversal writes off. */
-export function requireNoShortage(
-  ctx: Context,
-  version: Id<"vers">,
-  consumed: LotQuantities,
-  output: number,
-): void {
-  const supplies = suppliesOf(ctx, version, consumed);
-  const imbalance = findImbalance(lotLines(ctx, version), supplies, output, (steps) =>
+export function requireNoShortage(ctx: Context, job: BillUse, consumed: LotQuantities, output: number): void {
+  const supplies = suppliesOf(ctx, job.version, consumed);
+  const imbalance = findImbalance(linesOf(ctx, job, supplies), supplies, output, (steps) =>
     ctx.chargeSteps(steps),
   );
   if (imbalance === "shortage") refuse("MASS_OUT_OF_BOUNDS", { imbalance });
@@ -70,14 +68,13 @@ export function requireNoShortage(
 /** CO-10: as in J-7, only the recorded materials have bounds. Scrap may have used any quantity up to its maximum. */
 export function checkAmendedMass(
   ctx: Context,
-  version: Id<"vers">,
+  job: BillUse,
   inputs: { readonly before: LotQuantities; readonly after: LotQuantities },
   output: { readonly min: number; readonly max: number },
 ): void {
-  const supplies = suppliesOf(ctx, version, inputs.after);
-  const lines = lotLines(ctx, version).filter(
-    suppliedBy([...suppliesOf(ctx, version, inputs.before), ...supplies]),
-  );
+  const supplies = suppliesOf(ctx, job.version, inputs.after);
+  const recorded = [...suppliesOf(ctx, job.version, inputs.before), ...supplies];
+  const lines = linesOf(ctx, job, recorded).filter(suppliedBy(recorded));
   if (lines.length === 0) return;
   const imbalance = findImbalance(lines, supplies, output.min, (steps) => ctx.chargeSteps(steps));
   if (imbalance === "shortage") refuse("MASS_OUT_OF_BOUNDS", { imbalance });

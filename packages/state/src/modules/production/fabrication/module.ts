@@ -24,6 +24,7 @@ import { fromNow, includesId, isSameId, requireActing, requireWithin } from "../
 import { type Context, type Module, operation, timer } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
 import { designVersions, unitOfVersion } from "../../../records/designs.ts";
+import { deviationReason } from "../../../records/deviations.ts";
 import {
   JOB_UNITS_MAX,
   type Job,
@@ -73,6 +74,7 @@ import { acknowledgeMarks, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycl
 import { amendJob } from "./amendment.ts";
 import { declareBatch, importStock, produceBatch } from "./batches.ts";
 import { convertPiece } from "./conversion.ts";
+import { approveDeviation } from "./deviations.ts";
 import { inspect, inspectBatch } from "./inspection.ts";
 import { readReturnable, recordUnitInputs } from "./job-inputs.ts";
 import { jobRequirement } from "./job-requirement.ts";
@@ -80,9 +82,10 @@ import { checkDeclaredMass } from "./mass-balance.ts";
 import { createUnit, newUnit } from "./new-units.ts";
 import {
   OUTPUT_CODES,
-  OUTPUT_EVENTS,
   PRODUCTION_CODES,
+  PRODUCTION_EVENTS,
   recordProduction,
+  recordStatedDeviation,
   requireActiveJob,
   requireBindingLicence,
 } from "./output.ts";
@@ -145,7 +148,7 @@ const open = operation({
     const request = { maker, version, machine, order, test: type === "test" };
     requireJobSize(ctx, version, type, qty);
     reserveLicence(ctx, plan, request, job, qty);
-    reserveLots(ctx, version, lots);
+    reserveLots(ctx, plan, lots);
     openObject(ctx, maker);
     adjustJobCount(ctx, machine, 1);
     recordSettingsUse(ctx, settingsDigest);
@@ -335,22 +338,25 @@ export const produce = operation({
     units: list(newUnit, 0, JOB_UNITS_MAX),
     scrap: integer(0, JOB_UNITS_MAX),
     consumed: lotQuantities,
+    deviation: trailing(deviationReason),
   },
   who: "The job's maker or its machine",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
-    "Create units in a running job whose required steps are done. The maker must not have used the serial numbers before. The material consumed per piece, counting `scrap`, must be within the design's bounds.",
+    "Create units in a running job whose required steps are done. The maker must not have used the serial numbers before. The material consumed per piece, counting `scrap`, must be within the design's bounds. With the reason for a `deviation`, a part need not follow its bill.",
   codes: [...OUTPUT_CODES, ...PRODUCTION_CODES],
-  events: [...OUTPUT_EVENTS, unitMade, ...ORDER_HOOK_EVENTS],
+  events: [...PRODUCTION_EVENTS, unitMade, ...ORDER_HOOK_EVENTS],
   by: ["key", "session", "delegation", "machine"],
   objects: ({ job, consumed }) => [job, ...consumed.map((it) => it.lot)],
-  run(ctx, { job: id, units: newUnits, scrap, consumed }) {
+  run(ctx, { job: id, units: newUnits, scrap, consumed, deviation }) {
     const job = requireActiveJob(ctx, id);
     const version = ctx.require(designVersions, job.version);
     check(unitOfVersion(version) === "pcs", "WRONG_STATUS", { reason: "the part is not counted in pieces" });
     const count = newUnits.length;
     const inputs = readReturnable(ctx, consumed);
-    recordProduction(ctx, id, job, { quantity: count, scrap, consumed });
+    const output = { quantity: count, scrap, consumed, deviation };
+    recordProduction(ctx, id, job, output);
+    recordStatedDeviation(ctx, id, output);
     recordUnitInputs(ctx, id, inputs, count);
     const ids = newUnits.map((unit) => createUnit(ctx, id, job, unit));
     recordMaterialShares(ctx, job.version, { units: ids, scrap, consumed });
@@ -397,8 +403,8 @@ const declare = operation({
       requireBindingLicence(ctx, plan, licence);
       useQuota(ctx, licence, { made: qty, scrapped: 0, test: false });
     }
-    reserveLots(ctx, version, consumed);
-    checkDeclaredMass(ctx, version, consumed, qty);
+    reserveLots(ctx, plan, consumed);
+    checkDeclaredMass(ctx, plan, consumed, qty);
     const inputs = readReturnable(ctx, consumed);
     for (const it of consumed) consumeLot(ctx, id, it);
     const job: Job = {
@@ -447,6 +453,7 @@ export const fabricationModule = {
     "job.inspect": inspect,
     "job.acknowledgeRecalls": acknowledgeRecalls,
     "job.amend": amendJob,
+    "part.approveDeviation": approveDeviation,
     "job.close": close,
     "job.abort": abort,
   },

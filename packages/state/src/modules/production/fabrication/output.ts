@@ -26,13 +26,18 @@ import {
   addQuantities,
   consumeLot,
   lotConsumed,
+  lotReserved,
+  offerLapsed,
   PIECE_CODES,
+  reserveLot,
   STOCK_CODES,
 } from "../../lot-lifecycle/stock.ts";
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
 import { requireUsableLot } from "../../unit-lifecycle/recalls.ts";
+import { deviated, recordDeviation } from "./deviations.ts";
 import { checkMass } from "./mass-balance.ts";
 import { hasConsentForOrder } from "./plans.ts";
+import { isClaimedInput, isOwnPart } from "./reversal.ts";
 
 const partMade = event(
   "part.made",
@@ -58,12 +63,16 @@ export const PRODUCTION_CODES = [
   "LOT_BLOCKED",
   "STEPS_MISSING",
   "MASS_OUT_OF_BOUNDS",
+  "DEVIATION_REFUSED",
 ] as const;
+export const PRODUCTION_EVENTS = [...OUTPUT_EVENTS, deviated, lotReserved, offerLapsed] as const;
 
 interface Output {
   readonly quantity: number;
   readonly scrap: number;
   readonly consumed: LotQuantities;
+  /** DV-1: replaces the check of the bill. The caller must then call `recordStatedDeviation`. */
+  readonly deviation?: string | undefined;
 }
 
 /** Checks the output against the job's quantity and the version's steps and bill, and records it. */
@@ -77,8 +86,34 @@ export function recordProduction(ctx: Context, id: Id<"job">, job: Job, output: 
   if (part !== undefined && job.licence === undefined) requireConsent(ctx, job);
   if (job.licence !== undefined) requireBindingLicence(ctx, job, job.licence);
   for (const name of requiredSteps) check(job.stepsDone.includes(name), "STEPS_MISSING");
-  checkMass(ctx, job.version, consumed, total);
-  recordOutput(ctx, id, job, output);
+  const isStrict = output.deviation === undefined;
+  if (isStrict) checkMass(ctx, job, consumed, total);
+  recordOutput(ctx, id, isStrict ? job : reserveExcess(ctx, job, consumed), output);
+}
+
+/** DV-1: nobody knew of the excess when the job reserved its lots. */
+function reserveExcess(ctx: Context, job: Job, consumed: LotQuantities): Job {
+  const used = new Map(consumed.map((it) => [bytesToKey(it.lot), it.quantity]));
+  const lots = job.lots.map(({ lot, reserved }) => {
+    const quantity = used.get(bytesToKey(lot)) ?? reserved;
+    if (quantity <= reserved) return { lot, reserved };
+    reserveLot(ctx, { lot, quantity: Quantity.of(quantity - reserved), owner: job.maker });
+    return { lot, reserved: quantity };
+  });
+  return { ...job, lots };
+}
+
+/** Call this once the batch, if any, exists. */
+export function recordStatedDeviation(ctx: Context, job: Id<"job">, output: Output, batch?: Id<"lot">): void {
+  const { quantity, scrap, consumed, deviation: reason } = output;
+  if (reason === undefined) return;
+  recordDeviation(ctx, { job, batch, quantity: quantity + scrap, reason });
+  // DV-5: no correction undoes units, returns an owner's approval, or returns an excess of a claimed input.
+  const isReversible =
+    batch !== undefined &&
+    isOwnPart(ctx, ctx.require(jobs, job).version) &&
+    !consumed.some((it) => isClaimedInput(ctx, it.lot));
+  if (!isReversible) ctx.countTrade();
 }
 
 /** PT-3: a licence states its quantity. A consent does not, so it must still be in force. */

@@ -29,6 +29,8 @@ import {
 import { kits } from "../../../records/kits.ts";
 import { licences } from "../../../records/licences.ts";
 import { type Order, orders } from "../../../records/orders.ts";
+import { requireFitForEscrow } from "../../bills/strict-output.ts";
+import { fixBill } from "../../designs/bills.ts";
 import { findLiveKit } from "../../designs/kits/module.ts";
 import {
   isLicenceFree,
@@ -42,7 +44,7 @@ import { requireRole, requireVerified } from "../../identity/guards.ts";
 import { reserveLot } from "../../lot-lifecycle/stock.ts";
 import { addAmounts, multiplyAmount, takeHold } from "../../payments/money.ts";
 import { jobOpened } from "../../trade/orders/hooks.ts";
-import { requireLotsInBill } from "./mass-balance.ts";
+import { type BillUse, requireLotsInBill } from "./mass-balance.ts";
 
 /** An order job takes its version, kit and licence from the order. */
 export const purposeSchema = variant({
@@ -157,10 +159,13 @@ export function reserveLicence(
   if (qty > covered) reserveQuota(ctx, licence, request, qty - covered);
 }
 
-export function reserveLots(ctx: Context, version: Id<"vers">, lots: LotQuantities): void {
+/** Every new job calls this, even if it has no lots, because it also fixes the bill (BM-7). */
+export function reserveLots(ctx: Context, job: BillUse, lots: LotQuantities, deviation?: string): void {
   requireDistinct(lots.map((it) => bytesToKey(it.lot)));
-  requireLotsInBill(ctx, version, lots);
+  if (deviation === undefined) requireLotsInBill(ctx, job, lots);
+  fixBill(ctx, job.version);
   for (const it of lots) reserveLot(ctx, { ...it, owner: ctx.acting });
+  if (job.order !== undefined) for (const it of lots) requireFitForEscrow(ctx, { kind: "lot", id: it.lot });
 }
 
 /** Holds the royalties and kit fees of a stock job. They are paid as the units are made. */

@@ -39,6 +39,7 @@ import {
 } from "../../lot-lifecycle/stock.ts";
 import { voidLabels } from "../../unit-lifecycle/piece-labels.ts";
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
+import { checkBillOrDeviate, deviated, isCertifiedBatch } from "./deviations.ts";
 import { lotLines, requireNoShortage } from "./mass-balance.ts";
 
 /** `isWhole`: this one reversal removed the whole batch. */
@@ -82,7 +83,7 @@ function consumedBy(ctx: Context, batch: Id<"lot">): LotQuantities {
   });
 }
 
-export function isCertifiedLot({ programme, certificates }: Lot): boolean {
+function isCertifiedLot({ programme, certificates }: Lot): boolean {
   return programme !== undefined || certificates.length > 0;
 }
 
@@ -107,7 +108,7 @@ export function isNeededForReturn(ctx: Context, { batch, transferred }: Lot): bo
   const { maker, version } = ctx.require(batches, batch);
   if (!isSameId(maker, ctx.acting)) return false;
   if (!isOwnPart(ctx, version) && lotLines(ctx, version).length > 0) return false;
-  const isStrict = isOwnPart(ctx, version) && isCertifiedOrLicensed(ctx, batch);
+  const isStrict = isOwnPart(ctx, version) && isCertifiedBatch(ctx, batch);
   return consumedBy(ctx, batch).some((it) => isStrict || isClaimedInput(ctx, it.lot));
 }
 
@@ -163,7 +164,7 @@ export const reverseBatch = operation({
   description:
     "Reverse unreserved goods of a batch that no machine signed, if they never had another owner. Their labels become invalid. Each input in `returned` becomes a new lot, with the marks of its source and of `lot`. A `quantity` of zero only returns inputs. Royalties, licence quota and programme capacity do not return. It is a write-off if it loses any of those, returns nothing, or does not return each input in proportion.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "MASS_OUT_OF_BOUNDS"],
-  events: [batchReversed, lotRestored, markAdded, offerLapsed],
+  events: [batchReversed, deviated, lotRestored, markAdded, offerLapsed],
   objects: ({ lot, returned }) => [lot, ...returned.map((it) => it.lot)],
   run(ctx, { lot: id, reason, returned, ...portion }) {
     const [maker, lot, { quantity }] = [ctx.acting, requireOwnLot(ctx, id), portion];
@@ -197,9 +198,11 @@ export const reverseBatch = operation({
     if (!isUndone || hasSunkCost(lot, jobOf(ctx, batch))) ctx.countTrade();
     for (const it of returned) inheritPresentMarks(ctx, wholeLot ?? id, returnInput(ctx, batch, it, shareOf));
 
-    // CO-4: staff can write the bill of the company's own part, so that bill must not prevent a return.
-    const mayDeviate = isOwnPart(ctx, record.version) && !isCertifiedOrLicensed(ctx, batch);
-    if (returned.length > 0 && remaining > 0 && !mayDeviate)
-      requireNoShortage(ctx, record.version, consumedBy(ctx, batch), remaining);
+    // A return in proportion leaves the balance as it was.
+    const { job } = ctx.require(batchDetails, batch);
+    if (job === undefined || isUndone || returned.length === 0 || remaining === 0) return;
+    checkBillOrDeviate(ctx, { job, batch, quantity: remaining, reason }, () =>
+      requireNoShortage(ctx, ctx.require(jobs, job), consumedBy(ctx, batch), remaining),
+    );
   },
 });

@@ -8,6 +8,7 @@ import { bills, SUB_ORDERS_MAX, type SubOrder, subOrders } from "../../../record
 import { designs, designVersions } from "../../../records/designs.ts";
 import { type Order, orderId, orders } from "../../../records/orders.ts";
 import { suppliedBy } from "../../bills/matching.ts";
+import { linesFor } from "../../bills/revisions.ts";
 import { isLicenceFree } from "../../designs/licences/module.ts";
 import { isImpartial } from "../../identity/guards.ts";
 import { endJob } from "../../job-lifecycle/transitions.ts";
@@ -38,7 +39,8 @@ export function addSubOrder(ctx: Context, parent: Id<"ordr"> | undefined, entry:
   const { terms } = requireOwnOrder(ctx, parent, "ACCEPTED", "MAKING", "READY");
   requireActing(ctx, terms.maker);
   const isSamePart = (it: { readonly version: Id<"vers"> }) => equalBytes(it.version, entry.version);
-  const lines = (ctx.get(bills, terms.version)?.lines ?? []).filter(suppliedBy([entry]));
+  const bill = ctx.get(bills, terms.version)?.lines ?? [];
+  const lines = linesFor(ctx, bill, [entry], parent).filter(suppliedBy([entry]));
   const perUnit = lines.filter((it) => it.isInstalled).reduce((sum, it) => sum + it.max, 0);
   check(perUnit > 0, "NOT_IN_BILL");
   const earlier = ctx.get(subOrders, parent) ?? [];

@@ -219,14 +219,20 @@ function reservedAfter(job: ModelJob, consumed: readonly LotQuantity[]): ModelJo
   return left;
 }
 
-export function checkOutput(ctx: OracleContext, job: ModelJob, { made, scrap, consumed }: Output): void {
+export function checkOutput(
+  ctx: OracleContext,
+  job: ModelJob,
+  { made, scrap, consumed }: Output,
+  deviation?: string,
+): void {
   ctx.check(job.maker === ctx.acting, "NOT_YOURS");
   ctx.check(made + scrap > 0n && consumed.every((it) => it.quantity > 0n), "QUANTITY_ZERO");
   ctx.check(job.made + made <= job.qty, "QUANTITY_EXCEEDED");
   for (const left of reservedAfter(job, consumed).values()) ctx.check(left >= 0n, "QUANTITY_EXCEEDED");
   for (const { lot } of consumed)
     ctx.check(ctx.model.lots.get(lot)?.status === "OPEN" && !hasFailed(ctx.model, lot), "WRONG_STATUS");
-  checkMass(ctx, job.version, consumed, made + scrap);
+  if (deviation === undefined) checkMass(ctx, job.version, consumed, made + scrap);
+  else ctx.check(ctx.model.series.partUnits.has(job.version), "DEVIATION_REFUSED");
 }
 
 export function recordOutput(

@@ -117,7 +117,8 @@ export function produce(
   const output = { made: BigInt(op.quantity), scrap: BigInt(op.scrap), consumed: lotQuantities(op.consumed) };
   ctx.check(job.type === "stock", "WRONG_STATUS");
   useName(ctx, ["batch", job.version, op.number], "DUPLICATE");
-  checkOutput(ctx, job, output);
+  checkOutput(ctx, job, output, op.deviation);
+  ctx.check(op.deviation === undefined || op.programme === undefined, "DEVIATION_REFUSED");
   const inputs = output.consumed.map(({ lot }) => [lot, ctx.model.lots.get(lot)] as const);
   recordOutput(ctx, id, job, output);
   const batch = addBatch(ctx, job.version, id, op);
@@ -129,7 +130,7 @@ export function produce(
   }
 }
 
-type Terms = Pick<OpOf<"batch.declare">, "version" | "licence" | "maxPerUnit" | "quantity">;
+type Terms = Pick<OpOf<"batch.declare">, "version" | "licence" | "maxPerUnit" | "quantity" | "deviation">;
 
 /** BA-3: opens a stock job without a machine, and holds its royalties. */
 function openJob(ctx: OracleContext, terms: Terms, lots: readonly LotQuantity[]) {
@@ -143,7 +144,7 @@ function openJob(ctx: OracleContext, terms: Terms, lots: readonly LotQuantity[])
     ctx.check(hasConsent(ctx, version) || terms.licence !== undefined, "LICENCE_MISMATCH");
   else ctx.check(qty <= DESIGN_PIECES_MAX, "QUANTITY_EXCEEDED");
   ctx.check(price <= (terms.maxPerUnit ?? price), "TERMS_CHANGED");
-  checkMaterials(ctx, version, lots);
+  if (terms.deviation === undefined) checkMaterials(ctx, version, lots);
   checkReservations(ctx, lots);
   for (const it of lots) reserve(ctx, it);
   const left = price * qty;

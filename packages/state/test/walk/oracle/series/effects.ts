@@ -13,6 +13,7 @@ type Handler<T> = (ctx: OracleContext, op: T) => void;
 const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "part.register": parts.register,
   "part.share": parts.share,
+  "part.approveDeviation": parts.approveDeviation,
   "part.map": parts.map,
   "part.unmap": parts.unmap,
   "part.setBill": parts.setBill,

@@ -2,7 +2,7 @@
 import type { BillLine, BillLines } from "../../../../src/records/bills.ts";
 import { show } from "../encoding.ts";
 import type { LotQuantity, Model, OracleContext } from "../model.ts";
-import { ownerOf } from "./parts.ts";
+import { laterRevisions, ownerOf } from "./parts.ts";
 
 function lotLines(model: Model, version: string): BillLines {
   return model.versions.get(version)?.bill.filter((it) => !it.isInstalled) ?? [];
@@ -11,10 +11,13 @@ function lotLines(model: Model, version: string): BillLines {
 function matchingLines(model: Model, version: string, id: string): BillLines {
   const lot = model.lots.get(id);
   const mapped = model.series.mappings.get(`${ownerOf(model, version)} ${lot?.version}`);
-  return lotLines(model, version).filter(({ item }) =>
+  return lotLines(model, version).filter(({ item, acceptsRevisions }) =>
     item.kind === "class"
       ? item.class === lot?.class && item.unit === lot.unit
-      : [item.version, ...item.substitutes].map(show).some((it) => it === lot?.version || it === mapped),
+      : [item.version, ...item.substitutes]
+          .map(show)
+          .concat(acceptsRevisions ? laterRevisions(model, show(item.version)) : [])
+          .some((it) => it === lot?.version || it === mapped),
   );
 }
 

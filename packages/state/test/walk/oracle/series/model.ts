@@ -47,6 +47,8 @@ export interface ModelShipment extends Pick<Shipment, "until" | "logger" | "stat
 export class SeriesModel {
   /** The unit of measure of each part. */
   partUnits = new Map<string, string>();
+  /** For each part, in the order of registration: its owner and number. */
+  families = new Map<string, string>();
   /** Keyed by part and company. */
   consents = new Map<string, boolean>();
   /** The owner's part, keyed by owner and supplier's version. */
@@ -68,6 +70,7 @@ export class SeriesModel {
   copy(): SeriesModel {
     const copy = new SeriesModel();
     copy.partUnits = new Map(this.partUnits);
+    copy.families = new Map(this.families);
     copy.consents = new Map(this.consents);
     copy.mappings = new Map(this.mappings);
     copy.names = new Set(this.names);

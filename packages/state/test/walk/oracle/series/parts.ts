@@ -39,8 +39,27 @@ function checkOwnPart(ctx: OracleContext, version: string): void {
 export function register(ctx: OracleContext, { parts, currency }: OpOf<"part.register">): void {
   for (const { number, revision, unit } of parts) {
     useName(ctx, ["part", number, revision], "PART_EXISTS");
-    ctx.model.series.partUnits.set(addPart(ctx, ctx.acting ?? "", currency), unit);
+    const version = addPart(ctx, ctx.acting ?? "", currency);
+    ctx.model.series.partUnits.set(version, unit);
+    ctx.model.series.families.set(version, `${ctx.acting} ${number}`);
   }
+}
+
+/** DV-6 */
+export function laterRevisions(model: Model, version: string): readonly string[] {
+  const { families } = model.series;
+  const all = [...families.keys()].filter((it) => families.get(it) === families.get(version));
+  return all.slice(all.indexOf(version) + 1).filter((it) => unitOf(model, it) === unitOf(model, version));
+}
+
+export function approveDeviation(ctx: OracleContext, op: OpOf<"part.approveDeviation">): void {
+  const [version, maker] = [show(op.version), show(op.maker)];
+  checkOwnPart(ctx, version);
+  ctx.check(maker !== ctx.acting, "SAME_PARTY");
+  ctx.check(
+    op.quantity === 0 || ctx.model.series.consents.get(`${version} ${maker}`) === true,
+    "WRONG_STATUS",
+  );
 }
 
 export function share(ctx: OracleContext, op: OpOf<"part.share">): void {

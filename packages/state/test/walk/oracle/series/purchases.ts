@@ -25,8 +25,11 @@ export function readOrder(
 }
 
 function checkLines(ctx: OracleContext, { lines, payment }: ModelPurchase): void {
-  for (const { inTransit, received, quantity, price } of lines) {
-    ctx.check(inTransit + received <= quantity, "LINE_EXCEEDED");
+  for (const { inTransit, received, quantity, price, toleranceBps = 0 } of lines) {
+    ctx.check(
+      (inTransit + received) * 10_000n <= BigInt(quantity) * BigInt(10_000 + toleranceBps),
+      "LINE_EXCEEDED",
+    );
     ctx.check(price !== undefined || payment.kind === "outside", "PURCHASE_TERMS");
   }
 }
@@ -34,7 +37,7 @@ function checkLines(ctx: OracleContext, { lines, payment }: ModelPurchase): void
 function putOrder(ctx: OracleContext, id: string, order: ModelPurchase): void {
   checkLines(ctx, order);
   const isComplete =
-    OPEN.includes(order.status) && order.lines.every((it) => it.received === BigInt(it.quantity));
+    OPEN.includes(order.status) && order.lines.every((it) => it.received >= BigInt(it.quantity));
   ctx.model.series.purchases.set(id, isComplete ? { ...order, status: "COMPLETED" } : order);
 }
 
@@ -73,7 +76,13 @@ function withLines(ctx: OracleContext, order: ModelPurchase, terms: readonly Lin
     ctx.check(show(terms[at]?.version) === show(version), "PURCHASE_TERMS");
     ctx.check(inTransit + received === 0n || show(terms[at]?.price) === show(price), "PURCHASE_TERMS");
   }
-  const lines = terms.map((it, at) => ({ inTransit: 0n, received: 0n, ...order.lines[at], ...it }));
+  const lines = terms.map((it, at) => ({
+    inTransit: 0n,
+    received: 0n,
+    ...order.lines[at],
+    ...it,
+    toleranceBps: it.toleranceBps,
+  }));
   return { ...order, lines, proposal: undefined, status: "CONFIRMED" };
 }
 

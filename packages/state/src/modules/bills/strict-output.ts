@@ -1,0 +1,40 @@
+/** DV-3: keeps goods with a deviation out of certificates and escrow orders. */
+import type { Id } from "@touchmark/core";
+import { isSameId } from "../../engine/checks.ts";
+import type { Context } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import { designVersions } from "../../records/designs.ts";
+import { certifiedOutputs, deviations, outputKeyOf } from "../../records/deviations.ts";
+import { batches, lots } from "../../records/materials.ts";
+import { units } from "../../records/units.ts";
+
+type Goods =
+  | { readonly kind: "lot"; readonly id: Id<"lot"> }
+  | { readonly kind: "unit"; readonly id: Id<"unit"> };
+
+function originOf(ctx: Context, goods: Goods) {
+  if (goods.kind === "unit") {
+    const { job, batch, maker, version } = ctx.require(units, goods.id);
+    return { maker, version, key: outputKeyOf(job, batch) };
+  }
+  const { batch } = ctx.require(lots, goods.id);
+  return batch && { ...ctx.require(batches, batch), key: { kind: "batch", id: batch } as const };
+}
+
+export function recordCertification(ctx: Context, goods: Goods): void {
+  const origin = originOf(ctx, goods);
+  if (origin === undefined || ctx.require(designVersions, origin.version).part === undefined) return;
+  check(ctx.get(deviations, origin.key) === undefined, "WRONG_STATUS", {
+    reason: "goods with a deviation cannot be certified",
+  });
+  ctx.put(certifiedOutputs, origin.key, true);
+}
+
+/** Bought goods are exempt. Their supplier could otherwise cost the maker its bond with a late correction. */
+export function requireFitForEscrow(ctx: Context, goods: Goods): void {
+  const origin = originOf(ctx, goods);
+  if (origin === undefined || !isSameId(origin.maker, ctx.acting)) return;
+  check(ctx.get(deviations, origin.key) === undefined, "WRONG_STATUS", {
+    reason: "an escrow order cannot use your goods that have a deviation",
+  });
+}

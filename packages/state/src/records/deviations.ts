@@ -1,0 +1,86 @@
+/** Output that differs from its bill. See docs/spec/modules/deviations.md. */
+import { boolean, type Id, Nanos, Quantity, text, tuple, type ValueOf, variant } from "@touchmark/core";
+import { keyspace, type StateView } from "../store/keyspace.ts";
+import { isAmong } from "../store/visibility.ts";
+import { ownerOfVersion, versionId } from "./designs.ts";
+import { jobId, jobs } from "./fabrication.ts";
+import { acct } from "./identity.ts";
+import type { Manifest } from "./manifest.ts";
+import { batches, CORRECTION_REASON_BYTES_MAX, lotId } from "./materials.ts";
+
+export const deviationReason = text(1, CORRECTION_REASON_BYTES_MAX);
+
+/** One batch, or all the units that a job made directly. */
+const outputKey = variant({ batch: [1, { id: lotId }], units: [2, { id: jobId }] });
+type OutputKey = ValueOf<typeof outputKey>;
+
+export function outputKeyOf(job: Id<"job">, batch: Id<"lot"> | undefined): OutputKey {
+  return batch === undefined ? { kind: "units", id: job } : { kind: "batch", id: batch };
+}
+
+function originOf(state: StateView, key: OutputKey) {
+  return key.kind === "batch" ? state.get(batches, key.id) : state.get(jobs, key.id);
+}
+
+/** DV-1: the output's latest deviation. */
+export const deviations = keyspace(
+  "deviations",
+  3600,
+  outputKey,
+  tuple({ by: acct, reason: deviationReason, at: Nanos.schema }),
+  {
+    who: "The maker and the part's owner",
+    includes(member, { key }) {
+      const it = originOf(member.state, key);
+      return it !== undefined && isAmong(member, [it.maker, ownerOfVersion(member.state, it.version)]);
+    },
+  },
+  "blinded",
+);
+
+/** DV-3: the outputs of parts of which any lot or unit has passed a certification. */
+export const certifiedOutputs = keyspace(
+  "certifiedOutputs",
+  3601,
+  outputKey,
+  boolean,
+  {
+    who: "The maker",
+    includes: (member, { key }) => isAmong(member, [originOf(member.state, key)?.maker]),
+  },
+  "blinded",
+);
+
+/** `quantity` is the output that may still deviate. */
+export const deviationApprovalFields = {
+  quantity: Quantity.schema,
+  until: Nanos.schema,
+  reason: deviationReason,
+} as const;
+
+/** DV-2: by part and contractor. */
+export const deviationApprovals = keyspace(
+  "deviationApprovals",
+  3602,
+  tuple({ version: versionId, maker: acct }),
+  tuple(deviationApprovalFields),
+  {
+    who: "The part's owner and the contractor",
+    includes: (member, { key }) => isAmong(member, [key.maker, ownerOfVersion(member.state, key.version)]),
+  },
+  "blinded",
+);
+
+export const deviationsManifest = {
+  name: "deviations",
+  keyspaces: [deviations, certifiedOutputs, deviationApprovals],
+  commands: {},
+  refusals: {
+    DEVIATION_REFUSED: [
+      3600,
+      "This output must follow its bill",
+      "See `reason` in the error details. A contractor can ask the part's owner to approve a deviation.",
+    ],
+  },
+  staffAreas: { goods: { reads: ["deviations", "certifiedOutputs", "deviationApprovals"] } },
+} as const satisfies Manifest;

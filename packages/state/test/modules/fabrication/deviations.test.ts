@@ -1,0 +1,114 @@
+import { DAY, type Id, must, Quantity } from "@touchmark/core";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { materialLine } from "../../../src/records/bills.ts";
+import { deviations } from "../../../src/records/deviations.ts";
+import { Company } from "../identity/staff-world.ts";
+import { BatchFixture } from "./batch-fixture.ts";
+
+let it: BatchFixture;
+let lot: Id<"lot">;
+let version: Id<"vers">;
+beforeEach(() => {
+  it = new BatchFixture();
+  [lot, version] = [it.giveLot("Mia", 1_000), partOf("Mia")];
+});
+afterEach(() => it.expectInvariants());
+
+/** Two pieces take exactly 10 mg. */
+function partOf(owner: string, unit = "pcs"): Id<"vers"> {
+  const [part, exact] = [it.part(owner, unit), Quantity.of(5)];
+  const lines = [materialLine({ class: "PA12", unit: "mg", min: exact, max: exact })];
+  it.mustSend(owner, { kind: "part.setBill", version: part, lines });
+  return part;
+}
+
+const of = (quantity: number) => [{ lot, quantity }];
+const exact = () => it.make(it.declareBatchOp({ version }, lot));
+const deviate = (changes = {}) =>
+  it.declareBatchOp({ version, consumed: of(11), deviation: "Spill", ...changes }, lot);
+const reasonOf = (id: Id<"lot">) => it.view.get(deviations, { kind: "batch", id })?.reason;
+const running = () => it.running({ ...it.stock(), version }, { lot, quantity: 10 });
+
+test("DV-1 more, less and other material need a reason, which the batch records", () => {
+  for (const consumed of [of(11), of(9), [{ lot: it.imported(), quantity: 1 }]]) {
+    expect(it.trySend("Mia", deviate({ consumed, deviation: undefined }))).toMatch(/^MASS_OUT|^MATERIAL/);
+    const batch = it.make(deviate({ consumed }));
+    expect([reasonOf(batch), it.batch(batch).hasDeviation]).toEqual(["Spill", true]);
+  }
+});
+
+test("DV-1 a job takes its excess from unreserved stock, unless its machine signs", () => {
+  const op = it.produceBatchOp(running(), { consumed: of(11), deviation: "Spill" });
+  expect(it.trySend("printer", op)).toBe("DEVIATION_REFUSED");
+  it.make(op);
+  expect(it.lot(lot)).toMatchObject({ consumed: 11, reserved: 0 });
+});
+
+test("DV-2 attack: a contractor cannot exceed, reuse or outlast an approval", () => {
+  version = partOf("Max");
+  const approval = it.approveDeviationOp(version);
+  const expectRefusal = (changes = {}) =>
+    expect(it.trySend("Mia", deviate(changes))).toBe("DEVIATION_REFUSED");
+  expectRefusal();
+  it.mustSend("Max", approval);
+  expectRefusal({ scrap: 1 });
+  it.make(deviate());
+  expectRefusal();
+  it.mustSend("Max", approval, { ...approval, quantity: 0 });
+  expectRefusal();
+  it.mustSend("Max", approval);
+  it.ledger.wait(2n * DAY);
+  expectRefusal();
+});
+
+test("DV-3 attack: output cannot both deviate and be certified, in either order", () => {
+  const programme = it.programme({}, "Mia");
+  expect(it.trySend("Mia", deviate({ version: partOf("Mia", "mg"), programme }))).toBe("DEVIATION_REFUSED");
+  it.accredit("Moe", "lab");
+  it.mustSend("Mia", { kind: "assessor.appoint", assessor: it.ledger.id("Moe") });
+  const job = running();
+  const unit = must(it.produce(job, 1)[0], "a unit");
+  it.mustSend("Mia", { ...it.produceOp(job, 1), deviation: "Spill" });
+  for (const subject of [
+    { kind: "lot", id: it.split(it.make(deviate()), 1) },
+    { kind: "unit", id: unit },
+  ])
+    expect(it.trySend("Moe", { ...it.certificateOp(lot), subject })).toBe("WRONG_STATUS");
+  const batch = exact();
+  it.certify("Moe", { kind: "lot", id: it.split(batch, 1) });
+  for (const op of [it.reverseOp(batch, 0, of(1)), it.amendOp(batch, [], of(1))])
+    expect(it.trySend("Mia", op)).toBe("MASS_OUT_OF_BOUNDS");
+});
+
+test("DV-4 a correction records a deviation only if it leaves the bill", () => {
+  const [reversed, amended, halved] = [exact(), exact(), exact()];
+  it.mustSend(
+    "Mia",
+    it.reverseOp(reversed, 0, of(1)),
+    it.amendOp(amended, of(1)),
+    it.reverseOp(halved, 1, of(5)),
+  );
+  expect([reversed, amended, halved].map(reasonOf)).toEqual(["Mistake", "Mistake", undefined]);
+});
+
+test("DV-4 a contractor's correction needs the approval too", () => {
+  version = partOf("Max");
+  const [approval, batch] = [it.approveDeviationOp(version), exact()];
+  expect(it.trySend("Mia", it.amendOp(batch, of(1)))).toBe("MASS_OUT_OF_BOUNDS");
+  it.mustSend("Max", approval);
+  it.mustSend("Mia", it.amendOp(batch, of(1)));
+  expect(reasonOf(batch)).toBe("Mistake");
+});
+
+test("DV-5 attack: staff need an approval for a deviation that cannot be undone", () => {
+  const shared = partOf("Max");
+  it.mustSend("Max", it.approveDeviationOp(shared));
+  const irreversible = [
+    deviate({ version: shared }),
+    deviate({ consumed: [{ lot: it.certifiedLot().lot, quantity: 100 }] }),
+    { ...it.produceOp(running(), 1), deviation: "Spill" },
+  ];
+  const company = new Company(it.ledger, "Mia").hire("Max", "production", 1_000);
+  for (const op of irreversible) expect(company.code("Max", op)).toBe("APPROVAL_NEEDED");
+  expect(company.code("Max", deviate())).toBe("ok");
+});
