@@ -87,7 +87,13 @@ taskStories("recalls", {
 
     story.advance("181d");
     expect(await changes()).toEqual({ sue: 8_550, cy: 0 });
+    await story.run("service recall quarantine PVDF --as mia");
     await story.example(recalls.cancelRecall);
+    story.advance("1m");
+    expect(await story.run("inbox --as ben")).toContain("was cancelled: May crack in frost");
+    expect(await story.run("inbox --as mia")).toContain("service recall release");
+    await story.example(recalls.releaseRecalled);
+    expect(await story.run("inbox --as mia")).not.toContain("service recall release");
     expect(await story.read(recalls.showRecall)).toMatch(/status +WITHDRAWN/);
   },
 
@@ -198,7 +204,7 @@ taskStories("recalls", {
 
     const asStaff = { "--as mia": "--as quinn --for mia" };
     await story.example(recalls.quarantineAffected, asStaff);
-    expect((await story.example(recalls.recallAffected, asStaff))["recalls"]).toHaveLength(5);
+    expect((await story.example(recalls.recallAffected, asStaff))["recalls"]).toHaveLength(1);
     const mia = await story.as("mia");
     const { stock, deliveries, resold } = recalls.impactOf(await chainOf("HEAT-88", "mia"), await mia.me());
     expect(stock.map((it) => it.record?.status)).toEqual(new Array(5).fill("QUARANTINED"));
@@ -209,14 +215,16 @@ taskStories("recalls", {
     const release = (name: string) => story.run(`production lot release ${name} --as mia`);
     const opened = await findMine(mia, recallRecords, () => true);
     const names = await Promise.all(opened.map((it) => recalls.describeRecalled(mia, it.id, it.record)));
-    expect(names.toSorted()).toEqual([1, 2, 3, 4, 5].map((it) => `batch S${it} of SHIM`));
+    expect(names.flatMap((it) => it?.split("; ")).toSorted()).toEqual(
+      [1, 2, 3, 4, 5].map((it) => `batch S${it} of SHIM`),
+    );
     // S1 is sold, S2 and S3 each have one of two lots in quarantine, and S4 and S5 have their only lot there.
     expect(
       await recalls.readAverageProgress(
         mia,
         opened.map((it) => it.id),
       ),
-    ).toEqual({ count: 5, overall: { lots: 60 } });
+    ).toEqual({ count: 1, overall: { lots: 50 } });
     const quoting = new TaskClient({
       ...options,
       store: memoryStore(),
@@ -226,14 +234,14 @@ taskStories("recalls", {
       /All of these goods are already recalled.*cannot prove that this list is complete/,
     );
     await expect(recalls.recallAffected(quoting, { goods: "IN-1", reason: "Soft" })).rejects.toThrow(
-      "Open 5 recalls",
+      /Open 1 recall.*5 jobs for SHIM/,
     );
     const unused = `${(await story.json("production batch create STRIP 5 --number HEAT-89 --as max"))["lot"]}`;
     const deceived = await withSwappedTrace(story, quoting, unused, chain.root.key);
     const recallUnused = (unproven: boolean) =>
       recalls.recallAffected(deceived, { goods: unused, reason: "Soft", unproven });
     await expect(recallUnused(false)).rejects.toThrow("no proof shows that these records contain the goods");
-    await expect(recallUnused(true)).rejects.toThrow(/Open 5 recalls.*without proof/);
+    await expect(recallUnused(true)).rejects.toThrow(/5 jobs for SHIM.*without proof/);
     await expect(releaseLot(quoting, { lot: (await resolve(mia, lots, "S4")).id })).rejects.toThrow(
       "Recalled: The steel is too soft",
     );
@@ -278,14 +286,49 @@ taskStories("recalls", {
       await story.run(line);
     for (let at = 0; at < 17; at++)
       await story.run(`production batch create SHIM 1 --number S${at} --as mia`);
-    const recall = "service recall affected HEAT-88 --reason Soft --as mia";
+    const items = Array.from({ length: 17 }, (_, at) => `--lot S${at}=1`).join(" ");
+    await story.run(`shipment despatch OUT-1 --to cy ${items} --as mia`);
+    await story.run("shipment receive OUT-1 --as cy");
+    await story.run("production lot quarantine S0 --as cy");
+    const recall = "service recall affected OUT-1 --reason Soft --as mia";
     await story.runUntilExecuted(recall);
     story.advance("1h");
     expect((await story.runUntilExecuted(recall)).err).toContain("Only 16 of 17 recalls are confirmed");
     expect(await story.run(recall)).toContain("Opened 17 recalls");
     const mia = await story.as("mia");
-    const { products } = recalls.impactOf(await readSupplyChain(mia, "HEAT-88"), await mia.me());
+    const { products } = recalls.impactOf(await readSupplyChain(mia, "OUT-1"), await mia.me());
     expect(products.map((it) => it.record?.warnings.length)).toEqual(new Array(17).fill(1));
+    const firstFour = products
+      .filter((it) => /^S[0-3]$/.test(it.name))
+      .map((it) => it.record?.warnings[0]?.source);
+    const ids = (await findMine(mia, recallRecords, () => true)).map((it) => it.id);
+    const averaged = ids.filter((it) => firstFour.includes(idToText("rcll", it)));
+    expect(await recalls.readAverageProgress(mia, averaged)).toEqual({ count: 4, overall: { lots: 25 } });
+  },
+
+  async "a quarantine includes the goods that came back from a subcontractor"(story) {
+    for (const line of [
+      "part create SHAFT --as mia",
+      "production batch create SHAFT 50 --number RAW-1 --as mia",
+      "part share SHAFT --with max --as mia",
+      "shipment despatch OUT-1 --to max --lot RAW-1=30 --as mia",
+      "shipment receive OUT-1 --as max",
+      "part create PLATED --as max",
+      "part bill set PLATED mia/SHAFT=1 --as max",
+      "production batch create PLATED 30 --number ZINC-1 --as max",
+      "shipment despatch BACK-1 --to mia --lot ZINC-1=20 --as max",
+      "shipment receive BACK-1 --as mia",
+    ])
+      await story.run(line);
+    expect(await story.run("service recall quarantine RAW-1 --as mia")).toContain("Put 2 lots in quarantine");
+    const mia = await story.as("mia");
+    const chain = await readSupplyChain(mia, "RAW-1");
+    const { stock } = recalls.impactOf(chain, await mia.me());
+    expect(stock.map((it) => `${it.name} ${it.record?.status}`)).toEqual([
+      "RAW-1 QUARANTINED",
+      "ZINC-1 QUARANTINED",
+    ]);
+    expect(chain.gaps).toEqual([]);
   },
 
   async "proofs link a bought piece to its assembly, and a node cannot redirect the piece's label"(story) {

@@ -1,6 +1,7 @@
 import { certificationDomain } from "./certification/domain.ts";
 import { channelsDomain } from "./channels/domain.ts";
 import { contractsDomain } from "./contracts/domain.ts";
+import type { Domain } from "./declaration/domain.ts";
 import { designsDomain } from "./designs/domain.ts";
 import { filesDomain } from "./files/domain.ts";
 import { financeDomain } from "./finance/domain.ts";
@@ -50,3 +51,7 @@ export type HoldPurpose<Name extends string = string> = Declared<Name>["holdPurp
 export const INBOX_ACTIONS: readonly InboxAction[] = DOMAINS.flatMap((it) => it.inboxActions);
 export const MOVEMENT_REASONS: readonly MovementReason[] = DOMAINS.flatMap((it) => it.movementReasons);
 export const HOLD_PURPOSES: readonly HoldPurpose[] = DOMAINS.flatMap((it) => it.holdPurposes);
+
+export function isUrgentAction(action: InboxAction): boolean {
+  return DOMAINS.some((it: Domain) => it.urgentActions?.includes(action));
+}

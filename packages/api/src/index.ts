@@ -39,6 +39,7 @@ export {
   type HoldPurpose,
   INBOX_ACTIONS,
   type InboxAction,
+  isUrgentAction,
   MOVEMENT_REASONS,
   type MovementReason,
 } from "./domains.ts";

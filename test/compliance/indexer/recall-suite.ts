@@ -5,6 +5,7 @@ import { acknowledgementOfUnit, designVersions, participants } from "@touchmark/
 import { expect, test } from "vitest";
 import { FakeChainReader } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
 import type { IndexedNode, RouteCall } from "../../../packages/services/test/indexer/indexed-node.ts";
+import { BatchFixture } from "../../../packages/state/test/modules/fabrication/batch-fixture.ts";
 import {
   REFUND,
   REPAIR,
@@ -60,6 +61,17 @@ class RecallNode {
     for (let next = pages[0]?.next; next !== undefined; next = pages.at(-1)?.next)
       pages.push(await page(next));
     return pages.flatMap((it) => it.items);
+  }
+
+  /** The edges through a partner, from the first two pages of one edge each. */
+  async roundTrips(name: string, lot: Id<"lot">, direction = "forward") {
+    const edges: unknown[] = [];
+    for (const after of ["0", "1"]) {
+      const query = { records: idToText("lot", lot), direction, after, limit: "1" };
+      const { items } = await this.json("/v1/trace", { query, ...this.as(name) });
+      edges.push(...items.flatMap((it) => it["edges"]));
+    }
+    return edges.filter((it) => JSON.stringify(it).includes("cameBack"));
   }
 
   async inbox(name: string): Promise<readonly unknown[]> {
@@ -180,7 +192,78 @@ function reportTests(database: NewDatabase): void {
   });
 }
 
+function roundTripTests(database: NewDatabase): void {
+  const edgeTo = (lot: Id<"lot">) => ({ kind: "cameBack", record: idToText("lot", lot) });
+
+  test("RC-31 a trace links a despatch to the receipts that contain it, and shows nothing between them", async () => {
+    const it = new BatchFixture();
+    const [sent, version] = [it.pass(it.giveLot("Mia", 100), "Mia", "Max"), it.part("Max")];
+    const plate = (lot: Id<"lot">) => it.make(it.declareBatchOp({ version, quantity: 9 }, lot), "Max");
+    const plated = plate(sent);
+    const deliver = (to: string) => it.pass(it.split(plated, 2, "Max"), "Max", to);
+    const [back, ofRival] = [deliver("Mia"), deliver("Cy")];
+    const unrelated = it.pass(plate(it.giveLot("Max", 100)), "Max", "Mia");
+    const node = await RecallNode.start(it, database);
+    expect(await node.roundTrips("Mia", sent)).toEqual([edgeTo(back)]);
+    expect(await node.roundTrips("Mia", back, "backward")).toEqual([edgeTo(sent)]);
+    expect(await node.roundTrips("Mia", unrelated, "backward")).toEqual([]);
+    expect(await node.roundTrips("Cy", ofRival, "backward")).toEqual([]);
+    expect(await node.roundTrips("Sue", sent)).toEqual([]);
+  });
+
+  test("RC-31 a trace ignores a partner's earlier movements, and reports a path that is too long", async () => {
+    const it = new BatchFixture();
+    const lot = it.giveLot("Max", 100);
+    it.pass(it.split(lot, 1, "Max"), "Max", "Mia");
+    it.pass(it.pass(lot, "Max", "Mia"), "Mia", "Max");
+    const node = await RecallNode.start(it, database);
+    expect(await node.roundTrips("Mia", lot)).toEqual([]);
+    for (let [part, left] = [lot, 70]; left > 0; left--) part = it.split(part, left, "Max");
+    expect(await node.roundTrips("Mia", lot)).toEqual([{ kind: "cameBack" }]);
+  });
+}
+
+function inboxTests(database: NewDatabase): void {
+  test("RC-32 recalls come first, and a withdrawal offers to release only lots with no other reason", async () => {
+    const it = new RecallFixture();
+    const root = it.register(100);
+    const buy = (by: string) => it.pass(it.split(root, 10, "Sue"), "Sue", by);
+    const [lot, twice] = [buy("Mia"), buy("Mia"), buy("Max")];
+    it.running();
+    const recall = it.recall("Sue", { kind: "lot", id: root });
+    it.recall("Sue", { kind: "lot", id: twice });
+    it.spread();
+    it.mustSend("Mia", { kind: "lot.quarantine", lot }, { kind: "lot.quarantine", lot: twice });
+    const node = await RecallNode.start(it, database);
+    const { items } = await node.json("/v1/inbox", {
+      query: { participant: idToText("acct", it.ledger.id("Mia")) },
+    });
+    expect(items.map(({ action }) => action).slice(0, 3)).toEqual([
+      "recall.read",
+      "recall.read",
+      "job.finish",
+    ]);
+
+    it.mustSend("Sue", { kind: "recall.withdraw", recall });
+    it.spread();
+    const releasable = async (caller: Pick<RouteCall, "as">) =>
+      (await node.json("/v1/recalls/{id}/lots", { id: idToText("rcll", recall), ...caller })).items;
+    expect([await node.inbox("Mia"), await node.inbox("Max"), await node.inbox("Sue")]).toEqual([
+      ["recall.read", "recall.release"],
+      ["recall.readWithdrawal"],
+      [],
+    ]);
+    for (const caller of [node.as("Mia"), {}])
+      expect(await releasable(caller)).toMatchObject([{ id: idToText("lot", lot) }]);
+    expect(await releasable(node.as("Sue"))).toEqual([]);
+    it.mustSend("Mia", { kind: "lot.release", lot }, { kind: "lot.quarantine", lot });
+    expect(await node.inbox("Mia")).toEqual(["recall.read", "recall.readWithdrawal"]);
+  });
+}
+
 export function recallSuite(database: NewDatabase, units = RECALL_UNITS): void {
   scaleTest(database, units);
   reportTests(database);
+  roundTripTests(database);
+  inboxTests(database);
 }

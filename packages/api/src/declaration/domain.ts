@@ -6,6 +6,8 @@ export interface Domain {
   readonly name: string;
   /** What an inbox item can ask a participant to do. */
   readonly inboxActions: readonly string[];
+  /** The inbox actions that come before all others, whatever their deadlines. */
+  readonly urgentActions?: readonly string[];
   /** Why money moved, in a statement. */
   readonly movementReasons: readonly string[];
   /** Why money is on hold. */

@@ -31,7 +31,7 @@ export type Inbox = ValueOf<typeof inboxResponse>;
 export const getInbox = get("/v1/inbox", {
   visibility: visibilityOf(orders),
   description:
-    "Lists what waits for a participant, by deadline. In members mode, a participant can read only its own inbox. Staff can read the part of their company's inbox that concerns their role.",
+    "Lists what waits for a participant: recalls first, and then by deadline. In members mode, a participant can read only its own inbox. Staff can read the part of their company's inbox that concerns their role.",
   query: { participant: idParameter("acct") },
   response: jsonResponse("The participant's tasks.", inboxResponse),
   problems: INDEX_PROBLEMS,

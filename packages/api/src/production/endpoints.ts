@@ -70,6 +70,8 @@ export const TRACE_EDGE_KINDS = [
   "despatched",
   "accepted",
   "notAccepted",
+  // RC-31: links a despatch and a receipt through a partner. Without a record, the search reached its limit.
+  "cameBack",
   "reversed",
   "restored",
 ] as const;

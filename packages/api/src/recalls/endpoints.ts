@@ -83,7 +83,7 @@ export const recalledLots = tuple({ items: list(tracedLot, 0, SEARCH_PAGE_MAX), 
 export const listRecalledLots = get("/v1/recalls/{id}/lots", {
   visibility: visibilityOf(lots),
   description:
-    "Lists the lots that a recall has reached. In members mode, it lists those that the caller owns or has sold, with their direct suppliers and customers.",
+    "Lists the lots that a recall has reached. In members mode, it lists those that the caller owns or has sold, with their direct suppliers and customers. After a withdrawal, it lists the caller's lots that are still in quarantine and have no other warning.",
   parameters: { id: idParameter("rcll") },
   query: { after: afterUnit, limit: searchLimit },
   response: pageResponse(recalledLots),

@@ -53,6 +53,7 @@ const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>
   despatched: ["despatched as"],
   accepted: ["accepted as"],
   notAccepted: ["not accepted, left in"],
+  cameBack: ["came back from the partner in", "made by the partner from"],
 };
 
 const BALANCE_TERMS = [
@@ -121,6 +122,8 @@ function edgeText(
   { kind, quantity, unit = "", partnerName, record }: NamedEdge,
   direction: TraceDirection,
 ): string {
+  if (kind === "cameBack" && record === undefined)
+    return "not followed through the partner: too many movements";
   const [forward, backward = forward] = EDGE_TEXTS[kind];
   const amount = quantity === undefined ? undefined : formatMeasurement(quantity, unit);
   return words(

@@ -8,7 +8,7 @@ import { printable } from "../terminal/output.ts";
 import { paint } from "../terminal/terminal.ts";
 
 export const addInboxCommands = command("inbox", {
-  summary: "Show what waits for you, by deadline, with the command for each item",
+  summary: "Show what waits for you, by urgency, with the command for each item",
   details: "Replace words in capitals, such as PRICE, with your own values.",
   examples: ["inbox --as mia"],
   csv: true,

@@ -1,6 +1,6 @@
 /** Collects a participant's inbox from the rules of every domain. */
 
-import { INBOX_ITEMS_MAX, type Inbox } from "@touchmark/api";
+import { INBOX_ITEMS_MAX, type Inbox, isUrgentAction } from "@touchmark/api";
 import { type Id, Nanos } from "@touchmark/core";
 import { bidderOf, type Participant, participants } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
@@ -23,6 +23,10 @@ function byDeadline({ deadline: a = Nanos.max }: Item, { deadline: b = Nanos.max
   return Number(a > b) - Number(a < b);
 }
 
+function byPriority(a: Item, b: Item): number {
+  return Number(isUrgentAction(b.action)) - Number(isUrgentAction(a.action)) || byDeadline(a, b);
+}
+
 /** An unknown participant or a closed account has an empty inbox. */
 export async function collectInbox(
   sql: Sql,
@@ -34,10 +38,10 @@ export async function collectInbox(
   const inbox = new Collector(sql, bidderOf(state, participant, now));
   await collectStage("own", inbox, me);
   // Anyone can publish RFQs and proposals, so they must not push the participant's own entries past the limit.
-  inbox.items.sort(byDeadline);
+  inbox.items.sort(byPriority);
   await collectStage("incoming", inbox, me);
   await collectStage("open", inbox, me);
-  const items = inbox.items.slice(0, INBOX_ITEMS_MAX).sort(byDeadline);
+  const items = inbox.items.slice(0, INBOX_ITEMS_MAX).sort(byPriority);
   const rows = await queryEach(sql, NAMES, [...new Set(items.map((it) => it.record))]);
   const names = new Map(rows.map((it) => [textIn(it, "id"), textIn(it, "name") || textIn(it, "title")]));
   return {

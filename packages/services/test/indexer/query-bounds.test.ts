@@ -148,7 +148,7 @@ test("N-73 a large recall is counted in pages, and a common name or prefix finds
 test("the inbox of a holder of thousands of recalled units has one entry, and reads one row for it", async () => {
   const { sql, writer } = await openIndex({ rowsExaminedMax: 5 });
   await writer.query("UPDATE recall_marks SET party = ?", [idToText("acct", OWNER)]);
-  const ctx: object = { acting: OWNER, require: () => ({ status: "OPEN", cause: "recall" }) };
+  const ctx: object = { acting: OWNER, require: () => ({ status: "OPEN", cause: "recall", issuer: OWNER }) };
   expect(await recallEntries(sql, ctx as InboxContext)).toMatchObject({
     entries: [{ action: "recall.read", record: idToText("rcll", RECALL) }],
     isComplete: true,

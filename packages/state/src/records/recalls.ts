@@ -29,6 +29,7 @@ export const recallId = idSchema("rcll");
 const machineId = idSchema("mach");
 
 export const RECALL_UNITS_MAX = 64;
+export const RECALL_JOBS_MAX = 1_024;
 export const RECALL_REASON_BYTES_MAX = 200;
 /** RC-13: an operation reads at most this many marks of one record, and copies at most this many from each input. */
 export const INHERITED_MARKS_MAX = 16;
@@ -44,6 +45,8 @@ export const recallSource = variant({
   /** The jobs that ran on the machine at any time from `from` to `to`. */
   machine: [4, { id: machineId, from: Nanos.schema, to: Nanos.schema }],
   units: [5, { ids: list(unitId, 1, RECALL_UNITS_MAX) }],
+  /** RC-30: the timer marks these jobs. */
+  jobs: [39, { ids: list(jobId, 1, RECALL_JOBS_MAX) }],
 });
 export type RecallSource = ValueOf<typeof recallSource>;
 
@@ -268,6 +271,8 @@ const spreadTask = variant({
   withdraw: [4, { issuer: acct, left: countSchema }],
   /** PC-9: shows the lot on the labels of its first `left` pages. */
   labels: [5, { lot: lotId, payer: acct, left: countSchema }],
+  /** RC-30: applies the recall to the first `left` jobs of its source. */
+  jobs: [39, { recall: recallId, left: countSchema }],
 });
 export type SpreadTask = ValueOf<typeof spreadTask>;
 const taskKey = tuple({ account: acct, index: countSchema });
@@ -402,6 +407,7 @@ export const scratchCodes = keyspace("scratchCodes", 229, unitId, scratchCode, "
 /** The subjects from which a recall spreads. */
 export function subjectsOfSource(source: RecallSource): readonly RecallSubject[] {
   if (source.kind === "units") return source.ids.map((id) => ({ kind: "unit", id }));
+  if (source.kind === "jobs") return source.ids.map((id) => ({ kind: "job", id }));
   return [source.kind === "machine" ? { kind: "machine", id: source.id } : source];
 }
 

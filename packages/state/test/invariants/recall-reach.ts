@@ -66,8 +66,7 @@ function startsOf(reader: Reader, id: Id<"rcll">, recall: Recall, marked: Readon
   const source = view.get(recallSources, id);
   if (source === undefined)
     return must(view.get(qualitySources, id), "a source").subjects.map((it) => hex(it.id));
-  if (source.kind !== "machine")
-    return (source.kind === "units" ? source.ids : [source.id]).map((it) => hex(it));
+  if (source.kind !== "machine") return ("ids" in source ? source.ids : [source.id]).map((it) => hex(it));
   const covered = [...readAll(reader, jobs)].filter(([job, { machine, maker }]) => {
     const period = view.get(jobPeriods, job);
     if (machine === undefined || hex(machine) !== hex(source.id)) return false;

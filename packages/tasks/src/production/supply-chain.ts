@@ -49,6 +49,7 @@ export interface SupplyChain {
 export const CHAIN_GAPS = {
   limit: "There are more movements than were read.",
   hidden: "Some records are private to others, and the trace stops at them.",
+  partner: "A partner has too many movements to follow. Ask it which of its deliveries contain your goods.",
   pruned: "This node lacks early blocks, so old movements may be missing. Use a node that keeps all blocks.",
 } as const;
 
@@ -179,9 +180,11 @@ export async function readSupplyChain(
   const root = must(nodes.get(start), "the traced record");
   if (root.kind === "shipment") builder.addContents(root);
   const all = [...nodes.values()];
+  const edges = [...forward.nodes.values(), ...backward.nodes.values()].flatMap((it) => it.edges);
   const gaps = [
     all.some((it) => it.hasMore) && ("limit" as const),
     all.some((it) => it.kind === "hidden") && ("hidden" as const),
+    edges.some((it) => it.kind === "cameBack" && it.record === undefined) && ("partner" as const),
     !forward.isComplete && ("pruned" as const),
   ].filter((it) => it !== false);
   return { root, nodes, deliveries, movements: [...movements.values()], gaps };

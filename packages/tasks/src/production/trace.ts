@@ -202,6 +202,8 @@ async function readGraph(
         : await readEdges(client, node, query, edgesLeft);
       edgesLeft -= edges.length;
       nodes.set(node.id, { ...node, edges, next });
+      // RC-31: the goods that came back can be another batch.
+      if (edges.some((it) => it.kind === "cameBack")) position = undefined;
       for (const { record } of edges) {
         if (record === undefined || seen.has(record)) continue;
         seen.add(record);

@@ -14,6 +14,7 @@ import {
   batches,
   jobs,
   lots,
+  RECALL_JOBS_MAX,
   RECALL_UNITS_MAX,
   type RecallSource,
   recallCounts,
@@ -136,7 +137,7 @@ async function listOf<T>(items: readonly T[], describe: (item: T) => string | Pr
   return named.join(", ") + (items.length > NAMED_MAX ? ` and ${items.length - NAMED_MAX} more` : "");
 }
 
-function counted(count: number, noun: string): string {
+export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
@@ -146,7 +147,7 @@ async function stillOpen(client: TaskClient, ids: readonly Id<"lot">[]): Promise
   return ids.filter((_, at) => records[at]?.status === "OPEN" && isMe(records[at].owner));
 }
 
-async function describeStock(client: TaskClient, id: Id<"lot">): Promise<string> {
+export async function describeStock(client: TaskClient, id: Id<"lot">): Promise<string> {
   const { batch } = await client.require(lots, id);
   const number = batch && (await client.get(batches, batch))?.number;
   return `${await describeLot(client, id)}${number ? ` (batch ${number})` : ""}`;
@@ -223,10 +224,10 @@ async function requireProof(client: TaskClient, chain: SupplyChain, { ids }: Pla
 
 /** Jobs have no names, so they are counted by their proven product. */
 async function describeSources(client: TaskClient, sources: readonly RecallSource[]): Promise<string> {
-  const ids = sources.flatMap((it) => (it.kind === "job" ? [it.id] : []));
+  const ids = sources.flatMap((it) => (it.kind === "jobs" ? it.ids : []));
   const versions = (await client.getMany(jobs, ids)).map((it) => must(it, "a traced job").version);
   const byProduct = [...Map.groupBy(versions, (it) => idToText("vers", it)).values()];
-  return await listOf([...byProduct, ...sources.filter((it) => it.kind !== "job")], async (it) =>
+  return await listOf([...byProduct, ...sources.filter((it) => it.kind !== "jobs")], async (it) =>
     Array.isArray(it)
       ? `${counted(it.length, "job")} for ${await versionTitle(client, must(it[0], "a version"))}`
       : await describeRecallSource(client, it),
@@ -253,7 +254,7 @@ export const recallAffected = task({
   title: "Recall affected goods",
   summary: "Recall all your products that are defective or contain defective goods",
   details:
-    "Only its producer can recall a lot. For a lot that you bought, this opens one recall for each job that used it.",
+    "Only its producer can recall a lot. For a lot that you bought, this opens one recall for all your jobs that used it.",
   examples: ['HEAT-88 --reason "The steel is too soft" --as mia'],
   input: {
     ...TRACE_FIELDS,
@@ -272,12 +273,10 @@ export const recallAffected = task({
       planRecalls,
       input.unproven ? undefined : requireProof,
     );
-    const single: readonly RecallSource[] = [
-      ...idsOf("lot", plan).map((id) => ({ kind: "lot", id }) as const),
-      ...idsOf("job", plan).map((id) => ({ kind: "job", id }) as const),
-    ];
+    const single = idsOf("lot", plan).map((id) => ({ kind: "lot", id }) as const);
     const steps: readonly (readonly RecallSource[])[] = [
       ...batchesOf(single, STEP_RECALLS_MAX),
+      ...batchesOf(idsOf("job", plan), RECALL_JOBS_MAX).map((ids) => [{ kind: "jobs", ids } as const]),
       ...batchesOf(idsOf("unit", plan), RECALL_UNITS_MAX).map((ids) => [{ kind: "units", ids } as const]),
     ];
     const all = steps.flat();

@@ -26,5 +26,14 @@ export const recallsDomain: Domain = {
       commands: ["service.recall.show"],
       departments: ["warehouse", "quality"],
     },
+    "recall.readWithdrawal": {
+      summary: "Note that a recall or warning on your goods was cancelled",
+      commands: ["service.recall.show"],
+      departments: ["warehouse", "quality"],
+    },
+    "recall.release": {
+      summary: "Release lots from quarantine, because their recall was cancelled",
+      departments: ["warehouse", "quality"],
+    },
   } satisfies InboxTexts<"recalls">,
 };

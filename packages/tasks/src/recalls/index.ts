@@ -2,3 +2,4 @@ export { quarantineAffected, recallAffected } from "./affected-goods.ts";
 export { showRecall, showRecalledLots, showRecalledUnits } from "./reads.ts";
 export { acceptRemedy, offerRemedy } from "./recall-remedies.ts";
 export { cancelRecall, createRecall, fundRecall } from "./recalls.ts";
+export { releaseRecalled } from "./release.ts";

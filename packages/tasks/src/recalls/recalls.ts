@@ -36,6 +36,7 @@ import { unlessUnreadable } from "../runtime/refusals.ts";
 import { suggest, task } from "../runtime/task.ts";
 
 const NAMED_BATCHES_MAX = 4;
+const NAMED_JOBS_MAX = 5;
 
 /** The node could omit a batch, so a confirmation names the job instead. */
 async function describeJob(client: TaskClient, id: Id<"job">): Promise<string> {
@@ -57,6 +58,8 @@ export async function describeRecallSource(client: TaskClient, source: RecallSou
       const job = await unlessUnreadable(client.get(jobs, source.id));
       return `job ${shortId("job", source.id)}${job ? ` (${await versionTitle(client, job.version)})` : ""}`;
     }
+    case "jobs":
+      return `${source.ids.length} listed jobs`;
     case "lot": {
       const batch = await client.get(batches, source.id);
       if (batch?.number) return `batch ${batch.number} of ${await versionTitle(client, batch.version)}`;
@@ -82,6 +85,8 @@ export async function describeRecalled(
 ): Promise<string | undefined> {
   const source = await unlessUnreadable(client.get(recallSources, id));
   if (source?.kind === "job") return await describeJob(client, source.id);
+  if (source?.kind === "jobs" && source.ids.length <= NAMED_JOBS_MAX)
+    return (await Promise.all(source.ids.map((it) => describeJob(client, it)))).join("; ");
   if (source !== undefined) return await describeRecallSource(client, source);
   return version && `units of ${await versionTitle(client, version)}`;
 }

@@ -15,7 +15,7 @@ const ROWS = { default: 20, max: 100_000 };
 
 export const showInbox = read({
   name: "inbox",
-  summary: "Show what waits for you, by deadline, with the steps for each item",
+  summary: "Show what waits for you, by urgency, with the steps for each item",
   examples: ["--as mia"],
   // A registrar's applications are personal data, so an HTTP caller must not be able to ask for them.
   input: { hasApplications: field.provided<boolean>("Applications", (it) => it).optional() },

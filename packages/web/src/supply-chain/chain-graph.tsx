@@ -44,8 +44,9 @@ function layOut(chain: SupplyChain) {
   });
   const arrows = grouped.arrows.map(({ from, to, movements }) => {
     const [kind, other] = new Set(movements.map((it) => it.kind));
-    const isUndone = other === undefined && (kind === "removed" || kind === "notAccepted");
-    const text = isUndone ? humanize(kind) : totalText(movements);
+    const isNamed =
+      other === undefined && (kind === "removed" || kind === "notAccepted" || kind === "cameBack");
+    const text = isNamed ? humanize(kind) : totalText(movements);
     const label: EdgeLabel = {
       width: LABEL.character * (text.length + 1),
       height: LABEL.height,

@@ -59,8 +59,10 @@ export function Customers({ chain, impact }: StepProps) {
   );
 }
 
-export function OwnStock({ impact: { stock }, fixed, onDone }: StepProps) {
+export function OwnStock({ chain, impact: { stock }, fixed, onDone }: StepProps) {
   const canSend = useCanSend("lot.quarantine");
+  // A percentage of the stock that was found would hide the stock that was not.
+  const isComplete = chain.gaps.length === 0;
   const having = (...statuses: string[]) => stock.filter((it) => statuses.includes(it.record?.status ?? ""));
   const [open, held, others] = [
     having("OPEN"),
@@ -69,7 +71,12 @@ export function OwnStock({ impact: { stock }, fixed, onDone }: StepProps) {
   ];
   return (
     <Card title="Your stock" description={stock.length === 0 ? "None was found." : stockText(stock)}>
-      {held.length > 0 && (
+      {held.length > 0 && !isComplete && (
+        <p class="small">
+          {countOf(held.length, "lot")} in quarantine. The trace is incomplete, so more stock may be affected.
+        </p>
+      )}
+      {held.length > 0 && isComplete && (
         <Rate
           label={`${held.length} of ${stock.length} in quarantine`}
           percent={(100 * held.length) / stock.length}

@@ -105,8 +105,9 @@ function Trace({ goods }: { readonly goods: string }) {
           <OwnStock {...step} />
           <Recall {...step} />
           <p class="muted small">
-            Other companies' production and goods on loan are not traced, but a recall reaches them too. The
-            server reports this trace. Your browser has not checked it.
+            Goods that came back from a direct partner are included. Other companies' production and goods on
+            loan are not traced, but a recall reaches them too. The server reports this trace. Your browser
+            has not checked it.
           </p>
         </div>
       </div>

@@ -1,4 +1,4 @@
-import type { Inbox, InboxItem } from "@touchmark/api";
+import { type Inbox, type InboxItem, isUrgentAction } from "@touchmark/api";
 import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks/internal";
 import { findTask } from "@touchmark/tasks/internal/domains";
 import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/internal/views";
@@ -120,10 +120,11 @@ function InboxList() {
   );
 }
 
-/** The first items, for the home page. */
+/** Every urgent item and the first of the others, for the home page. */
 export function InboxSummary({ empty = "Nothing waits for you." }: { readonly empty?: string | undefined }) {
   const load = useInbox(async (inbox, client) => {
-    const first = await readLinkedInbox({ ...inbox, items: inbox.items.slice(0, SUMMARY_ITEMS) }, client);
+    const shown = inbox.items.filter((it) => isUrgentAction(it.action)).length + SUMMARY_ITEMS;
+    const first = await readLinkedInbox({ ...inbox, items: inbox.items.slice(0, shown) }, client);
     return { ...first, more: inbox.items.length - first.items.length };
   });
   return (
@@ -153,5 +154,5 @@ export function InboxSummary({ empty = "Nothing waits for you." }: { readonly em
 
 export const InboxPage = signedInPage("see your inbox", InboxList, {
   title: "Inbox",
-  description: "What waits for you, with the nearest deadline first.",
+  description: "What waits for you: recalls first, and then by deadline.",
 });

@@ -50,7 +50,11 @@ export const productionDomain: Domain = {
       name: "transfers",
       columns: `height INTEGER NOT NULL, position INTEGER NOT NULL, record TEXT NOT NULL, seller TEXT NOT NULL,
       buyer TEXT NOT NULL, PRIMARY KEY (height, position)`,
-      indexes: { transfers_by_record: "(record, seller)", transfers_by_seller: "(seller, record)" },
+      indexes: {
+        transfers_by_record: "(record, seller)",
+        transfers_by_seller: "(seller, record)",
+        transfers_by_buyer: "(buyer, seller)",
+      },
       isHistory: true,
       rowsOf: transferRows,
     },

@@ -30,6 +30,7 @@ import {
 import { type Condition, numberIn, type Row, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { type Reader, type Scope, scopeOf } from "../../indexer/trading-partners.ts";
+import { findRoundTrips } from "./round-trips.ts";
 
 /** The rows of `flows` that one request may read. A batch can become 65,536 units. */
 const FLOW_ROWS_MAX = 200_000;
@@ -53,6 +54,7 @@ const IS_CURRENT = `(kind <> 'inTransit' OR
 type Edge = Pick<TraceEdge, "kind"> & Partial<TraceEdge>;
 type Description = Partial<Omit<TraceNode, "edges">> & { readonly edges: readonly Edge[] };
 
+const REST_OF_LOT: Condition = ["first_piece IS NULL"];
 const ONE_PIECE = { quantity: 1, unit: "pcs" } as const;
 
 function idOf<Kind extends "lot" | "job" | "unit" | "ship">(kind: Kind, text = ""): Id<Kind> | undefined {
@@ -150,7 +152,7 @@ export class Tracer {
       producers: this.producersOf(state.get(lotProducers, lot.batch ?? id) ?? [], lot.version),
       certificates: this.validPasses(lot.certificates),
       hasFailedInspection: batch?.verdict === "FAIL",
-      edges: await this.edges(text, await this.pieceFilter(text)),
+      edges: await this.goodsEdges(text, [...incoming, ...outgoing], await this.pieceFilter(text)),
     };
   }
 
@@ -180,7 +182,7 @@ export class Tracer {
     const { position, direction } = this.query;
     if (position === undefined || direction === "backward") return undefined;
     const named: Condition = ["? BETWEEN first_piece AND first_piece + quantity - 1", position];
-    return (await this.edges(lot, named)).length > 0 ? named : ["first_piece IS NULL"];
+    return (await this.edges(lot, named, 0)).length > 0 ? named : REST_OF_LOT;
   }
 
   private async job(text: string): Promise<Description | undefined> {
@@ -199,7 +201,7 @@ export class Tracer {
     const readable = this.read(units, id);
     const totals = [...(await this.totals(text, "backward")), ...(await this.totals(text, "forward"))];
     if (readable === undefined && totals.length === 0) return undefined;
-    const edges = [...(await this.edges(text))];
+    const edges = [...(await this.goodsEdges(text, totals))];
     const terms = unit.order && state.get(orders, unit.order)?.terms;
     if (terms !== undefined && edges.length <= this.query.limit) {
       const [own, partner] =
@@ -268,9 +270,31 @@ export class Tracer {
     );
   }
 
+  /** The round trips of a lot or unit (RC-31), and then its own movements. */
+  private async goodsEdges(
+    record: string,
+    totals: readonly Row[],
+    filter?: Condition,
+  ): Promise<readonly Edge[]> {
+    const [{ direction, after }, { scope }] = [this.query, this];
+    // A piece that has left the lot in a range did not go to the partner with the rest.
+    const hasLeft = filter !== undefined && filter !== REST_OF_LOT;
+    if (scope === undefined || hasLeft || totals.every((it) => it["partner"] === ""))
+      return await this.edges(record, filter);
+    const { records, isComplete } = await findRoundTrips(this.reader.sql, scope, record, direction);
+    const trips = (isComplete ? records : [...records, undefined]).map(
+      (it): Edge => ({ kind: "cameBack", record: it }),
+    );
+    return [...trips.slice(after), ...(await this.edges(record, filter, Math.max(0, after - trips.length)))];
+  }
+
   /** Oldest first, so that new movements do not shift the pages. Returns one edge more than the page holds. */
-  private async edges(record: string, [filter, ...values]: Condition = ["1 = 1"]): Promise<readonly Edge[]> {
-    const { direction, after, limit } = this.query;
+  private async edges(
+    record: string,
+    [filter, ...values]: Condition = ["1 = 1"],
+    after = this.query.after,
+  ): Promise<readonly Edge[]> {
+    const { direction, limit } = this.query;
     const [flows, ...parameters] = this.flowsOf(record, direction);
     // An edge has one row for each range of pieces. If any of them fits the filter, all of them count.
     const rows = await this.reader.sql.query(

@@ -3,6 +3,7 @@ import { money, type PaymentsOf } from "../../indexer/statements/payment-rule.ts
 import type { Domain } from "../domain.ts";
 import { RECALL_INBOX } from "./inbox.ts";
 import { locationRows, RECALL_ROWS } from "./rows.ts";
+import { WITHDRAWAL_TABLES } from "./withdrawals.ts";
 
 const recallRefund: PaymentsOf<"unit.recallRefunded"> = (it) => {
   const parties = { from: it.issuer, to: it.owner };
@@ -26,6 +27,7 @@ export const recallsDomain: Domain = {
       isHistory: true,
       rowsOf: locationRows,
     },
+    ...WITHDRAWAL_TABLES,
   ],
   rows: RECALL_ROWS,
   inbox: RECALL_INBOX,

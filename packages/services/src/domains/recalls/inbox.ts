@@ -2,11 +2,12 @@
 import { recalls } from "@touchmark/state";
 import { type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
-import type { InboxStages } from "../../indexer/inbox-collector.ts";
+import { INBOX_CANDIDATES_MAX, type InboxStages } from "../../indexer/inbox-collector.ts";
 import { about, entry, type InboxContext, type InboxEntry } from "../../indexer/inbox-rule.ts";
+import { withdrawalEntries } from "./withdrawals.ts";
 
 /** Many recalls must not push a holder's other entries out of its inbox. */
-const RECALLS_MAX = 100;
+const RECALLS_MAX = 250;
 
 const NEXT_RECALL = `SELECT recall FROM recall_marks WHERE party = ? AND is_waiting = 1 AND recall > ?
   ORDER BY recall LIMIT 1`;
@@ -33,21 +34,31 @@ export async function recallEntries(
   sql: Sql,
   ctx: InboxContext,
 ): Promise<{ readonly entries: readonly InboxEntry[]; readonly isComplete: boolean }> {
-  const entries: InboxEntry[] = [];
-  for (let [after, count] = ["", 0]; ; count++) {
-    const [row] = await sql.query(NEXT_RECALL, [accountText(ctx.acting), after]);
-    if (row === undefined || count === RECALLS_MAX) return { entries, isComplete: row === undefined };
-    after = textIn(row, "recall");
-    const id = storedId("rcll", after);
-    const { status, cause } = ctx.require(recalls, id);
-    if (status === "OPEN") entries.push(about("rcll", id, ENTRIES[cause]));
+  const found: { readonly entry: InboxEntry; readonly rank: number }[] = [];
+  const countsByIssuer = new Map<string, number>();
+  let [row] = await sql.query(NEXT_RECALL, [accountText(ctx.acting), ""]);
+  for (let count = 0; row !== undefined && count < INBOX_CANDIDATES_MAX; count++) {
+    const id = storedId("rcll", textIn(row, "recall"));
+    const { status, cause, issuer } = ctx.require(recalls, id);
+    const rank = countsByIssuer.get(accountText(issuer)) ?? 0;
+    countsByIssuer.set(accountText(issuer), rank + 1);
+    if (status === "OPEN") found.push({ entry: about("rcll", id, ENTRIES[cause]), rank });
+    [row] = await sql.query(NEXT_RECALL, [accountText(ctx.acting), textIn(row, "recall")]);
   }
+  // RC-32: issuers take turns, so that one issuer's recalls do not hide another's.
+  const entries = found.sort((a, b) => a.rank - b.rank).map((it) => it.entry);
+  return {
+    entries: entries.slice(0, RECALLS_MAX),
+    isComplete: row === undefined && entries.length <= RECALLS_MAX,
+  };
 }
 
 export const RECALL_INBOX: InboxStages = {
   async own(inbox) {
-    const found = await inbox.unlessTooLarge(recallEntries(inbox.sql, inbox.ctx));
-    inbox.add("acct", inbox.ctx.acting, found?.entries ?? []);
-    inbox.isComplete &&= found?.isComplete === true;
+    for (const find of [recallEntries, withdrawalEntries]) {
+      const found = await inbox.unlessTooLarge(find(inbox.sql, inbox.ctx));
+      inbox.add("acct", inbox.ctx.acting, found?.entries ?? []);
+      inbox.isComplete &&= found?.isComplete === true;
+    }
   },
 };

@@ -16,6 +16,7 @@ import { describeLots, type Reader, scopeOf, withCustomers } from "../../indexer
 import type { UnitRange } from "../../indexer/unit-pages.ts";
 import { countriesOf } from "../trade/makers.ts";
 import { EVERY_PARTY, IN_PART } from "./mark-rows.ts";
+import { releasableLots } from "./withdrawals.ts";
 
 /** The rows that one query returns. A page of diversions can therefore be short and still have a `next`. */
 const CANDIDATES_MAX = 1_000;
@@ -31,9 +32,14 @@ const SOLD = `SELECT DISTINCT t.record AS subject, m.outcome FROM transfers t CR
   WHERE t.seller = ? AND m.subject = t.record AND m.recall = ? AND m.party = '${EVERY_PARTY}'
   AND t.record > ? AND t.record < ? ORDER BY t.record LIMIT ?`;
 
+function lotQueries(state: StateView, recall: Id<"rcll">, parties: readonly string[]): readonly string[] {
+  if (state.get(recalls, recall)?.status !== "WITHDRAWN") return [MARKED, SOLD];
+  return [releasableLots(parties.includes(EVERY_PARTY) ? "c.party <> ?" : "c.party = ?")];
+}
+
 /** The records of one kind that the viewer made or holds, and the lots that it has sold. */
 async function markedPage(
-  { sql, viewer }: Reader,
+  { sql, state, viewer }: Reader,
   recall: Id<"rcll">,
   kind: "lot" | "unit",
   { after, limit }: UnitRange,
@@ -41,7 +47,7 @@ async function markedPage(
   const parties = scopeOf(viewer, kind === "lot" ? lots : units) ?? [EVERY_PARTY];
   if (parties.length === 0) return { items: [], next: undefined };
   const range = [idToText("rcll", recall), after?.startsWith(kind) ? after : kind, `${kind}2`, limit + 1];
-  const selects = kind === "lot" ? [MARKED, SOLD] : [MARKED];
+  const selects = kind === "lot" ? lotQueries(state, recall, parties) : [MARKED];
   const [union, ...parameters] = unionOf(
     parties.flatMap((party) => selects.map((it): Condition => [it, party, ...range])),
   );

@@ -55,7 +55,7 @@ const open = operation({
   who: "The designer, maker or supplier of the source, or an accredited certifier whose certificate that producer has accepted",
   rights: { staff: ["quality", "integration"], session: "scoped", essential: true },
   description:
-    "Recall a design version, a job, a lot, a machine's output over a past period, or up to 64 units. The ledger then marks everything that was made from it, and charges your storage budget for each step. Your name and the reason are public.",
+    "Recall a design version, up to 1,024 jobs, a lot, a machine's output over a past period, or up to 64 units. The ledger then marks everything that was made from it, and charges your storage budget for each step. Your name and the reason are public.",
   codes: ["NOT_ACCREDITED", "RECALL_LIMIT"],
   events: [recallOpened, markAdded, unitRecalled],
   objects: ({ source }) => subjectsOfSource(source).map((it) => it.id),
@@ -68,7 +68,7 @@ const open = operation({
         reason: "the period is reversed or ends in the future",
       });
     // RC-16: any maker can open a job of an open design, at no cost.
-    const isEmpty = source.kind === "job" && ctx.require(jobs, source.id).made === 0;
+    const isEmpty = subjects.every((it) => it.kind === "job" && ctx.require(jobs, it.id).made === 0);
     const product = isEmpty ? undefined : productOf(ctx, subjects);
     const version = product && isListed(ctx.require(designVersions, product)) ? product : undefined;
     const isByOtherMaker = product !== undefined && !speaksForProduct(ctx, product);
@@ -95,7 +95,8 @@ export function withdrawRecall(ctx: Context, id: Id<"rcll">, by: Id<"acct"> | un
   requireOpenRecall(ctx, id);
   returnFund(ctx, id);
   endRecall(ctx, id, by);
-  const product = productOf(ctx, subjectsOfSource(ctx.require(recallSources, id)));
+  // If the subjects have one product, the first names it. The timer clears any others (RC-30).
+  const product = productOf(ctx, subjectsOfSource(ctx.require(recallSources, id)).slice(0, 1));
   if (product !== undefined) applyRecall(ctx, id, { kind: "product", id: product });
 }
 

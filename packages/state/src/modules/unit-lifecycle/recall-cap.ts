@@ -25,6 +25,10 @@ export function isWaiting(ctx: Context, recall: Id<"rcll">, subject: RecallSubje
   return ctx.get(waitingIndexes, { recall, subject }) !== undefined;
 }
 
+export function isAtMarkLimit(ctx: Context, recall: Id<"rcll">, subject: RecallSubject): boolean {
+  return usageOf(ctx, recall, subject).marks >= ISSUER_MARKS_MAX;
+}
+
 /** Counts a new mark. At the limit, makes the recall wait and returns false. */
 export function reserveMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject): boolean {
   const { key, marks, waiting } = usageOf(ctx, recall, subject);

@@ -119,12 +119,19 @@ export function setSpreading(ctx: Context, id: Id<"rcll">, isSpreading: boolean)
   changeQueue(ctx, originator, { spreading: spreading + (isSpreading ? 1 : -1) });
 }
 
-/** Later links need no step, because their targets inherit (RC-13). */
-export function followLater(ctx: Context, recall: Id<"rcll">, from: RecallSubject, payer?: Id<"acct">): void {
-  const left = ctx.get(linkCounts, from);
-  if (left === undefined) return;
+export type RecallTask = Extract<SpreadTask, { kind: "follow" | "jobs" }>;
+
+/** The recall is spreading until the task ends. */
+export function spreadLater(ctx: Context, task: RecallTask): void {
+  const { recall } = task;
   const { tasks = 0, steps = 0 } = ctx.get(spreadProgress, recall) ?? {};
   ctx.put(spreadProgress, recall, { tasks: tasks + 1, steps });
   if (tasks === 0) setSpreading(ctx, recall, true);
-  addTask(ctx, originatorOf(ctx, recall), { kind: "follow", recall, from, left, payer });
+  addTask(ctx, originatorOf(ctx, recall), task);
+}
+
+/** Later links need no step, because their targets inherit (RC-13). */
+export function followLater(ctx: Context, recall: Id<"rcll">, from: RecallSubject, payer?: Id<"acct">): void {
+  const left = ctx.get(linkCounts, from);
+  if (left !== undefined) spreadLater(ctx, { kind: "follow", recall, from, left, payer });
 }

@@ -1,10 +1,11 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
 
-import { DAY, equalBytes, HOUR, type Id } from "@touchmark/core";
+import { assert, DAY, equalBytes, HOUR, type Id } from "@touchmark/core";
 import { isSameId, withoutId } from "../../engine/checks.ts";
 import { budgetLevel, budgetOf } from "../../engine/limits/budgets.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
+import { designs, designVersions } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
 import { batches, lots, WARNED_LOTS_MAX, warnedLots } from "../../records/materials.ts";
 import {
@@ -27,7 +28,7 @@ import {
 } from "../../records/recalls.ts";
 import { fundAccount } from "../payments/money.ts";
 import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";
-import { isWaiting, releaseMark, reserveMark } from "./recall-cap.ts";
+import { isAtMarkLimit, isWaiting, releaseMark, reserveMark } from "./recall-cap.ts";
 import { advanceCopy, isAfterReturn, passRecall, updatePending } from "./recall-copies.ts";
 import { recallOpened, recallWithdrawn } from "./recall-events.ts";
 import { applyRecall, countsOf, isRepaired, updateUnitMark } from "./recall-marks.ts";
@@ -38,7 +39,9 @@ import {
   followLater,
   originatorOf,
   queueOf,
+  type RecallTask,
   setSpreading,
+  spreadLater,
   TURN_STEPS_MAX,
 } from "./recall-queue.ts";
 
@@ -69,6 +72,12 @@ function spreadFrom(ctx: Context, recall: Id<"rcll">, subjects: readonly RecallS
     recordWarnedLot(ctx, subject.id);
     showLotOnLabels(ctx, subject.id, originatorOf(ctx, recall));
   }
+}
+
+/** RC-30: marking all the listed jobs at once would exceed the cost of a transaction or of a timer's run. */
+function spreadFromSource(ctx: Context, recall: Id<"rcll">, source: RecallSource): void {
+  if (source.kind === "jobs") spreadLater(ctx, { kind: "jobs", recall, left: source.ids.length });
+  else spreadFrom(ctx, recall, subjectsOfSource(source));
 }
 
 /** RC-12: refuses a new notice of an issuer that is at a limit. */
@@ -137,11 +146,11 @@ export function openRecall(
   const recall = addNotice(ctx, issuer, { ...notice, issuer });
   ctx.put(recallSources, recall, source);
   ctx.emit(recallOpened, { recall, issuer, version: notice.version, reason: notice.reason });
-  spreadFrom(ctx, recall, subjectsOfSource(source));
   for (const subject of subjectsOfSource(source))
-    check(!isWaiting(ctx, recall, subject), "RECALL_LIMIT", {
+    check(!isAtMarkLimit(ctx, recall, subject), "RECALL_LIMIT", {
       reason: `${ISSUER_MARKS_MAX} of your recalls already apply to this ${subject.kind}`,
     });
+  spreadFromSource(ctx, recall, source);
   return recall;
 }
 
@@ -150,7 +159,7 @@ export function endRecall(ctx: Context, recall: Id<"rcll">, by: Id<"acct"> | und
   ctx.put(recalls, recall, { ...ctx.require(recalls, recall), status: "WITHDRAWN" });
   ctx.emit(recallWithdrawn, { recall, by });
   if (!isQualityCause(ctx.require(recalls, recall).cause))
-    return spreadFrom(ctx, recall, subjectsOfSource(ctx.require(recallSources, recall)));
+    return spreadFromSource(ctx, recall, ctx.require(recallSources, recall));
   // A preview cannot read the source.
   const subjects = ctx.get(qualitySources, recall)?.subjects ?? [];
   spreadFrom(ctx, recall, subjects);
@@ -193,7 +202,8 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
 }
 
-function recordSteps(ctx: Context, { recall, payer }: Follow, count: number, isTaskDone: boolean): void {
+function recordSteps(ctx: Context, task: RecallTask, count: number, isTaskDone: boolean): void {
+  const [{ recall }, payer] = [task, task.kind === "follow" ? task.payer : undefined];
   const before = ctx.require(spreadProgress, recall);
   const [tasks, steps] = [before.tasks - Number(isTaskDone), before.steps + (payer ? 0 : count)];
   if (payer !== undefined) chargeCopySteps(ctx, payer, count);
@@ -201,6 +211,27 @@ function recordSteps(ctx: Context, { recall, payer }: Follow, count: number, isT
   if (tasks > 0) return ctx.put(spreadProgress, recall, { tasks, steps });
   ctx.remove(spreadProgress, recall);
   setSpreading(ctx, recall, false);
+}
+
+/** RC-30: the jobs can have several products, and the issuer may write only on the pages of its own. */
+function markOwnProduct(ctx: Context, recall: Id<"rcll">, job: Id<"job">): void {
+  const [{ issuer, status }, { version, made }] = [ctx.require(recalls, recall), ctx.require(jobs, job)];
+  const { owner } = ctx.require(designs, ctx.require(designVersions, version).design);
+  if (status !== "OPEN" || (made > 0 && equalBytes(owner, issuer)))
+    applyRecall(ctx, recall, { kind: "product", id: version });
+}
+
+function advanceJobs(ctx: Context, task: Extract<SpreadTask, { kind: "jobs" }>): number {
+  const [{ recall }, left] = [task, Math.max(0, task.left - TURN_STEPS_MAX)];
+  const source = ctx.require(recallSources, recall);
+  assert(source.kind === "jobs", "the task belongs to a recall of jobs");
+  for (const id of source.ids.slice(left, task.left)) {
+    const job = { kind: "job", id } as const;
+    if (applyRecall(ctx, recall, job)) followLater(ctx, recall, job);
+    markOwnProduct(ctx, recall, id);
+  }
+  recordSteps(ctx, task, task.left - left, left === 0);
+  return left;
 }
 
 function recheckMark(ctx: Context, id: Id<"unit">, index: number): void {
@@ -214,6 +245,7 @@ export function advanceMarks(
   task: Exclude<SpreadTask, { kind: "withdraw" }>,
   account: Id<"acct">,
 ): number {
+  if (task.kind === "jobs") return advanceJobs(ctx, task);
   if (task.kind === "labels") return advanceLabels(ctx, task.lot, task.left, task.payer);
   if (task.kind === "copy") {
     advanceCopy(ctx, task, account);

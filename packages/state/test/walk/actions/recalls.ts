@@ -76,10 +76,12 @@ function open(world: World): WalkAction | undefined {
   const lot = job.lots[0]?.lot;
   const origin = lot && (world.find(lots, lot)?.parents[0] ?? lot);
   const period = { from: world.pick([Nanos.of(0n), world.after(-DAY)]), to: world.now };
+  const sameMaker = world.all(jobs).filter(([, it]) => isSame(it.maker, unit.maker));
   return world.pick([
     openBy(world, unit.maker, { kind: "units", ids: [id] }),
     openBy(world, unit.maker, { kind: "units", ids: [id] }),
     openBy(world, unit.maker, { kind: "job", id: unit.job }),
+    openBy(world, unit.maker, { kind: "jobs", ids: sameMaker.map(([key]) => key) }),
     job.machine && openBy(world, unit.maker, { kind: "machine", id: job.machine, ...period }),
     openBy(world, design && world.find(designs, design)?.owner, { kind: "version", id: unit.version }),
     origin && openBy(world, world.find(lotProducers, origin)?.[0], { kind: "lot", id: origin }),

@@ -240,6 +240,7 @@ export class ConsentOracle {
     const unit = must(before.find(records.units, id), "a unit");
     const source = must(before.find(records.recallSources, recall), "a source");
     if (source.kind === "units") return names(source, id);
+    if (source.kind === "jobs") return names(source, unit.job);
     if (source.kind === "job" || source.kind === "version") return names([unit.job, unit.version], source.id);
     const lot = this.newLots.get(bytesToKey(source.id));
     if (lot === undefined || unit.batch === undefined || !isSame(lot.version, unit.version))

@@ -38,7 +38,7 @@ function reaches(model: Model, { marked }: Pick<ModelRecall, "marked">, unit: st
 const NEW_RECALL = { fund: undefined, remedies: new Map(), offers: new Map() };
 
 function open(ctx: OracleContext, { source, certificates }: OpOf<"recall.open">): Effect {
-  const ids = new Set((source.kind === "units" ? source.ids : [source.id]).map(show));
+  const ids = new Set(("ids" in source ? source.ids : [source.id]).map(show));
   const opening = {
     ...(source.kind === "lot" && { lot: show(source.id) }),
     period: source.kind === "machine" ? { ...source, isCertified: certificates.length > 0 } : undefined,
