@@ -202,7 +202,7 @@ function roundTripTests(database: NewDatabase): void {
     const plated = plate(sent);
     const deliver = (to: string) => it.pass(it.split(plated, 2, "Max"), "Max", to);
     const [back, ofRival] = [deliver("Mia"), deliver("Cy")];
-    const unrelated = it.pass(plate(it.giveLot("Max", 100)), "Max", "Mia");
+    const unrelated = it.pass(it.split(plate(it.giveLot("Max", 100)), 2, "Max"), "Max", "Mia");
     const node = await RecallNode.start(it, database);
     expect(await node.roundTrips("Mia", sent)).toEqual([edgeTo(back)]);
     expect(await node.roundTrips("Mia", back, "backward")).toEqual([edgeTo(sent)]);

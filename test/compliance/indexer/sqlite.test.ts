@@ -18,7 +18,8 @@ describe("the catalogue", () => catalogueSuite(newSqlite));
 describe("production", () => productionSuite(newSqlite));
 describe("record search", () => listSuite(newSqlite));
 describe("maintenance", () => maintenanceSuite(newSqlite));
-describe("recalls", () => recallSuite(newSqlite, sampleSize({ quick: RECALL_UNITS, full: 10_000 })));
+describe("RC-31 RC-32 recalls", () =>
+  recallSuite(newSqlite, sampleSize({ quick: RECALL_UNITS, full: 10_000 })));
 describe("large lists", () => largeListSuite(newSqlite));
 describe("dashboards", () => dashboardSuite(newSqlite));
 describe("statements", () => statementSuite(newSqlite));

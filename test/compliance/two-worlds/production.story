@@ -133,7 +133,7 @@ when | who     | action | result
 # The notices are the same, but the recalls reach different companies and quantities.
 +1 s | Sue     | recall.open source={lot id=faulty} reason="Damp powder" certificates=[] -> rcll damp
 =    | Mia     | recall.open source={job id=openJob} reason="Weak layers" certificates=[] -> rcll weak
-=    | Mia     | recall.open source={jobs ids=[secretJob mistaken]} reason=Porous certificates=[]
+=    | Mia     | recall.open source={jobs ids=[secretJob, mistaken]} reason=Porous certificates=[]
 +1 s | clock   | waits | nothing
 +1 s | clock   | waits | nothing
 +1 s | clock   | waits | nothing

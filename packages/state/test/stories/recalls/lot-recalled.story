@@ -25,5 +25,5 @@ when | who    | action                                                          
 end  | clock  | waits                                                                        | runs recall.fundEnds recall=damp; recall.fundReturned amount=120
 +1 s | Sue    | recall.withdraw recall=damp                                                  | ok
 +1 s | clock  | waits                                                                        | runs recall.spread; recall.cleared owner=Cy
-+1 s | Mia    | recall.open source={jobs ids=[batch second]} reason=Porous certificates=[]   | ok
++1 s | Mia    | recall.open source={jobs ids=[batch, second]} reason=Porous certificates=[]  | ok
 +1 s | clock  | waits                                                                        | runs recall.spread; recall.marked owner=Cy
