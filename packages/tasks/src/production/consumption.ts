@@ -37,7 +37,10 @@ export const EXACT_FIELDS = {
     .under("Material"),
 };
 
-type Stated = Values<typeof EXACT_FIELDS> & { readonly lots?: unknown; readonly used?: unknown };
+type Stated = Values<typeof EXACT_FIELDS> & {
+  readonly lots?: readonly unknown[] | undefined;
+  readonly used?: readonly unknown[] | undefined;
+};
 
 /** Undefined if the bill should decide. */
 export async function exactConsumption(
@@ -53,7 +56,7 @@ export async function exactConsumption(
       "MATERIAL_MISMATCH",
     );
   }
-  if ((input.lots ?? input.used) !== undefined)
+  if (input.lots?.length || input.used?.length)
     throw new InputError(
       "the material is given twice",
       "Give the exact consumption, or lots and totals.",
