@@ -27,7 +27,7 @@ const exact = () => it.make(it.declareBatchOp({ version }, lot));
 const deviate = (changes = {}) =>
   it.declareBatchOp({ version, consumed: of(11), deviation: "Spill", ...changes }, lot);
 const reasonOf = (id: Id<"lot">) => it.view.get(deviations, { kind: "batch", id })?.reason;
-const running = () => it.running({ ...it.stock(), version }, { lot, quantity: 10 });
+const running = () => it.running({ ...it.stock(), version }, { lot });
 
 test("DV-1 more, less and other material need a reason, which the batch records", () => {
   for (const consumed of [of(11), of(9), [{ lot: it.imported(), quantity: 1 }]]) {
@@ -38,10 +38,10 @@ test("DV-1 more, less and other material need a reason, which the batch records"
 });
 
 test("DV-1 a job takes its excess from unreserved stock, unless its machine signs", () => {
-  const op = it.produceBatchOp(running(), { consumed: of(11), deviation: "Spill" });
+  const op = it.produceBatchOp(running(), { consumed: of(50), deviation: "Spill" });
   expect(it.trySend("printer", op)).toBe("DEVIATION_REFUSED");
   it.make(op);
-  expect(it.lot(lot)).toMatchObject({ consumed: 11, reserved: 0 });
+  expect(it.lot(lot)).toMatchObject({ consumed: 50, reserved: 0 });
 });
 
 test("DV-2 attack: a contractor cannot exceed, reuse or outlast an approval", () => {
