@@ -72,6 +72,8 @@ export const TRACE_EDGE_KINDS = [
   "notAccepted",
   "reversed",
   "restored",
+  "recovered",
+  "found",
 ] as const;
 const TRACE_DIRECTIONS = ["forward", "backward"] as const;
 export type TraceDirection = (typeof TRACE_DIRECTIONS)[number];
@@ -98,6 +100,7 @@ const lotBalance = tuple({
   /** Sold, delivered or in transit. */
   shipped: countSchema,
   lost: countSchema,
+  reversed: countSchema,
   /** The pieces that became units. */
   converted: countSchema,
 });

@@ -8,6 +8,7 @@ export const purchasingDomain = {
     "purchase.despatch",
     "shipment.receive",
     "shipment.takeBack",
+    "shipment.reversed",
     "shipment.short",
   ],
   movementReasons: [],

@@ -41,6 +41,8 @@ const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>
   lost: ["lost"],
   reversed: ["reversed"],
   restored: ["returned to stock as", "returned to stock from"],
+  recovered: ["write-off reversed as", "write-off reversed from"],
+  found: ["found in a count as", "found in a count of"],
   installed: ["installed in", "installed:"],
   removed: ["was installed in", "installed and removed:"],
   recycled: ["recycled into", "recycled from"],
@@ -61,6 +63,7 @@ const BALANCE_TERMS = [
   ["consumed", "consumed"],
   ["shipped", "shipped"],
   ["lost", "lost"],
+  ["reversed", "reversed"],
   ["converted", "became units"],
 ] as const;
 

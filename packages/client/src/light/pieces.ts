@@ -92,6 +92,7 @@ export async function proveBatchItem(
   const unit: PublicUnit = {
     ...{ passport, version, maker, madeOn, serial, findings, bestBefore },
     batch: batchOf(subject),
+    partName: batch.partName,
     quality: verdict,
     isVerdictStated: verdict !== "NONE",
     status: isVoid ? "SCRAPPED" : "LIVE",

@@ -55,6 +55,12 @@ export function designTitle({ id, record, metadata }: PassportDesign): string {
   return metadata?.title ?? (record.status === "UNLISTED" ? UNLISTED_PART_TITLE : shortId("vers", id));
 }
 
+/** CO-18: the part's name when the product was made, if it has another name now. */
+export function formerPartName({ design: { record }, unit }: Product): string | undefined {
+  const name = unit.partName ?? record.originalName;
+  return name === "" || name === record.part?.name ? undefined : name;
+}
+
 export function labelOf({ design, unit, maker }: Product, url: string): UnitLabel {
   return { url, title: designTitle(design), serial: unit.serial, maker: maker.name };
 }

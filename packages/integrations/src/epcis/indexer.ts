@@ -29,17 +29,18 @@ export interface Repository {
   readonly packing: PackingQueue;
 }
 
-function consumptionKey(job: Id<"job">, lot: Id<"lot">, quantity: number): Uint8Array {
-  return new TextEncoder().encode(`${idToText("job", job)} ${idToText("lot", lot)} ${quantity}`);
+/** Without a job, the goods were written off. */
+function consumptionKey(job: Id<"job"> | undefined, lot: Id<"lot">, quantity: number): Uint8Array {
+  return new TextEncoder().encode(`${job ? idToText("job", job) : "lost"} ${idToText("lot", lot)} ${quantity}`);
 }
 
 /**
- * Declares an error if an amendment returns a whole consumption, and returns the entry to map. The declaration puts
+ * Declares an error if a whole consumption or write-off returns, and returns the entry to map. The declaration puts
  * the goods back in their source lot, so the new lot is then a split instead of an addition.
  */
 function retractConsumption(store: EventStore, entry: LoggedEvent): LoggedEvent {
   const { event } = entry;
-  if (!isEvent(event, "lot.restored") || event.job === undefined) return entry;
+  if (!isEvent(event, "lot.restored") || (event.job === undefined && !event.wasLost)) return entry;
   const { job, lot, owner, into: part, quantity } = event;
   if (!store.retractCreation(consumptionKey(job, lot, quantity), retractionBy(entry))) return entry;
   return { ...entry, event: { kind: "lot.split", lot, owner, part, quantity } };
@@ -58,11 +59,15 @@ export function indexEvent(
   for (const mapped of toEpcisEvents(retractConsumption(store, entry), owner.chainId, facts)) {
     addMappedEvent(repository, mapped);
     if (isEvent(event, "batch.made")) store.setCreation(event.lot, mapped);
+    if (isEvent(event, "lot.lost")) store.setCreation(consumptionKey(undefined, event.lot, event.quantity), mapped);
+    if (isEvent(event, "shipment.despatched")) store.setCreation(event.shipment, mapped);
     if (isEvent(event, "lot.consumed"))
       store.setCreation(consumptionKey(event.job, event.lot, event.quantity), mapped);
   }
   if (isEvent(event, "batch.reversed") && event.isWhole)
     store.retractCreation(event.batch, retractionBy(entry));
+  if (isEvent(event, "shipment.takenBack") && event.reason !== undefined)
+    store.retractCreation(event.shipment, retractionBy(entry));
   // In public mode, the log also has the shipments of all other companies.
   if (
     isEvent(event, "shipment.despatched") &&

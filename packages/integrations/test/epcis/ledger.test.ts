@@ -226,6 +226,16 @@ test("an amendment declares a wrong consumption an error, once", () => {
   expect(repository.values("eventID", "EQ_errorReason=did_not_occur")).toEqual([events[0]?.["eventID"]]);
 });
 
+test("reversing a whole write-off declares it an error", () => {
+  const repository = new TestRepository();
+  const goods = { lot, owner: mia, quantity: 5 };
+  repository.emit({ kind: "lot.lost", ...goods });
+  repository.emit({ kind: "lot.restored", ...goods, into: id("lot", 3), wasLost: true });
+  const events = repository.find();
+  expect(events.map((it) => it["action"])).toEqual(["DELETE", "DELETE", undefined]);
+  expect(repository.values("eventID", "EQ_errorReason=did_not_occur")).toEqual([events[0]?.["eventID"]]);
+});
+
 test("an unreadable packing list delays no other, and is retried a limited number of times", async () => {
   const { packing } = new TestRepository();
   const client = { require: vi.fn().mockRejectedValue(new Error("unavailable")), checkAborted: vi.fn() };

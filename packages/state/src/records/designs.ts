@@ -186,11 +186,15 @@ const partNumber = where(text(1, PART_NUMBER_BYTES_MAX), isPartText);
 /** Empty if the owner does not use revisions. */
 const partRevision = where(text(0, PART_REVISION_BYTES_MAX), isPartText);
 
+export const partName = where(text(0, PART_NAME_BYTES_MAX), isPartText);
+/** CO-18: a part's name at some earlier time. Absent if the part had not been renamed. */
+export const recordedPartName = trailing(partName);
+
 export const partSchema = tuple({
   number: partNumber,
   revision: partRevision,
   /** Empty if the part has no name, or a hidden one. */
-  name: where(text(0, PART_NAME_BYTES_MAX), isPartText),
+  name: partName,
   /** Every quantity of the part is a whole number of this unit. */
   unit: unitName,
   /** F-15: the digest of the owner's confidential document that holds the name. */
@@ -239,6 +243,10 @@ const version = tuple({
   hasBill: trailing(boolean),
   /** PT-1: set if the version is a part. */
   part: trailing(partSchema),
+  /** CO-18: the name at production of the goods that have no `partName`. */
+  originalName: recordedPartName,
+  /** CO-19: nothing relies on this part's unit yet. */
+  isUnused: trailing(boolean),
 });
 export type Version = ValueOf<typeof version>;
 const versionSpace: Keyspace<Id<"vers">, Version> = keyspace("designVersions", 82, versionId, version, {
@@ -491,6 +499,11 @@ export function mappedPart(
   return state.get(partMappings, { owner, version: supplierVersion });
 }
 
+/** CO-18: the `partName` of new goods. Most parts keep their name, so their goods need no copy of it. */
+export function nameToRecord({ part, originalName }: Version): string | undefined {
+  return originalName === undefined ? undefined : part?.name;
+}
+
 export function unitOfVersion({ part }: Pick<Version, "part">): string {
   return part?.unit ?? "pcs";
 }
@@ -534,7 +547,7 @@ export const designsManifest = {
 export const partsManifest = {
   name: "parts",
   keyspaces: [partNumbers, partShares, partSources, partOutputs, partMappings],
-  commands: { part: "Register, share and map parts" },
+  commands: { part: "Register, correct, share and map parts" },
   refusals: {
     PART_EXISTS: [
       3100,

@@ -21,6 +21,7 @@ import { certificateId, className, programmeId, unitName } from "./certification
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
+import { recordedPartName } from "./designs.ts";
 
 export const lotId = idSchema("lot");
 
@@ -232,7 +233,7 @@ const lot = tuple({
   suppliers: list(acct, 0, PRODUCERS_MAX),
   class: className,
   unit: unitName,
-  /** B-1: registered = left + consumed + moved (to other lots) + lost, and reserved ≤ left. */
+  /** B-1: registered = left + consumed + moved (to other lots) + lost + reversed, and reserved ≤ left. */
   registered: Quantity.schema,
   left: Quantity.schema,
   reserved: Quantity.schema,
@@ -262,6 +263,8 @@ const lot = tuple({
   batch: trailing(lotId),
   /** The pieces that are left, if the batch is serialised. */
   positions: portionFields.positions,
+  /** CO-3: goods that never existed. Absent if zero. */
+  reversed: trailing(Quantity.schema),
 });
 export type Lot = ValueOf<typeof lot>;
 
@@ -343,6 +346,7 @@ const batch = tuple({
   failure: trailing(idSchema("rcll")),
   /** CO-3: all of the batch has been reversed. */
   isReversed: trailing(boolean),
+  partName: recordedPartName,
 });
 export type Batch = ValueOf<typeof batch>;
 /** BA-1: keyed by the batch's first lot. Anyone with a label reads it, so it has no quantity or input. */
@@ -427,6 +431,23 @@ export const batchReversals = keyspace(
   "blinded",
 );
 
+const writtenOff = tuple({
+  /** The lot's certificates at the earliest of these write-offs. A later one does not cover the goods. */
+  certificates: list(certificateId, 0, CERTIFICATES_MAX),
+  /** An empty lot's status no longer shows this. */
+  wasQuarantined: boolean,
+  ...portionFields,
+});
+/** CO-14: what a company has written off a lot, and not restored. */
+export const writeOffs = keyspace(
+  "writeOffs",
+  3500,
+  tuple({ owner: acct, lot: lotId }),
+  writtenOff,
+  keyParties("The company that wrote the goods off", (key) => [key.owner]),
+  "blinded",
+);
+
 export const WARNED_LOTS_MAX = 16;
 /** CO-2: by batch, the split lots that a notice named while the maker owned them. */
 export const warnedLots = keyspace(
@@ -462,6 +483,7 @@ export const materialsManifest = {
     batchNumbers,
     batchInputs,
     batchReversals,
+    writeOffs,
     recoveredFrom,
     warnedLots,
     lotAcquisitions,
@@ -512,6 +534,7 @@ export const materialsManifest = {
         "releasedSerials",
         "batchInputs",
         "batchReversals",
+        "writeOffs",
       ],
       events: ["lot", "batch", "piece"],
     },

@@ -21,7 +21,7 @@ import {
 } from "@touchmark/core";
 import { keyspace, type Member, type Parties, type StateView, withProjection } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
-import { versionId } from "./designs.ts";
+import { recordedPartName, versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
@@ -99,7 +99,7 @@ const publicFields = {
 const reworkField = { isReworked: trailing(boolean) } as const;
 
 /** U-21: the restricted passport, which anyone with the unit's id may read. */
-const publicUnit = tuple({ ...publicFields, ...reworkField });
+const publicUnit = tuple({ ...publicFields, ...reworkField, partName: recordedPartName });
 export type PublicUnit = ValueOf<typeof publicUnit>;
 export const publicUnits = keyspace("publicUnits", 123, unitId, publicUnit, "label");
 
@@ -166,6 +166,7 @@ const unit = tuple({
   ...partChangesField,
   /** when this part was installed, if it had a warning then. */
   acknowledgedAt: trailing(Nanos.schema),
+  partName: recordedPartName,
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

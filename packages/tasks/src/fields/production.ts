@@ -8,13 +8,14 @@ import {
   parseNamedMeasurement,
 } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
-import { batches, lots, type Machine, machines, type Standard, standards } from "@touchmark/state";
+import { batches, CORRECTION_REASON_BYTES_MAX, lots, type Machine, machines, type Standard, standards } from "@touchmark/state";
 import { resolveAnyLot, resolveStandard } from "../records/production-names.ts";
 import type { Field, FieldContext } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { field } from "./field.ts";
 import type { RecordOptions } from "./records.ts";
 import { NAMED_VALUE } from "./structures.ts";
+import { isIdPrefix } from "../records/names.ts";
 
 /** Among machines with one serial number, the default prefers those that the caller owns or is offered. */
 export function machineField(options: RecordOptions<"mach", Machine> = {}) {
@@ -51,6 +52,8 @@ export function batchField() {
   });
 }
 
+export const correctionReasonField = field.text("Reason", "It stays in the history", { bytesMax: CORRECTION_REASON_BYTES_MAX });
+
 /** A number with its unit, such as "25kg". */
 export function measurementField(label: string, hint?: string) {
   return field.parsed<Measurement>(label, hint, { argument: "quantity", parse: parseMeasurement });
@@ -70,6 +73,8 @@ export function measurementsField(label: string, hint?: string) {
 export interface Wanted<Kind extends "vers" | "lot"> {
   readonly id: Id<Kind>;
   readonly quantity?: Measurement | undefined;
+  /** The lot was given by name, so a task may also take from the other lots of its batch. */
+  readonly isByName?: boolean;
 }
 
 export function wantedField<Kind extends "vers" | "lot">(
@@ -82,6 +87,7 @@ export function wantedField<Kind extends "vers" | "lot">(
     return {
       id: await record.kind.parse([name.trim()], context),
       quantity: amount === undefined ? undefined : parseMeasurement(amount),
+      ...(record.kind.argument === "lot" && !isIdPrefix("lot", name.trim()) && { isByName: true }),
     };
   };
   const { argument } = record.kind;

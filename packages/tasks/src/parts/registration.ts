@@ -23,6 +23,7 @@ import { type Run, storageName } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import { OWN_PART, partReport, partTextField } from "./part-fields.ts";
 import { readPartPage, requirePart } from "./part-page.ts";
+import { correctionReasonField } from "../fields/production.ts";
 
 interface RegistrationOptions {
   /** A part has no price, so the default is the network's first currency. */
@@ -73,7 +74,7 @@ export const createPart = task({
   title: "New part",
   summary: "Register a part under your own number",
   details:
-    "A part needs no file and is not listed in the catalogue. Its number, name and unit cannot change.",
+    "A part needs no file and is not listed in the catalogue. Its number cannot change.",
   examples: ['BRK-100 --revision A --name "Shelf bracket" --as mia', "PAINT-RED --unit litres --as mia"],
   input: {
     number: partTextField(
@@ -123,6 +124,36 @@ async function billToCopy(client: TaskClient, id: Id<"vers">) {
       );
   return bill;
 }
+
+export const correctPart = task({
+  name: "part.correct",
+  operations: ["part.correct"],
+  audience: ["designer", "maker", "supplier"],
+  title: "Correct the name or unit",
+  summary: "Rename your part, or change its unit",
+  details:
+    "Passports also keep the name at production. A hidden name stays hidden. The unit can change until the part is used, shared or mapped.",
+  examples: ['WIRE-2 --name "Copper wire" --unit m --reason "Typing error" --as mia'],
+  input: {
+    part: OWN_PART,
+    reason: correctionReasonField,
+    name: NAME,
+    unit: field.text("Unit", "The unit of its quantities, such as pcs, kg, m or litres").optional(),
+    isDivisible: field.flag("Divisible", "With a unit, allow stock in fractions of a piece").flag("divisible"),
+  },
+  corrects: ["part.registered", "part.corrected"],
+  async execute(client, { part: version, reason, ...input }, run) {
+    if ((input.name ?? input.unit) === undefined) throw new InputError("nothing would change", "Give a name or a unit.");
+    const { part } = await client.require(designVersions, version);
+    if (part === undefined) throw new InputError("this is a design, not a part", "Revise the design instead.", "WRONG_STATUS");
+    const renamed = { ...part, name: input.name ?? part.name };
+    const [hidden] = part.hiddenName && input.name ? await hideNames(client, run, [renamed]) : [];
+    const { name, hiddenName } = hidden ?? renamed;
+    const unit = input.unit === undefined ? part.unit : partUnitOf(input.unit, input.isDivisible);
+    await run.submit("correct", () => op("part.correct", { version, reason, name, unit, hiddenName }));
+  },
+  report: ({ input }) => partReport(input.part, "Corrected the part."),
+});
 
 export const revisePart = task({
   name: "part.revise",

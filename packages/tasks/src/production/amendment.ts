@@ -2,17 +2,9 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import {
-  batchDetails,
-  batches,
-  CORRECTION_REASON_BYTES_MAX,
-  jobs,
-  type LotQuantity,
-  lots,
-  publicLots,
-} from "@touchmark/state";
+import { batchDetails, batches, batchInputs, jobInputs, jobs, type LotQuantity, lots, publicLots } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { wantedField } from "../fields/production.ts";
+import { correctionReasonField, wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
@@ -36,7 +28,7 @@ const FIELDS = {
     .optional()
     .flag("batch"),
   job: field.record(jobs, { hint: "The job, if it made units or only scrap" }).optional(),
-  reason: field.text("Reason", "It stays in the history", { bytesMax: CORRECTION_REASON_BYTES_MAX }),
+  reason: correctionReasonField,
   added: lotsField("Used, but not recorded", "add"),
   returned: lotsField("Recorded, but not used", "return"),
 };
@@ -53,7 +45,14 @@ async function outputOf(
   return { job, batch };
 }
 
-async function planChanges(client: TaskClient, wanted: Input["added"], label: "Consume" | "Return") {
+type Output = Awaited<ReturnType<typeof outputOf>>;
+
+async function returnableOf(client: TaskClient, { job, batch }: Output, lot: Id<"lot">): Promise<number> {
+  const input = batch ? await client.get(batchInputs, { batch, lot }) : await client.get(jobInputs, { job, lot });
+  return input?.quantity ?? 0;
+}
+
+async function planChanges(client: TaskClient, output: Output, wanted: Input["added"], label: "Consume" | "Return") {
   const portions: LotQuantity[] = [];
   const lines: SummaryLine[] = [];
   for (const { id, quantity: stated } of wanted ?? []) {
@@ -64,6 +63,14 @@ async function planChanges(client: TaskClient, wanted: Input["added"], label: "C
     if (stated === undefined) throw new InputError(`${text} has no quantity`, "Add one, as in B200=1.5kg.");
     const quantity = quantityIn(stated, material.unit);
     const name = (own?.batch && (await client.get(batches, own.batch))?.number) || material.class;
+    // The ledger's refusal has neither the lot nor its unit.
+    const max = label === "Return" ? await returnableOf(client, output, id) : own?.registered;
+    if (max !== undefined && quantity > max)
+      throw new InputError(
+        `you can ${label.toLowerCase()} at most ${formatMeasurement(max, material.unit)} of ${name}, not ${formatMeasurement(quantity, material.unit)}`,
+        label === "Return" ? "Name what this output consumed and has not returned. Nothing returns that a machine signed." : "The lot never had more than that.",
+        "QUANTITY_EXCEEDED",
+      );
     const isShort = label === "Consume" && own !== undefined && own.left < quantity;
     const shortage = isShort ? `, which has only ${formatMeasurement(own.left, own.unit)} left` : "";
     portions.push({ lot: id, quantity });
@@ -84,11 +91,12 @@ export const amendJob = task({
     "The job must have ended. Staff need an approval, unless they exchange equal quantities of the same kind and add no warning.",
   examples: ['--batch LOT-2050 --add HEAT-6=20 --return HEAT-5=20 --reason "Wrong bin" --as mia'],
   input: FIELDS,
+  corrects: ["batch.made", "job.produced"],
   async execute(client, input, run) {
     const receipt = await run.submit("amend", async () => {
       const output = await outputOf(client, input);
-      const added = await planChanges(client, input.added, "Consume");
-      const returned = await planChanges(client, input.returned, "Return");
+      const added = await planChanges(client, output, input.added, "Consume");
+      const returned = await planChanges(client, output, input.returned, "Return");
       const lines = [...added.lines, ...returned.lines];
       if (lines.length === 0) throw new InputError("nothing would change", "Name a lot to add or to return.");
       await client.confirm({
@@ -107,6 +115,6 @@ export const amendJob = task({
   },
   report: ({ result }) => ({
     message: `Amended the job.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
-    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
+    fields: { returnedLots: result.lots.map((it) => idToText("lot", it)) },
   }),
 });

@@ -13,19 +13,7 @@ import {
   must,
   Quantity,
 } from "@touchmark/core";
-import {
-  BATCH_NUMBER_BYTES_MAX,
-  batches,
-  batchNumbers,
-  designVersions,
-  type Job,
-  LOT_REFERENCE_BYTES_MAX,
-  lotReferences,
-  lots,
-  programmes,
-  SUPPLIER_BYTES_MAX,
-  unitOfVersion,
-} from "@touchmark/state";
+import { BATCH_NUMBER_BYTES_MAX, batches, batchNumbers, designVersions, type Job, LOT_REFERENCE_BYTES_MAX, type LotQuantity, lotReferences, lots, programmes, SUPPLIER_BYTES_MAX, unitOfVersion } from "@touchmark/state";
 import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
 import { field } from "../fields/field.ts";
 import {
@@ -59,6 +47,7 @@ import { describeLot, LOT_DATE_FIELDS, ownLotField, productionTime } from "./lot
 import { actingMachine } from "./machines.ts";
 import { preparePieces, serialsField } from "./pieces.ts";
 import { expandSerials, parseSerialLines } from "./serials.ts";
+import { batchStockField, confirmRemoval, takeWanted } from "./stock-changes.ts";
 
 /** A licence that is taken for one batch is used at once. */
 const LICENCE_TERM = Duration.of(DAY);
@@ -93,7 +82,7 @@ async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
 }
 
 /** Asks before royalties are paid, and takes a licence if the design needs one. */
-async function agreeTerms(client: TaskClient, run: Run, version: Id<"vers">, qty: number) {
+export async function agreeTerms(client: TaskClient, run: Run, version: Id<"vers">, qty: number) {
   const record = await client.require(designVersions, version);
   const { licence, takesLicence } = await chooseLicence(client, version, { kind: "stock", qty });
   const lines = await dueLines(client, { ...record, fee: Amount.of(0) }, qty);
@@ -136,7 +125,7 @@ const BATCH_FIELDS = {
   consumed: wantedField(
     "Exact consumption",
     "Every lot that was used, with its quantity, as in B200=1.5kg. A lot alone means all of it",
-    ownLotField(["OPEN"]),
+    batchStockField(["OPEN"]),
   )
     .structured(LOT_QUANTITY)
     .flag("consumed")
@@ -181,6 +170,7 @@ async function produceOps(
       "Leave them out.",
     );
   const consumed = await consumptionOfBatch(client, job, output.quantity + output.scrap, input.used);
+  await confirmRemoval(client, `Consume stock for batch ${input.number}`, consumed);
   await recordMissingSteps(client, run, id);
   const closes = job.made + output.quantity === job.qty && !(await actingMachine(client));
   return [
@@ -201,11 +191,8 @@ async function declaredConsumption(client: TaskClient, input: BatchInput, total:
       "Give the exact consumption, or lots and totals.",
       "MATERIAL_MISMATCH",
     );
-  const stated: { lot: Id<"lot">; quantity: Quantity }[] = [];
-  for (const { id, quantity } of consumed) {
-    const { unit, left, reserved } = await client.require(lots, id);
-    stated.push({ lot: id, quantity: quantity ? quantityIn(quantity, unit) : Quantity.of(left - reserved) });
-  }
+  const stated: LotQuantity[] = [];
+  for (const it of consumed) stated.push(...(await takeWanted(client, it)));
   return stated;
 }
 
@@ -213,6 +200,7 @@ async function declareOp(client: TaskClient, run: Run, input: BatchInput, output
   const { version, passport } = input;
   const consumed = await declaredConsumption(client, input, output.quantity + output.scrap);
   const acknowledged = await acknowledgeLots(client, consumed, input.acknowledgeWarnings);
+  await confirmRemoval(client, `Consume stock for batch ${input.number}`, consumed);
   const terms = await agreeTerms(client, run, version, output.quantity);
   return op("batch.declare", { ...terms, ...output, consumed, passport, acknowledged });
 }

@@ -38,3 +38,4 @@ export { convertPieces } from "./pieces.ts";
 export * from "./qif-import.ts";
 export { listMachineConditions, showStock } from "./reads.ts";
 export * from "./reversal.ts";
+export * from "./stock-count.ts";

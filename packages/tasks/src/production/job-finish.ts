@@ -29,6 +29,7 @@ import { jobField, requireJob } from "./job-fields.ts";
 import { lotsToConsume } from "./job-lots.ts";
 import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
 import { nextSerials, serialPrefixOf } from "./serials.ts";
+import { confirmRemoval } from "./stock-changes.ts";
 
 const STEP_FIELDS = {
   job: jobField(["RUNNING"]),
@@ -170,6 +171,7 @@ async function planProduction(client: TaskClient, input: Output): Promise<readon
     throw new InputError("there is nothing to record", "The maker can close the job.", "USAGE", {
       fix: suggest("production.job.close", idToText("job", id)),
     });
+  await confirmRemoval(client, "Consume stock for the job", consumed);
   return [
     ...(pieces === 0 ? [] : [op("job.produce", { job: id, units, scrap, consumed })]),
     ...(closes ? [op("job.close", { job: id })] : []),

@@ -61,15 +61,20 @@ export const machineList = entityList(machines, {
   }),
 });
 
-export const LOT_STATUSES: Badges<Lot["status"]> = {
+export const LOT_STATUSES: Badges<Lot["status"] | "REVERSED"> = {
   OPEN: ["In stock", "success"],
   OFFERED: ["Offered", "info"],
   IN_TRANSIT: ["In transit", "info"],
   QUARANTINED: ["In quarantine", "warning"],
   BLOCKED: ["Blocked", "danger"],
   EXHAUSTED: ["Used up", "neutral"],
+  REVERSED: ["Reversed", "neutral"],
   WITHDRAWN: ["Cancelled", "neutral"],
 };
+
+export function shownLotStatus({ status, reversed, consumed }: Lot): Lot["status"] | "REVERSED" {
+  return status === "EXHAUSTED" && reversed !== undefined && consumed === 0 ? "REVERSED" : status;
+}
 
 export const lotList = entityList(lots, {
   title: "Lots",
@@ -88,7 +93,7 @@ export const lotList = entityList(lots, {
   columns: (out) => ({
     name: out.text("Lot", (it) => it.record.class),
     quantity: out.quantity("Quantity", ({ record }) => [record.left, record.unit]),
-    status: out.status(LOT_STATUSES, (it) => it.record.status),
+    status: out.status(LOT_STATUSES, (it) => shownLotStatus(it.record)),
     owner: out.participant("Owner", (it) => it.record.owner).only("text"),
     origin: out
       .text("Origin", (it) => (it.record.programme === undefined ? "No programme" : "Certified programme"))

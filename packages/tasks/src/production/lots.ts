@@ -31,6 +31,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { acknowledgeReceivedLots } from "./lot-recalls.ts";
 import { positionsOf, serialsField } from "./pieces.ts";
+import { confirmRemoval } from "./stock-changes.ts";
 
 export const LOT_DATE_FIELDS = {
   // The time stays as text, so that a relative time is the same request in a retry.
@@ -271,6 +272,7 @@ export const writeOffLot = task({
       const record = await client.require(lots, input.lot);
       const quantity = quantityIn(input.quantity, record.unit);
       requireFree(record, quantity);
+      await confirmRemoval(client, "Write off stock", [{ lot: input.lot, quantity }]);
       return op("lot.lose", {
         lot: input.lot,
         quantity,

@@ -7,7 +7,6 @@ import {
   batches,
   batchInputs,
   batchReversals,
-  CORRECTION_REASON_BYTES_MAX,
   countPositions,
   jobs,
   type Lot,
@@ -17,7 +16,7 @@ import {
   shareOfInput,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { measurementField, wantedField } from "../fields/production.ts";
+import { correctionReasonField, measurementField, wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
@@ -33,7 +32,7 @@ const FIELDS = {
       where: (it, { isMe }) => isMe(it.owner) && it.batch !== undefined && !it.transferred && it.left > 0,
     })
     .positional(),
-  reason: field.text("Reason", "It stays in the history", { bytesMax: CORRECTION_REASON_BYTES_MAX }),
+  reason: correctionReasonField,
   quantity: measurementField("Quantity", "Leave it out for all of the lot. 0 only returns inputs").optional(),
   serials: serialsField("The pieces to reverse. Leave it out for the lowest").optional(),
   returned: wantedField(
@@ -114,6 +113,7 @@ export const reverseBatch = task({
     "The goods must be unused, and never have had another owner. Staff need an approval if the reversal writes anything off.",
   examples: ['LOT-2040 --reason "Recorded twice" --as mia'],
   input: FIELDS,
+  corrects: ["batch.made"],
   async execute(client, input, run) {
     const { lot, reason, serials } = input;
     const receipt = await run.submit("reverse", async () => {
@@ -121,6 +121,8 @@ export const reverseBatch = task({
       const { batch, unit } = record;
       if (batch === undefined || (await getIfReadable(client, lots, batch)) === undefined)
         throw new InputError("you did not make or import this lot", "Write it off instead.", "NOT_YOURS");
+      if (record.reversed === record.registered && input.quantity === undefined)
+        throw new InputError("this lot has already been reversed", "Its history shows who reversed it, and why.", "WRONG_STATUS");
       const positions = serials && (await positionsOf(client, lot, serials));
       const quantity = reversedQuantity(input, record, positions);
       const { returned, lines } = await planReturns(client, input, batch, quantity);
@@ -141,8 +143,8 @@ export const reverseBatch = task({
       lots: receipt.eventsOf("lot.restored").map((it) => it.into),
     };
   },
-  report: ({ result }) => ({
+  report: ({ input, result }) => ({
     message: `Reversed ${result.reversed}.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
-    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
+    fields: { lot: undefined, reversedLot: idToText("lot", input.lot), returnedLots: result.lots.map((it) => idToText("lot", it)) },
   }),
 });

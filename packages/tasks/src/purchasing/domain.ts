@@ -34,6 +34,11 @@ export const purchasingDomain: Domain = {
       commands: ["shipment.show"],
       departments: ["warehouse"],
     },
+    "shipment.reversed": {
+      summary: "Note that the sender has reversed a despatch",
+      commands: ["shipment.show"],
+      departments: ["warehouse"],
+    },
     "shipment.short": {
       summary: "Check a shipment that was not accepted in full",
       commands: ["shipment.show"],

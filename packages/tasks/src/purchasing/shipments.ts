@@ -11,17 +11,7 @@ import {
   SIGNATURE_BYTES,
   tuple,
 } from "@touchmark/core";
-import {
-  isSscc,
-  lineAmount,
-  loggerReadingFields,
-  purchaseOrders,
-  type ReceiptDifference,
-  type Shipment,
-  shipmentParties,
-  shipments,
-  takeBackTime,
-} from "@touchmark/state";
+import { acceptsReadings, isDespatchReversible, isSscc, lineAmount, loggerReadingFields, purchaseOrders, type ReceiptDifference, type Shipment, shipmentParties, shipments, takeBackTime } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { ITEM_QUANTITY } from "../fields/structures.ts";
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
@@ -42,12 +32,13 @@ import {
   shipmentWarnings,
 } from "./shipment-page.ts";
 import { parseSscc, ssccIn } from "./sscc.ts";
+import { correctionReasonField } from "../fields/production.ts";
 
-function shipmentField(where: (shipment: Shipment, viewer: Viewer) => boolean) {
+function shipmentField(where: (shipment: Shipment, viewer: Viewer) => boolean, isOpen: typeof acceptsReadings = isUnderway) {
   return field
     .record(shipments, {
       hint: "The shipment's reference or id, or the SSCC of one of its pallets",
-      where: (it, viewer) => isUnderway(it) && where(it, viewer),
+      where: (it, viewer) => isOpen(it, viewer.now) && where(it, viewer),
       find: (text, { client }, fits) =>
         isSscc(ssccIn(text) ?? "")
           ? findShipmentByScan(client, text)
@@ -85,6 +76,30 @@ export const takeBackShipment = task({
   report: ({ shown }) => `Took back ${shown.shipment}. Its goods are in your stock again.`,
 });
 
+export const reverseShipment = task({
+  name: "shipment.reverse",
+  operations: ["shipment.takeBack"],
+  title: "Reverse the despatch",
+  summary: "Reverse a wrong despatch before it is received",
+  details: "After a handover to a carrier, the receiver must allow it, or the deadline must have passed.",
+  examples: ['DN-71 --reason "Wrong customer" --as max'],
+  input: { shipment: shipmentField((it, { isMe }) => isMe(it.sender)), reason: correctionReasonField },
+  corrects: ["shipment.despatched"],
+  execute: (_, input, run) => run.submitOnly(() => op("shipment.takeBack", input)),
+  report: ({ shown }) => `Reversed ${shown.shipment}. Its goods are in your stock again.`,
+});
+
+export const allowShipmentReversal = task({
+  name: "shipment.allow-reversal",
+  operations: ["shipment.allowReversal"],
+  title: "Allow a reversal",
+  summary: "Let the sender reverse a despatch that a carrier has",
+  examples: ["DN-71 --as mia"],
+  input: { shipment: shipmentField((it, { isMe, now }) => isMe(it.receiver) && !isDespatchReversible(it, now)) },
+  execute: (_, input, run) => run.submitOnly(() => op("shipment.allowReversal", input)),
+  report: ({ shown }) => `The sender can now reverse ${shown.shipment}.`,
+});
+
 const signedReading = tuple({ ...loggerReadingFields, signature: binary(SIGNATURE_BYTES) });
 
 async function parseReading(text: string, name: string) {
@@ -105,6 +120,7 @@ export const reportBreach = task({
   input: {
     shipment: shipmentField(
       (it, { isMe }) => it.logger !== undefined && it.breach === undefined && shipmentParties(it).some(isMe),
+      acceptsReadings,
     ),
     reading: field.textFile("Reading", "The JSON file from the logger", parseReading).positional(),
   },

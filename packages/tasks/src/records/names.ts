@@ -1,7 +1,7 @@
 /** Finds records by name or id prefix. The node only suggests candidates, and the client proves them. */
 
 import { NAME_CHARACTERS_MAX, searchNames } from "@touchmark/api";
-import { ApiError, InputError } from "@touchmark/client";
+import { ApiError, ignoreDenial, InputError } from "@touchmark/client";
 import { findLotByGtin, findUnitByGtin, provenName } from "@touchmark/client/light";
 import { formatMeasurement, parseGtinReference, shortId } from "@touchmark/client/text";
 import {
@@ -13,15 +13,7 @@ import {
   MILLISECOND,
   toId,
 } from "@touchmark/core";
-import {
-  designs,
-  designVersions,
-  type Entity,
-  nameKey,
-  participantNames,
-  participants,
-  receivables,
-} from "@touchmark/state";
+import { batches, designs, designVersions, type Entity, lots, nameKey, participantNames, participants, receivables } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { isNamed, isNamedKind } from "./record-names.ts";
 
@@ -35,6 +27,8 @@ export interface Preference<Kind extends IdKind, V> {
   readonly where?: (record: V, id: Id<Kind>) => boolean | Promise<boolean>;
   /** Describes `where` in an error, for example "that waits for your acceptance". */
   readonly that?: string;
+  /** If this holds for all the records that match a name, any of them is the result. */
+  readonly areAlike?: (a: V, b: V) => boolean;
 }
 
 /** Shorter prefixes match too many ids for a node's claim of uniqueness to mean anything. */
@@ -46,7 +40,7 @@ export async function resolve<Kind extends IdKind, V>(
   client: TaskClient,
   entity: Entity<Id<Kind>, V>,
   text: string,
-  { where, that }: Preference<Kind, V> = {},
+  { where, that, areAlike }: Preference<Kind, V> = {},
 ): Promise<Found<Kind, V>> {
   const kind = kindOf(entity);
   const exact = idFromText(kind, text);
@@ -60,9 +54,11 @@ export async function resolve<Kind extends IdKind, V>(
   if (labelled !== undefined) return { id: labelled, record: await client.require(entity, labelled) };
   const isPrefix = isIdPrefix(kind, text);
   const matches = await candidates(client, entity, text);
-  const fitting: Found<Kind, V>[] = [];
+  let fitting: Found<Kind, V>[] = [];
   for (const it of matches) if (isPrefix || ((await where?.(it.record, it.id)) ?? true)) fitting.push(it);
+  if (kind === "lot" && !isPrefix && fitting.length > 1) fitting = await preferUnreversed(client, fitting);
   const [only] = fitting;
+  if (only !== undefined && !isPrefix && fitting.every((it) => areAlike?.(only.record, it.record))) return only;
   if (only !== undefined && fitting.length === 1) return only;
   const name = JSON.stringify(text);
   if (only !== undefined)
@@ -80,6 +76,17 @@ export async function resolve<Kind extends IdKind, V>(
     "NOT_FOUND",
     { fix: matches.length === 0 && isDesign ? { task: "search", record: text } : undefined },
   );
+}
+
+/** A reversal frees its batch's number (CO-6), which then means the new batch. */
+async function preferUnreversed<T extends { readonly id: Uint8Array }>(client: TaskClient, found: T[]): Promise<T[]> {
+  const live: T[] = [];
+  for (const it of found) {
+    const id = toId("lot", it.id);
+    const batch = (await client.get(lots, id).catch(ignoreDenial))?.batch ?? id;
+    if ((await client.get(batches, batch))?.isReversed !== true) live.push(it);
+  }
+  return live.length > 0 ? live : found;
 }
 
 /** A GTIN never falls back to a name, because any maker can choose a serial number that looks like one. */
@@ -142,7 +149,7 @@ export function kindOf(entity: Entity): IdKind {
   return entity.idKind;
 }
 
-function isIdPrefix(kind: IdKind, text: string): boolean {
+export function isIdPrefix(kind: IdKind, text: string): boolean {
   return new RegExp(`^${kind}1[02-9ac-hj-np-z]{${PREFIX_CHARACTERS_MIN},}$`).test(text);
 }
 

@@ -88,6 +88,8 @@ export interface AnyTask {
   readonly hasTable?: boolean;
   /** The inbox items that the task deals with. */
   readonly inbox?: readonly InboxAction[];
+  /** The kinds of event that the task corrects. A history offers it beside them, if its record fits the task. */
+  readonly corrects?: readonly string[];
   /** By error code, the task or command that fixes the error for the same record. */
   readonly fixes?: Readonly<Record<string, string>>;
 }

@@ -9,6 +9,7 @@ import { participantName } from "../records/names.ts";
 import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { readRecordDetails } from "./record-details.ts";
+import { shortIdText } from "../runtime/ids.ts";
 
 async function readTitle(client: TaskClient, text: string): Promise<string | undefined> {
   const parsed = entityOfId(text);
@@ -38,7 +39,7 @@ const PARTY_WORDS = {
   to: "to",
   carrier: "to",
 };
-const QUANTITY_FIELDS = ["quantity", "accepted", "missing", "damaged", "rejected"];
+const QUANTITY_FIELDS = ["quantity", "recorded", "accepted", "missing", "damaged", "rejected"];
 
 function wordsOf(identifier: string): string {
   return identifier
@@ -60,12 +61,19 @@ async function quantitiesOf(client: TaskClient, fields: Readonly<Record<string, 
   });
 }
 
-/** An event has only the digest of its reason. The event is still shown if the text is not available. */
+/** Except for corrections, an event has only the digest of its reason. It is still shown without the text. */
 async function reasonOf(client: TaskClient, { by, reason }: Readonly<Record<string, unknown>>) {
+  if (by instanceof Uint8Array && typeof reason === "string") return `reason: "${reason}"`;
   if (!(by instanceof Uint8Array && reason instanceof Uint8Array)) return undefined;
   const { readPublicNote } = await import("../files/fetch-file.ts");
   const text = await readPublicNote(client, toId("acct", by), toDigest(reason)).catch(() => undefined);
   return text && `reason: "${text}"`;
+}
+
+/** Names both lots, because the event is also in the histories of other records. */
+async function movementOf(client: TaskClient, { lot, into }: Readonly<Record<string, unknown>>) {
+  if (typeof lot !== "string" || entityOfId(`${into}`)?.kind !== "lot") return undefined;
+  return `from ${(await recordTitle(client, lot)) ?? shortIdText(lot)} into ${shortIdText(`${into}`)}`;
 }
 
 /** For example "Lot offered" and "to mia (5kg)". */
@@ -80,6 +88,7 @@ export async function describeEvent(client: TaskClient, event: { readonly kind: 
   const { amount, currency, verdict, status } = fields;
   const details = [
     ...(await quantitiesOf(client, fields)),
+    await movementOf(client, fields),
     typeof amount === "number" && typeof currency === "string" && (await client.money(amount, currency)),
     typeof verdict === "string" && wordsOf(verdict),
     typeof status === "string" && wordsOf(status),

@@ -23,6 +23,7 @@ function stockFacts({ unit, offer, programme, ...lot }: Lot): DetailItems {
     ["Used", quantity(lot.consumed)],
     ["Moved to other lots", quantity(lot.moved)],
     ["Written off", quantity(lot.lost)],
+    ["Reversed", quantity(lot.reversed ?? 0)],
     ["Owner", <ParticipantLink id={lot.owner} />],
     ["Offered to", offer && <ParticipantLink id={offer.to} />],
     ["Price", offer && <OfferPrice price={offer.price} />],

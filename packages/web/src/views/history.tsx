@@ -17,17 +17,22 @@ import { Card } from "../ui/card.tsx";
 import { Loading } from "../ui/states.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
+import { Corrections } from "./record-actions.tsx";
+import { useMe } from "../account/account.ts";
 
 const PAGE_EVENTS = 10;
 const RELATED_MAX = 50;
 const RELATED_SHOWN = 5;
 
 export function History({ id }: { readonly id: string }) {
+  const me = useMe();
   const [after, setAfter] = useState<string>();
   const read = async (client: TaskClient) => {
     const page = await client.api.call(listHistory, { id, after, limit: PAGE_EVENTS });
     const entries = page.items.map(async ({ cursor, event, time }) => ({
       time,
+      cursor,
+      kind: event.kind,
       ...(await cached(client, `event ${cursor}`, () => describeEvent(client, event))),
     }));
     return { ...page, entries: await Promise.all(entries) };
@@ -43,14 +48,15 @@ export function History({ id }: { readonly id: string }) {
       description={entries.length > 0 ? "As this node reports it." : "No events that you may see."}
     >
       <ol class="trail small">
-        {entries.map(({ title, details, time }) => (
-          <li class="tone-neutral">
+        {entries.map(({ title, details, time, cursor, kind }) => (
+          <li key={cursor} class="tone-neutral">
             <p>
               <strong>{title}</strong> <bdi>{details}</bdi>
             </p>
             <p class="muted">
               <Time value={time} />
             </p>
+            {me && <Corrections id={id} kind={kind} />}
           </li>
         ))}
       </ol>

@@ -7,10 +7,11 @@ import { useWorkplace } from "../account/account.ts";
 import { provideNewKey } from "../account/machine-keys.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import type { RecordView } from "../declarations/record-view.ts";
-import { isEnabled } from "../declarations/registry.ts";
+import { declaredKind, isEnabled } from "../declarations/registry.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { Loaded } from "../ui/states.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
 
 interface ActionProps {
   readonly id: string;
@@ -18,16 +19,33 @@ interface ActionProps {
   readonly view: RecordView;
 }
 
+async function loadTasks(domains: readonly DomainName[]): Promise<readonly AnyTask[]> {
+  return (await Promise.all(domains.filter(isEnabled).map((it) => DOMAINS[it].load()))).flat();
+}
+
+/** The tasks that correct one kind of event in the record's history. */
+export function Corrections({ id, kind }: { readonly id: string; readonly kind: string }) {
+  const roles = useWorkplace()?.roles;
+  const load = useLiveRead(async (client: TaskClient) => {
+    const tasks = (await loadTasks(declaredKind(id)?.tasksOf ?? [])).filter((it) => it.corrects?.includes(kind));
+    return tasks.length === 0 ? [] : await tasksForRecord(client, id, tasks);
+  });
+  const offered = (valueOfLoad(load) ?? []).filter((it) => isTaskForStaff(it.task, roles));
+  if (offered.length === 0) return null;
+  return (
+    <div class="row">
+      {offered.map((it) => (
+        <TaskButton {...it} key={it.task.name} variant="quiet" />
+      ))}
+    </div>
+  );
+}
+
 export function RecordActions({ id, domains, view }: ActionProps) {
   const { primaryTasks = [], frequentTasks, hiddenTasks = [] } = view;
   const [showsAll, setShowsAll] = useState(false);
   const roles = useWorkplace()?.roles;
-  const read = async (client: TaskClient) =>
-    tasksForRecord(
-      client,
-      id,
-      (await Promise.all(domains.filter(isEnabled).map((it) => DOMAINS[it].load()))).flat(),
-    );
+  const read = async (client: TaskClient) => tasksForRecord(client, id, await loadTasks(domains));
   const groupOf = ({ task }: { readonly task: AnyTask }) => {
     if (hiddenTasks.includes(task) || !isTaskForStaff(task, roles)) return "hidden";
     if (primaryTasks.includes(task)) return "primary";

@@ -84,6 +84,10 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
       target: unitText(event.into),
       quantity: 1,
     };
+  if (isEvent(event, "lot.found")) {
+    const { owner: company, quantity } = event;
+    return { kind: "found", company, source: lotText(event.lot), target: lotText(event.into), quantity };
+  }
   if (isEvent(event, "batch.reversed") && event.quantity > 0) {
     const { maker: company, quantity, positions } = event;
     return { kind: "reversed", company, source: lotText(event.lot), quantity, positions };
@@ -97,7 +101,7 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
   }
   const portion = { ...from, quantity: event.quantity, positions: event.positions };
   if (event.kind === "lot.split") return { ...portion, kind: "split", target: lotText(event.part) };
-  if (event.kind === "lot.restored") return { ...portion, kind: "restored", target: lotText(event.into) };
+  if (event.kind === "lot.restored") return { ...portion, kind: event.wasLost ? "recovered" : "restored", target: lotText(event.into) };
   if (event.kind === "lot.lost") return { ...portion, kind: "lost" };
   return { ...portion, kind: "consumed", target: idToText("job", event.job) };
 }

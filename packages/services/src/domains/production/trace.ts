@@ -72,8 +72,8 @@ function itemEdges({ goods, quantity, unit, receipt }: ShipmentItem): readonly E
 }
 
 /** The totals in the record, for a lot that is older than the node's first block. */
-function recordedBalance({ registered, left, moved, consumed, lost }: Lot): LotBalance {
-  return { total: registered, inStock: left, split: moved, consumed, shipped: 0, lost, converted: 0 };
+function recordedBalance({ registered, left, moved, consumed, lost, reversed }: Lot): LotBalance {
+  return { total: registered, inStock: left, split: moved, consumed, shipped: 0, lost, reversed: reversed ?? 0, converted: 0 };
 }
 
 /** Answers one request. */
@@ -158,19 +158,21 @@ export class Tracer {
     const sum = (rows: readonly Row[]) => rows.reduce((soFar, it) => soFar + (this.quantityIn(it) ?? 0), 0);
     const sumOf = (...kinds: readonly Edge["kind"][]) =>
       sum(outgoing.filter((row) => kinds.some((it) => it === row["kind"])));
-    const total = sum(incoming);
-    // Restored goods had already left the lot when they were consumed.
-    const restored = sumOf("restored");
-    const left = total - sum(outgoing) + restored;
+    // Found stock takes nothing from the counted lot, and has its own registration or import.
+    const total = sum(incoming.filter((row) => row["kind"] !== "found"));
+    // Restored goods had already left the lot when they were consumed or written off.
+    const restored = sumOf("restored", "recovered");
+    const left = total - sum(outgoing) + restored + sumOf("found");
     if (total === 0 || left < 0 || !Number.isSafeInteger(total)) return undefined;
     const withdrawn = lot.status === "WITHDRAWN" ? left : 0;
     return {
       total,
       inStock: left - withdrawn,
       split: sumOf("split", "merged") + restored,
-      consumed: sumOf("consumed") - restored,
+      consumed: sumOf("consumed") - sumOf("restored"),
       shipped: sumOf("sold", "shipped", "inTransit"),
-      lost: sumOf("lost", "reversed") + withdrawn,
+      lost: sumOf("lost") - sumOf("recovered") + withdrawn,
+      reversed: sumOf("reversed"),
       converted: sumOf("converted"),
     };
   }

@@ -43,6 +43,13 @@ function* shortReceiptEntries(ctx: InboxContext, { items, endedAt }: Shipment): 
     yield entry("shipment.short", undefined, "The goods that were not accepted are still yours.");
 }
 
+const REVERSAL_NOTICE = 7n * DAY;
+
+function* reversalEntries(ctx: InboxContext, { endedAt }: Shipment): Iterable<InboxEntry> {
+  if (endedAt !== undefined && ctx.now <= endedAt + REVERSAL_NOTICE)
+    yield entry("shipment.reversed", undefined, "The shipment can no longer be received.");
+}
+
 function* shipmentEntries(ctx: InboxContext, shipment: Shipment): Iterable<InboxEntry> {
   const { sender, receiver, breach, endedAt } = shipment;
   if (endedAt !== undefined) return;
@@ -65,6 +72,7 @@ export const PURCHASING_INBOX: InboxStages = {
     await inbox.apply("ship", shipments, { party, roles: ["sender"], statuses }, shipmentEntries);
     await inbox.apply("ship", shipments, { party, roles: ["receiver"], statuses }, shipmentEntries);
     await inbox.apply("ship", shipments, { party, roles: ["shortSender"] }, shortReceiptEntries);
+    await inbox.apply("ship", shipments, { party, roles: ["reversedReceiver"] }, reversalEntries);
     await inbox.apply("pord", purchaseOrders, { party, statuses: ["PLACED"] }, purchaseEntries);
   },
 };

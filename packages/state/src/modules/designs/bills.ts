@@ -22,6 +22,7 @@ import {
   VERSION_MATERIALS_MAX,
 } from "../../records/designs.ts";
 import { materialsOf, minimumOf } from "../bills/matching.ts";
+import { fixUnit } from "./part-units.ts";
 
 export const BILL_CODES: readonly RefusalCode[] = ["INVALID_BOUNDS", "BILL_LINE_INVALID", "BILL_TOO_LARGE"];
 
@@ -67,6 +68,7 @@ export function storeBill(ctx: Context, id: Id<"vers">, lines: BillLines): void 
   // A bill that no unit could meet would cost a maker its bond, so the limit is that of `unit.install`.
   const installed = lines.filter((it) => it.isInstalled).reduce((sum, it) => sum + it.max, 0);
   check(installed <= BILL_PARTS_MAX, "BILL_TOO_LARGE", { max: BILL_PARTS_MAX });
+  if (lines.length > 0) for (const it of [id, ...lines.flatMap(versionsOfLine)]) fixUnit(ctx, it);
   if (lines.length > 0) ctx.put(bills, id, { lines, watched: watchedParts(ctx, lines) });
   else if (ctx.get(bills, id) !== undefined) ctx.remove(bills, id);
   const version = ctx.require(designVersions, id);
@@ -88,5 +90,6 @@ export function fixBillForPrice(ctx: Context, id: Id<"vers">): void {
 
 /** BM-7: call this when a job or a price starts to rely on the bill. A design's bill never changes anyway. */
 export function fixBill(ctx: Context, id: Id<"vers">): void {
+  fixUnit(ctx, id);
   if (ctx.require(designVersions, id).part !== undefined) ctx.put(fixedBills, id, true);
 }

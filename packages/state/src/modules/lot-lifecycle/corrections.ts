@@ -1,5 +1,5 @@
 /** What all corrections of goods share. See docs/spec/modules/corrections.md. */
-import { equalBytes, type Id, idSchema, optional, Quantity, text } from "@touchmark/core";
+import { boolean, equalBytes, type Id, idSchema, optional, Quantity, text, trailing } from "@touchmark/core";
 import { withoutId } from "../../engine/checks.ts";
 import { type Context, event } from "../../engine/module.ts";
 import { acct } from "../../records/identity.ts";
@@ -28,11 +28,11 @@ export function authorOf(ctx: Context): Id<"acct"> {
   return ctx.delegate ?? ctx.acting;
 }
 
-/** `job`: the amended job, if any. */
+/** `job`: the amended job, if any. `wasLost`: the goods were written off, not consumed. */
 export const lotRestored = event(
   "lot.restored",
   3147,
-  { lot: lotId, owner: acct, into: lotId, job: optional(idSchema("job")), ...portionFields },
+  { lot: lotId, owner: acct, into: lotId, job: optional(idSchema("job")), ...portionFields, wasLost: trailing(boolean) },
   named("owner"),
 );
 
@@ -59,7 +59,7 @@ export function restoreToStock(
     status: source.status === "QUARANTINED" && equalBytes(source.owner, owner) ? "QUARANTINED" : "OPEN",
   });
   movePieces(ctx, source.batch, positions, into);
-  ctx.emit(lotRestored, { lot: id, owner, into, job, quantity, positions });
+  ctx.emit(lotRestored, { lot: id, owner, into, job, quantity, positions, wasLost: from === "lost" || undefined });
   linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: into });
   return into;
 }

@@ -112,7 +112,7 @@ export function newProvenance(ctx: Context) {
 
 export const ZERO = Quantity.of(0);
 
-type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "lost";
+type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "lost" | "reversed";
 /** The fields that a new lot takes from its registration or its parents. */
 export type LotAttributes = Omit<
   Lot,
@@ -153,6 +153,7 @@ export function addLot(
     consumed: ZERO,
     moved: ZERO,
     lost: ZERO,
+    reversed: undefined,
     registeredAt: ctx.now,
     transferred: isBackWithMaker(ctx, attributes),
     offer: undefined,
@@ -179,14 +180,14 @@ export function removeFromLot(
   id: Id<"lot">,
   lot: Lot,
   { quantity, positions }: Portion,
-  as: "consumed" | "moved" | "lost",
+  as: "consumed" | "moved" | "lost" | "reversed",
 ): Lot["positions"] {
   requirePositiveQuantity(quantity);
   requireUnreserved(lot, quantity);
   const { taken, left: rest } = takePositions(lot.positions, quantity, positions);
   const left = subtractQuantities(lot.left, quantity);
   const status = left === 0 ? "EXHAUSTED" : lot.status;
-  ctx.put(lots, id, { ...lot, left, [as]: addQuantities(lot[as], quantity), positions: rest, status });
+  ctx.put(lots, id, { ...lot, left, [as]: addQuantities(lot[as] ?? ZERO, quantity), positions: rest, status });
   if (left === 0) closeObject(ctx, lot.owner);
   return taken;
 }

@@ -1,11 +1,12 @@
 import type { Module } from "../../engine/module.ts";
-import { mapParts, registerParts, setBill, shareParts, unmapPart } from "./parts.ts";
+import { correctPart, mapParts, registerParts, setBill, shareParts, unmapPart } from "./parts.ts";
 
 /** A company's parts, their bills and its suppliers' numbers. */
 export const partsModule = {
   name: "parts",
   operations: {
     "part.register": registerParts,
+    "part.correct": correctPart,
     "part.setBill": setBill,
     "part.share": shareParts,
     "part.map": mapParts,

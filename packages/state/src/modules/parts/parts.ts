@@ -1,27 +1,10 @@
 /** Parts: versions that have a part number instead of a file. See docs/spec/modules/parts.md. */
-import { Amount, boolean, encode, equalBytes, type Id, list, tuple, ZERO_DIGEST } from "@touchmark/core";
+import { Amount, boolean, digestSchema, encode, equalBytes, type Id, list, trailing, tuple, ZERO_DIGEST } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { billLines, fixedBills } from "../../records/bills.ts";
-import {
-  BPS,
-  designs,
-  designVersions,
-  ownerOfVersion,
-  PART_SOURCES_MAX,
-  PARTS_PER_OPERATION_MAX,
-  type Part,
-  type PartSource,
-  partMappings,
-  partNumbers,
-  partSchema,
-  partShares,
-  partSource,
-  partSources,
-  unitOfVersion,
-  versionId,
-} from "../../records/designs.ts";
+import { BPS, designs, designVersions, ownerOfVersion, type Part, PART_SOURCES_MAX, partMappings, partName, partNumbers, PARTS_PER_OPERATION_MAX, partSchema, partShares, type PartSource, partSource, partSources, unitOfVersion, versionId } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct, hasRole } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
@@ -29,6 +12,9 @@ import { named } from "../../store/visibility.ts";
 import { BILL_CODES, storeBill } from "../designs/bills.ts";
 import { BLANK_VERSION } from "../designs/versions.ts";
 import { changeUsage, requireNotClosed, requireVerified } from "../identity/guards.ts";
+import { fixUnit } from "../designs/part-units.ts";
+import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
+import { unitName } from "../../records/certification.ts";
 
 const ownedPart = { version: versionId, owner: acct } as const;
 const registered = event("part.registered", 3100, ownedPart, named("owner"));
@@ -84,6 +70,7 @@ function addPart(ctx: Context, part: Part, currency: string): void {
     authors: [{ payee: owner, bps: BPS }],
     table: [{ version, amount: Amount.of(0) }],
     status: "LIVE",
+    isUnused: true,
   });
   ctx.put(partNumbers, { owner, number, revision }, version);
   ctx.put(partNumbers, { owner, number, revision: undefined }, version);
@@ -122,6 +109,7 @@ export const shareParts = operation({
       const key = { version, with: company };
       const before = ctx.get(partShares, key);
       const withdrawnAt = before?.mayMake === true && !mayMake ? ctx.now : before?.withdrawnAt;
+      fixUnit(ctx, version);
       ctx.put(partShares, key, { mayMake, withdrawnAt });
       ctx.emit(shared, { version, owner: ctx.acting, with: company, mayMake });
     }
@@ -164,7 +152,9 @@ function addSource(ctx: Context, version: Id<"vers">, source: PartSource): void 
     const key = { owner, version: source.version };
     check(ctx.get(partMappings, key) === undefined, "ALREADY_MAPPED");
     ctx.put(partMappings, key, version);
+    fixUnit(ctx, source.version);
   }
+  fixUnit(ctx, version);
   ctx.put(partSources, version, [...sources, source]);
   ctx.emit(mapped, { version, owner });
 }
@@ -209,5 +199,28 @@ export const setBill = operation({
     check(ctx.get(fixedBills, version) === undefined, "BILL_FIXED");
     storeBill(ctx, version, lines);
     ctx.emit(billSet, { version, owner: ctx.acting });
+  },
+});
+
+const corrected = event("part.corrected", 3520, { ...ownedPart, ...correctionFields, name: partName, unit: unitName }, named("owner"));
+
+export const correctPart = operation({
+  name: "part.correct",
+  number: 3520,
+  fields: { version: versionId, reason: correctionFields.reason, name: partName, unit: unitName, hiddenName: trailing(digestSchema) },
+  who: "The part's owner",
+  rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
+  description:
+    "Replace a part's name and unit. Passports also keep the name at production. The unit can change only until the part is used, shared or mapped.",
+  events: [corrected],
+  objects: (fields) => [fields.version],
+  run(ctx, { version, reason, name, unit, hiddenName }) {
+    const [part, record] = [requireOwnedPart(ctx, version), ctx.require(designVersions, version)];
+    const isUnused = record.isUnused === true;
+    check(isUnused || unit === part.unit, "WRONG_STATUS", { reason: "the part was used, shared or mapped, so its unit is fixed" });
+    // CO-18: no goods have the name of an unused part.
+    const originalName = isUnused ? undefined : (record.originalName ?? part.name);
+    ctx.put(designVersions, version, { ...record, part: { ...part, name, unit, hiddenName }, originalName });
+    ctx.emit(corrected, { version, owner: ctx.acting, by: authorOf(ctx), reason, name, unit });
   },
 });

@@ -1,7 +1,7 @@
 import type { Module } from "../../engine/module.ts";
 import { agree, cancel, close, confirm, create, propose } from "./orders.ts";
 import { receive, receiveOutside } from "./receipts.ts";
-import { despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
+import { allowReversal, despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
 
 /** Purchase orders and shipments. See docs/spec/modules/purchasing.md. */
 export const purchasingModule = {
@@ -17,6 +17,7 @@ export const purchasingModule = {
     "shipment.despatch": despatch,
     "shipment.handOver": handOver,
     "shipment.reportBreach": reportBreach,
+    "shipment.allowReversal": allowReversal,
     "shipment.takeBack": takeBack,
     "shipment.receive": receive,
   },

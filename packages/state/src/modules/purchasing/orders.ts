@@ -3,7 +3,6 @@ import { Amount, equalBytes, type Id, list, optional, Quantity, tuple } from "@t
 import { isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { designVersions } from "../../records/designs.ts";
 import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
@@ -29,6 +28,7 @@ import {
   purchaseTotal,
   tradeReference,
 } from "./records.ts";
+import { fixUnit } from "../designs/part-units.ts";
 
 const ZERO = Quantity.of(0);
 
@@ -109,7 +109,7 @@ function checkLines(ctx: Context, { lines, payment, hiddenPrices }: PurchaseOrde
   const isPaidOutside = payment.kind === "outside";
   checkTerm(isPaidOutside || hiddenPrices === undefined, "hidden prices need payment outside the ledger");
   for (const line of lines) {
-    ctx.require(designVersions, line.version);
+    fixUnit(ctx, line.version);
     if (line.price === undefined)
       checkTerm(isPaidOutside, "payment on the ledger needs a price on every line");
     else checkTerm(hiddenPrices === undefined, "a line shows a price although prices are hidden");

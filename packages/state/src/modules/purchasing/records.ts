@@ -249,6 +249,8 @@ const shipment = tuple({
   endedAt: optional(Nanos.schema),
   status: choice(["IN_TRANSIT", "QUARANTINED", "RECEIVED", "TAKEN_BACK"]),
   packingKey: packingKeySchema,
+  /** CO-17: the receiver has allowed a reversal, or the sender has made one. */
+  reversal: trailing(choice(["ALLOWED", "DONE"])),
 });
 export type Shipment = ValueOf<typeof shipment>;
 
@@ -258,6 +260,16 @@ const LOGGER_READING_PERIOD = Duration.of(14n * DAY);
 /** SH-4: the sender can take the shipment back after this time. */
 export function takeBackTime({ until, logger, breach }: Shipment): Nanos {
   return logger !== undefined && breach === undefined ? addNanos(until, LOGGER_READING_PERIOD) : until;
+}
+
+/** CO-17: whether the sender can reverse a shipment that has not ended. */
+export function isDespatchReversible({ handovers, reversal, until }: Shipment, now: Nanos): boolean {
+  return handovers.length === 0 || reversal === "ALLOWED" || now > until;
+}
+
+/** CO-17: a reversal must not shorten the time in which the logger can be read. */
+export function acceptsReadings(shipment: Shipment, now: Nanos): boolean {
+  return shipment.endedAt === undefined || (shipment.reversal === "DONE" && now <= takeBackTime(shipment));
 }
 
 export function shipmentParties({ sender, receiver, handovers }: Shipment): readonly Id<"acct">[] {

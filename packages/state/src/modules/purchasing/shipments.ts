@@ -42,32 +42,8 @@ import { markAdded } from "../unit-lifecycle/recall-events.ts";
 import { openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
 import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
-import {
-  itemIndex,
-  lineIndex,
-  loggerReadingFields,
-  type PurchaseOrder,
-  packingKeySchema,
-  purchaseOrderId,
-  purchaseOrders,
-  SHIPMENT_CARRIERS_MAX,
-  SHIPMENT_ITEMS_MAX,
-  type Shipment,
-  type ShipmentItem,
-  type SsccBlocks,
-  shipmentId,
-  shipmentItemFields,
-  shipmentParties,
-  shipmentReferences,
-  shipments,
-  shipmentTermsFields,
-  ssccBlocksSchema,
-  ssccOf,
-  takeBackTime,
-  toSsccBlocks,
-  tradeReference,
-  usedSsccs,
-} from "./records.ts";
+import { acceptsReadings, isDespatchReversible, itemIndex, lineIndex, loggerReadingFields, packingKeySchema, type PurchaseOrder, purchaseOrderId, purchaseOrders, type Shipment, SHIPMENT_CARRIERS_MAX, SHIPMENT_ITEMS_MAX, shipmentId, type ShipmentItem, shipmentItemFields, shipmentParties, shipmentReferences, shipments, shipmentTermsFields, type SsccBlocks, ssccBlocksSchema, ssccOf, takeBackTime, toSsccBlocks, tradeReference, usedSsccs } from "./records.ts";
+import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 
 export const shipmentEventFields = { shipment: shipmentId, sender: acct, receiver: acct } as const;
 export const SHIPMENT_READERS = readersOf(shipments, "shipment");
@@ -97,7 +73,9 @@ const breached = event(
   { ...shipmentEventFields, ...loggerReadingFields },
   SHIPMENT_READERS,
 );
-const takenBack = event("shipment.takenBack", 3224, shipmentEventFields, SHIPMENT_READERS);
+/** A reversal (CO-17) has `by` and `reason`. */
+const takenBack = event("shipment.takenBack", 3224, { ...shipmentEventFields, by: trailing(acct), reason: trailing(correctionFields.reason) }, SHIPMENT_READERS);
+const reversalAllowed = event("shipment.reversalAllowed", 3510, shipmentEventFields, SHIPMENT_READERS);
 
 export function eventOf(shipment: Id<"ship">, { sender, receiver }: Shipment) {
   return { shipment, sender, receiver };
@@ -297,8 +275,11 @@ export const reportBreach = operation({
   objects,
   run(ctx, reading) {
     const { shipment: id, measure, value, at, signature } = reading;
+    const shipment = ctx.require(shipments, id);
+    const { status, endedAt } = shipment;
+    requireActing(ctx, ...shipmentParties(shipment));
     // The parties can hold the logger's key. After the end, they could mark goods that they have sold.
-    const shipment = requireShipment(ctx, id);
+    check(acceptsReadings(shipment, ctx.now), "WRONG_STATUS", { status });
     check(shipment.breach === undefined, "WRONG_STATUS", { reason: "a breach is already on record" });
     const { key, limits } =
       shipment.logger ?? refuse("NOT_A_BREACH", { reason: "the shipment has no logger" });
@@ -308,10 +289,10 @@ export const reportBreach = operation({
       "READING_UNSIGNED",
     );
     const isOutside = limits.some((it) => it.measure === measure && (value < it.min || value > it.max));
-    check(isOutside && at >= shipment.despatchedAt, "NOT_A_BREACH");
+    check(isOutside && at >= shipment.despatchedAt && at <= (endedAt ?? at), "NOT_A_BREACH");
     requireWithin(ctx, at, "skew");
     const breach = { measure, value, at };
-    ctx.put(shipments, id, { ...shipment, breach, status: "QUARANTINED" });
+    ctx.put(shipments, id, { ...shipment, breach, status: endedAt === undefined ? "QUARANTINED" : status });
     ctx.emit(breached, { ...eventOf(id, shipment), ...breach });
     openQualityNotice(
       ctx,
@@ -330,20 +311,22 @@ export function unlockGoods(ctx: Context, goods: ShipmentItem["goods"], isSuspec
 export const takeBack = operation({
   name: "shipment.takeBack",
   number: 3223,
-  fields: { shipment: shipmentId },
+  fields: { shipment: shipmentId, reason: trailing(correctionFields.reason) },
   who: "The sender",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: true },
   description:
-    "End a shipment that was not received by its deadline, or 14 days later if its logger has reported no breach. The goods can be used again. After a breach, its lots are in quarantine.",
+    "End a shipment that was not received by its deadline, or 14 days later if its logger has reported no breach. The goods can be used again. After a breach, its lots are in quarantine. With `reason`, reverse a wrong despatch at once. After a handover, that needs the receiver's consent or the deadline.",
   events: [takenBack],
   alwaysAllowed: true,
   objects,
-  run(ctx, { shipment: id }) {
+  run(ctx, { shipment: id, reason }) {
     const shipment = requireShipment(ctx, id);
     const { sender, items, breach } = shipment;
     const until = takeBackTime(shipment);
     requireActing(ctx, sender);
+    if (reason === undefined)
     check(ctx.now > until, "WRONG_STATUS", { reason: "the shipment's deadline has not passed", until });
+ else check(isDespatchReversible(shipment, ctx.now), "WRONG_STATUS", { reason: "a carrier has the goods, so the receiver must allow this" });
     for (const { goods } of items) unlockGoods(ctx, goods, breach !== undefined);
     if (shipment.order !== undefined)
       ctx.put(
@@ -352,8 +335,25 @@ export const takeBack = operation({
         withShipmentEnded(ctx.require(purchaseOrders, shipment.order), items),
       );
     closeObject(ctx, sender);
-    ctx.put(shipments, id, { ...shipment, endedAt: ctx.now, status: "TAKEN_BACK" });
-    ctx.emit(takenBack, eventOf(id, shipment));
+    ctx.put(shipments, id, { ...shipment, endedAt: ctx.now, status: "TAKEN_BACK", reversal: reason ? "DONE" : undefined });
+    ctx.emit(takenBack, { ...eventOf(id, shipment), by: reason ? authorOf(ctx) : undefined, reason });
+  },
+});
+
+export const allowReversal = operation({
+  name: "shipment.allowReversal",
+  number: 3510,
+  fields: { shipment: shipmentId },
+  who: "The receiver",
+  rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "daily", essential: false },
+  description: "Let the sender reverse a despatch that a carrier has. You can still receive it until then.",
+  events: [reversalAllowed],
+  objects,
+  run(ctx, { shipment: id }) {
+    const shipment = requireShipment(ctx, id);
+    requireActing(ctx, shipment.receiver);
+    ctx.put(shipments, id, { ...shipment, reversal: "ALLOWED" });
+    ctx.emit(reversalAllowed, eventOf(id, shipment));
   },
 });
 

@@ -59,6 +59,12 @@ export function voidLabels(ctx: Context, batch: Id<"lot">, positions: Positions)
     changePage(ctx, { batch, first }, positions, (it) => ({ ...it, isVoid: true }));
 }
 
+/** CO-14: the labels keep their warnings. */
+export function restoreLabels(ctx: Context, batch: Id<"lot">, positions: Positions): void {
+  for (const first of pagesOf(positions))
+    changePage(ctx, { batch, first }, positions, (it) => ({ ...it, isVoid: false }));
+}
+
 /** A piece's later lots inherit the marks of its earlier ones, so a label needs only the latest. */
 function showLotOnPage(ctx: Context, lot: Id<"lot">, index: number): void {
   const [positions, depth] = [ctx.require(initialPositions, lot), ctx.require(lotDepths, lot)];

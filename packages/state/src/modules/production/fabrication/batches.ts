@@ -20,7 +20,7 @@ import { isSameId, requireActing } from "../../../engine/checks.ts";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { programmeId, programmes } from "../../../records/certification.ts";
-import { designVersions, mayMakePart, unitOfVersion, versionId } from "../../../records/designs.ts";
+import { designVersions, mayMakePart, nameToRecord, unitOfVersion, versionId } from "../../../records/designs.ts";
 import {
   type Job,
   jobId,
@@ -89,6 +89,7 @@ import {
   reserveLicence,
   reserveLots,
 } from "./plans.ts";
+import { fixUnit } from "../../designs/part-units.ts";
 
 const batchMade = event(
   "batch.made",
@@ -165,7 +166,8 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   const dates = { producedAt: batch.producedAt ?? ctx.now, bestBefore: batch.bestBefore };
   requirePositiveQuantity(quantity);
   requireLotDates(ctx, dates);
-  const unit = unitOfVersion(ctx.require(designVersions, version));
+  const design = ctx.require(designVersions, version);
+  const unit = unitOfVersion(design);
   const material = { class: drawClass(ctx, batch, unit), unit, programme, digest: ZERO_DIGEST };
   check(pieces === undefined || unit === "pcs", "WRONG_STATUS", {
     reason: "the part is not counted in pieces",
@@ -187,7 +189,9 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
     verdict: "NONE",
     passport,
     root: pieces?.root,
+    partName: nameToRecord(design),
   });
+  fixUnit(ctx, version);
   const previous = ctx.get(batchNumbers, { maker, version, number });
   if (number !== "") ctx.put(batchNumbers, { maker, version, number }, lot);
   const replaced = replacedLots(ctx, batch, previous);
@@ -298,7 +302,7 @@ function addDeclaredJob(
   return { id, job: { ...job, royaltyHold: holdRoyalties(ctx, id, plan, quantity) } };
 }
 
-const IMPORT_CODES = [
+export const IMPORT_CODES = [
   ...new Set([...OUTPUT_CODES, ...RESERVE_QUOTA_CODES, ...HOLDING_CODES]),
   "JOB_REQUIRED",
   "TERMS_CHANGED",

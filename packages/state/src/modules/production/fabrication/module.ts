@@ -98,6 +98,7 @@ import {
   reserveLots,
 } from "./plans.ts";
 import { reverseBatch } from "./reversal.ts";
+import { countLot, restoreLot } from "./stock-count.ts";
 
 const open = operation({
   name: "job.open",
@@ -443,6 +444,8 @@ export const fabricationModule = {
     "batch.declare": declareBatch,
     "batch.reverse": reverseBatch,
     "lot.import": importStock,
+    "lot.restore": restoreLot,
+    "lot.count": countLot,
     "batch.inspect": inspectBatch,
     "job.inspect": inspect,
     "job.acknowledgeRecalls": acknowledgeRecalls,

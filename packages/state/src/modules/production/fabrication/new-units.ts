@@ -2,13 +2,14 @@ import { DAY, digestSchema, type Id, list, Nanos, optional, tuple, type ValueOf 
 import { EMPTY_THREAD } from "../../../engine/digital-thread.ts";
 import type { Context } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
-import { designVersions } from "../../../records/designs.ts";
+import { designVersions, nameToRecord } from "../../../records/designs.ts";
 import { type Job, passportOf } from "../../../records/fabrication.ts";
 import { orders } from "../../../records/orders.ts";
 import { FINGERPRINTS_MAX, serialText, type Unit, unitSerials } from "../../../records/units.ts";
 import { addUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { made as unitMade } from "../../unit-lifecycle/events.ts";
 import { linkNewUnit } from "../../unit-lifecycle/recalls.ts";
+import { batches } from "../../../records/materials.ts";
 
 export const newUnit = tuple({
   serial: serialText,
@@ -46,6 +47,7 @@ export function createUnit(
     maker,
     serial,
     batch: undefined,
+    partName: submitted.batch ? ctx.require(batches, submitted.batch).partName : nameToRecord(design),
     owner: maker,
     custodian: maker,
     quality: "NONE",

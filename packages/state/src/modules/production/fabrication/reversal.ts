@@ -61,10 +61,11 @@ function requireReversible(ctx: Context, { batch, transferred }: Lot): Id<"lot">
 
 function removeOutput(ctx: Context, batch: Id<"lot">, id: Id<"lot">, portion: Portion): Lot["positions"] {
   const lot = ctx.require(lots, id);
+  check(lot.reversed !== lot.registered, "WRONG_STATUS", { reason: "the lot has already been reversed" });
   check(["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status), "WRONG_STATUS", {
     expected: "OPEN, BLOCKED or QUARANTINED",
   });
-  const positions = removeFromLot(ctx, id, lot, portion, "lost");
+  const positions = removeFromLot(ctx, id, lot, portion, "reversed");
   movePieces(ctx, batch, positions, id, "LOST");
   if (positions !== undefined) voidLabels(ctx, batch, positions);
   return positions;

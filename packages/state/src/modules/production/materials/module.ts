@@ -84,11 +84,11 @@ import {
 import { HOLDING_CODES } from "../../payments/money.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../../payments/offers.ts";
 import { transferred } from "../../payments/transfers.ts";
-import { voidLabels } from "../../unit-lifecycle/piece-labels.ts";
 import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../unit-lifecycle/recall-events.ts";
 import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
 import { endRecall, openRecall } from "../../unit-lifecycle/recall-spread.ts";
 import { linkInput } from "../../unit-lifecycle/recalls.ts";
+import { lotLost, writeOff } from "../../lot-lifecycle/write-offs.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct, owner: acct }, named("by", "owner"));
@@ -107,7 +107,6 @@ export const lotRegistered = event(
   { lot: lotId, owner: acct, ...registrationFields },
   named("owner"),
 );
-const lotLost = event("lot.lost", 307, { lot: lotId, owner: acct, ...portionFields }, named("owner"));
 const lotWithdrawn = event(
   "lot.withdrawn",
   308,
@@ -180,16 +179,8 @@ const lose = operation({
   events: [lotLost, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, ...portion }) {
-    const lot = requireOwnLot(ctx, id);
-    // Blocked material may have to be destroyed, so BLOCKED is allowed. An OFFERED lot must not change.
-    check(["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status), "WRONG_STATUS", {
-      expected: "OPEN, BLOCKED or QUARANTINED",
-    });
-    const positions = removeFromLot(ctx, id, lot, portion, "lost");
-    movePieces(ctx, lot.batch, positions, id, "LOST");
-    // PC-9: a quantity alone does not identify the unfit pieces, and their labels would give it to the supplier.
-    if (lot.batch && positions && portion.positions) voidLabels(ctx, lot.batch, positions);
-    ctx.emit(lotLost, { lot: id, owner: lot.owner, quantity: portion.quantity, positions });
+    requireOwnLot(ctx, id);
+    writeOff(ctx, id, portion);
   },
 });
 

@@ -1,0 +1,59 @@
+/** CO-14: write-offs, and their reversal. The caller checks that the acting participant owns the lot. */
+import { type Id, Quantity } from "@touchmark/core";
+import { includesId } from "../../engine/checks.ts";
+import { type Context, event } from "../../engine/module.ts";
+import { check, refuse } from "../../engine/refusal.ts";
+import { acct } from "../../records/identity.ts";
+import { lotId, lots, POSITION_RANGES_MAX, type Portion, portionFields, writeOffs } from "../../records/materials.ts";
+import { named } from "../../store/visibility.ts";
+import { restoreLabels, voidLabels } from "../unit-lifecycle/piece-labels.ts";
+import { restoreToStock } from "./corrections.ts";
+import { movePieces, takePositions } from "./pieces.ts";
+import { unitePositions } from "./positions.ts";
+import { addQuantities, removeFromLot, requirePositiveQuantity, ZERO } from "./stock.ts";
+
+export const lotLost = event("lot.lost", 307, { lot: lotId, owner: acct, ...portionFields }, named("owner"));
+
+export function writeOff(ctx: Context, id: Id<"lot">, portion: Portion): void {
+  const lot = ctx.require(lots, id);
+  // Blocked material may have to be destroyed, so BLOCKED is allowed. An OFFERED lot must not change.
+  check(["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status), "WRONG_STATUS", {
+    expected: "OPEN, BLOCKED or QUARANTINED",
+  });
+  const positions = removeFromLot(ctx, id, lot, portion, "lost");
+  movePieces(ctx, lot.batch, positions, id, "LOST");
+  // PC-9: a quantity alone does not identify the unfit pieces, and their labels would give it to the supplier.
+  if (lot.batch && positions && portion.positions) voidLabels(ctx, lot.batch, positions);
+  const key = { owner: lot.owner, lot: id };
+  ctx.emit(lotLost, { ...key, quantity: portion.quantity, positions });
+
+  const earlier = ctx.get(writeOffs, key);
+  const allPositions = positions && unitePositions(earlier?.positions ?? [], positions);
+  // This write-off is then final, so that the limit never prevents one.
+  if (allPositions !== undefined && allPositions.length > POSITION_RANGES_MAX) return;
+  ctx.put(writeOffs, key, {
+    certificates: (earlier ?? lot).certificates,
+    wasQuarantined: earlier?.wasQuarantined === true || lot.status === "QUARANTINED",
+    quantity: addQuantities(earlier?.quantity ?? ZERO, portion.quantity),
+    positions: allPositions,
+  });
+}
+
+export function reverseWriteOff(ctx: Context, lot: Id<"lot">, { quantity, positions }: Portion): void {
+  requirePositiveQuantity(quantity);
+  const key = { owner: ctx.acting, lot };
+  const lost = ctx.get(writeOffs, key) ?? refuse("QUANTITY_EXCEEDED", { max: 0, quantity });
+  check(quantity <= lost.quantity, "QUANTITY_EXCEEDED", { max: lost.quantity, quantity });
+  const { taken, left } = takePositions(lost.positions, quantity, positions);
+  if (quantity === lost.quantity) ctx.remove(writeOffs, key);
+  else ctx.put(writeOffs, key, { ...lost, quantity: Quantity.of(lost.quantity - quantity), positions: left });
+
+  const id = restoreToStock(ctx, { lot, quantity, positions: taken }, "lost");
+  const restored = ctx.require(lots, id);
+  ctx.put(lots, id, {
+    ...restored,
+    certificates: restored.certificates.filter((it) => includesId(lost.certificates, it)),
+    status: lost.wasQuarantined ? "QUARANTINED" : restored.status,
+  });
+  if (restored.batch && taken) restoreLabels(ctx, restored.batch, taken);
+}

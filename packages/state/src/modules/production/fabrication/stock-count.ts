@@ -1,0 +1,108 @@
+/** CO-14 to CO-16: makes a lot's quantity match the shelf. */
+import { Amount, type Id, idSchema, optional, Quantity, type TupleOf, ZERO_DIGEST } from "@touchmark/core";
+import { type Context, event, operation } from "../../../engine/module.ts";
+import { check } from "../../../engine/refusal.ts";
+import { designVersions, partMappings } from "../../../records/designs.ts";
+import { acct } from "../../../records/identity.ts";
+import { batches, batchNumber, type Lot, lotId, lots, portionFields, writeOffs } from "../../../records/materials.ts";
+import { named } from "../../../store/visibility.ts";
+import { authorOf, correctionFields, lotRestored } from "../../lot-lifecycle/corrections.ts";
+import { addLot, newProvenance, offerLapsed, PIECE_CODES, quarantineLot, requireOwnLot, STOCK_CODES } from "../../lot-lifecycle/stock.ts";
+import { lotLost, reverseWriteOff, writeOff } from "../../lot-lifecycle/write-offs.ts";
+import { markAdded } from "../../unit-lifecycle/recall-events.ts";
+import { linkInput } from "../../unit-lifecycle/recalls.ts";
+import { lotRegistered } from "../materials/module.ts";
+import { IMPORT_CODES, IMPORT_EVENTS, importLot } from "./batches.ts";
+
+const stockFields = { lot: lotId, owner: acct, quantity: Quantity.schema } as const;
+const writeOffReversed = event("lot.writeOffReversed", 3500, { ...stockFields, ...correctionFields }, named("owner"));
+const lotCounted = event("lot.counted", 3501, { ...stockFields, recorded: Quantity.schema, ...correctionFields }, named("owner"));
+const lotFound = event("lot.found", 3502, { ...stockFields, into: lotId }, named("owner"));
+
+/** The same as those of `lot.lose`. */
+const rights = {
+  staff: ["integration"],
+  withApproval: ["production", "warehouse", "quality"],
+  session: "scoped",
+  essential: false,
+} as const;
+
+export const restoreLot = operation({
+  name: "lot.restore",
+  number: 3500,
+  fields: { lot: lotId, reason: correctionFields.reason, ...portionFields },
+  who: "The owner",
+  rights,
+  isDisposal: true,
+  description:
+    "Reverse your own write-offs of a lot, up to what has not returned yet. The same pieces return as a new lot, with the lot's marks, and their labels are valid again.",
+  codes: [...STOCK_CODES, ...PIECE_CODES],
+  events: [writeOffReversed, lotRestored, markAdded, offerLapsed],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot, reason, ...portion }) {
+    const { owner } = requireOwnLot(ctx, lot);
+    ctx.emit(writeOffReversed, { lot, owner, quantity: portion.quantity, by: authorOf(ctx), reason });
+    reverseWriteOff(ctx, lot, portion);
+  },
+});
+
+const foundFields = {
+  number: optional(batchNumber),
+  licence: optional(idSchema("licn")),
+  maxPerUnit: optional(Amount.schema),
+} as const;
+
+/** CO-16: the terms are those of an import, so that nobody can count up another company's product. */
+function addFoundLot(ctx: Context, counted: Lot, quantity: Quantity, { number = "", licence, maxPerUnit }: TupleOf<typeof foundFields>): Id<"lot"> {
+  const { owner, version, unit, producedAt, bestBefore } = counted;
+  if (version === undefined) {
+    const material = { class: counted.class, unit, programme: undefined, producedAt, bestBefore, digest: ZERO_DIGEST };
+    const lot = addLot(ctx, quantity, { ...material, ...newProvenance(ctx), suppliers: [] });
+    ctx.emit(lotRegistered, { lot, owner, quantity, ...material });
+    return lot;
+  }
+  // A mapping must not avoid a design's royalties.
+  const ownPart = ctx.require(designVersions, version).part && ctx.get(partMappings, { owner, version });
+  return importLot(ctx, {
+    ...{ version: ownPart ?? version, quantity, number, licence, maxPerUnit, producedAt, bestBefore },
+    pieces: undefined,
+    reference: undefined,
+    supplier: undefined,
+    isQuarantined: false,
+  });
+}
+
+export const countLot = operation({
+  name: "lot.count",
+  number: 3501,
+  fields: { lot: lotId, reason: correctionFields.reason, recorded: Quantity.schema, quantity: Quantity.schema, ...foundFields },
+  who: "The owner",
+  rights,
+  isDisposal: true,
+  description:
+    "Record that a lot has `quantity` on the shelf. `recorded` must be what it has left on the ledger. Less is a write-off. More first reverses your write-offs. The rest is a new lot of found stock, with the lot's marks but no certificate, pass, programme or serial numbers. Found stock of a part or design is an import with the batch number `number`.",
+  codes: IMPORT_CODES.filter((it) => it !== "QUANTITY_ZERO"),
+  events: [lotCounted, lotLost, lotRestored, lotFound, lotRegistered, offerLapsed, ...IMPORT_EVENTS],
+  objects: (fields) => [fields.lot],
+  run(ctx, { lot: id, reason, recorded, quantity, ...terms }) {
+    const lot = requireOwnLot(ctx, id);
+    const [key, { status }] = [{ owner: lot.owner, lot: id }, lot];
+    check(["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"].includes(status), "WRONG_STATUS", { status });
+    // CO-15: a count can wait for an approval while the lot is used.
+    check(recorded === lot.left, "TERMS_CHANGED", { reason: "the lot has changed since the count" });
+    ctx.emit(lotCounted, { ...key, quantity, recorded, by: authorOf(ctx), reason });
+    if (quantity < recorded) return writeOff(ctx, id, { quantity: Quantity.of(recorded - quantity) });
+
+    const lost = ctx.get(writeOffs, key);
+    const restored = Quantity.of(Math.min(quantity - recorded, lost?.quantity ?? 0));
+    if (restored > 0) reverseWriteOff(ctx, id, { quantity: restored });
+    const found = Quantity.of(quantity - recorded - restored);
+    if (found === 0) return;
+    const into = addFoundLot(ctx, lot, found, terms);
+    ctx.put(lots, into, { ...ctx.require(lots, into), findings: lot.findings });
+    ctx.emit(lotFound, { ...key, into, quantity: found });
+    linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: into });
+    const hasFailed = lot.batch !== undefined && ctx.require(batches, lot.batch).verdict === "FAIL";
+    if (status === "QUARANTINED" || lost?.wasQuarantined === true || hasFailed) quarantineLot(ctx, into);
+  },
+});

@@ -1,0 +1,159 @@
+/** Reversing a write-off, and counting stock. */
+import { InputError, op } from "@touchmark/client";
+import { formatMeasurement, measurementIn, quantityIn } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText, Quantity, utf8Length } from "@touchmark/core";
+import { BATCH_NUMBER_BYTES_MAX, countPositions, designVersions, type Lot, lots, type Op, partMappings, writeOffs } from "@touchmark/state";
+import { field } from "../fields/field.ts";
+import { correctionReasonField, measurementField } from "../fields/production.ts";
+import type { Found } from "../records/names.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
+import type { Values } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
+import { task } from "../runtime/task.ts";
+import { agreeTerms } from "./batches.ts";
+import { positionsOf, serialsField } from "./pieces.ts";
+import { batchNumberOf, batchStockField, findOwnLots, isSameBatch, lotLabel } from "./stock-changes.ts";
+
+type OwnLot = Found<"lot", Lot>;
+
+async function restorableOf(client: TaskClient, { id, record }: OwnLot): Promise<number> {
+  return (await client.get(writeOffs, { owner: record.owner, lot: id }))?.quantity ?? 0;
+}
+
+export const restoreLot = task({
+  name: "production.lot.restore",
+  operations: ["lot.restore"],
+  title: "Reverse a write-off",
+  summary: "Return goods to stock that you wrote off by mistake",
+  examples: ['HEAT-71 --reason "Wrong bin" --as mia'],
+  input: {
+    lot: field.record(lots, { where: (it, { isMe }) => isMe(it.owner) && it.lost > 0 }).positional(),
+    reason: correctionReasonField,
+    quantity: measurementField("Quantity", "Leave it out for all that you wrote off").optional(),
+    serials: serialsField("The pieces that return. Leave it out for the lowest").optional(),
+  },
+  corrects: ["lot.lost"],
+  async execute(client, { lot, reason, serials, quantity: stated }, run) {
+    const receipt = await run.submitOnly(async () => {
+      const record = await client.require(lots, lot);
+      const max = await restorableOf(client, { id: lot, record });
+      const positions = serials && (await positionsOf(client, lot, serials));
+      const quantity = stated ? quantityIn(stated, record.unit) : Quantity.of(positions ? countPositions(positions) : max);
+      if (max === 0 || quantity > max)
+        throw new InputError(
+          `your remaining write-offs of this lot are ${formatMeasurement(max, record.unit)}`,
+          "If there is more on the shelf, count the lot.",
+          "QUANTITY_EXCEEDED",
+        );
+      const line = { label: await lotLabel(client, lot, record), value: formatMeasurement(quantity, record.unit) };
+      await client.confirm({ title: "Return to stock", lines: [line] });
+      return op("lot.restore", { lot, reason, quantity, positions });
+    });
+    return { restoredLot: receipt.event("lot.restored").into };
+  },
+  report: ({ result }) => ({
+    message: "Reversed the write-off. The goods are in a new lot.",
+    fields: { restoredLot: idToText("lot", result.restoredLot) },
+  }),
+});
+
+const COUNTABLE: readonly Lot["status"][] = ["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"];
+
+const COUNT_FIELDS = {
+  lot: batchStockField(COUNTABLE).positional(),
+  quantity: measurementField("Quantity", "What is on the shelf of the whole batch, such as 12kg").positional(),
+  reason: correctionReasonField,
+  isSingleLot: field.flag("Only this lot", "Leave out your other lots of the batch").flag("single-lot"),
+};
+
+/** CO-16: the version of a lot's found stock, and a batch number by which the next count recognises it. */
+async function foundStockOf(client: TaskClient, lot: Lot) {
+  const { owner, version } = lot;
+  if (version === undefined) return undefined;
+  const { part } = await client.require(designVersions, version);
+  const counted = await batchNumberOf(client, lot);
+  const number = `${counted}-FOUND`;
+  return {
+    version: (part && (await client.get(partMappings, { owner, version }))) ?? version,
+    number: counted !== "" && utf8Length(number) <= BATCH_NUMBER_BYTES_MAX ? number : undefined,
+  };
+}
+
+/** Found stock comes first, so that a shortage removes it before any goods with a known origin. */
+async function otherLotsOnShelf(client: TaskClient, { id, record }: OwnLot): Promise<readonly OwnLot[]> {
+  const found = await foundStockOf(client, record);
+  if (found === undefined) return [];
+  const isRelated = (it: Lot) => isSameBatch(it, record) || (it.version !== undefined && equalBytes(it.version, found.version));
+  const others: OwnLot[] = [];
+  for (const it of await findOwnLots(client, (lot) => COUNTABLE.includes(lot.status) && lot.left + lot.lost > 0 && isRelated(lot))) {
+    if (equalBytes(it.id, id)) continue;
+    if (isSameBatch(it.record, record)) others.push(it);
+    else if ((await batchNumberOf(client, it.record)) === found.number) others.unshift(it);
+  }
+  return others;
+}
+
+function describeCount({ left, unit }: Lot, change: number, found: number): string {
+  const terms = { "written off": -change, restored: change, found };
+  const changes = Object.entries(terms).flatMap(([name, it]) => (it > 0 ? `${formatMeasurement(it, unit)} ${name}` : []));
+  return [`${formatMeasurement(left, unit)} recorded`, ...changes].join(", ");
+}
+
+async function planCount(client: TaskClient, run: Run, input: Values<typeof COUNT_FIELDS>) {
+  const named = { id: input.lot, record: await client.require(lots, input.lot) };
+  const { unit } = named.record;
+  const shelf = [...(input.isSingleLot ? [] : await otherLotsOnShelf(client, named)), named];
+  const counted = measurementIn(input.quantity, unit) === 0 ? 0 : quantityIn(input.quantity, unit);
+  let difference = counted - shelf.reduce((sum, it) => sum + it.record.left, 0);
+  const ops: Op[] = [];
+  const lines: SummaryLine[] = [];
+  for (const it of shelf) {
+    const { left, reserved } = it.record;
+    const change = Math.max(reserved - left, Math.min(difference, await restorableOf(client, it)));
+    difference -= change;
+    const found = it === named ? Math.max(0, difference) : 0;
+    lines.push({ label: await lotLabel(client, it.id, it.record), value: describeCount(it.record, change, found) });
+    if (change === 0 && it !== named) continue;
+    const stock = found > 0 ? await foundStockOf(client, it.record) : undefined;
+    const terms = stock && (await agreeTerms(client, run, stock.version, found));
+    ops.push(
+      op("lot.count", {
+        lot: it.id,
+        reason: input.reason,
+        recorded: left,
+        quantity: Quantity.of(left + change + found),
+        number: stock?.number,
+        licence: terms?.licence,
+        maxPerUnit: terms?.maxPerUnit,
+      }),
+    );
+  }
+  if (difference < 0)
+    throw new InputError(`jobs have reserved ${formatMeasurement(-difference, unit)} more than you counted`, "End those jobs first.", "LOT_RESERVED");
+  await client.confirm({
+    title: `Record a count of ${formatMeasurement(counted, unit)}`,
+    lines,
+    notes: difference > 0 ? ["Found stock is a new lot, without certificates or serial numbers."] : [],
+  });
+  return ops;
+}
+
+export const countLot = task({
+  name: "production.lot.count",
+  operations: ["lot.count", "licence.take"],
+  title: "Count the stock",
+  summary: "Record how much of a batch or a lot is on the shelf",
+  details:
+    "Less is written off. More first reverses your write-offs, and the rest is found stock. To find more of a supplier's part, map it to your own part first.",
+  examples: ['HEAT-71 55 --reason "Annual count" --as mia'],
+  input: COUNT_FIELDS,
+  corrects: ["lot.counted"],
+  async execute(client, input, run): Promise<{ readonly newLots: readonly Id<"lot">[] }> {
+    const receipt = await run.submit("count", () => planCount(client, run, input));
+    return { newLots: [...receipt.eventsOf("lot.restored"), ...receipt.eventsOf("lot.found")].map((it) => it.into) };
+  },
+  report: ({ result }) => ({
+    message: `Recorded the count.${result.newLots.length > 0 ? " The surplus is in new lots." : ""}`,
+    fields: { newLots: result.newLots.map((it) => idToText("lot", it)) },
+  }),
+});
