@@ -48,6 +48,12 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
   ["QUANTITY_ZERO QUANTITY_EXCEEDED PIECES_MISMATCH", "lot.merge", "It takes all of each open lot."],
   ["KIT_MISMATCH AMOUNT_ZERO", "batch.declare lot.import", "It has no kit, and skips zero."],
   ["QUANTITY_ZERO QUANTITY_EXCEEDED", "piece.convert", "It takes one piece from an open, unreserved lot."],
+  ["KIT_MISMATCH AMOUNT_ZERO QUANTITY_ZERO", "lot.count", "It has no kit, and skips zero."],
+  [
+    "PROGRAMME_MISMATCH NOT_IN_PERIOD CAPACITY_EXCEEDED LOT_RECALLED LOT_BLOCKED RECALLS_PENDING PIECES_MISMATCH LIST_FULL",
+    "lot.count",
+    "It has no programme or inputs, and names no pieces.",
+  ],
   ["STEPS_MISSING", "batch.declare", "It refuses a version that requires steps."],
   ["PROGRAMME_MISMATCH NOT_IN_PERIOD CAPACITY_EXCEEDED", "lot.import", "It has no programme."],
   ["LOT_RECALLED LOT_BLOCKED RECALLS_PENDING LIST_FULL", "lot.import", "It has no inputs."],

@@ -44,6 +44,13 @@ taskStories("parts", {
     await story.run("production job start BRK-100 --as max");
   },
 
+  async "an unused part gets another name and unit"(story) {
+    await story.run("part create WIRE-2 --name Wier --as mia");
+    await story.example(parts.correctPart);
+    expect(await story.run("part show WIRE-2 --as mia")).toContain("Copper wire");
+    await story.run("production lot import WIRE-2 2.5m --as mia");
+  },
+
   async "a part can be licensed, labelled with a GTIN and recalled, but not priced"(story) {
     await story.run("part create V8 --name Valve --as mia");
     await story.run("design licence grant V8 --to max --qty 1 --as mia");

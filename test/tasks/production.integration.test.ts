@@ -67,8 +67,14 @@ taskStories("production", {
     const { lot } = await story.json("production lot import BAR-4 50 --number HEAT-4 --as mia");
     const create = `production batch create PEG-4 4 --number LOT-2040 --serials PG-1..PG-4 --consumed ${lot}=20 --as mia`;
     await story.run(create);
-    expect(await story.example(production.reverseBatch)).toMatchObject({ lots: [expect.any(String)] });
+    expect(await story.example(production.reverseBatch)).toMatchObject({
+      returnedLots: [expect.any(String)],
+    });
+    expect(await story.failure("production batch reverse LOT-2040 --reason Again --as mia")).toContain(
+      "already been reversed",
+    );
     await story.run(create);
+    await story.run("production lot show LOT-2040 --as mia");
     await story.run(
       `production batch reverse LOT-2040 --serial PG-2 --return ${lot}=3 --reason Miscounted --as mia`,
     );
@@ -77,12 +83,27 @@ taskStories("production", {
     );
   },
 
+  async "a write-off is reversed, and a count and a consumption cover all lots of a batch"(story) {
+    for (const part of ["BAR-71", "PEG-71"]) await story.run(`part create ${part} --as mia`);
+    const { lot } = await story.json("production lot import BAR-71 50 --number HEAT-71 --as mia");
+    await story.run("production lot write-off HEAT-71 20 --as mia");
+    await story.example(production.restoreLot);
+    expect(await story.example(production.countLot)).toMatchObject({ newLots: [expect.any(String)] });
+    expect(await story.json("production lot count HEAT-71 55 --reason Recount --as mia")).toMatchObject({
+      newLots: [],
+    });
+    await story.run("production batch create PEG-71 4 --number LOT-2071 --consumed HEAT-71=45 --as mia");
+    expect(await story.run(`production trace ${lot} --as mia`)).toMatch(
+      /= 20\D+split or merged\D+30\D+consumed/,
+    );
+  },
+
   async "an amendment consumes the true lot, and returns the wrong one"(story) {
     for (const part of ["BAR-5", "PEG-5"]) await story.run(`part create ${part} --as mia`);
     await story.run("production lot import BAR-5 50 --number HEAT-5 --as mia");
     const { lot } = await story.json("production lot import BAR-5 50 --number HEAT-6 --as mia");
     await story.run("production batch create PEG-5 4 --number LOT-2050 --consumed HEAT-5=20 --as mia");
-    expect(await story.example(production.amendJob)).toMatchObject({ lots: [expect.any(String)] });
+    expect(await story.example(production.amendJob)).toMatchObject({ returnedLots: [expect.any(String)] });
     expect(await story.run(`production trace ${lot} --as mia`)).toMatch(/30\D+in stock\D+20\D+consumed/);
   },
 

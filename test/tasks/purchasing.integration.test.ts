@@ -133,4 +133,14 @@ taskStories("purchasing", {
     await story.example(purchasing.takeBackShipment);
     await checkIntegrations(story, `${pallets[0]}`, scan);
   },
+
+  async "a despatch that a carrier has is reversed with the receiver's consent"(story) {
+    await story.run("part create CLIP-71 --as max");
+    await story.run("production lot import CLIP-71 10 --as max");
+    await story.run("shipment despatch DN-71 --to mia --part CLIP-71=10 --as max");
+    await story.run("shipment hand-over DN-71 carl --as max");
+    await story.example(purchasing.allowShipmentReversal);
+    await story.example(purchasing.reverseShipment);
+    expect(await story.run("inbox --as mia")).toContain("reversed a despatch");
+  },
 });

@@ -128,6 +128,13 @@ when | who     | action | result
 +1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=S-9 isQuarantined=no}] -> lot spares
 +1 s | Mia | batch.declare version=board quantity=<10~30> number=B-3 scrap=0 consumed=[{lot=timers quantity=<20~90>}] -> job mistaken, lot mistake
 +1 s | Mia | job.amend job=mistaken batch=mistake reason=<Timer~Driver> added=[{lot=spares quantity=<2~7>}] returned=[]
++1 s | Mia | lot.lose lot=spares quantity=<4~9>
+     | and | lot.restore lot=spares reason=<Timer~Driver> quantity=<1~3>
+     | and | lot.count lot=spares reason=<Timer~Driver> recorded=<14~74> quantity=<30~99>
+     | and | part.correct version=secretPart reason=<Timer~Driver> name=<Timer~Driver> unit=pcs
++1 s | Mia | shipment.despatch reference=<B-7~B-8> receiver=<Cy~Ben> ssccs=[] until=@9 d items=[{lot lot=spares quantity=<2~5>}] -> ship misdirected
++1 s | <Cy~Ben> | shipment.allowReversal shipment=misdirected
++1 s | Mia | shipment.takeBack shipment=misdirected reason=<Timer~Driver>
 +1 s | Mia | batch.reverse lot=mistake reason=<Timer~Driver> quantity=<10~5> returned=[{lot=timers quantity=<20~15>}]
 
 # The notices are the same, but the recalls reach different companies and quantities.
@@ -144,6 +151,8 @@ when | who     | action | result
 =    | Max     | job.close job=openJob | REFUSED
 =    | Max     | lot.split lot=boards quantities=[100] | REFUSED
 =    | Max     | batch.reverse lot=boards reason=Timer quantity=100 returned=[] | REFUSED
+=    | Max     | lot.restore lot=boards reason=Timer quantity=1 | REFUSED
+=    | Max     | lot.count lot=boards reason=Timer recorded=100 quantity=1 | REFUSED
 =    | Max     | job.amend job=openJob reason=Timer added=[] returned=[] | REFUSED
 =    | Max     | offer.take offer=offer qty=10 | REFUSED
 +1 s | Ada     | pay.transfer to=Max currency=EUR amount=1

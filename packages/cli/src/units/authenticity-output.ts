@@ -4,6 +4,7 @@ import {
   type Authenticity,
   designTitle,
   FAULT_TEXT,
+  formerPartName,
   isOnlyUnavailable,
   isOnlyUnsealed,
   isPrivatePerson,
@@ -164,6 +165,7 @@ export function printBatchItem(
   const fields = product?.batchItem && {
     serial: "piece" in product.batchItem.subject ? product.unit.serial : undefined,
     product: designTitle(product.design),
+    "name at production": formerPartName(product),
     maker: product.maker.name,
     ...batchFields(product.batch),
     passport: product.unit.passport,

@@ -31,7 +31,9 @@ export interface Repository {
 
 /** Without a job, the goods were written off. */
 function consumptionKey(job: Id<"job"> | undefined, lot: Id<"lot">, quantity: number): Uint8Array {
-  return new TextEncoder().encode(`${job ? idToText("job", job) : "lost"} ${idToText("lot", lot)} ${quantity}`);
+  return new TextEncoder().encode(
+    `${job ? idToText("job", job) : "lost"} ${idToText("lot", lot)} ${quantity}`,
+  );
 }
 
 /**
@@ -59,7 +61,8 @@ export function indexEvent(
   for (const mapped of toEpcisEvents(retractConsumption(store, entry), owner.chainId, facts)) {
     addMappedEvent(repository, mapped);
     if (isEvent(event, "batch.made")) store.setCreation(event.lot, mapped);
-    if (isEvent(event, "lot.lost")) store.setCreation(consumptionKey(undefined, event.lot, event.quantity), mapped);
+    if (isEvent(event, "lot.lost"))
+      store.setCreation(consumptionKey(undefined, event.lot, event.quantity), mapped);
     if (isEvent(event, "shipment.despatched")) store.setCreation(event.shipment, mapped);
     if (isEvent(event, "lot.consumed"))
       store.setCreation(consumptionKey(event.job, event.lot, event.quantity), mapped);

@@ -37,7 +37,7 @@ import { className, unitName } from "./certification.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
 import { acct, hasRole, participants } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { priceSchema } from "./materials.ts";
+import { PART_NAME_BYTES_MAX, priceSchema, recordedPartName } from "./materials.ts";
 
 export const designId = idSchema("dsgn");
 export const versionId = idSchema("vers");
@@ -175,7 +175,6 @@ export const PARTS_PER_OPERATION_MAX = 256;
 export const PART_SOURCES_MAX = 32;
 export const PART_NUMBER_BYTES_MAX = 100;
 export const PART_REVISION_BYTES_MAX = 16;
-export const PART_NAME_BYTES_MAX = 200;
 
 /** Whether people can type the text: it has no control characters, and no space at either end. */
 export function isPartText(value: string): boolean {
@@ -187,8 +186,6 @@ const partNumber = where(text(1, PART_NUMBER_BYTES_MAX), isPartText);
 const partRevision = where(text(0, PART_REVISION_BYTES_MAX), isPartText);
 
 export const partName = where(text(0, PART_NAME_BYTES_MAX), isPartText);
-/** CO-18: a part's name at some earlier time. Absent if the part had not been renamed. */
-export const recordedPartName = trailing(partName);
 
 export const partSchema = tuple({
   number: partNumber,

@@ -21,7 +21,6 @@ import { certificateId, className, programmeId, unitName } from "./certification
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { recordedPartName } from "./designs.ts";
 
 export const lotId = idSchema("lot");
 
@@ -328,6 +327,10 @@ export const lotReference = text(1, LOT_REFERENCE_BYTES_MAX);
 export const SUPPLIER_BYTES_MAX = 100;
 /** BA-4: the unverified name of a supplier outside the network. */
 export const supplierText = text(1, SUPPLIER_BYTES_MAX);
+
+export const PART_NAME_BYTES_MAX = 200;
+/** CO-18: a part's name at some earlier time. Absent if the part had not been renamed. */
+export const recordedPartName = trailing(text(0, PART_NAME_BYTES_MAX));
 
 const batch = tuple({
   version: idSchema("vers"),

@@ -21,11 +21,11 @@ import {
 } from "@touchmark/core";
 import { keyspace, type Member, type Parties, type StateView, withProjection } from "../store/keyspace.ts";
 import { canRead, isAmong, recordParties } from "../store/visibility.ts";
-import { recordedPartName, versionId } from "./designs.ts";
+import { versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { CERTIFICATES_MAX, priceSchema } from "./materials.ts";
+import { CERTIFICATES_MAX, priceSchema, recordedPartName } from "./materials.ts";
 import { orders } from "./orders.ts";
 
 export const unitId = idSchema("unit");

@@ -43,7 +43,7 @@ export function materialViolations(reader: Reader): readonly Violation[] {
 
 function* balanceFaults(lot: Lot): Iterable<Violation> {
   const { registered, left, reserved, consumed, moved, lost } = lot;
-  const sum = BigInt(left) + BigInt(consumed) + BigInt(moved) + BigInt(lost);
+  const sum = BigInt(left) + BigInt(consumed) + BigInt(moved) + BigInt(lost) + BigInt(lot.reversed ?? 0);
   if (sum !== BigInt(registered)) yield `${registered} registered but ${sum} accounted for`;
   if (reserved > left) yield `${reserved} reserved but only ${left} left`;
   if (registered === 0) yield "registered quantity is zero";

@@ -53,14 +53,18 @@ function sizeOf(runs: readonly Run[]): number {
   return runs.reduce((sum, it) => sum + it.last - it.first + 1, 0);
 }
 
-function* lotFaults({ positions = [], left, lost, consumed }: Lot, runs: readonly Run[]): Iterable<string> {
+function* lotFaults(
+  { positions = [], left, lost, reversed, consumed }: Lot,
+  runs: readonly Run[],
+): Iterable<string> {
   const withStatus = (...statuses: readonly Run["status"][]) =>
     runs.filter((it) => statuses.includes(it.status));
   const [held, paged] = [[...listPositions(positions)], [...listPositions(withStatus("IN_LOT"))]];
   if (held.length !== left) yield `has ${left} left, but ${held.length} pieces`;
   if (held.length !== paged.length || held.some((it, at) => it !== paged[at]))
     yield `holds the pieces [${held}], but the pages give it [${paged}]`;
-  if (sizeOf(withStatus("LOST")) !== lost) yield `lost ${lost} pieces, which the pages do not show`;
+  if (sizeOf(withStatus("LOST")) !== lost + (reversed ?? 0))
+    yield `lost ${lost} pieces, which the pages do not show`;
   if (sizeOf(withStatus("CONSUMED", "UNIT")) !== consumed)
     yield `consumed ${consumed} pieces, which the pages do not show`;
 }

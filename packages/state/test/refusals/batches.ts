@@ -12,6 +12,13 @@ const declare: Build = (it, changes) => it.declareBatchOp(changes);
 const produce: Build = (it, changes) => it.produceBatchOp(undefined, changes);
 const importStock: Build = (it, changes) => it.importOp(changes);
 
+/** Finds pieces of the design. The lot is planted, because each case prevents making one. */
+const findStock: Build = (it, changes) => {
+  const lot = it.lose(it.imported({ quantity: 1 }), 1);
+  it.ledger.plant(lots, lot, { ...it.lot(lot), version: it.version });
+  return { ...it.countOp(lot, 0), ...changes, quantity: 1 + Number(changes?.["quantity"] ?? 2) };
+};
+
 function licenceFor(it: BatchFixture, quota: number): Id<"licn"> {
   it.plantVersion({ policy: "licensed" });
   return it.plantLicence({ quota, scrapLeft: 0 });
@@ -124,6 +131,20 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
       });
       return { ...it.reverseOp(portion.lot, portion.quantity), ...portion };
     }),
+  },
+  "lot.restore": {
+    ok: (it) => it.trySend("Mia", it.restoreOp(it.lose(it.imported(), 2), 2)),
+    QUANTITY_ZERO: (it) => it.trySend("Mia", it.restoreOp(it.imported(), 0)),
+    QUANTITY_EXCEEDED: (it) => it.trySend("Mia", it.restoreOp(it.imported(), 1)),
+    ...pieceCases((it, { lot, ...portion }) => ({
+      ...it.restoreOp(it.lose(lot, it.lot(lot).left), 0),
+      ...portion,
+    })),
+  },
+  "lot.count": {
+    ok: (it) => it.trySend("Mia", findStock(it)),
+    QUANTITY_EXCEEDED: outputCases(findStock).QUANTITY_EXCEEDED,
+    ...termsCases(findStock, 3501),
   },
   "job.amend": {
     ok: addInput(1),

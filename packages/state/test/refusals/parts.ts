@@ -11,6 +11,10 @@ export const PARTS = casesOf((options) => new PartFixture(options), {
       it.code("Mia", registerPartsOp({}));
     },
   },
+  "part.correct": {
+    ok: (it) =>
+      it.code("Mia", { kind: "part.correct", version: it.part("Mia"), reason: "Typo", name: "", unit: "mg" }),
+  },
   "part.share": {
     ok: (it) => it.share("Mia", it.part("Mia"), "Max"),
     NOT_YOURS: (it) => it.share("Max", it.part("Mia"), "Ada"),

@@ -152,6 +152,9 @@ export const PURCHASING: readonly Case[] = casesOf((options) => new PurchasingFi
     READING_UNSIGNED: (it) => it.send("Cy", it.breachOp(it.despatched(1, LOGGED), 9_000, "Cy")),
     NOT_A_BREACH: (it) => it.send("Cy", it.breachOp(it.despatched(1, LOGGED), 8_000)),
   },
+  "shipment.allowReversal": {
+    ok: (it) => it.send("Cy", { kind: "shipment.allowReversal", shipment: it.despatched(1) }),
+  },
   "shipment.takeBack": {
     ok: (it) => {
       const shipment = it.despatched(1);

@@ -165,6 +165,11 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
   payments: new ActionPicker(paymentActions),
   channels: MAIN_CHAIN_THEME,
   series: SERIES_THEME,
+  counts: new ActionPicker(
+    actionsMatching(
+      /^(?:part\.(?:register|correct)|lot\.(?:register|import|lose|restore|count|quarantine)|shipment\.(?:despatch|handOver|takeBack|allowReversal|reportBreach))/,
+    ),
+  ),
   corrections: new ActionPicker(
     actionsMatching(/^(?:part\.register|lot\.(?:import|split)|batch\.|job\.amend)/),
   ),

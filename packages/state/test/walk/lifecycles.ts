@@ -246,7 +246,8 @@ const LIFECYCLES: readonly Lifecycle[] = [
       const isReversed =
         current.left > previous.left ||
         current.moved < previous.moved ||
-        current.lost < previous.lost ||
+        (current.reversed ?? 0) < (previous.reversed ?? 0) ||
+        current.lost + current.moved < previous.lost + previous.moved ||
         // CO-2: a returned input counts as moved instead of consumed.
         current.consumed + current.moved < previous.consumed + previous.moved;
       return isReversed ? "remaining quantity increased or a running total decreased" : undefined;

@@ -80,6 +80,20 @@ test("CO-2 CO-3 CO-8 invariants hold in a short walk that declares, reverses and
     expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(1);
 });
 
+test("CO-14 CO-15 CO-17 invariants hold in a short walk that counts stock and reverses despatches", () => {
+  const result = walk(1, { ops: 300, focus: "counts" });
+  summary.add(result);
+  expect(lines(result)).toEqual([]);
+  for (const kind of [
+    "lot.restore",
+    "lot.count",
+    "part.correct",
+    "shipment.allowReversal",
+    "shipment.takeBack",
+  ])
+    expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(0);
+});
+
 /** A few walks reach most transitions. */
 const UNCOVERED_MAX = sampleSize({ quick: 160, full: 25 });
 

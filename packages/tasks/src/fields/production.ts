@@ -8,14 +8,22 @@ import {
   parseNamedMeasurement,
 } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
-import { batches, CORRECTION_REASON_BYTES_MAX, lots, type Machine, machines, type Standard, standards } from "@touchmark/state";
+import {
+  batches,
+  CORRECTION_REASON_BYTES_MAX,
+  lots,
+  type Machine,
+  machines,
+  type Standard,
+  standards,
+} from "@touchmark/state";
+import { isIdPrefix } from "../records/names.ts";
 import { resolveAnyLot, resolveStandard } from "../records/production-names.ts";
 import type { Field, FieldContext } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { field } from "./field.ts";
 import type { RecordOptions } from "./records.ts";
 import { NAMED_VALUE } from "./structures.ts";
-import { isIdPrefix } from "../records/names.ts";
 
 /** Among machines with one serial number, the default prefers those that the caller owns or is offered. */
 export function machineField(options: RecordOptions<"mach", Machine> = {}) {
@@ -52,7 +60,9 @@ export function batchField() {
   });
 }
 
-export const correctionReasonField = field.text("Reason", "It stays in the history", { bytesMax: CORRECTION_REASON_BYTES_MAX });
+export const correctionReasonField = field.text("Reason", "It stays in the history", {
+  bytesMax: CORRECTION_REASON_BYTES_MAX,
+});
 
 /** A number with its unit, such as "25kg". */
 export function measurementField(label: string, hint?: string) {

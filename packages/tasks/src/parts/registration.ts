@@ -15,6 +15,7 @@ import {
   versionsOfLine,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { correctionReasonField } from "../fields/production.ts";
 import { readConfidential, storeConfidential } from "../files/confidential.ts";
 import { quotedTitle, requireOwnDesign } from "../records/design-lookup.ts";
 import { batchesOf, OPERATION_BYTES_MAX } from "../runtime/batches.ts";
@@ -23,7 +24,6 @@ import { type Run, storageName } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import { OWN_PART, partReport, partTextField } from "./part-fields.ts";
 import { readPartPage, requirePart } from "./part-page.ts";
-import { correctionReasonField } from "../fields/production.ts";
 
 interface RegistrationOptions {
   /** A part has no price, so the default is the network's first currency. */
@@ -73,8 +73,7 @@ export const createPart = task({
   audience: ["designer", "maker", "supplier"],
   title: "New part",
   summary: "Register a part under your own number",
-  details:
-    "A part needs no file and is not listed in the catalogue. Its number cannot change.",
+  details: "A part needs no file and is not listed in the catalogue. Its number cannot change.",
   examples: ['BRK-100 --revision A --name "Shelf bracket" --as mia', "PAINT-RED --unit litres --as mia"],
   input: {
     number: partTextField(
@@ -139,13 +138,17 @@ export const correctPart = task({
     reason: correctionReasonField,
     name: NAME,
     unit: field.text("Unit", "The unit of its quantities, such as pcs, kg, m or litres").optional(),
-    isDivisible: field.flag("Divisible", "With a unit, allow stock in fractions of a piece").flag("divisible"),
+    isDivisible: field
+      .flag("Divisible", "With a unit, allow stock in fractions of a piece")
+      .flag("divisible"),
   },
   corrects: ["part.registered", "part.corrected"],
   async execute(client, { part: version, reason, ...input }, run) {
-    if ((input.name ?? input.unit) === undefined) throw new InputError("nothing would change", "Give a name or a unit.");
+    if ((input.name ?? input.unit) === undefined)
+      throw new InputError("nothing would change", "Give a name or a unit.");
     const { part } = await client.require(designVersions, version);
-    if (part === undefined) throw new InputError("this is a design, not a part", "Revise the design instead.", "WRONG_STATUS");
+    if (part === undefined)
+      throw new InputError("this is a design, not a part", "Revise the design instead.", "WRONG_STATUS");
     const renamed = { ...part, name: input.name ?? part.name };
     const [hidden] = part.hiddenName && input.name ? await hideNames(client, run, [renamed]) : [];
     const { name, hiddenName } = hidden ?? renamed;

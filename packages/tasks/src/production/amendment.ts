@@ -2,7 +2,16 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { batchDetails, batches, batchInputs, jobInputs, jobs, type LotQuantity, lots, publicLots } from "@touchmark/state";
+import {
+  batchDetails,
+  batches,
+  batchInputs,
+  jobInputs,
+  jobs,
+  type LotQuantity,
+  lots,
+  publicLots,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { correctionReasonField, wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
@@ -48,11 +57,18 @@ async function outputOf(
 type Output = Awaited<ReturnType<typeof outputOf>>;
 
 async function returnableOf(client: TaskClient, { job, batch }: Output, lot: Id<"lot">): Promise<number> {
-  const input = batch ? await client.get(batchInputs, { batch, lot }) : await client.get(jobInputs, { job, lot });
+  const input = batch
+    ? await client.get(batchInputs, { batch, lot })
+    : await client.get(jobInputs, { job, lot });
   return input?.quantity ?? 0;
 }
 
-async function planChanges(client: TaskClient, output: Output, wanted: Input["added"], label: "Consume" | "Return") {
+async function planChanges(
+  client: TaskClient,
+  output: Output,
+  wanted: Input["added"],
+  label: "Consume" | "Return",
+) {
   const portions: LotQuantity[] = [];
   const lines: SummaryLine[] = [];
   for (const { id, quantity: stated } of wanted ?? []) {
@@ -68,7 +84,9 @@ async function planChanges(client: TaskClient, output: Output, wanted: Input["ad
     if (max !== undefined && quantity > max)
       throw new InputError(
         `you can ${label.toLowerCase()} at most ${formatMeasurement(max, material.unit)} of ${name}, not ${formatMeasurement(quantity, material.unit)}`,
-        label === "Return" ? "Name what this output consumed and has not returned. Nothing returns that a machine signed." : "The lot never had more than that.",
+        label === "Return"
+          ? "Name what this output consumed and has not returned. Nothing returns that a machine signed."
+          : "The lot never had more than that.",
         "QUANTITY_EXCEEDED",
       );
     const isShort = label === "Consume" && own !== undefined && own.left < quantity;

@@ -13,7 +13,20 @@ import {
   must,
   Quantity,
 } from "@touchmark/core";
-import { BATCH_NUMBER_BYTES_MAX, batches, batchNumbers, designVersions, type Job, LOT_REFERENCE_BYTES_MAX, type LotQuantity, lotReferences, lots, programmes, SUPPLIER_BYTES_MAX, unitOfVersion } from "@touchmark/state";
+import {
+  BATCH_NUMBER_BYTES_MAX,
+  batches,
+  batchNumbers,
+  designVersions,
+  type Job,
+  LOT_REFERENCE_BYTES_MAX,
+  type LotQuantity,
+  lotReferences,
+  lots,
+  programmes,
+  SUPPLIER_BYTES_MAX,
+  unitOfVersion,
+} from "@touchmark/state";
 import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
 import { field } from "../fields/field.ts";
 import {

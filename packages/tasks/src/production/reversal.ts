@@ -122,7 +122,11 @@ export const reverseBatch = task({
       if (batch === undefined || (await getIfReadable(client, lots, batch)) === undefined)
         throw new InputError("you did not make or import this lot", "Write it off instead.", "NOT_YOURS");
       if (record.reversed === record.registered && input.quantity === undefined)
-        throw new InputError("this lot has already been reversed", "Its history shows who reversed it, and why.", "WRONG_STATUS");
+        throw new InputError(
+          "this lot has already been reversed",
+          "Its history shows who reversed it, and why.",
+          "WRONG_STATUS",
+        );
       const positions = serials && (await positionsOf(client, lot, serials));
       const quantity = reversedQuantity(input, record, positions);
       const { returned, lines } = await planReturns(client, input, batch, quantity);
@@ -145,6 +149,10 @@ export const reverseBatch = task({
   },
   report: ({ input, result }) => ({
     message: `Reversed ${result.reversed}.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
-    fields: { lot: undefined, reversedLot: idToText("lot", input.lot), returnedLots: result.lots.map((it) => idToText("lot", it)) },
+    fields: {
+      lot: undefined,
+      reversedLot: idToText("lot", input.lot),
+      returnedLots: result.lots.map((it) => idToText("lot", it)),
+    },
   }),
 });

@@ -29,12 +29,19 @@ export async function findOwnLots(client: TaskClient, where: (lot: Lot) => boole
 }
 
 /** A batch number takes from all the caller's open lots of that batch. An id takes from that lot only. */
-export async function takeWanted(client: TaskClient, { id, quantity, isByName }: Wanted<"lot">): Promise<LotQuantities> {
+export async function takeWanted(
+  client: TaskClient,
+  { id, quantity, isByName }: Wanted<"lot">,
+): Promise<LotQuantities> {
   const lot = await client.require(lots, id);
   const wanted = quantity && quantityIn(quantity, lot.unit);
-  const stock = isByName && lot.batch ? await findOwnLots(client, (it) => it.status === "OPEN" && isSameBatch(it, lot)) : [];
+  const stock =
+    isByName && lot.batch
+      ? await findOwnLots(client, (it) => it.status === "OPEN" && isSameBatch(it, lot))
+      : [];
   const free = stock.reduce((sum, { record }) => sum + record.left - record.reserved, 0);
-  if (stock.length <= 1 || free === 0) return [{ lot: id, quantity: wanted ?? Quantity.of(lot.left - lot.reserved) }];
+  if (stock.length <= 1 || free === 0)
+    return [{ lot: id, quantity: wanted ?? Quantity.of(lot.left - lot.reserved) }];
   let missing = wanted ?? free;
   if (missing > free)
     throw new InputError(
@@ -61,7 +68,11 @@ export async function lotLabel(client: TaskClient, id: Id<"lot">, lot: Lot): Pro
 }
 
 /** Call it in the step that consumes or writes off the portions. */
-export async function confirmRemoval(client: TaskClient, title: string, portions: LotQuantities): Promise<void> {
+export async function confirmRemoval(
+  client: TaskClient,
+  title: string,
+  portions: LotQuantities,
+): Promise<void> {
   const lines: SummaryLine[] = [];
   for (const { lot: id, quantity } of portions) {
     const lot = await client.require(lots, id);

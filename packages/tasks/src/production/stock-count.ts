@@ -1,23 +1,58 @@
 /** Reversing a write-off, and counting stock. */
 import { InputError, op } from "@touchmark/client";
+import { batchSubjectIn } from "@touchmark/client/light";
 import { formatMeasurement, measurementIn, quantityIn } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, Quantity, utf8Length } from "@touchmark/core";
-import { BATCH_NUMBER_BYTES_MAX, countPositions, designVersions, type Lot, lots, type Op, partMappings, writeOffs } from "@touchmark/state";
+import {
+  BATCH_NUMBER_BYTES_MAX,
+  countPositions,
+  designVersions,
+  type Lot,
+  lots,
+  type Op,
+  partMappings,
+  pieceSeeds,
+  toPositions,
+  writeOffs,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { correctionReasonField, measurementField } from "../fields/production.ts";
 import type { Found } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import { agreeTerms } from "./batches.ts";
-import { positionsOf, serialsField } from "./pieces.ts";
+import { serialsField, serialsOfBatch } from "./pieces.ts";
+import { expandSerials } from "./serials.ts";
 import { batchNumberOf, batchStockField, findOwnLots, isSameBatch, lotLabel } from "./stock-changes.ts";
 
 type OwnLot = Found<"lot", Lot>;
 
 async function restorableOf(client: TaskClient, { id, record }: OwnLot): Promise<number> {
   return (await client.get(writeOffs, { owner: record.owner, lot: id }))?.quantity ?? 0;
+}
+
+/** A node lists only the pieces that are in a lot, so only the batch's maker can do without their labels. */
+async function lostPositions(client: TaskClient, { batch }: Lot, texts: readonly string[]) {
+  const pieces = batch && (await getIfReadable(client, pieceSeeds, batch));
+  const known = new Map((pieces ? await serialsOfBatch(client, pieces) : []).map((it, at) => [it, at]));
+  const positions = texts.flatMap((text) => {
+    const label = batchSubjectIn(text);
+    if (batch && label && "piece" in label && equalBytes(label.piece.batch, batch))
+      return [label.piece.position];
+    return expandSerials([text]).map((serial) => {
+      const position = known.get(serial);
+      if (position !== undefined) return position;
+      throw new InputError(
+        `cannot find the piece ${serial} in this batch`,
+        "Scan its label instead.",
+        "PIECES_MISMATCH",
+      );
+    });
+  });
+  return toPositions(positions);
 }
 
 export const restoreLot = task({
@@ -30,22 +65,29 @@ export const restoreLot = task({
     lot: field.record(lots, { where: (it, { isMe }) => isMe(it.owner) && it.lost > 0 }).positional(),
     reason: correctionReasonField,
     quantity: measurementField("Quantity", "Leave it out for all that you wrote off").optional(),
-    serials: serialsField("The pieces that return. Leave it out for the lowest").optional(),
+    serials: serialsField(
+      "Scanned labels or, for your own batch, serial numbers. Leave it out for the lowest",
+    ).optional(),
   },
   corrects: ["lot.lost"],
   async execute(client, { lot, reason, serials, quantity: stated }, run) {
     const receipt = await run.submitOnly(async () => {
       const record = await client.require(lots, lot);
       const max = await restorableOf(client, { id: lot, record });
-      const positions = serials && (await positionsOf(client, lot, serials));
-      const quantity = stated ? quantityIn(stated, record.unit) : Quantity.of(positions ? countPositions(positions) : max);
+      const positions = serials && (await lostPositions(client, record, serials));
+      const quantity = stated
+        ? quantityIn(stated, record.unit)
+        : Quantity.of(positions ? countPositions(positions) : max);
       if (max === 0 || quantity > max)
         throw new InputError(
           `your remaining write-offs of this lot are ${formatMeasurement(max, record.unit)}`,
           "If there is more on the shelf, count the lot.",
           "QUANTITY_EXCEEDED",
         );
-      const line = { label: await lotLabel(client, lot, record), value: formatMeasurement(quantity, record.unit) };
+      const line = {
+        label: await lotLabel(client, lot, record),
+        value: formatMeasurement(quantity, record.unit),
+      };
       await client.confirm({ title: "Return to stock", lines: [line] });
       return op("lot.restore", { lot, reason, quantity, positions });
     });
@@ -61,7 +103,10 @@ const COUNTABLE: readonly Lot["status"][] = ["OPEN", "BLOCKED", "QUARANTINED", "
 
 const COUNT_FIELDS = {
   lot: batchStockField(COUNTABLE).positional(),
-  quantity: measurementField("Quantity", "What is on the shelf of the whole batch, such as 12kg").positional(),
+  quantity: measurementField(
+    "Quantity",
+    "What is on the shelf of the whole batch, such as 12kg",
+  ).positional(),
   reason: correctionReasonField,
   isSingleLot: field.flag("Only this lot", "Leave out your other lots of the batch").flag("single-lot"),
 };
@@ -83,9 +128,13 @@ async function foundStockOf(client: TaskClient, lot: Lot) {
 async function otherLotsOnShelf(client: TaskClient, { id, record }: OwnLot): Promise<readonly OwnLot[]> {
   const found = await foundStockOf(client, record);
   if (found === undefined) return [];
-  const isRelated = (it: Lot) => isSameBatch(it, record) || (it.version !== undefined && equalBytes(it.version, found.version));
+  const isRelated = (it: Lot) =>
+    isSameBatch(it, record) || (it.version !== undefined && equalBytes(it.version, found.version));
   const others: OwnLot[] = [];
-  for (const it of await findOwnLots(client, (lot) => COUNTABLE.includes(lot.status) && lot.left + lot.lost > 0 && isRelated(lot))) {
+  for (const it of await findOwnLots(
+    client,
+    (lot) => COUNTABLE.includes(lot.status) && lot.left + lot.lost > 0 && isRelated(lot),
+  )) {
     if (equalBytes(it.id, id)) continue;
     if (isSameBatch(it.record, record)) others.push(it);
     else if ((await batchNumberOf(client, it.record)) === found.number) others.unshift(it);
@@ -95,7 +144,9 @@ async function otherLotsOnShelf(client: TaskClient, { id, record }: OwnLot): Pro
 
 function describeCount({ left, unit }: Lot, change: number, found: number): string {
   const terms = { "written off": -change, restored: change, found };
-  const changes = Object.entries(terms).flatMap(([name, it]) => (it > 0 ? `${formatMeasurement(it, unit)} ${name}` : []));
+  const changes = Object.entries(terms).flatMap(([name, it]) =>
+    it > 0 ? `${formatMeasurement(it, unit)} ${name}` : [],
+  );
   return [`${formatMeasurement(left, unit)} recorded`, ...changes].join(", ");
 }
 
@@ -112,7 +163,10 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
     const change = Math.max(reserved - left, Math.min(difference, await restorableOf(client, it)));
     difference -= change;
     const found = it === named ? Math.max(0, difference) : 0;
-    lines.push({ label: await lotLabel(client, it.id, it.record), value: describeCount(it.record, change, found) });
+    lines.push({
+      label: await lotLabel(client, it.id, it.record),
+      value: describeCount(it.record, change, found),
+    });
     if (change === 0 && it !== named) continue;
     const stock = found > 0 ? await foundStockOf(client, it.record) : undefined;
     const terms = stock && (await agreeTerms(client, run, stock.version, found));
@@ -129,7 +183,11 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
     );
   }
   if (difference < 0)
-    throw new InputError(`jobs have reserved ${formatMeasurement(-difference, unit)} more than you counted`, "End those jobs first.", "LOT_RESERVED");
+    throw new InputError(
+      `jobs have reserved ${formatMeasurement(-difference, unit)} more than you counted`,
+      "End those jobs first.",
+      "LOT_RESERVED",
+    );
   await client.confirm({
     title: `Record a count of ${formatMeasurement(counted, unit)}`,
     lines,
@@ -150,7 +208,9 @@ export const countLot = task({
   corrects: ["lot.counted"],
   async execute(client, input, run): Promise<{ readonly newLots: readonly Id<"lot">[] }> {
     const receipt = await run.submit("count", () => planCount(client, run, input));
-    return { newLots: [...receipt.eventsOf("lot.restored"), ...receipt.eventsOf("lot.found")].map((it) => it.into) };
+    return {
+      newLots: [...receipt.eventsOf("lot.restored"), ...receipt.eventsOf("lot.found")].map((it) => it.into),
+    };
   },
   report: ({ result }) => ({
     message: `Recorded the count.${result.newLots.length > 0 ? " The surplus is in new lots." : ""}`,

@@ -11,8 +11,21 @@ import {
   SIGNATURE_BYTES,
   tuple,
 } from "@touchmark/core";
-import { acceptsReadings, isDespatchReversible, isSscc, lineAmount, loggerReadingFields, purchaseOrders, type ReceiptDifference, type Shipment, shipmentParties, shipments, takeBackTime } from "@touchmark/state";
+import {
+  acceptsReadings,
+  isDespatchReversible,
+  isSscc,
+  lineAmount,
+  loggerReadingFields,
+  purchaseOrders,
+  type ReceiptDifference,
+  type Shipment,
+  shipmentParties,
+  shipments,
+  takeBackTime,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { correctionReasonField } from "../fields/production.ts";
 import { ITEM_QUANTITY } from "../fields/structures.ts";
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { acknowledgeReceivedLots } from "../production/lot-recalls.ts";
@@ -32,9 +45,11 @@ import {
   shipmentWarnings,
 } from "./shipment-page.ts";
 import { parseSscc, ssccIn } from "./sscc.ts";
-import { correctionReasonField } from "../fields/production.ts";
 
-function shipmentField(where: (shipment: Shipment, viewer: Viewer) => boolean, isOpen: typeof acceptsReadings = isUnderway) {
+function shipmentField(
+  where: (shipment: Shipment, viewer: Viewer) => boolean,
+  isOpen: typeof acceptsReadings = isUnderway,
+) {
   return field
     .record(shipments, {
       hint: "The shipment's reference or id, or the SSCC of one of its pallets",
@@ -95,7 +110,9 @@ export const allowShipmentReversal = task({
   title: "Allow a reversal",
   summary: "Let the sender reverse a despatch that a carrier has",
   examples: ["DN-71 --as mia"],
-  input: { shipment: shipmentField((it, { isMe, now }) => isMe(it.receiver) && !isDespatchReversible(it, now)) },
+  input: {
+    shipment: shipmentField((it, { isMe, now }) => isMe(it.receiver) && !isDespatchReversible(it, now)),
+  },
   execute: (_, input, run) => run.submitOnly(() => op("shipment.allowReversal", input)),
   report: ({ shown }) => `The sender can now reverse ${shown.shipment}.`,
 });

@@ -1,7 +1,7 @@
 /** Finds records by name or id prefix. The node only suggests candidates, and the client proves them. */
 
 import { NAME_CHARACTERS_MAX, searchNames } from "@touchmark/api";
-import { ApiError, ignoreDenial, InputError } from "@touchmark/client";
+import { ApiError, InputError, ignoreDenial } from "@touchmark/client";
 import { findLotByGtin, findUnitByGtin, provenName } from "@touchmark/client/light";
 import { formatMeasurement, parseGtinReference, shortId } from "@touchmark/client/text";
 import {
@@ -13,7 +13,17 @@ import {
   MILLISECOND,
   toId,
 } from "@touchmark/core";
-import { batches, designs, designVersions, type Entity, lots, nameKey, participantNames, participants, receivables } from "@touchmark/state";
+import {
+  batches,
+  designs,
+  designVersions,
+  type Entity,
+  lots,
+  nameKey,
+  participantNames,
+  participants,
+  receivables,
+} from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { isNamed, isNamedKind } from "./record-names.ts";
 
@@ -58,7 +68,8 @@ export async function resolve<Kind extends IdKind, V>(
   for (const it of matches) if (isPrefix || ((await where?.(it.record, it.id)) ?? true)) fitting.push(it);
   if (kind === "lot" && !isPrefix && fitting.length > 1) fitting = await preferUnreversed(client, fitting);
   const [only] = fitting;
-  if (only !== undefined && !isPrefix && fitting.every((it) => areAlike?.(only.record, it.record))) return only;
+  if (only !== undefined && !isPrefix && fitting.every((it) => areAlike?.(only.record, it.record)))
+    return only;
   if (only !== undefined && fitting.length === 1) return only;
   const name = JSON.stringify(text);
   if (only !== undefined)
@@ -79,7 +90,10 @@ export async function resolve<Kind extends IdKind, V>(
 }
 
 /** A reversal frees its batch's number (CO-6), which then means the new batch. */
-async function preferUnreversed<T extends { readonly id: Uint8Array }>(client: TaskClient, found: T[]): Promise<T[]> {
+async function preferUnreversed<T extends { readonly id: Uint8Array }>(
+  client: TaskClient,
+  found: T[],
+): Promise<T[]> {
   const live: T[] = [];
   for (const it of found) {
     const id = toId("lot", it.id);

@@ -8,8 +8,8 @@ import { declared } from "../domains.ts";
 import { participantName } from "../records/names.ts";
 import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { readRecordDetails } from "./record-details.ts";
 import { shortIdText } from "../runtime/ids.ts";
+import { readRecordDetails } from "./record-details.ts";
 
 async function readTitle(client: TaskClient, text: string): Promise<string | undefined> {
   const parsed = entityOfId(text);

@@ -3,6 +3,7 @@
 import { IMAGE_BYTES_MAX, imageBlob } from "@touchmark/client/files";
 import {
   designTitle,
+  formerPartName,
   ORIGIN_TEXT,
   type PassportSource,
   type Product,
@@ -152,6 +153,7 @@ export function Origin({ product }: { readonly product: Product }) {
               <Time value={madeAt ?? unit.madeOn} />
             ),
           ],
+          ["Name at production", formerPartName(product)],
           ["Best before", unit.bestBefore === undefined ? undefined : <Time value={unit.bestBefore} />],
           ["Evidence", batch && ORIGIN_TEXT[batch.origin]],
           ["GTIN", gtin?.gtin],

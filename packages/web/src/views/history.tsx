@@ -6,6 +6,7 @@ import type { ListedEntity } from "@touchmark/state";
 import type { TaskClient } from "@touchmark/tasks";
 import { describeEvent, statusOfRecord } from "@touchmark/tasks/internal/views";
 import { useState } from "preact/hooks";
+import { useMe } from "../account/account.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import { declaredKind } from "../declarations/registry.ts";
 import { valueOfLoad } from "../network/use-load.ts";
@@ -18,7 +19,6 @@ import { Loading } from "../ui/states.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
 import { Corrections } from "./record-actions.tsx";
-import { useMe } from "../account/account.ts";
 
 const PAGE_EVENTS = 10;
 const RELATED_MAX = 50;

@@ -8,10 +8,10 @@ import { provideNewKey } from "../account/machine-keys.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import type { RecordView } from "../declarations/record-view.ts";
 import { declaredKind, isEnabled } from "../declarations/registry.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { valueOfLoad } from "../network/use-load.ts";
 
 interface ActionProps {
   readonly id: string;
@@ -27,7 +27,9 @@ async function loadTasks(domains: readonly DomainName[]): Promise<readonly AnyTa
 export function Corrections({ id, kind }: { readonly id: string; readonly kind: string }) {
   const roles = useWorkplace()?.roles;
   const load = useLiveRead(async (client: TaskClient) => {
-    const tasks = (await loadTasks(declaredKind(id)?.tasksOf ?? [])).filter((it) => it.corrects?.includes(kind));
+    const tasks = (await loadTasks(declaredKind(id)?.tasksOf ?? [])).filter((it) =>
+      it.corrects?.includes(kind),
+    );
     return tasks.length === 0 ? [] : await tasksForRecord(client, id, tasks);
   });
   const offered = (valueOfLoad(load) ?? []).filter((it) => isTaskForStaff(it.task, roles));

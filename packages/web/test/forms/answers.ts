@@ -55,6 +55,7 @@ const BY_LABEL: Samples = {
   "Payments to others": "1 to sue on delivery",
   Pictures: PICTURE,
   "production.batch: Quantity": "2",
+  "part.correct: Unit": "pcs",
   "production.lot.import: Quantity": "2",
   "production.job.inspect: Units": "in,deg",
   "production.lot.create: Programme": "none",

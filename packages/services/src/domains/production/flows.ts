@@ -101,7 +101,8 @@ function productionFlow(event: Named, { converted, mergedBy, recycledFrom }: Rel
   }
   const portion = { ...from, quantity: event.quantity, positions: event.positions };
   if (event.kind === "lot.split") return { ...portion, kind: "split", target: lotText(event.part) };
-  if (event.kind === "lot.restored") return { ...portion, kind: event.wasLost ? "recovered" : "restored", target: lotText(event.into) };
+  if (event.kind === "lot.restored")
+    return { ...portion, kind: event.wasLost ? "recovered" : "restored", target: lotText(event.into) };
   if (event.kind === "lot.lost") return { ...portion, kind: "lost" };
   return { ...portion, kind: "consumed", target: idToText("job", event.job) };
 }

@@ -73,7 +73,16 @@ function itemEdges({ goods, quantity, unit, receipt }: ShipmentItem): readonly E
 
 /** The totals in the record, for a lot that is older than the node's first block. */
 function recordedBalance({ registered, left, moved, consumed, lost, reversed }: Lot): LotBalance {
-  return { total: registered, inStock: left, split: moved, consumed, shipped: 0, lost, reversed: reversed ?? 0, converted: 0 };
+  return {
+    total: registered,
+    inStock: left,
+    split: moved,
+    consumed,
+    shipped: 0,
+    lost,
+    reversed: reversed ?? 0,
+    converted: 0,
+  };
 }
 
 /** Answers one request. */

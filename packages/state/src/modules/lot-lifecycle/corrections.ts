@@ -32,7 +32,14 @@ export function authorOf(ctx: Context): Id<"acct"> {
 export const lotRestored = event(
   "lot.restored",
   3147,
-  { lot: lotId, owner: acct, into: lotId, job: optional(idSchema("job")), ...portionFields, wasLost: trailing(boolean) },
+  {
+    lot: lotId,
+    owner: acct,
+    into: lotId,
+    job: optional(idSchema("job")),
+    ...portionFields,
+    wasLost: trailing(boolean),
+  },
   named("owner"),
 );
 
@@ -59,7 +66,15 @@ export function restoreToStock(
     status: source.status === "QUARANTINED" && equalBytes(source.owner, owner) ? "QUARANTINED" : "OPEN",
   });
   movePieces(ctx, source.batch, positions, into);
-  ctx.emit(lotRestored, { lot: id, owner, into, job, quantity, positions, wasLost: from === "lost" || undefined });
+  ctx.emit(lotRestored, {
+    lot: id,
+    owner,
+    into,
+    job,
+    quantity,
+    positions,
+    wasLost: from === "lost" || undefined,
+  });
   linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: into });
   return into;
 }

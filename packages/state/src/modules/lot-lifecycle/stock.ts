@@ -187,7 +187,13 @@ export function removeFromLot(
   const { taken, left: rest } = takePositions(lot.positions, quantity, positions);
   const left = subtractQuantities(lot.left, quantity);
   const status = left === 0 ? "EXHAUSTED" : lot.status;
-  ctx.put(lots, id, { ...lot, left, [as]: addQuantities(lot[as] ?? ZERO, quantity), positions: rest, status });
+  ctx.put(lots, id, {
+    ...lot,
+    left,
+    [as]: addQuantities(lot[as] ?? ZERO, quantity),
+    positions: rest,
+    status,
+  });
   if (left === 0) closeObject(ctx, lot.owner);
   return taken;
 }

@@ -4,7 +4,14 @@ import { includesId } from "../../engine/checks.ts";
 import { type Context, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { acct } from "../../records/identity.ts";
-import { lotId, lots, POSITION_RANGES_MAX, type Portion, portionFields, writeOffs } from "../../records/materials.ts";
+import {
+  lotId,
+  lots,
+  POSITION_RANGES_MAX,
+  type Portion,
+  portionFields,
+  writeOffs,
+} from "../../records/materials.ts";
 import { named } from "../../store/visibility.ts";
 import { restoreLabels, voidLabels } from "../unit-lifecycle/piece-labels.ts";
 import { restoreToStock } from "./corrections.ts";

@@ -1,20 +1,49 @@
 /** Parts: versions that have a part number instead of a file. See docs/spec/modules/parts.md. */
-import { Amount, boolean, digestSchema, encode, equalBytes, type Id, list, trailing, tuple, ZERO_DIGEST } from "@touchmark/core";
+import {
+  Amount,
+  boolean,
+  digestSchema,
+  encode,
+  equalBytes,
+  type Id,
+  list,
+  trailing,
+  tuple,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { billLines, fixedBills } from "../../records/bills.ts";
-import { BPS, designs, designVersions, ownerOfVersion, type Part, PART_SOURCES_MAX, partMappings, partName, partNumbers, PARTS_PER_OPERATION_MAX, partSchema, partShares, type PartSource, partSource, partSources, unitOfVersion, versionId } from "../../records/designs.ts";
+import { unitName } from "../../records/certification.ts";
+import {
+  BPS,
+  designs,
+  designVersions,
+  ownerOfVersion,
+  PART_SOURCES_MAX,
+  PARTS_PER_OPERATION_MAX,
+  type Part,
+  type PartSource,
+  partMappings,
+  partName,
+  partNumbers,
+  partSchema,
+  partShares,
+  partSource,
+  partSources,
+  unitOfVersion,
+  versionId,
+} from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct, hasRole } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
 import { BILL_CODES, storeBill } from "../designs/bills.ts";
+import { fixUnit } from "../designs/part-units.ts";
 import { BLANK_VERSION } from "../designs/versions.ts";
 import { changeUsage, requireNotClosed, requireVerified } from "../identity/guards.ts";
-import { fixUnit } from "../designs/part-units.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
-import { unitName } from "../../records/certification.ts";
 
 const ownedPart = { version: versionId, owner: acct } as const;
 const registered = event("part.registered", 3100, ownedPart, named("owner"));
@@ -202,12 +231,23 @@ export const setBill = operation({
   },
 });
 
-const corrected = event("part.corrected", 3520, { ...ownedPart, ...correctionFields, name: partName, unit: unitName }, named("owner"));
+const corrected = event(
+  "part.corrected",
+  3520,
+  { ...ownedPart, ...correctionFields, name: partName, unit: unitName },
+  named("owner"),
+);
 
 export const correctPart = operation({
   name: "part.correct",
   number: 3520,
-  fields: { version: versionId, reason: correctionFields.reason, name: partName, unit: unitName, hiddenName: trailing(digestSchema) },
+  fields: {
+    version: versionId,
+    reason: correctionFields.reason,
+    name: partName,
+    unit: unitName,
+    hiddenName: trailing(digestSchema),
+  },
   who: "The part's owner",
   rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
   description:
@@ -217,7 +257,9 @@ export const correctPart = operation({
   run(ctx, { version, reason, name, unit, hiddenName }) {
     const [part, record] = [requireOwnedPart(ctx, version), ctx.require(designVersions, version)];
     const isUnused = record.isUnused === true;
-    check(isUnused || unit === part.unit, "WRONG_STATUS", { reason: "the part was used, shared or mapped, so its unit is fixed" });
+    check(isUnused || unit === part.unit, "WRONG_STATUS", {
+      reason: "the part was used, shared or mapped, so its unit is fixed",
+    });
     // CO-18: no goods have the name of an unused part.
     const originalName = isUnused ? undefined : (record.originalName ?? part.name);
     ctx.put(designVersions, version, { ...record, part: { ...part, name, unit, hiddenName }, originalName });

@@ -7,6 +7,7 @@ import { countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
+import { fixUnit } from "../designs/part-units.ts";
 import { closeObject, openObject, requireVerified } from "../identity/guards.ts";
 import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { commitBuyer } from "./payment.ts";
@@ -28,7 +29,6 @@ import {
   purchaseTotal,
   tradeReference,
 } from "./records.ts";
-import { fixUnit } from "../designs/part-units.ts";
 
 const ZERO = Quantity.of(0);
 

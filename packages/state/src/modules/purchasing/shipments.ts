@@ -26,6 +26,7 @@ import { unitId } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
 import { requireOwnFile } from "../files/permissions.ts";
 import { closeObject, openObject, requireRole, requireVerified } from "../identity/guards.ts";
+import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { requireFewRanges, SHIPPED_RANGES_MAX } from "../lot-lifecycle/pieces.ts";
 import {
   offerLapsed as lotOfferLapsed,
@@ -42,8 +43,34 @@ import { markAdded } from "../unit-lifecycle/recall-events.ts";
 import { openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
 import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
-import { acceptsReadings, isDespatchReversible, itemIndex, lineIndex, loggerReadingFields, packingKeySchema, type PurchaseOrder, purchaseOrderId, purchaseOrders, type Shipment, SHIPMENT_CARRIERS_MAX, SHIPMENT_ITEMS_MAX, shipmentId, type ShipmentItem, shipmentItemFields, shipmentParties, shipmentReferences, shipments, shipmentTermsFields, type SsccBlocks, ssccBlocksSchema, ssccOf, takeBackTime, toSsccBlocks, tradeReference, usedSsccs } from "./records.ts";
-import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
+import {
+  acceptsReadings,
+  isDespatchReversible,
+  itemIndex,
+  lineIndex,
+  loggerReadingFields,
+  type PurchaseOrder,
+  packingKeySchema,
+  purchaseOrderId,
+  purchaseOrders,
+  SHIPMENT_CARRIERS_MAX,
+  SHIPMENT_ITEMS_MAX,
+  type Shipment,
+  type ShipmentItem,
+  type SsccBlocks,
+  shipmentId,
+  shipmentItemFields,
+  shipmentParties,
+  shipmentReferences,
+  shipments,
+  shipmentTermsFields,
+  ssccBlocksSchema,
+  ssccOf,
+  takeBackTime,
+  toSsccBlocks,
+  tradeReference,
+  usedSsccs,
+} from "./records.ts";
 
 export const shipmentEventFields = { shipment: shipmentId, sender: acct, receiver: acct } as const;
 export const SHIPMENT_READERS = readersOf(shipments, "shipment");
@@ -74,7 +101,12 @@ const breached = event(
   SHIPMENT_READERS,
 );
 /** A reversal (CO-17) has `by` and `reason`. */
-const takenBack = event("shipment.takenBack", 3224, { ...shipmentEventFields, by: trailing(acct), reason: trailing(correctionFields.reason) }, SHIPMENT_READERS);
+const takenBack = event(
+  "shipment.takenBack",
+  3224,
+  { ...shipmentEventFields, by: trailing(acct), reason: trailing(correctionFields.reason) },
+  SHIPMENT_READERS,
+);
 const reversalAllowed = event("shipment.reversalAllowed", 3510, shipmentEventFields, SHIPMENT_READERS);
 
 export function eventOf(shipment: Id<"ship">, { sender, receiver }: Shipment) {
@@ -325,8 +357,11 @@ export const takeBack = operation({
     const until = takeBackTime(shipment);
     requireActing(ctx, sender);
     if (reason === undefined)
-    check(ctx.now > until, "WRONG_STATUS", { reason: "the shipment's deadline has not passed", until });
- else check(isDespatchReversible(shipment, ctx.now), "WRONG_STATUS", { reason: "a carrier has the goods, so the receiver must allow this" });
+      check(ctx.now > until, "WRONG_STATUS", { reason: "the shipment's deadline has not passed", until });
+    else
+      check(isDespatchReversible(shipment, ctx.now), "WRONG_STATUS", {
+        reason: "a carrier has the goods, so the receiver must allow this",
+      });
     for (const { goods } of items) unlockGoods(ctx, goods, breach !== undefined);
     if (shipment.order !== undefined)
       ctx.put(
@@ -335,7 +370,12 @@ export const takeBack = operation({
         withShipmentEnded(ctx.require(purchaseOrders, shipment.order), items),
       );
     closeObject(ctx, sender);
-    ctx.put(shipments, id, { ...shipment, endedAt: ctx.now, status: "TAKEN_BACK", reversal: reason ? "DONE" : undefined });
+    ctx.put(shipments, id, {
+      ...shipment,
+      endedAt: ctx.now,
+      status: "TAKEN_BACK",
+      reversal: reason ? "DONE" : undefined,
+    });
     ctx.emit(takenBack, { ...eventOf(id, shipment), by: reason ? authorOf(ctx) : undefined, reason });
   },
 });

@@ -55,6 +55,19 @@ export class BatchFixture extends RecallFixture {
     return { kind: "batch.reverse", lot, reason: "Mistake", quantity, returned };
   }
 
+  restoreOp(lot: Id<"lot">, quantity: number): Named {
+    return { kind: "lot.restore", lot, reason: "Mistake", quantity };
+  }
+
+  countOp(lot: Id<"lot">, quantity: number): Named {
+    return { kind: "lot.count", lot, reason: "Count", recorded: this.lot(lot).left, quantity };
+  }
+
+  lose(lot: Id<"lot">, quantity: number, by = "Mia"): Id<"lot"> {
+    this.mustSend(by, { kind: "lot.lose", lot, quantity });
+    return lot;
+  }
+
   amendOp(batch: Id<"lot">, added: readonly Changes[], returned: readonly Changes[] = []): Named {
     const job = this.view.get(batchDetails, batch)?.job;
     return { kind: "job.amend", job, batch, reason: "Mistake", added, returned };

@@ -11,3 +11,4 @@ when | who | action | result
 +1 s | Max | batch.declare version=own quantity=10 number=B1 scrap=0 consumed=[] | ok
 +1 s | Mia | part.share versions=[own] with=Max mayMake=no | ok
 +1 s | Max | batch.declare version=own quantity=10 number=B2 scrap=0 consumed=[] | LICENCE_MISMATCH
++1 s | Mia | part.correct version=own reason=Typo name=Bolt unit=pcs | ok; part.corrected name=Bolt

@@ -26,3 +26,6 @@ when | who                    | action | result
 +1 s | Mia | batch.reverse lot=hinges reason=Miscounted quantity=100 returned=[{lot=pins quantity=200}] | ok; lot.restored quantity=200
      | expect | lot pins left=400 consumed=400 moved=200 |
 +1 s | Mia | job.amend job=declared batch=hinges reason=Forgotten added=[{lot=coil quantity=10}] returned=[] | ok; job.amended
++1 s | Mia | lot.lose lot=pins quantity=30 | ok
++1 s | Mia | lot.restore lot=pins reason=Mistake quantity=10 | ok; lot.restored quantity=10
++1 s | Mia | lot.count lot=pins reason=Annual recorded=370 quantity=395 | ok; lot.found quantity=5

@@ -23,6 +23,7 @@ when  | who    | action | result
 @1 d  | Moe    | shipment.reportBreach shipment=first measure=temperature value=9500 at=@1 d signature=breach(logger, first, @1 d, 9500) | ok
 +1 s  | Cy     | shipment.receive shipment=first differences=[{item=0 missing=5 damaged=15 rejected=0 acknowledged=1}] | ok; pay.transferred amount=50
 +1 s  | Sue    | shipment.despatch reference=DN-2 receiver=Cy order=large ssccs=[] until=due items=[{lot lot=reel line=0 quantity=100}] -> ship second | ok
++1 s  | Cy     | shipment.allowReversal shipment=second | ok
 @11 d | Cy     | purchase.close purchase=large | ok
 +1 s  | Sue    | shipment.takeBack shipment=second | ok
       | expect | balance Cy EUR free=950 |

@@ -206,6 +206,24 @@ function amend(world: World): WalkAction | undefined {
   });
 }
 
+function count(world: World): WalkAction | undefined {
+  const found = world.pickLikely(lots, (it) => it.status === "OPEN" || it.lost > 0);
+  if (found === undefined) return undefined;
+  const [lot, { owner, left, lost }] = found;
+  const quantity = Quantity.of(
+    Math.min(Quantity.max, world.pick([Math.floor(left / 2), left + 1, left + lost + 1])),
+  );
+  const terms = { number: undefined, licence: undefined, maxPerUnit: undefined };
+  return world.by(owner, { kind: "lot.count", lot, reason: "Count", recorded: left, quantity, ...terms });
+}
+
+function restore(world: World): WalkAction | undefined {
+  const found = world.pickMatching(lots, (it) => it.lost > 0);
+  if (found === undefined) return count(world);
+  const [lot, { owner, lost }] = found;
+  return world.by(owner, { kind: "lot.restore", lot, reason: "Mistake", quantity: world.quantityNear(lost) });
+}
+
 function inspect(world: World): WalkAction | undefined {
   const found = world.pickLikely(batches, (it) => it.verdict !== "FAIL");
   if (found === undefined) return undefined;
@@ -238,6 +256,8 @@ function convert(world: World): WalkAction | undefined {
 
 export const batchActions: ActionTable<BatchOperation> = {
   "lot.import": [2, importStock],
+  "lot.restore": [1, restore],
+  "lot.count": [1, count],
   "batch.declare": [2, declare],
   "job.produceBatch": [3, produce],
   "batch.reverse": [2, reverse],

@@ -331,6 +331,8 @@ export type BatchOperation =
   | "job.amend"
   | "batch.inspect"
   | "lot.import"
+  | "lot.restore"
+  | "lot.count"
   | "piece.convert";
 type JobOperation = Exclude<keyof (typeof fabricationModule)["operations"], BatchOperation>;
 

@@ -46,6 +46,14 @@ function register(world: World): WalkAction | undefined {
   return world.by(owner, { kind: "part.register", parts, currency: world.currency() });
 }
 
+function correct(world: World): WalkAction | undefined {
+  const part = pickPart(world);
+  const changes = { name: newName(world), unit: world.chance(0.8) ? "pcs" : UNIT };
+  return (
+    part && world.by(part.owner, { kind: "part.correct", version: part.version, reason: "Typo", ...changes })
+  );
+}
+
 function share(world: World): WalkAction | undefined {
   const part = pickPart(world);
   if (part === undefined) return undefined;
@@ -114,6 +122,7 @@ export function recallPart(world: World): WalkAction | undefined {
 
 export const partActions = {
   "part.register": [2, register],
+  "part.correct": [0.7, correct],
   "part.share": [0.7, share],
   "part.map": [1, map],
   "part.unmap": [0.7, unmap],

@@ -171,7 +171,15 @@ function reportBreach(world: World, shipment: Id<"ship">, { receiver }: Shipment
 }
 
 function takeBack(world: World, shipment: Id<"ship">, { sender }: Shipment): WalkAction {
-  return world.by(sender, { kind: "shipment.takeBack", shipment });
+  return world.by(sender, {
+    kind: "shipment.takeBack",
+    shipment,
+    reason: world.chance(0.4) ? "Mistake" : undefined,
+  });
+}
+
+function allowReversal(world: World, shipment: Id<"ship">, { receiver }: Shipment): WalkAction {
+  return world.by(receiver, { kind: "shipment.allowReversal", shipment });
 }
 
 function difference(world: World, { goods, quantity }: ShipmentItem, item: number): ReceiptDifference {
@@ -203,6 +211,7 @@ export const purchasingActions: ActionTable<keyof (typeof purchasingModule)["ope
   "shipment.despatch": [6, despatch],
   "shipment.handOver": [1.2, onShipment(handOver)],
   "shipment.reportBreach": [1.5, onShipment(reportBreach)],
+  "shipment.allowReversal": [0.7, onShipment(allowReversal)],
   "shipment.takeBack": [1.2, onShipment(takeBack)],
   "shipment.receive": [3, onShipment(receive)],
 };

@@ -155,6 +155,27 @@ function* forgedGrants(step: Step): Iterable<string> {
   );
 }
 
+/** CO-14, CO-17, CO-18: a correction changes only its author's records. */
+function* forcedCorrections(step: Step): Iterable<string> {
+  for (const { key } of changesOf(step, records.writeOffs))
+    if (!isSame(key.owner, step.signer)) yield `another company changed the write-offs of ${hex(key.lot)}`;
+  yield* losses(
+    step,
+    shipments,
+    (it) => it.receiver,
+    (old, next) =>
+      old.reversal === next.reversal ||
+      (next.reversal !== "ALLOWED" &&
+        (old.reversal === "ALLOWED" || old.handovers.length === 0 || step.now > old.until)),
+  );
+  yield* losses(
+    step,
+    records.designVersions,
+    (_, id) => designOwner(step.before, id),
+    (old, next) => old.part?.name === next.part?.name && old.part?.unit === next.part?.unit,
+  );
+}
+
 function* unlicensedOutput(step: Step): Iterable<string> {
   const { before, after } = step;
   const outputs = [
@@ -194,6 +215,7 @@ export class ConsentOracle {
       ...violationsNamed("goods", [...goodsLost(step)]),
       ...violationsNamed("rights", [
         ...forgedGrants(step),
+        ...forcedCorrections(step),
         ...unlicensedOutput(step),
         ...this.defaults(step, records.coreDeposits, (it) => it.dispute?.arbiter),
         ...this.defaults(step, records.warrantyClaims, (it) => it.arbiters[0]),

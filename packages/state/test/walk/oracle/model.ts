@@ -75,6 +75,7 @@ export interface ModelLot {
   readonly consumed: bigint;
   readonly moved: bigint;
   readonly lost: bigint;
+  readonly reversed?: bigint;
   readonly programme: string | undefined;
   readonly parents: readonly string[];
   readonly certificates: readonly string[];

@@ -106,6 +106,9 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   ],
   "batch.reverse": ["WRONG_STATUS", "MASS_OUT_OF_BOUNDS", "CLOSED"],
   "lot.import": BATCH,
+  "lot.count": BATCH,
+  "lot.restore": ["CLOSED"],
+  "part.correct": ["NOT_FOUND", "WRONG_STATUS"],
   // The model does not spread blocks to other lots.
   "lot.accept": ["WRONG_STATUS"],
   "lot.withdraw": ["LOT_ALREADY_USED"],

@@ -59,6 +59,7 @@ export const purchasingSamples: Samples = {
     },
     { kind: "shipment.handOver", shipment, carrier },
     { kind: "shipment.reportBreach", shipment, ...reading, signature: new Uint8Array(64).fill(12) },
+    { kind: "shipment.allowReversal", shipment },
     { kind: "shipment.takeBack", shipment },
     {
       kind: "shipment.receive",
@@ -79,6 +80,7 @@ export const purchasingSamples: Samples = {
     { kind: "shipment.itemDespatched", ...item },
     { kind: "shipment.handedOver", ...route, from: supplier, carrier },
     { kind: "shipment.breached", ...route, ...reading },
+    { kind: "shipment.reversalAllowed", ...route },
     { kind: "shipment.takenBack", ...route },
     { kind: "shipment.received", ...route, purchase },
     { kind: "shipment.itemReceived", ...item, accepted: 44, ...shortfall, lot },

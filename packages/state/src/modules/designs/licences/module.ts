@@ -24,6 +24,7 @@ import { type Licence, licenceId, licenceSubject, licences } from "../../../reco
 import { orders } from "../../../records/orders.ts";
 import { readersOf } from "../../../store/visibility.ts";
 import { closeObject, openObject, requireNotClosed, requireRole } from "../../identity/guards.ts";
+import { fixUnit } from "../part-units.ts";
 import { requireAvailableVersion, requireNotOffered } from "../versions.ts";
 
 /** `taken` is true if the grantee issued the licence itself with `licence.take`. */
@@ -92,6 +93,7 @@ export function addLicence(ctx: Context, licence: NewLicence): Id<"licn"> {
   const id = ctx.newId("licn");
   ctx.setTimer(licenceExpires, until, { licence: id });
   ctx.put(licences, id, record);
+  fixUnit(ctx, licence.version);
   // D-13: a taken licence is for a listed version, which every maker can read.
   if (!taken && !isUnlisted(ctx, licence.version))
     ctx.put(versionReaders, { version: licence.version, reader: grantee }, true);

@@ -20,7 +20,13 @@ import { isSameId, requireActing } from "../../../engine/checks.ts";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { programmeId, programmes } from "../../../records/certification.ts";
-import { designVersions, mayMakePart, nameToRecord, unitOfVersion, versionId } from "../../../records/designs.ts";
+import {
+  designVersions,
+  mayMakePart,
+  nameToRecord,
+  unitOfVersion,
+  versionId,
+} from "../../../records/designs.ts";
 import {
   type Job,
   jobId,
@@ -54,6 +60,7 @@ import { passportKind } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity } from "../../certification/programmes.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
+import { fixUnit } from "../../designs/part-units.ts";
 import { recordJobStart } from "../../job-lifecycle/periods.ts";
 import { formerLotsOf, serialiseBatch } from "../../lot-lifecycle/pieces.ts";
 import {
@@ -89,7 +96,6 @@ import {
   reserveLicence,
   reserveLots,
 } from "./plans.ts";
-import { fixUnit } from "../../designs/part-units.ts";
 
 const batchMade = event(
   "batch.made",

@@ -4,12 +4,12 @@ import type { Context } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { designVersions, nameToRecord } from "../../../records/designs.ts";
 import { type Job, passportOf } from "../../../records/fabrication.ts";
+import { batches } from "../../../records/materials.ts";
 import { orders } from "../../../records/orders.ts";
 import { FINGERPRINTS_MAX, serialText, type Unit, unitSerials } from "../../../records/units.ts";
 import { addUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { made as unitMade } from "../../unit-lifecycle/events.ts";
 import { linkNewUnit } from "../../unit-lifecycle/recalls.ts";
-import { batches } from "../../../records/materials.ts";
 
 export const newUnit = tuple({
   serial: serialText,

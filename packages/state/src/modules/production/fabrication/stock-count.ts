@@ -4,10 +4,26 @@ import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { designVersions, partMappings } from "../../../records/designs.ts";
 import { acct } from "../../../records/identity.ts";
-import { batches, batchNumber, type Lot, lotId, lots, portionFields, writeOffs } from "../../../records/materials.ts";
+import {
+  batches,
+  batchNumber,
+  type Lot,
+  lotId,
+  lots,
+  portionFields,
+  writeOffs,
+} from "../../../records/materials.ts";
 import { named } from "../../../store/visibility.ts";
 import { authorOf, correctionFields, lotRestored } from "../../lot-lifecycle/corrections.ts";
-import { addLot, newProvenance, offerLapsed, PIECE_CODES, quarantineLot, requireOwnLot, STOCK_CODES } from "../../lot-lifecycle/stock.ts";
+import {
+  addLot,
+  newProvenance,
+  offerLapsed,
+  PIECE_CODES,
+  quarantineLot,
+  requireOwnLot,
+  STOCK_CODES,
+} from "../../lot-lifecycle/stock.ts";
 import { lotLost, reverseWriteOff, writeOff } from "../../lot-lifecycle/write-offs.ts";
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
 import { linkInput } from "../../unit-lifecycle/recalls.ts";
@@ -15,8 +31,18 @@ import { lotRegistered } from "../materials/module.ts";
 import { IMPORT_CODES, IMPORT_EVENTS, importLot } from "./batches.ts";
 
 const stockFields = { lot: lotId, owner: acct, quantity: Quantity.schema } as const;
-const writeOffReversed = event("lot.writeOffReversed", 3500, { ...stockFields, ...correctionFields }, named("owner"));
-const lotCounted = event("lot.counted", 3501, { ...stockFields, recorded: Quantity.schema, ...correctionFields }, named("owner"));
+const writeOffReversed = event(
+  "lot.writeOffReversed",
+  3500,
+  { ...stockFields, ...correctionFields },
+  named("owner"),
+);
+const lotCounted = event(
+  "lot.counted",
+  3501,
+  { ...stockFields, recorded: Quantity.schema, ...correctionFields },
+  named("owner"),
+);
 const lotFound = event("lot.found", 3502, { ...stockFields, into: lotId }, named("owner"));
 
 /** The same as those of `lot.lose`. */
@@ -53,10 +79,22 @@ const foundFields = {
 } as const;
 
 /** CO-16: the terms are those of an import, so that nobody can count up another company's product. */
-function addFoundLot(ctx: Context, counted: Lot, quantity: Quantity, { number = "", licence, maxPerUnit }: TupleOf<typeof foundFields>): Id<"lot"> {
+function addFoundLot(
+  ctx: Context,
+  counted: Lot,
+  quantity: Quantity,
+  { number = "", licence, maxPerUnit }: TupleOf<typeof foundFields>,
+): Id<"lot"> {
   const { owner, version, unit, producedAt, bestBefore } = counted;
   if (version === undefined) {
-    const material = { class: counted.class, unit, programme: undefined, producedAt, bestBefore, digest: ZERO_DIGEST };
+    const material = {
+      class: counted.class,
+      unit,
+      programme: undefined,
+      producedAt,
+      bestBefore,
+      digest: ZERO_DIGEST,
+    };
     const lot = addLot(ctx, quantity, { ...material, ...newProvenance(ctx), suppliers: [] });
     ctx.emit(lotRegistered, { lot, owner, quantity, ...material });
     return lot;
@@ -75,7 +113,13 @@ function addFoundLot(ctx: Context, counted: Lot, quantity: Quantity, { number = 
 export const countLot = operation({
   name: "lot.count",
   number: 3501,
-  fields: { lot: lotId, reason: correctionFields.reason, recorded: Quantity.schema, quantity: Quantity.schema, ...foundFields },
+  fields: {
+    lot: lotId,
+    reason: correctionFields.reason,
+    recorded: Quantity.schema,
+    quantity: Quantity.schema,
+    ...foundFields,
+  },
   who: "The owner",
   rights,
   isDisposal: true,

@@ -81,6 +81,7 @@ import {
   splitOff,
   ZERO,
 } from "../../lot-lifecycle/stock.ts";
+import { lotLost, writeOff } from "../../lot-lifecycle/write-offs.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../../payments/offers.ts";
 import { transferred } from "../../payments/transfers.ts";
@@ -88,7 +89,6 @@ import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../uni
 import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
 import { endRecall, openRecall } from "../../unit-lifecycle/recall-spread.ts";
 import { linkInput } from "../../unit-lifecycle/recalls.ts";
-import { lotLost, writeOff } from "../../lot-lifecycle/write-offs.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct, owner: acct }, named("by", "owner"));

@@ -1,5 +1,6 @@
 import { must } from "@touchmark/core";
 import type { Op } from "../../../../src/modules/all.ts";
+import { unitePositions } from "../../../../src/modules/lot-lifecycle/positions.ts";
 import type { Positions } from "../../../../src/records/materials.ts";
 import { show } from "../encoding.ts";
 import { type Model, type ModelLot, type OracleContext, SAFE_MAX } from "../model.ts";
@@ -78,7 +79,7 @@ export function hasFailed(model: Model, id: string): boolean {
 export function removeFromLot(
   ctx: OracleContext,
   id: string,
-  total: "consumed" | "moved" | "lost",
+  total: "consumed" | "moved" | "lost" | "reversed",
   quantity: bigint,
   named?: Positions,
 ): Positions | undefined {
@@ -86,7 +87,7 @@ export function removeFromLot(
   const { taken, rest } = dividePieces(ctx, lot.positions, quantity, named);
   const left = lot.left - quantity;
   const status = left === 0n ? "EXHAUSTED" : lot.status;
-  ctx.model.lots.set(id, { ...lot, left, [total]: lot[total] + quantity, positions: rest, status });
+  ctx.model.lots.set(id, { ...lot, left, [total]: (lot[total] ?? 0n) + quantity, positions: rest, status });
   return taken;
 }
 
@@ -328,6 +329,19 @@ function rescind(ctx: OracleContext, op: OpOf<"lot.rescind">): Effect {
   };
 }
 
+export function writeOff(ctx: OracleContext, id: string, quantity: bigint, named?: Positions): void {
+  const { owner, status, certificates } = lotOf(ctx.model, id);
+  const positions = removeFromLot(ctx, id, "lost", quantity, named);
+  const earlier = ctx.model.series.writeOffs.get(`${owner} ${id}`);
+  ctx.model.series.writeOffs.set(`${owner} ${id}`, {
+    quantity: (earlier?.quantity ?? 0n) + quantity,
+    positions: positions && unitePositions(earlier?.positions ?? [], positions),
+    certificates: earlier?.certificates ?? certificates,
+    wasQuarantined: status === "QUARANTINED" || earlier?.wasQuarantined === true,
+  });
+  ctx.emit("lot.lost", { lot: id, owner, quantity, positions });
+}
+
 function lose(ctx: OracleContext, op: OpOf<"lot.lose">): Effect {
   const quantity = BigInt(op.quantity);
   const view = readOwnLot(ctx, show(op.lot));
@@ -339,8 +353,7 @@ function lose(ctx: OracleContext, op: OpOf<"lot.lose">): Effect {
   ctx.check(quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
   return () => {
     dropExpiredOffer(ctx, view);
-    removeFromLot(ctx, id, "lost", quantity, positions);
-    ctx.emit("lot.lost", { lot: id, owner: lot.owner, quantity, positions });
+    writeOff(ctx, id, quantity, positions);
   };
 }
 

@@ -3,6 +3,7 @@ import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
 import type { Effect, OpOf } from "../modules/payments.ts";
 import * as batches from "./batches.ts";
+import { countLot, restoreLot } from "./counts.ts";
 import * as parts from "./parts.ts";
 import * as purchases from "./purchases.ts";
 import { amend, reverse } from "./reversals.ts";
@@ -12,6 +13,7 @@ type Handler<T> = (ctx: OracleContext, op: T) => void;
 
 const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "part.register": parts.register,
+  "part.correct": parts.correct,
   "part.share": parts.share,
   "part.map": parts.map,
   "part.unmap": parts.unmap,
@@ -22,6 +24,8 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "job.amend": amend,
   "batch.inspect": batches.inspect,
   "lot.import": batches.importRows,
+  "lot.restore": restoreLot,
+  "lot.count": countLot,
   "lot.quarantine": batches.quarantine,
   "lot.release": batches.release,
   "piece.convert": batches.convert,
@@ -35,6 +39,7 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "shipment.despatch": shipments.despatch,
   "shipment.handOver": shipments.handOver,
   "shipment.reportBreach": shipments.reportBreach,
+  "shipment.allowReversal": shipments.allowReversal,
   "shipment.takeBack": shipments.takeBack,
   "shipment.receive": shipments.receive,
 };

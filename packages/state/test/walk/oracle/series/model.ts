@@ -15,6 +15,13 @@ interface ModelBatch {
   readonly seed: Uint8Array | undefined;
 }
 
+interface ModelWriteOff {
+  readonly quantity: bigint;
+  readonly positions: Positions | undefined;
+  readonly certificates: readonly string[];
+  readonly wasQuarantined: boolean;
+}
+
 export interface ModelLine extends LineTerms {
   readonly inTransit: bigint;
   readonly received: bigint;
@@ -41,6 +48,9 @@ export interface ModelShipment extends Pick<Shipment, "until" | "logger" | "stat
   readonly carriers: readonly string[];
   readonly order: string | undefined;
   readonly despatchedAt: bigint;
+  readonly isReversalAllowed?: boolean;
+  /** Set while a reversed shipment has no breach. */
+  readonly reversedAt?: bigint | undefined;
   readonly items: readonly ModelItem[];
 }
 
@@ -58,6 +68,8 @@ export class SeriesModel {
   batches = new Map<string, ModelBatch>();
   /** What can still return, keyed by batch and lot. */
   inputs = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
+  /** Keyed by company and lot. */
+  writeOffs = new Map<string, ModelWriteOff>();
   /** The pieces with which each serialised lot was created. */
   initialPieces = new Map<string, Positions>();
   /** The piece from which each unit was converted. */
@@ -73,6 +85,7 @@ export class SeriesModel {
     copy.names = new Set(this.names);
     copy.imports = new Map(this.imports);
     copy.inputs = new Map(this.inputs);
+    copy.writeOffs = new Map(this.writeOffs);
     copy.batches = new Map(this.batches);
     copy.initialPieces = new Map(this.initialPieces);
     copy.unitPieces = new Map(this.unitPieces);

@@ -43,6 +43,14 @@ export function register(ctx: OracleContext, { parts, currency }: OpOf<"part.reg
   }
 }
 
+export function correct(ctx: OracleContext, op: OpOf<"part.correct">): void {
+  const [{ model }, id] = [ctx, show(op.version)];
+  checkOwnPart(ctx, id);
+  const isUsed = [...model.lots.values(), ...model.jobs.values()].some((it) => it.version === id);
+  ctx.check(!isUsed || op.unit === unitOf(model, id), "WRONG_STATUS");
+  model.series.partUnits.set(id, op.unit);
+}
+
 export function share(ctx: OracleContext, op: OpOf<"part.share">): void {
   ctx.check(show(op.with) !== ctx.acting, "SAME_PARTY");
   for (const version of op.versions.map(show)) {

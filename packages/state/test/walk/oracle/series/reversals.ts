@@ -58,7 +58,7 @@ export function reverse(ctx: OracleContext, op: OpOf<"batch.reverse">): void {
     ctx.check(["OPEN", "BLOCKED", "QUARANTINED"].includes(status), "WRONG_STATUS");
     ctx.check(quantity > 0n, "QUANTITY_ZERO");
     ctx.check(quantity <= left - reserved, "QUANTITY_EXCEEDED");
-    removeFromLot(ctx, view.id, "lost", quantity, op.positions);
+    removeFromLot(ctx, view.id, "reversed", quantity, op.positions);
   }
   for (const it of op.returned) restore(ctx, id, it, quantity, batch.remaining);
   model.series.batches.set(id, { ...batch, remaining: batch.remaining - quantity });

@@ -58,12 +58,18 @@ export function despatch(ctx: OracleContext, op: OpOf<"shipment.despatch">): voi
   ctx.model.series.shipments.set(id, { ...terms, carriers: [], despatchedAt: now, status: "IN_TRANSIT" });
 }
 
-function readShipment(ctx: OracleContext, id: Uint8Array): ModelShipment | undefined {
+function readingPeriod({ logger }: ModelShipment): bigint {
+  return logger === undefined ? 0n : 14n * DAY;
+}
+
+function readShipment(ctx: OracleContext, id: Uint8Array, isReading = false): ModelShipment | undefined {
   const shipment = ctx.model.series.shipments.get(show(id));
   ctx.check(shipment !== undefined, "NOT_FOUND");
   if (shipment === undefined) return undefined;
   const { sender, receiver, carriers, status } = shipment;
-  const isUnderWay = status === "IN_TRANSIT" || status === "QUARANTINED";
+  const isLate =
+    isReading && shipment.reversedAt !== undefined && ctx.now <= shipment.until + readingPeriod(shipment);
+  const isUnderWay = isLate || status === "IN_TRANSIT" || status === "QUARANTINED";
   ctx.check([sender, receiver, ...carriers].includes(ctx.acting ?? ""), "NOT_YOURS");
   ctx.check(isUnderWay, "WRONG_STATUS");
   return isUnderWay ? shipment : undefined;
@@ -83,15 +89,20 @@ export function handOver(ctx: OracleContext, op: OpOf<"shipment.handOver">): voi
 }
 
 export function reportBreach(ctx: OracleContext, op: OpOf<"shipment.reportBreach">): void {
-  const shipment = readShipment(ctx, op.shipment);
+  const shipment = readShipment(ctx, op.shipment, true);
   if (shipment === undefined) return;
   const limit = shipment.logger?.limits.find((it) => it.measure === op.measure);
-  ctx.check(shipment.status === "IN_TRANSIT", "WRONG_STATUS");
+  ctx.check(shipment.status !== "QUARANTINED", "WRONG_STATUS");
+  ctx.check(op.at <= (shipment.reversedAt ?? op.at), "NOT_A_BREACH");
   ctx.check(limit !== undefined && (op.value < limit.min || op.value > limit.max), "NOT_A_BREACH");
   ctx.check(op.at >= shipment.despatchedAt, "NOT_A_BREACH");
   ctx.check(op.at <= ctx.now + ctx.parameter("skew"), "DEADLINE_OUT_OF_BOUNDS");
   ctx.newId("rcll");
-  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "QUARANTINED" });
+  ctx.model.series.shipments.set(show(op.shipment), {
+    ...shipment,
+    status: shipment.reversedAt === undefined ? "QUARANTINED" : "TAKEN_BACK",
+    reversedAt: undefined,
+  });
 }
 
 function statusOnArrival({ status }: ModelShipment) {
@@ -102,13 +113,23 @@ export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): voi
   const shipment = readShipment(ctx, op.shipment);
   if (shipment === undefined) return;
   ctx.check(ctx.acting === shipment.sender, "NOT_YOURS");
-  const delay = shipment.logger !== undefined && shipment.status === "IN_TRANSIT" ? 14n * DAY : 0n;
-  ctx.check(ctx.now > shipment.until + delay, "WRONG_STATUS");
+  const delay = !op.reason && shipment.status === "IN_TRANSIT" ? readingPeriod(shipment) : 0n;
+  const isEarly =
+    op.reason !== undefined && (shipment.carriers.length === 0 || shipment.isReversalAllowed === true);
+  const reversedAt = op.reason && shipment.status === "IN_TRANSIT" ? ctx.now : undefined;
+  ctx.check(isEarly || ctx.now > shipment.until + delay, "WRONG_STATUS");
   for (const item of shipment.items) {
     if (item.lot !== undefined) setStatus(ctx.model, item.lot, statusOnArrival(shipment));
     if (shipment.order !== undefined) deliver(ctx, shipment.order, item, { inTransit: -item.quantity });
   }
-  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "TAKEN_BACK" });
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "TAKEN_BACK", reversedAt });
+}
+
+export function allowReversal(ctx: OracleContext, op: OpOf<"shipment.allowReversal">): void {
+  const shipment = readShipment(ctx, op.shipment);
+  if (shipment === undefined) return;
+  ctx.check(ctx.acting === shipment.receiver, "NOT_YOURS");
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, isReversalAllowed: true });
 }
 
 type Difference = OpOf<"shipment.receive">["differences"][number];
