@@ -48,6 +48,11 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
   ["QUANTITY_ZERO QUANTITY_EXCEEDED PIECES_MISMATCH", "lot.merge", "It takes all of each open lot."],
   ["KIT_MISMATCH AMOUNT_ZERO", "batch.declare lot.import", "It has no kit, and skips zero."],
   ["QUANTITY_ZERO QUANTITY_EXCEEDED", "piece.convert", "It takes one piece from an open, unreserved lot."],
+  [
+    "QUANTITY_ZERO QUANTITY_EXCEEDED PIECES_MISMATCH LIST_FULL",
+    "lot.inspect",
+    "It splits off all that is unreserved.",
+  ],
   ["STEPS_MISSING", "batch.declare", "It refuses a version that requires steps."],
   ["PROGRAMME_MISMATCH NOT_IN_PERIOD CAPACITY_EXCEEDED", "lot.import", "It has no programme."],
   ["LOT_RECALLED LOT_BLOCKED RECALLS_PENDING LIST_FULL", "lot.import", "It has no inputs."],

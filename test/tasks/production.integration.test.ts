@@ -124,6 +124,32 @@ taskStories("production", {
     expect(await story.run("unit show X01 --as mia")).toContain("The batch failed its inspection");
   },
 
+  async "a failed lot is partly scrapped and partly reworked, and its receiver sees the decision"(story) {
+    await story.run("part create BRG --as mia");
+    await story.run("production lot import BRG 50 --number BRG-77 --as mia");
+    await story.example(production.inspectLot);
+    expect(await story.run("inbox --as mia")).toContain("scrap a failed lot");
+    await story.interrupted(
+      "production lot decide BRG-77 --decision scrap --quantity 5 --reason Cracked --as mia",
+    );
+    const { lot } = await story.example(production.decideLot);
+    expect(await story.run("inbox --as mia")).toContain("Inspect a reworked lot");
+    await story.run("production lot inspect BRG-77 --verdict pass --as mia");
+    await story.run("production lot release BRG-77 --as mia");
+    expect(await story.run("production stock --part BRG --as mia")).toMatch(/45pcs.*Failure resolved/s);
+    await story.run("production lot transfer BRG-77 --to max --as mia");
+    expect(await story.run(`production lot show ${lot} --as max`)).toContain("reworked");
+    await story.run(`production lot accept ${lot} --acknowledge-warnings --as max`);
+  },
+
+  async "a certifier agrees to the use of a lot that it failed"(story) {
+    const { lot = "" } = await story.json("production lot create PEEK 1kg --as sue");
+    await story.run(`certification certificate create lot ${lot} --verdict fail --as certifier`);
+    await story.run(`production lot decide ${lot} --decision use-as-is --reason Prototypes --as sue`);
+    await story.example(production.resolveLotFailure, { lot1k3v9x2mq: lot });
+    expect(await story.run(`production lot show ${lot} --as sue`)).toContain("Failure resolved");
+  },
+
   async "jobs make and inspect the units of an order, and a stock job pays its royalty once"(story) {
     await story.run(
       'design create hub.stl --title "Wheel hub" --price 1.00 --policy open --step print --tolerance width=40mm+-0.1mm --as ada',

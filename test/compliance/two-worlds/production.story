@@ -124,6 +124,10 @@ when | who     | action | result
 +1 s | <Cy~Ben> | shipment.receive shipment=outbound differences=[{item=0 missing=0 damaged=<0~9> rejected=0}]
 +1 s | <Sue~Moe> | lot.import rows=[{version=secretChip quantity=<50~600> number=S-1 isQuarantined=no}] -> lot rejects
 +1 s | <Sue~Moe> | batch.inspect batch=rejects result={stated verdict=FAIL} digest=digest(report)
++1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=Q-1 isQuarantined=no}] -> lot incoming
++1 s | Mia | lot.split lot=incoming quantities=[<5~60>] -> lot burred
++1 s | Mia | lot.inspect lot=burred verdict=FAIL reworked=[] digest=digest(<one~two>) -> rcll burrs
++1 s | Mia | lot.decide lot=burred failures=[burrs] decision=<useAsIs~return> reason=<Timer~Driver>
 +1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=S-1 isQuarantined=no}] -> lot timers
 +1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=S-9 isQuarantined=no}] -> lot spares
 +1 s | Mia | batch.declare version=board quantity=<10~30> number=B-3 scrap=0 consumed=[{lot=timers quantity=<20~90>}] -> job mistaken, lot mistake

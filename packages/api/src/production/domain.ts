@@ -2,7 +2,7 @@ import type { Domain } from "../declaration/domain.ts";
 
 export const productionDomain = {
   name: "production",
-  inboxActions: ["job.start", "job.finish", "lot.accept", "machine.accept"],
+  inboxActions: ["job.start", "job.finish", "lot.accept", "machine.accept", "lot.decide", "lot.inspect"],
   movementReasons: ["production"],
   holdPurposes: ["jobRoyalties"],
 } as const satisfies Domain;

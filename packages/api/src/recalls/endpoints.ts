@@ -52,6 +52,7 @@ const warning = tuple({
     "recallsPending",
     "inspectionFailed",
     "transportBreach",
+    "failureResolved",
   ]),
   /** The id of the recall or the certificate, or else of the record itself. */
   source: idText(),

@@ -5,6 +5,7 @@
 import { type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
 import {
   assemblyFlags,
+  describeDecision,
   type Keyspace,
   type PublicSeal,
   type PublicUnit,
@@ -297,8 +298,13 @@ class AuthenticityCheck {
   }
 
   private recallReasons(): readonly AuthenticityReason[] {
-    return [...this.recalls.values()].filter(isUnrepaired).map(({ id, record, isInPart }) => {
-      if (record.cause !== "recall") return reasonOf(CAUSE_CODES[record.cause], idToText("rcll", id));
+    return [...this.recalls.values()].filter(isUnrepaired).map(({ id, record, isInPart, decision }) => {
+      if (record.cause !== "recall")
+        return reasonOf(
+          CAUSE_CODES[record.cause],
+          idToText("rcll", id),
+          decision && describeDecision(record, decision),
+        );
       return reasonOf(isInPart ? "PART_RECALLED" : "RECALLED", idToText("rcll", id), record.reason);
     });
   }

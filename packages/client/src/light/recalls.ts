@@ -3,6 +3,7 @@ import type { Id } from "@touchmark/core";
 import {
   type AcceptedRemedy,
   type Keyspace,
+  type MarkDecision,
   type Recall,
   type RecallSubject,
   recallCounts,
@@ -16,6 +17,7 @@ export interface OpenRecall {
   readonly record: Recall;
   /** The recall applies to an installed part, which the mark does not name. */
   readonly isInPart: boolean;
+  readonly decision?: MarkDecision | undefined;
 }
 
 export interface UnitRecall extends OpenRecall {
@@ -48,6 +50,7 @@ export async function* openRecallsOn(
     if (mark === undefined) continue;
     const record = await read(recalls, mark.recall);
     if (record === undefined) throw new ClientError("UNPROVEN", recalls.name, "a counted recall is missing");
-    if (record.status === "OPEN") yield { id: mark.recall, record, isInPart: mark.isInPart };
+    if (record.status === "OPEN")
+      yield { id: mark.recall, record, isInPart: mark.isInPart, decision: mark.decision };
   }
 }

@@ -46,8 +46,8 @@ function lotEncoding(event: EventOf<"lot.gtinAssigned" | "lot.gtinRemoved">): Js
 }
 
 /** Names the record, because a GTIN and batch number would include the batch's other lots. */
-function quarantineEvent(
-  { lot, owner }: EventOf<"lot.quarantined" | "lot.quarantineEnded">,
+function heldLotEvent(
+  { lot, owner }: Pick<EventOf<"lot.quarantined">, "lot" | "owner">,
   fields: JsonObject,
 ): EventBody {
   return lotEvent({ epcClass: recordUri("lot", lot) }, { ...fields, ...heldBy(owner) });
@@ -87,8 +87,21 @@ export const LOT_MAPPINGS: Mappings = {
     measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning", "inactive") }),
   "lot.blocked": (it, facts) => lotEvent(wholeLot(facts, it.lot), step("holding", "non_sellable_other")),
   "lot.unblocked": (it, facts) => lotEvent(wholeLot(facts, it.lot), step("other", "active")),
-  "lot.quarantined": (it) => quarantineEvent(it, step("holding", "non_sellable_other")),
-  "lot.quarantineEnded": (it) => quarantineEvent(it, step("other", "active")),
+  "lot.quarantined": (it) => heldLotEvent(it, step("holding", "non_sellable_other")),
+  "lot.quarantineEnded": (it) => heldLotEvent(it, step("other", "active")),
+  "lot.inspected": (it) =>
+    heldLotEvent(it, step("inspecting", it.verdict === "PASS" ? "conformant" : "non_conformant")),
+  "lot.decided": (it) =>
+    heldLotEvent(it, { ...step("other", "non_conformant"), "touchmark:decision": it.decision }),
+  "lot.resolved": (it) =>
+    lotEvent(
+      { epcClass: recordUri("lot", it.lot) },
+      {
+        ...step("inspecting", it.decision === "rework" ? "conformant" : "non_conformant"),
+        "touchmark:inspector": recordUri("acct", it.by),
+        "touchmark:decision": it.decision,
+      },
+    ),
   "lot.gtinAssigned": (it, facts) =>
     lotEvent(wholeLot(facts, it.lot), { ...step("encoding"), ...lotEncoding(it) }),
   "lot.gtinRemoved": (it, facts) =>

@@ -265,6 +265,11 @@ const lot = tuple({
 });
 export type Lot = ValueOf<typeof lot>;
 
+/** QU-3: whether the labels of goods that have left the lot could show its marks, and so a decision about the rest. */
+export function sharesLabels({ left, registered, positions, batch, parents }: Lot): boolean {
+  return left < registered && (positions !== undefined || (batch !== undefined && parents.length === 0));
+}
+
 /** U-21: the summary of a lot and its ancestors that an open passport shows. A programme would name the supplier. */
 const publicLot = tuple({
   suppliers: list(acct, 0, PRODUCERS_MAX),

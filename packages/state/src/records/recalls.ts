@@ -76,6 +76,8 @@ const recall = tuple({
   status: choice(["OPEN", "WITHDRAWN"]),
   /** RC-16: the issuer does not speak for the design, so only the pages of its own GTINs show the notice. */
   isByOtherMaker: trailing(boolean),
+  /** QU-5: the owner of the goods cannot resolve this failure. */
+  isByLaboratory: trailing(boolean),
 });
 export type Recall = ValueOf<typeof recall>;
 const noticeSpace = keyspace("recalls", 220, recallId, recall, {
@@ -114,15 +116,18 @@ export type RecallSubject = ValueOf<typeof recallSubject>;
 /** As many as the items of a shipment. */
 const QUALITY_SUBJECTS_MAX = 256;
 
+const qualitySource = tuple({
+  originator: acct,
+  subjects: list(recallSubject, 1, QUALITY_SUBJECTS_MAX),
+  /** QU-5: the standard under which a laboratory or a certifier found the failure. */
+  standard: trailing(idSchema("stnd")),
+  /** QU-2: the lot of an incoming inspection, and how many links it had before. */
+  inspected: trailing(tuple({ lot: lotId, links: countSchema })),
+});
+export type QualitySource = ValueOf<typeof qualitySource>;
+
 /** RC-19: the goods that a failure or a breach marked first, and the participant that pays for its spreading. */
-export const qualitySources = keyspace(
-  "qualitySources",
-  719,
-  recallId,
-  tuple({ originator: acct, subjects: list(recallSubject, 1, QUALITY_SUBJECTS_MAX) }),
-  "operator",
-  "blinded",
-);
+export const qualitySources = keyspace("qualitySources", 719, recallId, qualitySource, "operator", "blinded");
 
 // RC-2: each subject has a list of its open marks. A bounded list would let one issuer fill it and keep another
 // issuer's recall out.
@@ -136,15 +141,46 @@ const markCounts = tuple({
   added: countSchema,
   /** RC-13: the timer has yet to copy some marks to the subject, or to one of its installed parts. */
   isPending: boolean,
+  /** QU-4: how many of the open marks are resolved failures. Absent if zero. */
+  resolved: trailing(countSchema),
 });
 export type MarkCounts = ValueOf<typeof markCounts>;
 /** Absent if the subject has never been marked. */
 export const recallCounts = keyspace("recallCounts", 221, recallSubject, markCounts, "label");
 
+/** QU-3: what an owner can decide about a failure. */
+export const OWNER_DECISIONS = ["useAsIs", "rework", "return", "scrap"] as const;
+export const markDecision = choice([...OWNER_DECISIONS, "accepted", "reworked"]);
+export type MarkDecision = ValueOf<typeof markDecision>;
+
+export function isResolved(decision: MarkDecision | undefined): boolean {
+  return decision === "accepted" || decision === "reworked";
+}
+
+const DECISION_TEXTS: Readonly<Record<MarkDecision, string>> = {
+  useAsIs: "use as is, if the laboratory agrees",
+  rework: "rework, which has not passed an inspection yet",
+  return: "return to the supplier",
+  scrap: "scrap",
+  accepted: "use as is",
+  reworked: "reworked, and passed a new inspection",
+};
+
+export function describeDecision({ isByLaboratory }: Recall, decision: MarkDecision): string {
+  const author = isByLaboratory && isResolved(decision) ? "the laboratory or its standards body" : "an owner";
+  return `Decision by ${author}: ${DECISION_TEXTS[decision]}`;
+}
+
+/** QU-6: the reason of a notice, and the decision about one of its marks. */
+export function describeMark(notice: Recall, decision: MarkDecision | undefined): string {
+  return decision === undefined ? notice.reason : `${notice.reason}. ${describeDecision(notice, decision)}`;
+}
+
 const recallMark = tuple({
   recall: recallId,
   /** RC-5: the recall applies to an installed part, and not to the assembly itself. */
   isInPart: boolean,
+  decision: trailing(markDecision),
 });
 export type RecallMark = ValueOf<typeof recallMark>;
 /** The last mark takes the index of a removed one. */
@@ -427,7 +463,7 @@ export function refusalOfMarks(counts: MarkCounts | undefined, acknowledged: num
   if (counts.blocks > 0) return "LOT_BLOCKED";
   // A mark that has yet to arrive could be a block.
   if (counts.isPending) return "RECALLS_PENDING";
-  return counts.open > 0 && counts.added !== acknowledged ? "LOT_RECALLED" : undefined;
+  return counts.open > (counts.resolved ?? 0) && counts.added !== acknowledged ? "LOT_RECALLED" : undefined;
 }
 
 export const recallsManifest = {

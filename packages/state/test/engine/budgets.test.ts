@@ -344,6 +344,15 @@ describe("essential transactions", () => {
     expect(codes).toEqual([...Array.from({ length: 10 }, () => "ok"), "TOO_MANY_OPEN"]);
   });
 
+  test("QU-7 quarantine and inspections use the reserve until it is used up too", () => {
+    const ledger = new Ledger();
+    send(ledger, "Cy", ["lot.merge"], 48 * MIB);
+    for (const name of ["lot.quarantine", "lot.inspect", "batch.inspect", "job.inspect"])
+      expect(send(ledger, "Cy", [name]), name).toBe("NOT_FOUND");
+    expect(send(ledger, "Cy", ["lot.release"])).toBe("DAILY_BUDGET");
+    expect(flood(ledger, "Cy", "lot.inspect")).toBeLessThan(MIB);
+  });
+
   test("L-57 the reserve is small, and pays for no large, mixed or routine transaction", () => {
     const ledger = new Ledger();
     flood(ledger, "Cy");

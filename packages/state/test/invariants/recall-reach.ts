@@ -1,8 +1,9 @@
-/** RC-3, RC-5: compares the marks with a search of the records' own references. It reads no forward link. */
+/** RC-3, RC-5: compares the marks with a search of the records' own references. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
 import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
 import { batchDetails, batches, lots, recoveredFrom } from "../../src/records/materials.ts";
 import {
+  forwardLinks,
   jobPeriods,
   qualitySources,
   type Recall,
@@ -51,6 +52,23 @@ function withReturns(reader: Reader, edges: Edges, { openedAt }: Recall): Edges 
     if (openedAt <= must(viewOf(reader).get(lots, id), "a lot").registeredAt)
       for (const from of sources) all.set(hex(from), [...(all.get(hex(from)) ?? []), { to: hex(id) }]);
   return all;
+}
+
+/** QU-2: only the links show which records came from a lot after its incoming inspection. */
+function withInspection(reader: Reader, edges: Edges, recall: Id<"rcll">): Edges {
+  const view = viewOf(reader);
+  const source = view.get(qualitySources, recall);
+  if (source?.inspected === undefined) return edges;
+  const from = { kind: "lot", id: source.inspected.lot } as const;
+  const failed = hex(must(source.subjects[0], "the failed lot").id);
+  const earlier = Array.from({ length: source.inspected.links }, (_, index) =>
+    must(view.get(forwardLinks, { from, index }), "a link"),
+  );
+  const ownJobs = earlier.filter(
+    (it) => it.kind === "job" && hex(must(view.get(jobs, it.id), "a job").maker) === hex(source.originator),
+  );
+  const later = (edges.get(failed) ?? []).filter(({ to }) => !earlier.some((it) => hex(it.id) === to));
+  return new Map(edges).set(failed, [...later, ...ownJobs.map((it) => ({ to: hex(it.id) }))]);
 }
 
 function search(edges: Edges, starts: Iterable<string>, excluded: readonly string[]): ReadonlySet<string> {
@@ -118,10 +136,11 @@ export function* reachFaults(reader: Reader): Iterable<string> {
     const waiting = waits.filter((it) => hex(it.recall) === name).map((it) => hex(it.subject.id));
     if (recall.status === "WITHDRAWN" && waiting.length > 0)
       yield `recall ${name}: waits although it is withdrawn`;
-    const own = search(withReturns(reader, madeInto, recall), startsOf(reader, id, recall, marked), [
-      ...repaired,
-      ...waiting,
-    ]);
+    const own = search(
+      withInspection(reader, withReturns(reader, madeInto, recall), id),
+      startsOf(reader, id, recall, marked),
+      [...repaired, ...waiting],
+    );
     const affected = search(installedIn, own, []);
     const uncopied = uncopiedUnits(reader, id);
     for (const it of marked.keys()) if (!affected.has(it)) yield `recall ${name}: must not mark ${it}`;

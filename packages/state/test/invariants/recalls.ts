@@ -35,6 +35,9 @@ function* markFaults(reader: Reader): Iterable<string> {
   const counted = [...readAll(reader, recallCounts)].reduce((sum, [, { open }]) => sum + open, 0);
   if (counted !== marks.length || [...readAll(reader, recallMarkIndexes)].length !== marks.length)
     yield `${marks.length} marks are stored, which differs from their counts or indexes`;
+  const resolved = [...readAll(reader, recallCounts)].reduce((sum, [, it]) => sum + (it.resolved ?? 0), 0);
+  if (resolved !== marks.filter(([, it]) => it.decision === "accepted" || it.decision === "reworked").length)
+    yield `${resolved} marks are counted as resolved, which differs from their decisions`;
   for (const [{ subject, index }, { recall }] of marks) {
     const isListed =
       index < (view.get(recallCounts, subject)?.open ?? 0) && view.get(recalls, recall) !== undefined;

@@ -22,6 +22,7 @@ import { PAYMENTS } from "./payments.ts";
 import { PIECES } from "./pieces.ts";
 import { PURCHASES } from "./purchases.ts";
 import { PURCHASING } from "./purchasing.ts";
+import { QUALITY } from "./quality.ts";
 import { RECALLS_AND_CODES } from "./recalls.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
 import { REVIEWS } from "./reviews.ts";
@@ -60,6 +61,7 @@ export const CASES: readonly Case[] = [
   ...BATCHES,
   ...UNITS,
   ...PIECES,
+  ...QUALITY,
   ...GTINS,
   ...REVIEWS,
   ...PURCHASING,

@@ -28,6 +28,7 @@ import { orderActions } from "./actions/orders.ts";
 import { partActions, recallPart } from "./actions/parts.ts";
 import { paymentActions } from "./actions/payments.ts";
 import { purchasingActions } from "./actions/purchasing.ts";
+import { qualityActions } from "./actions/quality.ts";
 import { recallActions } from "./actions/recalls.ts";
 import { remanufactureActions, replenishStock } from "./actions/remanufacture.ts";
 import { reviewActions } from "./actions/reviews.ts";
@@ -46,6 +47,7 @@ export const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...identityActions,
   ...certificationActions,
   ...materialActions,
+  ...qualityActions,
   ...designActions,
   ...licenceActions,
   ...remanufactureActions,
@@ -165,6 +167,11 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
   payments: new ActionPicker(paymentActions),
   channels: MAIN_CHAIN_THEME,
   series: SERIES_THEME,
+  quality: new ActionPicker(
+    ...Array.from({ length: 8 }, () => qualityActions),
+    actionsMatching(/^(?:lot\.(?:register|import|split|merge|release|offer|accept)|batch\.|part\.register)/),
+    actionsMatching(/^(?:standard\.publish|accreditation\.grant|assessor\.appoint)$/),
+  ),
   corrections: new ActionPicker(
     actionsMatching(/^(?:part\.register|lot\.(?:import|split)|batch\.|job\.amend)/),
   ),

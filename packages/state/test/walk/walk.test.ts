@@ -72,6 +72,17 @@ test.each([
   expect(missing).toEqual([]);
 });
 
+test("QU-2 QU-3 QU-5 invariants hold in short walks that fail lots and decide about them", () => {
+  let missing = ["lot.inspect", "lot.decide", "lot.resolve"];
+  for (let seed = 1; missing.length > 0 && seed <= FOCUSED_WALKS_MAX; seed++) {
+    const result = walk(seed, { ops: 300, focus: "quality" });
+    summary.add(result);
+    expect(lines(result)).toEqual([]);
+    missing = missing.filter((it) => timesOf(result.coverage, it, "ok") === 0);
+  }
+  expect(missing).toEqual([]);
+});
+
 test("CO-2 CO-3 CO-8 invariants hold in a short walk that declares, reverses and amends batches", () => {
   const result = walk(1, { ops: 200, focus: "corrections" });
   summary.add(result);

@@ -43,6 +43,7 @@ export type Focus =
   | "payments"
   | "channels"
   | "series"
+  | "quality"
   | "corrections";
 
 /** An operation and the key that sends it. */

@@ -329,7 +329,7 @@ export const inspectBatch = task({
   title: "Inspect a sample",
   summary: "Give a batch a verdict from a sample",
   details:
-    "A failure is final, and puts the batch's first lot in quarantine. Every holder of the goods gets a warning.",
+    "A failure is final, and puts the batch's first lot in quarantine for a decision. Every holder of the goods gets a warning.",
   examples: ["LOT-2031 --sample 50 --defective 1 --accept 2 --as mia"],
   input: {
     batch: batchField().positional(),

@@ -33,6 +33,8 @@ export const productionDomain: Domain = {
     "job.inspected": "Unit inspected",
     "job.produced": "Output recorded",
     "lot.consumed": "Used in production",
+    "lot.decided": "Decision about a failure",
+    "lot.resolved": "Failure resolved",
     "lot.lost": "Written off",
     "lot.movedInto": "Moved to another lot",
     "lot.quarantined": "Put in quarantine",
@@ -49,6 +51,8 @@ export const productionDomain: Domain = {
     "job.start": { summary: "Start a job" },
     "job.finish": { summary: "Finish a job" },
     "lot.accept": { summary: "Accept a lot", departments: ["warehouse"] },
+    "lot.decide": { summary: "Use, rework, return or scrap a failed lot", departments: ["quality"] },
+    "lot.inspect": { summary: "Inspect a reworked lot", departments: ["quality"] },
     "machine.accept": { summary: "Accept a machine" },
   } satisfies InboxTexts<"production">,
 };

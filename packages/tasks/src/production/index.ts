@@ -4,6 +4,7 @@ export { inspectUnits, type MeasuredCharacteristic } from "./inspections.ts";
 export { finishJob, recordStep } from "./job-finish.ts";
 export type { JobTarget } from "./job-plans.ts";
 export * from "./jobs.ts";
+export * from "./lot-quality.ts";
 export {
   acceptLot,
   blockLot,

@@ -6,12 +6,15 @@ import {
   acceptedBy,
   type BillLines,
   batches,
+  isResolved,
   type Lot,
   type LotQuantities,
   lots,
   partLine,
   partMappings,
   partSources,
+  recallMarkIndexes,
+  recallMarks,
   versionsOfLine,
 } from "@touchmark/state";
 import { type NamedLine, nameLines, readBillLines } from "../records/bill-lines.ts";
@@ -38,7 +41,13 @@ export async function readLotLines(client: TaskClient, version: Id<"vers">): Pro
   );
 }
 
-/** The caller's open, unexpired lots that meet a condition. It omits those of failed batches (BA-6). */
+async function isResolvedOn(client: TaskClient, id: Id<"lot">, recall: Id<"rcll">): Promise<boolean> {
+  const subject = { kind: "lot", id } as const;
+  const index = await client.get(recallMarkIndexes, { recall, subject });
+  return index !== undefined && isResolved((await client.get(recallMarks, { subject, index }))?.decision);
+}
+
+/** The caller's open, unexpired lots that meet a condition. It omits those of failed batches, unless resolved (QU-4). */
 export async function findOpenLots(client: TaskClient, where: (lot: Lot) => boolean) {
   const isUsable = (it: Lot, me: Id<"acct">) =>
     equalBytes(it.owner, me) &&
@@ -48,7 +57,7 @@ export async function findOpenLots(client: TaskClient, where: (lot: Lot) => bool
   const found: Found<"lot", Lot>[] = [];
   for (const it of await findMine(client, lots, isUsable)) {
     const batch = it.record.batch && (await client.get(batches, it.record.batch));
-    if (batch?.verdict !== "FAIL") found.push(it);
+    if (batch?.failure === undefined || (await isResolvedOn(client, it.id, batch.failure))) found.push(it);
   }
   return found;
 }

@@ -5,6 +5,7 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import {
   acknowledgementOfLot,
+  describeMark,
   type Job,
   jobAcknowledgements,
   type Recall,
@@ -70,7 +71,7 @@ async function describe(client: Reader, { lot, code }: MarkedLot): Promise<strin
   if (code === "RECALLS_PENDING") return `the ledger is still copying recalls to ${name}`;
   const notices: Recall[] = [];
   for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id: lot }))
-    notices.push(it.record);
+    notices.push({ ...it.record, reason: describeMark(it.record, it.decision) });
   if (notices.length === 0) return `${name} still has the mark of a withdrawn recall`;
   const reasons = [...Map.groupBy(notices, (it) => idToText("acct", it.issuer)).values()].flatMap((all) => {
     const shown = all.slice(0, ISSUER_REASONS_MAX).map((it) => it.reason);
@@ -112,7 +113,9 @@ export async function acknowledgeReceivedLots(
     accepted.map((id) => ({ kind: "lot", id }) as const),
   );
   for (const [at, lot] of accepted.entries()) {
-    const code = refusalOfMarks(counts[at], undefined);
+    const marks = counts[at];
+    // QU-6: unlike a job, a receiver also acknowledges resolved failures.
+    const code = refusalOfMarks(marks && { ...marks, resolved: undefined }, undefined);
     // The ledger refuses a blocked or pending lot with or without an acknowledgement.
     if (isAcknowledged || code !== "LOT_RECALLED") continue;
     throw new InputError(

@@ -166,11 +166,15 @@ function requireFree({ left, reserved, unit }: Lot, quantity: number): void {
   );
 }
 
-const piecesField = serialsField(
+export const piecesField = serialsField(
   "The pieces, such as SN-001..SN-005. Leave it out for the first ones",
 ).optional();
 
-async function namedPositions(client: TaskClient, lot: Id<"lot">, serials: readonly string[] | undefined) {
+export async function namedPositions(
+  client: TaskClient,
+  lot: Id<"lot">,
+  serials: readonly string[] | undefined,
+) {
   return serials && (await positionsOf(client, lot, serials));
 }
 

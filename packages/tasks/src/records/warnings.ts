@@ -10,6 +10,7 @@ export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   recalled: "Recalled",
   blocked: "Blocked material",
   inspectionFailed: "Failed inspection",
+  failureResolved: "Failure resolved",
   transportBreach: "Transport breach",
   unitsRecalled: "Some units recalled",
   certificateFailed: "Failed certification",
@@ -50,6 +51,7 @@ const MARK_KINDS: readonly Warning["kind"][] = [
   "recalled",
   "blocked",
   "inspectionFailed",
+  "failureResolved",
   "transportBreach",
   "recallsPending",
 ];

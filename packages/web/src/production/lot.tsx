@@ -37,7 +37,11 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
   const firstLot = stock?.batch ?? id;
   const batch = await client.get(batches, firstLot);
   return {
-    status: stock && <LotStatus id={id} record={stock} />,
+    status: stock ? (
+      <LotStatus id={id} record={stock} />
+    ) : (
+      batch?.verdict === "FAIL" && <QualityBadge status="FAIL" />
+    ),
     description: batch && <DesignTitle version={batch.version} />,
     hasTrace: me !== undefined,
     actions: (
@@ -46,7 +50,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
         {batch && <ButtonLink href={`/p/${idToText("lot", firstLot)}`}>Passport</ButtonLink>}
       </>
     ),
-    primaryTasks: [tasks.acceptLot, tasks.releaseLot],
+    primaryTasks: [tasks.acceptLot, tasks.decideLot, tasks.releaseLot],
     frequentTasks: [tasks.rejectLot, tasks.transferLot, tasks.cancelLotTransfer, tasks.quarantineLot],
     // The public part has no programme, so these two tasks fit anyone who has the label.
     hiddenTasks: me?.roles.some((it) => it === "certifier" || it === "standards")

@@ -42,7 +42,8 @@ function useWarnings(of: WarningProps["of"]) {
   return useLiveRead(read, [ids.join()]);
 }
 
-const toneOf = (kind: Warning["kind"]) => (kind === "unitsRecalled" ? "warning" : "danger");
+const toneOf = (kind: Warning["kind"]) =>
+  kind === "unitsRecalled" || kind === "failureResolved" ? "warning" : "danger";
 
 /** The children appear only once the node has reported that there is no warning. */
 export function WarningBadges({ of, children }: WarningProps & { readonly children?: ComponentChildren }) {

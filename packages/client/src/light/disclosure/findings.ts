@@ -1,5 +1,11 @@
 /** N-483: what the disclosed records say about their subject. */
-import { type Certificate, type CertificateStatus, isQualityCause, type PublicLot } from "@touchmark/state";
+import {
+  type Certificate,
+  type CertificateStatus,
+  describeMark,
+  isQualityCause,
+  type PublicLot,
+} from "@touchmark/state";
 import type { Authenticity, AuthenticityResult } from "../authenticity.ts";
 import type { OpenRecall } from "../recalls.ts";
 
@@ -34,7 +40,12 @@ export function lotFindings(lot: PublicLot, marks: readonly OpenRecall[]): reado
     ...(lot.isBlocked || marks.some((it) => it.record.cause === "block") ? [blocked] : []),
     ...marks
       .filter((it) => isQualityCause(it.record.cause))
-      .map(({ record }): Finding => ({ result: "quality warning", message: `${record.reason}.` })),
+      .map(
+        ({ record, decision }): Finding => ({
+          result: "quality warning",
+          message: `${describeMark(record, decision)}.`,
+        }),
+      ),
   ];
 }
 

@@ -1,6 +1,18 @@
 /** Inbox rules for jobs, lots and machines. */
 
-import { type Job, jobs, type Lot, lots, type Machine, machines } from "@touchmark/state";
+import type { Id } from "@touchmark/core";
+import {
+  describeDecision,
+  isResolved,
+  type Job,
+  jobs,
+  type Lot,
+  lots,
+  type Machine,
+  machines,
+  marksOf,
+  recalls,
+} from "@touchmark/state";
 import type { InboxStages } from "../../indexer/inbox-collector.ts";
 import { entry, type InboxContext, type InboxEntry, isMe, OFFER_EXPIRES } from "../../indexer/inbox-rule.ts";
 
@@ -13,6 +25,19 @@ function* lotEntries(ctx: InboxContext, { offer }: Lot): Iterable<InboxEntry> {
   if (isMe(ctx, offer?.to)) yield entry("lot.accept", offer?.until, OFFER_EXPIRES);
 }
 
+/** QU-3: the next step for a lot in quarantine that has an unresolved failure. */
+function* failureEntries(ctx: InboxContext, { owner }: Lot, id: Id<"lot">): Iterable<InboxEntry> {
+  if (!isMe(ctx, owner)) return;
+  const failures = marksOf(ctx, { kind: "lot", id })
+    .map(({ recall, decision }) => ({ decision, ...ctx.require(recalls, recall) }))
+    .filter((it) => it.cause === "failure" && !isResolved(it.decision));
+  const next = failures.find((it) => it.decision === undefined) ?? failures[0];
+  if (next === undefined) return;
+  const action = next.decision === "rework" && !next.isByLaboratory ? "lot.inspect" : "lot.decide";
+  const decided = next.decision === undefined ? "" : ` ${describeDecision(next, next.decision)}.`;
+  yield entry(action, undefined, `The lot stays in quarantine.${decided}`);
+}
+
 function* machineEntries(ctx: InboxContext, { offer }: Machine): Iterable<InboxEntry> {
   if (isMe(ctx, offer)) yield entry("machine.accept", undefined, "The machine stays with its owner.");
 }
@@ -23,5 +48,6 @@ export const PRODUCTION_INBOX: InboxStages = {
     await inbox.apply("job", jobs, { party, roles: ["maker"], statuses: ["OPEN", "RUNNING"] }, jobEntries);
     await inbox.apply("lot", lots, { party, roles: ["offer"] }, lotEntries);
     await inbox.apply("mach", machines, { party, roles: ["offer"] }, machineEntries);
+    await inbox.apply("lot", lots, { party, roles: ["owner"], statuses: ["QUARANTINED"] }, failureEntries);
   },
 };

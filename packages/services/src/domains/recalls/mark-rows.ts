@@ -4,6 +4,7 @@ import {
   decodeStored,
   holdersOf,
   isEvent,
+  isResolved,
   type Lot,
   type RecallMark,
   type RecallSubject,
@@ -49,9 +50,13 @@ function partyRows(
 }
 
 export function lotMarkRows(state: StateView, id: Id<"lot">, { owner, left, status }: Lot) {
-  const rows = openMarks(state, { kind: "lot", id })?.flatMap(({ recall }) => {
+  const rows = openMarks(state, { kind: "lot", id })?.flatMap(({ recall, decision }) => {
     const row = { subject: idToText("lot", id), recall: idToText("rcll", recall), outcome: status };
-    return partyRows(row, [owner], left > 0 && status !== "WITHDRAWN" ? [owner] : []);
+    return partyRows(
+      row,
+      [owner],
+      left > 0 && status !== "WITHDRAWN" && !isResolved(decision) ? [owner] : [],
+    );
   });
   return rows && { recall_marks: rows };
 }
@@ -76,10 +81,11 @@ export function unitMarkRows(state: StateView, id: Id<"unit">, unit: Unit) {
     recall: idToText("rcll", recall),
     outcome,
   });
-  const marked = marks.flatMap(({ recall, isInPart }) => {
+  const marked = marks.flatMap(({ recall, isInPart, decision }) => {
     const remedy = state.get(remedies, { recall, unit: id })?.kind;
     // An installed part is reported through its top-level assembly.
-    const isWaiting = (isInPart || remedy === undefined) && ["MADE", "LIVE"].includes(unit.status);
+    const isWaiting =
+      !isResolved(decision) && (isInPart || remedy === undefined) && ["MADE", "LIVE"].includes(unit.status);
     const row = rowOf(recall, remedy ?? (isInPart ? IN_PART : unit.status));
     return partyRows(row, [unit.maker, owner, custodian], isWaiting ? [owner, custodian] : []);
   });

@@ -4,7 +4,9 @@ import { bytesToHex, equalBytes, type Id, idFromText, idToText, isRejection, mus
 import {
   type Certificate,
   certificates,
+  describeMark,
   hasFailedInspection,
+  isResolved,
   marksOf,
   type PublicUnit,
   publicLots,
@@ -39,16 +41,29 @@ function recallFindings(state: StateView, subject: RecallSubject, unit?: Id<"uni
     .filter(
       ({ recall, isInPart }) => !unit || isInPart || state.get(remedies, { recall, unit })?.kind !== "repair",
     )
-    .map(({ recall }) => ({ id: recall, ...must(state.get(recalls, recall), "the recall of a mark") }))
+    .map(({ recall, decision }) => ({
+      id: recall,
+      decision,
+      ...must(state.get(recalls, recall), "the recall of a mark"),
+    }))
     .filter((it) => subject.kind !== "product" || !it.isByOtherMaker);
-  const byIssuer = [...Map.groupBy(notices, (it) => `${bytesToHex(it.issuer)} ${it.cause}`).values()];
+  const byIssuer = [
+    ...Map.groupBy(
+      notices,
+      (it) => `${bytesToHex(it.issuer)} ${it.cause} ${isResolved(it.decision)}`,
+    ).values(),
+  ];
   // The issuers alternate, because the caller shortens the list.
   const rounds = Array.from({ length: ISSUER_WARNINGS_MAX }, (_, round) =>
     byIssuer.flatMap((it) => it.slice(-ISSUER_WARNINGS_MAX)[round] ?? []),
   );
-  return rounds.flat().map(({ id, cause, reason }) => {
-    const kind = subject.kind === "product" ? "unitsRecalled" : KINDS[cause];
-    return { kind, source: idToText("rcll", id), detail: reason };
+  return rounds.flat().map(({ id, decision, ...notice }) => {
+    const kind = subject.kind === "product" ? "unitsRecalled" : KINDS[notice.cause];
+    return {
+      kind: isResolved(decision) ? "failureResolved" : kind,
+      source: idToText("rcll", id),
+      detail: describeMark(notice, decision),
+    };
   });
 }
 

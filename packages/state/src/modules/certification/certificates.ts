@@ -103,7 +103,7 @@ export const issue = operation({
     const certificate = ctx.newId("cert");
     const statement = { subject, standard, issuer, verdict: result, values, digest, until, encryptionKey };
     const issuedAt = ctx.now;
-    const failure = result === "FAIL" ? markFailure(ctx, subject) : undefined;
+    const failure = result === "FAIL" ? markFailure(ctx, subject, standard) : undefined;
     ctx.put(certificates, certificate, {
       ...statement,
       accreditation,
@@ -140,10 +140,14 @@ export const revoke = operation({
 });
 
 /** RC-19: an issuer can revoke and issue again without end, so the limits of recalls apply. */
-function markFailure(ctx: Context, subject: CertificateSubject): Id<"rcll"> | undefined {
+function markFailure(
+  ctx: Context,
+  subject: CertificateSubject,
+  standard: Id<"stnd">,
+): Id<"rcll"> | undefined {
   if (subject.kind !== "lot" && subject.kind !== "unit") return undefined;
   countOpening(ctx, ctx.acting);
-  return openQualityNotice(ctx, "failure", ctx.acting, [subject]);
+  return openQualityNotice(ctx, "failure", ctx.acting, [subject], { standard });
 }
 
 /** The buyer gains the bond if the unit cannot ship. It must not exclude a laboratory by naming it as an affiliate. */

@@ -87,10 +87,12 @@ export function hasMoreMarks(ctx: Context, product: Id<"lot">, source: Id<"lot">
 /** CO-13: whether the merge has made a source's goods worse. No correction separates them again. */
 export function isDevaluedBy(ctx: Context, source: Id<"lot">, merged: Id<"lot">): boolean {
   const [before, after] = [ctx.require(lots, source), ctx.require(lots, merged)];
+  const resolvedOn = (id: Id<"lot">) => countsOf(ctx, { kind: "lot", id }).resolved ?? 0;
   return (
     after.certificates.length < before.certificates.length ||
     after.findings.length > before.findings.length ||
     isExpired(ctx, after) !== isExpired(ctx, before) ||
+    resolvedOn(merged) < resolvedOn(source) ||
     hasMoreMarks(ctx, merged, source)
   );
 }

@@ -19,14 +19,14 @@ import {
   type Portion,
   portionFields,
 } from "../../records/materials.ts";
-import { acknowledgementOfLot, recalls } from "../../records/recalls.ts";
+import { acknowledgementOfLot, isResolved, recalls } from "../../records/recalls.ts";
 import { namingConsents } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
 import { reportMarks } from "../unit-lifecycle/recall-copies.ts";
 import { markAdded } from "../unit-lifecycle/recall-events.ts";
-import { countsOf, isMarked } from "../unit-lifecycle/recall-marks.ts";
-import { linkInput } from "../unit-lifecycle/recalls.ts";
+import { countsOf, isMarked, markOf } from "../unit-lifecycle/recall-marks.ts";
+import { linkGoods } from "../unit-lifecycle/recalls.ts";
 import { movePieces, takePositions } from "./pieces.ts";
 
 export const offerLapsed = event("lot.offerLapsed", 306, { lot: lotId }, readersOf(lots, "lot"));
@@ -209,7 +209,7 @@ export function splitOff(ctx: Context, id: Id<"lot">, portion: Portion, owner?: 
   });
   movePieces(ctx, lot.batch, positions, part);
   ctx.emit(lotSplit, { lot: id, owner: lot.owner, part, quantity, positions });
-  linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: part });
+  linkGoods(ctx, [{ kind: "lot", id }], { kind: "lot", id: part });
   return part;
 }
 
@@ -238,10 +238,13 @@ function hasFailed(ctx: Context, { batch }: Lot): boolean {
   return batch !== undefined && ctx.require(batches, batch).verdict === "FAIL";
 }
 
-/** BA-6: a lot can be open although its batch has failed, if it was split off earlier or released. */
+/** BA-6, QU-4: a lot can be open although its batch has failed, if it was split off earlier or released. */
 function requireUsable(ctx: Context, id: Id<"lot">, lot: Lot): void {
   check(lot.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
-  check(!hasFailed(ctx, lot), "WRONG_STATUS", { lot: id, reason: "the lot's batch failed its inspection" });
+  const failure = lot.batch && ctx.require(batches, lot.batch).failure;
+  if (failure === undefined) return;
+  const { decision } = markOf(ctx, failure, { kind: "lot", id }) ?? {};
+  check(isResolved(decision), "WRONG_STATUS", { lot: id, reason: "the lot's batch failed its inspection" });
 }
 
 /** RC-19: whether the failure of the lot's batch has yet to mark the lot. */

@@ -132,7 +132,8 @@ function isWithdrawnInBulk(ctx: Context, id: Id<"rcll">): boolean {
   const { status, cause } = ctx.require(recalls, id);
   if (status !== "OPEN") return false;
   if (cause !== "failure") return cause === "recall";
-  const { originator, subjects } = ctx.require(qualitySources, id);
+  const { originator, subjects, inspected } = ctx.require(qualitySources, id);
+  if (inspected !== undefined) return false;
   return !subjects.some((it) => it.kind === "lot" && isSameId(ctx.get(batches, it.id)?.maker, originator));
 }
 

@@ -19,7 +19,7 @@ import {
 } from "../../records/recalls.ts";
 import { installedParts, units } from "../../records/units.ts";
 import { markAdded } from "./recall-events.ts";
-import { applyRecall, countsOf, markOf, marksOf, updateUnitMark } from "./recall-marks.ts";
+import { applyRecall, countsOf, markOf, marksOf, reopenMark, updateUnitMark } from "./recall-marks.ts";
 import { addTask, chargeCopySteps, followLater, originatorOf, TURN_STEPS_MAX } from "./recall-queue.ts";
 
 /** After this many quota units, a transaction copies only one mark of each input. */
@@ -98,9 +98,13 @@ export function passRecall(
   } else if (ctx.get(amendedMarks, key) === true) {
     // CO-11: an amendment must not take away a refund that the original records give.
     ctx.remove(amendedMarks, key);
-    return applyRecall(ctx, recall, to) || markOf(ctx, recall, to)?.isInPart === false;
+    return (
+      applyRecall(ctx, recall, to) ||
+      reopenMark(ctx, recall, to) ||
+      markOf(ctx, recall, to)?.isInPart === false
+    );
   }
-  return applyRecall(ctx, recall, to);
+  return applyRecall(ctx, recall, to) || reopenMark(ctx, recall, to);
 }
 
 function copyMark(ctx: Context, copy: Copy, { recall, isInPart }: RecallMark): void {
@@ -113,17 +117,19 @@ function copyMark(ctx: Context, copy: Copy, { recall, isInPart }: RecallMark): v
     followLater(ctx, recall, to, ctx.require(jobs, to.id).maker);
 }
 
-/** Never refuses. It needs an acting participant, so a timer cannot call it. */
-export function copyMarks(ctx: Context, from: RecallSubject, to: RecallSubject): void {
+/** Returns the marks that it copied at once. Never refuses. It needs an acting participant, so a timer cannot call it. */
+export function copyMarks(ctx: Context, from: RecallSubject, to: RecallSubject): readonly RecallMark[] {
   const { open, isPending } = countsOf(ctx, from);
-  if (open === 0 && !isPending) return;
+  if (open === 0 && !isPending) return [];
   const copy: Copy = { kind: "copy", from, to, left: undefined };
   const max = ctx.cost < COPY_COST_MAX ? INHERITED_MARKS_MAX : 1;
-  for (const mark of marksOf(ctx, from, max)) copyMark(ctx, copy, mark);
+  const marks = marksOf(ctx, from, max);
+  for (const mark of marks) copyMark(ctx, copy, mark);
   if (open > max || mustWait(ctx, copy)) {
     changePendingCopies(ctx, to, 1);
     addTask(ctx, ctx.acting, copy);
   } else if (isPending) updatePending(ctx, to);
+  return marks;
 }
 
 /** CO-2: a reversed lot passes no later notice to the inputs that it has returned. */
@@ -164,7 +170,8 @@ export function advanceCopy(ctx: Context, copy: Copy, sender: Id<"acct">): void 
 export function reportMarks(ctx: Context, subject: RecallSubject, owner: Id<"acct">): void {
   for (const mark of marksOf(ctx, subject, ctx.cost < COPY_COST_MAX ? INHERITED_MARKS_MAX : 1))
     ctx.emit(markAdded, {
-      ...mark,
+      recall: mark.recall,
+      isInPart: mark.isInPart,
       cause: ctx.require(recalls, mark.recall).cause,
       subject,
       owner,

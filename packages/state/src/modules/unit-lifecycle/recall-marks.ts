@@ -6,7 +6,9 @@ import { jobs } from "../../records/fabrication.ts";
 import { lots } from "../../records/materials.ts";
 import {
   INHERITED_MARKS_MAX,
+  isResolved,
   type MarkCounts,
+  type MarkDecision,
   type RecallMark,
   type RecallSubject,
   recallCounts,
@@ -60,12 +62,12 @@ function holdersOfSubject(ctx: Context, { kind, id }: RecallSubject) {
 
 /** Returns the length of the list before the change. */
 function changeCounts(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, by: 1 | -1): number {
-  const { open, blocks, added, isPending } = countsOf(ctx, subject);
+  const { open, blocks, added, ...others } = countsOf(ctx, subject);
   ctx.put(recallCounts, subject, {
     open: open + by,
     blocks: ctx.require(recalls, recall).cause === "block" ? blocks + by : blocks,
     added: by > 0 ? added + 1 : added,
-    isPending,
+    ...others,
   });
   return open;
 }
@@ -73,6 +75,34 @@ function changeCounts(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, 
 function putMark(ctx: Context, subject: RecallSubject, index: number, mark: RecallMark): void {
   ctx.put(recallMarks, { subject, index }, mark);
   ctx.put(recallMarkIndexes, { recall: mark.recall, subject }, index);
+}
+
+/** QU-3: does nothing unless the subject has the mark. Returns whether the decision changed. */
+export function setDecision(
+  ctx: Context,
+  recall: Id<"rcll">,
+  subject: RecallSubject,
+  decision: MarkDecision | undefined,
+): boolean {
+  const mark = markOf(ctx, recall, subject);
+  if (mark === undefined || mark.decision === decision) return false;
+  putMark(ctx, subject, ctx.require(recallMarkIndexes, { recall, subject }), { ...mark, decision });
+  const counts = countsOf(ctx, subject);
+  const resolved = (counts.resolved ?? 0) + Number(isResolved(decision)) - Number(isResolved(mark.decision));
+  ctx.put(recallCounts, subject, { ...counts, resolved: resolved || undefined });
+  return true;
+}
+
+/** QU-6: the failure has arrived again, with goods that the decision did not cover. Returns whether there was one. */
+export function reopenMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject): boolean {
+  if (!setDecision(ctx, recall, subject, undefined)) return false;
+  // RC-6: an earlier acknowledgement relied on the decision.
+  const counts = countsOf(ctx, subject);
+  ctx.put(recallCounts, subject, { ...counts, added: counts.added + 1 });
+  const holders = holdersOfSubject(ctx, subject);
+  if (holders !== undefined)
+    ctx.emit(markAdded, { recall, subject, ...holders, isInPart: false, cause: "failure" });
+  return true;
 }
 
 function addMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, isInPart: boolean): boolean {
@@ -121,7 +151,9 @@ function hasMarkedPart(ctx: Context, recall: Id<"rcll">, { kind, id }: RecallSub
 
 /** Recomputes one recall's mark on a subject and on the assemblies above it. Returns whether the subject's changed. */
 function updateMark(ctx: Context, recall: Id<"rcll">, subject: RecallSubject, isReached: boolean): boolean {
-  const isOpen = ctx.require(recalls, recall).status === "OPEN";
+  const { status, cause } = ctx.require(recalls, recall);
+  const isOpen = status === "OPEN";
+  if (!isOpen && cause === "failure") setDecision(ctx, recall, subject, undefined);
   const canApply = isOpen && !(subject.kind === "unit" && isRepaired(ctx, recall, subject.id));
   const wasOwn = markOf(ctx, recall, subject)?.isInPart === false;
   const isOwn = canApply && (wasOwn || (isReached && reserveMark(ctx, recall, subject)));

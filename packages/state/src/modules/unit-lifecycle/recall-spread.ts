@@ -13,6 +13,7 @@ import {
   isQualityCause,
   issuedRecalls,
   jobPeriods,
+  type QualitySource,
   qualitySources,
   type Recall,
   type RecallSource,
@@ -98,6 +99,29 @@ function addNotice(
   return recall;
 }
 
+/** QU-2: the owner's earlier jobs are linked from the inspected lot, even if its goods have moved to a new one. */
+function followInspectedLot(
+  ctx: Context,
+  recall: Id<"rcll">,
+  { subjects, inspected }: Pick<QualitySource, "subjects" | "inspected">,
+): void {
+  if (inspected !== undefined && !subjects.some((it) => equalBytes(it.id, inspected.lot)))
+    followLater(ctx, recall, { kind: "lot", id: inspected.lot });
+}
+
+/** QU-2: of all that came from a lot before its incoming inspection, the failure reaches only the inspector's jobs. */
+function isOutsideInspection(
+  ctx: Context,
+  { recall, from }: Pick<Follow, "recall" | "from">,
+  index: number,
+): boolean {
+  const { originator, subjects, inspected } = ctx.require(qualitySources, recall);
+  if (inspected === undefined || !equalBytes(inspected.lot, from.id)) return false;
+  if (index >= inspected.links) return !subjects.some((it) => equalBytes(it.id, from.id));
+  const to = ctx.require(forwardLinks, { from, index });
+  return to.kind !== "job" || !equalBytes(ctx.require(jobs, to.id).maker, originator);
+}
+
 const QUALITY_REASONS = {
   failure: "These goods, or their material, failed an inspection or a test",
   breach: "These goods, or their material, were outside their transport limits",
@@ -112,6 +136,7 @@ export function openQualityNotice(
   cause: keyof typeof QUALITY_REASONS,
   originator: Id<"acct">,
   subjects: readonly RecallSubject[],
+  finding: Pick<QualitySource, "standard" | "inspected"> = {},
 ): Id<"rcll"> {
   const recall = addNotice(ctx, originator, {
     issuer: fundAccount(ctx),
@@ -120,9 +145,11 @@ export function openQualityNotice(
     version: undefined,
     reason: QUALITY_REASONS[cause],
     notice: undefined,
+    isByLaboratory: finding.standard && true,
   });
-  ctx.put(qualitySources, recall, { originator, subjects });
+  ctx.put(qualitySources, recall, { originator, subjects, ...finding });
   spreadFrom(ctx, recall, subjects);
+  followInspectedLot(ctx, recall, { subjects, ...finding });
   return recall;
 }
 
@@ -152,8 +179,9 @@ export function endRecall(ctx: Context, recall: Id<"rcll">, by: Id<"acct"> | und
   if (!isQualityCause(ctx.require(recalls, recall).cause))
     return spreadFrom(ctx, recall, subjectsOfSource(ctx.require(recallSources, recall)));
   // A preview cannot read the source.
-  const subjects = ctx.get(qualitySources, recall)?.subjects ?? [];
+  const { subjects = [], inspected } = ctx.get(qualitySources, recall) ?? {};
   spreadFrom(ctx, recall, subjects);
+  followInspectedLot(ctx, recall, { subjects, inspected });
   if (subjects[0]?.kind === "lot") clearVerdict(ctx, recall, subjects[0].id);
 }
 
@@ -182,7 +210,9 @@ type Follow = Extract<SpreadTask, { kind: "follow" }>;
 
 function followLink(ctx: Context, { recall, from, payer }: Follow, index: number): void {
   const to = ctx.require(forwardLinks, { from, index });
-  const isOpen = ctx.require(recalls, recall).status === "OPEN";
+  const { status, cause } = ctx.require(recalls, recall);
+  const isOpen = status === "OPEN";
+  if (isOpen && cause === "failure" && isOutsideInspection(ctx, { recall, from }, index)) return;
   if (isOpen && isAfterReturn(ctx, recall, from, to)) return;
   if (isOpen && to.kind === "unit" && isRepaired(ctx, recall, to.id)) return;
   if (isOpen && from.kind === "machine" && to.kind === "job" && !machineRecallCovers(ctx, recall, to.id))

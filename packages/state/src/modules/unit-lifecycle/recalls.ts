@@ -1,6 +1,6 @@
 /** What marks mean when a record is created, used, sold or installed. See docs/spec/modules/recalls.md. */
 
-import type { Id } from "@touchmark/core";
+import { bytesToKey, type Id, must } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { jobs } from "../../records/fabrication.ts";
@@ -8,8 +8,10 @@ import { batches } from "../../records/materials.ts";
 import {
   forwardLinks,
   INHERITED_MARKS_MAX,
+  isResolved,
   jobAcknowledgements,
   linkCounts,
+  type MarkDecision,
   type RecallSubject,
   recallCounts,
   refusalOfMarks,
@@ -21,7 +23,15 @@ import type { StateView } from "../../store/keyspace.ts";
 import { emitUnitEvent } from "./digital-thread.ts";
 import { copyMarks, updatePending } from "./recall-copies.ts";
 import { recallAcknowledged } from "./recall-events.ts";
-import { applyRecall, countsOf, isRepaired, markOf, marksOf, updateUnitMark } from "./recall-marks.ts";
+import {
+  applyRecall,
+  countsOf,
+  isRepaired,
+  markOf,
+  marksOf,
+  setDecision,
+  updateUnitMark,
+} from "./recall-marks.ts";
 import { recheckAssemblyLater } from "./recall-queue.ts";
 
 /** A client passes the unit's passport, because the receiver of a shipment cannot read its full record. */
@@ -103,6 +113,27 @@ export function linkInput(ctx: Context, from: RecallSubject, to: RecallSubject):
   inheritMarks(ctx, from, to);
 }
 
+/** QU-6: a mixture is only as good as its worst input. */
+function commonDecision(a: MarkDecision | undefined, b: MarkDecision | undefined): MarkDecision | undefined {
+  if (a === b) return a;
+  return isResolved(a) && isResolved(b) ? "accepted" : undefined;
+}
+
+/** QU-6: like `linkInput`, for a record that consists of the inputs' present goods, and so keeps their decisions. */
+export function linkGoods(ctx: Context, inputs: readonly RecallSubject[], to: RecallSubject): void {
+  const marks = inputs.flatMap((from) => {
+    addLink(ctx, from, to);
+    return copyMarks(ctx, from, to);
+  });
+  if (marks.every((it) => it.decision === undefined) || countsOf(ctx, to).isPending) return;
+  // The order is that of the inputs and their marks, so it is deterministic.
+  for (const copies of Map.groupBy(marks, (it) => bytesToKey(it.recall)).values()) {
+    const decision = copies.map((it) => it.decision).reduce(commonDecision);
+    if (to.kind === "lot" || isResolved(decision))
+      setDecision(ctx, must(copies[0], "a mark").recall, to, decision);
+  }
+}
+
 export const MARKED_LOT_CODES = ["LOT_RECALLED", "LOT_BLOCKED", "RECALLS_PENDING"] as const;
 
 /** RC-14: refuses a lot with a block, or with a recall that the job's maker has not acknowledged. */
@@ -128,10 +159,9 @@ export function linkJob(ctx: Context, id: Id<"job">, acknowledged: number | unde
   const { lots, version, machine } = ctx.require(jobs, id);
   const job = { kind: "job", id } as const;
   if (acknowledged !== undefined) acknowledgeMarks(ctx, id, acknowledged);
-  for (const { lot } of lots) {
-    requireUsableLot(ctx, id, lot);
-    linkInput(ctx, { kind: "lot", id: lot }, job);
-  }
+  for (const { lot } of lots) requireUsableLot(ctx, id, lot);
+  const inputs = lots.map(({ lot }) => ({ kind: "lot", id: lot }) as const);
+  linkGoods(ctx, inputs, job);
   addLink(ctx, { kind: "version", id: version }, job);
   if (machine !== undefined) addLink(ctx, { kind: "machine", id: machine }, job);
 }
@@ -139,7 +169,7 @@ export function linkJob(ctx: Context, id: Id<"job">, acknowledged: number | unde
 /** The marks of a version apply even without a copy (RC-4), so their number never stops production. */
 export function linkNewUnit(ctx: Context, id: Id<"unit">, job: Id<"job">, version: Id<"vers">): void {
   const unit = { kind: "unit", id } as const;
-  linkInput(ctx, { kind: "job", id: job }, unit);
+  linkGoods(ctx, [{ kind: "job", id: job }], unit);
   const marks = marksOf(ctx, { kind: "version", id: version }, VERSION_MARKS_MAX);
   for (const { recall } of marks) applyRecall(ctx, recall, unit);
 }

@@ -13,6 +13,7 @@ import { type Order, orders } from "../../../src/records/orders.ts";
 import { type Unit, units } from "../../../src/records/units.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { accreditedHolder } from "./certification.ts";
+import type { QualityOperation } from "./quality.ts";
 import { recallsOfLots } from "./recalls.ts";
 
 type JobOpen = Extract<WalkAction["op"], { kind: "job.open" }>;
@@ -332,7 +333,10 @@ export type BatchOperation =
   | "batch.inspect"
   | "lot.import"
   | "piece.convert";
-type JobOperation = Exclude<keyof (typeof fabricationModule)["operations"], BatchOperation>;
+type JobOperation = Exclude<
+  keyof (typeof fabricationModule)["operations"],
+  BatchOperation | QualityOperation
+>;
 
 export const fabricationActions: ActionTable<JobOperation> = {
   "job.open": [14, openJob],

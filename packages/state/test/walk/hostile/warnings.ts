@@ -90,13 +90,34 @@ function defectsOf(step: Step): readonly Subject[] {
 
 function* wrongInspectors(step: Step): Iterable<string> {
   const { before, signer } = step;
+  const isOwnInspection = ({ kind, id }: Subject) =>
+    step.op?.kind === "lot.inspect" &&
+    kind === "lot" &&
+    isSame(step.after.find(records.lots, id)?.owner, signer);
   for (const [, { subjects }] of createdIn(step, records.qualitySources))
-    if (!subjects.every((it) => names(defectsOf(step), it.id)))
+    if (!subjects.every((it) => isOwnInspection(it) || names(defectsOf(step), it.id)))
       yield "a quality warning has no failure or breach";
   for (const { key, old, next } of changesOf(step, records.batches)) {
     if (old === undefined || old.verdict === next?.verdict || isSame(old.maker, signer)) continue;
     if (!before.all(records.lots).some(([, it]) => isSame(it.owner, signer) && names(it.parents, key)))
       yield `batch ${hex(key)} was inspected without a sample from its maker`;
+  }
+}
+
+/** QU-3, QU-5: only an owner decides, and only a laboratory or its standards body resolves its failure. */
+function* wrongDecisions(step: Step): Iterable<string> {
+  const { before, signer } = step;
+  for (const { key, old, next } of changesOf(step, records.recallMarks)) {
+    if (next?.decision === undefined || !isSame(old?.recall, next.recall) || old?.decision === next.decision)
+      continue;
+    const { subject } = key;
+    const { originator, standard } = before.find(records.qualitySources, next.recall) ?? {};
+    const entitled =
+      standard && ["accepted", "reworked"].includes(next.decision)
+        ? [originator, before.find(records.standards, standard)?.body]
+        : [subject.kind === "lot" && before.find(records.lots, subject.id)?.owner];
+    if (before.find(records.recalls, next.recall)?.cause !== "failure" || !names(entitled, signer))
+      yield `${subject.kind} ${hex(subject.id)} got a decision that its signer may not make`;
   }
 }
 
@@ -139,6 +160,7 @@ export class WarningOracle {
       ...violationsNamed("issuer", [
         ...this.wrongIssuers(step),
         ...wrongInspectors(step),
+        ...wrongDecisions(step),
         ...this.unaskedFailures(step),
       ]),
       ...violationsNamed("reach", [

@@ -108,6 +108,8 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "lot.import": BATCH,
   // The model does not spread blocks to other lots.
   "lot.accept": ["WRONG_STATUS"],
+  "lot.inspect": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS", "CLOSED"],
+  "lot.decide": ["NOT_FOUND", "WRONG_STATUS"],
   "lot.withdraw": ["LOT_ALREADY_USED"],
   "batch.inspect": ["NOT_APPOINTED", "NOT_YOURS", "NOT_ACCREDITED", "NOT_CALIBRATED"],
   // The oracle does not verify the proof of the serial number.

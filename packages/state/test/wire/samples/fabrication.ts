@@ -9,6 +9,7 @@ const [job, version, kit, licence] = [
 ];
 const [machine, maker, order] = [sampleId("mach", 5), sampleId("acct", 6), sampleId("ordr", 7)];
 const [unit, lot] = [sampleId("unit", 8), sampleId("lot", 9)];
+const failure = sampleId("rcll", 10);
 const [settingsDigest, content, digest] = [sampleDigest(1), sampleDigest(2), sampleDigest(3)];
 const dueBy = SAMPLE_TIME;
 const lots = [{ lot, quantity: Quantity.of(1_500_000) }];
@@ -68,6 +69,9 @@ export const fabricationSamples: Samples = {
     { kind: "batch.reverse", lot, reason: "Mistake", returned: lots, quantity: 500 },
     { kind: "job.amend", job, batch: lot, reason: "Mistake", added: lots, returned: lots },
     { kind: "job.close", job },
+    { kind: "lot.inspect", lot, verdict: "PASS", reworked: [failure], digest },
+    { kind: "lot.decide", lot, failures: [failure], decision: "rework", reason: "Burrs" },
+    { kind: "lot.resolve", lot, failure, decision: "rework", digest },
     { kind: "job.abort", job },
     { kind: "job.declare", order, serials: ["S-1", "S-2"] },
   ],
@@ -100,6 +104,9 @@ export const fabricationSamples: Samples = {
       origin: "imported",
       supplier: "Acme",
     },
+    { kind: "lot.inspected", lot, owner: maker, by: maker, verdict: "FAIL", quantity: 500, failure, digest },
+    { kind: "lot.decided", lot, owner: maker, decision: "rework", by: maker, reason: "Burrs" },
+    { kind: "lot.resolved", lot, by: maker, decision: "rework", digest },
     {
       kind: "batch.inspected",
       lot,

@@ -68,7 +68,7 @@ import {
   requirePositiveQuantity,
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
-import { linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
+import { linkGoods, linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
 import { readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {
@@ -196,7 +196,7 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   ctx.emit(batchMade, { lot, maker, version, job, number, quantity, origin, supplier });
   // BA-5: unlike a unit, a lot has copies of all its version's marks, so that they reach what is made from it.
   linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
-  if (job !== undefined) linkInput(ctx, { kind: "job", id: job }, { kind: "lot", id: lot });
+  if (job !== undefined) linkGoods(ctx, [{ kind: "job", id: job }], { kind: "lot", id: lot });
   // BA-4: the labels of both batches show the same number, so they can be the same goods.
   for (const id of distinctLots(previous ? [previous, ...replaced] : replaced))
     linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });

@@ -21,7 +21,7 @@ import { offerLapsed, PIECE_CODES, removeFromLot, requireOpenLot } from "../../l
 import { made as unitMade } from "../../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../../unit-lifecycle/later-life-events.ts";
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
-import { linkInput } from "../../unit-lifecycle/recalls.ts";
+import { linkGoods } from "../../unit-lifecycle/recalls.ts";
 import { startWarrantyOnConversion } from "../../unit-lifecycle/warranties.ts";
 import { createUnit } from "./new-units.ts";
 import { isNeededForReturn } from "./reversal.ts";
@@ -79,7 +79,7 @@ export const convertPiece = operation({
     };
     createUnit(ctx, job, ctx.require(jobs, job), fields, unit);
     ctx.put(unitPositions, unit, position);
-    linkInput(ctx, { kind: "lot", id }, { kind: "unit", id: unit });
+    linkGoods(ctx, [{ kind: "lot", id }], { kind: "unit", id: unit });
     startWarrantyOnConversion(ctx, unit, ctx.require(units, unit));
     ctx.emit(converted, { lot: id, owner, position, into: unit });
   },

@@ -22,6 +22,7 @@ import { choice, countSchema, measureSchema } from "../../../records/fields.ts";
 import { acct, machines } from "../../../records/identity.ts";
 import { batches, lotId, lots } from "../../../records/materials.ts";
 import { orders } from "../../../records/orders.ts";
+import { recalls } from "../../../records/recalls.ts";
 import { defectText, type Unit, unitId, units } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
 import { requireAppointed } from "../../certification/assessors.ts";
@@ -59,7 +60,7 @@ export const inspect = operation({
     stated: trailing(tuple({ verdict: choice(["PASS", "FAIL"]), digest: digestSchema })),
   },
   who: "The order's named inspector. If there is none, the maker or an independent accredited laboratory that it has appointed",
-  rights: { staff: ["production", "quality", "integration"], session: "daily", essential: false },
+  rights: { staff: ["production", "quality", "integration"], session: "daily", essential: "basic" },
   description:
     "Record one measurement per characteristic of a unit, taken with the inspector's own calibrated instrument. The unit passes if all are within tolerance and you report no `defect`, which is a public description. To keep both off the ledger, give the verdict in `stated` instead. The maker must still own the unit and must not have shipped it.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "MEASUREMENTS_MISMATCH"],
@@ -186,9 +187,9 @@ export const inspectBatch = operation({
     sampleLot: trailing(lotId),
   },
   who: "The batch's maker, or an independent accredited laboratory that it has appointed and that owns a sample lot",
-  rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: false },
+  rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: true },
   description:
-    "Give a batch a verdict from a sample. A batch can pass only while its first lot is in stock. A version with tolerances needs a calibrated instrument. A failure is final. It puts the first lot in quarantine, and marks everything that came from the batch.",
+    "Give a batch a verdict from a sample. A batch can pass only while its first lot is in stock. A version with tolerances needs a calibrated instrument. The verdict FAIL is final, and each lot then needs `lot.decide`. It puts the first lot in quarantine, and marks everything that came from the batch.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "SAMPLE_INVALID"],
   events: [batchInspected, markAdded, lotQuarantined],
   objects: (fields) => [fields.batch],
@@ -198,17 +199,25 @@ export const inspectBatch = operation({
     const role = requireInspector(ctx, { order: undefined, maker }, standard);
     if (role === "lab") requireSampleLot(ctx, id, sampleLot);
     const { status } = ctx.require(lots, id);
-    // BA-6: the maker could otherwise draw samples until one passes.
-    check(batch.verdict !== "FAIL", "WRONG_STATUS", { reason: "the batch has already failed" });
     if (instrument !== undefined) requireCalibrated(ctx, instrument);
     else check(ctx.require(designVersions, batch.version).characteristics.length === 0, "NOT_CALIBRATED");
     const verdict = result.kind === "stated" ? result.verdict : verdictOfSample(result.sample);
+    // BA-6: the maker could otherwise draw samples until one passes. QU-5: its own failure excludes no laboratory's.
+    if (batch.failure !== undefined)
+      check(
+        role === "lab" && verdict === "FAIL" && !ctx.require(recalls, batch.failure).isByLaboratory,
+        "WRONG_STATUS",
+        { reason: "the batch has already failed" },
+      );
     if (role === "lab") requireAppointed(ctx, [maker], verdict, batch.madeOn);
     // BA-6: the maker could otherwise prevent a failure by emptying the first lot.
     if (verdict === "PASS")
       check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });
+    const finding = role === "lab" ? { standard } : {};
     const failure =
-      verdict === "FAIL" ? openQualityNotice(ctx, "failure", ctx.acting, [{ kind: "lot", id }]) : undefined;
+      verdict === "FAIL"
+        ? openQualityNotice(ctx, "failure", ctx.acting, [{ kind: "lot", id }], finding)
+        : undefined;
     ctx.put(batches, id, { ...batch, verdict, failure });
     const counted = result.kind === "counted" ? result.sample : undefined;
     ctx.emit(batchInspected, {

@@ -76,6 +76,7 @@ import { convertPiece } from "./conversion.ts";
 import { inspect, inspectBatch } from "./inspection.ts";
 import { readReturnable, recordUnitInputs } from "./job-inputs.ts";
 import { jobRequirement } from "./job-requirement.ts";
+import { decide, inspectLot, resolve } from "./lot-quality.ts";
 import { checkDeclaredMass } from "./mass-balance.ts";
 import { createUnit, newUnit } from "./new-units.ts";
 import {
@@ -444,6 +445,9 @@ export const fabricationModule = {
     "batch.reverse": reverseBatch,
     "lot.import": importStock,
     "batch.inspect": inspectBatch,
+    "lot.inspect": inspectLot,
+    "lot.decide": decide,
+    "lot.resolve": resolve,
     "job.inspect": inspect,
     "job.acknowledgeRecalls": acknowledgeRecalls,
     "job.amend": amendJob,

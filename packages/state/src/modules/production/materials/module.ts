@@ -88,7 +88,7 @@ import { voidLabels } from "../../unit-lifecycle/piece-labels.ts";
 import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../unit-lifecycle/recall-events.ts";
 import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
 import { endRecall, openRecall } from "../../unit-lifecycle/recall-spread.ts";
-import { linkInput } from "../../unit-lifecycle/recalls.ts";
+import { linkGoods, linkInput } from "../../unit-lifecycle/recalls.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct, owner: acct }, named("by", "owner"));
@@ -288,7 +288,8 @@ const merge = operation({
     movePieces(ctx, attributes.batch, attributes.positions, lot);
     ctx.emit(lotMerged, { lot, owner: ctx.acting, quantity, digest });
     for (const it of parts) ctx.emit(lotMovedInto, { lot: it.id, into: lot, quantity: it.lot.left });
-    for (const id of ids) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
+    const inputs = ids.map((id) => ({ kind: "lot", id }) as const);
+    linkGoods(ctx, inputs, { kind: "lot", id: lot });
     if (ctx.delegate !== undefined && ids.some((id) => isDevaluedBy(ctx, id, lot))) ctx.countTrade();
   },
 });
@@ -522,7 +523,7 @@ const quarantine = operation({
   rights: {
     staff: ["production", "warehouse", "quality", "integration"],
     session: "daily",
-    essential: false,
+    essential: true,
   },
   description:
     "Put an OPEN lot in quarantine. It can be split or written off, but not merged, transferred or consumed, even by a job that has reserved it.",

@@ -21,7 +21,7 @@ import { checkMass, checkMaterials } from "../series/mass-balance.ts";
 import { noteShares } from "../shares.ts";
 import { findById } from "../stakes.ts";
 import { depositEffect } from "./cores.ts";
-import { hasFailed, lotOf, removeFromLot } from "./lots.ts";
+import { awaitsDecision, lotOf, removeFromLot } from "./lots.ts";
 import {
   addFree,
   checkCredit,
@@ -78,7 +78,7 @@ export function checkReservations(ctx: OracleContext, lots: readonly LotQuantity
     if (lot === undefined) continue;
     ctx.check(quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
     ctx.check(lot.owner === ctx.acting, "NOT_YOURS");
-    ctx.check(lot.status === "OPEN" && !hasFailed(ctx.model, id), "WRONG_STATUS");
+    ctx.check(lot.status === "OPEN" && !awaitsDecision(ctx.model, id), "WRONG_STATUS");
   }
 }
 
@@ -225,7 +225,7 @@ export function checkOutput(ctx: OracleContext, job: ModelJob, { made, scrap, co
   ctx.check(job.made + made <= job.qty, "QUANTITY_EXCEEDED");
   for (const left of reservedAfter(job, consumed).values()) ctx.check(left >= 0n, "QUANTITY_EXCEEDED");
   for (const { lot } of consumed)
-    ctx.check(ctx.model.lots.get(lot)?.status === "OPEN" && !hasFailed(ctx.model, lot), "WRONG_STATUS");
+    ctx.check(ctx.model.lots.get(lot)?.status === "OPEN" && !awaitsDecision(ctx.model, lot), "WRONG_STATUS");
   checkMass(ctx, job.version, consumed, made + scrap);
 }
 

@@ -70,7 +70,12 @@ export function quarantineIfFailed(model: Model, id: string): void {
   if (hasFailed(model, id)) setStatus(model, id, "QUARANTINED");
 }
 
-export function hasFailed(model: Model, id: string): boolean {
+/** QU-4: the model has no marks, so it cannot tell which lots of a batch a decision covers. */
+export function awaitsDecision(model: Model, id: string): boolean {
+  return hasFailed(model, id) && !model.series.batches.get(lotOf(model, id).batch ?? "")?.hasDecision;
+}
+
+function hasFailed(model: Model, id: string): boolean {
   return model.series.batches.get(lotOf(model, id).batch ?? "")?.verdict === "FAIL";
 }
 

@@ -186,7 +186,7 @@ export function importRows(ctx: OracleContext, { rows }: OpOf<"lot.import">): vo
   }
 }
 
-function putInQuarantine(ctx: OracleContext, lot: string): void {
+export function putInQuarantine(ctx: OracleContext, lot: string): void {
   setStatus(ctx.model, lot, "QUARANTINED");
   ctx.emit("lot.quarantined", { lot, owner: ctx.model.lots.get(lot)?.owner });
 }

@@ -5,6 +5,7 @@ import type { Effect, OpOf } from "../modules/payments.ts";
 import * as batches from "./batches.ts";
 import * as parts from "./parts.ts";
 import * as purchases from "./purchases.ts";
+import { decide, inspectLot } from "./quality.ts";
 import { amend, reverse } from "./reversals.ts";
 import * as shipments from "./shipments.ts";
 
@@ -23,6 +24,8 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "batch.inspect": batches.inspect,
   "lot.import": batches.importRows,
   "lot.quarantine": batches.quarantine,
+  "lot.inspect": inspectLot,
+  "lot.decide": decide,
   "lot.release": batches.release,
   "piece.convert": batches.convert,
   "purchase.create": purchases.create,

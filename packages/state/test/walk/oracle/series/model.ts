@@ -6,6 +6,7 @@ import { show } from "../encoding.ts";
 
 interface ModelBatch {
   readonly verdict: string;
+  readonly hasDecision?: boolean;
   /** The quantity that has not been reversed. */
   readonly remaining: bigint;
   /** The entries in `names` of its number and serial numbers. */

@@ -1,0 +1,151 @@
+import { DAY, type Id, must } from "@touchmark/core";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { stateUsage } from "../../../src/engine/limits/budgets.ts";
+import { pieceLabels } from "../../../src/records/materials.ts";
+import { enact } from "../governance/support.ts";
+import { TestBatch } from "../materials/piece-fixture.ts";
+import { QualityFixture } from "./quality-fixture.ts";
+
+let it: QualityFixture;
+beforeEach(() => {
+  it = new QualityFixture();
+});
+afterEach(() => it.expectInvariants());
+
+const decisions = (...ids: readonly Id<"lot">[]) => ids.map((id) => it.decisionsOn(id));
+const release = (lot: Id<"lot">) => ({ kind: "lot.release", lot });
+const use = (lot: Id<"lot">) => it.declareBatchOp({ version: it.part() }, lot);
+
+test("QU-1 QU-2 a failure marks the goods held, later splits and the owner's jobs, and no earlier split", () => {
+  const lot = it.giveLot("Mia", 100);
+  const [product, earlier] = [it.make(use(lot)), it.split(lot, 5)];
+  const failed = it.failed(lot);
+  expect(it.lot(failed)).toMatchObject({ left: 85, status: "QUARANTINED" });
+  expect(decisions(product, it.split(failed, 5), earlier)).toEqual(["undecided", "undecided", ""]);
+  enact(it.ledger, { kind: "recall.withdrawAll", participant: it.ledger.id("Mia") });
+  it.spread();
+  it.mustSend("Mia", it.decideOp(failed));
+  enact(it.ledger, { kind: "recall.withdraw", recall: must(it.failuresOn(failed)[0], "a failure") });
+  it.spread();
+  expect(decisions(product, failed)).toEqual(["", ""]);
+});
+
+test("QU-2 a buyer of a lot's remainder cannot fail its supplier's batch, products or other customers", () => {
+  const batch = it.imported();
+  const lot = it.split(batch, 100);
+  const [product, rival] = [it.make(use(lot)), it.pass(it.split(lot, 5), "Mia", "Cy")];
+  expect(it.trySend("Max", it.failOp(batch))).toBe("NOT_YOURS");
+  const failed = it.failed(it.pass(lot, "Mia", "Max"), "Max");
+  expect(decisions(failed, batch, lot, product, rival)).toEqual(["undecided", "", "", "", ""]);
+  expect(it.batch(batch).verdict).toBe("NONE");
+});
+
+test("QU-2 a complete lot keeps its id, and its failure misses the seller's job that had reserved it", () => {
+  const lot = it.giveLot("Mia", 100);
+  const job = it.running(it.stock(), { lot, qty: 1 });
+  it.mustSend("Mia", { kind: "job.close", job });
+  expect(it.failed(it.pass(lot, "Mia", "Max"), "Max")).toEqual(lot);
+  expect(it.isMarked(must(it.failuresOn(lot)[0], "a failure"), { kind: "job", id: job })).toBe(false);
+});
+
+test("QU-3 QU-4 a failed batch is usable only after rework and a new inspection, and its products show that", () => {
+  const batch = it.imported();
+  it.mustSend("Mia", it.sampleOp(batch, 5), it.passOp(batch, []));
+  expect(it.trySend("Mia", it.passOp(batch))).toBe("WRONG_STATUS");
+  it.mustSend("Mia", it.decideOp(batch, "rework"), release(batch));
+  expect(it.trySend("Mia", { ...use(batch), acknowledged: 1 })).toBe("WRONG_STATUS");
+  it.mustSend("Mia", it.passOp(batch));
+  expect(decisions(batch, it.make(use(batch)))).toEqual(["reworked", "reworked"]);
+  expect(it.batch(batch).verdict).toBe("FAIL");
+});
+
+test("QU-3 the rework of some pieces keeps their positions, and changes no other piece's label", () => {
+  const batch = new TestBatch(it, { count: 10 }).id;
+  const failed = it.failed(batch);
+  const few = it.split(failed, 2);
+  expect(it.trySend("Mia", it.decideOp(failed))).toBe("WRONG_STATUS");
+  it.mustSend("Mia", it.decideOp(few, "rework"), it.passOp(few));
+  expect(it.lot(few).positions).toEqual([{ first: 0, last: 1 }]);
+  const labels = it.view
+    .get(pieceLabels, { batch, first: 0 })
+    ?.map(({ first, lot }) => `${first} ${it.decisionsOn(lot)}`);
+  expect(labels).toEqual(["0 reworked", "2 undecided", "10 "]);
+});
+
+test("QU-6 splitting and merging resolve no failure", () => {
+  const lot = it.failed();
+  it.mustSend("Mia", release(lot));
+  const accepted = it.split(lot, 10);
+  it.mustSend("Mia", it.decideOp(accepted));
+  const merged = [
+    it.merge(it.split(accepted, 1), it.split(lot, 10)),
+    it.merge(it.split(lot, 10), it.split(accepted, 1)),
+    it.merge(it.split(lot, 1), it.giveLot("Mia", 100)),
+    it.merge(accepted, it.giveLot("Mia", 100)),
+  ];
+  expect(decisions(...merged)).toEqual(["undecided", "undecided", "undecided", "accepted"]);
+  expect(it.trySend("Mia", use(lot))).toBe("LOT_RECALLED");
+});
+
+test("QU-6 amending undecided goods into a job removes the decision from its products", () => {
+  const lot = it.failed();
+  const accepted = it.split(lot, 10);
+  it.mustSend("Mia", it.decideOp(accepted), release(accepted));
+  const product = it.make(use(accepted));
+  it.mustSend("Mia", it.amendOp(product, [{ lot, quantity: 1 }]));
+  it.spread();
+  expect([it.decisionsOn(product), it.marksAdded(product)]).toEqual(["undecided", 2]);
+});
+
+test("QU-6 after an accomplice's pass and decision, a receiver must still acknowledge the failure", () => {
+  const lot = it.failed();
+  it.mustSend("Mia", release(lot));
+  it.pass(lot, "Mia", "Max");
+  const offer = { kind: "lot.offer", lot, to: it.ledger.id("Cy"), until: it.after(DAY) };
+  it.mustSend("Max", it.passOp(lot, []), it.decideOp(lot), offer);
+  expect(it.trySend("Cy", { kind: "lot.accept", lot, quantity: 100 })).toBe("WARNING_UNACKNOWLEDGED");
+});
+
+test("QU-3 no decision resolves a recall", () => {
+  const id = it.imported();
+  it.recall("Mia", { kind: "lot", id });
+  expect(it.trySend("Mia", it.decideOp(id))).toBe("WRONG_STATUS");
+});
+
+test("QU-5 only the same laboratory or its standards body resolves a laboratory's failure", () => {
+  const [kept, reworked] = [it.awaitingLaboratory(), it.awaitingLaboratory("rework")];
+  expect(it.trySend("Mia", use(kept))).toBe("LOT_RECALLED");
+  expect(it.trySend("Mia", it.passOp(reworked))).toBe("NOT_YOURS");
+  for (const by of ["Mia", "Cert"]) expect(it.trySend(by, it.resolveOp(kept))).toBe("NOT_YOURS");
+  expect(it.trySend("Otto", it.resolveOp(kept, "rework"))).toBe("WRONG_STATUS");
+  it.mustSend("Std", it.resolveOp(kept));
+  it.mustSend("Otto", it.resolveOp(reworked, "rework"));
+  expect(decisions(kept, reworked)).toEqual(["accepted", "reworked"]);
+});
+
+test("QU-5 a maker cannot exclude its laboratory by failing the batch first", () => {
+  const batch = it.imported();
+  const [sampleLot, lot] = [it.pass(it.split(batch, 1), "Mia", "Otto"), it.split(batch, 100)];
+  const byLaboratory = it.sampleOp(batch, 5, { standard: it.standard, sampleLot });
+  it.mustSend("Mia", it.sampleOp(batch, 5));
+  it.mustSend("Otto", byLaboratory);
+  it.spread();
+  it.mustSend("Mia", it.decideOp(lot));
+  expect([it.trySend("Mia", use(lot)), it.trySend("Otto", byLaboratory)]).toEqual([
+    "WRONG_STATUS",
+    "WRONG_STATUS",
+  ]);
+});
+
+test("QU-7 a full state quota refuses a split, but no quarantine, inspection or recall", () => {
+  const lot = it.imported();
+  it.ledger.plant(stateUsage, { account: it.ledger.id("Mia") }, 2 ** 40);
+  expect(it.trySend("Mia", it.splitOp(lot, 1))).toBe("STATE_QUOTA");
+  const ops = [
+    { kind: "lot.quarantine", lot },
+    it.failOp(lot),
+    it.sampleOp(lot, 5),
+    it.recallOp({ kind: "lot", id: lot }),
+  ];
+  expect(ops.map((op) => it.trySend("Mia", op))).toEqual(["ok", "ok", "ok", "ok"]);
+});

@@ -1,0 +1,244 @@
+/** Incoming inspections, and decisions about failed lots. */
+
+import { InputError, op } from "@touchmark/client";
+import { openRecallsOn } from "@touchmark/client/light";
+import { quantityIn } from "@touchmark/client/text";
+import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
+import {
+  CORRECTION_REASON_BYTES_MAX,
+  countPositions,
+  INHERITED_MARKS_MAX,
+  isResolved,
+  type Lot,
+  lots,
+  recalls,
+  sharesLabels,
+} from "@touchmark/state";
+import { VERDICTS } from "../certification/certificates.ts";
+import { field } from "../fields/field.ts";
+import { measurementField } from "../fields/production.ts";
+import { submitWithDocument } from "../files/documents.ts";
+import { fileOutput } from "../files/notes.ts";
+import { namedLots, resolveAnyLot } from "../records/production-names.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import type { Values } from "../runtime/field.ts";
+import type { Run } from "../runtime/run.ts";
+import { suggest, task } from "../runtime/task.ts";
+import { isLotMarked } from "./lot-recalls.ts";
+import { describeLot, namedPositions, ownLotField, piecesField } from "./lots.ts";
+
+type Reader = Pick<TaskClient, "get">;
+
+const HELD: readonly Lot["status"][] = ["OPEN", "QUARANTINED"];
+
+const PART_FIELDS = {
+  quantity: measurementField(
+    "Quantity",
+    "The part to split off first, such as 20. Leave it out for all",
+  ).optional(),
+  serials: piecesField,
+};
+type Part = Values<typeof PART_FIELDS> & { readonly lot: Id<"lot"> };
+
+const reportField = field
+  .file("Report", "It is stored encrypted. Only you can read it until you share it")
+  .optional();
+
+/** As many as one operation can name. */
+async function unresolvedFailures(client: Reader, id: Id<"lot">) {
+  const found = [];
+  for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id }))
+    if (it.record.cause === "failure" && !isResolved(it.decision)) found.push(it);
+  return found.slice(0, INHERITED_MARKS_MAX);
+}
+
+async function reworkedFailures(client: Reader, lot: Id<"lot">): Promise<readonly Id<"rcll">[]> {
+  const failures = await unresolvedFailures(client, lot);
+  return failures.filter((it) => it.decision === "rework" && !it.record.isByLaboratory).map((it) => it.id);
+}
+
+/** Returns a lot that has only the named goods and, for a decision, shares its labels with no others (QU-3). */
+async function separate(client: TaskClient, run: Run, part: Part, isDecision: boolean): Promise<Id<"lot">> {
+  const { lot, quantity, serials } = part;
+  const [isSplit] = await run.remember("is split", async () => {
+    const isPart = quantity !== undefined || serials !== undefined;
+    return Uint8Array.of(Number(isPart || (isDecision && sharesLabels(await client.require(lots, lot)))));
+  });
+  if (!isSplit) return lot;
+  const receipt = await run.submit("split", async () => {
+    const { left, reserved, unit } = await client.require(lots, lot);
+    const positions = await namedPositions(client, lot, serials);
+    const size = quantity
+      ? quantityIn(quantity, unit)
+      : Quantity.of(positions ? countPositions(positions) : left - reserved);
+    if (reserved === left)
+      throw new InputError("jobs have reserved all of the lot", "Cancel them first.", "LOT_RESERVED");
+    return op("lot.split", { lot, quantities: [size], positions });
+  });
+  return receipt.event("lot.split").part;
+}
+
+/** A lot can be in quarantine for other reasons too, so its release stays a separate step. */
+async function releaseSuggestions(client: TaskClient, lot: Id<"lot">) {
+  const isReady =
+    (await client.require(lots, lot)).status === "QUARANTINED" && !(await isLotMarked(client, lot));
+  return isReady ? [suggest("production.lot.release", idToText("lot", lot))] : [];
+}
+
+export const inspectLot = task({
+  name: "production.lot.inspect",
+  operations: ["lot.inspect", "lot.split"],
+  title: "Record an inspection",
+  summary: "Record the inspection of a lot that you have received or reworked",
+  details:
+    "A failure puts the goods in quarantine, and marks them and what you made from their lot. It never reaches your supplier's other customers. A pass resolves a failure only after rework.",
+  examples: ["BRG-77 --verdict fail --as mia"],
+  input: {
+    lot: ownLotField(HELD).positional(),
+    verdict: field.choice("Verdict", "The result of the inspection", ["pass", "fail"]),
+    ...PART_FIELDS,
+    document: reportField,
+  },
+  inbox: ["lot.inspect"],
+  async execute(client, input, run) {
+    const verdict = VERDICTS[input.verdict];
+    const reworked = verdict === "PASS" ? await reworkedFailures(client, input.lot) : [];
+    const lot = await separate(client, run, input, reworked.length > 0);
+    const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
+      const notes = ["The failure stays visible on these goods, and on what you made from this lot."];
+      if (verdict === "FAIL")
+        await client.confirm({ title: `Fail ${await describeLot(client, lot)}`, lines: [], notes });
+      return { readers: [], ops: op("lot.inspect", { lot, verdict, reworked, digest }) };
+    });
+    return { lot: receipt.event("lot.inspected").lot, verdict, file };
+  },
+  async report({ client, input, result: { lot, verdict, ...stored } }) {
+    const [goods, id] = [await describeLot(client, lot), idToText("lot", lot)];
+    const moved = equalBytes(lot, input.lot) ? "" : " The goods are now a new lot.";
+    return {
+      message: `${goods} ${verdict === "PASS" ? "passed" : "failed, and went into quarantine"}.${moved}`,
+      fields: { lot: id, verdict, ...fileOutput(stored) },
+      next:
+        verdict === "PASS" ? await releaseSuggestions(client, lot) : [suggest("production.lot.decide", id)],
+    };
+  },
+});
+
+async function requireFailures(client: Reader, lot: Id<"lot">): Promise<readonly Id<"rcll">[]> {
+  const failures = await unresolvedFailures(client, lot);
+  if (failures.length > 0) return failures.map((it) => it.id);
+  throw new InputError("the lot has no unresolved failure", "Record its inspection first.", "WRONG_STATUS");
+}
+
+const DECISION_TITLES = { "use-as-is": "Use", rework: "Rework", return: "Return", scrap: "Scrap" } as const;
+
+export const decideLot = task({
+  name: "production.lot.decide",
+  operations: ["lot.decide", "lot.split", "lot.lose"],
+  title: "Decide about the failure",
+  summary: "Use a failed lot as it is, or rework, return or scrap it",
+  details:
+    "Receivers and passports see the failure and the decision. Rework keeps the serial numbers, and needs a new inspection. Scrap also writes the goods off. Only a laboratory, or its standards body, resolves that laboratory's failure.",
+  examples: ['BRG-77 --decision rework --reason "Remove the burrs" --as mia'],
+  input: {
+    lot: ownLotField(HELD, {
+      where: async (it, { client, isMe }, id) =>
+        isMe(it.owner) && HELD.includes(it.status) && (await unresolvedFailures(client, id)).length > 0,
+    }).positional(),
+    decision: field.choice("Decision", "What happens to the goods", [
+      "use-as-is",
+      "rework",
+      "return",
+      "scrap",
+    ]),
+    reason: field.text("Reason", "It stays in your history", { bytesMax: CORRECTION_REASON_BYTES_MAX }),
+    ...PART_FIELDS,
+  },
+  inbox: ["lot.decide"],
+  async execute(client, input, run) {
+    if (!(await run.isSigned("decide"))) await requireFailures(client, input.lot);
+    const lot = await separate(client, run, input, true);
+    const decision = input.decision === "use-as-is" ? "useAsIs" : input.decision;
+    const decide = async () => {
+      const title = `${DECISION_TITLES[input.decision]} ${await describeLot(client, lot)}`;
+      await client.confirm({ title, lines: [], notes: ["The failure stays visible, with this decision."] });
+      return op("lot.decide", {
+        lot,
+        failures: await requireFailures(client, lot),
+        decision,
+        reason: input.reason,
+      });
+    };
+    const writeOff = async () => {
+      const { left, positions } = await client.require(lots, lot);
+      return op("lot.lose", { lot, quantity: left, positions });
+    };
+    await run.submit("decide", decide, { isLast: decision !== "scrap" });
+    if (decision === "scrap") await run.submit("write off", writeOff, { isLast: true });
+    return { lot };
+  },
+  async report({ client, input: { decision }, result: { lot } }) {
+    const id = idToText("lot", lot);
+    const recorded = { message: "Recorded the decision.", fields: { lot: id } };
+    if (decision === "scrap") return { ...recorded, message: "Scrapped the goods." };
+    if (decision === "return")
+      return { ...recorded, message: "The goods stay in quarantine until you return them." };
+    if ((await unresolvedFailures(client, lot)).some((it) => it.record.isByLaboratory))
+      return { ...recorded, next: [{ ...suggest("production.lot.resolve", id), by: "the laboratory" }] };
+    const next =
+      decision === "rework" ? [suggest("production.lot.inspect", id)] : await releaseSuggestions(client, lot);
+    return { ...recorded, next };
+  },
+});
+
+/** The failures whose decisions wait for a laboratory. */
+async function requestsOn(client: Reader, lot: Id<"lot">) {
+  return (await unresolvedFailures(client, lot)).flatMap(({ id, record, decision }) =>
+    record.isByLaboratory && (decision === "useAsIs" || decision === "rework") ? [id] : [],
+  );
+}
+
+export const resolveLotFailure = task({
+  name: "production.lot.resolve",
+  operations: ["lot.resolve"],
+  audience: ["verified"],
+  title: "Resolve your laboratory's failure",
+  summary: "Agree to a failed lot's use or pass its rework, as the laboratory or its standards body",
+  details: "The lot's owner decides first, and gives you the lot's id.",
+  examples: ["lot1k3v9x2mq --decision use-as-is --as certifier"],
+  input: {
+    lot: field
+      .record(namedLots, {
+        hint: "The lot's id",
+        where: async (_, { client }, id) => (await requestsOn(client, id)).length > 0,
+        find: (text, { client }, fits) => resolveAnyLot(client, text, { where: fits }),
+      })
+      .positional(),
+    decision: field.choice("Decision", "The owner's decision that you confirm", ["use-as-is", "rework"]),
+    failure: field
+      .record(recalls, { label: "Failure", hint: "The id of its notice, if the lot has several" })
+      .optional(),
+    document: reportField,
+  },
+  async execute(client, { lot, failure, ...input }, run) {
+    const decision = input.decision === "use-as-is" ? "useAsIs" : input.decision;
+    const { file } = await submitWithDocument(client, run, input.document, async (digest) => {
+      const waiting = failure ? [failure] : await requestsOn(client, lot);
+      const [only] = waiting;
+      if (only === undefined)
+        throw new InputError(
+          "no decision waits for a laboratory",
+          "Ask the lot's owner to decide first.",
+          "WRONG_STATUS",
+        );
+      if (waiting.length > 1)
+        throw new InputError(
+          "the lot has several failures",
+          `Name yours: ${waiting.map((it) => idToText("rcll", it)).join(", ")}.`,
+        );
+      return { readers: [], ops: op("lot.resolve", { lot, failure: only, decision, digest }) };
+    });
+    return { file };
+  },
+  report: ({ result }) => ({ message: "Resolved the failure for this lot.", fields: fileOutput(result) }),
+});
