@@ -172,6 +172,9 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
     actionsMatching(/^(?:lot\.(?:register|import|split|merge|release|offer|accept)|batch\.|part\.register)/),
     actionsMatching(/^(?:standard\.publish|accreditation\.grant|assessor\.appoint)$/),
   ),
+  deviations: new ActionPicker(
+    actionsMatching(/^(?:part\.(?:register|setBill|approveDeviation)|lot\.import|batch\.declare)/),
+  ),
   corrections: new ActionPicker(
     actionsMatching(/^(?:part\.register|lot\.(?:import|split)|batch\.|job\.amend)/),
   ),

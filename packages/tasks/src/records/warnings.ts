@@ -35,7 +35,9 @@ export async function readWarnings(api: Api, ids: readonly string[]): Promise<re
 
 /** One warning for each recall or certificate that applies to any of these records. */
 export function warningsOf(warnings: readonly Warning[], ids: readonly string[]): readonly Warning[] {
-  return [...new Map(warnings.filter((it) => ids.includes(it.record)).map((it) => [it.source, it])).values()];
+  const found = warnings.filter((it) => ids.includes(it.record));
+  // QU-6: the decision about one lot must not hide the same failure of another.
+  return [...new Map(found.map((it) => [`${it.source} ${it.detail}`, it])).values()];
 }
 
 /** For example "Recalled: May crack in frost". */

@@ -63,7 +63,7 @@ export function WarningNotices({ of }: WarningProps) {
   return (
     <>
       {valueOfLoad(useWarnings(of))?.map(({ kind, detail, source }) => (
-        <Notice key={source} tone={toneOf(kind)} title={WARNING_LABELS[kind]}>
+        <Notice key={source + detail} tone={toneOf(kind)} title={WARNING_LABELS[kind]}>
           <bdi>{detail}</bdi>{" "}
           {source.startsWith("rcll1") && (
             <a href={`/recalls/${source}`}>
