@@ -54,6 +54,11 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "lot.count",
     "It has no programme or inputs, and names no pieces.",
   ],
+  [
+    "QUANTITY_ZERO QUANTITY_EXCEEDED PIECES_MISMATCH LIST_FULL",
+    "lot.inspect",
+    "It splits off all that is unreserved.",
+  ],
   ["STEPS_MISSING", "batch.declare", "It refuses a version that requires steps."],
   ["PROGRAMME_MISMATCH NOT_IN_PERIOD CAPACITY_EXCEEDED", "lot.import", "It has no programme."],
   ["LOT_RECALLED LOT_BLOCKED RECALLS_PENDING LIST_FULL", "lot.import", "It has no inputs."],

@@ -98,6 +98,18 @@ taskStories("production", {
     );
   },
 
+  async "a contractor records a deviation that the part's owner has approved"(story) {
+    for (const part of ["BAR-36", "PEG-36"]) await story.run(`part create ${part} --as mia`);
+    await story.run("part bill set PEG-36 BAR-36=1 --as mia");
+    await story.run("part share BAR-36 PEG-36 --with max --may-make --as mia");
+    await story.example(production.approveDeviation);
+    await story.run("production lot import mia/BAR-36 50 --number HEAT-36 --as max");
+    await story.run(
+      "production batch create mia/PEG-36 4 --number LOT-3600 --consumed HEAT-36=5 --deviation Offcut --as max",
+    );
+    expect(await story.read(production.showDeviation)).toContain("Offcut");
+  },
+
   async "an amendment consumes the true lot, and returns the wrong one"(story) {
     for (const part of ["BAR-5", "PEG-5"]) await story.run(`part create ${part} --as mia`);
     await story.run("production lot import BAR-5 50 --number HEAT-5 --as mia");
@@ -143,6 +155,32 @@ taskStories("production", {
     await story.run("shipment despatch DN-1 --to max --part SPACER-8=6 --as mia");
     expect(await stock("--batch BAD-1 --status OPEN")).toMatchObject({ left: "49pcs" });
     expect(await story.run("unit show X01 --as mia")).toContain("The batch failed its inspection");
+  },
+
+  async "a failed lot is partly scrapped and partly reworked, and its receiver sees the decision"(story) {
+    await story.run("part create BRG --as mia");
+    await story.run("production lot import BRG 50 --number BRG-77 --as mia");
+    await story.example(production.inspectLot);
+    expect(await story.run("inbox --as mia")).toContain("scrap a failed lot");
+    await story.interrupted(
+      "production lot decide BRG-77 --decision scrap --quantity 5 --reason Cracked --as mia",
+    );
+    const { lot } = await story.example(production.decideLot);
+    expect(await story.run("inbox --as mia")).toContain("Inspect a reworked lot");
+    await story.run("production lot inspect BRG-77 --verdict pass --as mia");
+    await story.run("production lot release BRG-77 --as mia");
+    expect(await story.run("production stock --part BRG --as mia")).toMatch(/45pcs.*Failure resolved/s);
+    await story.run("production lot transfer BRG-77 --to max --as mia");
+    expect(await story.run(`production lot show ${lot} --as max`)).toContain("reworked");
+    await story.run(`production lot accept ${lot} --acknowledge-warnings --as max`);
+  },
+
+  async "a certifier agrees to the use of a lot that it failed"(story) {
+    const { lot = "" } = await story.json("production lot create PEEK 1kg --as sue");
+    await story.run(`certification certificate create lot ${lot} --verdict fail --as certifier`);
+    await story.run(`production lot decide ${lot} --decision use-as-is --reason Prototypes --as sue`);
+    await story.example(production.resolveLotFailure, { lot1k3v9x2mq: lot });
+    expect(await story.run(`production lot show ${lot} --as sue`)).toContain("Failure resolved");
   },
 
   async "jobs make and inspect the units of an order, and a stock job pays its royalty once"(story) {

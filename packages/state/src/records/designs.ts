@@ -244,6 +244,8 @@ const version = tuple({
   originalName: recordedPartName,
   /** CO-19: nothing relies on this part's unit yet. */
   isUnused: trailing(boolean),
+  /** DV-6: the number of earlier revisions of the part, if any. One operation can register several. */
+  earlierRevisions: trailing(countSchema),
 });
 export type Version = ValueOf<typeof version>;
 const versionSpace: Keyspace<Id<"vers">, Version> = keyspace("designVersions", 82, versionId, version, {

@@ -1,8 +1,9 @@
-/** RC-3, RC-5: compares the marks with a search of the records' own references. It reads no forward link. */
+/** RC-3, RC-5: compares the marks with a search of the records' own references. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
 import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
 import { batchDetails, batches, lots, recoveredFrom } from "../../src/records/materials.ts";
 import {
+  forwardLinks,
   jobPeriods,
   qualitySources,
   type Recall,
@@ -53,6 +54,23 @@ function withReturns(reader: Reader, edges: Edges, { openedAt }: Recall): Edges 
   return all;
 }
 
+/** QU-2: only the links show which records came from a lot after its incoming inspection. */
+function withInspection(reader: Reader, edges: Edges, recall: Id<"rcll">): Edges {
+  const view = viewOf(reader);
+  const source = view.get(qualitySources, recall);
+  if (source?.inspected === undefined) return edges;
+  const from = { kind: "lot", id: source.inspected.lot } as const;
+  const failed = hex(must(source.subjects[0], "the failed lot").id);
+  const earlier = Array.from({ length: source.inspected.links }, (_, index) =>
+    must(view.get(forwardLinks, { from, index }), "a link"),
+  );
+  const ownJobs = earlier.filter(
+    (it) => it.kind === "job" && hex(must(view.get(jobs, it.id), "a job").maker) === hex(source.originator),
+  );
+  const later = (edges.get(failed) ?? []).filter(({ to }) => !earlier.some((it) => hex(it.id) === to));
+  return new Map(edges).set(failed, [...later, ...ownJobs.map((it) => ({ to: hex(it.id) }))]);
+}
+
 function search(edges: Edges, starts: Iterable<string>, excluded: readonly string[]): ReadonlySet<string> {
   const found = new Set([...starts].filter((it) => !excluded.includes(it)));
   for (const from of found)
@@ -66,8 +84,7 @@ function startsOf(reader: Reader, id: Id<"rcll">, recall: Recall, marked: Readon
   const source = view.get(recallSources, id);
   if (source === undefined)
     return must(view.get(qualitySources, id), "a source").subjects.map((it) => hex(it.id));
-  if (source.kind !== "machine")
-    return (source.kind === "units" ? source.ids : [source.id]).map((it) => hex(it));
+  if (source.kind !== "machine") return ("ids" in source ? source.ids : [source.id]).map((it) => hex(it));
   const covered = [...readAll(reader, jobs)].filter(([job, { machine, maker }]) => {
     const period = view.get(jobPeriods, job);
     if (machine === undefined || hex(machine) !== hex(source.id)) return false;
@@ -118,10 +135,11 @@ export function* reachFaults(reader: Reader): Iterable<string> {
     const waiting = waits.filter((it) => hex(it.recall) === name).map((it) => hex(it.subject.id));
     if (recall.status === "WITHDRAWN" && waiting.length > 0)
       yield `recall ${name}: waits although it is withdrawn`;
-    const own = search(withReturns(reader, madeInto, recall), startsOf(reader, id, recall, marked), [
-      ...repaired,
-      ...waiting,
-    ]);
+    const own = search(
+      withInspection(reader, withReturns(reader, madeInto, recall), id),
+      startsOf(reader, id, recall, marked),
+      [...repaired, ...waiting],
+    );
     const affected = search(installedIn, own, []);
     const uncopied = uncopiedUnits(reader, id);
     for (const it of marked.keys()) if (!affected.has(it)) yield `recall ${name}: must not mark ${it}`;

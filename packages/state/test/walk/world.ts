@@ -42,7 +42,9 @@ export type Focus =
   | "materials"
   | "payments"
   | "channels"
+  | "deviations"
   | "series"
+  | "quality"
   | "corrections";
 
 /** An operation and the key that sends it. */

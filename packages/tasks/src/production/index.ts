@@ -1,9 +1,11 @@
 export * from "./amendment.ts";
 export { createBatch, importLot, inspectBatch } from "./batches.ts";
+export * from "./deviations.ts";
 export { inspectUnits, type MeasuredCharacteristic } from "./inspections.ts";
 export { finishJob, recordStep } from "./job-finish.ts";
 export type { JobTarget } from "./job-plans.ts";
 export * from "./jobs.ts";
+export * from "./lot-quality.ts";
 export {
   acceptLot,
   blockLot,
@@ -36,6 +38,6 @@ export {
 } from "./machines.ts";
 export { convertPieces } from "./pieces.ts";
 export * from "./qif-import.ts";
-export { listMachineConditions, showStock } from "./reads.ts";
+export { listMachineConditions, showDeviation, showStock } from "./reads.ts";
 export * from "./reversal.ts";
 export * from "./stock-count.ts";

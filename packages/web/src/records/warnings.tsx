@@ -42,7 +42,8 @@ function useWarnings(of: WarningProps["of"]) {
   return useLiveRead(read, [ids.join()]);
 }
 
-const toneOf = (kind: Warning["kind"]) => (kind === "unitsRecalled" ? "warning" : "danger");
+const toneOf = (kind: Warning["kind"]) =>
+  kind === "unitsRecalled" || kind === "failureResolved" ? "warning" : "danger";
 
 /** The children appear only once the node has reported that there is no warning. */
 export function WarningBadges({ of, children }: WarningProps & { readonly children?: ComponentChildren }) {
@@ -62,7 +63,7 @@ export function WarningNotices({ of }: WarningProps) {
   return (
     <>
       {valueOfLoad(useWarnings(of))?.map(({ kind, detail, source }) => (
-        <Notice key={source} tone={toneOf(kind)} title={WARNING_LABELS[kind]}>
+        <Notice key={source + detail} tone={toneOf(kind)} title={WARNING_LABELS[kind]}>
           <bdi>{detail}</bdi>{" "}
           {source.startsWith("rcll1") && (
             <a href={`/recalls/${source}`}>

@@ -56,6 +56,7 @@ const BY_LABEL: Samples = {
   Pictures: PICTURE,
   "production.batch: Quantity": "2",
   "part.correct: Unit": "pcs",
+  "production.deviation: Quantity": "2",
   "production.lot.import: Quantity": "2",
   "production.job.inspect: Units": "in,deg",
   "production.lot.create: Programme": "none",

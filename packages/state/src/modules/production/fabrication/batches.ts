@@ -12,6 +12,7 @@ import {
   Quantity,
   type TupleOf,
   text,
+  trailing,
   tuple,
   type ValueOf,
   ZERO_DIGEST,
@@ -27,6 +28,7 @@ import {
   unitOfVersion,
   versionId,
 } from "../../../records/designs.ts";
+import { deviationReason } from "../../../records/deviations.ts";
 import {
   type Job,
   jobId,
@@ -66,24 +68,24 @@ import { formerLotsOf, serialiseBatch } from "../../lot-lifecycle/pieces.ts";
 import {
   addLot,
   lotQuarantined,
-  lotReserved,
   newProvenance,
-  offerLapsed,
   PIECE_CODES,
   quarantineLot,
   requireLotDates,
   requirePositiveQuantity,
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
-import { linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
+import { linkGoods, linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
 import { readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {
   OUTPUT_CODES,
   OUTPUT_EVENTS,
   PRODUCTION_CODES,
+  PRODUCTION_EVENTS,
   recordOutput,
   recordProduction,
+  recordStatedDeviation,
   reportToOwner,
   requireActiveJob,
 } from "./output.ts";
@@ -206,7 +208,7 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   ctx.emit(batchMade, { lot, maker, version, job, number, quantity, origin, supplier });
   // BA-5: unlike a unit, a lot has copies of all its version's marks, so that they reach what is made from it.
   linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
-  if (job !== undefined) linkInput(ctx, { kind: "job", id: job }, { kind: "lot", id: lot });
+  if (job !== undefined) linkGoods(ctx, [{ kind: "job", id: job }], { kind: "lot", id: lot });
   // BA-4: the labels of both batches show the same number, so they can be the same goods.
   for (const id of distinctLots(previous ? [previous, ...replaced] : replaced))
     linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
@@ -221,7 +223,9 @@ function isNumberReusable(ctx: Context, batch: Id<"lot">): boolean {
   );
 }
 
-function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof productionFields>): void {
+type Production = TupleOf<typeof productionFields> & { readonly deviation?: string | undefined };
+
+function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: Production): void {
   const { maker, version } = job;
   const previous = ctx.get(batchNumbers, { maker, version, number: fields.number });
   check(previous === undefined || isNumberReusable(ctx, previous), "DUPLICATE", {
@@ -232,6 +236,7 @@ function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof
   const origin = job.machine === undefined ? "declared" : "machine";
   const batch = addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
   recordBatchInputs(ctx, id, batch, inputs);
+  recordStatedDeviation(ctx, id, fields, batch);
 }
 
 function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): readonly Uint8Array[] {
@@ -241,13 +246,13 @@ function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): re
 export const produceBatch = operation({
   name: "job.produceBatch",
   number: 3142,
-  fields: { job: jobId, ...productionFields },
+  fields: { job: jobId, ...productionFields, deviation: trailing(deviationReason) },
   who: "The job's maker or its machine",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
-    "Create a batch in a running stock job whose required steps are done. The maker must not have used the number for this version. Material, licence quota and royalties are counted as for units. With `programme`, the batch uses that programme's capacity.",
+    "Create a batch in a running stock job whose required steps are done. The maker must not have used the number for this version. Material, licence quota and royalties are counted as for units. With `programme`, the batch uses that programme's capacity. With the reason for a `deviation`, a part need not follow its bill.",
   codes: [...OUTPUT_CODES, ...PRODUCTION_CODES, ...CAPACITY_CODES],
-  events: [batchMade, ...OUTPUT_EVENTS],
+  events: [batchMade, ...PRODUCTION_EVENTS],
   by: ["key", "session", "delegation", "machine"],
   objects: (fields) => [fields.job, ...inputsOf(fields)],
   run(ctx, fields) {
@@ -323,11 +328,12 @@ export const declareBatch = operation({
     ...productionFields,
     passport: optional(passportKind),
     acknowledged: acknowledgedRecalls,
+    deviation: trailing(deviationReason),
   },
   who: "A maker, or a company that may make the part",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description:
-    "Create a batch on your own word, without a machine. Its job is completed at once, and counts material, licence quota and royalties like any stock job. Refused if the version or the licence requires a machine's records.",
+    "Create a batch on your own word, without a machine. Its job is completed at once, and counts material, licence quota and royalties like any stock job. Refused if the version or the licence requires a machine's records. With the reason for a `deviation`, a part need not follow its bill.",
   codes: [
     ...IMPORT_CODES,
     ...PIECE_CODES,
@@ -335,12 +341,13 @@ export const declareBatch = operation({
     ...CAPACITY_CODES,
     "MATERIAL_MISMATCH",
     "MASS_OUT_OF_BOUNDS",
+    "DEVIATION_REFUSED",
   ],
-  events: [batchMade, lotReserved, offerLapsed, ...OUTPUT_EVENTS],
+  events: [batchMade, ...PRODUCTION_EVENTS],
   objects: (fields) => [fields.version, ...inputsOf(fields)],
   run(ctx, fields) {
     const plan = planWithoutMachine(ctx, fields, fields.quantity);
-    reserveLots(ctx, fields.version, fields.consumed);
+    reserveLots(ctx, plan, fields.consumed, fields.deviation);
     const { id, job } = addDeclaredJob(ctx, plan, fields);
     makeBatch(ctx, id, job, fields);
   },

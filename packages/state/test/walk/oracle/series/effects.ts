@@ -6,6 +6,7 @@ import * as batches from "./batches.ts";
 import { countLot, restoreLot } from "./counts.ts";
 import * as parts from "./parts.ts";
 import * as purchases from "./purchases.ts";
+import { decide, inspectLot } from "./quality.ts";
 import { amend, reverse } from "./reversals.ts";
 import * as shipments from "./shipments.ts";
 
@@ -15,6 +16,7 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "part.register": parts.register,
   "part.correct": parts.correct,
   "part.share": parts.share,
+  "part.approveDeviation": parts.approveDeviation,
   "part.map": parts.map,
   "part.unmap": parts.unmap,
   "part.setBill": parts.setBill,
@@ -27,6 +29,8 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "lot.restore": restoreLot,
   "lot.count": countLot,
   "lot.quarantine": batches.quarantine,
+  "lot.inspect": inspectLot,
+  "lot.decide": decide,
   "lot.release": batches.release,
   "piece.convert": batches.convert,
   "purchase.create": purchases.create,
