@@ -44,6 +44,7 @@ export type Focus =
   | "channels"
   | "deviations"
   | "series"
+  | "quality"
   | "corrections";
 
 /** An operation and the key that sends it. */

@@ -5,6 +5,7 @@ export { inspectUnits, type MeasuredCharacteristic } from "./inspections.ts";
 export { finishJob, recordStep } from "./job-finish.ts";
 export type { JobTarget } from "./job-plans.ts";
 export * from "./jobs.ts";
+export * from "./lot-quality.ts";
 export {
   acceptLot,
   blockLot,
@@ -39,3 +40,4 @@ export { convertPieces } from "./pieces.ts";
 export * from "./qif-import.ts";
 export { listMachineConditions, showDeviation, showStock } from "./reads.ts";
 export * from "./reversal.ts";
+export * from "./stock-count.ts";

@@ -21,7 +21,13 @@ import { isSameId, requireActing } from "../../../engine/checks.ts";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { programmeId, programmes } from "../../../records/certification.ts";
-import { designVersions, mayMakePart, unitOfVersion, versionId } from "../../../records/designs.ts";
+import {
+  designVersions,
+  mayMakePart,
+  nameToRecord,
+  unitOfVersion,
+  versionId,
+} from "../../../records/designs.ts";
 import { deviationReason } from "../../../records/deviations.ts";
 import {
   type Job,
@@ -56,6 +62,7 @@ import { passportKind } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity } from "../../certification/programmes.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
+import { fixUnit } from "../../designs/part-units.ts";
 import { recordJobStart } from "../../job-lifecycle/periods.ts";
 import { formerLotsOf, serialiseBatch } from "../../lot-lifecycle/pieces.ts";
 import {
@@ -68,7 +75,7 @@ import {
   requirePositiveQuantity,
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
-import { linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
+import { linkGoods, linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
 import { readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {
@@ -167,7 +174,8 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   const dates = { producedAt: batch.producedAt ?? ctx.now, bestBefore: batch.bestBefore };
   requirePositiveQuantity(quantity);
   requireLotDates(ctx, dates);
-  const unit = unitOfVersion(ctx.require(designVersions, version));
+  const design = ctx.require(designVersions, version);
+  const unit = unitOfVersion(design);
   const material = { class: drawClass(ctx, batch, unit), unit, programme, digest: ZERO_DIGEST };
   check(pieces === undefined || unit === "pcs", "WRONG_STATUS", {
     reason: "the part is not counted in pieces",
@@ -189,7 +197,9 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
     verdict: "NONE",
     passport,
     root: pieces?.root,
+    partName: nameToRecord(design),
   });
+  fixUnit(ctx, version);
   const previous = ctx.get(batchNumbers, { maker, version, number });
   if (number !== "") ctx.put(batchNumbers, { maker, version, number }, lot);
   const replaced = replacedLots(ctx, batch, previous);
@@ -198,7 +208,7 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   ctx.emit(batchMade, { lot, maker, version, job, number, quantity, origin, supplier });
   // BA-5: unlike a unit, a lot has copies of all its version's marks, so that they reach what is made from it.
   linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
-  if (job !== undefined) linkInput(ctx, { kind: "job", id: job }, { kind: "lot", id: lot });
+  if (job !== undefined) linkGoods(ctx, [{ kind: "job", id: job }], { kind: "lot", id: lot });
   // BA-4: the labels of both batches show the same number, so they can be the same goods.
   for (const id of distinctLots(previous ? [previous, ...replaced] : replaced))
     linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
@@ -303,7 +313,7 @@ function addDeclaredJob(
   return { id, job: { ...job, royaltyHold: holdRoyalties(ctx, id, plan, quantity) } };
 }
 
-const IMPORT_CODES = [
+export const IMPORT_CODES = [
   ...new Set([...OUTPUT_CODES, ...RESERVE_QUOTA_CODES, ...HOLDING_CODES]),
   "JOB_REQUIRED",
   "TERMS_CHANGED",

@@ -78,6 +78,7 @@ import { approveDeviation } from "./deviations.ts";
 import { inspect, inspectBatch } from "./inspection.ts";
 import { readReturnable, recordUnitInputs } from "./job-inputs.ts";
 import { jobRequirement } from "./job-requirement.ts";
+import { decide, inspectLot, resolve } from "./lot-quality.ts";
 import { checkDeclaredMass } from "./mass-balance.ts";
 import { createUnit, newUnit } from "./new-units.ts";
 import {
@@ -101,6 +102,7 @@ import {
   reserveLots,
 } from "./plans.ts";
 import { reverseBatch } from "./reversal.ts";
+import { countLot, restoreLot } from "./stock-count.ts";
 
 const open = operation({
   name: "job.open",
@@ -449,7 +451,12 @@ export const fabricationModule = {
     "batch.declare": declareBatch,
     "batch.reverse": reverseBatch,
     "lot.import": importStock,
+    "lot.restore": restoreLot,
+    "lot.count": countLot,
     "batch.inspect": inspectBatch,
+    "lot.inspect": inspectLot,
+    "lot.decide": decide,
+    "lot.resolve": resolve,
     "job.inspect": inspect,
     "job.acknowledgeRecalls": acknowledgeRecalls,
     "job.amend": amendJob,

@@ -3,8 +3,10 @@ import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
 import type { Effect, OpOf } from "../modules/payments.ts";
 import * as batches from "./batches.ts";
+import { countLot, restoreLot } from "./counts.ts";
 import * as parts from "./parts.ts";
 import * as purchases from "./purchases.ts";
+import { decide, inspectLot } from "./quality.ts";
 import { amend, reverse } from "./reversals.ts";
 import * as shipments from "./shipments.ts";
 
@@ -12,6 +14,7 @@ type Handler<T> = (ctx: OracleContext, op: T) => void;
 
 const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "part.register": parts.register,
+  "part.correct": parts.correct,
   "part.share": parts.share,
   "part.approveDeviation": parts.approveDeviation,
   "part.map": parts.map,
@@ -23,7 +26,11 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "job.amend": amend,
   "batch.inspect": batches.inspect,
   "lot.import": batches.importRows,
+  "lot.restore": restoreLot,
+  "lot.count": countLot,
   "lot.quarantine": batches.quarantine,
+  "lot.inspect": inspectLot,
+  "lot.decide": decide,
   "lot.release": batches.release,
   "piece.convert": batches.convert,
   "purchase.create": purchases.create,
@@ -36,6 +43,7 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "shipment.despatch": shipments.despatch,
   "shipment.handOver": shipments.handOver,
   "shipment.reportBreach": shipments.reportBreach,
+  "shipment.allowReversal": shipments.allowReversal,
   "shipment.takeBack": shipments.takeBack,
   "shipment.receive": shipments.receive,
 };

@@ -6,6 +6,7 @@ import { show } from "../encoding.ts";
 
 interface ModelBatch {
   readonly verdict: string;
+  readonly hasDecision?: boolean;
   /** The quantity that has not been reversed. */
   readonly remaining: bigint;
   /** The entries in `names` of its number and serial numbers. */
@@ -13,6 +14,13 @@ interface ModelBatch {
   readonly serials: readonly (readonly string[])[];
   readonly job: string | undefined;
   readonly seed: Uint8Array | undefined;
+}
+
+interface ModelWriteOff {
+  readonly quantity: bigint;
+  readonly positions: Positions | undefined;
+  readonly certificates: readonly string[];
+  readonly wasQuarantined: boolean;
 }
 
 export interface ModelLine extends LineTerms {
@@ -41,6 +49,9 @@ export interface ModelShipment extends Pick<Shipment, "until" | "logger" | "stat
   readonly carriers: readonly string[];
   readonly order: string | undefined;
   readonly despatchedAt: bigint;
+  readonly isReversalAllowed?: boolean;
+  /** Set while a reversed shipment has no breach. */
+  readonly reversedAt?: bigint | undefined;
   readonly items: readonly ModelItem[];
 }
 
@@ -60,6 +71,8 @@ export class SeriesModel {
   batches = new Map<string, ModelBatch>();
   /** What can still return, keyed by batch and lot. */
   inputs = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
+  /** Keyed by company and lot. */
+  writeOffs = new Map<string, ModelWriteOff>();
   /** The pieces with which each serialised lot was created. */
   initialPieces = new Map<string, Positions>();
   /** The piece from which each unit was converted. */
@@ -76,6 +89,7 @@ export class SeriesModel {
     copy.names = new Set(this.names);
     copy.imports = new Map(this.imports);
     copy.inputs = new Map(this.inputs);
+    copy.writeOffs = new Map(this.writeOffs);
     copy.batches = new Map(this.batches);
     copy.initialPieces = new Map(this.initialPieces);
     copy.unitPieces = new Map(this.unitPieces);

@@ -45,6 +45,14 @@ export function register(ctx: OracleContext, { parts, currency }: OpOf<"part.reg
   }
 }
 
+export function correct(ctx: OracleContext, op: OpOf<"part.correct">): void {
+  const [{ model }, id] = [ctx, show(op.version)];
+  checkOwnPart(ctx, id);
+  const isUsed = [...model.lots.values(), ...model.jobs.values()].some((it) => it.version === id);
+  ctx.check(!isUsed || op.unit === unitOf(model, id), "WRONG_STATUS");
+  model.series.partUnits.set(id, op.unit);
+}
+
 /** DV-6 */
 export function laterRevisions(model: Model, version: string): readonly string[] {
   const { families } = model.series;
