@@ -128,6 +128,8 @@ taskStories("production", {
     await story.run("production batch create SPACER-8 50 --number BAD-1 --serials X01..X50 --as mia");
     await story.run("production lot convert BAD-1 --serial X01 --as mia");
     await story.run("production batch inspect BAD-1 --sample 5 --defective 5 --as mia");
+    for (const view of ["list", "show BAD-1"])
+      expect(await story.run(`production lot ${view} --as mia`)).toContain("Failed inspection");
     await story.run("production lot release BAD-1 --as mia");
     await story.run("production batch create SPACER-8 50 --number GOOD-1 --as mia");
     await story.run("production batch create RACK 1 --number R-3 --as mia");

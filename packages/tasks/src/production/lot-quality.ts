@@ -182,7 +182,7 @@ export const decideLot = task({
     const recorded = { message: "Recorded the decision.", fields: { lot: id } };
     if (decision === "scrap") return { ...recorded, message: "Scrapped the goods." };
     if (decision === "return")
-      return { ...recorded, message: "The goods stay in quarantine until you return them." };
+      return { ...recorded, message: "The goods stay in quarantine.", next: [suggest("shipment.return")] };
     if ((await unresolvedFailures(client, lot)).some((it) => it.record.isByLaboratory))
       return { ...recorded, next: [{ ...suggest("production.lot.resolve", id), by: "the laboratory" }] };
     const next =

@@ -1,17 +1,5 @@
 import { type Id, idToText } from "@touchmark/core";
-import {
-  batches,
-  isEvent,
-  jobs,
-  type Lot,
-  lotProducers,
-  lots,
-  machines,
-  type Named,
-  participants,
-  programmes,
-  type StateView,
-} from "@touchmark/state";
+import { batches, isEvent, jobs, type Lot, lotProducers, lots, machines, type Named, participants, programmes, recallCounts, type StateView } from "@touchmark/state";
 import { eventRows } from "../../indexer/event-rule.ts";
 import { accountText } from "../../indexer/ids.ts";
 import { type Listing, orderParties, type RowRule, rowRule } from "../../indexer/row-rule.ts";
@@ -65,6 +53,8 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
     name: lotName(state, lot),
     version: lot.version,
     listing: lotListing(state, id, lot),
+    // With this role, an inbox need not read the lots that are in quarantine as a routine.
+    parties: { markedOwner: state.get(recallCounts, { kind: "lot", id })?.open ? lot.owner : undefined },
     details: {
       lot_parents: lot.parents.map((it) => ({ lot: text, parent: idToText("lot", it) })),
       stock: stockRows(state, text, lot),
