@@ -37,7 +37,7 @@ import { className, unitName } from "./certification.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "./fields.ts";
 import { acct, hasRole, participants } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { priceSchema } from "./materials.ts";
+import { PART_NAME_BYTES_MAX, priceSchema, recordedPartName } from "./materials.ts";
 
 export const designId = idSchema("dsgn");
 export const versionId = idSchema("vers");
@@ -175,7 +175,6 @@ export const PARTS_PER_OPERATION_MAX = 256;
 export const PART_SOURCES_MAX = 32;
 export const PART_NUMBER_BYTES_MAX = 100;
 export const PART_REVISION_BYTES_MAX = 16;
-export const PART_NAME_BYTES_MAX = 200;
 
 /** Whether people can type the text: it has no control characters, and no space at either end. */
 export function isPartText(value: string): boolean {
@@ -186,11 +185,13 @@ const partNumber = where(text(1, PART_NUMBER_BYTES_MAX), isPartText);
 /** Empty if the owner does not use revisions. */
 const partRevision = where(text(0, PART_REVISION_BYTES_MAX), isPartText);
 
+export const partName = where(text(0, PART_NAME_BYTES_MAX), isPartText);
+
 export const partSchema = tuple({
   number: partNumber,
   revision: partRevision,
   /** Empty if the part has no name, or a hidden one. */
-  name: where(text(0, PART_NAME_BYTES_MAX), isPartText),
+  name: partName,
   /** Every quantity of the part is a whole number of this unit. */
   unit: unitName,
   /** F-15: the digest of the owner's confidential document that holds the name. */
@@ -239,6 +240,10 @@ const version = tuple({
   hasBill: trailing(boolean),
   /** PT-1: set if the version is a part. */
   part: trailing(partSchema),
+  /** CO-18: the name at production of the goods that have no `partName`. */
+  originalName: recordedPartName,
+  /** CO-19: nothing relies on this part's unit yet. */
+  isUnused: trailing(boolean),
   /** DV-6: the number of earlier revisions of the part, if any. One operation can register several. */
   earlierRevisions: trailing(countSchema),
 });
@@ -493,6 +498,11 @@ export function mappedPart(
   return state.get(partMappings, { owner, version: supplierVersion });
 }
 
+/** CO-18: the `partName` of new goods. Most parts keep their name, so their goods need no copy of it. */
+export function nameToRecord({ part, originalName }: Version): string | undefined {
+  return originalName === undefined ? undefined : part?.name;
+}
+
 export function unitOfVersion({ part }: Pick<Version, "part">): string {
   return part?.unit ?? "pcs";
 }
@@ -536,7 +546,7 @@ export const designsManifest = {
 export const partsManifest = {
   name: "parts",
   keyspaces: [partNumbers, partShares, partSources, partOutputs, partMappings],
-  commands: { part: "Register, share and map parts" },
+  commands: { part: "Register, correct, share and map parts" },
   refusals: {
     PART_EXISTS: [
       3100,

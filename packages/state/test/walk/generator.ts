@@ -167,6 +167,11 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
   payments: new ActionPicker(paymentActions),
   channels: MAIN_CHAIN_THEME,
   series: SERIES_THEME,
+  counts: new ActionPicker(
+    actionsMatching(
+      /^(?:part\.(?:register|correct)|lot\.(?:register|import|lose|restore|count|quarantine)|shipment\.(?:despatch|handOver|takeBack|allowReversal|reportBreach))/,
+    ),
+  ),
   quality: new ActionPicker(
     ...Array.from({ length: 8 }, () => qualityActions),
     actionsMatching(/^(?:lot\.(?:register|import|split|merge|release|offer|accept)|batch\.|part\.register)/),

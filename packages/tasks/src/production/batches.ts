@@ -53,6 +53,7 @@ import { describeLot, LOT_DATE_FIELDS, ownLotField, productionTime } from "./lot
 import { actingMachine } from "./machines.ts";
 import { preparePieces, serialsField } from "./pieces.ts";
 import { expandSerials, parseSerialLines } from "./serials.ts";
+import { confirmRemoval } from "./stock-changes.ts";
 
 /** A licence that is taken for one batch is used at once. */
 const LICENCE_TERM = Duration.of(DAY);
@@ -87,7 +88,7 @@ async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
 }
 
 /** Asks before royalties are paid, and takes a licence if the design needs one. */
-async function agreeTerms(client: TaskClient, run: Run, version: Id<"vers">, qty: number) {
+export async function agreeTerms(client: TaskClient, run: Run, version: Id<"vers">, qty: number) {
   const record = await client.require(designVersions, version);
   const { licence, takesLicence } = await chooseLicence(client, version, { kind: "stock", qty });
   const lines = await dueLines(client, { ...record, fee: Amount.of(0) }, qty);
@@ -170,6 +171,7 @@ async function produceOps(
   const consumed =
     (await exactConsumption(client, input, job)) ??
     (await consumptionOfBatch(client, job, output.quantity + output.scrap, input.used));
+  await confirmRemoval(client, `Consume stock for batch ${input.number}`, consumed);
   await recordMissingSteps(client, run, id);
   const closes = job.made + output.quantity === job.qty && !(await actingMachine(client));
   return [
@@ -189,6 +191,7 @@ async function declareOp(client: TaskClient, run: Run, input: BatchInput, output
   const { version, passport } = input;
   const consumed = await declaredConsumption(client, input, output.quantity + output.scrap);
   const acknowledged = await acknowledgeLots(client, consumed, input.acknowledgeWarnings);
+  await confirmRemoval(client, `Consume stock for batch ${input.number}`, consumed);
   const terms = await agreeTerms(client, run, version, output.quantity);
   return op("batch.declare", { ...terms, ...output, consumed, passport, acknowledged });
 }

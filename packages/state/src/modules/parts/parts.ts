@@ -1,9 +1,21 @@
 /** Parts: versions that have a part number instead of a file. See docs/spec/modules/parts.md. */
-import { Amount, boolean, encode, equalBytes, type Id, list, tuple, ZERO_DIGEST } from "@touchmark/core";
+import {
+  Amount,
+  boolean,
+  digestSchema,
+  encode,
+  equalBytes,
+  type Id,
+  list,
+  trailing,
+  tuple,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { billLines, fixedBills } from "../../records/bills.ts";
+import { unitName } from "../../records/certification.ts";
 import {
   BPS,
   designs,
@@ -14,6 +26,7 @@ import {
   type Part,
   type PartSource,
   partMappings,
+  partName,
   partNumbers,
   partSchema,
   partShares,
@@ -27,8 +40,10 @@ import { acct, hasRole } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
 import { BILL_CODES, storeBill } from "../designs/bills.ts";
+import { fixUnit } from "../designs/part-units.ts";
 import { BLANK_VERSION } from "../designs/versions.ts";
 import { changeUsage, requireNotClosed, requireVerified } from "../identity/guards.ts";
+import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 
 const ownedPart = { version: versionId, owner: acct } as const;
 const registered = event("part.registered", 3100, ownedPart, named("owner"));
@@ -86,6 +101,7 @@ function addPart(ctx: Context, part: Part, currency: string): void {
     authors: [{ payee: owner, bps: BPS }],
     table: [{ version, amount: Amount.of(0) }],
     status: "LIVE",
+    isUnused: true,
   });
   ctx.put(partNumbers, { owner, number, revision }, version);
   ctx.put(partNumbers, { owner, number, revision: undefined }, version);
@@ -124,6 +140,7 @@ export const shareParts = operation({
       const key = { version, with: company };
       const before = ctx.get(partShares, key);
       const withdrawnAt = before?.mayMake === true && !mayMake ? ctx.now : before?.withdrawnAt;
+      fixUnit(ctx, version);
       ctx.put(partShares, key, { mayMake, withdrawnAt });
       ctx.emit(shared, { version, owner: ctx.acting, with: company, mayMake });
     }
@@ -166,7 +183,9 @@ function addSource(ctx: Context, version: Id<"vers">, source: PartSource): void 
     const key = { owner, version: source.version };
     check(ctx.get(partMappings, key) === undefined, "ALREADY_MAPPED");
     ctx.put(partMappings, key, version);
+    fixUnit(ctx, source.version);
   }
+  fixUnit(ctx, version);
   ctx.put(partSources, version, [...sources, source]);
   ctx.emit(mapped, { version, owner });
 }
@@ -211,5 +230,41 @@ export const setBill = operation({
     check(ctx.get(fixedBills, version) === undefined, "BILL_FIXED");
     storeBill(ctx, version, lines);
     ctx.emit(billSet, { version, owner: ctx.acting });
+  },
+});
+
+const corrected = event(
+  "part.corrected",
+  3520,
+  { ...ownedPart, ...correctionFields, name: partName, unit: unitName },
+  named("owner"),
+);
+
+export const correctPart = operation({
+  name: "part.correct",
+  number: 3520,
+  fields: {
+    version: versionId,
+    reason: correctionFields.reason,
+    name: partName,
+    unit: unitName,
+    hiddenName: trailing(digestSchema),
+  },
+  who: "The part's owner",
+  rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
+  description:
+    "Replace a part's name and unit. Passports also keep the name at production. The unit can change only until the part is used, shared or mapped.",
+  events: [corrected],
+  objects: (fields) => [fields.version],
+  run(ctx, { version, reason, name, unit, hiddenName }) {
+    const [part, record] = [requireOwnedPart(ctx, version), ctx.require(designVersions, version)];
+    const isUnused = record.isUnused === true;
+    check(isUnused || unit === part.unit, "WRONG_STATUS", {
+      reason: "the part was used, shared or mapped, so its unit is fixed",
+    });
+    // CO-18: no goods have the name of an unused part.
+    const originalName = isUnused ? undefined : (record.originalName ?? part.name);
+    ctx.put(designVersions, version, { ...record, part: { ...part, name, unit, hiddenName }, originalName });
+    ctx.emit(corrected, { version, owner: ctx.acting, by: authorOf(ctx), reason, name, unit });
   },
 });

@@ -333,6 +333,8 @@ export type BatchOperation =
   | "part.approveDeviation"
   | "batch.inspect"
   | "lot.import"
+  | "lot.restore"
+  | "lot.count"
   | "piece.convert";
 type JobOperation = Exclude<
   keyof (typeof fabricationModule)["operations"],

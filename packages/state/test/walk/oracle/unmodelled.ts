@@ -108,6 +108,9 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   ],
   "batch.reverse": ["WRONG_STATUS", "MASS_OUT_OF_BOUNDS", "CLOSED"],
   "lot.import": BATCH,
+  "lot.count": BATCH,
+  "lot.restore": ["CLOSED"],
+  "part.correct": ["NOT_FOUND", "WRONG_STATUS"],
   // The model does not spread blocks to other lots.
   "lot.accept": ["WRONG_STATUS"],
   "lot.inspect": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS", "CLOSED"],

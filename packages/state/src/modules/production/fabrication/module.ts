@@ -102,6 +102,7 @@ import {
   reserveLots,
 } from "./plans.ts";
 import { reverseBatch } from "./reversal.ts";
+import { countLot, restoreLot } from "./stock-count.ts";
 
 const open = operation({
   name: "job.open",
@@ -450,6 +451,8 @@ export const fabricationModule = {
     "batch.declare": declareBatch,
     "batch.reverse": reverseBatch,
     "lot.import": importStock,
+    "lot.restore": restoreLot,
+    "lot.count": countLot,
     "batch.inspect": inspectBatch,
     "lot.inspect": inspectLot,
     "lot.decide": decide,
