@@ -76,7 +76,7 @@ export function awaitsDecision(model: Model, id: string): boolean {
   return hasFailed(model, id) && !model.series.batches.get(lotOf(model, id).batch ?? "")?.hasDecision;
 }
 
-function hasFailed(model: Model, id: string): boolean {
+export function hasFailed(model: Model, id: string): boolean {
   return model.series.batches.get(lotOf(model, id).batch ?? "")?.verdict === "FAIL";
 }
 
