@@ -9,6 +9,7 @@ export const purchasingDomain = {
     "shipment.receive",
     "shipment.acceptAdjustment",
     "shipment.takeBack",
+    "shipment.reversed",
     "shipment.short",
   ],
   movementReasons: [],

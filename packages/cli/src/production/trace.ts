@@ -41,6 +41,8 @@ const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>
   lost: ["lost"],
   reversed: ["reversed"],
   restored: ["returned to stock as", "returned to stock from"],
+  recovered: ["write-off reversed as", "write-off reversed from"],
+  found: ["found in a count as", "found in a count of"],
   installed: ["installed in", "installed:"],
   removed: ["was installed in", "installed and removed:"],
   recycled: ["recycled into", "recycled from"],
@@ -53,6 +55,7 @@ const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>
   despatched: ["despatched as"],
   accepted: ["accepted as"],
   notAccepted: ["not accepted, left in"],
+  cameBack: ["came back from the partner in", "made by the partner from"],
 };
 
 const BALANCE_TERMS = [
@@ -61,6 +64,7 @@ const BALANCE_TERMS = [
   ["consumed", "consumed"],
   ["shipped", "shipped"],
   ["lost", "lost"],
+  ["reversed", "reversed"],
   ["converted", "became units"],
 ] as const;
 
@@ -121,6 +125,8 @@ function edgeText(
   { kind, quantity, unit = "", partnerName, record }: NamedEdge,
   direction: TraceDirection,
 ): string {
+  if (kind === "cameBack" && record === undefined)
+    return "not followed through the partner: too many movements";
   const [forward, backward = forward] = EDGE_TEXTS[kind];
   const amount = quantity === undefined ? undefined : formatMeasurement(quantity, unit);
   return words(

@@ -4,6 +4,7 @@ import {
   type Authenticity,
   designTitle,
   FAULT_TEXT,
+  formerPartName,
   isOnlyUnavailable,
   isOnlyUnsealed,
   isPrivatePerson,
@@ -152,6 +153,7 @@ export function batchFields(batch: Batch | undefined): Row {
     batch: batch.number,
     "made on": timeToText(batch.madeOn).split("T")[0],
     evidence: ORIGIN_TEXT[batch.origin],
+    ...(batch.hasDeviation && { deviation: "The material differs from the bill" }),
     ...(batch.verdict === "FAIL" && { warning: "The batch failed its inspection" }),
   };
 }
@@ -164,6 +166,7 @@ export function printBatchItem(
   const fields = product?.batchItem && {
     serial: "piece" in product.batchItem.subject ? product.unit.serial : undefined,
     product: designTitle(product.design),
+    "name at production": formerPartName(product),
     maker: product.maker.name,
     ...batchFields(product.batch),
     passport: product.unit.passport,

@@ -232,7 +232,7 @@ const lot = tuple({
   suppliers: list(acct, 0, PRODUCERS_MAX),
   class: className,
   unit: unitName,
-  /** B-1: registered = left + consumed + moved (to other lots) + lost, and reserved ≤ left. */
+  /** B-1: registered = left + consumed + moved (to other lots) + lost + reversed, and reserved ≤ left. */
   registered: Quantity.schema,
   left: Quantity.schema,
   reserved: Quantity.schema,
@@ -262,8 +262,15 @@ const lot = tuple({
   batch: trailing(lotId),
   /** The pieces that are left, if the batch is serialised. */
   positions: portionFields.positions,
+  /** CO-3: goods that never existed. Absent if zero. */
+  reversed: trailing(Quantity.schema),
 });
 export type Lot = ValueOf<typeof lot>;
+
+/** QU-3: whether the labels of goods that have left the lot could show its marks, and so a decision about the rest. */
+export function sharesLabels({ left, registered, positions, batch, parents }: Lot): boolean {
+  return left < registered && (positions !== undefined || (batch !== undefined && parents.length === 0));
+}
 
 /** U-21: the summary of a lot and its ancestors that an open passport shows. A programme would name the supplier. */
 const publicLot = tuple({
@@ -326,6 +333,10 @@ export const SUPPLIER_BYTES_MAX = 100;
 /** BA-4: the unverified name of a supplier outside the network. */
 export const supplierText = text(1, SUPPLIER_BYTES_MAX);
 
+export const PART_NAME_BYTES_MAX = 200;
+/** CO-18: a part's name at some earlier time. Absent if the part had not been renamed. */
+export const recordedPartName = trailing(text(0, PART_NAME_BYTES_MAX));
+
 const batch = tuple({
   version: idSchema("vers"),
   /** For imported stock, the company that imported it. */
@@ -343,6 +354,9 @@ const batch = tuple({
   failure: trailing(idSchema("rcll")),
   /** CO-3: all of the batch has been reversed. */
   isReversed: trailing(boolean),
+  partName: recordedPartName,
+  /** DV-1: its inputs differ from its bill. */
+  hasDeviation: trailing(boolean),
 });
 export type Batch = ValueOf<typeof batch>;
 /** BA-1: keyed by the batch's first lot. Anyone with a label reads it, so it has no quantity or input. */
@@ -427,6 +441,23 @@ export const batchReversals = keyspace(
   "blinded",
 );
 
+const writtenOff = tuple({
+  /** The lot's certificates at the earliest of these write-offs. A later one does not cover the goods. */
+  certificates: list(certificateId, 0, CERTIFICATES_MAX),
+  /** An empty lot's status no longer shows this. */
+  wasQuarantined: boolean,
+  ...portionFields,
+});
+/** CO-14: what a company has written off a lot, and not restored. */
+export const writeOffs = keyspace(
+  "writeOffs",
+  3500,
+  tuple({ owner: acct, lot: lotId }),
+  writtenOff,
+  keyParties("The company that wrote the goods off", (key) => [key.owner]),
+  "blinded",
+);
+
 export const WARNED_LOTS_MAX = 16;
 /** CO-2: by batch, the split lots that a notice named while the maker owned them. */
 export const warnedLots = keyspace(
@@ -462,6 +493,7 @@ export const materialsManifest = {
     batchNumbers,
     batchInputs,
     batchReversals,
+    writeOffs,
     recoveredFrom,
     warnedLots,
     lotAcquisitions,
@@ -512,6 +544,7 @@ export const materialsManifest = {
         "releasedSerials",
         "batchInputs",
         "batchReversals",
+        "writeOffs",
       ],
       events: ["lot", "batch", "piece"],
     },

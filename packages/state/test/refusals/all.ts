@@ -22,6 +22,7 @@ import { PAYMENTS } from "./payments.ts";
 import { PIECES } from "./pieces.ts";
 import { PURCHASES } from "./purchases.ts";
 import { PURCHASING } from "./purchasing.ts";
+import { QUALITY } from "./quality.ts";
 import { RECALLS_AND_CODES } from "./recalls.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
 import { RETURNS } from "./returns.ts";
@@ -61,6 +62,7 @@ export const CASES: readonly Case[] = [
   ...BATCHES,
   ...UNITS,
   ...PIECES,
+  ...QUALITY,
   ...GTINS,
   ...REVIEWS,
   ...RETURNS,

@@ -28,6 +28,7 @@ import { orderActions } from "./actions/orders.ts";
 import { partActions, recallPart } from "./actions/parts.ts";
 import { paymentActions } from "./actions/payments.ts";
 import { purchasingActions } from "./actions/purchasing.ts";
+import { qualityActions } from "./actions/quality.ts";
 import { recallActions } from "./actions/recalls.ts";
 import { remanufactureActions, replenishStock } from "./actions/remanufacture.ts";
 import { reviewActions } from "./actions/reviews.ts";
@@ -46,6 +47,7 @@ export const ALL_ACTIONS: ActionTable<Op["kind"]> = {
   ...identityActions,
   ...certificationActions,
   ...materialActions,
+  ...qualityActions,
   ...designActions,
   ...licenceActions,
   ...remanufactureActions,
@@ -171,6 +173,19 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
   ),
   channels: MAIN_CHAIN_THEME,
   series: SERIES_THEME,
+  counts: new ActionPicker(
+    actionsMatching(
+      /^(?:part\.(?:register|correct)|lot\.(?:register|import|lose|restore|count|quarantine)|shipment\.(?:despatch|handOver|takeBack|allowReversal|reportBreach))/,
+    ),
+  ),
+  quality: new ActionPicker(
+    ...Array.from({ length: 8 }, () => qualityActions),
+    actionsMatching(/^(?:lot\.(?:register|import|split|merge|release|offer|accept)|batch\.|part\.register)/),
+    actionsMatching(/^(?:standard\.publish|accreditation\.grant|assessor\.appoint)$/),
+  ),
+  deviations: new ActionPicker(
+    actionsMatching(/^(?:part\.(?:register|setBill|approveDeviation)|lot\.import|batch\.declare)/),
+  ),
   corrections: new ActionPicker(
     actionsMatching(/^(?:part\.register|lot\.(?:import|split)|batch\.|job\.amend)/),
   ),

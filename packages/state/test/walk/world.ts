@@ -42,8 +42,10 @@ export type Focus =
   | "materials"
   | "payments"
   | "channels"
+  | "deviations"
   | "returns"
   | "series"
+  | "quality"
   | "corrections";
 
 /** An operation and the key that sends it. */

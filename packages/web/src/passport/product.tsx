@@ -3,6 +3,7 @@
 import { IMAGE_BYTES_MAX, imageBlob } from "@touchmark/client/files";
 import {
   designTitle,
+  formerPartName,
   ORIGIN_TEXT,
   type PassportSource,
   type Product,
@@ -152,8 +153,10 @@ export function Origin({ product }: { readonly product: Product }) {
               <Time value={madeAt ?? unit.madeOn} />
             ),
           ],
+          ["Name at production", formerPartName(product)],
           ["Best before", unit.bestBefore === undefined ? undefined : <Time value={unit.bestBefore} />],
           ["Evidence", batch && ORIGIN_TEXT[batch.origin]],
+          ["Deviation", batch?.hasDeviation ? "The material differs from the bill" : undefined],
           ["GTIN", gtin?.gtin],
           ["GS1 serial number", gtin?.serial === unit.serial ? undefined : gtin?.serial],
           [

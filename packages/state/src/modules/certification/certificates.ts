@@ -29,6 +29,7 @@ import { orders } from "../../records/orders.ts";
 import { linkCounts, recalls } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
+import { recordCertification } from "../bills/strict-output.ts";
 import { isImpartial, requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
@@ -100,10 +101,12 @@ export const issue = operation({
       check(subject.kind === "machine" && isUsableEncryptionKey(encryptionKey), "KEY_INVALID");
     // I-21: a certified machine gives access to other companies' restricted files.
     if (subject.kind === "machine" && result !== "FAIL") ctx.requireApproval();
+    if (result === "PASS" && (subject.kind === "lot" || subject.kind === "unit"))
+      recordCertification(ctx, subject);
     const certificate = ctx.newId("cert");
     const statement = { subject, standard, issuer, verdict: result, values, digest, until, encryptionKey };
     const issuedAt = ctx.now;
-    const failure = result === "FAIL" ? markFailure(ctx, subject) : undefined;
+    const failure = result === "FAIL" ? markFailure(ctx, subject, standard) : undefined;
     ctx.put(certificates, certificate, {
       ...statement,
       accreditation,
@@ -140,10 +143,14 @@ export const revoke = operation({
 });
 
 /** RC-19: an issuer can revoke and issue again without end, so the limits of recalls apply. */
-function markFailure(ctx: Context, subject: CertificateSubject): Id<"rcll"> | undefined {
+function markFailure(
+  ctx: Context,
+  subject: CertificateSubject,
+  standard: Id<"stnd">,
+): Id<"rcll"> | undefined {
   if (subject.kind !== "lot" && subject.kind !== "unit") return undefined;
   countOpening(ctx, ctx.acting);
-  return openQualityNotice(ctx, "failure", ctx.acting, [subject]);
+  return openQualityNotice(ctx, "failure", ctx.acting, [subject], { standard });
 }
 
 /** The buyer gains the bond if the unit cannot ship. It must not exclude a laboratory by naming it as an affiliate. */

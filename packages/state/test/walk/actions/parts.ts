@@ -46,6 +46,14 @@ function register(world: World): WalkAction | undefined {
   return world.by(owner, { kind: "part.register", parts, currency: world.currency() });
 }
 
+function correct(world: World): WalkAction | undefined {
+  const part = pickPart(world);
+  const changes = { name: newName(world), unit: world.chance(0.8) ? "pcs" : UNIT };
+  return (
+    part && world.by(part.owner, { kind: "part.correct", version: part.version, reason: "Typo", ...changes })
+  );
+}
+
 function share(world: World): WalkAction | undefined {
   const part = pickPart(world);
   if (part === undefined) return undefined;
@@ -89,6 +97,7 @@ function lineFor(world: World, { owner, version, class: name, unit }: Lot): Bill
     per: Quantity.of(world.pick([1, 3, 100])),
     isOptional: world.chance(0.2),
     isInstalled: false,
+    acceptsRevisions: version !== undefined && world.chance(0.2),
   };
 }
 
@@ -114,8 +123,11 @@ export function recallPart(world: World): WalkAction | undefined {
 
 export const partActions = {
   "part.register": [2, register],
+  "part.correct": [0.7, correct],
   "part.share": [0.7, share],
   "part.map": [1, map],
   "part.unmap": [0.7, unmap],
   "part.setBill": [2, setBill],
-} satisfies ActionTable<Extract<WalkAction["op"]["kind"], `part.${string}`>>;
+} satisfies ActionTable<
+  Exclude<Extract<WalkAction["op"]["kind"], `part.${string}`>, "part.approveDeviation">
+>;

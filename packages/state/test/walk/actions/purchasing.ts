@@ -5,6 +5,7 @@ import {
   isGoingBack,
   isPurchaseOpen,
   type LineTerms,
+  maxDelivery,
   type PurchaseOrder,
   purchaseOrders,
   type Shipment,
@@ -28,7 +29,14 @@ const LIMIT = { measure: "temperature", min: 2, max: 8 };
 function newLine(world: World, version: Id<"vers">): LineTerms {
   const price = { amount: world.amountUpTo(9), per: Quantity.of(world.pick([1, 2, 7])) };
   const quantity = Quantity.of(world.prng.between(1, 30));
-  return { version, quantity, dueAt: world.after(DAY), price: world.chance(0.97) ? price : undefined };
+  const toleranceBps = world.chance(0.3) ? 2_500 : undefined;
+  return {
+    version,
+    quantity,
+    toleranceBps,
+    dueAt: world.after(DAY),
+    price: world.chance(0.97) ? price : undefined,
+  };
 }
 
 function create(world: World): WalkAction | undefined {
@@ -117,7 +125,7 @@ function pickItem(
   line?: number,
 ): DespatchItem | undefined {
   const terms = line === undefined ? undefined : order?.lines[line];
-  const wanted = terms === undefined ? Quantity.max : terms.quantity - terms.inTransit - terms.received;
+  const wanted = terms === undefined ? Quantity.max : maxDelivery(terms) - terms.inTransit - terms.received;
   if (wanted === 0 && world.chance(0.9)) return undefined;
   const fits = (owner?: Id<"acct">, version?: Id<"vers">) =>
     isSame(owner, sender) && (terms === undefined || isSame(version, terms.version));
@@ -209,7 +217,15 @@ function reportBreach(world: World, shipment: Id<"ship">, { receiver }: Shipment
 }
 
 function takeBack(world: World, shipment: Id<"ship">, { sender }: Shipment): WalkAction {
-  return world.by(sender, { kind: "shipment.takeBack", shipment });
+  return world.by(sender, {
+    kind: "shipment.takeBack",
+    shipment,
+    reason: world.chance(0.4) ? "Mistake" : undefined,
+  });
+}
+
+function allowReversal(world: World, shipment: Id<"ship">, { receiver }: Shipment): WalkAction {
+  return world.by(receiver, { kind: "shipment.allowReversal", shipment });
 }
 
 function difference(world: World, { goods, quantity }: ShipmentItem, item: number): ReceiptDifference {
@@ -243,6 +259,7 @@ export const purchasingActions: ActionTable<keyof (typeof purchasingModule)["ope
   "shipment.despatch": [6, despatch],
   "shipment.handOver": [1.2, onShipment(handOver)],
   "shipment.reportBreach": [1.5, onShipment(reportBreach)],
+  "shipment.allowReversal": [0.7, onShipment(allowReversal)],
   "shipment.takeBack": [1.2, onShipment(takeBack)],
   "shipment.receive": [3, onShipment(receive)],
 };

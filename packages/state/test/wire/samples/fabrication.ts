@@ -9,6 +9,7 @@ const [job, version, kit, licence] = [
 ];
 const [machine, maker, order] = [sampleId("mach", 5), sampleId("acct", 6), sampleId("ordr", 7)];
 const [unit, lot] = [sampleId("unit", 8), sampleId("lot", 9)];
+const failure = sampleId("rcll", 10);
 const [settingsDigest, content, digest] = [sampleDigest(1), sampleDigest(2), sampleDigest(3)];
 const dueBy = SAMPLE_TIME;
 const lots = [{ lot, quantity: Quantity.of(1_500_000) }];
@@ -66,8 +67,23 @@ export const fabricationSamples: Samples = {
       digest,
     },
     { kind: "batch.reverse", lot, reason: "Mistake", returned: lots, quantity: 500 },
+    { kind: "lot.restore", lot, reason: "Mistake", quantity: 5 },
+    {
+      kind: "lot.count",
+      lot,
+      reason: "Count",
+      recorded: 5,
+      quantity: 7,
+      number: "B-FOUND",
+      licence: sampleId("licn", 13),
+      maxPerUnit: 100,
+    },
+    { kind: "part.approveDeviation", version, maker, quantity: 5, until: dueBy, reason: "Shortage" },
     { kind: "job.amend", job, batch: lot, reason: "Mistake", added: lots, returned: lots },
     { kind: "job.close", job },
+    { kind: "lot.inspect", lot, verdict: "PASS", reworked: [failure], digest },
+    { kind: "lot.decide", lot, failures: [failure], decision: "rework", reason: "Burrs" },
+    { kind: "lot.resolve", lot, failure, decision: "rework", digest },
     { kind: "job.abort", job },
     { kind: "job.declare", order, serials: ["S-1", "S-2"] },
   ],
@@ -84,6 +100,19 @@ export const fabricationSamples: Samples = {
       isWhole: true,
       quantity: 500,
     },
+    { kind: "lot.writeOffReversed", lot, owner: maker, quantity: 5, by: maker, reason: "Mistake" },
+    { kind: "lot.counted", lot, owner: maker, quantity: 7, recorded: 5, by: maker, reason: "Count" },
+    { kind: "lot.found", lot, owner: maker, quantity: 2, into: sampleId("lot", 12) },
+    {
+      kind: "part.deviationApproved",
+      version,
+      owner: maker,
+      maker,
+      quantity: 5,
+      until: dueBy,
+      reason: "Shortage",
+    },
+    { kind: "part.deviated", version, owner: maker, maker, job, lot, by: maker, reason: "Shortage" },
     { kind: "job.amended", job, batch: lot, maker, by: maker, reason: "Mistake" },
     { kind: "lot.restored", lot, job, owner: maker, into: sampleId("lot", 12), quantity: 500 },
     { kind: "job.started", job, machine, content },
@@ -100,6 +129,9 @@ export const fabricationSamples: Samples = {
       origin: "imported",
       supplier: "Acme",
     },
+    { kind: "lot.inspected", lot, owner: maker, by: maker, verdict: "FAIL", quantity: 500, failure, digest },
+    { kind: "lot.decided", lot, owner: maker, decision: "rework", by: maker, reason: "Burrs" },
+    { kind: "lot.resolved", lot, by: maker, decision: "rework", digest },
     {
       kind: "batch.inspected",
       lot,

@@ -7,6 +7,7 @@ import { show } from "../encoding.ts";
 
 interface ModelBatch {
   readonly verdict: string;
+  readonly hasDecision?: boolean;
   /** The quantity that has not been reversed. */
   readonly remaining: bigint;
   /** The entries in `names` of its number and serial numbers. */
@@ -14,6 +15,13 @@ interface ModelBatch {
   readonly serials: readonly (readonly string[])[];
   readonly job: string | undefined;
   readonly seed: Uint8Array | undefined;
+}
+
+interface ModelWriteOff {
+  readonly quantity: bigint;
+  readonly positions: Positions | undefined;
+  readonly certificates: readonly string[];
+  readonly wasQuarantined: boolean;
 }
 
 export interface ModelLine extends LineTerms {
@@ -60,12 +68,17 @@ export interface ModelShipment extends Pick<Shipment, "until" | "logger" | "stat
   readonly carriers: readonly string[];
   readonly order: string | undefined;
   readonly despatchedAt: bigint;
+  readonly isReversalAllowed?: boolean;
+  /** Set while a reversed shipment has no breach. */
+  readonly reversedAt?: bigint | undefined;
   readonly items: readonly ModelItem[];
 }
 
 export class SeriesModel {
   /** The unit of measure of each part. */
   partUnits = new Map<string, string>();
+  /** For each part, in the order of registration: its owner and number. */
+  families = new Map<string, string>();
   /** Keyed by part and company. */
   consents = new Map<string, boolean>();
   /** The owner's part, keyed by owner and supplier's version. */
@@ -77,6 +90,8 @@ export class SeriesModel {
   batches = new Map<string, ModelBatch>();
   /** What can still return, keyed by batch and lot. */
   inputs = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
+  /** Keyed by company and lot. */
+  writeOffs = new Map<string, ModelWriteOff>();
   /** The pieces with which each serialised lot was created. */
   initialPieces = new Map<string, Positions>();
   /** The piece from which each unit was converted. */
@@ -88,11 +103,13 @@ export class SeriesModel {
   copy(): SeriesModel {
     const copy = new SeriesModel();
     copy.partUnits = new Map(this.partUnits);
+    copy.families = new Map(this.families);
     copy.consents = new Map(this.consents);
     copy.mappings = new Map(this.mappings);
     copy.names = new Set(this.names);
     copy.imports = new Map(this.imports);
     copy.inputs = new Map(this.inputs);
+    copy.writeOffs = new Map(this.writeOffs);
     copy.batches = new Map(this.batches);
     copy.initialPieces = new Map(this.initialPieces);
     copy.unitPieces = new Map(this.unitPieces);
