@@ -67,8 +67,14 @@ taskStories("production", {
     const { lot } = await story.json("production lot import BAR-4 50 --number HEAT-4 --as mia");
     const create = `production batch create PEG-4 4 --number LOT-2040 --serials PG-1..PG-4 --consumed ${lot}=20 --as mia`;
     await story.run(create);
-    expect(await story.example(production.reverseBatch)).toMatchObject({ lots: [expect.any(String)] });
+    expect(await story.example(production.reverseBatch)).toMatchObject({
+      returnedLots: [expect.any(String)],
+    });
+    expect(await story.failure("production batch reverse LOT-2040 --reason Again --as mia")).toContain(
+      "already been reversed",
+    );
     await story.run(create);
+    await story.run("production lot show LOT-2040 --as mia");
     await story.run(
       `production batch reverse LOT-2040 --serial PG-2 --return ${lot}=3 --reason Miscounted --as mia`,
     );
@@ -77,12 +83,39 @@ taskStories("production", {
     );
   },
 
+  async "a write-off is reversed, and a count and a consumption cover all lots of a batch"(story) {
+    for (const part of ["BAR-71", "PEG-71"]) await story.run(`part create ${part} --as mia`);
+    const { lot } = await story.json("production lot import BAR-71 50 --number HEAT-71 --as mia");
+    await story.run("production lot write-off HEAT-71 20 --as mia");
+    await story.example(production.restoreLot);
+    expect(await story.example(production.countLot)).toMatchObject({ newLots: [expect.any(String)] });
+    expect(await story.json("production lot count HEAT-71 55 --reason Recount --as mia")).toMatchObject({
+      newLots: [],
+    });
+    await story.run("production batch create PEG-71 4 --number LOT-2071 --consumed HEAT-71=45 --as mia");
+    expect(await story.run(`production trace ${lot} --as mia`)).toMatch(
+      /= 20\D+split or merged\D+30\D+consumed/,
+    );
+  },
+
+  async "a contractor records a deviation that the part's owner has approved"(story) {
+    for (const part of ["BAR-36", "PEG-36"]) await story.run(`part create ${part} --as mia`);
+    await story.run("part bill set PEG-36 BAR-36=1 --as mia");
+    await story.run("part share BAR-36 PEG-36 --with max --may-make --as mia");
+    await story.example(production.approveDeviation);
+    await story.run("production lot import mia/BAR-36 50 --number HEAT-36 --as max");
+    await story.run(
+      "production batch create mia/PEG-36 4 --number LOT-3600 --consumed HEAT-36=5 --deviation Offcut --as max",
+    );
+    expect(await story.read(production.showDeviation)).toContain("Offcut");
+  },
+
   async "an amendment consumes the true lot, and returns the wrong one"(story) {
     for (const part of ["BAR-5", "PEG-5"]) await story.run(`part create ${part} --as mia`);
     await story.run("production lot import BAR-5 50 --number HEAT-5 --as mia");
     const { lot } = await story.json("production lot import BAR-5 50 --number HEAT-6 --as mia");
     await story.run("production batch create PEG-5 4 --number LOT-2050 --consumed HEAT-5=20 --as mia");
-    expect(await story.example(production.amendJob)).toMatchObject({ lots: [expect.any(String)] });
+    expect(await story.example(production.amendJob)).toMatchObject({ returnedLots: [expect.any(String)] });
     expect(await story.run(`production trace ${lot} --as mia`)).toMatch(/30\D+in stock\D+20\D+consumed/);
   },
 
@@ -116,12 +149,40 @@ taskStories("production", {
     await story.run("production batch create SPACER-8 50 --number BAD-1 --serials X01..X50 --as mia");
     await story.run("production lot convert BAD-1 --serial X01 --as mia");
     await story.run("production batch inspect BAD-1 --sample 5 --defective 5 --as mia");
+    for (const view of ["list", "show BAD-1"])
+      expect(await story.run(`production lot ${view} --as mia`)).toContain("Failed inspection");
     await story.run("production lot release BAD-1 --as mia");
     await story.run("production batch create SPACER-8 50 --number GOOD-1 --as mia");
     await story.run("production batch create RACK 1 --number R-3 --as mia");
     await story.run("shipment despatch DN-1 --to max --part SPACER-8=6 --as mia");
     expect(await stock("--batch BAD-1 --status OPEN")).toMatchObject({ left: "49pcs" });
     expect(await story.run("unit show X01 --as mia")).toContain("The batch failed its inspection");
+  },
+
+  async "a failed lot is partly scrapped and partly reworked, and its receiver sees the decision"(story) {
+    await story.run("part create BRG --as mia");
+    await story.run("production lot import BRG 50 --number BRG-77 --as mia");
+    await story.example(production.inspectLot);
+    expect(await story.run("inbox --as mia")).toContain("scrap a failed lot");
+    await story.interrupted(
+      "production lot decide BRG-77 --decision scrap --quantity 5 --reason Cracked --as mia",
+    );
+    const { lot } = await story.example(production.decideLot);
+    expect(await story.run("inbox --as mia")).toContain("Inspect a reworked lot");
+    await story.run("production lot inspect BRG-77 --verdict pass --as mia");
+    await story.run("production lot release BRG-77 --as mia");
+    expect(await story.run("production stock --part BRG --as mia")).toMatch(/45pcs.*Failure resolved/s);
+    await story.run("production lot transfer BRG-77 --to max --as mia");
+    expect(await story.run(`production lot show ${lot} --as max`)).toContain("reworked");
+    await story.run(`production lot accept ${lot} --acknowledge-warnings --as max`);
+  },
+
+  async "a certifier agrees to the use of a lot that it failed"(story) {
+    const { lot = "" } = await story.json("production lot create PEEK 1kg --as sue");
+    await story.run(`certification certificate create lot ${lot} --verdict fail --as certifier`);
+    await story.run(`production lot decide ${lot} --decision use-as-is --reason Prototypes --as sue`);
+    await story.example(production.resolveLotFailure, { lot1k3v9x2mq: lot });
+    expect(await story.run(`production lot show ${lot} --as sue`)).toContain("Failure resolved");
   },
 
   async "jobs make and inspect the units of an order, and a stock job pays its royalty once"(story) {

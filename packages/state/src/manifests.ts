@@ -16,6 +16,7 @@ import { identityParameters } from "./modules/identity/parameters.ts";
 import { invoicesParameters } from "./modules/invoices/parameters.ts";
 import { paymentsParameters } from "./modules/payments/parameters.ts";
 import { productionParameters } from "./modules/production/parameters.ts";
+import { creditsManifest } from "./modules/purchasing/credit-records.ts";
 import { purchasingManifest } from "./modules/purchasing/records.ts";
 import { remanufactureParameters } from "./modules/remanufacture/parameters.ts";
 import { reputationParameters } from "./modules/reputation/parameters.ts";
@@ -31,6 +32,7 @@ import { certificatesManifest } from "./records/certificates.ts";
 import { certificationManifest } from "./records/certification.ts";
 import { channelsManifest } from "./records/channels.ts";
 import { designsManifest, partsManifest } from "./records/designs.ts";
+import { deviationsManifest } from "./records/deviations.ts";
 import { engineManifest } from "./records/engine.ts";
 import { fabricationManifest } from "./records/fabrication.ts";
 import { filesManifest } from "./records/files.ts";
@@ -77,6 +79,7 @@ export const ALL_MANIFESTS = [
   financeManifest,
   billsManifest,
   fabricationManifest,
+  deviationsManifest,
   unitsManifest,
   gtinsManifest,
   reviewsManifest,
@@ -91,6 +94,7 @@ export const ALL_MANIFESTS = [
   rewardsManifest,
   channelsManifest,
   messagesManifest,
+  creditsManifest,
   purchasingManifest,
   partnersManifest,
 ] as const;

@@ -126,17 +126,36 @@ when | who     | action | result
 +1 s | Mia     | delivery.takeBack items=[{lot=outside quantity=<1~4>}] reason=<Timer~Driver>
      | and     | delivery.replaceLink reference=<B-2~B-3> token=digest(<two~one>)
 +1 s | <Cy~Ben> | shipment.receive shipment=outbound differences=[{item=0 missing=0 damaged=<0~9> rejected=0}]
++1 s | <Cy~Ben> | shipment.adjust shipment=outbound purpose=<return~lower> reference=S-2 reason=<Timer~Driver> reopens=<no~yes> until=@9 d
+                 ... items=[{item=0 quantity=<2~30>}] -> ship sentBack
++1 s | Mia     | shipment.receive shipment=sentBack differences=[]
++1 s | <Sue~Moe> | credit.issue shipment=inbound reference=S-2 reason=<Timer~Driver> basis={price amount=<5~90>}
 +1 s | <Sue~Moe> | lot.import rows=[{version=secretChip quantity=<50~600> number=S-1 isQuarantined=no}] -> lot rejects
 +1 s | <Sue~Moe> | batch.inspect batch=rejects result={stated verdict=FAIL} digest=digest(report)
++1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=Q-1 isQuarantined=no}] -> lot incoming
++1 s | Mia | lot.split lot=incoming quantities=[<5~60>] -> lot burred
++1 s | Mia | lot.inspect lot=burred verdict=FAIL reworked=[] digest=digest(<one~two>) -> rcll burrs
++1 s | Mia | lot.decide lot=burred failures=[burrs] decision=<useAsIs~return> reason=<Timer~Driver>
 +1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=S-1 isQuarantined=no}] -> lot timers
 +1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=S-9 isQuarantined=no}] -> lot spares
 +1 s | Mia | batch.declare version=board quantity=<10~30> number=B-3 scrap=0 consumed=[{lot=timers quantity=<20~90>}] -> job mistaken, lot mistake
 +1 s | Mia | job.amend job=mistaken batch=mistake reason=<Timer~Driver> added=[{lot=spares quantity=<2~7>}] returned=[]
++1 s | Mia | lot.lose lot=spares quantity=<4~9>
+     | and | lot.restore lot=spares reason=<Timer~Driver> quantity=<1~3>
+     | and | lot.count lot=spares reason=<Timer~Driver> recorded=<14~74> quantity=<30~99>
+     | and | part.correct version=secretPart reason=<Timer~Driver> name=<Timer~Driver> unit=pcs
++1 s | Mia | shipment.despatch reference=<B-7~B-8> receiver=<Cy~Ben> ssccs=[] until=@9 d items=[{lot lot=spares quantity=<2~5>}] -> ship misdirected
++1 s | <Cy~Ben> | shipment.allowReversal shipment=misdirected
++1 s | Mia | shipment.takeBack shipment=misdirected reason=<Timer~Driver>
++1 s | Mia | batch.declare version=board quantity=<3~4> number=S-2 scrap=0 consumed=[] deviation=<Timer~Driver>
+     | and | part.share versions=[board] with=<Sue~Moe> mayMake=yes
+     | and | part.approveDeviation version=board maker=<Sue~Moe> quantity=<5~500> until=@9 d reason=<Timer~Driver>
 +1 s | Mia | batch.reverse lot=mistake reason=<Timer~Driver> quantity=<10~5> returned=[{lot=timers quantity=<20~15>}]
 
 # The notices are the same, but the recalls reach different companies and quantities.
 +1 s | Sue     | recall.open source={lot id=faulty} reason="Damp powder" certificates=[] -> rcll damp
 =    | Mia     | recall.open source={job id=openJob} reason="Weak layers" certificates=[] -> rcll weak
+=    | Mia     | recall.open source={jobs ids=[secretJob, mistaken]} reason=Porous certificates=[]
 +1 s | clock   | waits | nothing
 +1 s | clock   | waits | nothing
 +1 s | clock   | waits | nothing
@@ -146,8 +165,13 @@ when | who     | action | result
 =    | Max     | unit.accept unit=restricted what=both | REFUSED
 =    | Max     | lot.accept lot=powder quantity=1000 | REFUSED
 =    | Max     | job.close job=openJob | REFUSED
+=    | Max     | shipment.adjust shipment=outbound purpose=return reference=S-2 reason=Timer reopens=no until=@9 d items=[{item=0 quantity=50}] | REFUSED
+=    | Max     | credit.issue shipment=inbound reference=S-2 reason=Timer basis={price amount=100} | REFUSED
 =    | Max     | lot.split lot=boards quantities=[100] | REFUSED
 =    | Max     | batch.reverse lot=boards reason=Timer quantity=100 returned=[] | REFUSED
+=    | Max     | lot.restore lot=boards reason=Timer quantity=1 | REFUSED
+=    | Max     | lot.count lot=boards reason=Timer recorded=100 quantity=1 | REFUSED
 =    | Max     | job.amend job=openJob reason=Timer added=[] returned=[] | REFUSED
+=    | Max     | part.approveDeviation version=board maker=Sue quantity=0 until=@9 d reason=Timer | REFUSED
 =    | Max     | offer.take offer=offer qty=10 | REFUSED
 +1 s | Ada     | pay.transfer to=Max currency=EUR amount=1

@@ -1,6 +1,8 @@
-import { recalls } from "@touchmark/state";
-import { resolve } from "@touchmark/tasks";
+import { creditNotes, recalls, shipments } from "@touchmark/state";
+import { resolve, resolvePreferred } from "@touchmark/tasks/internal";
+import { readCreditCharge, readReceiptCharge } from "@touchmark/tasks/internal/invoices";
 import { findShipment } from "@touchmark/tasks/internal/purchasing";
+import { exportCommand } from "../invoices/invoice-export.ts";
 import { commands } from "../session/command.ts";
 import { documentCommand } from "../session/document-command.ts";
 
@@ -35,4 +37,28 @@ const notices = documentCommand(
   async ({ recallNotices }, client, name) => recallNotices(client, (await resolve(client, recalls, name)).id),
 );
 
-export const addCommands = commands(packingSlip, deliveryNote, notices);
+const receiptExport = exportCommand(
+  "shipment export <shipment>",
+  {
+    summary: "Export what a receipt charged, as an EN 16931 UBL invoice",
+    argument: "The shipment's reference or id",
+    examples: ["shipment export DN-1 --parties parties.yaml --out invoice.xml --as max"],
+  },
+  async ({ client }, name) =>
+    readReceiptCharge(
+      client,
+      (await resolvePreferred(client, shipments, name, (it) => it.status === "RECEIVED")).id,
+    ),
+);
+
+const creditExport = exportCommand(
+  "purchase credit export <credit>",
+  {
+    summary: "Export a credit note as EN 16931 UBL",
+    argument: "The credit note's reference or id",
+    examples: ["purchase credit export CN-1 --parties parties.yaml --out credit.xml --as max"],
+  },
+  async ({ client }, name) => readCreditCharge(client, (await resolve(client, creditNotes, name)).id),
+);
+
+export const addCommands = commands(packingSlip, deliveryNote, notices, receiptExport, creditExport);

@@ -23,8 +23,10 @@ import { PAYMENTS } from "./payments.ts";
 import { PIECES } from "./pieces.ts";
 import { PURCHASES } from "./purchases.ts";
 import { PURCHASING } from "./purchasing.ts";
+import { QUALITY } from "./quality.ts";
 import { RECALLS_AND_CODES } from "./recalls.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
+import { RETURNS } from "./returns.ts";
 import { REVIEWS } from "./reviews.ts";
 import { REWARDS } from "./rewards.ts";
 import { RFQS } from "./rfqs.ts";
@@ -61,9 +63,11 @@ export const CASES: readonly Case[] = [
   ...BATCHES,
   ...UNITS,
   ...PIECES,
+  ...QUALITY,
   ...GTINS,
   ...REVIEWS,
   ...PARTNERS,
+  ...RETURNS,
   ...PURCHASING,
   ...METERS,
   ...GOVERNANCE,

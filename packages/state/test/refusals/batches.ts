@@ -12,6 +12,13 @@ const declare: Build = (it, changes) => it.declareBatchOp(changes);
 const produce: Build = (it, changes) => it.produceBatchOp(undefined, changes);
 const importStock: Build = (it, changes) => it.importOp(changes);
 
+/** Finds pieces of the design. The lot is planted, because each case prevents making one. */
+const findStock: Build = (it, changes) => {
+  const lot = it.lose(it.imported({ quantity: 1 }), 1);
+  it.ledger.plant(lots, lot, { ...it.lot(lot), version: it.version });
+  return { ...it.countOp(lot, 0), ...changes, quantity: 1 + Number(changes?.["quantity"] ?? 2) };
+};
+
 function licenceFor(it: BatchFixture, quota: number): Id<"licn"> {
   it.plantVersion({ policy: "licensed" });
   return it.plantLicence({ quota, scrapLeft: 0 });
@@ -83,6 +90,7 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
     ...markedLotCases((it: BatchFixture, lot) => it.produceBatchOp(it.running(it.stock(), { lot }))),
     ...pieceCases((it, used) => it.produceBatchOp(it.running(it.stock(), used), { consumed: [used] })),
     MASS_OUT_OF_BOUNDS: (it) => it.trySend("Mia", produce(it, { scrap: 1 })),
+    DEVIATION_REFUSED: (it) => it.trySend("Mia", produce(it, { deviation: "Spill" })),
     STEPS_MISSING: (it) => [it.plantVersion({ requiredSteps: ["cure"] }), it.trySend("Mia", produce(it))],
     LICENCE_EXHAUSTED: (it) =>
       it.trySend(
@@ -96,6 +104,7 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
     ...programmeCases((it, version, programme) => declare(it, { version, programme })),
     ...markedLotCases((it: BatchFixture, lot) => it.declareBatchOp({}, lot)),
     ...pieceCases((it, used) => declare(it, { consumed: [used] })),
+    DEVIATION_REFUSED: (it) => it.trySend("Mia", declare(it, { deviation: "Spill" })),
     RECALLS_PENDING: (it) => withPendingLot(it, declare(it), "consumed"),
     MASS_OUT_OF_BOUNDS: (it) => it.trySend("Mia", declare(it, { scrap: 1 })),
     MATERIAL_MISMATCH: (it) => it.trySend("Mia", it.declareBatchOp({}, it.imported())),
@@ -124,6 +133,20 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
       });
       return { ...it.reverseOp(portion.lot, portion.quantity), ...portion };
     }),
+  },
+  "lot.restore": {
+    ok: (it) => it.trySend("Mia", it.restoreOp(it.lose(it.imported(), 2), 2)),
+    QUANTITY_ZERO: (it) => it.trySend("Mia", it.restoreOp(it.imported(), 0)),
+    QUANTITY_EXCEEDED: (it) => it.trySend("Mia", it.restoreOp(it.imported(), 1)),
+    ...pieceCases((it, { lot, ...portion }) => ({
+      ...it.restoreOp(it.lose(lot, it.lot(lot).left), 0),
+      ...portion,
+    })),
+  },
+  "lot.count": {
+    ok: (it) => it.trySend("Mia", findStock(it)),
+    QUANTITY_EXCEEDED: outputCases(findStock).QUANTITY_EXCEEDED,
+    ...termsCases(findStock, 3501),
   },
   "job.amend": {
     ok: addInput(1),
@@ -163,9 +186,14 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
     ...portion,
     quantities: [portion.quantity],
   })),
-  "job.produce": pieceCases((it, used) => ({
-    ...it.produceOp(it.running(it.stock(), used), 2),
-    consumed: [used],
-  })),
+  "job.produce": {
+    ...pieceCases((it, used) => ({ ...it.produceOp(it.running(it.stock(), used), 2), consumed: [used] })),
+    DEVIATION_REFUSED: (it) => it.trySend("Mia", { ...it.produceOp(it.running(), 1), deviation: "Spill" }),
+  },
+  "part.approveDeviation": {
+    ok: (it) => it.trySend("Max", it.approveDeviationOp()),
+    NOT_YOURS: (it) => it.trySend("Mia", it.approveDeviationOp()),
+    SAME_PARTY: (it) => it.trySend("Max", { ...it.approveDeviationOp(), maker: it.ledger.id("Max") }),
+  },
   "job.declare": pieceCases((it, used) => ({ ...it.declareOp(it.plantPurchase()), consumed: [used] })),
 });

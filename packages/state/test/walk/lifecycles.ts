@@ -246,7 +246,8 @@ const LIFECYCLES: readonly Lifecycle[] = [
       const isReversed =
         current.left > previous.left ||
         current.moved < previous.moved ||
-        current.lost < previous.lost ||
+        (current.reversed ?? 0) < (previous.reversed ?? 0) ||
+        current.lost + current.moved < previous.lost + previous.moved ||
         // CO-2: a returned input counts as moved instead of consumed.
         current.consumed + current.moved < previous.consumed + previous.moved;
       return isReversed ? "remaining quantity increased or a running total decreased" : undefined;
@@ -452,7 +453,8 @@ const LIFECYCLES: readonly Lifecycle[] = [
     statusOf: (it) => it.status,
     transitions: { OPEN: ["DEFAULTED", "PAID"], DEFAULTED: ["PAID", "WAIVED"], PAID: [], WAIVED: [] },
     fieldViolation: (previous, current) =>
-      previous.amount === current.amount && isSame(previous.debtor, current.debtor)
+      previous.amount + (previous.credited ?? 0) === current.amount + (current.credited ?? 0) &&
+      isSame(previous.debtor, current.debtor)
         ? undefined
         : "the debt changed",
   }),

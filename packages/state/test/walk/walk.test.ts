@@ -41,6 +41,14 @@ test.each([
   expect(missing).toEqual([]);
 });
 
+test("RT-1 RT-5 RT-7 invariants hold in a short walk that returns and credits goods", () => {
+  const result = walk(1, { ops: 400, focus: "returns" });
+  summary.add(result);
+  expect(lines(result)).toEqual([]);
+  for (const kind of ["shipment.adjust", "credit.issue"])
+    expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(0);
+});
+
 const FOCUSED_WALKS_MIN = sampleSize({ quick: 1, full: 8 });
 const FOCUSED_WALKS_MAX = 12;
 /** Walks only send these to be refused. modules/identity/staff.test.ts and cost-cap.story cover the rest. */
@@ -72,12 +80,45 @@ test.each([
   expect(missing).toEqual([]);
 });
 
+test("QU-2 QU-3 QU-5 invariants hold in short walks that fail lots and decide about them", () => {
+  let missing = ["lot.inspect", "lot.decide", "lot.resolve"];
+  for (let seed = 1; missing.length > 0 && seed <= FOCUSED_WALKS_MAX; seed++) {
+    const result = walk(seed, { ops: 300, focus: "quality" });
+    summary.add(result);
+    expect(lines(result)).toEqual([]);
+    missing = missing.filter((it) => timesOf(result.coverage, it, "ok") === 0);
+  }
+  expect(missing).toEqual([]);
+});
+
+test("DV-1 DV-2 invariants hold in a short walk with deviations and their approvals", () => {
+  const result = walk(1, { ops: 250, focus: "deviations" });
+  summary.add(result);
+  expect(lines(result)).toEqual([]);
+  for (const kind of ["batch.declare", "part.approveDeviation"])
+    expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(1);
+});
+
 test("CO-2 CO-3 CO-8 invariants hold in a short walk that declares, reverses and amends batches", () => {
   const result = walk(1, { ops: 200, focus: "corrections" });
   summary.add(result);
   expect(lines(result)).toEqual([]);
   for (const kind of ["batch.declare", "batch.reverse", "job.amend"])
     expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(1);
+});
+
+test("CO-14 CO-15 CO-17 invariants hold in a short walk that counts stock and reverses despatches", () => {
+  const result = walk(1, { ops: 300, focus: "counts" });
+  summary.add(result);
+  expect(lines(result)).toEqual([]);
+  for (const kind of [
+    "lot.restore",
+    "lot.count",
+    "part.correct",
+    "shipment.allowReversal",
+    "shipment.takeBack",
+  ])
+    expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(0);
 });
 
 /** A few walks reach most transitions. */

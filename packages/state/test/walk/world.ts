@@ -42,8 +42,11 @@ export type Focus =
   | "materials"
   | "payments"
   | "channels"
+  | "deviations"
+  | "returns"
   | "series"
   | "outside"
+  | "quality"
   | "corrections";
 
 /** An operation and the key that sends it. */

@@ -8,7 +8,16 @@ import {
   parseNamedMeasurement,
 } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
-import { batches, lots, type Machine, machines, type Standard, standards } from "@touchmark/state";
+import {
+  batches,
+  CORRECTION_REASON_BYTES_MAX,
+  lots,
+  type Machine,
+  machines,
+  type Standard,
+  standards,
+} from "@touchmark/state";
+import { isIdPrefix } from "../records/names.ts";
 import { resolveAnyLot, resolveStandard } from "../records/production-names.ts";
 import type { Field, FieldContext } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -51,6 +60,10 @@ export function batchField() {
   });
 }
 
+export const correctionReasonField = field.text("Reason", "It stays in the history", {
+  bytesMax: CORRECTION_REASON_BYTES_MAX,
+});
+
 /** A number with its unit, such as "25kg". */
 export function measurementField(label: string, hint?: string) {
   return field.parsed<Measurement>(label, hint, { argument: "quantity", parse: parseMeasurement });
@@ -70,6 +83,8 @@ export function measurementsField(label: string, hint?: string) {
 export interface Wanted<Kind extends "vers" | "lot"> {
   readonly id: Id<Kind>;
   readonly quantity?: Measurement | undefined;
+  /** The lot was given by name, so a task may also take from the other lots of its batch. */
+  readonly isByName?: boolean;
 }
 
 export function wantedField<Kind extends "vers" | "lot">(
@@ -82,6 +97,7 @@ export function wantedField<Kind extends "vers" | "lot">(
     return {
       id: await record.kind.parse([name.trim()], context),
       quantity: amount === undefined ? undefined : parseMeasurement(amount),
+      ...(record.kind.argument === "lot" && !isIdPrefix("lot", name.trim()) && { isByName: true }),
     };
   };
   const { argument } = record.kind;

@@ -24,11 +24,13 @@ import type { Input, Values } from "../runtime/field.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { EXACT_FIELDS, exactConsumption } from "./consumption.ts";
 import { digestField } from "./digest-field.ts";
 import { jobField, requireJob } from "./job-fields.ts";
 import { lotsToConsume } from "./job-lots.ts";
 import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
 import { nextSerials, serialPrefixOf } from "./serials.ts";
+import { confirmRemoval } from "./stock-changes.ts";
 
 const STEP_FIELDS = {
   job: jobField(["RUNNING"]),
@@ -103,6 +105,7 @@ const FINISH_FIELDS = {
   )
     .inForm(ROWS.material)
     .flag("used"),
+  ...EXACT_FIELDS,
   prefix: field
     .text(
       "Prefix",
@@ -156,12 +159,14 @@ async function serialsFor(client: TaskClient, input: Output, { maker, version, q
 }
 
 async function planProduction(client: TaskClient, input: Output): Promise<readonly Op[]> {
-  const { job: id, scrap = 0, used = [], shelfLife } = input;
+  const { job: id, scrap = 0, used = [], shelfLife, deviation } = input;
   const job = await requireJob(client, id, ["RUNNING"]);
   const serials = await serialsFor(client, input, job);
   const reserved = job.lots.map((it) => ({ lot: it.lot, quantity: it.reserved }));
   const pieces = serials.length + scrap;
-  const consumed = await lotsToConsume(client, job.version, pieces, reserved, used);
+  const consumed =
+    (await exactConsumption(client, input, job)) ??
+    (await lotsToConsume(client, job.version, pieces, reserved, used));
   const bestBefore = shelfLife === undefined ? undefined : client.after(shelfLife);
   const units = serials.map((serial) => ({ serial, fingerprints: [], bestBefore }));
   // Closing a test job scraps its units, which must be inspected first.
@@ -170,8 +175,9 @@ async function planProduction(client: TaskClient, input: Output): Promise<readon
     throw new InputError("there is nothing to record", "The maker can close the job.", "USAGE", {
       fix: suggest("production.job.close", idToText("job", id)),
     });
+  await confirmRemoval(client, "Consume stock for the job", consumed);
   return [
-    ...(pieces === 0 ? [] : [op("job.produce", { job: id, units, scrap, consumed })]),
+    ...(pieces === 0 ? [] : [op("job.produce", { job: id, units, scrap, consumed, deviation })]),
     ...(closes ? [op("job.close", { job: id })] : []),
   ];
 }

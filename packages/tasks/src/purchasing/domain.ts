@@ -7,9 +7,11 @@ export const purchasingDomain: Domain = {
   prefixes: ["purchase", "shipment"],
   load: async () => tasksIn(await import("./index.ts")),
   reads: async () => ({ ...(await import("./reads.ts")), ...(await import("./delivery-reads.ts")) }),
-  entities: ["purchases", "shipments"],
-  records: { pord: { isSearched: true }, ship: { isSearched: true } },
+  entities: ["purchases", "shipments", "credits"],
+  records: { pord: { isSearched: true }, ship: { isSearched: true }, crdn: { isSearched: true } },
   events: {
+    "credit.issued": "Credit note issued",
+    "shipment.adjusted": "Return or correction accepted",
     "delivery.sent": "Delivered outside the network",
     "delivery.reduced": "Unconfirmed return from outside",
     "purchase.created": "Purchase order placed",
@@ -31,8 +33,18 @@ export const purchasingDomain: Domain = {
       commands: ["shipment.show"],
       departments: ["warehouse"],
     },
+    "shipment.acceptAdjustment": {
+      summary: "Accept a return, or the correction of a receipt",
+      commands: ["shipment.show"],
+      departments: ["warehouse"],
+    },
     "shipment.takeBack": {
       summary: "Take back a shipment that was not received in time",
+      commands: ["shipment.show"],
+      departments: ["warehouse"],
+    },
+    "shipment.reversed": {
+      summary: "Note that the sender has reversed a despatch",
       commands: ["shipment.show"],
       departments: ["warehouse"],
     },

@@ -12,6 +12,8 @@ import {
   tuple,
 } from "@touchmark/core";
 import {
+  acceptsReadings,
+  isDespatchReversible,
   isSscc,
   lineAmount,
   loggerReadingFields,
@@ -23,6 +25,7 @@ import {
   takeBackTime,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { correctionReasonField } from "../fields/production.ts";
 import { ITEM_QUANTITY } from "../fields/structures.ts";
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { acknowledgeReceivedLots } from "../production/lot-recalls.ts";
@@ -32,6 +35,7 @@ import type { Values, Viewer } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
+import { adjustmentSummary } from "./credit-page.ts";
 import { differencesOf } from "./differences.ts";
 import { describeContent } from "./packing.ts";
 import {
@@ -43,11 +47,14 @@ import {
 } from "./shipment-page.ts";
 import { parseSscc, ssccIn } from "./sscc.ts";
 
-function shipmentField(where: (shipment: Shipment, viewer: Viewer) => boolean) {
+function shipmentField(
+  where: (shipment: Shipment, viewer: Viewer) => boolean,
+  isOpen: typeof acceptsReadings = isUnderway,
+) {
   return field
     .record(shipments, {
       hint: "The shipment's reference or id, or the SSCC of one of its pallets",
-      where: (it, viewer) => isUnderway(it) && where(it, viewer),
+      where: (it, viewer) => isOpen(it, viewer.now) && where(it, viewer),
       find: (text, { client }, fits) =>
         isSscc(ssccIn(text) ?? "")
           ? findShipmentByScan(client, text)
@@ -85,6 +92,32 @@ export const takeBackShipment = task({
   report: ({ shown }) => `Took back ${shown.shipment}. Its goods are in your stock again.`,
 });
 
+export const reverseShipment = task({
+  name: "shipment.reverse",
+  operations: ["shipment.takeBack"],
+  title: "Reverse the despatch",
+  summary: "Reverse a wrong despatch before it is received",
+  details: "After a handover to a carrier, the receiver must allow it, or the deadline must have passed.",
+  examples: ['DN-71 --reason "Wrong customer" --as max'],
+  input: { shipment: shipmentField((it, { isMe }) => isMe(it.sender)), reason: correctionReasonField },
+  corrects: ["shipment.despatched"],
+  execute: (_, input, run) => run.submitOnly(() => op("shipment.takeBack", input)),
+  report: ({ shown }) => `Reversed ${shown.shipment}. Its goods are in your stock again.`,
+});
+
+export const allowShipmentReversal = task({
+  name: "shipment.allow-reversal",
+  operations: ["shipment.allowReversal"],
+  title: "Allow a reversal",
+  summary: "Let the sender reverse a despatch that a carrier has",
+  examples: ["DN-71 --as mia"],
+  input: {
+    shipment: shipmentField((it, { isMe, now }) => isMe(it.receiver) && !isDespatchReversible(it, now)),
+  },
+  execute: (_, input, run) => run.submitOnly(() => op("shipment.allowReversal", input)),
+  report: ({ shown }) => `The sender can now reverse ${shown.shipment}.`,
+});
+
 const signedReading = tuple({ ...loggerReadingFields, signature: binary(SIGNATURE_BYTES) });
 
 async function parseReading(text: string, name: string) {
@@ -105,6 +138,7 @@ export const reportBreach = task({
   input: {
     shipment: shipmentField(
       (it, { isMe }) => it.logger !== undefined && it.breach === undefined && shipmentParties(it).some(isMe),
+      acceptsReadings,
     ),
     reading: field.textFile("Reading", "The JSON file from the logger", parseReading).positional(),
   },
@@ -222,6 +256,8 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
     if (difference === undefined && acknowledged === undefined) return [];
     return [{ ...NO_DIFFERENCE, item, ...difference, acknowledged }];
   });
+  const { adjusts } = shipment;
+  if (adjusts !== undefined) lines.push(...(await adjustmentSummary(client, adjusts, accepted)));
   if (shipment.order !== undefined)
     lines.push(...(await paymentLines(client, shipment.order, shipment, accepted)));
   await client.confirm({
@@ -235,7 +271,10 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
       "A shipment is received only once.",
     ],
     // An acknowledgement must not cover a warning that arrived after the caller looked.
-    ...(marks.some((it) => it !== undefined) && { terms: termsDigest(input.shipment, marks.join()) }),
+    // The id fixes the terms of an adjustment, whose credit can only decrease.
+    ...((adjusts !== undefined || marks.some((it) => it !== undefined)) && {
+      terms: termsDigest(input.shipment, marks.join()),
+    }),
   });
   return op("shipment.receive", { shipment: input.shipment, differences });
 }
@@ -250,7 +289,7 @@ export const receiveShipment = task({
     "Goods that you do not accept stay the sender's. Name serialised pieces by their serial numbers, because a quantity means the lowest ones.",
   examples: ["DN-1 --damaged PIN-0007 --as mia", "DN-1 --scans scans.txt --missing PIN-8=5 --as mia"],
   input: RECEIPT_FIELDS,
-  inbox: ["shipment.receive"],
+  inbox: ["shipment.receive", "shipment.acceptAdjustment"],
   async execute(client, input, run) {
     const receipt = await run.submitOnly(() => buildReceipt(client, input));
     const items = receipt.eventsOf("shipment.itemReceived");

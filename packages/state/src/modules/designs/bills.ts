@@ -1,6 +1,6 @@
 /** BM-1: validates and stores a version's bill of materials. No check reads below the bills of its direct parts. */
 import { bytesToKey, type Id } from "@touchmark/core";
-import { includesId } from "../../engine/checks.ts";
+import { includesId, isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
@@ -18,10 +18,12 @@ import {
   canFindVersion,
   designVersions,
   isListed,
+  ownerOfVersion,
   unitOfVersion,
   VERSION_MATERIALS_MAX,
 } from "../../records/designs.ts";
 import { materialsOf, minimumOf } from "../bills/matching.ts";
+import { fixUnit } from "./part-units.ts";
 
 export const BILL_CODES: readonly RefusalCode[] = ["INVALID_BOUNDS", "BILL_LINE_INVALID", "BILL_TOO_LARGE"];
 
@@ -38,6 +40,10 @@ function checkLine(ctx: Context, id: Id<"vers">, line: BillLine, number: number)
   }
   const measures = new Set(parts.map(unitOfVersion));
   requireValid(measures.size <= 1, "a substitute must have the same unit as its part");
+  if (line.acceptsRevisions) {
+    const owner = parts[0]?.part && ids[0] && ownerOfVersion(ctx, ids[0]);
+    requireValid(isSameId(owner, ctx.acting), "a line accepts later revisions only of your own part");
+  }
   if (!line.isInstalled) return;
   const isCounted = measures.has("pcs") && unitOfVersion(ctx.require(designVersions, id)) === "pcs";
   requireValid(
@@ -67,6 +73,7 @@ export function storeBill(ctx: Context, id: Id<"vers">, lines: BillLines): void 
   // A bill that no unit could meet would cost a maker its bond, so the limit is that of `unit.install`.
   const installed = lines.filter((it) => it.isInstalled).reduce((sum, it) => sum + it.max, 0);
   check(installed <= BILL_PARTS_MAX, "BILL_TOO_LARGE", { max: BILL_PARTS_MAX });
+  if (lines.length > 0) for (const it of [id, ...lines.flatMap(versionsOfLine)]) fixUnit(ctx, it);
   if (lines.length > 0) ctx.put(bills, id, { lines, watched: watchedParts(ctx, lines) });
   else if (ctx.get(bills, id) !== undefined) ctx.remove(bills, id);
   const version = ctx.require(designVersions, id);
@@ -88,5 +95,6 @@ export function fixBillForPrice(ctx: Context, id: Id<"vers">): void {
 
 /** BM-7: call this when a job or a price starts to rely on the bill. A design's bill never changes anyway. */
 export function fixBill(ctx: Context, id: Id<"vers">): void {
+  fixUnit(ctx, id);
   if (ctx.require(designVersions, id).part !== undefined) ctx.put(fixedBills, id, true);
 }

@@ -1,9 +1,11 @@
 import type { Module } from "../../engine/module.ts";
+import { issueCredit } from "./credits.ts";
 import { replaceDeliveryLink, sendDelivery, takeBackDelivery } from "./deliveries.ts";
 import { agree, cancel, close, confirm, create, propose } from "./orders.ts";
 import { recordPartners } from "./partners.ts";
 import { receive, receiveOutside } from "./receipts.ts";
-import { despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
+import { adjust } from "./returns.ts";
+import { allowReversal, despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
 
 /** Purchase orders and shipments. See docs/spec/modules/purchasing.md. */
 export const purchasingModule = {
@@ -20,9 +22,12 @@ export const purchasingModule = {
     "purchase.cancel": cancel,
     "purchase.close": close,
     "purchase.receive": receiveOutside,
+    "credit.issue": issueCredit,
+    "shipment.adjust": adjust,
     "shipment.despatch": despatch,
     "shipment.handOver": handOver,
     "shipment.reportBreach": reportBreach,
+    "shipment.allowReversal": allowReversal,
     "shipment.takeBack": takeBack,
     "shipment.receive": receive,
   },

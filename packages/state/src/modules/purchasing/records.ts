@@ -2,6 +2,7 @@
 import {
   Amount,
   addNanos,
+  boolean,
   DAY,
   Duration,
   digestSchema,
@@ -20,14 +21,14 @@ import {
   where,
 } from "@touchmark/core";
 import { unitName } from "../../records/certification.ts";
-import { versionId } from "../../records/designs.ts";
+import { BPS, bps, versionId } from "../../records/designs.ts";
 import { choice, countSchema, currencyCode, measureSchema } from "../../records/fields.ts";
 import { fileId } from "../../records/files.ts";
 import { paymentTermsSchema } from "../../records/finance.ts";
 import { gtinCheckDigit } from "../../records/gtins.ts";
 import { acct, publicKey } from "../../records/identity.ts";
 import { entity, type Manifest } from "../../records/manifest.ts";
-import { lotId, partnerReference } from "../../records/materials.ts";
+import { CORRECTION_REASON_BYTES_MAX, lotId, partnerReference } from "../../records/materials.ts";
 import { unitId } from "../../records/units.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { canRead, isAmong, keyParties, recordParties } from "../../store/visibility.ts";
@@ -68,11 +69,28 @@ export const lineTermsFields = {
   dueAt: Nanos.schema,
   price: optional(unitPrice),
 } as const;
-const lineTerms = tuple(lineTermsFields);
+/** DV-7: the over-delivery that the buyer accepts and pays for. */
+export const toleranceField = { toleranceBps: trailing(bps) } as const;
+const lineTerms = tuple({ ...lineTermsFields, ...toleranceField });
 export type LineTerms = ValueOf<typeof lineTerms>;
 
-/** PO-4: inTransit + received ≤ quantity. */
-const purchaseLine = tuple({ ...lineTermsFields, inTransit: Quantity.schema, received: Quantity.schema });
+/** DV-7: the ordered quantity and its tolerance, rounded down. */
+export function maxDelivery({ quantity, toleranceBps = 0 }: LineTerms): number {
+  return Math.min(Quantity.max, quantity + Number((BigInt(quantity) * BigInt(toleranceBps)) / BigInt(BPS)));
+}
+
+/** DV-7: the most that the lines can cost. */
+export function committedTotal(lines: readonly LineTerms[]): number {
+  return lines.reduce((sum, it) => sum + lineAmount(it.price, maxDelivery(it)), 0);
+}
+
+/** PO-4: inTransit + received ≤ `maxDelivery`. */
+const purchaseLine = tuple({
+  ...lineTermsFields,
+  inTransit: Quantity.schema,
+  received: Quantity.schema,
+  ...toleranceField,
+});
 export type PurchaseLine = ValueOf<typeof purchaseLine>;
 
 export const purchaseTermsFields = {
@@ -239,6 +257,21 @@ export const itemReceiptFields = {
 const shipmentItem = tuple({ ...shipmentItemFields, receipt: optional(tuple(itemReceiptFields)) });
 export type ShipmentItem = ValueOf<typeof shipmentItem>;
 
+/** RT-1: goods travel only in a return. The other two purposes correct a receipt. */
+export const adjustmentPurpose = choice(["return", "lower", "raise"]);
+export const adjustmentReason = text(1, CORRECTION_REASON_BYTES_MAX);
+const adjustment = tuple({
+  /** The received shipment. */
+  shipment: shipmentId,
+  purpose: adjustmentPurpose,
+  reopens: boolean,
+  /** For each item, its index in the received shipment. */
+  items: list(itemIndex, 1, SHIPMENT_ITEMS_MAX),
+  by: acct,
+  reason: adjustmentReason,
+});
+export type Adjustment = ValueOf<typeof adjustment>;
+
 const shipment = tuple({
   sender: acct,
   ...shipmentTermsFields,
@@ -249,6 +282,9 @@ const shipment = tuple({
   endedAt: optional(Nanos.schema),
   status: choice(["IN_TRANSIT", "QUARANTINED", "RECEIVED", "TAKEN_BACK"]),
   packingKey: packingKeySchema,
+  /** CO-17: the receiver has allowed a reversal, or the sender has made one. */
+  reversal: trailing(choice(["ALLOWED", "DONE"])),
+  adjusts: trailing(adjustment),
 });
 export type Shipment = ValueOf<typeof shipment>;
 
@@ -258,6 +294,25 @@ const LOGGER_READING_PERIOD = Duration.of(14n * DAY);
 /** SH-4: the sender can take the shipment back after this time. */
 export function takeBackTime({ until, logger, breach }: Shipment): Nanos {
   return logger !== undefined && breach === undefined ? addNanos(until, LOGGER_READING_PERIOD) : until;
+}
+
+export function isGoingBack({ adjusts }: Shipment): boolean {
+  return adjusts !== undefined && adjusts.purpose !== "raise";
+}
+
+/** SH-5, RT-1: whether the lots that stay with the sender enter quarantine. */
+export function isSuspectShipment({ breach, adjusts }: Shipment): boolean {
+  return breach !== undefined || adjusts !== undefined;
+}
+
+/** CO-17: whether the sender can reverse a shipment that has not ended. */
+export function isDespatchReversible({ handovers, reversal, until }: Shipment, now: Nanos): boolean {
+  return handovers.length === 0 || reversal === "ALLOWED" || now > until;
+}
+
+/** CO-17: a reversal must not shorten the time in which the logger can be read. */
+export function acceptsReadings(shipment: Shipment, now: Nanos): boolean {
+  return shipment.endedAt === undefined || (shipment.reversal === "DONE" && now <= takeBackTime(shipment));
 }
 
 export function shipmentParties({ sender, receiver, handovers }: Shipment): readonly Id<"acct">[] {

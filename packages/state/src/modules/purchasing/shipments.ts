@@ -27,11 +27,13 @@ import { unitId } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
 import { requireOwnFile } from "../files/permissions.ts";
 import { closeObject, openObject, requireRole, requireVerified } from "../identity/guards.ts";
+import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { requireFewRanges, SHIPPED_RANGES_MAX } from "../lot-lifecycle/pieces.ts";
 import {
   offerLapsed as lotOfferLapsed,
   PIECE_CODES,
   requireOpenLot,
+  requireOwnLot,
   SPLIT_EVENTS,
   STOCK_CODES,
   setLotStatus,
@@ -45,6 +47,10 @@ import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecyc
 import { deliveryReduced, reduceDelivery } from "./deliveries.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
 import {
+  type Adjustment,
+  acceptsReadings,
+  isDespatchReversible,
+  isSuspectShipment,
   itemIndex,
   lineIndex,
   loggerReadingFields,
@@ -99,7 +105,14 @@ const breached = event(
   { ...shipmentEventFields, ...loggerReadingFields },
   SHIPMENT_READERS,
 );
-const takenBack = event("shipment.takenBack", 3224, shipmentEventFields, SHIPMENT_READERS);
+/** A reversal (CO-17) has `by` and `reason`. */
+const takenBack = event(
+  "shipment.takenBack",
+  3224,
+  { ...shipmentEventFields, by: trailing(acct), reason: trailing(correctionFields.reason) },
+  SHIPMENT_READERS,
+);
+const reversalAllowed = event("shipment.reversalAllowed", 3510, shipmentEventFields, SHIPMENT_READERS);
 
 export function eventOf(shipment: Id<"ship">, { sender, receiver }: Shipment) {
   return { shipment, sender, receiver };
@@ -133,16 +146,22 @@ function lockDelivered(
   return { goods: { kind: "lot", id }, version, quantity: item.quantity, unit, line: undefined };
 }
 
-function lockGoods(ctx: Context, item: DespatchItem): Omit<ShipmentItem, "receipt"> {
+function lockGoods(
+  ctx: Context,
+  item: DespatchItem,
+  allowsQuarantine: boolean,
+): Omit<ShipmentItem, "receipt"> {
   const { line } = item;
   if (
     item.kind === "lot" &&
     line === undefined &&
+    !allowsQuarantine &&
     ctx.get(deliveredLots, { company: ctx.acting, lot: item.lot })
   )
     return lockDelivered(ctx, item);
   if (item.kind === "lot") {
-    const { version, unit } = requireOpenLot(ctx, item.lot);
+    const { version, unit, status } = requireOwnLot(ctx, item.lot);
+    if (!allowsQuarantine || status !== "QUARANTINED") requireOpenLot(ctx, item.lot);
     // Even a whole lot is split, because its record shows what the sender has used and sold to others.
     const id = splitOff(ctx, item.lot, item);
     requireFewRanges(ctx.require(lots, id).positions ?? [], SHIPPED_RANGES_MAX);
@@ -164,17 +183,20 @@ function lockGoods(ctx: Context, item: DespatchItem): Omit<ShipmentItem, "receip
 }
 
 /** PO-4: every item of a shipment for an order fills one of its lines. */
-function bookDespatch(ctx: Context, { order: id, receiver, items }: Shipment): void {
+function bookDespatch(ctx: Context, { order: id, receiver, items, adjusts }: Shipment): void {
   if (id === undefined) {
     check(
       items.every((it) => it.line === undefined),
       "LINE_MISMATCH",
       { reason: "the shipment names no order" },
     );
-    ctx.countTrade();
+    if (adjusts === undefined || adjusts.purpose === "raise") ctx.countTrade();
     return;
   }
-  let order = requirePurchase(ctx, id, "CONFIRMED");
+  // RT-4: the goods of a raised receipt arrived before the order was closed.
+  let order = adjusts
+    ? requirePurchase(ctx, id, "CONFIRMED", "CLOSED")
+    : requirePurchase(ctx, id, "CONFIRMED");
   requireActing(ctx, order.supplier);
   check(equalBytes(receiver, order.buyer), "LINE_MISMATCH", { reason: "the receiver is not the buyer" });
   for (const [item, { line, version, quantity }] of items.entries()) {
@@ -204,69 +226,91 @@ function recordSsccs(ctx: Context, blocks: SsccBlocks): void {
   }
 }
 
+const despatchFields = {
+  ...shipmentTermsFields,
+  items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX),
+  packingKey: packingKeySchema,
+  caseCodes: trailing(ssccBlocksSchema),
+} as const;
+export const DESPATCH_CODES = [
+  "REFERENCE_USED",
+  "LINE_EXCEEDED",
+  ...PIECE_CODES,
+  ...STOCK_CODES,
+  ...SELLABLE_CODES,
+] as const;
+export const DESPATCH_EVENTS = [
+  despatched,
+  itemDespatched,
+  ...SPLIT_EVENTS,
+  lotOfferLapsed,
+  offerLapsed,
+] as const;
+
 export const despatch = operation({
   name: "shipment.despatch",
   number: 3220,
-  fields: {
-    ...shipmentTermsFields,
-    items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX),
-    packingKey: packingKeySchema,
-    caseCodes: trailing(ssccBlocksSchema),
-  },
+  fields: despatchFields,
   who: "The verified owner of the goods. For a purchase order, its supplier",
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
     "Send quantities of OPEN lots, and units that you hold and could sell, to a verified participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line.",
-  codes: [
-    "REFERENCE_USED",
-    "SSCC_USED",
-    "SAME_PARTY",
-    "LINE_MISMATCH",
-    "LINE_EXCEEDED",
-    ...PIECE_CODES,
-    ...STOCK_CODES,
-    ...SELLABLE_CODES,
-  ],
-  events: [despatched, itemDespatched, deliveryReduced, ...SPLIT_EVENTS, lotOfferLapsed, offerLapsed],
+  codes: [...DESPATCH_CODES, "SSCC_USED", "SAME_PARTY", "LINE_MISMATCH"],
+  events: [...DESPATCH_EVENTS, deliveryReduced],
   objects: ({ order, items }) => [
     ...(order === undefined ? [] : [order]),
     ...items.map((it) => (it.kind === "lot" ? it.lot : it.unit)),
   ],
-  run(
-    ctx,
-    { reference, receiver, order, packingList, ssccs, logger, until, items, packingKey, caseCodes = [] },
-  ) {
-    const sender = ctx.acting;
-    check(!equalBytes(sender, receiver), "SAME_PARTY");
-    for (const party of [sender, receiver]) requireVerified(ctx, party);
-    check(ctx.get(shipmentReferences, { sender, reference }) === undefined, "REFERENCE_USED", { reference });
-    check(until > ctx.now, "DEADLINE_PASSED");
-    requireWithin(ctx, until, "deadlineMax");
-    requireDistinct(ssccs);
-    recordSsccs(ctx, [...toSsccBlocks(ssccs), ...caseCodes]);
-    if (packingList !== undefined) requireOwnFile(ctx, packingList);
-    if (logger !== undefined) checkLogger(ctx, logger);
-    const id = ctx.newId("ship");
-    const locked = items.map((it) => lockGoods(ctx, it));
-    const shipment: Shipment = {
-      ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey },
-      items: locked.map((it) => ({ ...it, receipt: undefined })),
-      despatchedAt: ctx.now,
-      handovers: [],
-      breach: undefined,
-      endedAt: undefined,
-      status: "IN_TRANSIT",
-    };
-    bookDespatch(ctx, shipment);
-    // This also keeps the sender's account open for its payment.
-    openObject(ctx, sender);
-    ctx.put(shipments, id, shipment);
-    ctx.put(shipmentReferences, { sender, reference }, id);
-    for (const [item, it] of locked.entries())
-      ctx.emit(itemDespatched, { ...eventOf(id, shipment), item, ...it });
-    ctx.emit(despatched, { ...eventOf(id, shipment), reference, purchase: order });
-  },
+  run: (ctx, fields) => sendShipment(ctx, fields),
 });
+
+export function sendShipment(
+  ctx: Context,
+  fields: TupleOf<typeof despatchFields>,
+  adjusts?: Adjustment,
+): void {
+  const {
+    reference,
+    receiver,
+    order,
+    packingList,
+    ssccs,
+    logger,
+    until,
+    items,
+    packingKey,
+    caseCodes = [],
+  } = fields;
+  const sender = ctx.acting;
+  check(!equalBytes(sender, receiver), "SAME_PARTY");
+  for (const party of [sender, receiver]) requireVerified(ctx, party);
+  check(ctx.get(shipmentReferences, { sender, reference }) === undefined, "REFERENCE_USED", { reference });
+  check(until > ctx.now, "DEADLINE_PASSED");
+  requireWithin(ctx, until, "deadlineMax");
+  requireDistinct(ssccs);
+  recordSsccs(ctx, [...toSsccBlocks(ssccs), ...caseCodes]);
+  if (packingList !== undefined) requireOwnFile(ctx, packingList);
+  if (logger !== undefined) checkLogger(ctx, logger);
+  const id = ctx.newId("ship");
+  const locked = items.map((it) => lockGoods(ctx, it, adjusts !== undefined));
+  const shipment: Shipment = {
+    ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey, adjusts },
+    items: locked.map((it) => ({ ...it, receipt: undefined })),
+    despatchedAt: ctx.now,
+    handovers: [],
+    breach: undefined,
+    endedAt: undefined,
+    status: "IN_TRANSIT",
+  };
+  bookDespatch(ctx, shipment);
+  // This also keeps the sender's account open for its payment.
+  openObject(ctx, sender);
+  ctx.put(shipments, id, shipment);
+  ctx.put(shipmentReferences, { sender, reference }, id);
+  for (const [item, it] of locked.entries())
+    ctx.emit(itemDespatched, { ...eventOf(id, shipment), item, ...it });
+  ctx.emit(despatched, { ...eventOf(id, shipment), reference, purchase: order });
+}
 
 export const handOver = operation({
   name: "shipment.handOver",
@@ -317,8 +361,11 @@ export const reportBreach = operation({
   objects,
   run(ctx, reading) {
     const { shipment: id, measure, value, at, signature } = reading;
+    const shipment = ctx.require(shipments, id);
+    const { status, endedAt } = shipment;
+    requireActing(ctx, ...shipmentParties(shipment));
     // The parties can hold the logger's key. After the end, they could mark goods that they have sold.
-    const shipment = requireShipment(ctx, id);
+    check(acceptsReadings(shipment, ctx.now), "WRONG_STATUS", { status });
     check(shipment.breach === undefined, "WRONG_STATUS", { reason: "a breach is already on record" });
     const { key, limits } =
       shipment.logger ?? refuse("NOT_A_BREACH", { reason: "the shipment has no logger" });
@@ -328,10 +375,10 @@ export const reportBreach = operation({
       "READING_UNSIGNED",
     );
     const isOutside = limits.some((it) => it.measure === measure && (value < it.min || value > it.max));
-    check(isOutside && at >= shipment.despatchedAt, "NOT_A_BREACH");
+    check(isOutside && at >= shipment.despatchedAt && at <= (endedAt ?? at), "NOT_A_BREACH");
     requireWithin(ctx, at, "skew");
     const breach = { measure, value, at };
-    ctx.put(shipments, id, { ...shipment, breach, status: "QUARANTINED" });
+    ctx.put(shipments, id, { ...shipment, breach, status: endedAt === undefined ? "QUARANTINED" : status });
     ctx.emit(breached, { ...eventOf(id, shipment), ...breach });
     openQualityNotice(
       ctx,
@@ -352,21 +399,26 @@ export function unlockGoods(ctx: Context, goods: ShipmentItem["goods"], isSuspec
 export const takeBack = operation({
   name: "shipment.takeBack",
   number: 3223,
-  fields: { shipment: shipmentId },
+  fields: { shipment: shipmentId, reason: trailing(correctionFields.reason) },
   who: "The sender",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: true },
   description:
-    "End a shipment that was not received by its deadline, or 14 days later if its logger has reported no breach. The goods can be used again. After a breach, its lots are in quarantine.",
+    "End a shipment that was not received by its deadline, or 14 days later if its logger has reported no breach. The goods can be used again. After a breach, its lots are in quarantine. With `reason`, reverse a wrong despatch at once. After a handover, that needs the receiver's consent or the deadline.",
   events: [takenBack],
   alwaysAllowed: true,
   objects,
-  run(ctx, { shipment: id }) {
+  run(ctx, { shipment: id, reason }) {
     const shipment = requireShipment(ctx, id);
-    const { sender, items, breach } = shipment;
+    const { sender, items } = shipment;
     const until = takeBackTime(shipment);
     requireActing(ctx, sender);
-    check(ctx.now > until, "WRONG_STATUS", { reason: "the shipment's deadline has not passed", until });
-    for (const { goods } of items) unlockGoods(ctx, goods, breach !== undefined);
+    if (reason === undefined)
+      check(ctx.now > until, "WRONG_STATUS", { reason: "the shipment's deadline has not passed", until });
+    else
+      check(isDespatchReversible(shipment, ctx.now), "WRONG_STATUS", {
+        reason: "a carrier has the goods, so the receiver must allow this",
+      });
+    for (const { goods } of items) unlockGoods(ctx, goods, isSuspectShipment(shipment));
     if (shipment.order !== undefined)
       ctx.put(
         purchaseOrders,
@@ -374,8 +426,30 @@ export const takeBack = operation({
         withShipmentEnded(ctx.require(purchaseOrders, shipment.order), items),
       );
     closeObject(ctx, sender);
-    ctx.put(shipments, id, { ...shipment, endedAt: ctx.now, status: "TAKEN_BACK" });
-    ctx.emit(takenBack, eventOf(id, shipment));
+    ctx.put(shipments, id, {
+      ...shipment,
+      endedAt: ctx.now,
+      status: "TAKEN_BACK",
+      reversal: reason ? "DONE" : undefined,
+    });
+    ctx.emit(takenBack, { ...eventOf(id, shipment), by: reason ? authorOf(ctx) : undefined, reason });
+  },
+});
+
+export const allowReversal = operation({
+  name: "shipment.allowReversal",
+  number: 3510,
+  fields: { shipment: shipmentId },
+  who: "The receiver",
+  rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "daily", essential: false },
+  description: "Let the sender reverse a despatch that a carrier has. You can still receive it until then.",
+  events: [reversalAllowed],
+  objects,
+  run(ctx, { shipment: id }) {
+    const shipment = requireShipment(ctx, id);
+    requireActing(ctx, shipment.receiver);
+    ctx.put(shipments, id, { ...shipment, reversal: "ALLOWED" });
+    ctx.emit(reversalAllowed, eventOf(id, shipment));
   },
 });
 

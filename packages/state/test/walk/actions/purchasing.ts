@@ -2,8 +2,10 @@ import { DAY, Duration, type Id, Quantity, ZERO_DIGEST } from "@touchmark/core";
 import type { purchasingModule } from "../../../src/modules/purchasing/module.ts";
 import type { ReceiptDifference } from "../../../src/modules/purchasing/receipts.ts";
 import {
+  isGoingBack,
   isPurchaseOpen,
   type LineTerms,
+  maxDelivery,
   type PurchaseOrder,
   purchaseOrders,
   type Shipment,
@@ -28,7 +30,14 @@ const LIMIT = { measure: "temperature", min: 2, max: 8 };
 function newLine(world: World, version: Id<"vers">): LineTerms {
   const price = { amount: world.amountUpTo(9), per: Quantity.of(world.pick([1, 2, 7])) };
   const quantity = Quantity.of(world.prng.between(1, 30));
-  return { version, quantity, dueAt: world.after(DAY), price: world.chance(0.97) ? price : undefined };
+  const toleranceBps = world.chance(0.3) ? 2_500 : undefined;
+  return {
+    version,
+    quantity,
+    toleranceBps,
+    dueAt: world.after(DAY),
+    price: world.chance(0.97) ? price : undefined,
+  };
 }
 
 function create(world: World): WalkAction | undefined {
@@ -117,7 +126,7 @@ function pickItem(
   line?: number,
 ): DespatchItem | undefined {
   const terms = line === undefined ? undefined : order?.lines[line];
-  const wanted = terms === undefined ? Quantity.max : terms.quantity - terms.inTransit - terms.received;
+  const wanted = terms === undefined ? Quantity.max : maxDelivery(terms) - terms.inTransit - terms.received;
   if (wanted === 0 && world.chance(0.9)) return undefined;
   const fits = (owner?: Id<"acct">, version?: Id<"vers">) =>
     isSame(owner, sender) && (terms === undefined || isSame(version, terms.version));
@@ -159,6 +168,43 @@ function onShipment(draw: (world: World, id: Id<"ship">, shipment: Shipment) => 
   };
 }
 
+function adjust(world: World): WalkAction | undefined {
+  const found = world.pickLikely(shipments, (it) => it.status === "RECEIVED" && !isGoingBack(it));
+  if (found === undefined) return undefined;
+  const [shipment, { sender, receiver, items, order }] = found;
+  const [item, { quantity: sent, receipt }] = world.pick([...items.entries()]);
+  const accepted = receipt?.accepted ?? 0;
+  const isRaise = accepted === 0 || (accepted < sent && world.chance(0.3));
+  const party = isRaise ? sender : receiver;
+  const lot = world.chance(0.2) ? lotWith(world, "OPEN", (it) => isSame(it.owner, party))?.[0] : undefined;
+  return world.by(party, {
+    kind: "shipment.adjust",
+    shipment,
+    purpose: isRaise ? "raise" : world.pick(["return", "lower"] as const),
+    reference: newName(world),
+    reason: "Cracked",
+    reopens: !isRaise && order !== undefined && world.chance(0.5),
+    until: world.deadline(DAY),
+    items: [{ item, lot, quantity: world.quantityNear(isRaise ? sent - accepted : accepted) }],
+  });
+}
+
+function issueCredit(world: World): WalkAction | undefined {
+  const found = world.pickLikely(shipments, (it) => it.status === "RECEIVED" && it.order !== undefined);
+  if (found === undefined) return undefined;
+  const [shipment, { sender, items }] = found;
+  const quantity = world.quantityNear(items[0]?.receipt?.accepted ?? 0);
+  return world.by(sender, {
+    kind: "credit.issue",
+    shipment,
+    reference: newName(world),
+    reason: "Late",
+    basis: world.chance(0.5)
+      ? { kind: "price", amount: world.amountUpTo(9) }
+      : { kind: "goods", items: [{ item: 0, quantity }] },
+  });
+}
+
 function handOver(world: World, shipment: Id<"ship">, { handovers, sender }: Shipment): WalkAction {
   const carrier = world.withRole("carrier");
   return world.by(handovers.at(-1)?.carrier ?? sender, { kind: "shipment.handOver", shipment, carrier });
@@ -172,7 +218,15 @@ function reportBreach(world: World, shipment: Id<"ship">, { receiver }: Shipment
 }
 
 function takeBack(world: World, shipment: Id<"ship">, { sender }: Shipment): WalkAction {
-  return world.by(sender, { kind: "shipment.takeBack", shipment });
+  return world.by(sender, {
+    kind: "shipment.takeBack",
+    shipment,
+    reason: world.chance(0.4) ? "Mistake" : undefined,
+  });
+}
+
+function allowReversal(world: World, shipment: Id<"ship">, { receiver }: Shipment): WalkAction {
+  return world.by(receiver, { kind: "shipment.allowReversal", shipment });
 }
 
 function difference(world: World, { goods, quantity }: ShipmentItem, item: number): ReceiptDifference {
@@ -202,9 +256,12 @@ export const purchasingActions: ActionTable<keyof (typeof purchasingModule)["ope
   "purchase.cancel": [1, changeStatus("purchase.cancel", "PLACED")],
   "purchase.close": [0.5, changeStatus("purchase.close", "CONFIRMED")],
   "purchase.receive": [1.5, receiveOutside],
+  "credit.issue": [1.5, issueCredit],
+  "shipment.adjust": [2, adjust],
   "shipment.despatch": [6, despatch],
   "shipment.handOver": [1.2, onShipment(handOver)],
   "shipment.reportBreach": [1.5, onShipment(reportBreach)],
+  "shipment.allowReversal": [0.7, onShipment(allowReversal)],
   "shipment.takeBack": [1.2, onShipment(takeBack)],
   "shipment.receive": [3, onShipment(receive)],
 };

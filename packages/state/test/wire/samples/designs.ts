@@ -48,6 +48,7 @@ export const designSamples: Samples = {
     { kind: "part.register", parts: [part, { ...part, name: "", hiddenName: digest }], currency },
     { kind: "part.share", versions: [version], with: ben, mayMake: true },
     { kind: "part.map", mappings: [{ version, source: { kind: "version", version: parent } }] },
+    { kind: "part.correct", version, reason: "Mistake", name: "Screw", unit: "pcs" },
     {
       kind: "part.unmap",
       version,
@@ -99,6 +100,7 @@ export const designSamples: Samples = {
     { kind: "part.made", version, owner: ada, maker: ben, quantity: 40 },
     { kind: "part.shared", version, owner: ada, with: ben, mayMake: true },
     { kind: "part.mapped", version, owner: ada },
+    { kind: "part.corrected", version, owner: ada, by: ada, reason: "Mistake", name: "Screw", unit: "pcs" },
     { kind: "part.unmapped", version, owner: ada },
     { kind: "design.remixApproved", version, designer: ben },
     { kind: "design.shareAssigned", version, from: ada, to: cy, bps: 3_333 },

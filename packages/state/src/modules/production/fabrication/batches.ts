@@ -13,6 +13,7 @@ import {
   Quantity,
   type TupleOf,
   text,
+  trailing,
   tuple,
   type ValueOf,
   ZERO_DIGEST,
@@ -21,7 +22,14 @@ import { isSameId, requireActing } from "../../../engine/checks.ts";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { programmeId, programmes } from "../../../records/certification.ts";
-import { designVersions, mayMakePart, unitOfVersion, versionId } from "../../../records/designs.ts";
+import {
+  designVersions,
+  mayMakePart,
+  nameToRecord,
+  unitOfVersion,
+  versionId,
+} from "../../../records/designs.ts";
+import { deviationReason } from "../../../records/deviations.ts";
 import {
   type Job,
   jobId,
@@ -56,29 +64,30 @@ import { passportKind } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
 import { CAPACITY_CODES, drawCapacity } from "../../certification/programmes.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
+import { fixUnit } from "../../designs/part-units.ts";
 import { recordJobStart } from "../../job-lifecycle/periods.ts";
 import { formerLotsOf, serialiseBatch } from "../../lot-lifecycle/pieces.ts";
 import {
   addLot,
   lotQuarantined,
-  lotReserved,
   newProvenance,
-  offerLapsed,
   PIECE_CODES,
   quarantineLot,
   requireLotDates,
   requirePositiveQuantity,
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
-import { linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
+import { linkGoods, linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
 import { readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {
   OUTPUT_CODES,
   OUTPUT_EVENTS,
   PRODUCTION_CODES,
+  PRODUCTION_EVENTS,
   recordOutput,
   recordProduction,
+  recordStatedDeviation,
   reportToOwner,
   requireActiveJob,
 } from "./output.ts";
@@ -176,7 +185,8 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   const dates = { producedAt: batch.producedAt ?? ctx.now, bestBefore: batch.bestBefore };
   requirePositiveQuantity(quantity);
   requireLotDates(ctx, dates);
-  const unit = unitOfVersion(ctx.require(designVersions, version));
+  const design = ctx.require(designVersions, version);
+  const unit = unitOfVersion(design);
   const material = { class: drawClass(ctx, batch, unit), unit, programme, digest: ZERO_DIGEST };
   check(pieces === undefined || unit === "pcs", "WRONG_STATUS", {
     reason: "the part is not counted in pieces",
@@ -198,7 +208,9 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
     verdict: "NONE",
     passport,
     root: pieces?.root,
+    partName: nameToRecord(design),
   });
+  fixUnit(ctx, version);
   const previous = ctx.get(batchNumbers, { maker, version, number });
   if (number !== "") ctx.put(batchNumbers, { maker, version, number }, lot);
   const replaced = replacedLots(ctx, batch, previous);
@@ -214,7 +226,7 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   ctx.emit(batchMade, { lot, maker, version, job, number, quantity, origin, supplier });
   // BA-5: unlike a unit, a lot has copies of all its version's marks, so that they reach what is made from it.
   linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
-  if (job !== undefined) linkInput(ctx, { kind: "job", id: job }, { kind: "lot", id: lot });
+  if (job !== undefined) linkGoods(ctx, [{ kind: "job", id: job }], { kind: "lot", id: lot });
   // BA-4: the labels of both batches show the same number, so they can be the same goods.
   for (const id of distinctLots(previous ? [previous, ...replaced] : replaced))
     linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
@@ -229,7 +241,9 @@ function isNumberReusable(ctx: Context, batch: Id<"lot">): boolean {
   );
 }
 
-function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof productionFields>): void {
+type Production = TupleOf<typeof productionFields> & { readonly deviation?: string | undefined };
+
+function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: Production): void {
   const { maker, version } = job;
   const previous = ctx.get(batchNumbers, { maker, version, number: fields.number });
   check(previous === undefined || isNumberReusable(ctx, previous), "DUPLICATE", {
@@ -240,6 +254,7 @@ function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: TupleOf<typeof
   const origin = job.machine === undefined ? "declared" : "machine";
   const batch = addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
   recordBatchInputs(ctx, id, batch, inputs);
+  recordStatedDeviation(ctx, id, fields, batch);
 }
 
 function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): readonly Uint8Array[] {
@@ -249,13 +264,13 @@ function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): re
 export const produceBatch = operation({
   name: "job.produceBatch",
   number: 3142,
-  fields: { job: jobId, ...productionFields },
+  fields: { job: jobId, ...productionFields, deviation: trailing(deviationReason) },
   who: "The job's maker or its machine",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
-    "Create a batch in a running stock job whose required steps are done. The maker must not have used the number for this version. Material, licence quota and royalties are counted as for units. With `programme`, the batch uses that programme's capacity.",
+    "Create a batch in a running stock job whose required steps are done. The maker must not have used the number for this version. Material, licence quota and royalties are counted as for units. With `programme`, the batch uses that programme's capacity. With the reason for a `deviation`, a part need not follow its bill.",
   codes: [...OUTPUT_CODES, ...PRODUCTION_CODES, ...CAPACITY_CODES],
-  events: [batchMade, ...OUTPUT_EVENTS],
+  events: [batchMade, ...PRODUCTION_EVENTS],
   by: ["key", "session", "delegation", "machine"],
   objects: (fields) => [fields.job, ...inputsOf(fields)],
   run(ctx, fields) {
@@ -316,7 +331,7 @@ function addDeclaredJob(
   return { id, job: { ...job, royaltyHold: holdRoyalties(ctx, id, plan, quantity) } };
 }
 
-const IMPORT_CODES = [
+export const IMPORT_CODES = [
   ...new Set([...OUTPUT_CODES, ...RESERVE_QUOTA_CODES, ...HOLDING_CODES]),
   "JOB_REQUIRED",
   "TERMS_CHANGED",
@@ -331,11 +346,12 @@ export const declareBatch = operation({
     ...productionFields,
     passport: optional(passportKind),
     acknowledged: acknowledgedRecalls,
+    deviation: trailing(deviationReason),
   },
   who: "A maker, or a company that may make the part",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description:
-    "Create a batch on your own word, without a machine. Its job is completed at once, and counts material, licence quota and royalties like any stock job. Refused if the version or the licence requires a machine's records.",
+    "Create a batch on your own word, without a machine. Its job is completed at once, and counts material, licence quota and royalties like any stock job. Refused if the version or the licence requires a machine's records. With the reason for a `deviation`, a part need not follow its bill.",
   codes: [
     ...IMPORT_CODES,
     ...PIECE_CODES,
@@ -343,12 +359,13 @@ export const declareBatch = operation({
     ...CAPACITY_CODES,
     "MATERIAL_MISMATCH",
     "MASS_OUT_OF_BOUNDS",
+    "DEVIATION_REFUSED",
   ],
-  events: [batchMade, lotReserved, offerLapsed, ...OUTPUT_EVENTS],
+  events: [batchMade, ...PRODUCTION_EVENTS],
   objects: (fields) => [fields.version, ...inputsOf(fields)],
   run(ctx, fields) {
     const plan = planWithoutMachine(ctx, fields, fields.quantity);
-    reserveLots(ctx, fields.version, fields.consumed);
+    reserveLots(ctx, plan, fields.consumed, fields.deviation);
     const { id, job } = addDeclaredJob(ctx, plan, fields);
     makeBatch(ctx, id, job, fields);
   },

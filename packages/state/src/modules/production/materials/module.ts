@@ -81,14 +81,14 @@ import {
   splitOff,
   ZERO,
 } from "../../lot-lifecycle/stock.ts";
+import { lotLost, writeOff } from "../../lot-lifecycle/write-offs.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../../payments/offers.ts";
 import { transferred } from "../../payments/transfers.ts";
-import { voidLabels } from "../../unit-lifecycle/piece-labels.ts";
 import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../unit-lifecycle/recall-events.ts";
 import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
 import { endRecall, openRecall } from "../../unit-lifecycle/recall-spread.ts";
-import { linkInput } from "../../unit-lifecycle/recalls.ts";
+import { linkGoods, linkInput } from "../../unit-lifecycle/recalls.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct, owner: acct }, named("by", "owner"));
@@ -107,7 +107,6 @@ export const lotRegistered = event(
   { lot: lotId, owner: acct, ...registrationFields },
   named("owner"),
 );
-const lotLost = event("lot.lost", 307, { lot: lotId, owner: acct, ...portionFields }, named("owner"));
 const lotWithdrawn = event(
   "lot.withdrawn",
   308,
@@ -180,16 +179,8 @@ const lose = operation({
   events: [lotLost, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, ...portion }) {
-    const lot = requireOwnLot(ctx, id);
-    // Blocked material may have to be destroyed, so BLOCKED is allowed. An OFFERED lot must not change.
-    check(["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status), "WRONG_STATUS", {
-      expected: "OPEN, BLOCKED or QUARANTINED",
-    });
-    const positions = removeFromLot(ctx, id, lot, portion, "lost");
-    movePieces(ctx, lot.batch, positions, id, "LOST");
-    // PC-9: a quantity alone does not identify the unfit pieces, and their labels would give it to the supplier.
-    if (lot.batch && positions && portion.positions) voidLabels(ctx, lot.batch, positions);
-    ctx.emit(lotLost, { lot: id, owner: lot.owner, quantity: portion.quantity, positions });
+    requireOwnLot(ctx, id);
+    writeOff(ctx, id, portion);
   },
 });
 
@@ -288,7 +279,8 @@ const merge = operation({
     movePieces(ctx, attributes.batch, attributes.positions, lot);
     ctx.emit(lotMerged, { lot, owner: ctx.acting, quantity, digest });
     for (const it of parts) ctx.emit(lotMovedInto, { lot: it.id, into: lot, quantity: it.lot.left });
-    for (const id of ids) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
+    const inputs = ids.map((id) => ({ kind: "lot", id }) as const);
+    linkGoods(ctx, inputs, { kind: "lot", id: lot });
     if (ctx.delegate !== undefined && ids.some((id) => isDevaluedBy(ctx, id, lot))) ctx.countTrade();
   },
 });
@@ -523,7 +515,7 @@ const quarantine = operation({
   rights: {
     staff: ["production", "warehouse", "quality", "integration"],
     session: "daily",
-    essential: false,
+    essential: true,
   },
   description:
     "Put an OPEN lot in quarantine. It can be split or written off, but not merged, transferred or consumed, even by a job that has reserved it.",

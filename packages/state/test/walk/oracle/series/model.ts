@@ -1,11 +1,13 @@
 /** The oracle's records of parts, batches, purchase orders and shipments. */
 
+import type { Op } from "../../../../src/modules/all.ts";
 import type { LineTerms, PurchaseOrder, Shipment } from "../../../../src/modules/purchasing/records.ts";
 import type { Positions } from "../../../../src/records/materials.ts";
 import { show } from "../encoding.ts";
 
 interface ModelBatch {
   readonly verdict: string;
+  readonly hasDecision?: boolean;
   /** The quantity that has not been reversed. */
   readonly remaining: bigint;
   /** The entries in `names` of its number and serial numbers. */
@@ -13,6 +15,13 @@ interface ModelBatch {
   readonly serials: readonly (readonly string[])[];
   readonly job: string | undefined;
   readonly seed: Uint8Array | undefined;
+}
+
+interface ModelWriteOff {
+  readonly quantity: bigint;
+  readonly positions: Positions | undefined;
+  readonly certificates: readonly string[];
+  readonly wasQuarantined: boolean;
 }
 
 export interface ModelLine extends LineTerms {
@@ -35,18 +44,41 @@ export interface ModelItem {
   readonly line: number | undefined;
 }
 
+interface ReceivedItem extends ModelItem {
+  /** The receiver's lot, and the order's line before this item. */
+  readonly into: string | undefined;
+  readonly before: ModelLine | undefined;
+  readonly kept: bigint;
+  readonly unaccepted: bigint;
+  readonly uncredited: bigint;
+}
+
+export interface ModelReceipt {
+  readonly items: readonly ReceivedItem[];
+  readonly invoice: string | undefined;
+  readonly creditable: bigint;
+  /** The credits whose events have yet to be followed. */
+  readonly credits: readonly bigint[];
+}
+
 export interface ModelShipment extends Pick<Shipment, "until" | "logger" | "status"> {
   readonly sender: string;
   readonly receiver: string;
+  readonly adjusts?: Extract<Op, { kind: "shipment.adjust" }>;
   readonly carriers: readonly string[];
   readonly order: string | undefined;
   readonly despatchedAt: bigint;
+  readonly isReversalAllowed?: boolean;
+  /** Set while a reversed shipment has no breach. */
+  readonly reversedAt?: bigint | undefined;
   readonly items: readonly ModelItem[];
 }
 
 export class SeriesModel {
   /** The unit of measure of each part. */
   partUnits = new Map<string, string>();
+  /** For each part, in the order of registration: its owner and number. */
+  families = new Map<string, string>();
   /** Keyed by part and company. */
   consents = new Map<string, boolean>();
   /** The owner's part, keyed by owner and supplier's version. */
@@ -60,25 +92,31 @@ export class SeriesModel {
   inputs = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
   /** What outside customers have, keyed by sender and lot. */
   outside = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
+  /** Keyed by company and lot. */
+  writeOffs = new Map<string, ModelWriteOff>();
   /** The pieces with which each serialised lot was created. */
   initialPieces = new Map<string, Positions>();
   /** The piece from which each unit was converted. */
   unitPieces = new Map<string, { readonly batch: string; readonly position: number }>();
+  receipts = new Map<string, ModelReceipt>();
   purchases = new Map<string, ModelPurchase>();
   shipments = new Map<string, ModelShipment>();
 
   copy(): SeriesModel {
     const copy = new SeriesModel();
     copy.partUnits = new Map(this.partUnits);
+    copy.families = new Map(this.families);
     copy.consents = new Map(this.consents);
     copy.mappings = new Map(this.mappings);
     copy.outside = new Map(this.outside);
     copy.names = new Set(this.names);
     copy.imports = new Map(this.imports);
     copy.inputs = new Map(this.inputs);
+    copy.writeOffs = new Map(this.writeOffs);
     copy.batches = new Map(this.batches);
     copy.initialPieces = new Map(this.initialPieces);
     copy.unitPieces = new Map(this.unitPieces);
+    copy.receipts = new Map(this.receipts);
     copy.purchases = new Map(this.purchases);
     copy.shipments = new Map(this.shipments);
     return copy;

@@ -16,6 +16,7 @@ import type { ModelItem, ModelShipment } from "./model.ts";
 import { useName } from "./parts.ts";
 import { dividePieces } from "./pieces.ts";
 import { deliver, pay, readOrder } from "./purchases.ts";
+import { acceptAdjustment } from "./returns.ts";
 
 const CARRIERS_MAX = 8;
 
@@ -64,12 +65,18 @@ export function despatch(ctx: OracleContext, op: OpOf<"shipment.despatch">): voi
   ctx.model.series.shipments.set(id, { ...terms, carriers: [], despatchedAt: now, status: "IN_TRANSIT" });
 }
 
-function readShipment(ctx: OracleContext, id: Uint8Array): ModelShipment | undefined {
+function readingPeriod({ logger }: ModelShipment): bigint {
+  return logger === undefined ? 0n : 14n * DAY;
+}
+
+function readShipment(ctx: OracleContext, id: Uint8Array, isReading = false): ModelShipment | undefined {
   const shipment = ctx.model.series.shipments.get(show(id));
   ctx.check(shipment !== undefined, "NOT_FOUND");
   if (shipment === undefined) return undefined;
   const { sender, receiver, carriers, status } = shipment;
-  const isUnderWay = status === "IN_TRANSIT" || status === "QUARANTINED";
+  const isLate =
+    isReading && shipment.reversedAt !== undefined && ctx.now <= shipment.until + readingPeriod(shipment);
+  const isUnderWay = isLate || status === "IN_TRANSIT" || status === "QUARANTINED";
   ctx.check([sender, receiver, ...carriers].includes(ctx.acting ?? ""), "NOT_YOURS");
   ctx.check(isUnderWay, "WRONG_STATUS");
   return isUnderWay ? shipment : undefined;
@@ -89,27 +96,35 @@ export function handOver(ctx: OracleContext, op: OpOf<"shipment.handOver">): voi
 }
 
 export function reportBreach(ctx: OracleContext, op: OpOf<"shipment.reportBreach">): void {
-  const shipment = readShipment(ctx, op.shipment);
+  const shipment = readShipment(ctx, op.shipment, true);
   if (shipment === undefined) return;
   const limit = shipment.logger?.limits.find((it) => it.measure === op.measure);
-  ctx.check(shipment.status === "IN_TRANSIT", "WRONG_STATUS");
+  ctx.check(shipment.status !== "QUARANTINED", "WRONG_STATUS");
+  ctx.check(op.at <= (shipment.reversedAt ?? op.at), "NOT_A_BREACH");
   ctx.check(limit !== undefined && (op.value < limit.min || op.value > limit.max), "NOT_A_BREACH");
   ctx.check(op.at >= shipment.despatchedAt, "NOT_A_BREACH");
   ctx.check(op.at <= ctx.now + ctx.parameter("skew"), "DEADLINE_OUT_OF_BOUNDS");
   ctx.newId("rcll");
-  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "QUARANTINED" });
+  ctx.model.series.shipments.set(show(op.shipment), {
+    ...shipment,
+    status: shipment.reversedAt === undefined ? "QUARANTINED" : "TAKEN_BACK",
+    reversedAt: undefined,
+  });
 }
 
-function statusOnArrival({ status }: ModelShipment) {
-  return status === "QUARANTINED" ? status : "OPEN";
+function statusOnArrival({ status, adjusts }: ModelShipment) {
+  return status === "QUARANTINED" || adjusts ? "QUARANTINED" : "OPEN";
 }
 
 export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): void {
   const shipment = readShipment(ctx, op.shipment);
   if (shipment === undefined) return;
   ctx.check(ctx.acting === shipment.sender, "NOT_YOURS");
-  const delay = shipment.logger !== undefined && shipment.status === "IN_TRANSIT" ? 14n * DAY : 0n;
-  ctx.check(ctx.now > shipment.until + delay, "WRONG_STATUS");
+  const delay = !op.reason && shipment.status === "IN_TRANSIT" ? readingPeriod(shipment) : 0n;
+  const isEarly =
+    op.reason !== undefined && (shipment.carriers.length === 0 || shipment.isReversalAllowed === true);
+  const reversedAt = op.reason && shipment.status === "IN_TRANSIT" ? ctx.now : undefined;
+  ctx.check(isEarly || ctx.now > shipment.until + delay, "WRONG_STATUS");
   for (const item of shipment.items) {
     if (item.lot !== undefined)
       setStatus(
@@ -119,33 +134,41 @@ export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): voi
       );
     if (shipment.order !== undefined) deliver(ctx, shipment.order, item, { inTransit: -item.quantity });
   }
-  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "TAKEN_BACK" });
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "TAKEN_BACK", reversedAt });
+}
+
+export function allowReversal(ctx: OracleContext, op: OpOf<"shipment.allowReversal">): void {
+  const shipment = readShipment(ctx, op.shipment);
+  if (shipment === undefined) return;
+  ctx.check(ctx.acting === shipment.receiver, "NOT_YOURS");
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, isReversalAllowed: true });
 }
 
 type Difference = OpOf<"shipment.receive">["differences"][number];
 
-/** Returns the accepted quantity. */
+/** Returns the accepted quantity, and the receiver's lot. */
 function receiveItem(
   ctx: OracleContext,
   shipment: ModelShipment,
   { lot, quantity }: ModelItem,
   difference: Difference | undefined,
-): bigint {
+): readonly [bigint, string?] {
   const { model } = ctx;
   const { missing = 0, damaged = 0, rejected = 0, positions } = difference ?? {};
   const accepted = quantity - BigInt(missing) - BigInt(damaged) - BigInt(rejected);
   ctx.check(accepted >= 0n, "QUANTITY_EXCEEDED");
-  if (lot === undefined) return accepted;
+  if (lot === undefined) return [accepted];
   const status = statusOnArrival(shipment);
   setStatus(model, lot, missing > 0 || damaged > 0 || lotOf(model, lot).wasOutside ? "QUARANTINED" : status);
-  if (accepted <= 0n) return 0n;
+  if (accepted <= 0n) return [0n];
   const shipped = lotOf(model, lot);
   ctx.check(!shipped.isBlocked, "WRONG_STATUS");
   const { rest } = dividePieces(ctx, shipped.positions, quantity - accepted, positions);
   const id = accepted === quantity ? lot : splitOff(ctx, lot, accepted, rest);
   model.lots.set(id, { ...lotOf(model, id), owner: shipment.receiver, transferred: true, status });
+  if (shipment.adjusts?.purpose === "raise") setStatus(model, id, "OPEN");
   quarantineIfFailed(model, id);
-  return accepted;
+  return [accepted, id];
 }
 
 export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void {
@@ -156,10 +179,30 @@ export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void 
   ctx.check(ctx.acting === receiver, "NOT_YOURS");
   ctx.check(differences.size === op.differences.length, "DUPLICATE");
   let amount = 0n;
-  for (const [at, item] of items.entries()) {
-    const received = receiveItem(ctx, shipment, item, differences.get(at));
+  const results = items.map((item, at) => {
+    const [received, into] = receiveItem(ctx, shipment, item, differences.get(at));
+    const before = ctx.model.series.purchases.get(order ?? "")?.lines[item.line ?? -1];
     if (order !== undefined) amount += deliver(ctx, order, item, { inTransit: -item.quantity, received });
-  }
-  if (order !== undefined) pay(ctx, order, amount);
+    return {
+      ...item,
+      into,
+      before,
+      kept: received,
+      uncredited: received,
+      unaccepted: item.quantity - received,
+    };
+  });
+  const invoice = order && pay(ctx, order, amount);
+  ctx.model.series.receipts.set(show(op.shipment), {
+    items: results,
+    invoice,
+    creditable: amount,
+    credits: [],
+  });
+  acceptAdjustment(
+    ctx,
+    shipment,
+    results.map((it) => it.kept),
+  );
   ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "RECEIVED" });
 }
