@@ -166,7 +166,7 @@ export function printBatchItem(
   const fields = product?.batchItem && {
     serial: "piece" in product.batchItem.subject ? product.unit.serial : undefined,
     product: designTitle(product.design),
-    "name at production": formerPartName(product),
+    "name at production": formerPartName(product.design.record, product.unit),
     maker: product.maker.name,
     ...batchFields(product.batch),
     passport: product.unit.passport,

@@ -1,27 +1,10 @@
 /** N-123: the commands that check a unit. They need no key, only the id on the unit's label. */
 
 import { ignoreDenial } from "@touchmark/client";
-import {
-  type Authenticity,
-  type AuthenticitySubject,
-  NodePassportSource,
-  parseSubject,
-  readPassport,
-  readUnitLinks,
-  unlessRestricted,
-  verifyAuthenticity,
-} from "@touchmark/client/light";
+import { type Authenticity, type AuthenticitySubject, formerPartName, NodePassportSource, parseSubject, readPassport, readUnitLinks, unlessRestricted, verifyAuthenticity } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
-import {
-  batches,
-  type PublicUnit,
-  publicUnits,
-  type Unit,
-  type UnitDetails,
-  unitDetails,
-  units,
-} from "@touchmark/state";
+import { batches, designVersions, type PublicUnit, publicUnits, type Unit, unitDetails, type UnitDetails, units } from "@touchmark/state";
 import {
   describeQuality,
   readUnitUsage,
@@ -92,6 +75,7 @@ async function unitFields(
   const seals = (await sealsOnUnits(client, [id])).map(
     ({ seal, record }) => `${record.slot}: ${shortId("seal", seal)} ${record.status}`,
   );
+  const version = await client.get(designVersions, unit.version).catch(ignoreDenial);
   const { offer, parent, bestBefore, order, kit, job } = unit;
   const price = offer?.price && ` for ${await client.money(offer.price.amount, offer.price.currency)}`;
   const right = offer?.what === "both" ? "ownership and custody" : offer?.what;
@@ -99,6 +83,7 @@ async function unitFields(
     serial: unit.serial,
     gtin: await gtinText(client, id),
     design: await versionTitle(client, unit.version),
+    "name at production": version && formerPartName(version, unit),
     maker: await nameOf(unit.maker),
     ...batchFields(unit.batch && (await client.get(batches, unit.batch))),
     passport: unit.passport,

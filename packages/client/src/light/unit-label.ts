@@ -6,6 +6,7 @@ import { partLabel } from "../text/part-label.ts";
 import { shortId } from "../text/short-id.ts";
 import { type PassportSubject, subjectToText } from "./authenticity.ts";
 import type { PassportDesign, Product } from "./passport-product.ts";
+import type { PublicUnit, Version } from "@touchmark/state";
 
 export interface UnitLabel {
   /** The address in the QR code. See `passportUrl`. */
@@ -56,7 +57,7 @@ export function designTitle({ id, record, metadata }: PassportDesign): string {
 }
 
 /** CO-18: the part's name when the product was made, if it has another name now. */
-export function formerPartName({ design: { record }, unit }: Product): string | undefined {
+export function formerPartName(record: Version, unit: Pick<PublicUnit, "partName">): string | undefined {
   const name = unit.partName ?? record.originalName;
   return name === "" || name === record.part?.name ? undefined : name;
 }

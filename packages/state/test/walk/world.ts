@@ -45,6 +45,7 @@ export type Focus =
   | "deviations"
   | "series"
   | "quality"
+  | "counts"
   | "corrections";
 
 /** An operation and the key that sends it. */

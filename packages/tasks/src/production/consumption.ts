@@ -1,26 +1,23 @@
 /** Consumption that the maker states lot by lot, which can deviate from the bill (DV-1). */
 import { InputError } from "@touchmark/client";
-import { quantityIn } from "@touchmark/client/text";
-import { equalBytes, Quantity } from "@touchmark/core";
 import {
   CORRECTION_REASON_BYTES_MAX,
   type Job,
   type LotQuantities,
   type LotQuantity,
-  lots,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
-import { ownLotField } from "./lots.ts";
+import { batchStockField, takeWanted } from "./stock-changes.ts";
 
 export const EXACT_FIELDS = {
   consumed: wantedField(
     "Exact consumption",
     "Every lot that was used, with its quantity, as in B200=1.5kg. A lot alone means all of it, or all that the job reserved",
-    ownLotField(["OPEN"]),
+    batchStockField(["OPEN"]),
   )
     .structured(LOT_QUANTITY)
     .flag("consumed")
@@ -63,16 +60,6 @@ export async function exactConsumption(
       "MATERIAL_MISMATCH",
     );
   const stated: LotQuantity[] = [];
-  for (const { id, quantity } of input.consumed) {
-    const { unit, left, reserved } = await client.require(lots, id);
-    const all = job ? job.lots.find((it) => equalBytes(it.lot, id))?.reserved : Quantity.of(left - reserved);
-    if (all === undefined)
-      throw new InputError(
-        "a lot is not one of the job's",
-        "Record the output without it. Once the job has ended, amend the job to add the lot.",
-        "MATERIAL_MISMATCH",
-      );
-    stated.push({ lot: id, quantity: quantity ? quantityIn(quantity, unit) : all });
-  }
+  for (const it of input.consumed) stated.push(...(await takeWanted(client, it, job)));
   return stated;
 }

@@ -2,7 +2,7 @@
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, Quantity } from "@touchmark/core";
-import { batches, type Lot, type LotQuantities, type LotQuantity, lots } from "@touchmark/state";
+import { batches, type Job, type Lot, type LotQuantities, type LotQuantity, lots } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { Wanted } from "../fields/production.ts";
 import { resolve } from "../records/names.ts";
@@ -28,32 +28,41 @@ export async function findOwnLots(client: TaskClient, where: (lot: Lot) => boole
   return found.toSorted((a, b) => Number(a.record.registeredAt - b.record.registeredAt));
 }
 
-/** A batch number takes from all the caller's open lots of that batch. An id takes from that lot only. */
-export async function takeWanted(
-  client: TaskClient,
-  { id, quantity, isByName }: Wanted<"lot">,
-): Promise<LotQuantities> {
-  const lot = await client.require(lots, id);
-  const wanted = quantity && quantityIn(quantity, lot.unit);
-  const stock =
-    isByName && lot.batch
-      ? await findOwnLots(client, (it) => it.status === "OPEN" && isSameBatch(it, lot))
-      : [];
-  const free = stock.reduce((sum, { record }) => sum + record.left - record.reserved, 0);
-  if (stock.length <= 1 || free === 0)
-    return [{ lot: id, quantity: wanted ?? Quantity.of(lot.left - lot.reserved) }];
-  let missing = wanted ?? free;
-  if (missing > free)
+/** What a job has reserved or, without a job, what is free. A batch number means all the caller's lots of it. */
+async function availableOf(client: TaskClient, { id, isByName }: Wanted<"lot">, lot: Lot, job?: Job): Promise<LotQuantities> {
+  const ofBatch = isByName && lot.batch ? await findOwnLots(client, (it) => it.status === "OPEN" && isSameBatch(it, lot)) : [];
+  return (ofBatch.length > 1 ? ofBatch : [{ id, record: lot }]).flatMap((own) => {
+    const free = Quantity.of(own.record.left - own.record.reserved);
+    const quantity = job ? job.lots.find((it) => equalBytes(it.lot, own.id))?.reserved : free;
+    return quantity === undefined ? [] : [{ lot: own.id, quantity }];
+  });
+}
+
+/** Takes from the oldest lot first. */
+export async function takeWanted(client: TaskClient, wanted: Wanted<"lot">, job?: Job): Promise<LotQuantities> {
+  const lot = await client.require(lots, wanted.id);
+  const available = await availableOf(client, wanted, lot, job);
+  const last = available.at(-1);
+  if (last === undefined)
     throw new InputError(
-      `your ${stock.length} lots of ${await batchNumberOf(client, lot)} have only ${formatMeasurement(free, lot.unit)} free`,
-      "Use a smaller quantity, or add another batch.",
+      "a lot is not one of the job's",
+      "Record the output without it. Once the job has ended, amend the job to add the lot.",
+      "MATERIAL_MISMATCH",
+    );
+  const total = available.reduce((sum, it) => sum + it.quantity, 0);
+  let missing = wanted.quantity ? quantityIn(wanted.quantity, lot.unit) : total;
+  // A job that deviates can use more than it has reserved.
+  if (missing === 0 || (missing > total && job === undefined))
+    throw new InputError(
+      `only ${formatMeasurement(total, lot.unit)} of ${(await batchNumberOf(client, lot)) || lot.class} is available`,
+      "Use a smaller quantity, or name another lot.",
       "QUANTITY_EXCEEDED",
     );
   const portions: LotQuantity[] = [];
-  for (const it of stock) {
-    const taken = Quantity.of(Math.min(missing, it.record.left - it.record.reserved));
-    if (taken > 0) portions.push({ lot: it.id, quantity: taken });
-    missing -= taken;
+  for (const it of available) {
+    const quantity = Quantity.of(it === last ? missing : Math.min(missing, it.quantity));
+    if (quantity > 0) portions.push({ lot: it.lot, quantity });
+    missing -= quantity;
   }
   return portions;
 }

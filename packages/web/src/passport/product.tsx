@@ -153,7 +153,7 @@ export function Origin({ product }: { readonly product: Product }) {
               <Time value={madeAt ?? unit.madeOn} />
             ),
           ],
-          ["Name at production", formerPartName(product)],
+          ["Name at production", formerPartName(record, unit)],
           ["Best before", unit.bestBefore === undefined ? undefined : <Time value={unit.bestBefore} />],
           ["Evidence", batch && ORIGIN_TEXT[batch.origin]],
           ["Deviation", batch?.hasDeviation ? "The material differs from the bill" : undefined],
