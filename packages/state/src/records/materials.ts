@@ -458,6 +458,16 @@ export const writeOffs = keyspace(
   "blinded",
 );
 
+/** CO-16: by found lot. The counted lot is not its parent, because no quantity has moved. */
+export const foundStock = keyspace(
+  "foundStock",
+  3501,
+  lotId,
+  tuple({ finder: acct, counted: lotId }),
+  recordParties("The company that counted", (member, it) => isAmong(member, [it.finder])),
+  "blinded",
+);
+
 export const WARNED_LOTS_MAX = 16;
 /** CO-2: by batch, the split lots that a notice named while the maker owned them. */
 export const warnedLots = keyspace(
@@ -494,6 +504,7 @@ export const materialsManifest = {
     batchInputs,
     batchReversals,
     writeOffs,
+    foundStock,
     recoveredFrom,
     warnedLots,
     lotAcquisitions,
@@ -545,6 +556,7 @@ export const materialsManifest = {
         "batchInputs",
         "batchReversals",
         "writeOffs",
+        "foundStock",
       ],
       events: ["lot", "batch", "piece"],
     },

@@ -1,7 +1,7 @@
 /** RC-3, RC-5: compares the marks with a search of the records' own references. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
 import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
-import { batchDetails, batches, lots, recoveredFrom } from "../../src/records/materials.ts";
+import { batchDetails, batches, foundStock, lots, recoveredFrom } from "../../src/records/materials.ts";
 import {
   forwardLinks,
   jobPeriods,
@@ -28,6 +28,7 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
     inputs.filter((it) => it !== undefined).map((it) => ({ from: hex(it), to: hex(to) }));
   const all = [...readAll(reader, units)];
   const made = [
+    ...readAll(reader, foundStock).map(([id, it]) => ({ from: hex(it.counted), to: hex(id) })),
     ...[...readAll(reader, batches)].flatMap(([id, it]) => edges(id, [it.version])),
     ...[...readAll(reader, batchDetails)].flatMap(([id, it]) =>
       edges(id, [it.job, it.previous, ...(it.replaces ?? [])]),

@@ -145,7 +145,7 @@ export const correctPart = task({
   corrects: ["part.registered", "part.corrected"],
   async execute(client, { part: version, reason, ...input }, run) {
     if ((input.name ?? input.unit) === undefined)
-      throw new InputError("nothing would change", "Give a name or a unit.");
+      throw new InputError("there is nothing to change", "Give a name or a unit.");
     const { part } = await client.require(designVersions, version);
     if (part === undefined)
       throw new InputError("this is a design, not a part", "Revise the design instead.", "WRONG_STATUS");

@@ -1,14 +1,6 @@
 /** Checks a trace against proven records, so that a node cannot add unrelated goods to a recall. */
 import { equalBytes, type Id, type IdKind, idFromText, idToText, isRejection } from "@touchmark/core";
-import {
-  hiddenParts,
-  jobs,
-  type Keyspace,
-  lots,
-  publicUnits,
-  shipments,
-  unitDetails,
-} from "@touchmark/state";
+import { foundStock, hiddenParts, jobs, type Keyspace, lots, publicUnits, shipments, unitDetails } from "@touchmark/state";
 import type { SupplyChain } from "../production/supply-chain.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -42,7 +34,10 @@ async function inputsOf(client: TaskClient, id: string, convertedFrom?: string):
   const job = await read(client, "job", jobs, id);
   if (job !== undefined) return job.lots.map((it) => idToText("lot", it.lot));
   const lot = await read(client, "lot", lots, id);
-  if (lot !== undefined) return [...textsOf("lot", lot.parents), ...textsOf("unit", [lot.recycledFrom])];
+  if (lot !== undefined) {
+    const found = lot.parents.length === 0 ? await read(client, "lot", foundStock, id) : undefined;
+    return [...textsOf("lot", [...lot.parents, found?.counted]), ...textsOf("unit", [lot.recycledFrom])];
+  }
   const unit = await read(client, "unit", unitDetails, id);
   const hasHidden = unit?.parts.some((it) => it.unit === undefined);
   const hidden = hasHidden ? await read(client, "unit", hiddenParts, id) : undefined;

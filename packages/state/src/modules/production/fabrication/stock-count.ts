@@ -4,15 +4,7 @@ import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { designVersions, partMappings } from "../../../records/designs.ts";
 import { acct } from "../../../records/identity.ts";
-import {
-  batches,
-  batchNumber,
-  type Lot,
-  lotId,
-  lots,
-  portionFields,
-  writeOffs,
-} from "../../../records/materials.ts";
+import { batches, batchNumber, foundStock, type Lot, lotId, lots, portionFields, writeOffs } from "../../../records/materials.ts";
 import { named } from "../../../store/visibility.ts";
 import { authorOf, correctionFields, lotRestored } from "../../lot-lifecycle/corrections.ts";
 import {
@@ -144,6 +136,7 @@ export const countLot = operation({
     if (found === 0) return;
     const into = addFoundLot(ctx, lot, found, terms);
     ctx.put(lots, into, { ...ctx.require(lots, into), findings: lot.findings });
+    ctx.put(foundStock, into, { finder: lot.owner, counted: id });
     ctx.emit(lotFound, { ...key, into, quantity: found });
     linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: into });
     const hasFailed = lot.batch !== undefined && ctx.require(batches, lot.batch).verdict === "FAIL";
