@@ -28,7 +28,7 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
     inputs.filter((it) => it !== undefined).map((it) => ({ from: hex(it), to: hex(to) }));
   const all = [...readAll(reader, units)];
   const made = [
-    ...readAll(reader, foundStock).map(([id, it]) => ({ from: hex(it.counted), to: hex(id) })),
+    ...[...readAll(reader, foundStock)].flatMap(([id, it]) => edges(id, [it.counted])),
     ...[...readAll(reader, batches)].flatMap(([id, it]) => edges(id, [it.version])),
     ...[...readAll(reader, batchDetails)].flatMap(([id, it]) =>
       edges(id, [it.job, it.previous, ...(it.replaces ?? [])]),
