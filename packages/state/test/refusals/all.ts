@@ -25,6 +25,7 @@ import { PURCHASING } from "./purchasing.ts";
 import { QUALITY } from "./quality.ts";
 import { RECALLS_AND_CODES } from "./recalls.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
+import { RETURNS } from "./returns.ts";
 import { REVIEWS } from "./reviews.ts";
 import { REWARDS } from "./rewards.ts";
 import { RFQS } from "./rfqs.ts";
@@ -64,6 +65,7 @@ export const CASES: readonly Case[] = [
   ...QUALITY,
   ...GTINS,
   ...REVIEWS,
+  ...RETURNS,
   ...PURCHASING,
   ...METERS,
   ...GOVERNANCE,

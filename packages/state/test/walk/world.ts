@@ -43,6 +43,7 @@ export type Focus =
   | "payments"
   | "channels"
   | "deviations"
+  | "returns"
   | "series"
   | "quality"
   | "counts"

@@ -7,6 +7,7 @@ import { countLot, restoreLot } from "./counts.ts";
 import * as parts from "./parts.ts";
 import * as purchases from "./purchases.ts";
 import { decide, inspectLot } from "./quality.ts";
+import { adjust, issueCredit } from "./returns.ts";
 import { amend, reverse } from "./reversals.ts";
 import * as shipments from "./shipments.ts";
 
@@ -40,6 +41,8 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "purchase.propose": purchases.propose,
   "purchase.agree": purchases.agree,
   "purchase.receive": purchases.receive,
+  "credit.issue": issueCredit,
+  "shipment.adjust": adjust,
   "shipment.despatch": shipments.despatch,
   "shipment.handOver": shipments.handOver,
   "shipment.reportBreach": shipments.reportBreach,
