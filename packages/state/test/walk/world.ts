@@ -47,6 +47,7 @@ export type Focus =
   | "series"
   | "outside"
   | "quality"
+  | "counts"
   | "corrections";
 
 /** An operation and the key that sends it. */
