@@ -1,6 +1,5 @@
 /** Finds a shipment, and describes it for confirmations, the CLI and the web app. */
 import { InputError, ignoreDenial } from "@touchmark/client";
-import { UNCONFIRMED_RETURN } from "@touchmark/client/light";
 import { formatMeasurement, shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import {
@@ -141,12 +140,7 @@ export async function shipmentWarnings(client: TaskClient, shipment: Shipment): 
   const ids = shipment.items.map(({ goods }) =>
     goods.kind === "lot" ? idToText("lot", goods.id) : idToText("unit", goods.id),
   );
-  const shipped = await client.getMany(
-    publicLots,
-    shipment.items.flatMap(({ goods }) => (goods.kind === "lot" ? [goods.id] : [])),
-  );
-  const returned = shipped.some((it) => it?.wasOutside) ? UNCONFIRMED_RETURN : undefined;
-  return [describeBreach(shipment), returned, ...(await checkedWarningLines(client, ids))].filter(
+  return [describeBreach(shipment), ...(await checkedWarningLines(client, ids))].filter(
     (it) => it !== undefined,
   );
 }

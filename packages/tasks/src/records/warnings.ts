@@ -3,8 +3,9 @@ import { listWarnings, WARNING_RECORDS_MAX, type Warning } from "@touchmark/api"
 import { type Api, withinRateLimit } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { idFromText, idToText, isRejection } from "@touchmark/core";
-import { type Order, recallCounts } from "@touchmark/state";
+import { type Order, recallCounts, publicLots } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
+import { UNCONFIRMED_RETURN } from "@touchmark/client/light";
 
 export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   recalled: "Recalled",
@@ -65,14 +66,17 @@ export async function checkedWarningLines(
 ): Promise<readonly string[]> {
   const warnings = await readWarnings(client.api, ids);
   const reported = new Set(warnings.filter((it) => MARK_KINDS.includes(it.kind)).map((it) => it.record));
-  const unreported = ids.flatMap((text) => {
+  const subjects = ids.flatMap((text) => {
     const id = idFromText("lot", text);
-    return isRejection(id) || reported.has(text) ? [] : [{ kind: "lot", id } as const];
+    return isRejection(id) ? [] : [{ kind: "lot", id } as const];
   });
+  const unreported = subjects.filter((it) => !reported.has(idToText("lot", it.id)));
+  const records = await client.getMany(publicLots, subjects.map((it) => it.id));
   const counts = await client.getMany(recallCounts, unreported);
   const hidden = unreported.filter((_, at) => (counts[at]?.open ?? 0) > 0 || counts[at]?.isPending);
   return [
     ...warningsOf(warnings, ids).map(describeWarning),
+    ...(records.some((it) => it?.wasOutside) ? [UNCONFIRMED_RETURN] : []),
     ...hidden.map(
       (it) => `The ledger has a warning for ${shortId("lot", it.id)}, but the node reports no reason.`,
     ),
