@@ -216,9 +216,10 @@ function reduceOrder(
   for (const { item, quantity: back } of items) {
     const at = must(charged[item], "the item's charge").line;
     const line = must(lines[at], "the order's line");
-    const excess = Math.max(0, line.received + line.inTransit - line.quantity);
-    const quantity = reopens ? line.quantity : Quantity.of(line.quantity - Math.max(0, back - excess));
-    lines[at] = { ...line, quantity, received: Quantity.of(line.received - back) };
+    const received = Quantity.of(line.received - back);
+    // A tolerance would let the supplier deliver the returned quantity again without a commitment.
+    const quantity = Quantity.of(Math.max(line.quantity - back, received + line.inTransit));
+    lines[at] = { ...line, received, ...(!reopens && back > 0 && { quantity, toleranceBps: undefined }) };
   }
   const isReopened = reopens && order.status === "COMPLETED";
   if (isReopened) openObject(ctx, buyer);

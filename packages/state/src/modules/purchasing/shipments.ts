@@ -172,10 +172,9 @@ function bookDespatch(ctx: Context, { order: id, receiver, items, adjusts }: Shi
     if (adjusts === undefined || adjusts.purpose === "raise") ctx.countTrade();
     return;
   }
-  // RT-4: the goods of a raised receipt arrived before the order was closed.
-  let order = adjusts
-    ? requirePurchase(ctx, id, "CONFIRMED", "CLOSED")
-    : requirePurchase(ctx, id, "CONFIRMED");
+  // RT-4: the goods of a raised receipt arrived before the order ended.
+  const ended = adjusts === undefined ? [] : (["COMPLETED", "CLOSED"] as const);
+  let order = requirePurchase(ctx, id, "CONFIRMED", ...ended);
   requireActing(ctx, order.supplier);
   check(equalBytes(receiver, order.buyer), "LINE_MISMATCH", { reason: "the receiver is not the buyer" });
   for (const [item, { line, version, quantity }] of items.entries()) {

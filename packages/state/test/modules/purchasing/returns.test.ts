@@ -176,3 +176,10 @@ test("RT-8 attack: cycles of returns and deliveries stay within the limits of bo
   expect(cy.code("Ada", it.adjustOp(again, 30, { reopens: true }))).toBe("APPROVAL_NEEDED");
   expect(mia.code("Ben", it.receiveOp(it.adjustment(again, 30)))).toBe("APPROVAL_NEEDED");
 });
+
+test("RT-3 attack: a returned over-delivery cannot be delivered and paid for again", () => {
+  const it = new ReturnFixture();
+  const { shipment, order } = it.delivery({ lines: [{ ...it.line(50), toleranceBps: 10_000 }, it.line()] });
+  it.creditNote(it.adjustment(shipment, 40));
+  expect(it.trySend("Mia", it.despatchOp(1, { order }))).toBe("LINE_EXCEEDED");
+});

@@ -72,7 +72,7 @@ export function adjust(ctx: OracleContext, op: Adjust): void {
   const items = op.items.flatMap((it) => lockItem(ctx, op, it, receiver) ?? []);
   const order = isRaise ? original.order : undefined;
   if (order !== undefined) {
-    readOrder(ctx, order, ["CONFIRMED", "CLOSED"]);
+    readOrder(ctx, order, ["CONFIRMED", "COMPLETED", "CLOSED"]);
     for (const item of items) deliver(ctx, order, item, { inTransit: item.quantity });
   }
   const terms = { sender, receiver, order, until: op.until, logger: undefined, items, adjusts: op };
@@ -112,15 +112,9 @@ function reduceLine(ctx: OracleContext, id: string, at: number, back: bigint, re
   const order = must(ctx.model.series.purchases.get(id), "an order");
   const line = must(order.lines[at], "a line");
   const received = line.received - back;
-  const reduced = Math.max(
-    line.quantity - Number(back),
-    Math.min(line.quantity, Number(received + line.inTransit)),
-  );
-  const lines = order.lines.with(at, {
-    ...line,
-    received,
-    quantity: reopens ? line.quantity : Quantity.of(reduced),
-  });
+  const quantity = Math.max(line.quantity, Number(line.received + line.inTransit)) - Number(back);
+  const terms = reopens ? line : { ...line, quantity: Quantity.of(quantity), toleranceBps: undefined };
+  const lines = order.lines.with(at, { ...terms, received });
   ctx.model.series.purchases.set(id, { ...order, lines });
 }
 
