@@ -1,4 +1,4 @@
-import { accreditations } from "../../../src/records/certification.ts";
+import { accreditations, assessors } from "../../../src/records/certification.ts";
 import { lots } from "../../../src/records/materials.ts";
 import {
   isResolved,
@@ -55,7 +55,10 @@ function failByLaboratory(world: World): WalkAction | undefined {
     world.pickMatching(accreditations, (it) => it.office !== "auditor"),
   ];
   if (lot === undefined || laboratory === undefined) return undefined;
-  return world.by(laboratory[1].holder, {
+  const [company, assessor] = [lot[1].owner, laboratory[1].holder];
+  if (world.find(assessors, { company, assessor }) === undefined)
+    return world.by(company, { kind: "assessor.appoint", assessor });
+  return world.by(assessor, {
     kind: "certificate.issue",
     subject: { kind: "lot", id: lot[0] },
     standard: laboratory[1].standard,
