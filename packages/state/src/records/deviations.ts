@@ -12,7 +12,7 @@ export const deviationReason = text(1, CORRECTION_REASON_BYTES_MAX);
 
 /** One batch, or all the units that a job made directly. */
 const outputKey = variant({ batch: [1, { id: lotId }], units: [2, { id: jobId }] });
-type OutputKey = ValueOf<typeof outputKey>;
+export type OutputKey = ValueOf<typeof outputKey>;
 
 export function outputKeyOf(job: Id<"job">, batch: Id<"lot"> | undefined): OutputKey {
   return batch === undefined ? { kind: "units", id: job } : { kind: "batch", id: batch };

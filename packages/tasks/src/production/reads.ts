@@ -95,7 +95,9 @@ export const showDeviation = read({
     reason: out.text("Reason", (it) => it.latest?.reason),
     by: out.participant("Recorded by", (it) => it.latest?.by),
     recorded: out.time("Recorded", (it) => it.latest?.at),
-    notes: out.notes("", (it) => [it.latest === undefined && "The batch has no deviation."]),
+    notes: out.notes("", (it) => [
+      it.latest === undefined && "No deviation was recorded for this batch itself.",
+    ]),
   }),
 });
 

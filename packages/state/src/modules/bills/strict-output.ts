@@ -4,7 +4,7 @@ import { isSameId } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { designVersions } from "../../records/designs.ts";
-import { certifiedOutputs, deviations, outputKeyOf } from "../../records/deviations.ts";
+import { certifiedOutputs, deviations, type OutputKey, outputKeyOf } from "../../records/deviations.ts";
 import { batches, lots } from "../../records/materials.ts";
 import { units } from "../../records/units.ts";
 
@@ -21,10 +21,22 @@ function originOf(ctx: Context, goods: Goods) {
   return batch && { ...ctx.require(batches, batch), key: { kind: "batch", id: batch } as const };
 }
 
+function hasDeviation(ctx: Context, key: OutputKey): boolean {
+  if (key.kind === "units") return ctx.get(deviations, key) !== undefined;
+  return ctx.require(batches, key.id).hasDeviation === true;
+}
+
+/** An import has no mass balance, and can be the same goods as `source`. The reason stays private to its maker. */
+export function inheritDeviation(ctx: Context, source: Id<"lot">, imported: Id<"lot">): void {
+  const { batch } = ctx.require(lots, source);
+  if (batch !== undefined && ctx.require(batches, batch).hasDeviation)
+    ctx.put(batches, imported, { ...ctx.require(batches, imported), hasDeviation: true });
+}
+
 export function recordCertification(ctx: Context, goods: Goods): void {
   const origin = originOf(ctx, goods);
   if (origin === undefined || ctx.require(designVersions, origin.version).part === undefined) return;
-  check(ctx.get(deviations, origin.key) === undefined, "WRONG_STATUS", {
+  check(!hasDeviation(ctx, origin.key), "WRONG_STATUS", {
     reason: "goods with a deviation cannot be certified",
   });
   ctx.put(certifiedOutputs, origin.key, true);
@@ -34,7 +46,7 @@ export function recordCertification(ctx: Context, goods: Goods): void {
 export function requireFitForEscrow(ctx: Context, goods: Goods): void {
   const origin = originOf(ctx, goods);
   if (origin === undefined || !isSameId(origin.maker, ctx.acting)) return;
-  check(ctx.get(deviations, origin.key) === undefined, "WRONG_STATUS", {
+  check(!hasDeviation(ctx, origin.key), "WRONG_STATUS", {
     reason: "an escrow order cannot use your goods that have a deviation",
   });
 }

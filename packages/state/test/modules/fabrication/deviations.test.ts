@@ -80,6 +80,14 @@ test("DV-3 attack: output cannot both deviate and be certified, in either order"
     expect(it.trySend("Mia", op)).toBe("MASS_OUT_OF_BOUNDS");
 });
 
+test("DV-3 attack: counting or importing the goods again keeps their deviation", () => {
+  const batch = it.make(deviate({ number: "B-1" }));
+  const found = it.make({ kind: "lot.count", lot: batch, reason: "Count", recorded: 2, quantity: 4 });
+  it.mustSend("Mia", it.reverseOp(batch, 2));
+  for (const id of [found, it.imported({ version, number: "B-1" })])
+    expect(it.batch(id).hasDeviation).toBe(true);
+});
+
 test("DV-4 a correction records a deviation only if it leaves the bill", () => {
   const [reversed, amended, halved] = [exact(), exact(), exact()];
   it.mustSend(

@@ -60,6 +60,7 @@ import {
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
 import { passportKind } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
+import { inheritDeviation } from "../../bills/strict-output.ts";
 import { CAPACITY_CODES, drawCapacity } from "../../certification/programmes.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
 import { fixUnit } from "../../designs/part-units.ts";
@@ -210,8 +211,10 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
   if (job !== undefined) linkGoods(ctx, [{ kind: "job", id: job }], { kind: "lot", id: lot });
   // BA-4: the labels of both batches show the same number, so they can be the same goods.
-  for (const id of distinctLots(previous ? [previous, ...replaced] : replaced))
+  for (const id of distinctLots(previous ? [previous, ...replaced] : replaced)) {
     linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
+    if (origin === "imported") inheritDeviation(ctx, id, lot);
+  }
   return lot;
 }
 

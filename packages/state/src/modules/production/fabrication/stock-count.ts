@@ -14,6 +14,7 @@ import {
   writeOffs,
 } from "../../../records/materials.ts";
 import { named } from "../../../store/visibility.ts";
+import { inheritDeviation } from "../../bills/strict-output.ts";
 import { authorOf, correctionFields, lotRestored } from "../../lot-lifecycle/corrections.ts";
 import {
   addLot,
@@ -144,6 +145,7 @@ export const countLot = operation({
     if (found === 0) return;
     const into = addFoundLot(ctx, lot, found, terms);
     ctx.put(lots, into, { ...ctx.require(lots, into), findings: lot.findings });
+    inheritDeviation(ctx, id, into);
     ctx.emit(lotFound, { ...key, into, quantity: found });
     linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: into });
     const hasFailed = lot.batch !== undefined && ctx.require(batches, lot.batch).verdict === "FAIL";
