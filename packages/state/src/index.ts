@@ -176,8 +176,10 @@ export * from "./modules/lot-lifecycle/positions.ts";
 export * from "./modules/optional-domains.ts";
 export { proveEntry, verifyEntryProof } from "./modules/payments/balance-proofs.ts";
 export { jobRequirement } from "./modules/production/fabrication/job-requirement.ts";
+export * from "./modules/purchasing/credit-records.ts";
 export type { ReceiptDifference } from "./modules/purchasing/receipts.ts";
 export * from "./modules/purchasing/records.ts";
+export type { AdjustedGoods } from "./modules/purchasing/returns.ts";
 export { type DespatchItem, despatchItem, loggerReadingDigest } from "./modules/purchasing/shipments.ts";
 export { findTradeGaps, TRADE_GAP_CODES, type TradeGap, tradeGap } from "./modules/readiness.ts";
 export { codeUseDigest } from "./modules/recalls/codes.ts";
@@ -248,6 +250,7 @@ export {
   type StoredParameter,
 } from "./records/parameter-definitions.ts";
 export * from "./records/parameters.ts";
+export * from "./records/partners.ts";
 export { Snapshot } from "./snapshot/export.ts";
 export {
   ENTRY_KEY_BYTES_MAX,

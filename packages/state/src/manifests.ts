@@ -16,6 +16,7 @@ import { identityParameters } from "./modules/identity/parameters.ts";
 import { invoicesParameters } from "./modules/invoices/parameters.ts";
 import { paymentsParameters } from "./modules/payments/parameters.ts";
 import { productionParameters } from "./modules/production/parameters.ts";
+import { creditsManifest } from "./modules/purchasing/credit-records.ts";
 import { purchasingManifest } from "./modules/purchasing/records.ts";
 import { remanufactureParameters } from "./modules/remanufacture/parameters.ts";
 import { reputationParameters } from "./modules/reputation/parameters.ts";
@@ -45,6 +46,7 @@ import { materialsManifest } from "./records/materials.ts";
 import { metersManifest } from "./records/meters.ts";
 import { ordersManifest } from "./records/orders.ts";
 import { engineParameters } from "./records/parameter-definitions.ts";
+import { partnersManifest } from "./records/partners.ts";
 import { paymentsManifest } from "./records/payments.ts";
 import { rateCardsManifest } from "./records/rate-cards.ts";
 import { recallsManifest } from "./records/recalls.ts";
@@ -92,7 +94,9 @@ export const ALL_MANIFESTS = [
   rewardsManifest,
   channelsManifest,
   messagesManifest,
+  creditsManifest,
   purchasingManifest,
+  partnersManifest,
 ] as const;
 
 export const ALL_PARAMETERS = {

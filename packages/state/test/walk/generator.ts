@@ -165,8 +165,19 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
     actionsMatching(/^(?:programme\.|assessor\.|audit\.|certificate\.|accreditation\.grant)/),
   ),
   payments: new ActionPicker(paymentActions),
+  returns: new ActionPicker(
+    actionsMatching(
+      /^(?:part\.register|lot\.import|purchase\.(?:create|confirm)|shipment\.despatch|credit\.)/,
+    ),
+    ...Array.from({ length: 3 }, () => actionsMatching(/^shipment\.(?:adjust|receive)/)),
+  ),
   channels: MAIN_CHAIN_THEME,
   series: SERIES_THEME,
+  outside: new ActionPicker(
+    actionsMatching(
+      /^(?:part\.register|lot\.(?:import|merge|release)|partner\.|delivery\.|shipment\.receive)/,
+    ),
+  ),
   counts: new ActionPicker(
     actionsMatching(
       /^(?:part\.(?:register|correct)|lot\.(?:register|import|lose|restore|count|quarantine)|shipment\.(?:despatch|handOver|takeBack|allowReversal|reportBreach))/,

@@ -43,8 +43,11 @@ export type Focus =
   | "payments"
   | "channels"
   | "deviations"
+  | "returns"
   | "series"
+  | "outside"
   | "quality"
+  | "counts"
   | "corrections";
 
 /** An operation and the key that sends it. */

@@ -1,5 +1,6 @@
 /** Finds a shipment, and describes it for confirmations, the CLI and the web app. */
 import { InputError, ignoreDenial } from "@touchmark/client";
+import { UNCONFIRMED_RETURN } from "@touchmark/client/light";
 import { formatMeasurement, shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import {
@@ -7,6 +8,8 @@ import {
   LOGGER_DECIMALS,
   publicLots,
   publicUnits,
+  receiptAdjustments,
+  receiptCharges,
   type Shipment,
   type ShipmentItem,
   shipments,
@@ -138,19 +141,45 @@ export async function shipmentWarnings(client: TaskClient, shipment: Shipment): 
   const ids = shipment.items.map(({ goods }) =>
     goods.kind === "lot" ? idToText("lot", goods.id) : idToText("unit", goods.id),
   );
-  return [describeBreach(shipment), ...(await checkedWarningLines(client, ids))].filter(
+  const shipped = await client.getMany(
+    publicLots,
+    shipment.items.flatMap(({ goods }) => (goods.kind === "lot" ? [goods.id] : [])),
+  );
+  const returned = shipped.some((it) => it?.wasOutside) ? UNCONFIRMED_RETURN : undefined;
+  return [describeBreach(shipment), returned, ...(await checkedWarningLines(client, ids))].filter(
     (it) => it !== undefined,
   );
+}
+
+async function describeAdjustments(
+  client: TaskClient,
+  id: Id<"ship">,
+  { items }: Shipment,
+): Promise<readonly string[]> {
+  const totals = (await getIfReadable(client, receiptAdjustments, id))?.items;
+  return items.flatMap(({ unit }, at) => {
+    const it = totals?.[at];
+    return Object.entries({
+      returned: it?.return,
+      "fewer received": it?.lower,
+      "more received": it?.raise,
+    }).flatMap(([label, quantity]) =>
+      quantity ? [`Item ${at + 1}: ${formatMeasurement(quantity, unit)} ${label}`] : [],
+    );
+  });
 }
 
 export async function readShipmentPage(client: TaskClient, id: Id<"ship">) {
   const shipment = await client.require(shipments, id);
   const { logger } = shipment;
+  const isReceived = shipment.status === "RECEIVED";
   return {
     id,
     shipment,
     sender: await participantName(client, shipment.sender),
     receiver: await participantName(client, shipment.receiver),
+    isCharged: isReceived && (await getIfReadable(client, receiptCharges, id)) !== undefined,
+    adjusted: isReceived ? await describeAdjustments(client, id, shipment) : [],
     limits:
       logger?.limits.map((it) => `${it.measure}: ${readingText(it.min)} to ${readingText(it.max)}`) ?? [],
     warnings: await shipmentWarnings(client, shipment),

@@ -1,12 +1,20 @@
 import type { Module } from "../../engine/module.ts";
+import { issueCredit } from "./credits.ts";
+import { replaceDeliveryLink, sendDelivery, takeBackDelivery } from "./deliveries.ts";
 import { agree, cancel, close, confirm, create, propose } from "./orders.ts";
+import { recordPartners } from "./partners.ts";
 import { receive, receiveOutside } from "./receipts.ts";
+import { adjust } from "./returns.ts";
 import { allowReversal, despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
 
 /** Purchase orders and shipments. See docs/spec/modules/purchasing.md. */
 export const purchasingModule = {
   name: "purchasing",
   operations: {
+    "partner.record": recordPartners,
+    "delivery.send": sendDelivery,
+    "delivery.takeBack": takeBackDelivery,
+    "delivery.replaceLink": replaceDeliveryLink,
     "purchase.create": create,
     "purchase.confirm": confirm,
     "purchase.propose": propose,
@@ -14,6 +22,8 @@ export const purchasingModule = {
     "purchase.cancel": cancel,
     "purchase.close": close,
     "purchase.receive": receiveOutside,
+    "credit.issue": issueCredit,
+    "shipment.adjust": adjust,
     "shipment.despatch": despatch,
     "shipment.handOver": handOver,
     "shipment.reportBreach": reportBreach,

@@ -2,8 +2,10 @@
 import { bytesToKey, DAY, bytesToHex as hex, type Id, must, type Nanos } from "@touchmark/core";
 import { registry } from "../../../src/modules/all.ts";
 import { contracts } from "../../../src/modules/contracts/records.ts";
+import { creditNotes } from "../../../src/modules/purchasing/credit-records.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";
+import { deliveredLots, deliveryLinks, outsidePartners, partnerKeys } from "../../../src/records/partners.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import type { DecodedStore } from "../../support/decoded-store.ts";
 import { type Violation, violationsNamed } from "../invariants.ts";
@@ -64,6 +66,23 @@ function addsNobody(old: unknown, next: unknown): boolean {
   return idsIn(next).every((it) => names(old, it));
 }
 
+/** OP-1, OP-4, OP-5: only a company changes its partners and its deliveries. */
+function* outsideRecordsChanged(step: Step): Iterable<string> {
+  yield* losses(
+    step,
+    deliveryLinks,
+    (it) => it.note?.sender,
+    () => false,
+  );
+  for (const { key } of [
+    ...changesOf(step, outsidePartners),
+    ...changesOf(step, partnerKeys),
+    ...changesOf(step, deliveredLots),
+  ])
+    if (!isSame(key.company, step.signer))
+      yield `the outside records of ${hex(key.company)} changed without its consent`;
+}
+
 function* goodsLost(step: Step): Iterable<string> {
   const { before, after, signer, now } = step;
   const isOffered = (offer?: { readonly to: Acct; readonly until: Nanos }) =>
@@ -118,8 +137,13 @@ function* goodsLost(step: Step): Iterable<string> {
     records.receivables,
     (it) => it.holder,
     (old, next) =>
-      addsNobody(old.offer, next.offer) && (isSame(old.holder, next.holder) || isOffered(old.offer)),
+      next.amount === old.amount &&
+      addsNobody(old.offer, next.offer) &&
+      (isSame(old.holder, next.holder) || isOffered(old.offer)),
   );
+  for (const { key, old, next } of changesOf(step, records.receivables))
+    if (old?.pledge !== undefined && next?.amount !== old.amount)
+      yield `pledged receivable ${hex(key)} was reduced`;
 }
 
 /** The other checks rely on these records as proof of consent. */
@@ -134,6 +158,7 @@ function* forgedGrants(step: Step): Iterable<string> {
       .filter(({ old, next }) => next && (!old || next.quantity > old.quantity || next.until > old.until))
       .map(({ key }) => designOwner(before, key.version)),
     appointment: changesOf(step, records.assessors).map(({ key }) => key.company),
+    "credit note": createdIn(step, creditNotes).map(([, it]) => it.supplier),
     session: createdIn(step, records.sessions).map(([, it]) => it.grantor),
     delegation: createdIn(step, records.delegations).map(([key]) => key.from),
     "offer of a design": createdIn(step, records.designOffers).map(
@@ -228,7 +253,7 @@ export class ConsentOracle {
       this.pieces.set(bytesToKey(id), Number(step.op?.["position"]));
     return [
       ...violationsNamed("money", [...this.moneyLost(step)]),
-      ...violationsNamed("goods", [...goodsLost(step)]),
+      ...violationsNamed("goods", [...goodsLost(step), ...outsideRecordsChanged(step)]),
       ...violationsNamed("rights", [
         ...forgedGrants(step),
         ...forcedCorrections(step),

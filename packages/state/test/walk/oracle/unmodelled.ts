@@ -119,11 +119,16 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "batch.inspect": ["NOT_APPOINTED", "NOT_YOURS", "NOT_ACCREDITED", "NOT_CALIBRATED"],
   // The oracle does not verify the proof of the serial number.
   "piece.convert": ["PIECES_MISMATCH"],
+  // The model has no partners or tokens.
+  "delivery.send": ["NOT_FOUND", "CLOSED", "DUPLICATE"],
+  "delivery.takeBack": ["CLOSED"],
   "purchase.create": [...PURCHASE, "DEADLINE_OUT_OF_BOUNDS"],
   "purchase.propose": PURCHASE,
   "purchase.agree": PURCHASE,
   "purchase.receive": ["WRONG_STATUS", "JOB_REQUIRED"],
   "shipment.despatch": [...SHIPMENT, "NOT_YOURS", "WRONG_STATUS", "DUPLICATE", "KEY_INVALID"],
+  "shipment.adjust": [...SHIPMENT, ...PURCHASE, "NOT_YOURS", "WRONG_STATUS"],
+  "credit.issue": ["NOT_FOUND", "CLOSED", "WRONG_STATUS"],
   "shipment.handOver": ["NOT_FOUND", "CLOSED"],
   "shipment.reportBreach": ["READING_UNSIGNED"],
   // WRONG_STATUS: a block has spread to a shipped lot.

@@ -4,9 +4,11 @@ import type { OracleContext } from "../model.ts";
 import type { Effect, OpOf } from "../modules/payments.ts";
 import * as batches from "./batches.ts";
 import { countLot, restoreLot } from "./counts.ts";
+import { sendOutside, takeBackOutside } from "./deliveries.ts";
 import * as parts from "./parts.ts";
 import * as purchases from "./purchases.ts";
 import { decide, inspectLot } from "./quality.ts";
+import { adjust, issueCredit } from "./returns.ts";
 import { amend, reverse } from "./reversals.ts";
 import * as shipments from "./shipments.ts";
 
@@ -33,6 +35,8 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "lot.decide": decide,
   "lot.release": batches.release,
   "piece.convert": batches.convert,
+  "delivery.send": sendOutside,
+  "delivery.takeBack": takeBackOutside,
   "purchase.create": purchases.create,
   "purchase.confirm": purchases.changeStatus,
   "purchase.cancel": purchases.changeStatus,
@@ -40,6 +44,8 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "purchase.propose": purchases.propose,
   "purchase.agree": purchases.agree,
   "purchase.receive": purchases.receive,
+  "credit.issue": issueCredit,
+  "shipment.adjust": adjust,
   "shipment.despatch": shipments.despatch,
   "shipment.handOver": shipments.handOver,
   "shipment.reportBreach": shipments.reportBreach,
