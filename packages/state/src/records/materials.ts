@@ -149,7 +149,7 @@ const piecePlace = tuple({
   first: piecePosition,
   /** The lot that holds the pieces, or held them last. */
   lot: lotId,
-  status: choice(["IN_LOT", "CONSUMED", "LOST", "UNIT"]),
+  status: choice(["IN_LOT", "CONSUMED", "LOST", "UNIT", "DELIVERED"]),
 });
 export type PiecePlace = ValueOf<typeof piecePlace>;
 
@@ -232,7 +232,7 @@ const lot = tuple({
   suppliers: list(acct, 0, PRODUCERS_MAX),
   class: className,
   unit: unitName,
-  /** B-1: registered = left + consumed + moved (to other lots) + lost + reversed, and reserved ≤ left. */
+  /** B-1: registered = left + consumed + moved (to other lots or outside) + lost + reversed, and reserved ≤ left. */
   registered: Quantity.schema,
   left: Quantity.schema,
   reserved: Quantity.schema,
@@ -264,6 +264,8 @@ const lot = tuple({
   positions: portionFields.positions,
   /** CO-3: goods that never existed. Absent if zero. */
   reversed: trailing(Quantity.schema),
+  /** OP-5: some of the goods have been outside the network, and only their sender states that they came back. */
+  wasOutside: trailing(boolean),
 });
 export type Lot = ValueOf<typeof lot>;
 
@@ -283,6 +285,7 @@ const publicLot = tuple({
   bestBefore: optional(Nanos.schema),
   isBlocked: boolean,
   recycledBps: recyclingFields.recycledBps,
+  wasOutside: trailing(boolean),
 });
 export type PublicLot = ValueOf<typeof publicLot>;
 export const publicLots = keyspace("publicLots", 41, lotId, publicLot, "label");
@@ -329,9 +332,8 @@ export const batchNumber = text(0, BATCH_NUMBER_BYTES_MAX);
 export const batchOrigin = choice(["machine", "declared", "imported"]);
 export const LOT_REFERENCE_BYTES_MAX = 64;
 export const lotReference = text(1, LOT_REFERENCE_BYTES_MAX);
-export const SUPPLIER_BYTES_MAX = 100;
-/** BA-4: the unverified name of a supplier outside the network. */
-export const supplierText = text(1, SUPPLIER_BYTES_MAX);
+/** OP-1: a partner outside the network. It has a meaning only in the list of the company that uses it. */
+export const partnerReference = digestSchema;
 
 export const PART_NAME_BYTES_MAX = 200;
 /** CO-18: a part's name at some earlier time. Absent if the part had not been renamed. */
@@ -365,12 +367,14 @@ export const batches = keyspace("batches", 830, lotId, batch, "label");
 /** Only imported stock of a part, without serial numbers, has no job. */
 const batchDetail = tuple({
   job: optional(idSchema("job")),
-  supplier: optional(supplierText),
+  supplier: optional(partnerReference),
   /** BA-4: the maker's previous batch of this version and number. */
   previous: trailing(lotId),
   /** CO-6: the reversed lots whose batch number or serial numbers this batch reuses. */
   replaces: trailing(list(lotId, 1, REPLACED_LOTS_MAX)),
   isMachineSigned: trailing(boolean),
+  /** OP-7: an earlier delivery of the same outside batch, from which `previous` links lead to all the others. */
+  firstDelivery: trailing(lotId),
 });
 export const batchDetails = keyspace("batchDetails", 831, lotId, batchDetail, {
   who: "The batch's maker",
@@ -388,6 +392,16 @@ export const batchNumbers = keyspace(
   tuple({ maker: acct, version: idSchema("vers"), number: batchNumber }),
   lotId,
   keyParties("The maker", (key) => [key.maker]),
+  "blinded",
+);
+
+/** OP-7: the first delivery of each numbered batch of an outside supplier. */
+export const outsideBatches = keyspace(
+  "outsideBatches",
+  3409,
+  tuple({ maker: acct, supplier: partnerReference, version: idSchema("vers"), number: batchNumber }),
+  lotId,
+  "operator",
   "blinded",
 );
 
@@ -458,6 +472,16 @@ export const writeOffs = keyspace(
   "blinded",
 );
 
+/** CO-16: by found lot. The counted lot is not its parent, because no quantity has moved. */
+export const foundStock = keyspace(
+  "foundStock",
+  3501,
+  lotId,
+  tuple({ finder: acct, counted: lotId }),
+  recordParties("The company that counted", (member, it) => isAmong(member, [it.finder])),
+  "blinded",
+);
+
 export const WARNED_LOTS_MAX = 16;
 /** CO-2: by batch, the split lots that a notice named while the maker owned them. */
 export const warnedLots = keyspace(
@@ -491,9 +515,11 @@ export const materialsManifest = {
     batches,
     batchDetails,
     batchNumbers,
+    outsideBatches,
     batchInputs,
     batchReversals,
     writeOffs,
+    foundStock,
     recoveredFrom,
     warnedLots,
     lotAcquisitions,
@@ -545,6 +571,7 @@ export const materialsManifest = {
         "batchInputs",
         "batchReversals",
         "writeOffs",
+        "foundStock",
       ],
       events: ["lot", "batch", "piece"],
     },

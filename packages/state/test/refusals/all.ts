@@ -17,6 +17,7 @@ import { MATERIALS } from "./materials.ts";
 import { METERS } from "./meters.ts";
 import { ORDERS } from "./orders.ts";
 import { PARTICIPANTS } from "./participants.ts";
+import { PARTNERS } from "./partners.ts";
 import { PARTS } from "./parts.ts";
 import { PAYMENTS } from "./payments.ts";
 import { PIECES } from "./pieces.ts";
@@ -25,6 +26,7 @@ import { PURCHASING } from "./purchasing.ts";
 import { QUALITY } from "./quality.ts";
 import { RECALLS_AND_CODES } from "./recalls.ts";
 import { REMANUFACTURE } from "./remanufacture.ts";
+import { RETURNS } from "./returns.ts";
 import { REVIEWS } from "./reviews.ts";
 import { REWARDS } from "./rewards.ts";
 import { RFQS } from "./rfqs.ts";
@@ -64,6 +66,8 @@ export const CASES: readonly Case[] = [
   ...QUALITY,
   ...GTINS,
   ...REVIEWS,
+  ...PARTNERS,
+  ...RETURNS,
   ...PURCHASING,
   ...METERS,
   ...GOVERNANCE,

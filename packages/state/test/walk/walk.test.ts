@@ -41,6 +41,14 @@ test.each([
   expect(missing).toEqual([]);
 });
 
+test("RT-1 RT-5 RT-7 invariants hold in a short walk that returns and credits goods", () => {
+  const result = walk(1, { ops: 400, focus: "returns" });
+  summary.add(result);
+  expect(lines(result)).toEqual([]);
+  for (const kind of ["shipment.adjust", "credit.issue"])
+    expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(0);
+});
+
 const FOCUSED_WALKS_MIN = sampleSize({ quick: 1, full: 8 });
 const FOCUSED_WALKS_MAX = 12;
 /** Walks only send these to be refused. modules/identity/staff.test.ts and cost-cap.story cover the rest. */
@@ -132,4 +140,17 @@ test("L-12 a seed gives the same blocks, refusals and state root for any cache s
   const once = walk(7, { ops: 120 });
   for (const cacheSize of [0, 3]) expect(walk(7, { ops: 120, cacheSize })).toEqual(once);
   expect(walk(8, { ops: 120 }).root).not.toBe(once.root);
+});
+
+test("a walk of outside deliveries agrees with the oracle", () => {
+  const result = walk(1, { ops: 200, focus: "outside" });
+  expect(lines(result)).toEqual([]);
+  for (const kind of [
+    "partner.record",
+    "delivery.send",
+    "delivery.takeBack",
+    "delivery.replaceLink",
+    "shipment.despatch",
+  ])
+    expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(0);
 });

@@ -1,10 +1,14 @@
-import { purchaseOrders, shipments } from "@touchmark/state";
+import { creditNotes, purchaseOrders, shipments } from "@touchmark/state";
 import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
 export const PURCHASING_ROWS: readonly RowRule[] = [
-  rowRule("pord", purchaseOrders, ({ reference, buyer, supplier, outsideSupplier }) => ({
+  rowRule("crdn", creditNotes, ({ reference, buyer, supplier }) => ({
     name: reference,
-    listing: { words: [outsideSupplier], partners: [buyer, supplier] },
+    listing: { partners: [buyer, supplier] },
+  })),
+  rowRule("pord", purchaseOrders, ({ reference, buyer, supplier }) => ({
+    name: reference,
+    listing: { partners: [buyer, supplier] },
   })),
   // Taking a shipment back changes its lots without naming them in an event.
   rowRule("ship", shipments, ({ reference, items, status, sender, receiver, reversal }) => ({

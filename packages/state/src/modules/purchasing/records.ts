@@ -2,6 +2,7 @@
 import {
   Amount,
   addNanos,
+  boolean,
   DAY,
   Duration,
   digestSchema,
@@ -27,7 +28,7 @@ import { paymentTermsSchema } from "../../records/finance.ts";
 import { gtinCheckDigit } from "../../records/gtins.ts";
 import { acct, publicKey } from "../../records/identity.ts";
 import { entity, type Manifest } from "../../records/manifest.ts";
-import { lotId, supplierText } from "../../records/materials.ts";
+import { CORRECTION_REASON_BYTES_MAX, lotId, partnerReference } from "../../records/materials.ts";
 import { unitId } from "../../records/units.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { canRead, isAmong, keyParties, recordParties } from "../../store/visibility.ts";
@@ -94,9 +95,9 @@ export type PurchaseLine = ValueOf<typeof purchaseLine>;
 
 export const purchaseTermsFields = {
   reference: tradeReference,
-  /** Exactly one of these is set. The name of a supplier outside the network is unverified. */
+  /** Exactly one of these is set. */
   supplier: optional(acct),
-  outsideSupplier: optional(supplierText),
+  outsideSupplier: optional(partnerReference),
   /** Amounts in a currency that the ledger does not have are in hundredths. */
   currency: currencyCode,
   payment: variant({ outside: [1, {}], receipt: [2, {}], invoice: [3, { terms: paymentTermsSchema }] }),
@@ -142,7 +143,7 @@ export const purchaseOrders = entity(
     noun: "purchase",
     namedBy: "reference",
     path: "purchases",
-    columns: ["reference", "status", "buyer", "supplier", "outsideSupplier"],
+    columns: ["reference", "status", "buyer", "supplier"],
     linkIndex: 85,
   },
 );
@@ -256,6 +257,21 @@ export const itemReceiptFields = {
 const shipmentItem = tuple({ ...shipmentItemFields, receipt: optional(tuple(itemReceiptFields)) });
 export type ShipmentItem = ValueOf<typeof shipmentItem>;
 
+/** RT-1: goods travel only in a return. The other two purposes correct a receipt. */
+export const adjustmentPurpose = choice(["return", "lower", "raise"]);
+export const adjustmentReason = text(1, CORRECTION_REASON_BYTES_MAX);
+const adjustment = tuple({
+  /** The received shipment. */
+  shipment: shipmentId,
+  purpose: adjustmentPurpose,
+  reopens: boolean,
+  /** For each item, its index in the received shipment. */
+  items: list(itemIndex, 1, SHIPMENT_ITEMS_MAX),
+  by: acct,
+  reason: adjustmentReason,
+});
+export type Adjustment = ValueOf<typeof adjustment>;
+
 const shipment = tuple({
   sender: acct,
   ...shipmentTermsFields,
@@ -268,6 +284,7 @@ const shipment = tuple({
   packingKey: packingKeySchema,
   /** CO-17: the receiver has allowed a reversal, or the sender has made one. */
   reversal: trailing(choice(["ALLOWED", "DONE"])),
+  adjusts: trailing(adjustment),
 });
 export type Shipment = ValueOf<typeof shipment>;
 
@@ -277,6 +294,15 @@ const LOGGER_READING_PERIOD = Duration.of(14n * DAY);
 /** SH-4: the sender can take the shipment back after this time. */
 export function takeBackTime({ until, logger, breach }: Shipment): Nanos {
   return logger !== undefined && breach === undefined ? addNanos(until, LOGGER_READING_PERIOD) : until;
+}
+
+export function isGoingBack({ adjusts }: Shipment): boolean {
+  return adjusts !== undefined && adjusts.purpose !== "raise";
+}
+
+/** SH-5, RT-1: whether the lots that stay with the sender enter quarantine. */
+export function isSuspectShipment({ breach, adjusts }: Shipment): boolean {
+  return breach !== undefined || adjusts !== undefined;
 }
 
 /** CO-17: whether the sender can reverse a shipment that has not ended. */

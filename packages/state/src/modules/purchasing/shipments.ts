@@ -22,6 +22,7 @@ import { type ChainHasher, type Context, chainDigest, event, operation } from ".
 import { check, refuse } from "../../engine/refusal.ts";
 import { acct, keys } from "../../records/identity.ts";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
+import { deliveredLots } from "../../records/partners.ts";
 import { unitId } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
 import { requireOwnFile } from "../files/permissions.ts";
@@ -32,6 +33,7 @@ import {
   offerLapsed as lotOfferLapsed,
   PIECE_CODES,
   requireOpenLot,
+  requireOwnLot,
   SPLIT_EVENTS,
   STOCK_CODES,
   setLotStatus,
@@ -42,10 +44,13 @@ import { offerLapsed } from "../unit-lifecycle/events.ts";
 import { markAdded } from "../unit-lifecycle/recall-events.ts";
 import { openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
 import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
+import { deliveryReduced, reduceDelivery } from "./deliveries.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
 import {
+  type Adjustment,
   acceptsReadings,
   isDespatchReversible,
+  isSuspectShipment,
   itemIndex,
   lineIndex,
   loggerReadingFields,
@@ -129,10 +134,34 @@ export const despatchItem = variant({
 });
 export type DespatchItem = ValueOf<typeof despatchItem>;
 
-function lockGoods(ctx: Context, item: DespatchItem): Omit<ShipmentItem, "receipt"> {
+/** OP-6: offers an earlier outside delivery. It fills no order line, so it is never paid twice. */
+function lockDelivered(
+  ctx: Context,
+  item: Extract<DespatchItem, { kind: "lot" }>,
+): Omit<ShipmentItem, "receipt"> {
+  const id = reduceDelivery(ctx, item, "offered", "The customer has joined the network");
+  const { version, unit, positions = [] } = ctx.require(lots, id);
+  requireFewRanges(positions, SHIPPED_RANGES_MAX);
+  setLotStatus(ctx, id, "IN_TRANSIT");
+  return { goods: { kind: "lot", id }, version, quantity: item.quantity, unit, line: undefined };
+}
+
+function lockGoods(
+  ctx: Context,
+  item: DespatchItem,
+  allowsQuarantine: boolean,
+): Omit<ShipmentItem, "receipt"> {
   const { line } = item;
+  if (
+    item.kind === "lot" &&
+    line === undefined &&
+    !allowsQuarantine &&
+    ctx.get(deliveredLots, { company: ctx.acting, lot: item.lot })
+  )
+    return lockDelivered(ctx, item);
   if (item.kind === "lot") {
-    const { version, unit } = requireOpenLot(ctx, item.lot);
+    const { version, unit, status } = requireOwnLot(ctx, item.lot);
+    if (!allowsQuarantine || status !== "QUARANTINED") requireOpenLot(ctx, item.lot);
     // Even a whole lot is split, because its record shows what the sender has used and sold to others.
     const id = splitOff(ctx, item.lot, item);
     requireFewRanges(ctx.require(lots, id).positions ?? [], SHIPPED_RANGES_MAX);
@@ -154,17 +183,20 @@ function lockGoods(ctx: Context, item: DespatchItem): Omit<ShipmentItem, "receip
 }
 
 /** PO-4: every item of a shipment for an order fills one of its lines. */
-function bookDespatch(ctx: Context, { order: id, receiver, items }: Shipment): void {
+function bookDespatch(ctx: Context, { order: id, receiver, items, adjusts }: Shipment): void {
   if (id === undefined) {
     check(
       items.every((it) => it.line === undefined),
       "LINE_MISMATCH",
       { reason: "the shipment names no order" },
     );
-    ctx.countTrade();
+    if (adjusts === undefined || adjusts.purpose === "raise") ctx.countTrade();
     return;
   }
-  let order = requirePurchase(ctx, id, "CONFIRMED");
+  // RT-4: the goods of a raised receipt arrived before the order was closed.
+  let order = adjusts
+    ? requirePurchase(ctx, id, "CONFIRMED", "CLOSED")
+    : requirePurchase(ctx, id, "CONFIRMED");
   requireActing(ctx, order.supplier);
   check(equalBytes(receiver, order.buyer), "LINE_MISMATCH", { reason: "the receiver is not the buyer" });
   for (const [item, { line, version, quantity }] of items.entries()) {
@@ -194,69 +226,91 @@ function recordSsccs(ctx: Context, blocks: SsccBlocks): void {
   }
 }
 
+const despatchFields = {
+  ...shipmentTermsFields,
+  items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX),
+  packingKey: packingKeySchema,
+  caseCodes: trailing(ssccBlocksSchema),
+} as const;
+export const DESPATCH_CODES = [
+  "REFERENCE_USED",
+  "LINE_EXCEEDED",
+  ...PIECE_CODES,
+  ...STOCK_CODES,
+  ...SELLABLE_CODES,
+] as const;
+export const DESPATCH_EVENTS = [
+  despatched,
+  itemDespatched,
+  ...SPLIT_EVENTS,
+  lotOfferLapsed,
+  offerLapsed,
+] as const;
+
 export const despatch = operation({
   name: "shipment.despatch",
   number: 3220,
-  fields: {
-    ...shipmentTermsFields,
-    items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX),
-    packingKey: packingKeySchema,
-    caseCodes: trailing(ssccBlocksSchema),
-  },
+  fields: despatchFields,
   who: "The verified owner of the goods. For a purchase order, its supplier",
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
     "Send quantities of OPEN lots, and units that you hold and could sell, to a verified participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line.",
-  codes: [
-    "REFERENCE_USED",
-    "SSCC_USED",
-    "SAME_PARTY",
-    "LINE_MISMATCH",
-    "LINE_EXCEEDED",
-    ...PIECE_CODES,
-    ...STOCK_CODES,
-    ...SELLABLE_CODES,
-  ],
-  events: [despatched, itemDespatched, ...SPLIT_EVENTS, lotOfferLapsed, offerLapsed],
+  codes: [...DESPATCH_CODES, "SSCC_USED", "SAME_PARTY", "LINE_MISMATCH"],
+  events: [...DESPATCH_EVENTS, deliveryReduced],
   objects: ({ order, items }) => [
     ...(order === undefined ? [] : [order]),
     ...items.map((it) => (it.kind === "lot" ? it.lot : it.unit)),
   ],
-  run(
-    ctx,
-    { reference, receiver, order, packingList, ssccs, logger, until, items, packingKey, caseCodes = [] },
-  ) {
-    const sender = ctx.acting;
-    check(!equalBytes(sender, receiver), "SAME_PARTY");
-    for (const party of [sender, receiver]) requireVerified(ctx, party);
-    check(ctx.get(shipmentReferences, { sender, reference }) === undefined, "REFERENCE_USED", { reference });
-    check(until > ctx.now, "DEADLINE_PASSED");
-    requireWithin(ctx, until, "deadlineMax");
-    requireDistinct(ssccs);
-    recordSsccs(ctx, [...toSsccBlocks(ssccs), ...caseCodes]);
-    if (packingList !== undefined) requireOwnFile(ctx, packingList);
-    if (logger !== undefined) checkLogger(ctx, logger);
-    const id = ctx.newId("ship");
-    const locked = items.map((it) => lockGoods(ctx, it));
-    const shipment: Shipment = {
-      ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey },
-      items: locked.map((it) => ({ ...it, receipt: undefined })),
-      despatchedAt: ctx.now,
-      handovers: [],
-      breach: undefined,
-      endedAt: undefined,
-      status: "IN_TRANSIT",
-    };
-    bookDespatch(ctx, shipment);
-    // This also keeps the sender's account open for its payment.
-    openObject(ctx, sender);
-    ctx.put(shipments, id, shipment);
-    ctx.put(shipmentReferences, { sender, reference }, id);
-    for (const [item, it] of locked.entries())
-      ctx.emit(itemDespatched, { ...eventOf(id, shipment), item, ...it });
-    ctx.emit(despatched, { ...eventOf(id, shipment), reference, purchase: order });
-  },
+  run: (ctx, fields) => sendShipment(ctx, fields),
 });
+
+export function sendShipment(
+  ctx: Context,
+  fields: TupleOf<typeof despatchFields>,
+  adjusts?: Adjustment,
+): void {
+  const {
+    reference,
+    receiver,
+    order,
+    packingList,
+    ssccs,
+    logger,
+    until,
+    items,
+    packingKey,
+    caseCodes = [],
+  } = fields;
+  const sender = ctx.acting;
+  check(!equalBytes(sender, receiver), "SAME_PARTY");
+  for (const party of [sender, receiver]) requireVerified(ctx, party);
+  check(ctx.get(shipmentReferences, { sender, reference }) === undefined, "REFERENCE_USED", { reference });
+  check(until > ctx.now, "DEADLINE_PASSED");
+  requireWithin(ctx, until, "deadlineMax");
+  requireDistinct(ssccs);
+  recordSsccs(ctx, [...toSsccBlocks(ssccs), ...caseCodes]);
+  if (packingList !== undefined) requireOwnFile(ctx, packingList);
+  if (logger !== undefined) checkLogger(ctx, logger);
+  const id = ctx.newId("ship");
+  const locked = items.map((it) => lockGoods(ctx, it, adjusts !== undefined));
+  const shipment: Shipment = {
+    ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey, adjusts },
+    items: locked.map((it) => ({ ...it, receipt: undefined })),
+    despatchedAt: ctx.now,
+    handovers: [],
+    breach: undefined,
+    endedAt: undefined,
+    status: "IN_TRANSIT",
+  };
+  bookDespatch(ctx, shipment);
+  // This also keeps the sender's account open for its payment.
+  openObject(ctx, sender);
+  ctx.put(shipments, id, shipment);
+  ctx.put(shipmentReferences, { sender, reference }, id);
+  for (const [item, it] of locked.entries())
+    ctx.emit(itemDespatched, { ...eventOf(id, shipment), item, ...it });
+  ctx.emit(despatched, { ...eventOf(id, shipment), reference, purchase: order });
+}
 
 export const handOver = operation({
   name: "shipment.handOver",
@@ -335,9 +389,11 @@ export const reportBreach = operation({
   },
 });
 
+/** OP-6: a refused offer of an outside delivery must not become usable stock. */
 export function unlockGoods(ctx: Context, goods: ShipmentItem["goods"], isSuspect: boolean): void {
   if (goods.kind === "unit") changeUnit(ctx, goods.id, { isInTransit: undefined });
-  else setLotStatus(ctx, goods.id, isSuspect ? "QUARANTINED" : "OPEN");
+  else
+    setLotStatus(ctx, goods.id, isSuspect || ctx.require(lots, goods.id).wasOutside ? "QUARANTINED" : "OPEN");
 }
 
 export const takeBack = operation({
@@ -353,7 +409,7 @@ export const takeBack = operation({
   objects,
   run(ctx, { shipment: id, reason }) {
     const shipment = requireShipment(ctx, id);
-    const { sender, items, breach } = shipment;
+    const { sender, items } = shipment;
     const until = takeBackTime(shipment);
     requireActing(ctx, sender);
     if (reason === undefined)
@@ -362,7 +418,7 @@ export const takeBack = operation({
       check(isDespatchReversible(shipment, ctx.now), "WRONG_STATUS", {
         reason: "a carrier has the goods, so the receiver must allow this",
       });
-    for (const { goods } of items) unlockGoods(ctx, goods, breach !== undefined);
+    for (const { goods } of items) unlockGoods(ctx, goods, isSuspectShipment(shipment));
     if (shipment.order !== undefined)
       ctx.put(
         purchaseOrders,

@@ -11,10 +11,12 @@ import {
   splitOff,
 } from "../modules/lots.ts";
 import type { OpOf } from "../modules/payments.ts";
+import { bringBack } from "./deliveries.ts";
 import type { ModelItem, ModelShipment } from "./model.ts";
 import { useName } from "./parts.ts";
 import { dividePieces } from "./pieces.ts";
 import { deliver, pay, readOrder } from "./purchases.ts";
+import { acceptAdjustment } from "./returns.ts";
 
 const CARRIERS_MAX = 8;
 
@@ -27,6 +29,11 @@ function despatchItem(
   if (item.kind === "unit") {
     const version = model.jobs.get(model.unitJobs.get(show(item.unit)) ?? "")?.version;
     return { lot: undefined, version, quantity: 1n, line };
+  }
+  const offered = line === undefined ? bringBack(ctx, item) : undefined;
+  if (offered !== undefined) {
+    setStatus(model, offered, "IN_TRANSIT");
+    return { lot: offered, version: lotOf(model, offered).version, quantity: BigInt(item.quantity), line };
   }
   const [view, quantity] = [readOpenLot(ctx, show(item.lot)), BigInt(item.quantity)];
   if (view === undefined) return undefined;
@@ -105,8 +112,8 @@ export function reportBreach(ctx: OracleContext, op: OpOf<"shipment.reportBreach
   });
 }
 
-function statusOnArrival({ status }: ModelShipment) {
-  return status === "QUARANTINED" ? status : "OPEN";
+function statusOnArrival({ status, adjusts }: ModelShipment) {
+  return status === "QUARANTINED" || adjusts ? "QUARANTINED" : "OPEN";
 }
 
 export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): void {
@@ -119,7 +126,12 @@ export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): voi
   const reversedAt = op.reason && shipment.status === "IN_TRANSIT" ? ctx.now : undefined;
   ctx.check(isEarly || ctx.now > shipment.until + delay, "WRONG_STATUS");
   for (const item of shipment.items) {
-    if (item.lot !== undefined) setStatus(ctx.model, item.lot, statusOnArrival(shipment));
+    if (item.lot !== undefined)
+      setStatus(
+        ctx.model,
+        item.lot,
+        lotOf(ctx.model, item.lot).wasOutside ? "QUARANTINED" : statusOnArrival(shipment),
+      );
     if (shipment.order !== undefined) deliver(ctx, shipment.order, item, { inTransit: -item.quantity });
   }
   ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "TAKEN_BACK", reversedAt });
@@ -134,28 +146,29 @@ export function allowReversal(ctx: OracleContext, op: OpOf<"shipment.allowRevers
 
 type Difference = OpOf<"shipment.receive">["differences"][number];
 
-/** Returns the accepted quantity. */
+/** Returns the accepted quantity, and the receiver's lot. */
 function receiveItem(
   ctx: OracleContext,
   shipment: ModelShipment,
   { lot, quantity }: ModelItem,
   difference: Difference | undefined,
-): bigint {
+): readonly [bigint, string?] {
   const { model } = ctx;
   const { missing = 0, damaged = 0, rejected = 0, positions } = difference ?? {};
   const accepted = quantity - BigInt(missing) - BigInt(damaged) - BigInt(rejected);
   ctx.check(accepted >= 0n, "QUANTITY_EXCEEDED");
-  if (lot === undefined) return accepted;
+  if (lot === undefined) return [accepted];
   const status = statusOnArrival(shipment);
-  setStatus(model, lot, missing > 0 || damaged > 0 ? "QUARANTINED" : status);
-  if (accepted <= 0n) return 0n;
+  setStatus(model, lot, missing > 0 || damaged > 0 || lotOf(model, lot).wasOutside ? "QUARANTINED" : status);
+  if (accepted <= 0n) return [0n];
   const shipped = lotOf(model, lot);
   ctx.check(!shipped.isBlocked, "WRONG_STATUS");
   const { rest } = dividePieces(ctx, shipped.positions, quantity - accepted, positions);
   const id = accepted === quantity ? lot : splitOff(ctx, lot, accepted, rest);
   model.lots.set(id, { ...lotOf(model, id), owner: shipment.receiver, transferred: true, status });
+  if (shipment.adjusts?.purpose === "raise") setStatus(model, id, "OPEN");
   quarantineIfFailed(model, id);
-  return accepted;
+  return [accepted, id];
 }
 
 export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void {
@@ -166,10 +179,30 @@ export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void 
   ctx.check(ctx.acting === receiver, "NOT_YOURS");
   ctx.check(differences.size === op.differences.length, "DUPLICATE");
   let amount = 0n;
-  for (const [at, item] of items.entries()) {
-    const received = receiveItem(ctx, shipment, item, differences.get(at));
+  const results = items.map((item, at) => {
+    const [received, into] = receiveItem(ctx, shipment, item, differences.get(at));
+    const before = ctx.model.series.purchases.get(order ?? "")?.lines[item.line ?? -1];
     if (order !== undefined) amount += deliver(ctx, order, item, { inTransit: -item.quantity, received });
-  }
-  if (order !== undefined) pay(ctx, order, amount);
+    return {
+      ...item,
+      into,
+      before,
+      kept: received,
+      uncredited: received,
+      unaccepted: item.quantity - received,
+    };
+  });
+  const invoice = order && pay(ctx, order, amount);
+  ctx.model.series.receipts.set(show(op.shipment), {
+    items: results,
+    invoice,
+    creditable: amount,
+    credits: [],
+  });
+  acceptAdjustment(
+    ctx,
+    shipment,
+    results.map((it) => it.kept),
+  );
   ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "RECEIVED" });
 }
