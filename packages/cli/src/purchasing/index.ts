@@ -1,4 +1,4 @@
-import { creditNotes, shipments } from "@touchmark/state";
+import { creditNotes, recalls, shipments } from "@touchmark/state";
 import { resolve, resolvePreferred } from "@touchmark/tasks/internal";
 import { readCreditCharge, readReceiptCharge } from "@touchmark/tasks/internal/invoices";
 import { findShipment } from "@touchmark/tasks/internal/purchasing";
@@ -15,6 +15,26 @@ const packingSlip = documentCommand(
   },
   async ({ shipmentPackingSlip }, client, name) =>
     shipmentPackingSlip(client, (await findShipment(client, name)).id),
+);
+
+const deliveryNote = documentCommand(
+  "shipment delivery note <delivery>",
+  {
+    summary: "Save an outside customer's delivery note as PDF",
+    argument: "Your number for the delivery",
+    examples: ["shipment delivery note DN-71 --as mia"],
+  },
+  ({ deliveryNoteDocument }, client, reference) => deliveryNoteDocument(client, reference),
+);
+
+const notices = documentCommand(
+  "shipment delivery notices <recall>",
+  {
+    summary: "Save a recall notice for each outside customer as PDF",
+    argument: "The recall's reason or id",
+    examples: ['shipment delivery notices "Cracks under load" --as mia'],
+  },
+  async ({ recallNotices }, client, name) => recallNotices(client, (await resolve(client, recalls, name)).id),
 );
 
 const receiptExport = exportCommand(
@@ -41,4 +61,4 @@ const creditExport = exportCommand(
   async ({ client }, name) => readCreditCharge(client, (await resolve(client, creditNotes, name)).id),
 );
 
-export const addCommands = commands(packingSlip, receiptExport, creditExport);
+export const addCommands = commands(packingSlip, deliveryNote, notices, receiptExport, creditExport);

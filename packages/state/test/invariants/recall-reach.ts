@@ -1,7 +1,7 @@
 /** RC-3, RC-5: compares the marks with a search of the records' own references. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
 import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
-import { batchDetails, batches, lots, recoveredFrom } from "../../src/records/materials.ts";
+import { batchDetails, batches, foundStock, lots, recoveredFrom } from "../../src/records/materials.ts";
 import {
   forwardLinks,
   jobPeriods,
@@ -28,6 +28,7 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
     inputs.filter((it) => it !== undefined).map((it) => ({ from: hex(it), to: hex(to) }));
   const all = [...readAll(reader, units)];
   const made = [
+    ...[...readAll(reader, foundStock)].flatMap(([id, it]) => edges(id, [it.counted])),
     ...[...readAll(reader, batches)].flatMap(([id, it]) => edges(id, [it.version])),
     ...[...readAll(reader, batchDetails)].flatMap(([id, it]) =>
       edges(id, [it.job, it.previous, ...(it.replaces ?? [])]),
@@ -82,6 +83,10 @@ function startsOf(reader: Reader, id: Id<"rcll">, recall: Recall, marked: Readon
   const view = viewOf(reader);
   if (recall.status === "WITHDRAWN") return [];
   const source = view.get(recallSources, id);
+  // OP-7
+  const first =
+    source?.kind === "lot" && recall.cause === "recall" && view.get(batchDetails, source.id)?.firstDelivery;
+  if (source?.kind === "lot" && first) return [hex(source.id), hex(first)];
   if (source === undefined)
     return must(view.get(qualitySources, id), "a source").subjects.map((it) => hex(it.id));
   if (source.kind !== "machine") return ("ids" in source ? source.ids : [source.id]).map((it) => hex(it));

@@ -173,6 +173,11 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
   ),
   channels: MAIN_CHAIN_THEME,
   series: SERIES_THEME,
+  outside: new ActionPicker(
+    actionsMatching(
+      /^(?:part\.register|lot\.(?:import|merge|release)|partner\.|delivery\.|shipment\.receive)/,
+    ),
+  ),
   counts: new ActionPicker(
     actionsMatching(
       /^(?:part\.(?:register|correct)|lot\.(?:register|import|lose|restore|count|quarantine)|shipment\.(?:despatch|handOver|takeBack|allowReversal|reportBreach))/,

@@ -45,7 +45,9 @@ export type Focus =
   | "deviations"
   | "returns"
   | "series"
+  | "outside"
   | "quality"
+  | "counts"
   | "corrections";
 
 /** An operation and the key that sends it. */

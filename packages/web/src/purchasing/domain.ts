@@ -10,6 +10,7 @@ export const purchasingDomain: Domain = {
     "/credit-notes": async () => (await import("./lists.tsx")).CreditNotesPage,
     "/shipments": async () => (await import("./lists.tsx")).ShipmentsPage,
     "/shipments/:shipment/receive": async () => (await import("./receive-page.tsx")).ReceivePage,
+    "/outside": async () => (await import("./outside-page.tsx")).OutsidePage,
     "/receive": async () => (await import("./receive-page.tsx")).ScanPage,
     "/00/:sscc": async () => (await import("./receive-page.tsx")).ScanPage,
   },
@@ -30,7 +31,7 @@ export const purchasingDomain: Domain = {
     },
     {
       href: "/shipments",
-      alsoAt: ["/receive"],
+      alsoAt: ["/receive", "/outside"],
       label: "Shipments",
       icon: Truck,
       menu: ["Work", 80],

@@ -6,9 +6,9 @@ export const PURCHASING_ROWS: readonly RowRule[] = [
     name: reference,
     listing: { partners: [buyer, supplier] },
   })),
-  rowRule("pord", purchaseOrders, ({ reference, buyer, supplier, outsideSupplier }) => ({
+  rowRule("pord", purchaseOrders, ({ reference, buyer, supplier }) => ({
     name: reference,
-    listing: { words: [outsideSupplier], partners: [buyer, supplier] },
+    listing: { partners: [buyer, supplier] },
   })),
   // Taking a shipment back changes its lots without naming them in an event.
   rowRule("ship", shipments, ({ reference, items, status, sender, receiver, reversal }) => ({

@@ -1,4 +1,5 @@
 import { domain } from "../../engine/module.ts";
+import { partnersManifest } from "../../records/partners.ts";
 import { creditsManifest } from "./credit-records.ts";
 import { purchasingModule } from "./module.ts";
 import { purchasingManifest } from "./records.ts";
@@ -8,6 +9,6 @@ export const purchasingDomain = domain({
   isOptional: false,
   dependsOn: ["files", "identity", "invoices", "payments", "production"],
   modules: [purchasingModule],
-  manifests: [creditsManifest, purchasingManifest],
+  manifests: [creditsManifest, partnersManifest, purchasingManifest],
   parameters: {},
 });

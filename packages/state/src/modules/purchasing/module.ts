@@ -1,6 +1,8 @@
 import type { Module } from "../../engine/module.ts";
 import { issueCredit } from "./credits.ts";
+import { replaceDeliveryLink, sendDelivery, takeBackDelivery } from "./deliveries.ts";
 import { agree, cancel, close, confirm, create, propose } from "./orders.ts";
+import { recordPartners } from "./partners.ts";
 import { receive, receiveOutside } from "./receipts.ts";
 import { adjust } from "./returns.ts";
 import { allowReversal, despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
@@ -9,6 +11,10 @@ import { allowReversal, despatch, handOver, reportBreach, takeBack } from "./shi
 export const purchasingModule = {
   name: "purchasing",
   operations: {
+    "partner.record": recordPartners,
+    "delivery.send": sendDelivery,
+    "delivery.takeBack": takeBackDelivery,
+    "delivery.replaceLink": replaceDeliveryLink,
     "purchase.create": create,
     "purchase.confirm": confirm,
     "purchase.propose": propose,

@@ -4,6 +4,7 @@ import type { OracleContext } from "../model.ts";
 import type { Effect, OpOf } from "../modules/payments.ts";
 import * as batches from "./batches.ts";
 import { countLot, restoreLot } from "./counts.ts";
+import { sendOutside, takeBackOutside } from "./deliveries.ts";
 import * as parts from "./parts.ts";
 import * as purchases from "./purchases.ts";
 import { decide, inspectLot } from "./quality.ts";
@@ -34,6 +35,8 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "lot.decide": decide,
   "lot.release": batches.release,
   "piece.convert": batches.convert,
+  "delivery.send": sendOutside,
+  "delivery.takeBack": takeBackOutside,
   "purchase.create": purchases.create,
   "purchase.confirm": purchases.changeStatus,
   "purchase.cancel": purchases.changeStatus,

@@ -90,6 +90,8 @@ export class SeriesModel {
   batches = new Map<string, ModelBatch>();
   /** What can still return, keyed by batch and lot. */
   inputs = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
+  /** What outside customers have, keyed by sender and lot. */
+  outside = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
   /** Keyed by company and lot. */
   writeOffs = new Map<string, ModelWriteOff>();
   /** The pieces with which each serialised lot was created. */
@@ -106,6 +108,7 @@ export class SeriesModel {
     copy.families = new Map(this.families);
     copy.consents = new Map(this.consents);
     copy.mappings = new Map(this.mappings);
+    copy.outside = new Map(this.outside);
     copy.names = new Set(this.names);
     copy.imports = new Map(this.imports);
     copy.inputs = new Map(this.inputs);
