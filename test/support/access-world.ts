@@ -270,6 +270,20 @@ export class World {
     await send("mia", op("shipment.despatch", { reference: "DN-1", receiver: sue, ...plain, until, items }));
   }
 
+  private async addCreditNote(): Promise<void> {
+    for (const line of [
+      "part create SHIM --as sue",
+      "part share SHIM --with mia --as sue",
+      "production lot import SHIM 5 --as sue",
+      "purchase create PO-SHIM --from sue --line sue/SHIM=5 --currency EUR --as mia",
+      "purchase confirm PO-SHIM --as sue",
+      "shipment despatch DN-SHIM --purchase PO-SHIM --as sue",
+      "shipment receive DN-SHIM --as mia",
+      "purchase credit create DN-SHIM --goods SHIM=1 --reference CN-SHIM --reason Bent --as sue",
+    ])
+      await this.devnet.run(line);
+  }
+
   /** Mia borrows against a second order like the demo's. Its cancellation leaves an invoice against her. */
   private async addAdvance(api: Api, send: (name: string, operation: Op) => Promise<unknown>, dueAt: Nanos) {
     const { terms } = must((await api.list(orders)).items[0], "an order").record;
@@ -360,6 +374,7 @@ export class World {
     await this.addRewardClaim(api, send, until);
     await this.addAdvance(api, send, until);
     await this.addPurchaseAndShipment(api, send, until);
+    await this.addCreditNote();
     // The recall is withdrawn, so that the passports of Cy's units stay genuine.
     const source = { kind: "version", id: terms.version } as const;
     await send("ben", op("recall.open", { source, reason: "Weak pin", notice: undefined, certificates: [] }));
