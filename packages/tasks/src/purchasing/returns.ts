@@ -64,7 +64,7 @@ async function buildAdjustment(
   const { shipment, reference, reason } = input;
   const original = await client.require(shipments, shipment);
   const { items, lines } = await pickAdjustedGoods(client, original, input);
-  const terms = { shipment, purpose, reason, reopens: input.replace === true };
+  const terms = { shipment, purpose, reason, reopens: input.replace };
   const summary = await adjustmentSummary(
     client,
     { ...terms, items: items.map((it) => it.item) },
@@ -129,10 +129,7 @@ const CREDIT_FIELDS = {
   ...DOCUMENT_FIELDS,
   goods: GOODS.optional(),
   // The order's currency need not be one of the ledger's, so this is not a money field.
-  amount: field
-    .text("Amount", "A price reduction instead of goods, such as 12.50")
-    .optional()
-    .hiddenBy("goods"),
+  amount: field.text("Amount", "A price reduction instead of goods, such as 12.50").optional(),
 };
 
 async function creditBasis(
