@@ -2,6 +2,7 @@ import type { Id } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { designVersions } from "../../../src/records/designs.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
+import { digestOf } from "../../support/parties.ts";
 import { idIn, REASON } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
 import { BatchFixture } from "./batch-fixture.ts";
@@ -100,7 +101,7 @@ test("CO-18 each batch keeps the name that its part had at production", () => {
 });
 
 test("CO-19 a part's unit can change until it has stock, is shared or is mapped", () => {
-  const source = { kind: "outside", supplier: "Acme", number: "1" };
+  const source = { kind: "outside", supplier: digestOf("Acme"), number: "1" };
   for (const use of [
     (version: Id<"vers">) => it.importOp({ version }),
     (version: Id<"vers">) => ({
