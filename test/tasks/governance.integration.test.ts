@@ -67,11 +67,25 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     const { proposal } = await story.example(governance.proposeSpending);
     expect(await story.run("inbox --json --as mia")).toContain(proposal);
     expect(await story.run(`governance proposal vote ${proposal} no --as mia`)).toContain("1 against");
+    expect(await story.failure(`governance proposal vote ${proposal} yes --as mia`)).toContain(
+      "already voted against",
+    );
+    await suspend("arbiter");
+    const ruling = await story.runUntilExecuted(
+      "order rule Hub --refund 25% --reason Scratched --as arbiter",
+    );
+    const { err } = await story.attempt("order rule Hub --refund 25% --reason Scratched --as arbiter");
+    const copy = Buffer.from(/keep it: (\S+)/.exec(err)?.[1] ?? "", "base64");
+    expect(messageOf(copy.toString()), err).toBe("Scratched");
+    expect(Object.values(ruling.executed[0]?.ops[0] ?? {})).toContainEqual(portableHasher.sha256(copy));
   },
 
   async "an operator changes parameters, currencies and operations, and pays from the fund"(story) {
     await story.example(governance.proposeParameter);
     await story.run("governance proposal vote holdMax no --as operator-0");
+    expect(await story.failure("governance proposal vote holdMax no --as operator-0")).toContain(
+      "already voted against",
+    );
     expect(await story.example(governance.voteOnProposal, { "operator-1": "operator-0" })).toMatchObject({
       action: "Set holdMax to 365d",
       votes: { inFavour: 1 },

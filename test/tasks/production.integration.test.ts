@@ -98,6 +98,8 @@ taskStories("production", {
       item: "SPACER-8",
       batch: "LOT-2031",
       left: "500pcs",
+      leftAmount: "500",
+      unit: "pcs",
     });
     await story.example(production.releaseLot);
     await story.run("production lot write-off LOT-2031 2 --serial SP-0007..SP-0008 --as mia");

@@ -65,6 +65,10 @@ taskStories("purchasing", {
     const scan = await checkLabels(story, pallets);
     await story.example(purchasing.handOverShipment);
     expect(await story.run("shipment list --status IN_TRANSIT --of mia --as mia")).toContain("DN-1");
+    expect(await story.run("shipment list --status in_transit --as mia")).toContain("DN-1");
+    expect(await story.failure("purchase list --status BOGUS --as mia")).toContain("PLACED, CONFIRMED");
+    expect(await story.failure("part list --after junk --as mia")).toContain("Invalid page cursor");
+    expect(await story.failure("part show NOPE --as mia")).toContain("no part or design matches");
     expect(await story.run(`shipment show "(00)${pallets[2]}" --as carl`)).toMatch(
       /pallet +200pcs of PIN-8, batch B200.*case +100pcs/s,
     );

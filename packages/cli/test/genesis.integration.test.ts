@@ -85,7 +85,9 @@ test("N-145 genesis new creates a private secret file unless the chain is public
   expect(statSync(at("one.secret")).mode & 0o777).toBe(0o600);
   expect(created.out).toContain(`--ledger-secret ${at("one.secret")}`);
   expect(created.out + readFileSync(at("one.json"), "utf8")).not.toContain(secret.trim());
-  await create("two.json", "--public");
+  expect((await create("two.json", "--name", "m3")).err).toContain("Use 3 to 32 lowercase letters");
+  const second = await create("two.json", "--public", "--domains", "finance", "--domains", "channels");
+  expect(second.out).toMatch(/Optional domains: (?=.*finance)(?=.*channels)/);
   expect([await isPublic("one.json"), await isPublic("two.json")]).toEqual([false, true]);
   expect(existsSync(at("two.secret"))).toBe(false);
   rmSync(at("one.json"));

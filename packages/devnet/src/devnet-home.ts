@@ -195,8 +195,8 @@ function loadDevnet({ directory, validators, portBase, access, domains }: Devnet
     );
   if (domains !== undefined && domains.join() !== foundingDomains(directory).join())
     throw new InputError(
-      `the devnet in ${directory} was created with --domains ${foundingDomains(directory).join() || "none"}`,
-      "Omit --domains, or choose another directory with --home.",
+      `the network in ${directory} was created with other optional domains: ${foundingDomains(directory).join(", ") || "none"}`,
+      "Omit --domains to keep them, or use another directory for a new network.",
     );
   return { ...found, directory };
 }

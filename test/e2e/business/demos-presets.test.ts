@@ -16,5 +16,5 @@ test.each(Object.entries(PRESET_DEMOS))("L-60 the demo %s succeeds on a %s netwo
   );
   expect(code, `${out}${err}`).toBe(EXIT.ok);
   expect(foundingDomains(home)).not.toContain("remanufacture");
-  expect((await devnet("--domains all")).err).toContain("was created with --domains");
+  expect((await devnet("--domains all")).err).toContain("was created with other optional domains");
 });

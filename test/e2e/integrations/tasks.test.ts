@@ -108,6 +108,10 @@ test("a supplier goes from a part to a received shipment with its own references
   await expectRead("/v1/reads/part/bill/show?part=PIN-8", { items: [{ quantity: "2.5g" }] });
   const { next } = await expectRead("/v1/reads/part/list?limit=1", { items: [{ number: "PIN-8" }] });
   await expectRead(`/v1/reads/part/list?limit=1&cursor=${next}`, { items: [{ number: "WIRE" }] });
+  expect(await max.get("/v1/reads/purchase/list")).toMatchObject({
+    status: 404,
+    body: { detail: expect.stringContaining("/v1/records") },
+  });
 });
 
 test("a read returns the JSON of its command, which matches its schema, and a list filters by role", async () => {

@@ -225,7 +225,7 @@ test("pallets that are scanned by camera and keyboard survive a reload, and make
   const [labels] = await Promise.all([page.waitForEvent("download"), button(page, "Download").click()]);
   expect(labels.suggestedFilename()).toBe("labels.pdf");
   await card(page, "Details").getByRole("link", { name }).click();
-  await page.getByRole("cell", { name: "199pcs" }).waitFor();
+  await page.getByRole("cell", { name: "199 pcs" }).waitFor();
   await page.getByRole("cell", { name: "Differences found" }).waitFor();
   await checkLayout(page, "purchase order");
 });

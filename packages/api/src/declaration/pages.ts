@@ -52,19 +52,24 @@ export function limitParameter(max: number, defaultValue: number) {
 }
 
 const AFTER = "The `next` value of the previous page.";
+/** It names no parameter, because commands and other servers pass the value on under their own names. */
+const CURSOR = { invalidText: "Invalid page cursor. Use the `next` value of the previous page." };
 
 export function afterText(pattern: RegExp) {
-  return textParameter(AFTER, pattern);
+  return { ...textParameter(AFTER, pattern), ...CURSOR };
 }
 
 export function afterId<Kind extends IdKind>(kind: Kind) {
-  return writtenAs(optionalId(kind, AFTER), (next: string) => next);
+  return { ...writtenAs(optionalId(kind, AFTER), (next: string) => next), ...CURSOR };
 }
 
 /** The starts of the ids that lead to a unit, such as those of its lot, its job and itself. */
 export const afterUnit = afterText(/^[a-z0-9-]{1,90}$/);
 
-export const afterOffset = writtenAs(integerParameter(AFTER, { defaultValue: 0 }), (next: string) => next);
+export const afterOffset = {
+  ...writtenAs(integerParameter(AFTER, { defaultValue: 0 }), (next: string) => next),
+  ...CURSOR,
+};
 
 /** A height and an index in its block. */
 export const CURSOR_PATTERN = /^(0|[1-9][0-9]{0,15})\.(0|[1-9][0-9]{0,15})$/;

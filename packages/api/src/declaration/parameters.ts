@@ -18,6 +18,8 @@ import { type JsonSchema, jsonSchemaOf } from "./json-schema.ts";
 /** N-71: a path or query parameter. The client writes an `Input`, and the node reads a `Value`. */
 export interface Parameter<Value, Input = Value> {
   readonly description: string;
+  /** The error for an invalid value. The default has the name and the description. */
+  readonly invalidText?: string;
   readonly schema: JsonSchema;
   /** Always true for path parameters. */
   readonly isRequired: boolean;

@@ -17,7 +17,7 @@ const API_PROBLEMS = {
   METHOD_NOT_ALLOWED: [405, "Method not allowed for this path", "Use a method listed in the Allow header."],
   PARAMETER_UNKNOWN: [400, "Unknown parameter", "Check the spelling against /v1/openapi.json."],
   PARAMETER_REPEATED: [400, "Parameter given more than once", "Pass each parameter once."],
-  PARAMETER_INVALID: [400, "Invalid parameter value", "See `detail` for the expected value."],
+  PARAMETER_INVALID: [400, "Invalid parameter value", "Correct the value, and repeat the request."],
   UNSUPPORTED_MEDIA_TYPE: [
     415,
     "Unsupported content type or encoding",

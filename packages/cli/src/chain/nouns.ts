@@ -25,6 +25,7 @@ import {
   type EntityList,
   listByRole,
   rolesOf,
+  statusesOf,
   tableText,
 } from "@touchmark/tasks/internal/reads";
 import { type Command, Option } from "commander";
@@ -215,10 +216,22 @@ const PAGE_FLAGS: readonly Flag[] = [
   ["--after <next>", "Start at the next page, using the value printed with the previous page"],
   ["--limit <count>", "Page size, or with --csv the number of rows", "50"],
 ];
-const FILTER_FLAGS: readonly Flag[] = [
-  ["--of <record>", "Only records related to this participant, design or other record"],
-  ["--status <status>", "Only records with this status"],
-];
+
+function filterFlags(entity: Entity): readonly Flag[] {
+  const choices = statusesOf(entity).join(", ");
+  return [
+    ["--of <record>", "Only records related to this participant, design or other record"],
+    ["--status <status>", `Only records with this status${choices && `: ${choices}`}`],
+  ];
+}
+
+function parseStatus(entity: Entity, text: string): string {
+  const statuses = statusesOf(entity);
+  if (statuses.length === 0) throw usageError(`${entity.path} have no status`, "Omit --status.");
+  const status = statuses.find((it) => it.toUpperCase() === text.toUpperCase());
+  if (status !== undefined) return status;
+  throw usageError(`invalid --status ${text}`, `Choose one of: ${statuses.join(", ")}.`);
+}
 
 /** The text of a list's declared columns. `rows` has the further cells of each record. */
 async function declaredTable(
@@ -249,18 +262,29 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
   return command(`${parent} list`, {
     summary: `List ${path}`,
     examples: [`${parent} list${hasFilters ? " --of mia" : ""} --as mia`],
-    flags: [...PAGE_FLAGS, ...(hasFilters ? FILTER_FLAGS : []), ...(roles.length > 0 ? [roleFlag] : [])],
+    flags: [
+      ...PAGE_FLAGS,
+      ...(hasFilters ? filterFlags(entity) : []),
+      ...(roles.length > 0 ? [roleFlag] : []),
+    ],
     csv: true,
   }).onSession(async (session, { limit, as, role, ...query }: ListOptions) => {
     const { api, out, isJson } = session;
     const count = session.isCsv
       ? parseLimit(limit, Number.MAX_SAFE_INTEGER)
       : parseInteger("--limit", limit, 1, LIMIT_MAX);
+    const status = query.status === undefined ? {} : { status: parseStatus(entity, query.status) };
     const of = query.of === undefined ? {} : { of: await fullIdOfAnyKind(session, query.of) };
     const hasAuthenticity = name === "unit" || name === "seal";
     const light = hasAuthenticity ? await session.light() : undefined;
     const read = async (after: string | undefined) => {
-      const filters = { ...query, ...of, ...(after && { after }), limit: Math.min(count, LIMIT_MAX) };
+      const filters = {
+        ...query,
+        ...status,
+        ...of,
+        ...(after && { after }),
+        limit: Math.min(count, LIMIT_MAX),
+      };
       const page =
         role === undefined
           ? await api.list(entity, filters)

@@ -56,7 +56,7 @@ interface DevnetOptions {
   readonly validators?: string;
   readonly portBase?: string;
   readonly access?: Access;
-  readonly domains?: string;
+  readonly domains?: readonly string[];
   readonly demo?: true | readonly string[];
   readonly exit?: boolean;
   readonly servers?: boolean;

@@ -3,8 +3,16 @@ import { type DraftPlan, defaultGenesisTime, GenesisDraft, genesisParameter } fr
 import { newLedgerSecret } from "@touchmark/client/keys";
 import { writeDurably } from "@touchmark/client/native";
 import { timeFromText } from "@touchmark/client/text";
-import { bytesToHex, hexToBytes, idToText, isRejection, portableHasher, toDigest } from "@touchmark/core";
-import { ledgerSecretToText, ROLES } from "@touchmark/state";
+import {
+  bytesToHex,
+  fromJson,
+  hexToBytes,
+  idToText,
+  isRejection,
+  portableHasher,
+  toDigest,
+} from "@touchmark/core";
+import { chainName, ledgerSecretToText, ROLES } from "@touchmark/state";
 import { channelGenesisOf } from "@touchmark/tasks/channels";
 import { Option } from "commander";
 import { command, commands } from "../session/command.ts";
@@ -62,6 +70,10 @@ function secretNotes(secretFile: string): readonly string[] {
   ];
 }
 
+function domainsNote({ domains }: GenesisDraft): string {
+  return `Optional domains: ${domains.join(", ") || "none"}.`;
+}
+
 export const GENESIS_FLAGS: readonly Flag[] = [
   ["--currency <code:decimals>", "Initial currency, such as EUR:2 (repeatable)", collect],
   DOMAINS_FLAG,
@@ -72,6 +84,11 @@ export const GENESIS_FLAGS: readonly Flag[] = [
 ];
 
 export function draftPlanOf(name: string, options: GenesisFlags): DraftPlan {
+  if (isRejection(fromJson(chainName, name)))
+    throw usageError(
+      `invalid chain name ${JSON.stringify(name)}`,
+      "Use 3 to 32 lowercase letters, digits and hyphens. Start with a letter, and do not end with a hyphen.",
+    );
   const time = options.time === undefined ? defaultGenesisTime() : timeFromText(options.time, Date.now());
   if (time === undefined)
     throw usageError(`invalid --time ${options.time}`, "Use 2027-01-31T12:00:00Z or +30m.");
@@ -108,6 +125,7 @@ const createCommand = command("node genesis create <file>", {
   writeJson(file, draft.json);
   session.out.note(
     `Created ${file}.`,
+    domainsNote(draft),
     ...(secret === undefined ? [PUBLIC_NOTE] : secretNotes(secretFile)),
     "Next, run `touchmark node genesis add-participant`.",
   );
@@ -115,7 +133,7 @@ const createCommand = command("node genesis create <file>", {
 
 export interface GenesisFlags {
   readonly currency?: readonly string[];
-  readonly domains?: string;
+  readonly domains?: readonly string[];
   readonly time?: string;
   readonly parameter?: readonly string[];
   readonly fastPeriods?: true;
@@ -253,7 +271,7 @@ const showCommand = command("node genesis show [file]", {
   session.out.list(["name", "kind", "key", "state"], rows, "No entries.");
   session.out.note(
     `The chain starts at ledger version ${ledgerVersion}.`,
-    `Optional domains: ${domains.join(", ") || "none"}.`,
+    domainsNote(draft),
     ...(channel ? [`It is the channel ${idToText("chan", channel.id)} of ${channel.mainChainId}.`] : []),
     draft.hasSecret ? SECRET_NOTE : PUBLIC_NOTE,
     isRejection(chainId)

@@ -8,7 +8,7 @@ const HOSTS_MAX = 31;
 
 interface TestnetFlags {
   readonly portBase: string;
-  readonly domains?: string;
+  readonly domains?: readonly string[];
 }
 
 export const addTestnetCommand = command("node testnet <directory> <hosts...>", {

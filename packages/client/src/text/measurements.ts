@@ -175,6 +175,17 @@ export function formatMeasurement(value: number, unit: string): string {
   return decimalText(BigInt(value), decimals) + name;
 }
 
+/** For example "143 mm" for 143000 um. */
+export function quantityText(value: number, unit: string): string {
+  return formatMeasurement(value, unit).replace(/^(-?[\d.]+)(?=[^\d.])/, "$1\u00a0");
+}
+
+/** A number that can be summed: unlike in `formatMeasurement`, the unit does not depend on the value. */
+export function decimalQuantity(value: number, unit: string) {
+  const { name, decimals } = displayUnitOf(Number.MAX_SAFE_INTEGER, unit);
+  return { amount: decimalText(BigInt(value), decimals), unit: name };
+}
+
 /** For example "4,600 hours, 310 cycles". */
 export function formatTotals(totals: MeterValues): string {
   return totals.map(({ meter, value }) => `${value.toLocaleString("en-GB")} ${meter}`).join(", ");

@@ -7,7 +7,7 @@ import { DOMAINS, findTask } from "@touchmark/tasks/internal/domains";
 import { listsOf, readsIn, readsOf } from "@touchmark/tasks/internal/reads";
 import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { Requests } from "../journal/requests.ts";
-import { problemOf } from "../server/http-error.ts";
+import { HttpError, problemOf } from "../server/http-error.ts";
 import type { Integration, Route, ServerContext } from "../server/integration.ts";
 import { ConcurrencyLimit } from "../server/rate-limit.ts";
 import { readOperation } from "./declared-reads.ts";
@@ -65,6 +65,12 @@ export async function taskAndReadRoutes(): Promise<readonly Omit<Operation, "han
   return [...(await Promise.all(writes)).flat(), ...(await servedReads(""))];
 }
 
+function refuseRead(): Promise<never> {
+  const detail =
+    "This server has no such read. It serves none that shows a secret, needs the participant's own key or has no bound. For records and their lists, use /v1/records/{kind}. /v1/openapi.json has all routes.";
+  return Promise.reject(new HttpError(404, "NOT_FOUND", detail));
+}
+
 async function start(server: ServerContext): Promise<void> {
   const uploads = await Uploads.open(server.shared);
   const requests = await Requests.start(server, {
@@ -100,6 +106,7 @@ async function start(server: ServerContext): Promise<void> {
       else server.route({ method: "POST", path: taskPath(task), access: "public", handle: refuse });
   const domains = new DisabledDomains(server.client);
   for (const it of operations) server.route(routeOf(it, domains));
+  server.route({ method: "GET", path: "/v1/reads/*", access: "public", handle: refuseRead });
   let document: { readonly key: string; readonly text: string } | undefined;
   server.route({
     method: "GET",

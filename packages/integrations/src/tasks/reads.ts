@@ -26,7 +26,13 @@ import {
 } from "@touchmark/tasks/internal";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
 import { findShipment, revealPrices } from "@touchmark/tasks/internal/purchasing";
-import { type EntityList, listByRole, type RoleQuery, rolesOf } from "@touchmark/tasks/internal/reads";
+import {
+  type EntityList,
+  listByRole,
+  type RoleQuery,
+  rolesOf,
+  statusesOf,
+} from "@touchmark/tasks/internal/reads";
 import { printLabels } from "@touchmark/tasks/labels";
 import { arrayOf, BYTES, LINE, type Operation, operation, scopesOf, TEXT } from "./operation.ts";
 import { outputOf } from "./output.ts";
@@ -188,11 +194,9 @@ export function provenIn<K, V>(space: Keyspace<K, V>) {
   };
 }
 
-/** The node answers a misspelled status with an empty list. */
-function statusFilter({ value: { shape } }: Entity): Parameters {
-  const status = shape.kind === "tuple" ? shape.fields["status"] : undefined;
-  if (status?.kind !== "choice") return {};
-  const { names } = status;
+function statusFilter(entity: Entity): Parameters {
+  const names = statusesOf(entity);
+  if (names.length === 0) return {};
   return { status: textParameter(`One of: ${names.join(", ")}.`, new RegExp(`^(?:${names.join("|")})$`)) };
 }
 

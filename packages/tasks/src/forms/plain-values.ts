@@ -1,16 +1,11 @@
 /** The ledger's field names and numbers, as people read them. */
 
-import { entityOfId, formatMeasurement, type Units, unitsOf } from "@touchmark/client/text";
+import { entityOfId, type Units, unitsOf } from "@touchmark/client/text";
 import { toId } from "@touchmark/core";
 import { designVersions, jobs, unitOfVersion } from "@touchmark/state";
 import { namedUnits } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { readRecordDetails } from "../views/record-details.ts";
-
-/** For example "143 mm" for 143000 um. */
-export function quantityText(value: number, unit: string): string {
-  return formatMeasurement(value, unit).replace(/^(-?[\d.]+)(?=[^\d.])/, "$1\u00a0");
-}
 
 const LABELS: ReadonlyMap<string, string> = new Map([
   ["acknowledged", "warnings acknowledged"],

@@ -8,7 +8,14 @@ import {
   searchRecords,
 } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
-import { entityOfId, entityOfKind, partLabel, shortId, shortIdText } from "@touchmark/client/text";
+import {
+  entityOfId,
+  entityOfKind,
+  partLabel,
+  quantityText,
+  shortId,
+  shortIdText,
+} from "@touchmark/client/text";
 import { type IdKind, idToText, MILLISECOND, toId } from "@touchmark/core";
 import { designs, designVersions, hasRole, participants, type Role } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
@@ -21,7 +28,6 @@ import type { ControlOption, RecordControl } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
 import { recordTitle } from "../views/record-text.ts";
 import { bestMatches } from "./matching.ts";
-import { quantityText } from "./plain-values.ts";
 
 export interface PickerOption extends ControlOption {
   /** Tells apart options that have the same label. */

@@ -100,6 +100,8 @@ export async function listProposals(client: TaskClient): Promise<readonly Found<
     after = page.next;
     if (after === undefined) break;
   }
+  if (after !== undefined)
+    client.warn(`Only ${all.length} proposals were read, but the node has more. Find the others by id.`);
   return all.sort((a, b) => Number(b.record.openedAt - a.record.openedAt));
 }
 

@@ -1,6 +1,6 @@
 /** Voting on a proposal, as an operator or as a member (G-1, G-3). */
 
-import { InputError, op } from "@touchmark/client";
+import { InputError, ignoreDenial, op } from "@touchmark/client";
 import { equalBytes, type Id } from "@touchmark/core";
 import { ACTION_RULES, memberVotes, type Proposal, participants, proposals } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -45,6 +45,29 @@ export async function ballotsOf(
     ),
     member: tally.isVetoable ? await memberBallot(client, id, record) : undefined,
   };
+}
+
+async function requireNewVote(
+  client: TaskClient,
+  id: Id<"prop">,
+  record: Proposal,
+  { approves, isMemberVote }: { readonly approves: boolean; readonly isMemberVote: boolean },
+): Promise<void> {
+  if (isMemberVote) {
+    const ballot = await memberBallot(client, id, record).catch(ignoreDenial);
+    if (ballot !== "for" && ballot !== "against") return;
+    const message = `your legal entity has already voted ${ballot} this proposal`;
+    throw new InputError(message, "A member's vote cannot be changed.", "DUPLICATE");
+  }
+  const me = await client.me();
+  if (record.votes.some((it) => equalBytes(it.participant, me) && it.approves === approves))
+    throw new InputError(
+      `you have already voted ${approves ? "for" : "against"} this proposal`,
+      approves
+        ? "Opening a proposal also counts as a vote. To change it, vote no."
+        : "To change it, vote yes.",
+      "DUPLICATE",
+    );
 }
 
 export const voteOnProposal = task({
@@ -92,6 +115,7 @@ export const voteOnProposal = task({
         );
       if (!ACTION_RULES[record.action.kind].veto) await requireVoter(client);
       const isMemberVote = asMember || !(await isVoter(client));
+      await requireNewVote(client, proposal, record, { approves, isMemberVote });
       const title = `Vote ${approves ? "for" : "against"}: ${await describeAction(client, record.action)}`;
       const { lines, notes } = await outlookOf(client, record.action, record.status === "PASSED");
       const memberNotes = isMemberVote ? ["You vote as a member. This vote cannot be changed."] : [];

@@ -1,5 +1,5 @@
 import { listStock, STOCK_STATUSES } from "@touchmark/api";
-import { shortId } from "@touchmark/client/text";
+import { decimalQuantity, shortId } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { MACHINE_CONDITIONS_MAX, type Machine, machineConditions, machines } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -55,6 +55,13 @@ export const showStock = read({
         batch: row.text("Batch", (it) => it.number),
         left: row.quantity("Left", (it) => [it.left, it.unit]),
         reserved: row.quantity("Reserved", (it) => (it.reserved === 0 ? undefined : [it.reserved, it.unit])),
+        leftAmount: row
+          .text("Left amount", (it) => decimalQuantity(it.left, it.unit).amount)
+          .only("csv", "json"),
+        reservedAmount: row
+          .text("Reserved amount", (it) => decimalQuantity(it.reserved, it.unit).amount)
+          .only("csv", "json"),
+        unit: row.text("Unit", (it) => decimalQuantity(it.left, it.unit).unit).only("csv", "json"),
         status: row.status(LOT_STATUSES, (it) => it.status),
         lot: row.reference(
           "Lot",

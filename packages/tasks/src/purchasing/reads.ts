@@ -13,7 +13,7 @@ import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
 import { resolvePreferred } from "../records/names.ts";
-import { findRelated } from "../records/related.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import { findPackage, type Packing } from "./differences.ts";
 import { describeContent } from "./packing.ts";
 import { describeTotal, type PurchaseRow, readPurchasePage } from "./purchase-page.ts";
@@ -43,17 +43,32 @@ const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
   line: out.integer("Line", (it) => it.line).wide(),
   part: out.text("Part", (it) => it.part),
   quantity: out.quantity("Quantity", (it) => [it.quantity, it.unit]),
-  price: out.text("Price", (it) => it.price),
+  price: out.text("Price", (it) => it.price).optional(),
   amount: out
     .outsideMoney(
       "Amount",
       (it) => it.amount,
       (it) => it.currency,
     )
+    .optional()
     .wide(),
   currency: out.currency((it) => it.currency.code),
   due: out.time("Due", (it) => it.dueAt),
 }));
+
+const SHIPMENTS_CHECKED_MAX = 1_000;
+
+async function readDifferences(client: TaskClient, id: Id<"pord">) {
+  const differs = (it: Shipment) => it.order !== undefined && equalBytes(it.order, id) && hasDifferences(it);
+  const query = { of: idToText("pord", id), limit: SHIPMENTS_CHECKED_MAX, signal: client.signal };
+  const { items, next } = await client.api.list(shipments, query);
+  const claimed = items.filter((it) => differs(it.record)).map((it) => it.id);
+  const proven = claimed.length === 0 ? [] : await client.getMany(shipments, claimed);
+  return {
+    differing: proven.filter((it) => it !== undefined).filter(differs),
+    hasMoreShipments: next !== undefined,
+  };
+}
 
 export const showPurchase = read({
   name: "purchase.show",
@@ -65,10 +80,7 @@ export const showPurchase = read({
     ),
   },
   async load(client, { purchase: id }) {
-    const page = await readPurchasePage(client, id);
-    const differs = (it: Shipment) =>
-      it.order !== undefined && equalBytes(it.order, id) && hasDifferences(it);
-    return { id, ...page, differing: await findRelated(client, shipments, idToText("pord", id), differs) };
+    return { id, ...(await readPurchasePage(client, id)), ...(await readDifferences(client, id)) };
   },
   isProven: true,
   proofNote: "The node could leave out shipments with differences.",
@@ -97,6 +109,11 @@ export const showPurchase = read({
         (it) => it.rows,
         (row) => ({
           ...LINE_COLUMNS,
+          // Only four columns fit on a phone.
+          price: row
+            .text("Price", (it) => it.price)
+            .optional()
+            .wide(),
           inTransit: row.quantity("In transit", (it) => [it.inTransit, it.unit]).wide(),
           received: row.quantity("Received", (it) => [it.received, it.unit]),
         }),
@@ -109,9 +126,11 @@ export const showPurchase = read({
         () => LINE_COLUMNS,
       )
       .note(({ proposal: it }) => it && `${it.by} proposes a change. New total: ${describeTotal(it)}`),
-    warnings: out.warnings(({ differing }) =>
-      differing.map((it) => `Shipment ${it.record.reference} was received with differences.`),
-    ),
+    warnings: out.warnings(({ differing, hasMoreShipments }) => [
+      ...differing.map((it) => `Shipment ${it.reference} was received with differences.`),
+      hasMoreShipments &&
+        "Not all shipments were checked for differences. See the order's list of shipments.",
+    ]),
   }),
 });
 

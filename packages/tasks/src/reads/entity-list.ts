@@ -46,6 +46,12 @@ export function rolesOf(list: EntityList | undefined): readonly string[] {
   return [...new Set(roles)].filter((it) => it !== "everyone");
 }
 
+/** The values of the filter `status`. The node answers a misspelled one with an empty list. */
+export function statusesOf({ value: { shape } }: Pick<Entity, "value">): readonly string[] {
+  const status = shape.kind === "tuple" ? shape.fields["status"] : undefined;
+  return status?.kind === "choice" ? status.names : [];
+}
+
 export interface RoleQuery {
   readonly of?: string | undefined;
   readonly status?: string | undefined;

@@ -8,6 +8,7 @@ import {
   formatDecimal,
   formatMeasurement,
   formatMoney,
+  quantityText,
   shortIdText,
   timeToText,
 } from "@touchmark/client/text";
@@ -15,7 +16,6 @@ import { type Id, type IdKind, idToText, type Nanos, type Schema, toId, toJson }
 import { type Entity, publicUnits } from "@touchmark/state";
 import type { ListedDocument } from "../records/listed-documents.ts";
 import { participantName } from "../records/names.ts";
-import { limitNotes } from "../records/pages.ts";
 import { isNamedKind, recordName } from "../records/record-names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import { keyText } from "../runtime/ids.ts";
@@ -36,6 +36,8 @@ import {
   type Value,
 } from "./output.ts";
 
+const MORE_RESULTS =
+  "There are more results. Raise the limit, or pass `next` as --after (`cursor` in the API).";
 const INTEGER = { type: "integer", format: "int64" };
 const TEXTS = { type: "array", items: TEXT };
 const STEP = {
@@ -169,13 +171,13 @@ export class OutputKinds<T> {
     return this.text("Currency", select).only("csv", "json");
   }
 
-  /** For example "2.5kg", which is also how a task takes it. */
+  /** For example "2.5kg", which is also how a task takes it. A page shows "2.5 kg". */
   quantity(label: string, select: Select<T, readonly [value: number, unit: string]>) {
     return output(label, select, {
       isNumber: true,
       schema: () => TEXT,
       json: (it) => formatMeasurement(...it),
-      part: (it) => plain(formatMeasurement(...it)),
+      part: (it) => plain(quantityText(...it), formatMeasurement(...it)),
     });
   }
 
@@ -345,7 +347,7 @@ export class OutputKinds<T> {
   /** The outputs that end a list whose limit can cut it short. */
   page(select: (data: T) => Page<unknown>) {
     return {
-      warnings: this.warnings((it) => limitNotes(select(it))),
+      warnings: this.warnings((it) => [select(it).next !== undefined && MORE_RESULTS]),
       next: this.text("Next", (it) => select(it).next).only("text", "json"),
     };
   }

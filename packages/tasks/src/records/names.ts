@@ -73,7 +73,7 @@ export async function resolve<Kind extends IdKind, V>(
     );
   const isDesign = kind === "vers" || kind === "dsgn";
   throw new InputError(
-    `no ${entity.noun} ${matches.length > 0 && that !== undefined ? `${that} ` : ""}matches ${name}`,
+    `no ${kind === "vers" ? "part or design" : entity.noun} ${matches.length > 0 && that !== undefined ? `${that} ` : ""}matches ${name}`,
     matches.length === 0
       ? `Check the spelling, or ${isDesign ? "search the catalogue. A part of another company must be shared with you, and is written COMPANY/NUMBER@REVISION" : `list the ${entity.path}`}.`
       : `These match the name, but do not fit this task:\n${await listChoices(client, entity, matches)}`,

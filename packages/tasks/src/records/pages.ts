@@ -25,8 +25,3 @@ export async function collectPages<T>(
   } while (next !== undefined && items.length < limit);
   return { items, next };
 }
-
-/** The note below a list that its limit has cut short. */
-export function limitNotes({ items, next }: Page<unknown>): readonly string[] {
-  return next === undefined ? [] : [`These are the first ${items.length}. Raise the limit to see more.`];
-}

@@ -65,7 +65,9 @@ async function describeEligibility(client: TaskClient, criteria: Eligibility): P
 
 export const BID_COLUMNS = tableColumns<Found<"bid", Bid> & { readonly currency: string }>((out) => ({
   maker: out.participant("Maker", (it) => it.record.bidder),
-  unitPrice: out.moneyIn((it) => it.currency)("Price per unit", (it) => it.record.quote?.unitPrice),
+  unitPrice: out
+    .moneyIn((it) => it.currency)("Price per unit", (it) => it.record.quote?.unitPrice)
+    .otherwise("Secret"),
   due: out.time("Delivery by", (it) => it.record.quote?.dueAt).wide(),
   status: out.status(BID_STATUSES, (it) => it.record.status),
   currency: out.currency((it) => it.currency),

@@ -1,3 +1,4 @@
+import { quantityText } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import {
   auditList,
@@ -8,7 +9,6 @@ import {
   reinstateProgramme,
   suspendProgramme,
 } from "@touchmark/tasks/internal/certification";
-import { quantityText } from "@touchmark/tasks/internal/forms";
 import { BadgeCheck } from "lucide-preact";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";

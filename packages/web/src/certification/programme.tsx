@@ -1,8 +1,8 @@
 import { ignoreDenial } from "@touchmark/client";
+import { quantityText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { programmes, usedCapacity } from "@touchmark/state";
 import { certifyProgramme, createAudit } from "@touchmark/tasks/certification";
-import { quantityText } from "@touchmark/tasks/internal/forms";
 import type { Describe } from "../declarations/record-view.ts";
 import { ParticipantLink } from "../records/links.tsx";
 import { NamedLink } from "../records/record-link.tsx";

@@ -107,13 +107,14 @@ function filterOf(choices: Choices, value = Object.keys(choices)[0] ?? ANY) {
 
 export function searchOf<Kind extends IdKind, V>(list: List<Kind, V>, query: Query) {
   const [q, statuses] = [query["q"]?.trim() || undefined, list.statuses ?? statusChoices(list)];
+  const sorts = SORTS.filter((it) => it.value !== "status" || Object.keys(statuses).length > 1);
   return {
     q,
     role: filterOf(list.roles ?? { [ANY]: "Yours" }, query["role"] || undefined),
     // A search by name must also find a record that has ended, such as a used-up lot.
     status: filterOf(statuses, query["status"] || (q !== undefined && ANY in statuses ? ANY : undefined)),
-    sort: SORTS.find((it) => it.value === query["sort"])?.value ?? list.sort ?? "newest",
-    sorts: list.source ? [{ value: "newest", label: list.source.order }, ...NAME_SORTS] : SORTS,
+    sort: sorts.find((it) => it.value === query["sort"])?.value ?? list.sort ?? "newest",
+    sorts: list.source ? [{ value: "newest", label: list.source.order }, ...NAME_SORTS] : sorts,
   };
 }
 

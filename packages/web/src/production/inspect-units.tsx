@@ -1,10 +1,9 @@
 /** Records measurements, and compares each with its tolerance while it is typed. */
 
-import { type NamedMeasurement, parseMeasurement } from "@touchmark/client/text";
+import { type NamedMeasurement, parseMeasurement, quantityText } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { type Machine, machines, type Version } from "@touchmark/state";
 import { type Found, findMine, type TaskClient } from "@touchmark/tasks/internal";
-import { quantityText } from "@touchmark/tasks/internal/forms";
 import {
   compareWithTolerances,
   inspectUnits,

@@ -1,9 +1,9 @@
 /** Starts, finishes or ends a job that is open. */
 
+import { quantityText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { designVersions, type Job, lots, machines, materialsOf } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { quantityText } from "@touchmark/tasks/internal/forms";
 import {
   acknowledgeJobRecalls,
   cancelJob,

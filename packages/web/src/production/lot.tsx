@@ -1,9 +1,9 @@
 import { ignoreDenial } from "@touchmark/client";
 import { formatShare } from "@touchmark/client/files";
+import { quantityText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { batches, type Lot, lots } from "@touchmark/state";
 import { namedLots } from "@touchmark/tasks/internal";
-import { quantityText } from "@touchmark/tasks/internal/forms";
 import * as tasks from "@touchmark/tasks/production";
 import { Certificates, Certify } from "../certification/certificate.tsx";
 import type { Describe } from "../declarations/record-view.ts";

@@ -1,7 +1,7 @@
+import { quantityText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { batches, type Lot, lots } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { quantityText } from "@touchmark/tasks/internal/forms";
 import {
   acceptLot,
   cancelLotTransfer,

@@ -1,11 +1,10 @@
 /** Opens a job for an order, with a choice of machine and material. */
 
 import { InputError } from "@touchmark/client";
-import { shortId } from "@touchmark/client/text";
+import { quantityText, shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { kits, type Lot, materialsOf } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
-import { quantityText } from "@touchmark/tasks/internal/forms";
 import {
   createJob,
   materialKindsOf,

@@ -28,7 +28,7 @@ const SHIPMENTS = declaredList(shipmentList);
 /** `of` is the id of a purchase order. */
 export function ShipmentList({ of }: { readonly of: string }) {
   return (
-    <Card>
+    <Card title="Shipments">
       <Read live read={({ api }) => readListing(api, shipments, { of })} inputs={[of]}>
         {({ rows }) => (
           <PagedTable

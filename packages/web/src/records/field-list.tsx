@@ -1,16 +1,10 @@
 /** Shows any record, operation or event from its shape and its JSON form, with names, money and times. */
 
 import { formatShare } from "@touchmark/client/files";
-import { entityOfId, type Units, unitsOf } from "@touchmark/client/text";
+import { entityOfId, quantityText, type Units, unitsOf } from "@touchmark/client/text";
 import { Amount, type FieldShapes, type Json, Nanos, Quantity, type Shape } from "@touchmark/core";
 import { operationName } from "@touchmark/tasks/internal";
-import {
-  fieldLabel,
-  isCryptographic,
-  quantityText,
-  readUnitsOf,
-  spellDurations,
-} from "@touchmark/tasks/internal/forms";
+import { fieldLabel, isCryptographic, readUnitsOf, spellDurations } from "@touchmark/tasks/internal/forms";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Details } from "../ui/details.tsx";
 import { Hex } from "../ui/hex.tsx";

@@ -1,6 +1,6 @@
 /** How the records and quantities of a supply chain appear. */
+import { quantityText } from "@touchmark/client/text";
 import { WARNING_LABELS } from "@touchmark/tasks/internal";
-import { quantityText } from "@touchmark/tasks/internal/forms";
 import type { ChainNode, Movement } from "@touchmark/tasks/internal/production";
 import { Box, Boxes, Building2, Cog, Factory, Layers, Lock, Truck } from "lucide-preact";
 import { recordPath } from "../records/record-link.tsx";

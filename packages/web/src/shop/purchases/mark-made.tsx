@@ -1,6 +1,5 @@
-import { shortId } from "@touchmark/client/text";
+import { quantityText, shortId } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { quantityText } from "@touchmark/tasks/internal/forms";
 import { lotsForPurchase, markPurchaseMade } from "@touchmark/tasks/internal/shop";
 import { useState } from "preact/hooks";
 import { Read } from "../../account/reads.tsx";
