@@ -67,7 +67,8 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     const { proposal } = await story.example(governance.proposeSpending);
     expect(await story.run("inbox --json --as mia")).toContain(proposal);
     expect(await story.run(`governance proposal vote ${proposal} no --as mia`)).toContain("1 against");
-    expect(await story.failure(`governance proposal vote ${proposal} yes --as mia`)).toContain(
+    await story.run(`governance proposal vote ${proposal} no --as sue`);
+    expect(await story.failure(`governance proposal vote ${proposal} yes --as sue`)).toContain(
       "already voted against",
     );
     await suspend("arbiter");

@@ -142,7 +142,7 @@ test("N-120 invalid input is rejected and leaves the genesis file unchanged", as
   const before = readFileSync(file, "utf8");
   const invalid: readonly (readonly [readonly string[], string])[] = [
     [["create", file, "--name", "mint"], "already exists"],
-    [["create", `${file}2`, "--name", "Mint"], "GENESIS_INVALID"],
+    [["create", `${file}2`, "--name", "Mint"], "invalid chain name"],
     [["create", `${file}2`, "--name", "mint", "--currency", "EUR"], "EUR:2"],
     [["create", `${file}2`, "--name", "mint", "--parameter", "quotaOp=5"], "did you mean quotaOps?"],
     [
