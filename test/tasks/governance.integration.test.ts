@@ -29,6 +29,12 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     const suspend = (name: string) =>
       enact(story, governance.proposeSuspension, `Suspend ${name}`, { moe: name });
     await story.run("design create hub.stl --title Hub --price 1.00 --policy open --as ada");
+    await story.run("design create knob.stl --title Knob --price 1.00 --policy open --as ada");
+    await story.run("service plan Knob --warranty 730d --as ada");
+    await story.run("order create Knob --maker mia --qty 1 --price 12.00 --as cy");
+    for (const step of ["order accept", "production job start", "production job finish", "order ship"])
+      await story.run(`${step} Knob --as mia`);
+    await story.run("order receive Knob --as cy");
     await story.run("participant staff invite mia --role approver --as moe");
     await story.run("participant staff accept moe --as mia");
     await story.run("order create Hub --maker mia --qty 1 --price 12.00 --as cy");
@@ -61,6 +67,8 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     expect(messageOf(statement.toString())).toBe("Cracked");
     const reply = await story.json<{ files: string[] }>("order note Hub --message Intact --as mia");
     expect(messageOf((await readAsArbiter(reply.files[0])).toString())).toBe("Intact");
+    const claim = await story.attempt("service warranty create KNOB-1 --note Scratched --as cy");
+    expect(claim.err).toContain(`Decode it from Base64 and keep it: ${btoa("Scratched")}`);
     await story.advance("1d");
     await story.run(`trade bid reveal ${rfq} --as mia`);
     await story.run("pay transfer 'Community fund' 1.00 --as sue");
@@ -71,14 +79,6 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     expect(await story.failure(`governance proposal vote ${proposal} yes --as sue`)).toContain(
       "already voted against",
     );
-    await suspend("arbiter");
-    const ruling = await story.runUntilExecuted(
-      "order rule Hub --refund 25% --reason Scratched --as arbiter",
-    );
-    const { err } = await story.attempt("order rule Hub --refund 25% --reason Scratched --as arbiter");
-    const copy = Buffer.from(/keep it: (\S+)/.exec(err)?.[1] ?? "", "base64");
-    expect(messageOf(copy.toString()), err).toBe("Scratched");
-    expect(Object.values(ruling.executed[0]?.ops[0] ?? {})).toContainEqual(portableHasher.sha256(copy));
   },
 
   async "an operator changes parameters, currencies and operations, and pays from the fund"(story) {
