@@ -85,7 +85,9 @@ test("N-145 genesis new creates a private secret file unless the chain is public
   expect(statSync(at("one.secret")).mode & 0o777).toBe(0o600);
   expect(created.out).toContain(`--ledger-secret ${at("one.secret")}`);
   expect(created.out + readFileSync(at("one.json"), "utf8")).not.toContain(secret.trim());
-  await create("two.json", "--public");
+  expect((await create("two.json", "--name", "m3")).err).toContain("Use 3 to 32 lowercase letters");
+  const second = await create("two.json", "--public", "--domains", "finance", "--domains", "channels");
+  expect(second.out).toMatch(/Optional domains: (?=.*finance)(?=.*channels)/);
   expect([await isPublic("one.json"), await isPublic("two.json")]).toEqual([false, true]);
   expect(existsSync(at("two.secret"))).toBe(false);
   rmSync(at("one.json"));
@@ -140,7 +142,7 @@ test("N-120 invalid input is rejected and leaves the genesis file unchanged", as
   const before = readFileSync(file, "utf8");
   const invalid: readonly (readonly [readonly string[], string])[] = [
     [["create", file, "--name", "mint"], "already exists"],
-    [["create", `${file}2`, "--name", "Mint"], "GENESIS_INVALID"],
+    [["create", `${file}2`, "--name", "Mint"], "invalid chain name"],
     [["create", `${file}2`, "--name", "mint", "--currency", "EUR"], "EUR:2"],
     [["create", `${file}2`, "--name", "mint", "--parameter", "quotaOp=5"], "did you mean quotaOps?"],
     [
