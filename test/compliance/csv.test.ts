@@ -125,7 +125,6 @@ test("every command that lists or prints a table accepts --csv", () => {
     "load/report.ts",
     "session/invocation.ts",
     "setup/review.ts",
-    "trade/order-parts.ts",
   ]);
 });
 

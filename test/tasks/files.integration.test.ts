@@ -150,7 +150,7 @@ taskStories("files", {
     await story.run("design licence grant Falcon --to mia --qty 1 --as ada");
     const { out, err } = await story.attempt("design show Falcon --as mia");
     expect(out).not.toMatch(/Stealth|hub/);
-    await story.failure(`${/file download file1\w+/.exec(err)} --as mia`);
+    await story.failure(`file ${/download file1\w+/.exec(err)} --as mia`);
     await story.run("production agent --until-idle --as ada");
     expect(await story.run("design show Falcon --as mia")).toContain("Confidential title: Stealth");
   },

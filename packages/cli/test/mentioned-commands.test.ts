@@ -28,9 +28,11 @@ test("every command that a guide, an error or a help text mentions exists", () =
   const unknown = texts.flatMap(([path, text]) =>
     [...text.matchAll(/(?:^|`|pnpm |\$ )touchmark((?: [a-z][a-z-]*(?![\w.=]))+)/gm)]
       .map(([, words = ""]) => words.trim())
-      // These nouns belong to the example modules, and the other words are labels in signed or stored data.
+      // These nouns belong to the examples, and the other words are labels in signed or stored data.
       .filter(
-        (it) => !/^(?:chain (?:op )?(?:loan|tool)|key$|write buffer)/.test(it) && !exists(it.split(" ")),
+        (it) =>
+          !/^(?:chain (?:op )?(?:loan|tool)|production mould|key$|write buffer)/.test(it) &&
+          !exists(it.split(" ")),
       )
       .map((it) => `${path}: ${it}`),
   );

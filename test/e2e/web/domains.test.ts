@@ -33,7 +33,7 @@ test("a factory network offers the shop only after a vote, which needs no restar
     ],
     [
       () => fromServer("openapi.json"),
-      ["/v1/tasks/shop/", "/records/rate-cards", "shop.make"],
+      ["/v1/tasks/shop/", "/records/rate-cards", "/v1/reads/shop/"],
       ['"coreTerm"'],
     ],
   ] as const;

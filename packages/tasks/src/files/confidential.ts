@@ -78,7 +78,7 @@ export async function confidentialValues(
   return await readConfidential(client, file).catch((error: unknown) => {
     if (!(error instanceof InputError)) return ignoreDenial(error);
     client.warn(
-      `Confidential content is not shown: ${error.message}. To request its key, run \`touchmark file download ${shortId("file", file)}\`.`,
+      `Confidential content is not shown: ${error.message}. To request its key, download ${shortId("file", file)}.`,
     );
     return undefined;
   });

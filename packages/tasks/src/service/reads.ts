@@ -120,7 +120,7 @@ export const listDueServices = read({
       ? await client.api.call(getFleetMaintenance, { owner: await client.me() })
       : await client.api.call(getUnitMaintenance, { id: unit }),
   isProven: false,
-  proofNote: "`touchmark service meter show UNIT` verifies a unit's totals.",
+  proofNote: "Show a unit's meters to verify its totals.",
   output: (out) => ({
     items: out.table(
       "Limits",

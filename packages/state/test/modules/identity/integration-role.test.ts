@@ -26,7 +26,7 @@ const DENIED = {
   design:
     "accept addRepresentation appeal approveRemix assign claim confirm contest offer register reprice rescind resolve revise",
   evidence: "deposit submit",
-  file: "rekey replace restrict rule setFee",
+  file: "registerEvidence rekey replace restrict rule setFee",
   gtin: "deauthorize",
   kit: "publish reprice retire",
   licence: "grantRemanufacture",
