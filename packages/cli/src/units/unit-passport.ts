@@ -1,10 +1,29 @@
 /** N-123: the commands that check a unit. They need no key, only the id on the unit's label. */
 
 import { ignoreDenial } from "@touchmark/client";
-import { type Authenticity, type AuthenticitySubject, formerPartName, NodePassportSource, parseSubject, readPassport, readUnitLinks, unlessRestricted, verifyAuthenticity } from "@touchmark/client/light";
+import {
+  type Authenticity,
+  type AuthenticitySubject,
+  formerPartName,
+  NodePassportSource,
+  parseSubject,
+  readPassport,
+  readUnitLinks,
+  unlessRestricted,
+  verifyAuthenticity,
+} from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, toJson } from "@touchmark/core";
-import { batches, designVersions, type PublicUnit, publicUnits, type Unit, unitDetails, type UnitDetails, units } from "@touchmark/state";
+import {
+  batches,
+  designVersions,
+  type PublicUnit,
+  publicUnits,
+  type Unit,
+  type UnitDetails,
+  unitDetails,
+  units,
+} from "@touchmark/state";
 import {
   describeQuality,
   readUnitUsage,

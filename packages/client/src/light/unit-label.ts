@@ -1,12 +1,12 @@
 /** A unit's printable label. The passport and `touchmark unit label` both make it here. */
 import { type Id, idToText } from "@touchmark/core";
+import type { PublicUnit, Version } from "@touchmark/state";
 import { encode } from "uqr";
 import { UNLISTED_PART_TITLE } from "../files/catalogue/metadata.ts";
 import { partLabel } from "../text/part-label.ts";
 import { shortId } from "../text/short-id.ts";
 import { type PassportSubject, subjectToText } from "./authenticity.ts";
 import type { PassportDesign, Product } from "./passport-product.ts";
-import type { PublicUnit, Version } from "@touchmark/state";
 
 export interface UnitLabel {
   /** The address in the QR code. See `passportUrl`. */

@@ -29,8 +29,16 @@ export async function findOwnLots(client: TaskClient, where: (lot: Lot) => boole
 }
 
 /** What a job has reserved or, without a job, what is free. A batch number means all the caller's lots of it. */
-async function availableOf(client: TaskClient, { id, isByName }: Wanted<"lot">, lot: Lot, job?: Job): Promise<LotQuantities> {
-  const ofBatch = isByName && lot.batch ? await findOwnLots(client, (it) => it.status === "OPEN" && isSameBatch(it, lot)) : [];
+async function availableOf(
+  client: TaskClient,
+  { id, isByName }: Wanted<"lot">,
+  lot: Lot,
+  job?: Job,
+): Promise<LotQuantities> {
+  const ofBatch =
+    isByName && lot.batch
+      ? await findOwnLots(client, (it) => it.status === "OPEN" && isSameBatch(it, lot))
+      : [];
   return (ofBatch.length > 1 ? ofBatch : [{ id, record: lot }]).flatMap((own) => {
     const free = Quantity.of(own.record.left - own.record.reserved);
     const quantity = job ? job.lots.find((it) => equalBytes(it.lot, own.id))?.reserved : free;
@@ -39,7 +47,11 @@ async function availableOf(client: TaskClient, { id, isByName }: Wanted<"lot">, 
 }
 
 /** Takes from the oldest lot first. */
-export async function takeWanted(client: TaskClient, wanted: Wanted<"lot">, job?: Job): Promise<LotQuantities> {
+export async function takeWanted(
+  client: TaskClient,
+  wanted: Wanted<"lot">,
+  job?: Job,
+): Promise<LotQuantities> {
   const lot = await client.require(lots, wanted.id);
   const available = await availableOf(client, wanted, lot, job);
   const last = available.at(-1);

@@ -1,5 +1,12 @@
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { creditNotes, isPurchaseOpen, type PurchaseOrder, purchaseOrders, type Shipment, shipments } from "@touchmark/state";
+import {
+  creditNotes,
+  isPurchaseOpen,
+  type PurchaseOrder,
+  purchaseOrders,
+  type Shipment,
+  shipments,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { entityList } from "../reads/entity-list.ts";
 import type { Badge, Badges } from "../reads/output.ts";
@@ -7,8 +14,8 @@ import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
 import { resolvePreferred } from "../records/names.ts";
-import { ADJUSTMENT_TITLES, readCreditPage } from "./credit-page.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { ADJUSTMENT_TITLES, readCreditPage } from "./credit-page.ts";
 import { findPackage, type Packing } from "./differences.ts";
 import { describeContent } from "./packing.ts";
 import { formatUnitPrice } from "./prices.ts";

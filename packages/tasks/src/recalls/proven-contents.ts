@@ -1,6 +1,15 @@
 /** Checks a trace against proven records, so that a node cannot add unrelated goods to a recall. */
 import { equalBytes, type Id, type IdKind, idFromText, idToText, isRejection } from "@touchmark/core";
-import { foundStock, hiddenParts, jobs, type Keyspace, lots, publicUnits, shipments, unitDetails } from "@touchmark/state";
+import {
+  foundStock,
+  hiddenParts,
+  jobs,
+  type Keyspace,
+  lots,
+  publicUnits,
+  shipments,
+  unitDetails,
+} from "@touchmark/state";
 import type { SupplyChain } from "../production/supply-chain.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";

@@ -1,11 +1,11 @@
 /** What every page and command shows beside a design, lot or unit that is recalled or has lost a certificate. */
 import { listWarnings, WARNING_RECORDS_MAX, type Warning } from "@touchmark/api";
 import { type Api, withinRateLimit } from "@touchmark/client";
+import { UNCONFIRMED_RETURN } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { idFromText, idToText, isRejection } from "@touchmark/core";
-import { type Order, recallCounts, publicLots } from "@touchmark/state";
+import { type Order, publicLots, recallCounts } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
-import { UNCONFIRMED_RETURN } from "@touchmark/client/light";
 
 export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   recalled: "Recalled",
@@ -71,7 +71,10 @@ export async function checkedWarningLines(
     return isRejection(id) ? [] : [{ kind: "lot", id } as const];
   });
   const unreported = subjects.filter((it) => !reported.has(idToText("lot", it.id)));
-  const records = await client.getMany(publicLots, subjects.map((it) => it.id));
+  const records = await client.getMany(
+    publicLots,
+    subjects.map((it) => it.id),
+  );
   const counts = await client.getMany(recallCounts, unreported);
   const hidden = unreported.filter((_, at) => (counts[at]?.open ?? 0) > 0 || counts[at]?.isPending);
   return [

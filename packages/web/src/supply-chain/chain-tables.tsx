@@ -57,7 +57,11 @@ const DELIVERY_COLUMNS: readonly Column<Delivery>[] = [
   { header: "Customer", cell: (it) => <NodeLink node={it.customer} /> },
   { header: "Product", wideOnly: true, cell: (it) => <bdi>{it.goods.product}</bdi> },
   { header: "Goods", cell: (it) => <NodeLink node={it.goods} /> },
-  { header: "Shipment", wideOnly: true, cell: (it) => it.goods.record?.delivery?.reference ?? <NodeLink node={it.shipment} /> },
+  {
+    header: "Shipment",
+    wideOnly: true,
+    cell: (it) => it.goods.record?.delivery?.reference ?? <NodeLink node={it.shipment} />,
+  },
 ];
 
 export function DeliveryTable(props: Pick<ChainTableProps<Delivery>, "chain" | "rows">) {

@@ -48,6 +48,11 @@ export const PRODUCTION_INBOX: InboxStages = {
     await inbox.apply("job", jobs, { party, roles: ["maker"], statuses: ["OPEN", "RUNNING"] }, jobEntries);
     await inbox.apply("lot", lots, { party, roles: ["offer"] }, lotEntries);
     await inbox.apply("mach", machines, { party, roles: ["offer"] }, machineEntries);
-    await inbox.apply("lot", lots, { party, roles: ["markedOwner"], statuses: ["QUARANTINED"] }, failureEntries);
+    await inbox.apply(
+      "lot",
+      lots,
+      { party, roles: ["markedOwner"], statuses: ["QUARANTINED"] },
+      failureEntries,
+    );
   },
 };

@@ -1,5 +1,18 @@
 import { type Id, idToText } from "@touchmark/core";
-import { batches, isEvent, jobs, type Lot, lotProducers, lots, machines, type Named, participants, programmes, recallCounts, type StateView } from "@touchmark/state";
+import {
+  batches,
+  isEvent,
+  jobs,
+  type Lot,
+  lotProducers,
+  lots,
+  machines,
+  type Named,
+  participants,
+  programmes,
+  recallCounts,
+  type StateView,
+} from "@touchmark/state";
 import { eventRows } from "../../indexer/event-rule.ts";
 import { accountText } from "../../indexer/ids.ts";
 import { type Listing, orderParties, type RowRule, rowRule } from "../../indexer/row-rule.ts";

@@ -156,7 +156,8 @@ function setLimits(ctx: OracleContext, scope: string, limits: Scope["limits"]): 
 }
 
 /** The events that the oracle predicts. */
-const MODELLED_EVENTS = /^(?:pay|currency|lot|programme|reward|fund)\.(?!gtin|inspected|decided|resolved|counted|writeOffReversed)/;
+const MODELLED_EVENTS =
+  /^(?:pay|currency|lot|programme|reward|fund)\.(?!gtin|inspected|decided|resolved|counted|writeOffReversed)/;
 
 /**
  * A slow, independent model of money, lots, capacity, quotas and timer order that shares no logic with the

@@ -4,7 +4,16 @@ import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { designVersions, partMappings } from "../../../records/designs.ts";
 import { acct } from "../../../records/identity.ts";
-import { batches, batchNumber, foundStock, type Lot, lotId, lots, portionFields, writeOffs } from "../../../records/materials.ts";
+import {
+  batches,
+  batchNumber,
+  foundStock,
+  type Lot,
+  lotId,
+  lots,
+  portionFields,
+  writeOffs,
+} from "../../../records/materials.ts";
 import { named } from "../../../store/visibility.ts";
 import { inheritDeviation } from "../../bills/strict-output.ts";
 import { authorOf, correctionFields, lotRestored } from "../../lot-lifecycle/corrections.ts";
