@@ -281,7 +281,7 @@ export class World {
       "shipment receive DN-SHIM --as mia",
       "purchase credit create DN-SHIM --goods SHIM=1 --reference CN-SHIM --reason Bent --as sue",
     ])
-      await this.devnet.run(line);
+      await this.devnet.attempt(`${line} --yes`);
   }
 
   /** Mia borrows against a second order like the demo's. Its cancellation leaves an invoice against her. */

@@ -270,8 +270,9 @@ const lot = tuple({
 export type Lot = ValueOf<typeof lot>;
 
 /** QU-3: whether the labels of goods that have left the lot could show its marks, and so a decision about the rest. */
-export function sharesLabels({ left, registered, positions, batch, parents }: Lot): boolean {
-  return left < registered && (positions !== undefined || (batch !== undefined && parents.length === 0));
+export function sharesLabels(it: Lot): boolean {
+  const isFirstOfBatch = it.batch !== undefined && it.parents.length === 0;
+  return it.left < it.registered && (it.positions !== undefined || isFirstOfBatch);
 }
 
 /** U-21: the summary of a lot and its ancestors that an open passport shows. A programme would name the supplier. */

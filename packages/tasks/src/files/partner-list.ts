@@ -181,7 +181,7 @@ export class PartnerList {
     return this.byName.get(tidyName(name).toLowerCase()) ?? this.get(this.referenceOf(name));
   }
 
-  require(name: string): Partner {
+  resolve(name: string): Partner {
     const found = this.find(name);
     if (found !== undefined) return found;
     throw new InputError(
@@ -193,7 +193,7 @@ export class PartnerList {
 
   /** A new partner is stored by the operations of `changes`. */
   findOrAdd(name: string): Partner {
-    if (NUMBERED.test(name)) return this.require(name);
+    if (NUMBERED.test(name)) return this.resolve(name);
     return (
       this.find(name) ??
       this.change({ reference: this.referenceOf(name), number: this.byReference.size + 1, name, contact: "" })
@@ -229,7 +229,7 @@ export class PartnerList {
 
   /** The operation that gives the key to the caller, and to `people` or else its colleagues. */
   async sharing(people?: readonly Id<"acct">[]) {
-    const [{ client }, listKey] = [this, this.requireKey()];
+    const [client, listKey] = [this.client, this.requireKey()];
     const [company, fingerprint] = [await client.me(), derive(listKey, "fingerprint")];
     const binding = { chainId: client.chainId, registrant: company, digest: fingerprint };
     const found: Uint8Array[] = [await client.publicKey()];

@@ -119,17 +119,25 @@ export const setBill = task({
           `the bill has ${lines.length} lines, and the limit is ${BILL_LINES_MAX}`,
           "Group some parts into a subassembly.",
         );
-      if (input.laterRevisions)
-        for (const [at, line] of lines.entries())
-          if (await namesOwnPart(client, line)) lines[at] = { ...line, acceptsRevisions: true };
       if (lines.length === 0) await client.confirm({ title: "Remove every line of the bill", lines: [] });
-      return op("part.setBill", { version: input.part, lines });
+      const stored = input.laterRevisions ? await withLaterRevisions(client, lines) : lines;
+      return op("part.setBill", { version: input.part, lines: stored });
     }),
   report: ({ input, shown }) => ({
     message: `Set the bill of ${shown.part}.`,
     next: [suggest("part.bill.show", idToText("vers", input.part))],
   }),
 });
+
+async function withLaterRevisions(
+  client: TaskClient,
+  lines: readonly BillLine[],
+): Promise<readonly BillLine[]> {
+  const changed: BillLine[] = [];
+  for (const it of lines)
+    changed.push((await namesOwnPart(client, it)) ? { ...it, acceptsRevisions: true } : it);
+  return changed;
+}
 
 export interface BillRow {
   readonly line: number;

@@ -1,6 +1,6 @@
 /** PT-3, PT-4: connects a company's parts with its customers and suppliers. */
 import { InputError, op } from "@touchmark/client";
-import { type Digest, type Id } from "@touchmark/core";
+import type { Digest, Id } from "@touchmark/core";
 import { PART_NUMBER_BYTES_MAX, PARTS_PER_OPERATION_MAX, type PartSource } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { partField } from "../fields/version.ts";

@@ -1,7 +1,7 @@
 /** Incoming inspections, and decisions about failed lots. */
 
 import { InputError, op } from "@touchmark/client";
-import { openRecallsOn } from "@touchmark/client/light";
+import { type OpenRecall, openRecallsOn } from "@touchmark/client/light";
 import { quantityIn } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
 import {
@@ -46,7 +46,7 @@ const reportField = field
 
 /** As many as one operation can name. */
 async function unresolvedFailures(client: Reader, id: Id<"lot">) {
-  const found = [];
+  const found: OpenRecall[] = [];
   for await (const it of openRecallsOn(client.get.bind(client), { kind: "lot", id }))
     if (it.record.cause === "failure" && !isResolved(it.decision)) found.push(it);
   return found.slice(0, INHERITED_MARKS_MAX);

@@ -1,4 +1,5 @@
 /** The lines of receipts and credit notes with their prices, for confirmations, pages and exports. */
+import { InputError } from "@touchmark/client";
 import { type CurrencyFormat, formatMeasurement, formatMoney } from "@touchmark/client/text";
 import { type Id, Quantity } from "@touchmark/core";
 import {
@@ -61,7 +62,8 @@ export async function creditSummary(
   const { order } = await client.require(shipments, shipment);
   if (order === undefined) return [];
   // A node must not be able to hide the cost by denying this read.
-  const charge = await client.require(receiptCharges, shipment);
+  const charge = await client.get(receiptCharges, shipment);
+  if (charge === undefined) throw new InputError("the shipment has not been received", "", "WRONG_STATUS");
   const { lines, amount } = creditFor(charge, items);
   const { rows, total, currency } = await readChargedLines(client, { ...charge, lines }, amount);
   return [

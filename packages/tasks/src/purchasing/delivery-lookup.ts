@@ -63,7 +63,7 @@ export async function deliveryRows(
 ) {
   if (deliveries.length === 0) return [];
   const partners = await PartnerList.read(client);
-  const rows = [];
+  const rows: DeliveryRow[] = [];
   for (const { partner, token, note } of deliveries) {
     const customer = {
       partner,
@@ -80,7 +80,14 @@ export async function deliveryRows(
   }
   return rows;
 }
-export type DeliveryRow = Awaited<ReturnType<typeof deliveryRows>>[number];
+
+type NamedItem = Awaited<ReturnType<typeof nameItem>>;
+
+export interface DeliveryRow extends NamedItem, Pick<OutsideDelivery, "partner" | "note"> {
+  readonly customer: string;
+  readonly contact: string | undefined;
+  readonly link: string;
+}
 
 /** OP-4: goods that were offered to a member stay in the list, because the member may not have accepted them. */
 export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">) {

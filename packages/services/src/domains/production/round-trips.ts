@@ -55,7 +55,12 @@ class RoundTripSearch {
         if (!record.startsWith("job1") && height < (arrivals.get(record) ?? height)) continue;
         if (row["partner"] === trade["company"] && trades.some((it) => it === row["kind"]))
           this.found.add(record);
-        if (row["partner"] !== "" || next === "" || height >= (arrivals.get(next) ?? Infinity)) continue;
+        if (
+          row["partner"] !== "" ||
+          next === "" ||
+          height >= (arrivals.get(next) ?? Number.POSITIVE_INFINITY)
+        )
+          continue;
         arrivals.set(next, height);
         queue.add(next);
       }

@@ -6,7 +6,7 @@ import { partsModule } from "./module.ts";
 export const partsDomain = domain({
   name: "parts",
   isOptional: false,
-  dependsOn: ["designs", "identity"],
+  dependsOn: ["designs", "identity", "payments"],
   modules: [partsModule],
   manifests: [partsManifest, billsManifest],
   parameters: {},

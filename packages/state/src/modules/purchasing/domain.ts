@@ -7,7 +7,7 @@ import { purchasingManifest } from "./records.ts";
 export const purchasingDomain = domain({
   name: "purchasing",
   isOptional: false,
-  dependsOn: ["files", "identity", "invoices", "payments", "production"],
+  dependsOn: ["designs", "files", "identity", "invoices", "payments", "production"],
   modules: [purchasingModule],
   manifests: [creditsManifest, partnersManifest, purchasingManifest],
   parameters: {},

@@ -311,8 +311,8 @@ export function isDespatchReversible({ handovers, reversal, until }: Shipment, n
 }
 
 /** CO-17: a reversal must not shorten the time in which the logger can be read. */
-export function acceptsReadings(shipment: Shipment, now: Nanos): boolean {
-  return shipment.endedAt === undefined || (shipment.reversal === "DONE" && now <= takeBackTime(shipment));
+export function acceptsReadings(record: Shipment, now: Nanos): boolean {
+  return record.endedAt === undefined || (record.reversal === "DONE" && now <= takeBackTime(record));
 }
 
 export function shipmentParties({ sender, receiver, handovers }: Shipment): readonly Id<"acct">[] {

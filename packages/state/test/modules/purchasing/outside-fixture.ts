@@ -38,7 +38,7 @@ export class OutsideFixture extends PurchasingFixture {
     return { kind: "delivery.takeBack", items: [{ lot, quantity, positions }], reason: "Wrong size" };
   }
 
-  stock(id: Id<"lot">) {
+  lotRecord(id: Id<"lot">) {
     return must(this.ledger.view.get(lots, id), "the lot");
   }
 

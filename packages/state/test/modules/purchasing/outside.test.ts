@@ -25,7 +25,7 @@ test("OP-1 OP-2 a partner belongs to one company's list, which has one key", () 
 
 test("OP-3 a piece that was delivered outside cannot also be sold to a member, or delivered again", () => {
   const lot = it.delivered(10);
-  expect([it.stock(it.pieces).left, it.stock(lot).left]).toEqual([990, 0]);
+  expect([it.lotRecord(it.pieces).left, it.lotRecord(lot).left]).toEqual([990, 0]);
   expect(it.trySend("Mia", it.despatchOp(it.portion(1, it.pieces, FIRST)))).toBe("PIECES_MISMATCH");
   expect(it.trySend("Mia", it.despatchOp(it.portion(1, lot), { order: it.confirmed() }))).toBe(
     "WRONG_STATUS",
@@ -69,7 +69,7 @@ test("OP-5 OP-6 only the sender takes goods back or offers them, and each piece 
 
 test("OP-5 a fictitious return shows on the first link and to the next customer, even after a merge", () => {
   const back = idIn(it.send("Mia", it.backOp(it.delivered(10), 10)), "delivery.reduced", "lot", "into");
-  expect(it.stock(back)).toMatchObject({ status: "QUARANTINED", transferred: true });
+  expect(it.lotRecord(back)).toMatchObject({ status: "QUARANTINED", transferred: true });
   it.mustSend("Mia", { kind: "lot.release", lot: back });
   const lot = idIn(
     it.send("Mia", { kind: "lot.merge", lots: [it.pieces, back], digest: digestOf("mix") }),
@@ -92,7 +92,7 @@ test("OP-7 a recall and its withdrawal reach the earlier and later deliveries of
   const marks = (ids: readonly Id<"lot">[]) => {
     // Another block lets the timer spread the marks.
     it.mustSend("Mia", ADD_PARTNER);
-    return ids.map((id) => countsOf(it.ledger.view, { kind: "lot", id }).open);
+    return ids.map((each) => countsOf(it.ledger.view, { kind: "lot", id: each }).open);
   };
   const others = [receive("Bolt", "A7"), receive("Acme", "A8"), receive("Acme", "")];
   const [earlier, id] = [receive("Acme", "A7"), receive("Acme", "A7")];

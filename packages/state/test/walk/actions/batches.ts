@@ -207,7 +207,7 @@ function amend(world: World): WalkAction | undefined {
   });
 }
 
-function count(world: World): WalkAction | undefined {
+function countStock(world: World): WalkAction | undefined {
   const found = world.pickLikely(lots, (it) => it.status === "OPEN" || it.lost > 0);
   if (found === undefined) return undefined;
   const [lot, { owner, left, lost }] = found;
@@ -220,7 +220,7 @@ function count(world: World): WalkAction | undefined {
 
 function restore(world: World): WalkAction | undefined {
   const found = world.pickMatching(lots, (it) => it.lost > 0);
-  if (found === undefined) return count(world);
+  if (found === undefined) return countStock(world);
   const [lot, { owner, lost }] = found;
   return world.by(owner, { kind: "lot.restore", lot, reason: "Mistake", quantity: world.quantityNear(lost) });
 }
@@ -278,7 +278,7 @@ function convert(world: World): WalkAction | undefined {
 export const batchActions: ActionTable<BatchOperation> = {
   "lot.import": [2, importStock],
   "lot.restore": [1, restore],
-  "lot.count": [1, count],
+  "lot.count": [1, countStock],
   "batch.declare": [2, declare],
   "job.produceBatch": [3, produce],
   "batch.reverse": [2, reverse],

@@ -5,7 +5,7 @@ import type { Context } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
 import { type BillLines, bills } from "../../../records/bills.ts";
 import { mappedPart, ownerOfVersion } from "../../../records/designs.ts";
-import { type Job, type LotQuantities } from "../../../records/fabrication.ts";
+import type { Job, LotQuantities } from "../../../records/fabrication.ts";
 import { lots } from "../../../records/materials.ts";
 import { acceptedBy, findImbalance, type Supply, suppliedBy } from "../../bills/matching.ts";
 import { linesFor } from "../../bills/revisions.ts";

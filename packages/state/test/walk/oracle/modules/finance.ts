@@ -325,9 +325,9 @@ function deduct(execution: Execution, id: string, credit: bigint): bigint {
   const due = () => sum(parts.map((it) => receivableOf(ctx, it).unpaid)) - pooled;
   let rest = credit;
   for (const part of parts) {
-    const { holder, pledge, offer, unpaid, amount } = receivableOf(ctx, part);
+    const { holder, pledge, offer: offered, unpaid, amount } = receivableOf(ctx, part);
     const cut = min(min(rest, unpaid), due());
-    if (cut === 0n || holder !== ctx.acting || pledge !== undefined || (offer?.until ?? -1n) >= ctx.now)
+    if (cut === 0n || holder !== ctx.acting || pledge !== undefined || (offered?.until ?? -1n) >= ctx.now)
       continue;
     chargeInterest(ctx, id);
     setReceivable(ctx, part, {
