@@ -6,7 +6,7 @@ import { describeCustodyImpact } from "../files/custodians.ts";
 import { type Badges, partsIn } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
-import { type Found } from "../records/names.ts";
+import type { Found } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { activationOutlook } from "./activation.ts";
