@@ -236,6 +236,27 @@ test("reversing a whole write-off declares it an error", () => {
   expect(repository.values("eventID", "EQ_errorReason=did_not_occur")).toEqual([events[0]?.["eventID"]]);
 });
 
+test("each lowering of a receipt declares the previous quantity an error, and a return does not", () => {
+  const repository = new TestRepository();
+  const items = [
+    { goods: { kind: "lot", id: lot }, quantity: 9, unit: "pcs", receipt: { accepted: 9, lot } },
+  ];
+  vi.spyOn(repository.facts, "shipment").mockReturnValue({ reference: "DN-1", ssccs: [], items } as never);
+  const subject = { shipment: id("ship", 1), sender: bob, receiver: mia };
+  repository.emit(
+    { kind: "shipment.received", ...subject },
+    { kind: "shipment.adjusted", ...subject, purpose: "lower", received: [7] },
+    { kind: "shipment.adjusted", ...subject, purpose: "lower", received: [4] },
+    { kind: "shipment.adjusted", ...subject, purpose: "return", received: [4] },
+  );
+  expect(repository.values("quantityList", "EQ_errorReason=incorrect_data")).toMatchObject([
+    [{ quantity: 9 }],
+    [{ quantity: 7 }],
+  ]);
+  expect(repository.values("quantityList").at(-1)).toMatchObject([{ quantity: 4 }]);
+  expect(validateEpcisDocument(JSON.parse(documentOf(repository.find())))).toEqual([]);
+});
+
 test("an unreadable packing list delays no other, and is retried a limited number of times", async () => {
   const { packing } = new TestRepository();
   const client = { require: vi.fn().mockRejectedValue(new Error("unavailable")), checkAborted: vi.fn() };

@@ -107,6 +107,7 @@ export async function acknowledgeReceivedLots(
   accepted: readonly Id<"lot">[],
   isAcknowledged: boolean,
   retry: Suggestion,
+  isReturn = false,
 ): Promise<readonly (number | undefined)[]> {
   const counts = await client.getMany(
     recallCounts,
@@ -116,8 +117,8 @@ export async function acknowledgeReceivedLots(
     const marks = counts[at];
     // QU-6: unlike a job, a receiver also acknowledges resolved failures.
     const code = refusalOfMarks(marks && { ...marks, resolved: undefined }, undefined);
-    // The ledger refuses a blocked or pending lot with or without an acknowledgement.
-    if (isAcknowledged || code !== "LOT_RECALLED") continue;
+    // The ledger refuses a pending lot in any case, and a blocked lot unless it is a return (RT-1).
+    if (isAcknowledged || !(code === "LOT_RECALLED" || (code === "LOT_BLOCKED" && isReturn))) continue;
     throw new InputError(
       await describe(client, { lot, code }),
       "Reject these goods, or repeat the request and acknowledge the warnings.",

@@ -32,7 +32,7 @@ export async function namedGoods(client: TaskClient, shipment: Shipment, texts: 
   });
 }
 
-/** Lots in quarantine come first, because they are the likely subject of a return. */
+/** Blocked and quarantined lots come first, because they are the likely subject of a return. */
 function stockFrom(own: readonly Stock[], delivered: Id<"lot">): readonly Stock[] {
   const known = new Set([bytesToKey(delivered)]);
   for (let size = 0; size < known.size; ) {
@@ -41,7 +41,7 @@ function stockFrom(own: readonly Stock[], delivered: Id<"lot">): readonly Stock[
       if (record.parents.length > 0 && record.parents.every((it) => known.has(bytesToKey(it))))
         known.add(bytesToKey(id));
   }
-  return ["QUARANTINED", "OPEN"].flatMap((status) =>
+  return ["BLOCKED", "QUARANTINED", "OPEN"].flatMap((status) =>
     own.filter((it) => known.has(bytesToKey(it.id)) && it.record.status === status),
   );
 }

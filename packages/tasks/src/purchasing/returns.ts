@@ -92,7 +92,7 @@ export const returnGoods = task({
   operations: ["shipment.adjust"],
   title: "Return goods",
   summary: "Send received goods back to their supplier, for a credit note",
-  details: "Lots in quarantine are taken first. Returned lots arrive in the supplier's quarantine.",
+  details: "Blocked and quarantined lots are taken first. Returned lots arrive in the supplier's quarantine.",
   examples: ['DN-5 --goods BUSH=10 --reference RMA-1 --reason "Out of round" --replace --as mia'],
   input: RETURN_FIELDS,
   async execute(client, input, run) {
@@ -112,8 +112,12 @@ export const correctReceipt = task({
   examples: ['DN-5 --goods BUSH=5 --reference FIX-1 --reason "Miscounted" --as mia'],
   input: {
     ...RETURN_FIELDS,
-    shipment: deliveryField((it, { isMe }) => isMe(it.receiver) || (isMe(it.sender) && hasDifferences(it))),
+    shipment: deliveryField(
+      (it, { isMe }) =>
+        isMe(it.receiver) || (isMe(it.sender) && it.adjusts === undefined && hasDifferences(it)),
+    ),
   },
+  corrects: ["shipment.received"],
   async execute(client, input, run) {
     const receipt = await run.submitOnly(async () => {
       const { sender } = await client.require(shipments, input.shipment);

@@ -13,9 +13,10 @@ import {
 } from "@touchmark/core";
 import {
   acceptsReadings,
+  addedAmount,
   isDespatchReversible,
+  isGoingBack,
   isSscc,
-  lineAmount,
   loggerReadingFields,
   purchaseOrders,
   type ReceiptDifference,
@@ -202,9 +203,9 @@ async function paymentLines(
   const { lines, payment, currency } = await client.require(purchaseOrders, id);
   if (payment.kind === "outside") return [];
   let amount = 0;
-  for (const [line, { price, received }] of lines.entries()) {
+  for (const [line, { price, received, returned = 0 }] of lines.entries()) {
     const added = accepted.reduce((sum, it, at) => sum + (items[at]?.line === line ? it : 0), 0);
-    amount += lineAmount(price, received + added) - lineAmount(price, received);
+    amount += addedAmount(price, received + returned, added);
   }
   return [
     await moneyLine(client, payment.kind === "receipt" ? "You pay" : "You are invoiced", amount, currency),
@@ -215,14 +216,15 @@ async function paymentLines(
 async function acknowledgeItems(
   client: TaskClient,
   { shipment, acknowledgeWarnings }: Values<typeof RECEIPT_FIELDS>,
-  { items }: Shipment,
+  record: Shipment,
   accepted: readonly number[],
 ): Promise<readonly (number | undefined)[]> {
+  const { items } = record;
   const retry = suggest("shipment.receive", idToText("ship", shipment));
   const lots = items.flatMap(({ goods }, at) =>
     goods.kind === "lot" && accepted[at] !== 0 ? [goods.id] : [],
   );
-  const ofLots = await acknowledgeReceivedLots(client, lots, acknowledgeWarnings, retry);
+  const ofLots = await acknowledgeReceivedLots(client, lots, acknowledgeWarnings, retry, isGoingBack(record));
   const marks: (number | undefined)[] = [];
   for (const [at, { goods }] of items.entries()) {
     if (accepted[at] === 0) marks.push(undefined);

@@ -1,4 +1,4 @@
-import { lineAmount, purchaseOrders, receiptCharges, shipments } from "@touchmark/state";
+import { isGoingBack, lineAmount, purchaseOrders, receiptCharges, shipments } from "@touchmark/state";
 import type { Domain } from "../domain.ts";
 import { delivery } from "../production/activity.ts";
 import { PURCHASING_INBOX } from "./inbox.ts";
@@ -21,8 +21,14 @@ export const purchasingDomain: Domain = {
     },
   },
   activity: {
-    "shipment.itemReceived": ({ goods, accepted, sender, receiver }, state) =>
-      goods.kind === "lot" ? [delivery(state, goods.id, accepted, sender, receiver)] : [],
-    "shipment.received": (it) => [{ company: it.receiver, metric: "received" }],
+    "shipment.itemReceived": ({ shipment, goods, accepted, sender, receiver }, state) => {
+      const record = state.get(shipments, shipment);
+      if (goods.kind !== "lot" || (record !== undefined && isGoingBack(record))) return [];
+      return [delivery(state, goods.id, accepted, sender, receiver)];
+    },
+    "shipment.received": ({ shipment, receiver }, state) =>
+      state.get(shipments, shipment)?.adjusts === undefined
+        ? [{ company: receiver, metric: "received" }]
+        : [],
   },
 };

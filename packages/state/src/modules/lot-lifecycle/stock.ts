@@ -266,18 +266,28 @@ function isFailurePending(ctx: Context, id: Id<"lot">, { batch }: Lot): boolean 
 
 export const ACCEPTANCE_CODES = ["WARNING_UNACKNOWLEDGED", "RECALLS_PENDING"] as const;
 
-/** B-3, SH-3, RC-6: nobody can accept a blocked lot. Any other mark needs the recipient's acknowledgement. */
+/** B-3, SH-3, RC-6: a blocked lot cannot be passed on. Any other mark needs the recipient's acknowledgement. */
 export function requireAcceptable(
   ctx: Context,
   id: Id<"lot">,
   lot: Lot,
   acknowledged: number | undefined,
 ): void {
-  const counts = countsOf(ctx, { kind: "lot", id });
-  check(!lot.isBlocked && counts.blocks === 0, "WRONG_STATUS", {
+  check(!lot.isBlocked && countsOf(ctx, { kind: "lot", id }).blocks === 0, "WRONG_STATUS", {
     lot: id,
     reason: "a blocked lot must be rejected",
   });
+  requireMarksAcknowledged(ctx, id, lot, acknowledged);
+}
+
+/** RC-6, RT-1: this alone applies to a return, so that a supplier can take blocked goods back. */
+export function requireMarksAcknowledged(
+  ctx: Context,
+  id: Id<"lot">,
+  lot: Lot,
+  acknowledged: number | undefined,
+): void {
+  const counts = countsOf(ctx, { kind: "lot", id });
   // A mark that has yet to arrive could be a block.
   check(!counts.isPending && !isFailurePending(ctx, id, lot), "RECALLS_PENDING", { lot: id });
   const marks = acknowledgementOfLot(counts);

@@ -18,10 +18,10 @@ import { entity, type Manifest } from "../../records/manifest.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { isAmong, recordParties } from "../../store/visibility.ts";
 import {
+  addedAmount,
   adjustmentReason,
   hiddenPricesSchema,
   itemIndex,
-  lineAmount,
   lineIndex,
   purchaseOrderId,
   SHIPMENT_ITEMS_MAX,
@@ -47,11 +47,7 @@ const chargedLine = tuple(chargedLineFields);
 export type ChargedLine = ValueOf<typeof chargedLine>;
 
 export function chargedTotal(lines: readonly ChargedLine[]): number {
-  return lines.reduce(
-    (sum, { price, offset, quantity }) =>
-      sum + lineAmount(price, offset + quantity) - lineAmount(price, offset),
-    0,
-  );
+  return lines.reduce((sum, { price, offset, quantity }) => sum + addedAmount(price, offset, quantity), 0);
 }
 
 const documentFields = {

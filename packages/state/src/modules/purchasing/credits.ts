@@ -1,5 +1,5 @@
 /** RT-5 to RT-8: the charge of a receipt, and credit notes. See docs/spec/modules/returns.md. */
-import { Amount, type Id, list, must, optional, Quantity, variant } from "@touchmark/core";
+import { Amount, type Id, list, must, optional, type Quantity, variant } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -10,6 +10,7 @@ import { invoiceIssued } from "../invoice-lifecycle/events.ts";
 import { issueInvoice } from "../invoice-lifecycle/transitions.ts";
 import { DEDUCTION_EVENTS, deductFromInvoice } from "../invoices/deductions.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
+import { addQuantities, ZERO } from "../lot-lifecycle/stock.ts";
 import {
   type CreditNote,
   chargedTotal,
@@ -60,21 +61,23 @@ export function chargeReceipt(
   const offsets = new Map<number, Quantity>();
   const lines = items.map((item) => {
     const line = must(item.line, "the item's line");
-    const { version, price, received } = must(order.lines[line], "the order's line");
+    const { version, price, received, returned = ZERO } = must(order.lines[line], "the order's line");
     const quantity = must(item.receipt, "the item's receipt").accepted;
-    const offset = offsets.get(line) ?? received;
-    offsets.set(line, Quantity.of(offset + quantity));
-    return { line, version, quantity, price, offset, credited: Quantity.of(0) };
+    const offset = offsets.get(line) ?? addQuantities(received, returned);
+    offsets.set(line, addQuantities(offset, quantity));
+    return { line, version, quantity, price, offset, credited: ZERO };
   });
   const version = lines.find((it) => it.quantity > 0)?.version;
   if (version === undefined) return;
+  const total = chargedTotal(lines);
+  check(Amount.is(total), "OVERFLOW");
   const source = { purchaseOrder: purchase, shipment, version };
   ctx.put(receiptCharges, shipment, {
     supplier: must(order.supplier, "the supplier"),
     buyer: order.buyer,
     purchase,
     hiddenPrices: order.hiddenPrices,
-    invoice: payForReceipt(ctx, source, order, Amount.of(chargedTotal(lines))),
+    invoice: payForReceipt(ctx, source, order, Amount.of(total)),
     lines,
     credited: Amount.of(0),
   });

@@ -12,10 +12,10 @@ import { closeObject, openObject, requireVerified } from "../identity/guards.ts"
 import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
 import { commitBuyer } from "./payment.ts";
 import {
+  addedAmount,
   committedTotal,
   hiddenPricesSchema,
   isPurchaseOpen,
-  lineAmount,
   lineTermsFields,
   maxDelivery,
   PURCHASE_LINES_MAX,
@@ -226,8 +226,13 @@ function withChange(ctx: Context, order: PurchaseOrder, change: PurchaseChange):
 function raisedAmount(order: PurchaseOrder, { lines }: PurchaseChange): number {
   return lines.reduce((sum, line, index) => {
     const [before, quantity] = [order.lines[index], maxDelivery(line)];
-    const committed = lineAmount(before?.price, Math.min(quantity, before ? maxDelivery(before) : 0));
-    return sum + Math.max(0, lineAmount(line.price, quantity) - committed);
+    const offset = before?.returned ?? 0;
+    const committed = addedAmount(
+      before?.price,
+      offset,
+      Math.min(quantity, before ? maxDelivery(before) : 0),
+    );
+    return sum + Math.max(0, addedAmount(line.price, offset, quantity) - committed);
   }, 0);
 }
 

@@ -1,6 +1,7 @@
 /** The buyer commits to an amount when it orders (PO-2), and pays when it receives (PO-5). */
 import { Amount, Duration, type Id, must } from "@touchmark/core";
 import type { Context } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
 import type { Invoice, LateInterest, PaymentTerms } from "../../records/finance.ts";
 import { currencies } from "../../records/payments.ts";
 import { staffOf } from "../../records/staff.ts";
@@ -45,6 +46,7 @@ export function commitBuyer(
   { buyer, currency, payment, lines }: PurchaseOrder,
   amount: number,
 ): void {
+  check(Amount.is(amount), "OVERFLOW");
   if (payment.kind === "outside") {
     countOutsidePayment(ctx, { currency, lines }, amount);
     return;

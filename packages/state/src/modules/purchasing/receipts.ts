@@ -16,6 +16,7 @@ import {
   changeOwner,
   PIECE_CODES,
   requireAcceptable,
+  requireMarksAcknowledged,
   SPLIT_EVENTS,
   splitOff,
 } from "../lot-lifecycle/stock.ts";
@@ -106,9 +107,12 @@ function acceptLot(
   quantity: Quantity,
   { positions, acknowledged }: Difference,
 ): Id<"lot"> {
-  const { receiver, breach } = shipment;
+  const { receiver, adjusts } = shipment;
+  // RT-4: the goods of a raised receipt travelled in the original shipment.
+  const { breach } = adjusts === undefined ? shipment : ctx.require(shipments, adjusts.shipment);
   const lot = ctx.require(lots, shipped);
-  requireAcceptable(ctx, shipped, lot, acknowledged);
+  if (isGoingBack(shipment)) requireMarksAcknowledged(ctx, shipped, lot, acknowledged);
+  else requireAcceptable(ctx, shipped, lot, acknowledged);
   const { left } = takePositions(lot.positions, Quantity.of(lot.left - quantity), positions);
   // The new lot is the receiver's from the start, so that the sender's limit of open objects cannot stop it.
   const id =

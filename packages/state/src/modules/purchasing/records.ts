@@ -59,6 +59,13 @@ export function lineAmount(price: UnitPrice | undefined, quantity: number): numb
   return Number((2n * BigInt(price.amount) * BigInt(quantity) + per) / (2n * per));
 }
 
+/** PO-5: the cost of `quantity` on a line that has been charged for `offset`. */
+export function addedAmount(price: UnitPrice | undefined, offset: number, quantity: number): number {
+  // Multiples of `per` do not affect the rounding, and could cost precision.
+  const start = offset % (price?.per ?? 1);
+  return lineAmount(price, start + quantity) - lineAmount(price, start);
+}
+
 export function purchaseTotal(lines: readonly LineTerms[]): number {
   return lines.reduce((sum, it) => sum + lineAmount(it.price, it.quantity), 0);
 }
@@ -90,6 +97,8 @@ const purchaseLine = tuple({
   inTransit: Quantity.schema,
   received: Quantity.schema,
   ...toleranceField,
+  /** RT-8: deducted from `received`. Rounding still counts it, so a return makes no later receipt dearer. */
+  returned: trailing(Quantity.schema),
 });
 export type PurchaseLine = ValueOf<typeof purchaseLine>;
 

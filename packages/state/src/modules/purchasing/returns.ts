@@ -3,7 +3,6 @@
  * party agrees, and keep their links and marks. See docs/spec/modules/returns.md.
  */
 import {
-  Amount,
   boolean,
   equalBytes,
   type Id,
@@ -22,7 +21,7 @@ import { lotId, lots, portionFields } from "../../records/materials.ts";
 import { named } from "../../store/visibility.ts";
 import { openObject } from "../identity/guards.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
-import { requireOwnLot, ZERO } from "../lot-lifecycle/stock.ts";
+import { addQuantities, requireOwnLot, ZERO } from "../lot-lifecycle/stock.ts";
 import {
   creditFor,
   type ItemQuantity,
@@ -41,13 +40,13 @@ import {
   adjustmentReason,
   isGoingBack,
   itemIndex,
-  lineAmount,
   purchaseOrders,
   SHIPMENT_ITEMS_MAX,
   type Shipment,
   shipmentId,
   shipments,
   tradeReference,
+  type UnitPrice,
 } from "./records.ts";
 import {
   DESPATCH_CODES,
@@ -138,6 +137,13 @@ function totalsWith(
   return { sender, receiver, items: totals };
 }
 
+/** Rounded up, because the replacement's place in the rounding of PO-5 is not known yet. */
+function maxCost(price: UnitPrice | undefined, quantity: number): number {
+  if (price === undefined) return 0;
+  const per = BigInt(price.per);
+  return Number((BigInt(price.amount) * BigInt(quantity) + per - 1n) / per);
+}
+
 /** RT-8: staff may exchange goods for their cost, but not give them away. A replacement is a new commitment. */
 function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: readonly ItemQuantity[]): void {
   const charge = ctx.get(receiptCharges, shipment);
@@ -148,8 +154,7 @@ function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: rea
   if (!reopens) return;
   const order = ctx.require(purchaseOrders, charge.purchase);
   check(order.status !== "CLOSED", "WRONG_STATUS", { reason: "a closed order cannot reopen" });
-  const cost = charge.lines.reduce((sum, it, at) => sum + lineAmount(it.price, quantityOfItem(items, at)), 0);
-  check(Amount.is(cost), "OVERFLOW");
+  const cost = charge.lines.reduce((sum, it, at) => sum + maxCost(it.price, quantityOfItem(items, at)), 0);
   commitBuyer(ctx, order, cost);
 }
 
@@ -183,6 +188,9 @@ export const adjust = operation({
     requireActing(ctx, isRaise ? sender : receiver);
     check(status === "RECEIVED", "WRONG_STATUS", { status, expected: "RECEIVED" });
     check(!isGoingBack(original), "WRONG_STATUS", { reason: "the receipt of a return is final" });
+    check(!isRaise || original.adjusts === undefined, "WRONG_STATUS", {
+      reason: "raise the receipt of the original shipment",
+    });
     check(!reopens || (!isRaise && order !== undefined), "WRONG_STATUS", {
       reason: "there is no order line to reopen",
     });
@@ -217,9 +225,15 @@ function reduceOrder(
     const at = must(charged[item], "the item's charge").line;
     const line = must(lines[at], "the order's line");
     const received = Quantity.of(line.received - back);
+    const returned = addQuantities(line.returned ?? ZERO, back);
     // A tolerance would let the supplier deliver the returned quantity again without a commitment.
     const quantity = Quantity.of(Math.max(line.quantity - back, received + line.inTransit));
-    lines[at] = { ...line, received, ...(!reopens && back > 0 && { quantity, toleranceBps: undefined }) };
+    lines[at] = {
+      ...line,
+      received,
+      returned,
+      ...(!reopens && back > 0 && { quantity, toleranceBps: undefined }),
+    };
   }
   const isReopened = reopens && order.status === "COMPLETED";
   if (isReopened) openObject(ctx, buyer);

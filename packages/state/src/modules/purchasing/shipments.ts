@@ -149,19 +149,20 @@ function lockDelivered(
 function lockGoods(
   ctx: Context,
   item: DespatchItem,
-  allowsQuarantine: boolean,
+  adjusts: Adjustment | undefined,
 ): Omit<ShipmentItem, "receipt"> {
   const { line } = item;
   if (
     item.kind === "lot" &&
     line === undefined &&
-    !allowsQuarantine &&
+    adjusts === undefined &&
     ctx.get(deliveredLots, { company: ctx.acting, lot: item.lot })
   )
     return lockDelivered(ctx, item);
   if (item.kind === "lot") {
     const { version, unit, status } = requireOwnLot(ctx, item.lot);
-    if (!allowsQuarantine || status !== "QUARANTINED") requireOpenLot(ctx, item.lot);
+    const isAdjustable = status === "QUARANTINED" || (status === "BLOCKED" && adjusts?.purpose !== "raise");
+    if (adjusts === undefined || !isAdjustable) requireOpenLot(ctx, item.lot);
     // Even a whole lot is split, because its record shows what the sender has used and sold to others.
     const id = splitOff(ctx, item.lot, item);
     requireFewRanges(ctx.require(lots, id).positions ?? [], SHIPPED_RANGES_MAX);
@@ -291,7 +292,7 @@ export function sendShipment(
   if (packingList !== undefined) requireOwnFile(ctx, packingList);
   if (logger !== undefined) checkLogger(ctx, logger);
   const id = ctx.newId("ship");
-  const locked = items.map((it) => lockGoods(ctx, it, adjusts !== undefined));
+  const locked = items.map((it) => lockGoods(ctx, it, adjusts));
   const shipment: Shipment = {
     ...{ sender, reference, receiver, order, packingList, ssccs, logger, until, packingKey, adjusts },
     items: locked.map((it) => ({ ...it, receipt: undefined })),

@@ -1,7 +1,9 @@
-import { DAY, must } from "@touchmark/core";
+import { DAY, type Id, must } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
 import { creditRecords, invoices, receivables } from "../../../src/records/finance.ts";
 import { balances } from "../../../src/records/payments.ts";
+import { digestOf } from "../../support/parties.ts";
 import { idIn, plantRole } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
 import { difference } from "./purchasing-fixture.ts";
@@ -182,4 +184,70 @@ test("RT-3 attack: a returned over-delivery cannot be delivered and paid for aga
   const { shipment, order } = it.delivery({ lines: [{ ...it.line(50), toleranceBps: 10_000 }, it.line()] });
   it.creditNote(it.adjustment(shipment, 40));
   expect(it.trySend("Mia", it.despatchOp(1, { order }))).toBe("LINE_EXCEEDED");
+});
+
+const ACKNOWLEDGED = { ...difference({}), acknowledged: 1 };
+
+test("RT-8 attack: returning the pieces that were rounded down does not make the rest dearer", () => {
+  const it = new ReturnFixture();
+  const before = freeOf(it, "Cy");
+  const order = it.confirmed({ lines: [it.line(10, 1, 10)] });
+  const delivered: Id<"ship">[] = [];
+  for (let count = 1; count <= 10; count++) {
+    const shipment = it.despatched(1, { order });
+    it.mustSend("Cy", it.receiveOp(shipment));
+    delivered.push(shipment);
+    const free = count <= 8 && delivered[count - 5];
+    if (free) expect(it.creditNote(it.adjustment(free, 1)).amount).toBe(0);
+  }
+  expect(before - freeOf(it, "Cy")).toBe(1);
+});
+
+test("RT-8 attack: a replacement that costs less than half a cent counts against the limit", () => {
+  const it = new ReturnFixture();
+  const { shipment } = it.delivery({ lines: [it.line(100, 1, 10)] });
+  const cy = new Company(it.ledger).hire("Ada", "buyer", 1);
+  const replace = () => cy.code("Ada", it.adjustOp(shipment, 4, { reopens: true }));
+  expect([replace(), replace()]).toEqual(["ok", "APPROVAL_NEEDED"]);
+});
+
+test("RT-1 a blocked lot returns with an acknowledgement, and keeps its block", () => {
+  const it = new ReturnFixture();
+  const despatch = it.despatchOp(it.portion(10, it.register(10, { programme: it.programme() })));
+  const shipment = idIn(it.send("Sue", despatch), "shipment.despatched", "ship", "shipment");
+  it.mustSend("Cy", it.receiveOp(shipment));
+  it.mustSend("Cert", { kind: "lot.block", lot: it.lotsOf(shipment).id, reason: digestOf("report") });
+  const back = it.adjustment(shipment, 6);
+  expect(it.trySend("Sue", it.receiveOp(back))).toBe("WARNING_UNACKNOWLEDGED");
+  it.mustSend("Sue", it.receiveOp(back, ACKNOWLEDGED));
+  const { id, received } = it.lotsOf(back);
+  expect([received?.status, countsOf(it.ledger.view, { kind: "lot", id }).blocks]).toEqual([
+    "QUARANTINED",
+    1,
+  ]);
+  it.expectInvariants();
+});
+
+test("RT-2 restored goods, and goods that a failed inspection split off, can be returned", () => {
+  const it = new ReturnFixture();
+  const { shipment, lot } = it.delivery();
+  it.mustSend("Cy", { kind: "lot.lose", lot, quantity: 10 });
+  const restored = it.send("Cy", { kind: "lot.restore", lot, quantity: 10, reason: "Found" });
+  it.creditNote(it.adjustment(shipment, 10, {}, idIn(restored, "lot.restored", "lot", "into")));
+  const inspection = { kind: "lot.inspect", lot, verdict: "FAIL", reworked: [], digest: digestOf("report") };
+  const failed = idIn(it.send("Cy", inspection), "lot.inspected", "lot", "lot");
+  expect(failed).not.toEqual(lot);
+  const back = it.adjustment(shipment, 90, {}, failed);
+  it.mustSend("Mia", it.receiveOp(back, ACKNOWLEDGED));
+  expect(it.lotsOf(back).received).toMatchObject({ status: "QUARANTINED", left: 90 });
+});
+
+test("RT-4 attack: raising a receipt does not avoid the quarantine after a breach", () => {
+  const it = new ReturnFixture();
+  const shipment = it.breached();
+  it.mustSend("Cy", it.receiveOp(shipment, difference({ missing: 10 })));
+  const more = it.adjustment(shipment, 10, { purpose: "raise" });
+  it.mustSend("Cy", it.receiveOp(more, { ...difference({ missing: 5 }), acknowledged: 1 }));
+  expect(it.lotsOf(more).received?.status).toBe("QUARANTINED");
+  expect(it.trySend("Mia", it.adjustOp(more, 5, { purpose: "raise" }))).toBe("WRONG_STATUS");
 });

@@ -27,6 +27,7 @@ interface ModelWriteOff {
 export interface ModelLine extends LineTerms {
   readonly inTransit: bigint;
   readonly received: bigint;
+  readonly sentBack?: bigint;
 }
 
 export interface ModelPurchase extends Pick<PurchaseOrder, "currency" | "payment" | "revision" | "status"> {
@@ -57,6 +58,7 @@ export interface ModelReceipt {
   readonly items: readonly ReceivedItem[];
   readonly invoice: string | undefined;
   readonly creditable: bigint;
+  readonly hadBreach: boolean;
   /** The credits whose events have yet to be followed. */
   readonly credits: readonly bigint[];
 }

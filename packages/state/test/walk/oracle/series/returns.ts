@@ -40,7 +40,10 @@ function lockItem(
   const view = delivered === undefined ? undefined : readOwnLot(ctx, goods.lot ? show(goods.lot) : delivered);
   if (view === undefined) return undefined;
   ctx.check(isFrom(ctx, view.id, delivered, other), "RECEIPT_MISMATCH");
-  ctx.check(["OPEN", "QUARANTINED"].includes(view.lot.status), "WRONG_STATUS");
+  ctx.check(
+    ["OPEN", "QUARANTINED", ...(isRaise ? [] : ["BLOCKED"])].includes(view.lot.status),
+    "WRONG_STATUS",
+  );
   ctx.check(quantity > 0n, "QUANTITY_ZERO");
   ctx.check(quantity <= view.lot.left - view.lot.reserved, "QUANTITY_EXCEEDED");
   dropExpiredOffer(ctx, view);
@@ -66,6 +69,7 @@ export function adjust(ctx: OracleContext, op: Adjust): void {
     original.status === "RECEIVED" && (original.adjusts?.purpose ?? "raise") === "raise",
     "WRONG_STATUS",
   );
+  ctx.check(!isRaise || original.adjusts === undefined, "WRONG_STATUS");
   useName(ctx, ["shipment", op.reference], "REFERENCE_USED");
   ctx.check(op.until > ctx.now, "DEADLINE_PASSED");
   ctx.check(op.until <= ctx.now + ctx.parameter("deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
@@ -114,7 +118,7 @@ function reduceLine(ctx: OracleContext, id: string, at: number, back: bigint, re
   const received = line.received - back;
   const quantity = Math.max(line.quantity, Number(line.received + line.inTransit)) - Number(back);
   const terms = reopens ? line : { ...line, quantity: Quantity.of(quantity), toleranceBps: undefined };
-  const lines = order.lines.with(at, { ...terms, received });
+  const lines = order.lines.with(at, { ...terms, received, sentBack: (line.sentBack ?? 0n) + back });
   ctx.model.series.purchases.set(id, { ...order, lines });
 }
 

@@ -162,11 +162,13 @@ function receiveItem(
   setStatus(model, lot, missing > 0 || damaged > 0 || lotOf(model, lot).wasOutside ? "QUARANTINED" : status);
   if (accepted <= 0n) return [0n];
   const shipped = lotOf(model, lot);
-  ctx.check(!shipped.isBlocked, "WRONG_STATUS");
+  const { adjusts } = shipment;
+  ctx.check(!shipped.isBlocked || (adjusts?.purpose ?? "raise") !== "raise", "WRONG_STATUS");
   const { rest } = dividePieces(ctx, shipped.positions, quantity - accepted, positions);
   const id = accepted === quantity ? lot : splitOff(ctx, lot, accepted, rest);
   model.lots.set(id, { ...lotOf(model, id), owner: shipment.receiver, transferred: true, status });
-  if (shipment.adjusts?.purpose === "raise") setStatus(model, id, "OPEN");
+  if (adjusts?.purpose === "raise" && !model.series.receipts.get(show(adjusts.shipment))?.hadBreach)
+    setStatus(model, id, "OPEN");
   quarantineIfFailed(model, id);
   return [accepted, id];
 }
@@ -196,6 +198,7 @@ export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void 
   ctx.model.series.receipts.set(show(op.shipment), {
     items: results,
     invoice,
+    hadBreach: shipment.status === "QUARANTINED",
     creditable: amount,
     credits: [],
   });
