@@ -121,6 +121,13 @@ export function dashboardSuite(database: NewDatabase): void {
     });
   });
 
+  test("a return counts neither as a delivery nor as a received shipment", async () => {
+    const { read } = await open(database, "goods-returned");
+    expect(await read("Sue", "supplier")).toMatchObject({ delivered: "100 pcs" });
+    expect(await read("Cy", "supplier")).toMatchObject({ delivered: "" });
+    expect(await read("Sue", "warehouse")).toMatchObject({ received: "" });
+  });
+
   test("a certifier sees its programme, the audit, and its valid certificates by end date", async () => {
     const issue =
       "+1 s | Cert | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r)";

@@ -19,6 +19,7 @@ export const PARTNERS: readonly Case[] = casesOf((options) => new OutsideFixture
   "delivery.send": {
     ok: (it) => it.delivered(1),
     REFERENCE_USED: (it) => [it.delivered(1), it.send("Mia", it.sendOp(1))],
+    LOT_BLOCKED: (it) => it.deliverBlocked(),
     QUANTITY_ZERO: (it) => it.send("Mia", it.sendOp(0)),
     QUANTITY_EXCEEDED: (it) => it.send("Mia", it.sendOp(1_001)),
     PIECES_MISMATCH: (it) => it.send("Mia", it.sendOp(1, {}, ODD)),

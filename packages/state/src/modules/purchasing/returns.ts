@@ -222,6 +222,7 @@ function reduceOrder(
   const { buyer, supplier } = order;
   const lines = [...order.lines];
   for (const { item, quantity: back } of items) {
+    if (back === 0) continue;
     const at = must(charged[item], "the item's charge").line;
     const line = must(lines[at], "the order's line");
     const received = Quantity.of(line.received - back);
@@ -232,7 +233,7 @@ function reduceOrder(
       ...line,
       received,
       returned,
-      ...(!reopens && back > 0 && { quantity, toleranceBps: undefined }),
+      ...(!reopens && { quantity, toleranceBps: undefined }),
     };
   }
   const isReopened = reopens && order.status === "COMPLETED";

@@ -34,6 +34,15 @@ export class OutsideFixture extends PurchasingFixture {
     return idIn(this.send("Mia", this.sendOp(...args)), "delivery.sent", "lot", "lot");
   }
 
+  /** Sue writes blocked goods off, and delivers the lot that restores them. */
+  deliverBlocked() {
+    const goods = { lot: this.register(10, { programme: this.programme() }), quantity: 10 };
+    this.mustSend("Cert", { kind: "lot.block", lot: goods.lot, reason: digestOf("report") });
+    this.mustSend("Sue", ADD_PARTNER, { kind: "lot.lose", ...goods });
+    const restored = this.send("Sue", { kind: "lot.restore", ...goods, reason: "Found" });
+    return this.send("Sue", this.sendOp(1, { lot: idIn(restored, "lot.restored", "lot", "into") }));
+  }
+
   backOp(lot: Id<"lot">, quantity: number, positions?: Positions) {
     return { kind: "delivery.takeBack", items: [{ lot, quantity, positions }], reason: "Wrong size" };
   }

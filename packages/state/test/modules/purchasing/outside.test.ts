@@ -111,3 +111,7 @@ test("OP-7 a recall and its withdrawal reach the earlier and later deliveries of
   it.mustSend("Mia", { kind: "recall.withdraw", recall: idIn(opened, "recall.opened", "rcll", "recall") });
   expect(marks(batch)).toEqual([0, 0, 0, 0]);
 });
+
+test("OP-3 attack: blocked goods cannot be delivered from a new lot", () => {
+  expect(new OutsideFixture().deliverBlocked().refusal?.code).toBe("LOT_BLOCKED");
+});

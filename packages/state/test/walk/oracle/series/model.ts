@@ -27,7 +27,7 @@ interface ModelWriteOff {
 export interface ModelLine extends LineTerms {
   readonly inTransit: bigint;
   readonly received: bigint;
-  readonly sentBack?: bigint;
+  readonly returned?: bigint;
 }
 
 export interface ModelPurchase extends Pick<PurchaseOrder, "currency" | "payment" | "revision" | "status"> {

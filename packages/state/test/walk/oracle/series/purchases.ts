@@ -114,9 +114,9 @@ export function agree(ctx: OracleContext, op: OpOf<"purchase.agree">): void {
   putOrder(ctx, show(op.purchase), withLines(ctx, order, order.proposal.lines));
 }
 
-export function amountReceived({ price, received, sentBack = 0n }: ModelLine): bigint {
+export function amountReceived({ price, received, returned = 0n }: ModelLine): bigint {
   if (price === undefined) return 0n;
-  const [product, per] = [BigInt(price.amount) * (received + sentBack), BigInt(price.per)];
+  const [product, per] = [BigInt(price.amount) * (received + returned), BigInt(price.per)];
   return product / per + (2n * (product % per) >= per ? 1n : 0n);
 }
 

@@ -118,7 +118,7 @@ function reduceLine(ctx: OracleContext, id: string, at: number, back: bigint, re
   const received = line.received - back;
   const quantity = Math.max(line.quantity, Number(line.received + line.inTransit)) - Number(back);
   const terms = reopens ? line : { ...line, quantity: Quantity.of(quantity), toleranceBps: undefined };
-  const lines = order.lines.with(at, { ...terms, received, sentBack: (line.sentBack ?? 0n) + back });
+  const lines = order.lines.with(at, { ...terms, received, returned: (line.returned ?? 0n) + back });
   ctx.model.series.purchases.set(id, { ...order, lines });
 }
 
