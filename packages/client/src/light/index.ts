@@ -83,7 +83,7 @@ export { type BatchSubject, batchSubjectIn, ORIGIN_TEXT, tokenInGs1Data } from "
 export { ProofBuilder } from "./proof-builder.ts";
 export { fetchProof, type ProvenEntry, verifyProofFile } from "./proof-file.ts";
 export { digestOfEvent, valueOfEvent } from "./proven-event.ts";
-export { isUnrepaired, openRecallsOn, type UnitRecall } from "./recalls.ts";
+export { isUnrepaired, type OpenRecall, openRecallsOn, type UnitRecall } from "./recalls.ts";
 export { followSetChanges, type LightSource } from "./set-changes.ts";
 export * from "./static-passport.ts";
 export {
