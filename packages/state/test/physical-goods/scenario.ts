@@ -1,0 +1,307 @@
+/**
+ * Random activity with recording mistakes. Goods that a mistake has removed from the records wait in their own bin
+ * for the correction. All other goods stay in use, including the rest of a wrong lot and its products.
+ */
+import { DAY, Prng } from "@touchmark/core";
+import type { Receipt } from "../../src/engine/receipt.ts";
+import { idIn } from "../modules/certification/world.ts";
+import { type Bin, COMPANIES, CUSTOMERS, INPUT_PER_PIECE, INPUTS, MAKERS, Model, sequence } from "./model.ts";
+import { Records } from "./records.ts";
+
+export const MISTAKES = [
+  "batchQuantity",
+  "inputLot",
+  "writeOff",
+  "despatch",
+  "outsideDespatch",
+  "highReceipt",
+  "lowReceipt",
+  "loss",
+  "gain",
+] as const;
+type Mistake = (typeof MISTAKES)[number];
+type Correction = () => void;
+
+const RESIN_DELIVERIES = 5;
+const RESIN_GRAMS = 400;
+/** Enough for one real and one imaginary piece. */
+const BIN_MIN = 2 * INPUT_PER_PIECE;
+/** A job names at most 16 ranges of a serialised input. */
+const OUTPUT_MAX = { bush: 30, hinge: 7 } as const;
+const DELAY_STEPS = { min: 2, max: 15 } as const;
+const ALL_INVOICES_DUE = 90n * DAY;
+const reason = "Mistake";
+
+const restoredIn = (receipt: Receipt) => idIn(receipt, "lot.restored", "lot", "into");
+const isInput = (bin: Bin) => bin.part !== "hinge" && bin.holder === MAKERS[productOf(bin)];
+const productOf = (bin: Bin) => (bin.part === INPUTS.bush ? "bush" : "hinge");
+
+export class Scenario {
+  readonly records = new Records();
+  readonly model: Model;
+  readonly corrected = new Set<Mistake>();
+  private readonly chain = this.records.chain;
+  private readonly random: Prng;
+  private readonly writtenOff = new Map<Bin, number>();
+  /** A bin has one open mistake at a time, because a count would also correct the others. */
+  private readonly disputed = new Set<Bin>();
+
+  constructor(seed: number) {
+    this.random = new Prng(seed);
+    this.model = new Model(this.random);
+  }
+
+  /** The first mistake of the kind `omitted` is never corrected. */
+  run(steps: number, omitted?: Mistake): void {
+    const { random, records } = this;
+    const resins = sequence(RESIN_DELIVERIES).map((it) => this.importResin(it));
+    const pending: { step: number; kind: Mistake; correct: Correction }[] = [];
+    let kinds: Mistake[] = [];
+    for (let step = 0; step <= steps + DELAY_STEPS.max; step++) {
+      this.work();
+      // Marks must also follow the corrections that come after a recall.
+      if (step === Math.floor(steps / 2)) records.recall(random.pick(resins));
+      if (kinds.length === 0) kinds = random.shuffle(MISTAKES);
+      const kind = step < steps ? kinds.pop() : undefined;
+      const correct = kind && this[kind]();
+      if (kind && correct)
+        pending.push({ step: step + random.between(DELAY_STEPS.min, DELAY_STEPS.max), kind, correct });
+      const skipped = pending.find((it) => it.kind === omitted);
+      for (const due of pending.filter((it) => it.step === step && it !== skipped)) {
+        due.correct();
+        this.corrected.add(due.kind);
+        this.chain.spread();
+      }
+      this.chain.spread();
+    }
+    for (const resin of resins) records.recall(resin);
+    this.chain.spread();
+    this.chain.ledger.wait(ALL_INVOICES_DUE);
+  }
+
+  private importResin(delivery: number): Bin {
+    const bin = this.model.add({
+      holder: MAKERS.resin,
+      part: "resin",
+      isSerialised: false,
+      pieces: sequence(RESIN_GRAMS),
+      contains: [delivery],
+    });
+    const op = this.chain.importOp({ version: this.records.versions.resin, quantity: RESIN_GRAMS });
+    this.records.enter(bin, this.chain.make(op));
+    return bin;
+  }
+
+  /** Chooses the part first, so that the many bins of resin do not displace the products. */
+  private pick(where: (bin: Bin) => boolean = () => true): Bin | undefined {
+    const bins = [...this.model.bins].filter(
+      (it) => this.records.isInStock(it) && it.pieces.length >= BIN_MIN && where(it),
+    );
+    const [part] = this.random.shuffle([...new Set(bins.map((it) => it.part))]);
+    return part && this.random.pick(bins.filter((it) => it.part === part));
+  }
+
+  private pickUndisputed(where: (bin: Bin) => boolean = () => true): Bin | undefined {
+    return this.pick((it) => !this.disputed.has(it) && where(it));
+  }
+
+  private dispute(bin: Bin, correct: Correction): Correction {
+    this.disputed.add(bin);
+    return () => {
+      correct();
+      this.disputed.delete(bin);
+    };
+  }
+
+  private some(bin: Bin): number {
+    return this.random.between(1, Math.min(bin.pieces.length - 1, OUTPUT_MAX.bush));
+  }
+
+  /** Leaves enough for one more piece. */
+  private consume(bin: Bin, available = bin.pieces.length): Bin {
+    const max = Math.min(Math.floor(available / INPUT_PER_PIECE) - 1, OUTPUT_MAX[productOf(bin)]);
+    return this.model.remove(bin, this.random.between(Math.ceil(max / 2), max) * INPUT_PER_PIECE);
+  }
+
+  private terms(bin: Bin) {
+    const others = COMPANIES.filter((it) => it !== bin.holder);
+    const buyer = bin.part === "bush" && !isInput(bin) ? MAKERS.hinge : this.random.pick(others);
+    return { buyer, price: this.random.between(1, 20), isOnTerms: this.random.chance(0.5) };
+  }
+
+  private work(): void {
+    const { model, records, random } = this;
+    const action = random.pick(["make", "make", "sell", "sell", "deliver", "scrap"] as const);
+    const bin = this.pick((it) =>
+      action === "make" ? isInput(it) : action === "scrap" || it.part !== "resin",
+    );
+    if (bin === undefined) return;
+    if (action === "make") {
+      const second = this.pick((it) => it !== bin && it.part === bin.part && isInput(it));
+      const sources = second && random.chance(0.5) ? [bin, second] : [bin];
+      const inputs = sources.map((from) => ({ from, used: this.consume(from) }));
+      const product = model.make(
+        productOf(bin),
+        inputs.map((it) => it.used),
+      );
+      const consumed = inputs.map((it) => records.item(it.from, it.used));
+      records.enter(product, records.declare(product, consumed), ...sources);
+    } else if (action === "sell") {
+      const terms = this.terms(bin);
+      const sold = model.sell(bin, this.some(bin), terms.buyer, terms.price);
+      records.enter(sold, records.receive(terms.buyer, records.despatch(bin, [sold], terms)), bin);
+    } else if (action === "deliver")
+      records.deliver(bin, model.move(bin, this.some(bin), random.pick(CUSTOMERS)));
+    else {
+      this.lose(bin, model.remove(bin, 1));
+      this.addWriteOff(bin, 1);
+    }
+  }
+
+  private lose(bin: Bin, goods: Bin): void {
+    this.chain.mustSend(bin.holder, { kind: "lot.lose", ...this.records.item(bin, goods) });
+  }
+
+  private addWriteOff(bin: Bin, count: number): void {
+    this.writtenOff.set(bin, (this.writtenOff.get(bin) ?? 0) + count);
+  }
+
+  private count(bin: Bin, surplus = 0): Receipt {
+    return this.chain.mustSend(
+      bin.holder,
+      this.chain.countOp(this.records.lotOf(bin), bin.pieces.length + surplus),
+    );
+  }
+
+  batchQuantity(): Correction | undefined {
+    const { model, records } = this;
+    const bin = this.pick(isInput);
+    if (bin === undefined) return undefined;
+    const used = this.consume(bin);
+    const excess = bin.isSerialised ? 1 : Math.ceil(this.some(bin) / INPUT_PER_PIECE);
+    const unused = model.move(bin, excess * INPUT_PER_PIECE);
+    const product = model.make(productOf(bin), [used]);
+    const imaginary = { ...product, pieces: sequence(excess, product.pieces.length) };
+    records.enter(product, records.declare(product, [records.item(bin, used, unused)], excess), bin);
+    return this.dispute(product, () => {
+      const returned = [records.item(bin, unused)];
+      const op = { kind: "batch.reverse", reason, returned, ...records.item(product, imaginary) };
+      records.enter(unused, restoredIn(this.chain.mustSend(bin.holder, op)), bin);
+    });
+  }
+
+  inputLot(): Correction | undefined {
+    const { model, records, chain } = this;
+    const right = this.pickUndisputed(isInput);
+    const wrong =
+      right &&
+      this.pick(
+        (it) => isInput(it) && it.part === right.part && it.contains.join() !== right.contains.join(),
+      );
+    if (right === undefined || wrong === undefined) return undefined;
+    const used = this.consume(right, Math.min(right.pieces.length, wrong.pieces.length));
+    const unused = model.move(wrong, used.pieces.length);
+    const product = model.make(productOf(right), [used]);
+    const stated = [records.item(wrong, unused)];
+    const batch = records.declare(product, stated);
+    records.enter(product, batch, wrong);
+    return this.dispute(right, () => {
+      const op = chain.amendOp(batch, [records.item(right, used)], stated);
+      records.enter(unused, restoredIn(chain.mustSend(right.holder, op)), wrong);
+      records.enter(product, batch, wrong, right);
+    });
+  }
+
+  writeOff(): Correction | undefined {
+    const bin = this.pickUndisputed();
+    if (bin === undefined) return undefined;
+    const kept = this.model.move(bin, this.some(bin));
+    this.lose(bin, kept);
+    return this.dispute(bin, () => {
+      const op = { kind: "lot.restore", reason, ...this.records.item(bin, kept) };
+      this.records.enter(kept, restoredIn(this.chain.mustSend(bin.holder, op)), bin);
+    });
+  }
+
+  despatch(): Correction | undefined {
+    const bin = this.pick();
+    if (bin === undefined) return undefined;
+    const kept = this.model.move(bin, this.some(bin));
+    const { shipment, lot } = this.records.despatch(bin, [kept], this.terms(bin));
+    return () => {
+      this.chain.mustSend(bin.holder, { kind: "shipment.takeBack", shipment, reason });
+      this.records.enter(kept, lot, bin);
+    };
+  }
+
+  outsideDespatch(): Correction | undefined {
+    const { model, records, chain } = this;
+    const bin = this.pick();
+    if (bin === undefined) return undefined;
+    const sent = model.move(bin, this.some(bin), this.random.pick(CUSTOMERS));
+    const kept = model.move(bin, 1);
+    records.deliver(bin, sent, kept);
+    return () => {
+      const op = { kind: "delivery.takeBack", reason, items: [records.item(sent, kept)] };
+      const lot = idIn(chain.mustSend(bin.holder, op), "lot.split", "lot", "part");
+      chain.mustSend(bin.holder, { kind: "lot.release", lot });
+      records.enter(kept, lot, sent);
+    };
+  }
+
+  highReceipt(): Correction | undefined {
+    const { model, records } = this;
+    const bin = this.pick();
+    if (bin === undefined) return undefined;
+    const terms = this.terms(bin);
+    const kept = model.move(bin, Math.ceil(this.some(bin) / 2));
+    const sold = model.sell(bin, this.some(bin), terms.buyer, terms.price);
+    const sent = records.despatch(bin, [sold, kept], terms);
+    records.enter(sold, records.receive(terms.buyer, sent), bin);
+    return this.dispute(sold, () => {
+      const lot = records.adjust(terms.buyer, sent.shipment, "lower", kept);
+      this.chain.mustSend(bin.holder, { kind: "lot.release", lot });
+      records.enter(kept, lot, sold);
+    });
+  }
+
+  lowReceipt(): Correction | undefined {
+    const { model, records } = this;
+    const bin = this.pick();
+    if (bin === undefined) return undefined;
+    const terms = this.terms(bin);
+    const sold = model.sell(bin, this.some(bin) + 1, terms.buyer, terms.price);
+    const sent = records.despatch(bin, [sold], terms);
+    const overlooked = model.move(sold, this.some(sold));
+    records.enter(sold, records.receive(terms.buyer, sent, overlooked), bin);
+    return () =>
+      records.enter(overlooked, records.adjust(bin.holder, sent.shipment, "raise", overlooked), bin);
+  }
+
+  loss(): Correction | undefined {
+    const bin = this.pickUndisputed();
+    if (bin === undefined) return undefined;
+    const lost = this.model.remove(bin, this.some(bin));
+    return this.dispute(bin, () => {
+      // A count cannot name the missing serial numbers.
+      if (bin.isSerialised) this.lose(bin, lost);
+      else this.count(bin);
+      this.addWriteOff(bin, lost.pieces.length);
+    });
+  }
+
+  /** CO-16: found stock has no serial numbers, and another company's part would need its consent. */
+  gain(): Correction | undefined {
+    const { model, records } = this;
+    const bin = this.pickUndisputed((it) => !it.isSerialised && it.holder === MAKERS[it.part]);
+    if (bin === undefined) return undefined;
+    const found = model.add({ ...bin, pieces: sequence(this.some(bin)) });
+    return this.dispute(bin, () => {
+      const receipt = this.count(bin, found.pieces.length);
+      const restored = Math.min(found.pieces.length, this.writtenOff.get(bin) ?? 0);
+      this.addWriteOff(bin, -restored);
+      if (restored > 0) records.enter(model.move(found, restored), restoredIn(receipt), bin);
+      if (found.pieces.length > 0) records.enter(found, idIn(receipt, "lot.found", "lot", "into"), bin);
+    });
+  }
+}
