@@ -2,12 +2,13 @@
 import type { PieceProof } from "@touchmark/api";
 import { ClientError } from "@touchmark/client";
 import { findBatchByGtin, type PassportSource, readPassport } from "@touchmark/client/light";
-import { idToText, must } from "@touchmark/core";
+import { idToText, must, ZERO_DIGEST } from "@touchmark/core";
 import { type Keyspace, piecePages, publicUnits, recallCounts, tokenToText } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { idIn, REASON } from "../../packages/state/test/modules/certification/world.ts";
 import { GTIN, PREFIX } from "../../packages/state/test/modules/gtins/gtin-fixture.ts";
 import { TestBatch } from "../../packages/state/test/modules/materials/piece-fixture.ts";
+import { ADD_PARTNER } from "../../packages/state/test/modules/purchasing/outside-fixture.ts";
 import { finishSpreading, PassportFixture } from "../support/passport-fixture.ts";
 
 const world = new PassportFixture();
@@ -61,6 +62,21 @@ test("PC-6 a passport shows a later recall of the raw material, and a named writ
   finishSpreading(world);
   expect(await reasonsOf(batch, 1)).toEqual(["RECALLED"]);
   expect((await readPassport(nodeOf(batch), { batch: batch.id })).authenticity.result).toBe("recalled");
+});
+
+test("OP-5 a piece's passport shows an unconfirmed return, but not a delivery", async () => {
+  const batch = new TestBatch(world);
+  world.mustSend("Mia", ADD_PARTNER);
+  const sent = world.mustSend("Mia", {
+    kind: "delivery.send",
+    reference: "D1",
+    partner: ADD_PARTNER.partners[0].reference,
+    token: ZERO_DIGEST,
+    items: [{ lot: batch.id, quantity: 2 }],
+  });
+  const items = [{ lot: idIn(sent, "delivery.sent", "lot", "lot"), quantity: 1 }];
+  world.mustSend("Mia", { kind: "delivery.takeBack", items, reason: "Unused" });
+  expect([await reasonsOf(batch, 0), await reasonsOf(batch, 1)]).toEqual([["UNCONFIRMED_RETURN"], []]);
 });
 
 test("PC-6 attack: a node cannot hide a lot's recall with another lot, page or batch, or by withholding an entry", async () => {

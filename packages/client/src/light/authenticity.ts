@@ -60,6 +60,10 @@ const REASONS = {
   SEAL_REMOVED: ["unverified", "A seal was retired, and no new seal has been activated in its slot."],
   END_OF_LIFE: ["unverified", "The unit was scrapped or retired, so it should not be in use."],
   PIECE_LOST: ["unverified", "The piece was written off, so it should not be in use."],
+  UNCONFIRMED_RETURN: [
+    "unverified",
+    "Goods in its lot left the network, and only their sender states that they came back.",
+  ],
   TEST_UNIT: ["unverified", "The unit was made as a test, so it should not be in use."],
   NOT_FOUND: ["unverified", "The ledger has no such record."],
   CHALLENGE_FAILED: ["unverified", "There is no proof that the ledger accepted the chip's response."],
@@ -351,8 +355,9 @@ class AuthenticityCheck {
   }
 
   private async checkBatchItem(item: BatchItem | undefined): Promise<void> {
-    const { id, unit, lot } = item ?? this.stop("NOT_FOUND", this.subjectId);
+    const { id, unit, lot, wasOutside } = item ?? this.stop("NOT_FOUND", this.subjectId);
     if (unit.status === "SCRAPPED") this.add("PIECE_LOST", this.subjectId);
+    if (wasOutside) this.add("UNCONFIRMED_RETURN", this.subjectId);
     this.add("NO_SEAL", this.subjectId);
     await this.checkRecalls(id, unit, [
       { kind: "lot", id: lot },

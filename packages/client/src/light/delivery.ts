@@ -8,6 +8,8 @@ import {
   designVersions,
   type Keyspace,
   publicLots,
+  recallBacklog,
+  SINGLETON_KEY,
   versionCertificates,
 } from "@touchmark/state";
 import { METADATA_BYTES_MAX, parseMetadata } from "../files/catalogue/metadata.ts";
@@ -16,7 +18,8 @@ import type { PassportSource } from "./passport-source.ts";
 import { type OpenRecall, openRecallsOn } from "./recalls.ts";
 import { DELIVERY_PREFIX, pageUrl } from "./unit-label.ts";
 
-const RECALLS_SHOWN_MAX = 16;
+/** Far above the limit of one issuer (RC-18), so that a sender cannot hide a recall behind its own notices. */
+const RECALLS_SHOWN_MAX = 256;
 
 /** OP-5: for a lot with `wasOutside`. */
 export const UNCONFIRMED_RETURN =
@@ -78,12 +81,15 @@ export async function readDelivery(source: PassportSource, link: string) {
   if (proven?.value === undefined) return { status: "unknown" } as const;
   const { note } = proven.value;
   if (note === undefined) return { status: "replaced" } as const;
+  // Without a backlog here, the later reads miss no recall that is open now.
+  const backlog = await source.read(recallBacklog, SINGLETON_KEY);
   const items: ProvenDeliveryItem[] = [];
   for (const item of note.items) items.push(await readItem(source, item));
   return {
     status: "found",
     note,
     items,
+    hasBacklog: backlog.value !== undefined,
     sender: await readParty(source, note.sender),
     time: proven.time,
   } as const;

@@ -156,6 +156,12 @@ export class PartnerList {
     return list;
   }
 
+  /** OP-2: like `sharing`, with a new key. The partners keep their numbers, but lose their details. */
+  static async sharingNewKey(client: TaskClient, people?: readonly Id<"acct">[]) {
+    const { fingerprint: replaces } = await client.require(partnerLists, { company: await client.me() });
+    return { ...(await new PartnerList(client, newEncryptionKeyPair()).sharing(people)), replaces };
+  }
+
   get all(): readonly Partner[] {
     return [...this.byReference.values()];
   }

@@ -11,6 +11,7 @@ import {
   outsideDeliveries,
   publicLots,
   quantityOutside,
+  recallCounts,
   recallMarkIndexes,
   recalls,
 } from "@touchmark/state";
@@ -19,6 +20,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 
 export const DELIVERIES_READ_MAX = 100_000;
+const MARKS_PENDING = "The ledger is still copying warnings to some deliveries. Check again shortly.";
 
 export async function findDelivery(client: TaskClient, reference: string): Promise<OutsideDelivery> {
   const company = await client.me();
@@ -90,14 +92,17 @@ export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">)
   const items = deliveries
     .flatMap((it) => it.note.items)
     .filter((it) => quantityOutside(it) + it.offered > 0);
+  const subjects = items.map((it) => ({ kind: "lot", id: it.lot }) as const);
+  // RC-13: a new delivery can wait for its marks after the recall has finished spreading.
+  const counts = await client.getMany(recallCounts, subjects);
   const marks = await client.getMany(
     recallMarkIndexes,
-    items.map((it) => ({ recall, subject: { kind: "lot", id: it.lot } as const })),
+    subjects.map((subject) => ({ recall, subject })),
   );
   const marked = new Set(items.filter((_, at) => marks[at] !== undefined).map((it) => bytesToKey(it.lot)));
   return {
     record,
-    gap,
+    gap: gap ?? (counts.some((it) => it?.isPending) ? MARKS_PENDING : undefined),
     rows: await deliveryRows(client, deliveries, (it) => marked.has(bytesToKey(it.lot))),
   };
 }

@@ -51,10 +51,15 @@ export const sharePartners = task({
       .list()
       .optional()
       .flag("with"),
+    newKey: field.flag("New key", "If you cannot decrypt the list, replace its key and lose the names"),
   },
-  execute: (client, { people }, run) =>
-    run.submitOnly(
-      async () => await (await PartnerList.read(client)).sharing(people && [await client.me(), ...people]),
-    ),
+  execute: (client, { people, newKey }, run) =>
+    run.submitOnly(async () => {
+      const list = await PartnerList.read(client);
+      const readers = people && [await client.me(), ...people];
+      if (!newKey || !list.isLocked) return await list.sharing(readers);
+      await client.confirm({ title: "Replace the key, and lose all names and contact details", lines: [] });
+      return await PartnerList.sharingNewKey(client, readers);
+    }),
   report: "Shared your list of outside partners.",
 });

@@ -7,7 +7,7 @@ import {
   readDelivery,
 } from "@touchmark/client/light";
 import { formatMeasurement } from "@touchmark/client/text";
-import { quantityOutside } from "@touchmark/state";
+import { describeMark, quantityOutside } from "@touchmark/state";
 import { network, nodeUrl } from "../network/network.ts";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
@@ -29,9 +29,9 @@ function Item({ item }: { readonly item: ProvenDeliveryItem }) {
   return (
     <Card title={`${amount(quantity)} of ${title}${number && `, batch ${number}`}`}>
       <div class="stack">
-        {recalls.map(({ record }) => (
+        {recalls.map(({ record, decision }) => (
           <Notice tone="danger" title={record.cause === "recall" ? "Recalled" : "Quality warning"}>
-            <bdi>{record.reason}</bdi> (<Time value={record.openedAt} />)
+            <bdi>{describeMark(record, decision)}</bdi> (<Time value={record.openedAt} />)
           </Notice>
         ))}
         {warnings.map((it) => (
@@ -78,7 +78,7 @@ export function DeliveryPage({ link }: { readonly link: string }) {
         <p>This page cannot show recalls of your goods. Ask the sender for the current link.</p>
       </Card>
     );
-  const { note, items, sender, time } = delivery;
+  const { note, items, sender, time, hasBacklog } = delivery;
   return (
     <div class="stack passport-page">
       <h1>{headingOf(items)}</h1>
@@ -90,6 +90,7 @@ export function DeliveryPage({ link }: { readonly link: string }) {
           </>
         )}
       </p>
+      {hasBacklog && <p>A recall is still spreading through the network. Check again shortly.</p>}
       {items.map((item) => (
         <Item item={item} />
       ))}

@@ -42,6 +42,7 @@ import {
   splitOff,
   ZERO,
 } from "../lot-lifecycle/stock.ts";
+import { showLotOnLabels } from "../unit-lifecycle/piece-labels.ts";
 
 const noteFields = { sender: acct, reference: deliveryReference } as const;
 const goodsFields = { lot: lotId, ...portionFields } as const;
@@ -170,6 +171,7 @@ export function reduceDelivery(
   openObject(ctx, company);
   const into = splitOff(ctx, id, { quantity });
   ctx.put(lots, id, lot);
+  showLotOnLabels(ctx, into, company);
 
   const { note, ...delivery } = ctx.require(outsideDeliveries, { company, index });
   const items = note.items.map((it) =>

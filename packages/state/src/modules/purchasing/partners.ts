@@ -1,5 +1,6 @@
 /** OP-1, OP-2: a company's encrypted list of partners outside the network. */
-import { digestSchema, equalBytes, list } from "@touchmark/core";
+import { digestSchema, equalBytes, list, trailing } from "@touchmark/core";
+import { isSameId } from "../../engine/checks.ts";
 import { event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { grantedKey } from "../../records/files.ts";
@@ -26,35 +27,45 @@ export const recordPartners = operation({
     fingerprint: digestSchema,
     partners: list(encryptedPartner, 0, PARTNERS_PER_OPERATION_MAX),
     copies: list(grantedKey, 0, PARTNER_KEY_COPIES_MAX),
+    replaces: trailing(digestSchema),
   },
   who: "A verified participant",
   rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "daily", essential: false },
   description:
-    "Add or change the encrypted details of your outside partners, and store copies of the list's key for your staff. The first use fixes the key's `fingerprint`.",
+    "Add or change the encrypted details of your outside partners, and store copies of the list's key for your staff. The first use fixes the key's `fingerprint`. Only your own key can change it, by naming the old one in `replaces`.",
   codes: ["TERMS_CHANGED", "LIST_FULL"],
   events: [recorded],
-  run(ctx, { fingerprint, partners, copies }) {
+  run(ctx, { fingerprint, partners, copies, replaces }) {
     const company = ctx.acting;
     requireVerified(ctx, company);
     const before = ctx.get(partnerLists, { company }) ?? { count: 0, fingerprint, companyKey: undefined };
-    check(equalBytes(fingerprint, before.fingerprint), "TERMS_CHANGED", {
+    // An employee could have started the list with a key that the company does not have.
+    check(replaces === undefined || ctx.via === "key", "NOT_YOURS", {
+      reason: "only the company's own key can replace the list's key",
+    });
+    check(equalBytes(replaces ?? fingerprint, before.fingerprint), "TERMS_CHANGED", {
       reason: "your list of partners has another key",
     });
     let { count, companyKey } = before;
     for (const partner of partners) {
       const key = { company, reference: partner.reference };
       const index = ctx.get(partnerIndexes, key) ?? count++;
+      // I-21: false details would keep recall notices from the customer.
+      if (index < before.count && ctx.delegate !== undefined) ctx.countTrade();
       ctx.put(partnerIndexes, key, index);
       ctx.put(outsidePartners, { company, index }, partner);
     }
     check(count <= PARTNERS_MAX, "LIST_FULL", { max: PARTNERS_MAX });
     const ownKey = ctx.require(participants, company).key;
     for (const { key, encrypted } of copies) {
-      // The ledger cannot check a copy, so staff could otherwise lock the company out.
-      if (ctx.delegate !== undefined && ctx.get(partnerKeys, { company, key }) !== undefined) continue;
+      // The ledger cannot check a copy, so staff or a stolen session could otherwise lock the company out.
+      const mayReplace = isSameId(companyKey, key) ? ctx.via === "key" : ctx.delegate === undefined;
+      if (!mayReplace && ctx.get(partnerKeys, { company, key }) !== undefined) continue;
       ctx.put(partnerKeys, { company, key }, encrypted);
-      if (equalBytes(key, ownKey)) companyKey = key;
     }
+    // After a rotation, a false copy for the new key must not hide the true copy for the previous one.
+    const mayMove = ctx.via === "key" || companyKey === undefined;
+    if (mayMove && ctx.get(partnerKeys, { company, key: ownKey }) !== undefined) companyKey = ownKey;
     ctx.put(partnerLists, { company }, { count, fingerprint, companyKey });
     ctx.emit(recorded, { company });
   },

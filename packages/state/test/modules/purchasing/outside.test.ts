@@ -1,11 +1,18 @@
-import type { Id } from "@touchmark/core";
+import { type Id, must } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
 import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
-import { publicLots } from "../../../src/records/materials.ts";
-import { deliveryLinks, outsideDeliveries, partnerLists } from "../../../src/records/partners.ts";
+import { participants } from "../../../src/records/identity.ts";
+import { pieceLabels, publicLots } from "../../../src/records/materials.ts";
+import {
+  deliveryLinks,
+  outsideDeliveries,
+  partnerKeys,
+  partnerLists,
+} from "../../../src/records/partners.ts";
 import { allows, allowsListing } from "../../../src/store/visibility.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
+import { Company } from "../identity/staff-world.ts";
 import { ADD_PARTNER, OutsideFixture } from "./outside-fixture.ts";
 import { difference } from "./purchasing-fixture.ts";
 
@@ -21,6 +28,49 @@ test("OP-1 OP-2 a partner belongs to one company's list, which has one key", () 
   expect(it.ledger.view.get(partnerLists, { company: it.ledger.id("Mia") })?.count).toBe(1);
   expect(it.trySend("Mia", { ...ADD_PARTNER, fingerprint: digestOf("other") })).toBe("TERMS_CHANGED");
   expect(it.trySend("Max", it.sendOp(1))).toBe("NOT_FOUND");
+});
+
+test("OP-1 attack: staff can add a partner, but need an approval to overwrite it", () => {
+  const mia = new Company(it.ledger, "Mia").hire("Ben", "warehouse");
+  const op = { ...ADD_PARTNER, partners: [{ reference: digestOf("West"), details: Uint8Array.of(2) }] };
+  expect([mia.code("Ben", op), mia.code("Ben", op)]).toEqual(["ok", "APPROVAL_NEEDED"]);
+});
+
+test("OP-2 attack: staff can add a copy, but only the company replaces a copy or the list's key", () => {
+  const [mia, company] = [new Company(it.ledger, "Mia").hire("Ben", "warehouse"), it.ledger.id("Mia")];
+  const keys = [must(it.ledger.view.get(participants, company), "the company").key, digestOf("colleague")];
+  const share = (byte: number) => ({
+    ...ADD_PARTNER,
+    partners: [],
+    copies: keys.map((key) => ({ key, encrypted: new Uint8Array(64).fill(byte) })),
+  });
+  const stored = () => keys.map((key) => it.ledger.view.get(partnerKeys, { company, key })?.[0]);
+  expect([mia.code("Ben", share(1)), mia.code("Ben", share(2)), stored()]).toEqual(["ok", "ok", [1, 1]]);
+  const newKey = { ...share(3), fingerprint: digestOf("new"), replaces: ADD_PARTNER.fingerprint };
+  expect([mia.code("Ben", newKey), it.trySend("Mia", newKey), stored()]).toEqual(["NOT_YOURS", "ok", [3, 3]]);
+  expect(mia.code("Ben", ADD_PARTNER)).toBe("TERMS_CHANGED");
+});
+
+test("OP-5 attack: a count neither brings delivered goods back nor hides an unconfirmed return", () => {
+  const count = (lot: Id<"lot">) => ({
+    kind: "lot.count",
+    lot,
+    reason: "Count",
+    recorded: it.stock(lot).left,
+    quantity: 10,
+  });
+  const lot = it.delivered(10);
+  expect(it.trySend("Mia", count(lot))).toBe("WRONG_STATUS");
+  const back = idIn(it.send("Mia", it.backOp(lot, 1)), "delivery.reduced", "lot", "into");
+  expect(it.stock(idIn(it.send("Mia", count(back)), "lot.found", "lot", "into")).wasOutside).toBe(true);
+});
+
+test("OP-5 only the labels of returned pieces show the lot with the unconfirmed return", () => {
+  const back = idIn(it.send("Mia", it.backOp(it.delivered(10), 4)), "delivery.reduced", "lot", "into");
+  expect(it.ledger.view.get(pieceLabels, { batch: it.pieces, first: 0 })).toMatchObject([
+    { first: 0, lot: back },
+    { first: 4, lot: it.pieces },
+  ]);
 });
 
 test("OP-3 a piece that was delivered outside cannot also be sold to a member, or delivered again", () => {

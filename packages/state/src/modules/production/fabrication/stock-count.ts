@@ -14,6 +14,7 @@ import {
   portionFields,
   writeOffs,
 } from "../../../records/materials.ts";
+import { deliveredLots } from "../../../records/partners.ts";
 import { named } from "../../../store/visibility.ts";
 import { inheritDeviation } from "../../bills/strict-output.ts";
 import { authorOf, correctionFields, lotRestored } from "../../lot-lifecycle/corrections.ts";
@@ -134,6 +135,10 @@ export const countLot = operation({
     const lot = requireOwnLot(ctx, id);
     const [key, { status }] = [{ owner: lot.owner, lot: id }, lot];
     check(["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"].includes(status), "WRONG_STATUS", { status });
+    // OP-5: the goods would skip quarantine, while the delivery's link still vouched for them.
+    check(ctx.get(deliveredLots, { company: lot.owner, lot: id }) === undefined, "WRONG_STATUS", {
+      reason: "the lot was delivered outside, so take it back instead",
+    });
     // CO-15: a count can wait for an approval while the lot is used.
     check(recorded === lot.left, "TERMS_CHANGED", { reason: "the lot has changed since the count" });
     ctx.emit(lotCounted, { ...key, quantity, recorded, by: authorOf(ctx), reason });
@@ -145,7 +150,7 @@ export const countLot = operation({
     const found = Quantity.of(quantity - recorded - restored);
     if (found === 0) return;
     const into = addFoundLot(ctx, lot, found, terms);
-    ctx.put(lots, into, { ...ctx.require(lots, into), findings: lot.findings });
+    ctx.put(lots, into, { ...ctx.require(lots, into), findings: lot.findings, wasOutside: lot.wasOutside });
     inheritDeviation(ctx, id, into);
     ctx.put(foundStock, into, { finder: lot.owner, counted: id });
     ctx.emit(lotFound, { ...key, into, quantity: found });

@@ -92,6 +92,7 @@ export function countLot(ctx: OracleContext, op: OpOf<"lot.count">): void {
   dropExpiredOffer(ctx, view);
   const { id, lot } = view;
   ctx.check(["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"].includes(lot.status), "WRONG_STATUS");
+  ctx.check(!model.series.outside.has(`${lot.owner} ${id}`), "WRONG_STATUS");
   ctx.check(BigInt(op.recorded) === lot.left, "TERMS_CHANGED");
   ctx.check(op.quantity >= lot.reserved, "QUANTITY_EXCEEDED");
   const surplus = BigInt(op.quantity) - lot.left;
@@ -101,7 +102,7 @@ export function countLot(ctx: OracleContext, op: OpOf<"lot.count">): void {
   if (surplus > 0n && lost > 0n) restore(ctx, id, surplus < lost ? surplus : lost);
   if (surplus <= lost) return;
   const into = addFound(ctx, op, lot, surplus - lost);
-  model.lots.set(into, { ...lotOf(model, into), findings: lot.findings });
+  model.lots.set(into, { ...lotOf(model, into), findings: lot.findings, wasOutside: lot.wasOutside });
   ctx.emit("lot.found", { lot: id, owner: lot.owner, into, quantity: surplus - lost });
   if (wasQuarantined || lot.status === "QUARANTINED" || hasFailed(model, id)) putInQuarantine(ctx, into);
 }
