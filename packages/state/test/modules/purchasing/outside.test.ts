@@ -56,13 +56,13 @@ test("OP-5 attack: a count neither brings delivered goods back nor hides an unco
     kind: "lot.count",
     lot,
     reason: "Count",
-    recorded: it.stock(lot).left,
+    recorded: it.lotRecord(lot).left,
     quantity: 10,
   });
   const lot = it.delivered(10);
   expect(it.trySend("Mia", count(lot))).toBe("WRONG_STATUS");
   const back = idIn(it.send("Mia", it.backOp(lot, 1)), "delivery.reduced", "lot", "into");
-  expect(it.stock(idIn(it.send("Mia", count(back)), "lot.found", "lot", "into")).wasOutside).toBe(true);
+  expect(it.lotRecord(idIn(it.send("Mia", count(back)), "lot.found", "lot", "into")).wasOutside).toBe(true);
 });
 
 test("OP-5 only the labels of returned pieces show the lot with the unconfirmed return", () => {
