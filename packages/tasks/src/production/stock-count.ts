@@ -7,6 +7,7 @@ import {
   BATCH_NUMBER_BYTES_MAX,
   countPositions,
   designVersions,
+  foundStock,
   type Lot,
   lots,
   type Op,
@@ -108,10 +109,12 @@ const COUNT_FIELDS = {
     "What is on the shelf of the whole batch, such as 12kg",
   ).positional(),
   reason: correctionReasonField,
-  isSingleLot: field.flag("Only this lot", "Leave out your other lots of the batch").flag("single-lot"),
+  isSingleLot: field
+    .flag("Only this lot", "Leave out your other lots of the batch, and split, restored or found stock")
+    .flag("single-lot"),
 };
 
-/** CO-16: the version of a lot's found stock, and a batch number by which the next count recognises it. */
+/** CO-16: the version and the batch number of a lot's found stock. */
 async function foundStockOf(client: TaskClient, lot: Lot) {
   const { owner, version } = lot;
   if (version === undefined) return undefined;
@@ -124,20 +127,29 @@ async function foundStockOf(client: TaskClient, lot: Lot) {
   };
 }
 
-/** Found stock comes first, so that a shortage removes it before any goods with a known origin. */
+/**
+ * The caller's other lots of the batch, and the lots that came only from these or from the counted lot. Earlier counts
+ * put their surplus there. Found stock comes first, so that a shortage removes it before goods with a known origin.
+ */
 async function otherLotsOnShelf(client: TaskClient, { id, record }: OwnLot): Promise<readonly OwnLot[]> {
-  const found = await foundStockOf(client, record);
-  if (found === undefined) return [];
-  const isRelated = (it: Lot) =>
-    isSameBatch(it, record) || (it.version !== undefined && equalBytes(it.version, found.version));
+  const versions = [record.version, (await foundStockOf(client, record))?.version];
+  const candidates = await findOwnLots(client, ({ version, class: name }) =>
+    version ? versions.some((it) => it !== undefined && equalBytes(it, version)) : name === record.class,
+  );
+  const shelf = new Map([[idToText("lot", id), { isFound: false }]]);
   const others: OwnLot[] = [];
-  for (const it of await findOwnLots(
-    client,
-    (lot) => COUNTABLE.includes(lot.status) && lot.left + lot.lost > 0 && isRelated(lot),
-  )) {
+  // A lot is newer than its sources, so one pass is enough.
+  for (const it of candidates) {
     if (equalBytes(it.id, id)) continue;
-    if (isSameBatch(it.record, record)) others.push(it);
-    else if ((await batchNumberOf(client, it.record)) === found.number) others.unshift(it);
+    const { parents, status, left, lost } = it.record;
+    const found = parents.length === 0 ? await getIfReadable(client, foundStock, it.id) : undefined;
+    const sources = (found ? [found.counted] : parents).map((lot) => shelf.get(idToText("lot", lot)));
+    if (!isSameBatch(it.record, record) && (sources.length === 0 || sources.includes(undefined))) continue;
+    const isFound = found !== undefined || sources.some((source) => source?.isFound);
+    shelf.set(idToText("lot", it.id), { isFound });
+    if (!COUNTABLE.includes(status) || left + lost === 0) continue;
+    if (isFound) others.unshift(it);
+    else others.push(it);
   }
   return others;
 }

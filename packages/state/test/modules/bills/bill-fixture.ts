@@ -180,7 +180,7 @@ export class BillFixture extends DesignFixture {
     return idIn(opened, "job.opened", "job", "job");
   }
 
-  private run(purpose: Purpose, version: Id<"vers">, qty: number) {
+  private run(purpose: Purpose, version: Id<"vers">, qty: number, deviation?: string) {
     const job = this.openJob(purpose, qty);
     this.send("printer", { kind: "job.start", job, content: this.version(version).contentDigest });
     const made = Array.from({ length: qty }, () => ({
@@ -190,7 +190,7 @@ export class BillFixture extends DesignFixture {
     }));
     const { events } = this.send(
       "Mia",
-      { kind: "job.produce", job, units: made, scrap: 0, consumed: [] },
+      { kind: "job.produce", job, units: made, scrap: 0, consumed: [], deviation },
       { kind: "job.close", job },
     );
     return events.flatMap(({ kind, unit }) =>
@@ -199,7 +199,7 @@ export class BillFixture extends DesignFixture {
   }
 
   /** A LIVE unit of Mia's. */
-  stock(version: Id<"vers">): Id<"unit"> {
+  stock(version: Id<"vers">, deviation?: string): Id<"unit"> {
     const purpose = {
       kind: "stock",
       version,
@@ -207,7 +207,7 @@ export class BillFixture extends DesignFixture {
       licence: undefined,
       maxPerUnit: undefined,
     } as const;
-    return must(this.run(purpose, version, 1)[0], "a unit");
+    return must(this.run(purpose, version, 1, deviation)[0], "a unit");
   }
 
   /** Makes units of the order, without parts, and returns the last one. */

@@ -2,6 +2,7 @@ import { type Id, must, Quantity } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
 import { partLine } from "../../../src/records/bills.ts";
 import { partNumbers } from "../../../src/records/designs.ts";
+import { units } from "../../../src/records/units.ts";
 import { idIn } from "../certification/world.ts";
 import { BillFixture } from "./bill-fixture.ts";
 
@@ -70,4 +71,16 @@ test("DV-3 DV-6 attack: an escrow order takes neither a newer revision nor a bat
     it.code("Mia", it.openOp({ kind: "order", order }, 1, lots)),
   );
   expect(codes).toEqual(["MATERIAL_MISMATCH", "WRONG_STATUS", "ok"]);
+});
+
+test("DV-3 attack: goods with a deviation are neither installed in nor amended into an escrow order's unit", () => {
+  const version = it.numberedPart();
+  it.send("Mia", { kind: "part.share", versions: [version], with: it.ledger.id("Cy"), mayMake: false });
+  const inputs = [inputOf(pin("C"), "Spill"), inputOf(pin("C"))];
+  const parts = [it.stock(pin("C"), "Spill"), it.stock(pin("C"))];
+  const unit = it.make(it.accepted(version));
+  const { job } = must(it.ledger.view.get(units, unit), "the unit");
+  const amendment = { kind: "job.amend", job, batch: undefined, reason: "Mistake", returned: [] } as const;
+  expect(inputs.map((added) => it.code("Mia", { ...amendment, added }))).toEqual(["WRONG_STATUS", "ok"]);
+  expect(parts.map((part) => it.code("Mia", it.installOp(part, unit)))).toEqual(["WRONG_STATUS", "ok"]);
 });

@@ -120,3 +120,23 @@ test("DV-5 attack: staff need an approval for a deviation that cannot be undone"
   for (const op of irreversible) expect(company.code("Max", op)).toBe("APPROVAL_NEEDED");
   expect(company.code("Max", deviate())).toBe("ok");
 });
+
+test("DV-4 attack: an amendment cannot hide other material in a batch by naming only its job", () => {
+  const other = [{ lot: it.imported(), quantity: 1 }];
+  const op = it.amendOp(exact(), other);
+  expect(it.trySend("Mia", { ...op, batch: undefined })).toBe("MATERIAL_MISMATCH");
+  expect(it.trySend("Mia", op)).toBe("ok");
+});
+
+test("DV-4 attack: a contractor's approval must cover the units that its machine signed", () => {
+  version = partOf("Max");
+  const [approval, job] = [it.approveDeviationOp(version), running()];
+  const added = [{ lot: it.imported(), quantity: 1 }];
+  it.mustSend("printer", it.produceOp(job, 2));
+  it.mustSend("Mia", { kind: "job.close", job });
+  const codes = [1, 2].map((quantity) => {
+    it.mustSend("Max", { ...approval, quantity });
+    return it.trySend("Mia", { kind: "job.amend", job, reason: "Mistake", added, returned: [] });
+  });
+  expect(codes).toEqual(["MATERIAL_MISMATCH", "ok"]);
+});

@@ -5,11 +5,11 @@ import { pieceLabels } from "../../../src/records/materials.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, REASON } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
-import { BatchFixture } from "./batch-fixture.ts";
+import { QualityFixture } from "./quality-fixture.ts";
 
-let it: BatchFixture;
+let it: QualityFixture;
 beforeEach(() => {
-  it = new BatchFixture();
+  it = new QualityFixture();
 });
 afterEach(() => it.expectInvariants());
 
@@ -45,6 +45,21 @@ test("CO-14 attack: restored goods gain no certificate, and keep their quarantin
   const restored = restore(lot, 100);
   expect(it.lot(restored)).toMatchObject({ certificates: [], status: "QUARANTINED" });
   expect(it.isMarked(recall, subject(restored))).toBe(true);
+});
+
+test("CO-14 QU-2 attack: goods that are counted down before a failure return in quarantine", () => {
+  const lot = it.giveLot("Mia", 100);
+  it.mustSend("Mia", it.countOp(lot, 1));
+  it.failed(lot);
+  for (const id of [restore(lot, 9), find(lot, 95)]) expect(it.lot(id).status).toBe("QUARANTINED");
+});
+
+test("CO-14 QU-6 attack: scrapped goods return undecided, although the rest was accepted", () => {
+  const lot = it.failed();
+  it.mustSend("Mia", it.decideOp(lot, "scrap"));
+  it.mustSend("Mia", it.decideOp(it.lose(lot, 90)));
+  for (const id of [restore(lot, 90), find(lot, 11)])
+    expect([it.lot(id).status, it.decisionsOn(id)]).toEqual(["QUARANTINED", "undecided"]);
 });
 
 test("CO-15 less is a write-off, more first reverses it, and a stale count is refused", () => {

@@ -217,8 +217,10 @@ export const amendJob = operation({
       for (const it of added) requireFitForEscrow(ctx, { kind: "lot", id: it.lot });
     const isExchange = excess.length === 0 && surplusOf(ctx, added, taken).length === 0;
     const bounds = boundsOf(ctx, output);
+    // DV-4: the deviation also applies to the units that a machine signed, which the bounds leave out.
+    const quantity = batch === undefined ? record.made : bounds.min;
     if (!isExchange)
-      checkBillOrDeviate(ctx, { ...output, quantity: bounds.min, reason }, () => {
+      checkBillOrDeviate(ctx, { ...output, quantity, reason }, () => {
         requireLotsInBill(ctx, record, added);
         checkAmendedMass(ctx, record, { before, after: inputsOf(ctx, output) }, bounds);
       });

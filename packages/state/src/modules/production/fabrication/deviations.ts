@@ -11,9 +11,10 @@ import {
   deviations,
   outputKeyOf,
 } from "../../../records/deviations.ts";
-import { jobId, jobs } from "../../../records/fabrication.ts";
+import { jobCorrections, jobId, jobs } from "../../../records/fabrication.ts";
 import { acct } from "../../../records/identity.ts";
 import { batches, lotId, lots } from "../../../records/materials.ts";
+import { forwardLinks } from "../../../records/recalls.ts";
 import { named } from "../../../store/visibility.ts";
 import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";
 
@@ -88,9 +89,17 @@ export function recordDeviation(ctx: Context, deviation: Deviation): void {
   record(ctx, deviation);
 }
 
+/** Whether the job's first output is a batch, and none of its units has inputs that could return. */
+function isBatchJob(ctx: Context, id: Id<"job">): boolean {
+  const first = ctx.get(forwardLinks, { from: { kind: "job", id }, index: 0 });
+  return first?.kind === "lot" && (ctx.get(jobCorrections, id)?.units ?? 0) === 0;
+}
+
 /** DV-4: if `checkBill` refuses the corrected inputs, records a deviation where that is allowed. */
 export function checkBillOrDeviate(ctx: Context, deviation: Deviation, checkBill: () => void): void {
-  if (strictReason(ctx, deviation) !== undefined) checkBill();
+  // The job's batches would show the new inputs without a deviation.
+  const omitsBatch = deviation.batch === undefined && isBatchJob(ctx, deviation.job);
+  if (omitsBatch || strictReason(ctx, deviation) !== undefined) checkBill();
   else if (ctx.attempt(checkBill, "apply") !== undefined) record(ctx, deviation);
 }
 

@@ -6,7 +6,7 @@ import { check } from "../../../engine/refusal.ts";
 import { verdict as verdictSchema } from "../../../records/certification.ts";
 import { choice } from "../../../records/fields.ts";
 import { acct } from "../../../records/identity.ts";
-import { type Lot, lotId, lots, sharesLabels } from "../../../records/materials.ts";
+import { type Lot, lotId, lots, sharesLabels, writeOffs } from "../../../records/materials.ts";
 import {
   INHERITED_MARKS_MAX,
   isResolved,
@@ -95,6 +95,10 @@ function failLot(ctx: Context, id: Id<"lot">, { left, registered, reserved, batc
   countOpening(ctx, ctx.acting);
   const inspected = { lot: id, links: ctx.get(linkCounts, { kind: "lot", id }) ?? 0 };
   if (status === "OPEN") quarantineLot(ctx, id);
+  // CO-14: if a write-off was wrong, its goods were on the same shelf.
+  const key = { owner: ctx.acting, lot: id };
+  const lost = ctx.get(writeOffs, key);
+  if (lost !== undefined) ctx.put(writeOffs, key, { ...lost, wasQuarantined: true });
   // Goods that have left the lot could get its marks through their labels or a correction.
   const isShared = left < registered || isSameId(batch, id);
   if (isShared) check(reserved < left, "LOT_RESERVED");

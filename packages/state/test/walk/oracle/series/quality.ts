@@ -19,6 +19,9 @@ export function inspectLot(ctx: OracleContext, op: OpOf<"lot.inspect">): void {
   const id = show(op.lot);
   const lot = readHeldLot(ctx, id, op.verdict === "FAIL");
   if (lot === undefined || op.verdict === "PASS") return;
+  const [{ writeOffs }, key] = [ctx.model.series, `${lot.owner} ${id}`];
+  const lost = writeOffs.get(key);
+  if (lost !== undefined) writeOffs.set(key, { ...lost, wasQuarantined: true });
   if (lot.batch === id || lot.left !== lot.registered) {
     ctx.check(lot.left > lot.reserved, "LOT_RESERVED");
     splitOff(ctx, id, lot.left - lot.reserved);
