@@ -156,6 +156,12 @@ export class PartnerList {
     return list;
   }
 
+  /** OP-2: like `sharing`, with a new key. The partners keep their numbers, but lose their details. */
+  static async sharingNewKey(client: TaskClient, people?: readonly Id<"acct">[]) {
+    const { fingerprint: replaces } = await client.require(partnerLists, { company: await client.me() });
+    return { ...(await new PartnerList(client, newEncryptionKeyPair()).sharing(people)), replaces };
+  }
+
   get all(): readonly Partner[] {
     return [...this.byReference.values()];
   }
@@ -181,7 +187,7 @@ export class PartnerList {
     return this.byName.get(tidyName(name).toLowerCase()) ?? this.get(this.referenceOf(name));
   }
 
-  require(name: string): Partner {
+  resolve(name: string): Partner {
     const found = this.find(name);
     if (found !== undefined) return found;
     throw new InputError(
@@ -193,7 +199,7 @@ export class PartnerList {
 
   /** A new partner is stored by the operations of `changes`. */
   findOrAdd(name: string): Partner {
-    if (NUMBERED.test(name)) return this.require(name);
+    if (NUMBERED.test(name)) return this.resolve(name);
     return (
       this.find(name) ??
       this.change({ reference: this.referenceOf(name), number: this.byReference.size + 1, name, contact: "" })
@@ -229,7 +235,7 @@ export class PartnerList {
 
   /** The operation that gives the key to the caller, and to `people` or else its colleagues. */
   async sharing(people?: readonly Id<"acct">[]) {
-    const [{ client }, listKey] = [this, this.requireKey()];
+    const [client, listKey] = [this.client, this.requireKey()];
     const [company, fingerprint] = [await client.me(), derive(listKey, "fingerprint")];
     const binding = { chainId: client.chainId, registrant: company, digest: fingerprint };
     const found: Uint8Array[] = [await client.publicKey()];
