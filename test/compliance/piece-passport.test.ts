@@ -65,7 +65,7 @@ test("PC-6 a passport shows a later recall of the raw material, and a named writ
 });
 
 test("OP-5 a piece's passport shows an unconfirmed return, but not a delivery", async () => {
-  const batch = new TestBatch(world);
+  const batch = new TestBatch(world, { passport: "restricted" });
   world.mustSend("Mia", ADD_PARTNER);
   const sent = world.mustSend("Mia", {
     kind: "delivery.send",
@@ -75,8 +75,11 @@ test("OP-5 a piece's passport shows an unconfirmed return, but not a delivery", 
     items: [{ lot: batch.id, quantity: 2 }],
   });
   const items = [{ lot: idIn(sent, "delivery.sent", "lot", "lot"), quantity: 1 }];
-  world.mustSend("Mia", { kind: "delivery.takeBack", items, reason: "Unused" });
+  const back = world.mustSend("Mia", { kind: "delivery.takeBack", items, reason: "Unused" });
   expect([await reasonsOf(batch, 0), await reasonsOf(batch, 1)]).toEqual([["UNCONFIRMED_RETURN"], []]);
+  world.mustSend("Mia", { kind: "lot.release", lot: idIn(back, "delivery.reduced", "lot", "into") });
+  batch.convert(0);
+  expect(await reasonsOf(batch, 0)).toEqual(["UNCONFIRMED_RETURN"]);
 });
 
 test("PC-6 attack: a node cannot hide a lot's recall with another lot, page or batch, or by withholding an entry", async () => {

@@ -96,6 +96,10 @@ taskStories("production", {
     expect(await story.run(`production trace ${lot} --as mia`)).toMatch(
       /= 20\D+split or merged\D+30\D+consumed/,
     );
+    const { lot: raw } = await story.json("production lot create RESIN-71 25kg --as sue");
+    const count = `production lot count ${raw} 30kg --reason Recount --as sue`;
+    expect(await story.json(count)).toMatchObject({ newLots: [expect.any(String)] });
+    expect(await story.json(count)).toMatchObject({ newLots: [] });
   },
 
   async "a contractor records a deviation that the part's owner has approved"(story) {

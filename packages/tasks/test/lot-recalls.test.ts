@@ -1,7 +1,9 @@
 import { idToText, must, toId } from "@touchmark/core";
-import { type Keyspace, recallCounts, recallMarks } from "@touchmark/state";
-import { expect, test } from "vitest";
+import { type Keyspace, outsideDeliveries, recallCounts, recallMarks } from "@touchmark/state";
+import { expect, test, vi } from "vitest";
+import { PartnerList } from "../src/files/partner-list.ts";
 import { acknowledgeLots } from "../src/production/lot-recalls.ts";
+import { recalledDeliveries } from "../src/purchasing/delivery-lookup.ts";
 import { checkedWarningLines } from "../src/records/warnings.ts";
 
 const bytesOf = (n: number) => new Uint8Array(20).fill(n);
@@ -35,3 +37,24 @@ test.each([
     expect(await checkedWarningLines(client as never, [lot])).toHaveLength(expected);
   },
 );
+
+test.each([
+  [15, false],
+  [16, true],
+])("OP-4 RC-18 a delivery with %i other marks makes the list of customers warn: %s", async (open, warns) => {
+  vi.spyOn(PartnerList, "read").mockResolvedValueOnce({ describe: () => "", get: () => undefined } as never);
+  const entries: Record<string, unknown> = {
+    [outsideDeliveries.name]: {
+      note: { items: [{ lot: bytesOf(0), quantity: 1, returned: 0, offered: 0 }] },
+    },
+    [recallCounts.name]: { open },
+  };
+  const client = {
+    me: () => Promise.resolve(bytesOf(1)),
+    require: () => Promise.resolve({}),
+    get: () => Promise.resolve(1),
+    getMany: ({ name }: { name: string }) => Promise.resolve([entries[name]]),
+  };
+  const { gap = "" } = await recalledDeliveries(client as never, toId("rcll", bytesOf(2)));
+  expect(gap.includes("may be incomplete")).toBe(warns);
+});

@@ -375,6 +375,7 @@ class AuthenticityCheck {
     this.hasUnsealedParts = unit.partProblems.includes("NO_SEAL");
     for (const code of unit.partProblems)
       if (code !== "NO_SEAL" && code !== "INSPECTION_FAILED") this.add(code, name, "In an installed part");
+    if (unit.wasOutside) this.add("UNCONFIRMED_RETURN", name);
     if (unit.isTest) this.add("TEST_UNIT", name);
     if (compromisedSeal !== undefined) {
       const code = compromisedSeal.status === "SUSPECT" ? "SEAL_RETIRED_SUSPECT" : "SEAL_TAMPERED";

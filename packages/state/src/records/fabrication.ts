@@ -151,6 +151,8 @@ const jobCorrection = tuple({
   units: countSchema,
   /** CO-9: the lots that only an amendment has linked. */
   linked: list(lotId, 0, JOB_LOTS_MAX),
+  /** DV-4: the job began with units, and then made a batch. */
+  hasLaterBatch: trailing(boolean),
 });
 export const jobCorrections = keyspace(
   "jobCorrections",

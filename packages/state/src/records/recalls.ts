@@ -132,6 +132,16 @@ export type QualitySource = ValueOf<typeof qualitySource>;
 /** RC-19: the goods that a failure or a breach marked first, and the participant that pays for its spreading. */
 export const qualitySources = keyspace("qualitySources", 719, recallId, qualitySource, "operator", "blinded");
 
+/** QU-2: the lot to which the owner's latest incoming failure moved this lot's goods. */
+export const failedSplits = keyspace(
+  "failedSplits",
+  3700,
+  tuple({ owner: acct, lot: lotId }),
+  lotId,
+  "operator",
+  "blinded",
+);
+
 // RC-2: each subject has a list of its open marks. A bounded list would let one issuer fill it and keep another
 // issuer's recall out.
 
@@ -487,6 +497,7 @@ export const recallsManifest = {
     recallConsents,
     recallSources,
     qualitySources,
+    failedSplits,
     lotBlocks,
     recallBacklog,
     linkCounts,

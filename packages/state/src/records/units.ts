@@ -97,9 +97,11 @@ const publicFields = {
 
 /** U-4: set from a rework until the unit passes or gets a concession. */
 const reworkField = { isReworked: trailing(boolean) } as const;
+/** OP-5: the unit was a piece of a lot with an unconfirmed return. */
+const outsideField = { wasOutside: trailing(boolean) } as const;
 
 /** U-21: the restricted passport, which anyone with the unit's id may read. */
-const publicUnit = tuple({ ...publicFields, ...reworkField, partName: recordedPartName });
+const publicUnit = tuple({ ...publicFields, ...reworkField, partName: recordedPartName, ...outsideField });
 export type PublicUnit = ValueOf<typeof publicUnit>;
 export const publicUnits = keyspace("publicUnits", 123, unitId, publicUnit, "label");
 
@@ -167,6 +169,7 @@ const unit = tuple({
   /** when this part was installed, if it had a warning then. */
   acknowledgedAt: trailing(Nanos.schema),
   partName: recordedPartName,
+  ...outsideField,
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

@@ -27,7 +27,7 @@ export interface Rights {
   /**
    * L-57: whether it still works when the storage budget or quota is used up, as settlement, disputes, recalls and
    * revocations must. Programs would use up that reserve with frequent operations. Payments, sign-ins and inspections
-   * of units are therefore "basic" and get half of it, a "renewal" of devices has its own share, and routine reports
+   * are therefore "basic" and get half of it, a "renewal" of devices has its own share, and routine reports
    * get none.
    */
   readonly essential: boolean | "basic" | "renewal";

@@ -353,6 +353,13 @@ describe("essential transactions", () => {
     expect(flood(ledger, "Cy", "lot.inspect")).toBeLessThan(MIB);
   });
 
+  test.each(["lot.inspect", "batch.inspect"])("QU-7 a flood of %s leaves the reserve for recalls", (name) => {
+    const ledger = new Ledger();
+    send(ledger, "Cy", ["lot.merge"], 48 * MIB);
+    flood(ledger, "Cy", name);
+    expect(send(ledger, "Cy", ["recall.open"])).not.toBe("DAILY_BUDGET");
+  });
+
   test("L-57 the reserve is small, and pays for no large, mixed or routine transaction", () => {
     const ledger = new Ledger();
     flood(ledger, "Cy");

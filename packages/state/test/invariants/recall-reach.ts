@@ -5,6 +5,7 @@ import { batchDetails, batches, foundStock, lots, recoveredFrom } from "../../sr
 import {
   forwardLinks,
   jobPeriods,
+  linkCounts,
   qualitySources,
   type Recall,
   recallBacklog,
@@ -23,11 +24,27 @@ import { type Reader, readAll, viewOf } from "./reader.ts";
 
 type Edges = ReadonlyMap<string, readonly { readonly to: string }[]>;
 
+/** QU-2: only the links show which lots the inspector took from a lot after its failed goods had moved. */
+function* edgesOfFailedSplits(reader: Reader) {
+  const view = viewOf(reader);
+  for (const [, { subjects, inspected }] of readAll(reader, qualitySources)) {
+    const [from] = subjects;
+    if (from === undefined || inspected === undefined || hex(from.id) === hex(inspected.lot)) continue;
+    for (let index = 0; index < (view.get(linkCounts, from) ?? 0); index++) {
+      const to = must(view.get(forwardLinks, { from, index }), "a link");
+      if (to.kind !== "lot") continue;
+      const source = view.get(foundStock, to.id)?.counted ?? view.get(lots, to.id)?.parents[0];
+      if (source && hex(source) === hex(inspected.lot)) yield { from: hex(from.id), to: hex(to.id) };
+    }
+  }
+}
+
 function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installedIn: Edges } {
   const edges = (to: Uint8Array, inputs: readonly (Uint8Array | undefined)[]) =>
     inputs.filter((it) => it !== undefined).map((it) => ({ from: hex(it), to: hex(to) }));
   const all = [...readAll(reader, units)];
   const made = [
+    ...edgesOfFailedSplits(reader),
     ...[...readAll(reader, foundStock)].flatMap(([id, it]) => edges(id, [it.counted])),
     ...[...readAll(reader, batches)].flatMap(([id, it]) => edges(id, [it.version])),
     ...[...readAll(reader, batchDetails)].flatMap(([id, it]) =>

@@ -60,6 +60,7 @@ export async function recallNotices(
   recall: Id<"rcll">,
 ): Promise<readonly PrintedDocument[]> {
   const { record, rows, gap } = await recalledDeliveries(client, recall);
+  if (gap !== undefined) client.warn(gap);
   if (record.status !== "OPEN" || rows.length === 0)
     throw new InputError(
       "the recall applies to none of your outside deliveries",
@@ -67,7 +68,6 @@ export async function recallNotices(
       "NOT_FOUND",
     );
   if (record.isSpreading) client.warn(STILL_SPREADING);
-  if (gap !== undefined) client.warn(gap);
   const partners = await PartnerList.read(client);
   const notices: PrintedDocument[] = [];
   for (const own of Map.groupBy(rows, (it) => bytesToKey(it.partner)).values()) {

@@ -7,6 +7,7 @@ import {
   type DeliveryItem,
   deliveryCounts,
   deliveryIndexes,
+  ISSUER_MARKS_MAX,
   type OutsideDelivery,
   outsideDeliveries,
   publicLots,
@@ -21,6 +22,8 @@ import type { TaskClient } from "../runtime/client.ts";
 
 export const DELIVERIES_READ_MAX = 100_000;
 const MARKS_PENDING = "The ledger is still copying warnings to some deliveries. Check again shortly.";
+const RECALL_MAY_WAIT =
+  "This list may be incomplete: some other deliveries have so many warnings that this recall may be waiting behind them. Trace the recalled goods to find those customers.";
 
 export async function findDelivery(client: TaskClient, reference: string): Promise<OutsideDelivery> {
   const company = await client.me();
@@ -107,9 +110,12 @@ export async function recalledDeliveries(client: TaskClient, recall: Id<"rcll">)
     subjects.map((subject) => ({ recall, subject })),
   );
   const marked = new Set(items.filter((_, at) => marks[at] !== undefined).map((it) => bytesToKey(it.lot)));
+  // RC-18: a lot also has the marks of any source at which the recall waits.
+  const mayWait = counts.some((it, at) => marks[at] === undefined && (it?.open ?? 0) >= ISSUER_MARKS_MAX);
+  const pending = counts.some((it) => it?.isPending) ? MARKS_PENDING : undefined;
   return {
     record,
-    gap: gap ?? (counts.some((it) => it?.isPending) ? MARKS_PENDING : undefined),
+    gap: gap ?? pending ?? (mayWait ? RECALL_MAY_WAIT : undefined),
     rows: await deliveryRows(client, deliveries, (it) => marked.has(bytesToKey(it.lot))),
   };
 }

@@ -21,7 +21,14 @@ export function OutsideCustomers({
       read={(client) => listRecalledDeliveries(client, { recall }).catch(ignoreDenial)}
       inputs={[idToText("rcll", recall), isSpreading]}
     >
-      {(data) => data && data.rows.length > 0 && outputView(listRecalledDeliveries, data, "items", notices)}
+      {(data) =>
+        data && (
+          <>
+            {data.gap !== undefined && outputView(listRecalledDeliveries, data, "warnings")}
+            {data.rows.length > 0 && outputView(listRecalledDeliveries, data, "items", notices)}
+          </>
+        )
+      }
     </Read>
   );
 }

@@ -14,6 +14,7 @@ import {
   recoveredFrom,
   warnedLots,
 } from "../../records/materials.ts";
+import { failedSplits } from "../../records/recalls.ts";
 import { named } from "../../store/visibility.ts";
 import { showLotOnLabels } from "../unit-lifecycle/piece-labels.ts";
 import { countsOf } from "../unit-lifecycle/recall-marks.ts";
@@ -76,7 +77,16 @@ export function restoreToStock(
     wasLost: from === "lost" || undefined,
   });
   linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: into });
+  inheritIncomingFailure(ctx, id, into);
   return into;
+}
+
+/** QU-2: an inspected lot has no mark of its own if its failed goods have moved to a new lot. */
+export function inheritIncomingFailure(ctx: Context, source: Id<"lot">, into: Id<"lot">): void {
+  const failed = ctx.get(failedSplits, { owner: ctx.acting, lot: source });
+  if (failed === undefined) return;
+  linkInput(ctx, { kind: "lot", id: failed }, { kind: "lot", id: into });
+  showLotOnLabels(ctx, into, ctx.acting);
 }
 
 /** CO-2: a copy alone would miss the notices that are still spreading, and no withdrawal would remove it. */

@@ -230,6 +230,8 @@ export const replaceDeliveryLink = operation({
     requireNewToken(ctx, token);
     ctx.put(deliveryLinks, delivery.token, { note: undefined });
     putDelivery(ctx, index, { ...delivery, token });
+    // It needs the same approval as the delivery, because the customer's link no longer shows recalls.
+    ctx.countTrade();
     ctx.emit(linkReplaced, { sender: company, reference });
   },
 });

@@ -140,3 +140,16 @@ test("DV-4 attack: a contractor's approval must cover the units that its machine
   });
   expect(codes).toEqual(["MATERIAL_MISMATCH", "ok"]);
 });
+
+test.each(["first", "last"])(
+  "DV-4 attack: units that a job makes %s hide no deviation of its batch",
+  (order) => {
+    const job = it.running({ ...it.stock(), version }, { lot, qty: 4 });
+    const added = [{ lot: it.imported(), quantity: 1 }];
+    const ops = [it.produceOp(job, 2), it.produceBatchOp(job)];
+    it.mustSend("Mia", ...(order === "first" ? ops : ops.toReversed()), { kind: "job.close", job });
+    expect(it.trySend("Mia", { kind: "job.amend", job, reason: "Mistake", added, returned: [] })).toBe(
+      "MATERIAL_MISMATCH",
+    );
+  },
+);

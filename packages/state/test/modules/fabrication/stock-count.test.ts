@@ -47,11 +47,12 @@ test("CO-14 attack: restored goods gain no certificate, and keep their quarantin
   expect(it.isMarked(recall, subject(restored))).toBe(true);
 });
 
-test("CO-14 QU-2 attack: goods that are counted down before a failure return in quarantine", () => {
+test("CO-14 QU-2 attack: goods that are counted down before a failure return marked and in quarantine", () => {
   const lot = it.giveLot("Mia", 100);
   it.mustSend("Mia", it.countOp(lot, 1));
   it.failed(lot);
-  for (const id of [restore(lot, 9), find(lot, 95)]) expect(it.lot(id).status).toBe("QUARANTINED");
+  for (const id of [restore(lot, 9), find(lot, 95)])
+    expect([it.lot(id).status, it.decisionsOn(id)]).toEqual(["QUARANTINED", "undecided"]);
 });
 
 test("CO-14 QU-6 attack: scrapped goods return undecided, although the rest was accepted", () => {

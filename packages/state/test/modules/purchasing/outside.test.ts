@@ -165,3 +165,9 @@ test("OP-7 a recall and its withdrawal reach the earlier and later deliveries of
 test("OP-3 attack: blocked goods cannot be delivered from a new lot", () => {
   expect(new OutsideFixture().deliverBlocked().refusal?.code).toBe("LOT_BLOCKED");
 });
+
+test("OP-3 attack: warehouse staff need an approval to replace a link", () => {
+  it.delivered(10);
+  const op = { kind: "delivery.replaceLink", reference: "D1", token: digestOf("new") };
+  expect(new Company(it.ledger, "Mia").hire("Ben", "warehouse").code("Ben", op)).toBe("APPROVAL_NEEDED");
+});

@@ -50,7 +50,7 @@ export const convertPiece = operation({
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, position, serial, siblings }) {
     const lot = requireOpenLot(ctx, id);
-    const { batch, owner, bestBefore, findings } = lot;
+    const { batch, owner, bestBefore, findings, wasOutside } = lot;
     check(batch !== undefined && lot.positions !== undefined, "PIECES_MISMATCH", {
       reason: "the lot has no serial numbers",
     });
@@ -71,7 +71,7 @@ export const convertPiece = operation({
     const job = must(ctx.require(batchDetails, batch).job, "the job of a serialised batch");
     const unit = unitOfPiece(hasher, { batch, position, secret });
     const fields = {
-      ...{ serial, batch, passport, madeOn, bestBefore, findings, owner },
+      ...{ serial, batch, passport, madeOn, bestBefore, findings, wasOutside, owner },
       custodian: owner,
       quality: verdict,
       isVerdictStated: verdict !== "NONE",

@@ -89,16 +89,16 @@ export function recordDeviation(ctx: Context, deviation: Deviation): void {
   record(ctx, deviation);
 }
 
-/** Whether the job's first output is a batch, and none of its units has inputs that could return. */
-function isBatchJob(ctx: Context, id: Id<"job">): boolean {
+/** Most jobs with a batch begin with one, and so need no further record. */
+export function hasBatch(ctx: Context, id: Id<"job">): boolean {
   const first = ctx.get(forwardLinks, { from: { kind: "job", id }, index: 0 });
-  return first?.kind === "lot" && (ctx.get(jobCorrections, id)?.units ?? 0) === 0;
+  return first?.kind === "lot" || ctx.get(jobCorrections, id)?.hasLaterBatch === true;
 }
 
 /** DV-4: if `checkBill` refuses the corrected inputs, records a deviation where that is allowed. */
 export function checkBillOrDeviate(ctx: Context, deviation: Deviation, checkBill: () => void): void {
   // The job's batches would show the new inputs without a deviation.
-  const omitsBatch = deviation.batch === undefined && isBatchJob(ctx, deviation.job);
+  const omitsBatch = deviation.batch === undefined && hasBatch(ctx, deviation.job);
   if (omitsBatch || strictReason(ctx, deviation) !== undefined) checkBill();
   else if (ctx.attempt(checkBill, "apply") !== undefined) record(ctx, deviation);
 }

@@ -187,7 +187,7 @@ export const inspectBatch = operation({
     sampleLot: trailing(lotId),
   },
   who: "The batch's maker, or an independent accredited laboratory that it has appointed and that owns a sample lot",
-  rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: true },
+  rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: "basic" },
   description:
     "Give a batch a verdict from a sample. A batch can pass only while its first lot is in stock. A version with tolerances needs a calibrated instrument. The verdict FAIL is final, and each lot then needs `lot.decide`. It puts the first lot in quarantine, and marks everything that came from the batch.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "SAMPLE_INVALID"],

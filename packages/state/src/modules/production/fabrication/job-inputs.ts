@@ -8,6 +8,7 @@ import { hasMoreMarks } from "../../lot-lifecycle/corrections.ts";
 import { requireFewRanges, takePositions } from "../../lot-lifecycle/pieces.ts";
 import { subtractPositions, unitePositions } from "../../lot-lifecycle/positions.ts";
 import { addQuantities, ZERO } from "../../lot-lifecycle/stock.ts";
+import { hasBatch } from "./deviations.ts";
 import { lotLines } from "./mass-balance.ts";
 import { isClaimedInput, isOwnPart } from "./reversal.ts";
 
@@ -87,6 +88,7 @@ function hasNoInputLimit(ctx: Context, job: Id<"job">): boolean {
 
 export function recordBatchInputs(ctx: Context, job: Id<"job">, batch: Id<"lot">, inputs: Returnable): void {
   recordInputs(ctx, { job, batch }, inputs);
+  if (!hasBatch(ctx, job)) ctx.put(jobCorrections, job, { ...correctionOf(ctx, job), hasLaterBatch: true });
   // CO-12: the inputs would return with the batch's marks (CO-2), so a reversal could not undo this.
   if (ctx.delegate === undefined || !inputs.some((it) => hasMoreMarks(ctx, batch, it.lot))) return;
   if (hasNoInputLimit(ctx, job)) ctx.countTrade();

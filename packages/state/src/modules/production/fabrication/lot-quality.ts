@@ -8,6 +8,7 @@ import { choice } from "../../../records/fields.ts";
 import { acct } from "../../../records/identity.ts";
 import { type Lot, lotId, lots, sharesLabels, writeOffs } from "../../../records/materials.ts";
 import {
+  failedSplits,
   INHERITED_MARKS_MAX,
   isResolved,
   linkCounts,
@@ -20,7 +21,7 @@ import {
 import { either, named, readersOf } from "../../../store/visibility.ts";
 import { requireStandardsBody } from "../../certification/guards.ts";
 import { requireAccredited } from "../../identity/guards.ts";
-import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";
+import { authorOf, correctionFields, inheritIncomingFailure } from "../../lot-lifecycle/corrections.ts";
 import {
   lotQuarantined,
   offerLapsed,
@@ -103,6 +104,11 @@ function failLot(ctx: Context, id: Id<"lot">, { left, registered, reserved, batc
   const isShared = left < registered || isSameId(batch, id);
   if (isShared) check(reserved < left, "LOT_RESERVED");
   const lot = isShared ? splitOff(ctx, id, { quantity: Quantity.of(left - reserved) }) : id;
+  if (isShared) {
+    // The goods were reserved during any earlier failure. The latest split thus has the marks of all.
+    inheritIncomingFailure(ctx, id, lot);
+    ctx.put(failedSplits, key, lot);
+  }
   return {
     lot,
     failure: openQualityNotice(ctx, "failure", ctx.acting, [{ kind: "lot", id: lot }], { inspected }),
@@ -144,7 +150,7 @@ export const inspectLot = operation({
     digest: digestSchema,
   },
   who: "The owner",
-  rights: { ...QUALITY_STAFF, essential: true },
+  rights: { ...QUALITY_STAFF, essential: "basic" },
   description:
     "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold and your jobs that used the lot. The goods move to a new lot if others have left this one, or if it is a batch's first lot. A pass resolves the failures in `reworked`.",
   codes: ["RECALL_LIMIT", "LOT_RESERVED"],

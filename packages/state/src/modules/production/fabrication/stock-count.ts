@@ -17,7 +17,12 @@ import {
 import { deliveredLots } from "../../../records/partners.ts";
 import { named } from "../../../store/visibility.ts";
 import { inheritDeviation } from "../../bills/strict-output.ts";
-import { authorOf, correctionFields, lotRestored } from "../../lot-lifecycle/corrections.ts";
+import {
+  authorOf,
+  correctionFields,
+  inheritIncomingFailure,
+  lotRestored,
+} from "../../lot-lifecycle/corrections.ts";
 import {
   addLot,
   newProvenance,
@@ -155,6 +160,7 @@ export const countLot = operation({
     ctx.put(foundStock, into, { finder: lot.owner, counted: id });
     ctx.emit(lotFound, { ...key, into, quantity: found });
     linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: into });
+    inheritIncomingFailure(ctx, id, into);
     const hasFailed = lot.batch !== undefined && ctx.require(batches, lot.batch).verdict === "FAIL";
     if (status === "QUARANTINED" || lost?.wasQuarantined === true || hasFailed) quarantineLot(ctx, into);
   },
