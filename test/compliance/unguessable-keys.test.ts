@@ -56,7 +56,7 @@ import { leafOf } from "../support/mined-neighbour.ts";
 /** Only the parties to a record know its id. */
 const PRIVATE_IDS = [
   ...["ordr", "bid", "hold", "licn", "ctrt", "inv", "rcv", "advn", "core", "wclm", "rwcl"],
-  ...["sess", "cred", "aprq", "freq", "audt", "rfq", "ship"],
+  ...["sess", "cred", "aprq", "freq", "audt", "rfq", "ship", "crdn"],
 ];
 /** A label leads to these ids. Paired with an account or a number, they would show its holder a party or a count. */
 const LABEL_IDS = ["unit", "seal", "job", "srvc"];
@@ -74,6 +74,7 @@ const REVIEWED: Readonly<Record<string, readonly string[]>> = {
   ],
   "prices depend on proven absence, and the key is the id of a version": ["bills"],
   "the key has a digest of a secret": ["timers", "assemblyFlags", "assemblyCounters", "piecePages"],
+  "the key is a secret token": ["deliveryLinks"],
   "its existence and its changes follow from a shared record": ["fileCustody", "firstKits", "recallSources"],
 };
 
