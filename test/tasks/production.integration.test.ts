@@ -86,12 +86,16 @@ taskStories("production", {
   async "a write-off is reversed, and a count and a consumption cover all lots of a batch"(story) {
     for (const part of ["BAR-71", "PEG-71"]) await story.run(`part create ${part} --as mia`);
     const { lot } = await story.json("production lot import BAR-71 50 --number HEAT-71 --as mia");
-    await story.run("production lot write-off HEAT-71 20 --as mia");
+    await story.run("production lot write-off HEAT-71 20 --reason Rust --as mia");
     await story.example(production.restoreLot);
     expect(await story.example(production.countLot)).toMatchObject({ newLots: [expect.any(String)] });
     expect(await story.json("production lot count HEAT-71 55 --reason Recount --as mia")).toMatchObject({
       newLots: [],
     });
+    const { lots: held } = await story.json("production lot quarantine HEAT-71 --reason Rust --as mia");
+    expect(held).toHaveLength(2);
+    await story.run(`production lot release ${lot} --as mia`);
+    await story.run("production lot release HEAT-71 --as mia");
     await story.run("production batch create PEG-71 4 --number LOT-2071 --consumed HEAT-71=45 --as mia");
     expect(await story.run(`production trace ${lot} --as mia`)).toMatch(
       /= 20\D+split or merged\D+30\D+consumed/,
@@ -100,6 +104,8 @@ taskStories("production", {
     const count = `production lot count ${raw} 30kg --reason Recount --as sue`;
     expect(await story.json(count)).toMatchObject({ newLots: [expect.any(String)] });
     expect(await story.json(count)).toMatchObject({ newLots: [] });
+    expect(await story.run(count)).not.toContain("newLots");
+    expect(await story.run(`production lot quarantine ${raw} --quantity 2kg --as sue`)).toMatch(/Put 2\s?kg/);
   },
 
   async "a contractor records a deviation that the part's owner has approved"(story) {

@@ -12,5 +12,6 @@ export const productionDomain: Domain = {
     "production lot",
     "production machine",
   ],
+  groups: { "production deviation": "Approve and show deviations from a bill" },
   load: () => import("./index.ts"),
 };

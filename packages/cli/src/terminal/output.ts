@@ -95,8 +95,8 @@ export class Output {
     if (this.isJson) return this.json(row);
     const width = Math.max(...Object.keys(row).map((it) => (row[it] === undefined ? 0 : it.length)));
     for (const [name, value] of Object.entries(row)) {
-      const isTextList =
-        Array.isArray(value) && value.length > 0 && value.every((it) => typeof it === "string");
+      if (Array.isArray(value) && value.length === 0) continue;
+      const isTextList = Array.isArray(value) && value.every((it) => typeof it === "string");
       const text = isTextList ? value.map(formatValue).join(`\n${" ".repeat(width)}  `) : formatValue(value);
       if (value !== undefined) this.io.out(`${name.padEnd(width)}  ${text}\n`);
     }

@@ -13,7 +13,7 @@ import {
   usedCapacity,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { measurementField } from "../fields/production.ts";
+import { correctionReasonField, measurementField } from "../fields/production.ts";
 import type { RecordOptions } from "../fields/records.ts";
 import { TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
 import { acknowledgeWarningsField } from "../fields/warnings.ts";
@@ -21,6 +21,7 @@ import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { confirmPurchase } from "../payments/sales.ts";
 import { versionTitle } from "../records/design-metadata.ts";
+import { isIdPrefix } from "../records/names.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
@@ -31,7 +32,7 @@ import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { acknowledgeReceivedLots } from "./lot-recalls.ts";
 import { positionsOf, serialsField } from "./pieces.ts";
-import { confirmRemoval } from "./stock-changes.ts";
+import { batchStockField, confirmRemoval, findOwnLots, isSameBatch } from "./stock-changes.ts";
 
 export const LOT_DATE_FIELDS = {
   // The time stays as text, so that a relative time is the same request in a retry.
@@ -270,6 +271,7 @@ export const writeOffLot = task({
     lot: ownLotField(["OPEN", "BLOCKED", "QUARANTINED"]).positional(),
     quantity: measurementField("Quantity", "A number and its unit, such as 250g").positional(),
     serials: piecesField,
+    reason: correctionReasonField.optional(),
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
@@ -278,6 +280,7 @@ export const writeOffLot = task({
       requireFree(record, quantity);
       await confirmRemoval(client, "Write off stock", [{ lot: input.lot, quantity }]);
       return op("lot.lose", {
+        reason: input.reason,
         lot: input.lot,
         quantity,
         positions: await namedPositions(client, input.lot, input.serials),
@@ -378,15 +381,74 @@ export const cancelLotTransfer = task({
   report: "Cancelled the offer.",
 });
 
+const openStockField = batchStockField(["OPEN"]);
+
+/** An id means only that lot. A name also means the caller's other lots of the batch. */
+const lotOrBatchField = new Field<Id<"lot"> | { readonly batchOf: Id<"lot"> }>(
+  {
+    control: openStockField.kind.control,
+    argument: "lot",
+    async parse(entries, context) {
+      const id = await openStockField.kind.parse(entries, context);
+      return entries.some((it) => typeof it === "string" && !isIdPrefix("lot", it)) ? { batchOf: id } : id;
+    },
+  },
+  openStockField.options,
+);
+
 export const quarantineLot = task({
   name: "production.lot.quarantine",
-  operations: ["lot.quarantine"],
+  operations: ["lot.quarantine", "lot.split"],
   title: "Put in quarantine",
   summary: "Stop a lot from being used or shipped until you release it",
+  details: "A batch number covers all your open lots of the batch. An id covers only that lot.",
   examples: ["LOT-2031 --as mia"],
-  input: { lot: openLotField },
-  execute: (_, input, run) => run.submitOnly(() => op("lot.quarantine", input)),
-  report: async ({ client, input }) => `Put ${await describeLot(client, input.lot)} in quarantine.`,
+  input: {
+    lot: lotOrBatchField.positional(),
+    quantity: measurementField(
+      "Quantity",
+      "The part of one lot to split off. Leave it out for all",
+    ).optional(),
+    reason: correctionReasonField.optional(),
+  },
+  async execute(
+    client,
+    { lot: named, quantity, reason },
+    run,
+  ): Promise<{ readonly lots: readonly Id<"lot">[] }> {
+    const id = "batchOf" in named ? named.batchOf : named;
+    const covered = async () => {
+      const record = await client.require(lots, id);
+      if (!("batchOf" in named) || record.batch === undefined) return [id];
+      const open = await findOwnLots(client, (it) => it.status === "OPEN" && isSameBatch(it, record));
+      return [id, ...open.map((it) => it.id).filter((it) => !equalBytes(it, id))];
+    };
+    const split =
+      quantity &&
+      (await run.submit("split", async () => {
+        const choices = (await covered()).map((it) => shortId("lot", it));
+        if (choices.length > 1)
+          throw new InputError(
+            "you have several lots of this batch",
+            `With a quantity, name one: ${choices.join(", ")}.`,
+          );
+        const record = await client.require(lots, id);
+        if (record.status !== "OPEN") throw new InputError("the lot is not open", "", "WRONG_STATUS");
+        const part = quantityIn(quantity, record.unit);
+        requireFree(record, part);
+        return op("lot.split", { lot: id, quantities: [part] });
+      }));
+    const build = async () => {
+      const ids = split ? [split.event("lot.split").part] : await covered();
+      return ids.map((lot) => op("lot.quarantine", { lot, reason }));
+    };
+    const receipt = await (split ? run.submit("quarantine", build) : run.submitOnly(build));
+    return { lots: receipt.eventsOf("lot.quarantined").map((it) => it.lot) };
+  },
+  report: async ({ client, result }) => ({
+    message: `Put ${(await Promise.all(result.lots.map((it) => describeLot(client, it)))).join(" and ")} in quarantine.`,
+    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
+  }),
   fixes,
 });
 

@@ -57,7 +57,11 @@ export const showStock = read({
       material: record.class,
       warnings: warningsOf(warnings, [idToText("lot", id)]),
     }));
-    return { ...found, items: await withItemNames(client, rows) };
+    const order = new Intl.Collator("en", { numeric: true });
+    const items = (await withItemNames(client, rows)).toSorted(
+      (a, b) => order.compare(a.item, b.item) || order.compare(a.number ?? "", b.number ?? ""),
+    );
+    return { ...found, items };
   },
   isProven: false,
   output: (out) => ({

@@ -23,7 +23,7 @@ import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../runtime/task.ts";
+import { suggest, task } from "../runtime/task.ts";
 import { agreeTerms } from "./batches.ts";
 import { serialsField, serialsOfBatch } from "./pieces.ts";
 import { expandSerials } from "./serials.ts";
@@ -162,6 +162,22 @@ function describeCount({ left, unit }: Lot, change: number, found: number): stri
   return [`${formatMeasurement(left, unit)} recorded`, ...changes].join(", ");
 }
 
+/** Found stock counts as made, and a buyer may not make its supplier's part. */
+async function agreeFoundTerms(client: TaskClient, run: Run, version: Id<"vers">, found: number) {
+  try {
+    return await agreeTerms(client, run, version, found);
+  } catch (cause) {
+    if (!(cause instanceof InputError) || cause.code !== "LICENCE_GRANT_REQUIRED") throw cause;
+    if ((await client.require(designVersions, version)).part === undefined) throw cause;
+    throw new InputError(
+      "you cannot record found stock of another company's part",
+      "Map your own part to it, and count again.",
+      cause.code,
+      { cause, fix: suggest("part.map", undefined, { to: idToText("vers", version) }) },
+    );
+  }
+}
+
 async function planCount(client: TaskClient, run: Run, input: Values<typeof COUNT_FIELDS>) {
   const named = { id: input.lot, record: await client.require(lots, input.lot) };
   const { unit } = named.record;
@@ -181,7 +197,7 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
     });
     if (change === 0 && it !== named) continue;
     const stock = found > 0 ? await foundStockOf(client, it.record) : undefined;
-    const terms = stock && (await agreeTerms(client, run, stock.version, found));
+    const terms = stock && (await agreeFoundTerms(client, run, stock.version, found));
     ops.push(
       op("lot.count", {
         lot: it.id,

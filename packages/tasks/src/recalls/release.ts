@@ -58,7 +58,7 @@ async function confirmRelease(client: TaskClient, ids: readonly Id<"lot">[]): Pr
     title: `Release ${counted(ids.length, "lot")} from quarantine`,
     lines,
     notes: [
-      "The ledger does not record why a lot is in quarantine. If you have another reason for one, release the others singly.",
+      "The ledger does not always record why a lot is in quarantine. If you have another reason for one, release the others singly.",
     ],
   });
 }

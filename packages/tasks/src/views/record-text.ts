@@ -61,9 +61,9 @@ async function quantitiesOf(client: TaskClient, fields: Readonly<Record<string, 
   });
 }
 
-/** Except for corrections, an event has only the digest of its reason. It is still shown without the text. */
-async function reasonOf(client: TaskClient, { by, reason }: Readonly<Record<string, unknown>>) {
-  if (by instanceof Uint8Array && typeof reason === "string") return `reason: "${reason}"`;
+/** Corrections and changes to stock state their reason. Other events have its digest, and are still shown without the text. */
+async function reasonOf(client: TaskClient, { by, owner, reason }: Readonly<Record<string, unknown>>) {
+  if ((by ?? owner) instanceof Uint8Array && typeof reason === "string") return `reason: "${reason}"`;
   if (!(by instanceof Uint8Array && reason instanceof Uint8Array)) return undefined;
   const { readPublicNote } = await import("../files/fetch-file.ts");
   const text = await readPublicNote(client, toId("acct", by), toDigest(reason)).catch(() => undefined);

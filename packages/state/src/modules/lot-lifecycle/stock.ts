@@ -1,6 +1,6 @@
 /** The changes to lots that several modules make: creation, splitting, change of owner and reservations. */
 
-import { equalBytes, type Id, idSchema, Quantity } from "@touchmark/core";
+import { equalBytes, type Id, idSchema, Quantity, text, trailing } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -8,6 +8,7 @@ import type { RefusalCode } from "../../records/all.ts";
 import { acct } from "../../records/identity.ts";
 import {
   batches,
+  CORRECTION_REASON_BYTES_MAX,
   initialPositions,
   type Lot,
   type LotQuantity,
@@ -295,12 +296,18 @@ export function requireMarksAcknowledged(
 }
 
 const ownerFields = { lot: lotId, owner: acct } as const;
-export const lotQuarantined = event("lot.quarantined", 3140, ownerFields, named("owner"));
+export const stockReason = trailing(text(1, CORRECTION_REASON_BYTES_MAX));
+export const lotQuarantined = event(
+  "lot.quarantined",
+  3140,
+  { ...ownerFields, reason: stockReason },
+  named("owner"),
+);
 export const quarantineEnded = event("lot.quarantineEnded", 3141, ownerFields, named("owner"));
 
-export function quarantineLot(ctx: Context, lot: Id<"lot">): void {
+export function quarantineLot(ctx: Context, lot: Id<"lot">, reason?: string): void {
   setLotStatus(ctx, lot, "QUARANTINED");
-  ctx.emit(lotQuarantined, { lot, owner: ctx.require(lots, lot).owner });
+  ctx.emit(lotQuarantined, { lot, owner: ctx.require(lots, lot).owner, reason });
 }
 
 // B-4: stock reservations for the fabrication module. A job reserves material, consumes from its reservation

@@ -17,11 +17,16 @@ import { restoreLabels, voidLabels } from "../unit-lifecycle/piece-labels.ts";
 import { restoreToStock } from "./corrections.ts";
 import { movePieces, takePositions } from "./pieces.ts";
 import { unitePositions } from "./positions.ts";
-import { addQuantities, removeFromLot, requirePositiveQuantity, ZERO } from "./stock.ts";
+import { addQuantities, removeFromLot, requirePositiveQuantity, stockReason, ZERO } from "./stock.ts";
 
-export const lotLost = event("lot.lost", 307, { lot: lotId, owner: acct, ...portionFields }, named("owner"));
+export const lotLost = event(
+  "lot.lost",
+  307,
+  { lot: lotId, owner: acct, ...portionFields, reason: stockReason },
+  named("owner"),
+);
 
-export function writeOff(ctx: Context, id: Id<"lot">, portion: Portion): void {
+export function writeOff(ctx: Context, id: Id<"lot">, portion: Portion, reason?: string): void {
   const lot = ctx.require(lots, id);
   // Blocked material may have to be destroyed, so BLOCKED is allowed. An OFFERED lot must not change.
   check(["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status), "WRONG_STATUS", {
@@ -32,7 +37,7 @@ export function writeOff(ctx: Context, id: Id<"lot">, portion: Portion): void {
   // PC-9: a quantity alone does not identify the unfit pieces, and their labels would give it to the supplier.
   if (lot.batch && positions && portion.positions) voidLabels(ctx, lot.batch, positions);
   const key = { owner: lot.owner, lot: id };
-  ctx.emit(lotLost, { ...key, quantity: portion.quantity, positions });
+  ctx.emit(lotLost, { ...key, quantity: portion.quantity, positions, reason });
 
   const earlier = ctx.get(writeOffs, key);
   const allPositions = positions && unitePositions(earlier?.positions ?? [], positions);

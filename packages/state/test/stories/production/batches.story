@@ -17,7 +17,7 @@ when | who                    | action | result
 +1 s | Mia with machine press | job.start job=pressing content=digest(program) | ok
 +1 s | Mia with machine press | job.produceBatch job=pressing quantity=1000 number=P-1 scrap=4 consumed=[{lot=coil quantity=5000}] -> lot pins | ok; batch.made origin=machine
 +1 s | Mia                    | job.close job=pressing | ok; job.completed made=1000 scrapped=4
-+1 s | Mia                    | lot.quarantine lot=pins | ok; lot.quarantined
++1 s | Mia                    | lot.quarantine lot=pins reason=Rust | ok; lot.quarantined reason=Rust
 +1 s | Mia                    | batch.declare version=hinge quantity=300 number=H-1 scrap=0 consumed=[{lot=pins quantity=600}] | WRONG_STATUS
 +1 s | Mia                    | batch.inspect batch=pins result={counted sample={size=80 defective=1 acceptanceNumber=2}} digest=digest(report) | ok; batch.inspected verdict=PASS
 +1 s | Mia                    | lot.release lot=pins | ok; lot.quarantineEnded

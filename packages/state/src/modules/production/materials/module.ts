@@ -79,6 +79,7 @@ import {
   SPLIT_EVENTS,
   setLotStatus,
   splitOff,
+  stockReason,
   ZERO,
 } from "../../lot-lifecycle/stock.ts";
 import { lotLost, writeOff } from "../../lot-lifecycle/write-offs.ts";
@@ -164,7 +165,7 @@ export function addRecycledLot(
 const lose = operation({
   name: "lot.lose",
   number: 306,
-  fields: { lot: lotId, ...portionFields },
+  fields: { lot: lotId, ...portionFields, reason: stockReason },
   who: "The owner",
   rights: {
     staff: ["integration"],
@@ -178,9 +179,9 @@ const lose = operation({
   codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
   events: [lotLost, offerLapsed],
   objects: (fields) => [fields.lot],
-  run(ctx, { lot: id, ...portion }) {
+  run(ctx, { lot: id, reason, ...portion }) {
     requireOwnLot(ctx, id);
-    writeOff(ctx, id, portion);
+    writeOff(ctx, id, portion, reason);
   },
 });
 
@@ -510,7 +511,7 @@ const rescind = operation({
 const quarantine = operation({
   name: "lot.quarantine",
   number: 3140,
-  fields: { lot: lotId },
+  fields: { lot: lotId, reason: stockReason },
   who: "The owner",
   rights: {
     staff: ["production", "warehouse", "quality", "integration"],
@@ -521,9 +522,9 @@ const quarantine = operation({
     "Put an OPEN lot in quarantine. It can be split or written off, but not merged, transferred or consumed, even by a job that has reserved it.",
   events: [lotQuarantined, offerLapsed],
   objects: (fields) => [fields.lot],
-  run(ctx, { lot }) {
+  run(ctx, { lot, reason }) {
     requireOpenLot(ctx, lot);
-    quarantineLot(ctx, lot);
+    quarantineLot(ctx, lot, reason);
   },
 });
 
