@@ -402,6 +402,10 @@ export class RunContext implements Context {
     );
   }
 
+  notifyReversal(batch: Id<"lot">, quantity: number): void {
+    for (const hook of this.registry.reversalHooks) hook(this, batch, quantity);
+  }
+
   leaseOf(unit: Unit): Lease | undefined {
     return this.registry.leaseOf?.(this, unit);
   }

@@ -179,6 +179,8 @@ export interface Context {
   optionalDomain(name: string): Domain | undefined;
   /** Undefined if no service contract is offered or running for the unit. */
   leaseOf(unit: Unit): Lease | undefined;
+  /** CO-3: lets the domains that depend on production correct their own records. */
+  notifyReversal(batch: Id<"lot">, quantity: number): void;
 }
 
 /** An event that operations and timers emit into receipts, for indexers and clients. */
@@ -297,6 +299,8 @@ export interface Module {
   readonly timers: readonly TimerDefinition[];
   /** Answers `Context.leaseOf`. At most one module defines it. */
   leaseOf?(ctx: Context, unit: Unit): Lease | undefined;
+  /** Called by `Context.notifyReversal`. */
+  onReversal?(ctx: Context, batch: Id<"lot">, quantity: number): void;
 }
 
 /** SC-5, SC-12: the facts about a unit's service contract that the rules of other domains need. */

@@ -60,6 +60,7 @@ export interface Registry {
   /** L-10: timers are state entries, so the state root commits to them. */
   readonly timerSpace: Keyspace<TimerKey, TimerEntry>;
   readonly leaseOf: Module["leaseOf"];
+  readonly reversalHooks: readonly NonNullable<Module["onReversal"]>[];
   readonly optionalDomains: readonly Domain[];
   /** L-60: by operation name, the optional domain that must be enabled. Other operations have no entry. */
   readonly neededDomains: ReadonlyMap<string, string>;
@@ -166,6 +167,7 @@ export function createRegistry(
     eventSchema: schemaOf(events),
     timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerEntry, "operator"),
     leaseOf,
+    reversalHooks: modules.flatMap((it) => it.onReversal ?? []),
     optionalDomains,
     neededDomains: new Map(
       optionalDomains.flatMap((it) => domainOperations(it).map(({ name }) => [name, it.name])),

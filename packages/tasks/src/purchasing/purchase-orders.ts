@@ -1,21 +1,28 @@
 /** Placing, confirming, changing and ending purchase orders. */
 import { InputError, op } from "@touchmark/client";
+import { formatMeasurement } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
 import {
   BATCH_NUMBER_BYTES_MAX,
+  batchNumbers,
+  designVersions,
   isPurchaseOpen,
   type LineTerms,
+  maxDelivery,
   type Op,
   type PurchaseChange,
   type PurchaseOrder,
   purchaseOrders,
   TRADE_REFERENCE_BYTES_MAX,
+  unitOfVersion,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { PARTNER_NAME_BYTES_MAX, partnerNamed } from "../files/partner-list.ts";
+import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Field, Viewer } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
@@ -369,6 +376,38 @@ function deliveriesOf(order: PurchaseOrder, named: readonly LineInput[] | undefi
   });
 }
 
+type Deliveries = readonly { readonly line: number; readonly quantity: number }[];
+
+/** The lines that have deliveries, with their quantities as text. */
+async function deliveredLines(client: TaskClient, order: PurchaseOrder, deliveries: Deliveries) {
+  const totals = order.lines.map((line, at) => ({
+    line,
+    total: deliveries.reduce((sum, it) => sum + (it.line === at ? it.quantity : 0), 0),
+  }));
+  return await Promise.all(
+    totals.filter((it) => it.total > 0).map(async ({ line, total }) => {
+      const unit = unitOfVersion(await client.require(designVersions, line.version));
+      const part = await versionTitle(client, line.version);
+      const open = formatMeasurement(Math.max(0, line.quantity - line.received), unit);
+      return { line, total, part, open, delivered: formatMeasurement(total, unit) };
+    }),
+  );
+}
+
+async function checkDeliveries(client: TaskClient, order: PurchaseOrder, deliveries: Deliveries, number: string): Promise<void> {
+  for (const { line, total, part, open, delivered } of await deliveredLines(client, order, deliveries)) {
+    if (line.received + total > maxDelivery(line))
+      throw new InputError(
+        `the delivery has ${delivered} of ${part}, but ${order.reference} has ${open} open`,
+        "Receive less, or first change the order's quantity or its tolerance for over-delivery.",
+        "LINE_EXCEEDED",
+      );
+    const key = { maker: order.buyer, version: line.version, number };
+    if (number !== "" && (await getIfReadable(client, batchNumbers, key)) !== undefined)
+      client.warn(`Batch ${number} of ${part} was received before. If this is the same delivery, reverse the new lot.`);
+  }
+}
+
 export const receivePurchase = task({
   name: "purchase.receive",
   operations: ["purchase.receive"],
@@ -393,13 +432,19 @@ export const receivePurchase = task({
       const deliveries = deliveriesOf(order, lines).map((it) => ({ ...it, ...goods }));
       if (deliveries.length === 0)
         throw new InputError(`all of ${order.reference} has been received`, "", "WRONG_STATUS");
+      await checkDeliveries(client, order, deliveries, batch);
       return op("purchase.receive", { purchase, deliveries });
     });
-    return { lots: receipt.eventsOf("purchase.received").map((it) => it.lot) };
+    const events = receipt.eventsOf("purchase.received");
+    const rows = await deliveredLines(client, await client.require(purchaseOrders, purchase), events);
+    return {
+      lots: events.map((it) => it.lot),
+      received: rows.map((it) => `${it.delivered} of ${it.part} (${it.open} still open)`),
+    };
   },
   fixes,
   report: ({ shown, result }) => ({
     message: `Added the delivery for ${shown.purchase} to your stock.`,
-    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
+    fields: { received: result.received, lots: result.lots.map((it) => idToText("lot", it)) },
   }),
 });

@@ -3,7 +3,7 @@ import { issueCredit } from "./credits.ts";
 import { replaceDeliveryLink, sendDelivery, takeBackDelivery } from "./deliveries.ts";
 import { agree, cancel, close, confirm, create, propose } from "./orders.ts";
 import { recordPartners } from "./partners.ts";
-import { receive, receiveOutside } from "./receipts.ts";
+import { lowerOutsideReceipt, receive, receiveOutside } from "./receipts.ts";
 import { adjust } from "./returns.ts";
 import { allowReversal, despatch, handOver, reportBreach, takeBack } from "./shipments.ts";
 
@@ -32,4 +32,5 @@ export const purchasingModule = {
     "shipment.receive": receive,
   },
   timers: [],
+  onReversal: lowerOutsideReceipt,
 } as const satisfies Module;

@@ -9,7 +9,7 @@ import { batchNumber, lotId, lots, positionsSchema } from "../../records/materia
 import { recallAcknowledgement } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
-import { closeObject } from "../identity/guards.ts";
+import { closeObject, openObject } from "../identity/guards.ts";
 import { takePositions } from "../lot-lifecycle/pieces.ts";
 import {
   ACCEPTANCE_CODES,
@@ -36,6 +36,7 @@ import {
   itemIndex,
   itemReceiptFields,
   lineIndex,
+  outsideReceipts,
   PURCHASE_LINES_MAX,
   purchaseOrderId,
   purchaseOrders,
@@ -234,8 +235,20 @@ export const receiveOutside = operation({
       check(mayMakePart(ctx, version, buyer), "NOT_YOURS", { reason: "you may not import this part" });
       order = withDelivery(order, line, { inTransit: 0, received: quantity });
       const lot = importLot(ctx, { ...PLAIN_IMPORT, version, quantity, number, supplier, bestBefore });
+      ctx.put(outsideReceipts, lot, { purchase: id, line });
       ctx.emit(lineReceived, { purchase: id, buyer, line, quantity, lot });
     }
     putPurchase(ctx, id, order);
   },
 });
+
+/** CO-3: the ordered quantity stays, so this commits the buyer to nothing new. */
+export function lowerOutsideReceipt(ctx: Context, batch: Id<"lot">, quantity: number): void {
+  const receipt = ctx.get(outsideReceipts, batch);
+  if (receipt === undefined) return;
+  const before = ctx.require(purchaseOrders, receipt.purchase);
+  const order = withDelivery(before, receipt.line, { inTransit: 0, received: -quantity });
+  const isReopened = order.status === "COMPLETED" && order.lines.some((it) => it.received < it.quantity);
+  if (isReopened) openObject(ctx, order.buyer);
+  ctx.put(purchaseOrders, receipt.purchase, { ...order, status: isReopened ? "CONFIRMED" : order.status });
+}

@@ -174,6 +174,16 @@ export const purchaseReferences = keyspace(
   "blinded",
 );
 
+/** CO-3: by batch, the line on which it was received from an outside supplier. */
+export const outsideReceipts = keyspace(
+  "outsideReceipts",
+  861,
+  lotId,
+  tuple({ purchase: purchaseOrderId, line: lineIndex }),
+  "operator",
+  "blinded",
+);
+
 /** Whether this is a GS1 Serial Shipping Container Code. */
 export function isSscc(digits: string): boolean {
   return /^\d{18}$/.test(digits) && digits.endsWith(`${gtinCheckDigit(digits.slice(0, -1))}`);
@@ -360,7 +370,7 @@ export const shipmentReferences = keyspace(
 
 export const purchasingManifest = {
   name: "purchasing",
-  keyspaces: [purchaseOrders, purchaseReferences, shipments, shipmentReferences, usedSsccs],
+  keyspaces: [purchaseOrders, purchaseReferences, shipments, shipmentReferences, usedSsccs, outsideReceipts],
   commands: {
     purchase: "Order parts from a supplier, without escrow",
     shipment: "Despatch and receive lots and units",

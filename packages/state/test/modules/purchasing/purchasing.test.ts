@@ -326,3 +326,18 @@ test("SH-6 the code of a case cannot be used again for a case or a pallet", () =
   expect(it.trySend("Mia", it.despatchOp(1, { ssccs: ["106141412345678908"] }))).toBe("SSCC_USED");
   it.despatched(1, { ssccs: ["106141412345678915"] });
 });
+
+test("CO-3 reversing an outside delivery reopens its order, unless that is closed", () => {
+  const purchase = it.placed({ ...OUTSIDE, lines: [it.line(20, 1, 1)] }, "Mia");
+  const lot = idIn(it.send("Mia", it.deliveryOp(purchase, 20)), "purchase.received", "lot", "lot");
+  const reverse = (count: number) =>
+    it.trySend("Mia", { kind: "batch.reverse", lot, reason: "Typo", returned: [], quantity: count });
+  expect(reverse(18)).toBe("ok");
+  expect(it.purchase(purchase)).toMatchObject({ status: "CONFIRMED", lines: [{ received: 2 }] });
+  expect(it.trySend("Mia", it.deliveryOp(purchase, 19))).toBe("LINE_EXCEEDED");
+  expect(it.trySend("Mia", it.deliveryOp(purchase, 10))).toBe("ok");
+  expect(it.trySend("Mia", { kind: "purchase.close", purchase })).toBe("ok");
+  expect(reverse(2)).toBe("ok");
+  expect(it.purchase(purchase)).toMatchObject({ status: "CLOSED", lines: [{ received: 10 }] });
+  it.expectInvariants();
+});

@@ -181,6 +181,7 @@ export const reverseBatch = operation({
     ctx.put(batchReversals, batch, { remaining, wholeLot });
     if (remaining === 0) ctx.put(batches, batch, { ...record, isReversed: true });
     if (isWhole) releaseSerials(ctx, batch, record.version, id);
+    ctx.notifyReversal(batch, quantity);
     ctx.emit(batchReversed, {
       lot: id,
       batch,

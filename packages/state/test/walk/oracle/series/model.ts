@@ -10,6 +10,7 @@ interface ModelBatch {
   readonly hasDecision?: boolean;
   /** The quantity that has not been reversed. */
   readonly remaining: bigint;
+  readonly receipt?: { readonly purchase: string; readonly line: number };
   /** The entries in `names` of its number and serial numbers. */
   readonly name: readonly string[];
   readonly serials: readonly (readonly string[])[];

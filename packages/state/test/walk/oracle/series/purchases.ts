@@ -145,8 +145,18 @@ export function receive(ctx: OracleContext, op: OpOf<"purchase.receive">): void 
     const version = show(order.lines[line]?.version);
     ctx.check(hasConsent(ctx, version), "NOT_YOURS");
     deliver(ctx, show(op.purchase), { line, version }, { received: BigInt(quantity) });
-    addBatch(ctx, version, undefined, delivery);
+    const id = addBatch(ctx, version, undefined, delivery);
+    const { batches } = ctx.model.series;
+    batches.set(id, { ...must(batches.get(id), "a batch"), receipt: { purchase: show(op.purchase), line } });
   }
+}
+
+/** CO-3: `putOrder` completes the order again if nothing is open. */
+export function lowerReceipt(ctx: OracleContext, id: string, at: number, quantity: bigint): void {
+  const order = must(ctx.model.series.purchases.get(id), "an order");
+  const line = must(order.lines[at], "a line");
+  const lines = order.lines.with(at, { ...line, received: line.received - quantity });
+  putOrder(ctx, id, { ...order, lines, status: order.status === "COMPLETED" ? "CONFIRMED" : order.status });
 }
 
 const DUE_AT_ONCE = { period: 1n, lateInterest: { bpsPerYear: 0, capBps: 0 } };

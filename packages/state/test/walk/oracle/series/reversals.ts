@@ -16,6 +16,7 @@ import {
 import type { OpOf } from "../modules/payments.ts";
 import { releaseName } from "./parts.ts";
 import { dividePieces } from "./pieces.ts";
+import { lowerReceipt } from "./purchases.ts";
 
 function restore(
   ctx: OracleContext,
@@ -62,6 +63,7 @@ export function reverse(ctx: OracleContext, op: OpOf<"batch.reverse">): void {
   }
   for (const it of op.returned) restore(ctx, id, it, quantity, batch.remaining);
   model.series.batches.set(id, { ...batch, remaining: batch.remaining - quantity });
+  if (batch.receipt !== undefined) lowerReceipt(ctx, batch.receipt.purchase, batch.receipt.line, quantity);
   if (quantity !== first.registered) return;
   for (const name of batch.serials) releaseName(ctx, name);
   const latest = [...model.series.batches].findLast(
