@@ -18,6 +18,10 @@ def create(model, /, **values):
     return Pool().get(model).create([values])[0]
 
 
+def update(record, **values):
+    record.write(record.browse([record.id]), values)
+
+
 class Message(ModelSQL, ModelView):
     __name__ = "touchmark.message"
     key = fields.Char("Key", required=True, help="The idempotency key, or the id of the webhook's message.")
@@ -61,8 +65,22 @@ def exports(it, changed):
         case "stock.shipment.out", "done" if part_moves(it.outgoing_moves):
             yield "despatch"
         case "stock.move", "done" if part_moves([it]) and not it.production and not isinstance(it.shipment, Shipment):
-            if (it.from_location.type == "storage") != (it.to_location.type == "storage"):
-                yield "stock_in" if it.to_location.type == "storage" else "stock_out"
+            yield from move_exports(it)
+
+
+def move_exports(move):
+    document = move.shipment or move.origin
+    model = getattr(document, "__name__", None)
+    if model == "stock.shipment.out.return":
+        # The goods get a new lot, so the return must have finished moving the old one.
+        if move in document.inventory_moves:
+            yield "customer_return"
+    elif model == "stock.shipment.in.return" and move.lot and move.lot.touchmark_shipment:
+        yield "supplier_return"
+    elif model == "stock.inventory.line":
+        yield "count"
+    elif (move.from_location.type == "storage") != (move.to_location.type == "storage"):
+        yield "stock_in" if move.to_location.type == "storage" else "stock_out"
 
 
 class Exported:
@@ -98,6 +116,7 @@ class Party(Linked, metaclass=PoolMeta):
 class Lot(Linked, metaclass=PoolMeta):
     __name__ = "stock.lot"
     touchmark_recalls = fields.Text("Recalls", help="The id and the reason of each open recall.")
+    touchmark_shipment = fields.Char("Delivered By", help="The id of the supplier's shipment.")
 
 
 class Product(Linked, Exported, metaclass=PoolMeta):
@@ -115,7 +134,7 @@ class Bom(Exported, metaclass=PoolMeta):
     __name__ = "production.bom"
 
 
-class Move(Exported, metaclass=PoolMeta):
+class Move(Linked, Exported, metaclass=PoolMeta):
     __name__ = "stock.move"
 
     @classmethod
@@ -135,5 +154,15 @@ class Sale(Linked, Exported, metaclass=PoolMeta):
     __name__ = "sale.sale"
 
 
-class Shipment(Exported, metaclass=PoolMeta):
+class SaleLine(Linked, metaclass=PoolMeta):
+    """Its ledger id is the index of the order's line."""
+    __name__ = "sale.line"
+    touchmark_returned = fields.Float("Returned", help="The quantity of returns and reversed despatches.")
+
+    def _get_shipped_quantity(self, shipment_type):
+        return super()._get_shipped_quantity(shipment_type) - (self.touchmark_returned or 0)
+
+
+class Shipment(Linked, Exported, metaclass=PoolMeta):
     __name__ = "stock.shipment.out"
+    touchmark_link = fields.Char("Delivery Link", help="Shows certificates and recalls to an outside customer.")

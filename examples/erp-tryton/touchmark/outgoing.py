@@ -1,9 +1,9 @@
-"""Turns a Tryton record into a task, its body, and the record that gets the new ledger id."""
+"""Turns a Tryton record into a task, its body, and the record that gets the result."""
 from collections import Counter
 from decimal import Decimal
 
 from . import api
-from .models import part_moves
+from .models import find, part_moves
 
 # The ledger refuses a batch whose consumption differs from the bill by more than this.
 BILL_TOLERANCE = Decimal("0.1")
@@ -13,13 +13,17 @@ def unit_of(product):
     return "pcs" if product.default_uom.symbol == "u" else product.default_uom.symbol
 
 
+def uom_of(unit):
+    return only(find("product.uom", symbol="u" if unit == "pcs" else unit), f"unit {unit}")
+
+
 def amount(number, product):
     return f"{number.normalize():f} {unit_of(product)}"
 
 
-def quantity(line):
-    """The quantity of a move or of a bill's line, in its product's unit."""
-    number = line.unit.compute_qty(line.unit, line.quantity, line.product.default_uom, round=False)
+def quantity(line, uom=None):
+    """The quantity of a move or of a bill's line, by default in its product's unit."""
+    number = line.unit.compute_qty(line.unit, line.quantity, uom or line.product.default_uom, round=False)
     return Decimal(f"{number:.6f}")
 
 
@@ -43,7 +47,8 @@ def totals_by_lot(moves):
         totals[move.lot] += quantity(move)
     if not totals:
         raise api.Refused("A production needs parts as inputs and as outputs.")
-    return [(lot, amount(total, lot.product)) for lot, total in totals.items()]
+    # A return finds its item on the delivery note by this order.
+    return [(lot, amount(totals[lot], lot.product)) for lot in sorted(totals, key=int)]
 
 
 def used_lots(moves):
@@ -87,16 +92,34 @@ def stock_out(move):
     return "production/lot/write-off", only(used_lots([move]), "lot"), None
 
 
+def count(move):
+    lot, _ = only(totals_by_lot([move]), "lot")
+    is_surplus = move.to_location.type == "storage"
+    if is_surplus and not lot.touchmark_id:
+        return stock_in(move)
+    # An inventory covers one location. The ledger's lot also covers the others, and running productions.
+    recorded = api.read("lots", ledger_id(lot))["record"]
+    difference = quantity(move, uom_of(recorded["unit"]))
+    counted = Decimal(recorded["left"]) + (difference if is_surplus else -difference)
+    body = {"lot": lot.touchmark_id, "quantity": f"{counted.normalize():f} {recorded['unit']}", "isSingleLot": True,
+            "reason": f"Inventory {move.origin.inventory.number}"}
+    return "production/lot/count", {**body, **accepted_royalty(lot)}, move
+
+
+def accepted_royalty(lot):
+    return {"acceptTerms": lot.product.touchmark_terms} if lot.product.touchmark_terms else {}
+
+
 def batch(production):
     lot, body = new_lot(production.outputs)
     # The material is already used. If a recall has arrived since, the ledger must extend it to this batch.
     body.update(consumed=used_lots(production.inputs), acknowledgeWarnings=True)
-    if lot.product.touchmark_terms:
-        body["acceptTerms"] = lot.product.touchmark_terms
-    return "production/batch/create", body, lot
+    return "production/batch/create", {**body, **accepted_royalty(lot)}, lot
 
 
 def confirmation(sale):
+    if api.read("purchases", sale.touchmark_id)["record"]["status"] == "CONFIRMED":
+        return None, None, None  # Agreeing to a change has confirmed the order.
     task, body = "purchase/confirm", {"purchase": sale.touchmark_id}
     # The sale was copied from the order with this id, and an order cannot change before it is confirmed.
     return task, {**body, "acceptTerms": api.current_terms(task, body)}, None
@@ -105,5 +128,33 @@ def confirmation(sale):
 def despatch(shipment):
     moves = part_moves(shipment.outgoing_moves)
     purchase = only({it.sale and it.sale.touchmark_id for it in moves}, "purchase order")
-    receiver = {"purchase": purchase} if purchase else {"to": ledger_id(shipment.customer)}
-    return "shipment/despatch", {"reference": shipment.number, "lots": used_lots(moves), **receiver}, None
+    if not purchase and not shipment.customer.touchmark_id:
+        body = {"delivery": shipment.number, "to": shipment.customer.name, "lots": used_lots(moves)}
+        if orders := sorted({it.sale.reference for it in moves if it.sale and it.sale.reference}):
+            body["customerOrder"] = ", ".join(orders)
+        return "shipment/delivery/create", body, shipment
+    receiver = {"purchase": purchase} if purchase else {"to": shipment.customer.touchmark_id}
+    return "shipment/despatch", {"reference": shipment.number, "lots": used_lots(moves), **receiver}, shipment
+
+
+def customer_return(move):
+    lot, total = only(totals_by_lot([move]), "lot")
+    customer = move.shipment.customer
+    if not lot.touchmark_id:
+        return stock_in(move)
+    if customer.touchmark_id:
+        raise api.Refused(f"{customer.name} is a member. Cancel this return, and receive theirs in Touchmark.")
+    sent = [it for it in find("stock.shipment.out", customer=customer.id, **{"moves.lot": lot.id}) if it.touchmark_link]
+    named = [it for it in sent if it.number == move.shipment.reference]
+    delivery = only(named or sent, f"delivery of lot {lot.number} (enter its number as the return's reference)")
+    item = [it for it, _ in totals_by_lot(delivery.outgoing_moves)].index(lot) + 1
+    body = {"delivery": delivery.number, "item": item, "quantity": total, "reason": f"Return {move.shipment.number}"}
+    return "shipment/delivery/take-back", body, move
+
+
+def supplier_return(move):
+    lot, total = only(totals_by_lot([move]), "lot")
+    part_number = api.read("lots", ledger_id(lot))["record"]["partNumber"]
+    body = {"shipment": lot.touchmark_shipment, "lot": lot.touchmark_id, "goods": [{"item": part_number, "quantity": total}],
+            "reference": f"RETURN-{move.shipment.number}-{move.id}", "reason": f"Return {move.shipment.number}"}
+    return "shipment/return", body, move

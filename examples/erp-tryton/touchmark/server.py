@@ -10,13 +10,14 @@ from standardwebhooks import Webhook, WebhookVerificationError
 from trytond.application import app
 from trytond.backend import DatabaseOperationalError
 from trytond.pool import Pool
-from trytond.transaction import Transaction
+from trytond.transaction import Transaction, TransactionError
+from trytond.worker import run_task
 from werkzeug import Response
 from werkzeug.serving import make_server
 
 from . import api, outgoing
-from .incoming import HANDLERS, notify
-from .models import create, find
+from .incoming import HANDLERS, notify, store_result
+from .models import create, find, update
 
 DATABASE = "erp"
 PORT = int(os.environ.get("TRYTON_PORT", 8000))
@@ -26,17 +27,13 @@ POLL_SECONDS = 1
 webhook = None
 
 
-def transaction():
-    return Transaction().start(DATABASE, 0, context=CONTEXT)
+def transaction(**locks):
+    return Transaction().start(DATABASE, 0, context=CONTEXT, **locks)
 
 
 def load(reference):
     model, number = reference.split(",")
     return Pool().get(model)(int(number))
-
-
-def update(record, **values):
-    record.write(record.browse([record.id]), values)
 
 
 @app.route("/touchmark/webhook", methods=["POST"])
@@ -56,8 +53,8 @@ def receive(request):
     return Response(status=204)
 
 
-def process(reference, me):
-    with transaction():
+def process(reference, me, locks):
+    with transaction(**locks):
         message = load(reference)
         if message.kind in HANDLERS:
             HANDLERS[message.kind](json.loads(message.body), me)
@@ -66,11 +63,25 @@ def process(reference, me):
             # The request is committed before it is sent, so that a restart repeats it exactly.
             update(message, body=json.dumps(getattr(outgoing, message.kind)(load(message.subject)), default=str))
         key, (task, body, target) = message.key, json.loads(message.body)
-    result = api.run_task(task, body, key)
-    with transaction():
+    result = task and api.run_task(task, body, key)
+    with transaction(**locks):
         if target:
-            update(load(target), touchmark_id=result.get("lot") or result["version"])
+            store_result(load(target), result, me)
         update(message, state="done")
+
+
+def process_with_locks(reference, me):
+    """Tryton takes locks only at the start of a transaction, and raises an error for each one that is missing."""
+    locks, follow_ups = {}, Transaction().tasks
+    while True:
+        follow_ups.clear()
+        try:
+            process(reference, me, locks)
+            break
+        except TransactionError as error:
+            error.fix(locks)
+    while follow_ups:
+        run_task(Pool(DATABASE), follow_ups.pop())
 
 
 def process_pending(me):
@@ -78,7 +89,7 @@ def process_pending(me):
         pending = [(str(it), it.kind, it.title) for it in find("touchmark.message", state="pending")]
     for reference, kind, title in pending:
         try:
-            process(reference, me)
+            process_with_locks(reference, me)
             print(f"Done: {kind} {title}")
         except TEMPORARY_ERRORS:
             raise

@@ -73,5 +73,15 @@
         </xpath></data>
       ]]></field>
     </record>
+    <record model="ir.ui.view" id="shipment_form">
+      <field name="model">stock.shipment.out</field>
+      <field name="inherit" ref="stock.shipment_out_view_form"/>
+      <field name="data"><![CDATA[
+        <data><xpath expr="/form" position="inside">
+          <newline/>
+          <label name="touchmark_link"/><field name="touchmark_link" widget="url" readonly="1"/>
+        </xpath></data>
+      ]]></field>
+    </record>
   </data>
 </tryton>

@@ -1,5 +1,5 @@
 /** Mia runs Tryton. She buys pellets from Sue, moulds knobs and sells them to Max. */
-import { afterAll, beforeAll, expect, onTestFailed, test, vi } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test, vi } from "vitest";
 import { inProcessDevnet, scratchFile, type TestDevnet } from "../../support/devnet.ts";
 import { stl } from "../../support/guides/sample-files.ts";
 import { claimPorts } from "../../support/ports.ts";
@@ -23,6 +23,10 @@ beforeAll(async () => {
   mia = await Company.start(devnet, "mia", { config, ending: "kill" });
   link = await TcpProxy.start(Number(new URL(mia.server.url).port));
   await tryton.start(link.url, mia.apiKey);
+});
+
+beforeEach(() => {
+  onTestFailed(() => console.error(tryton.output, mia.server.output));
 });
 
 afterAll(async () => {
@@ -49,6 +53,11 @@ async function move(number: string, quantity: number, from: string, to: string) 
   const [found = {}] = await tryton.read("stock.lot", { number }, ["product", "default_uom"]);
   const goods = { lot: found["id"], product: found["product"], unit: found["default_uom"], quantity };
   return { ...goods, from_location: await location(from), to_location: await location(to) };
+}
+
+async function pricedMove(...args: Parameters<typeof move>) {
+  const currency = await tryton.idOf("currency.currency", { code: "EUR" });
+  return { ...(await move(...args)), unit_price: 0, currency };
 }
 
 async function book(...args: Parameters<typeof move>): Promise<void> {
@@ -116,13 +125,42 @@ async function makeKnobs(
   const inputs = await Promise.all(
     Object.entries(used).map(([number, kg]) => move(number, kg, "storage", "production")),
   );
-  const cost = { unit_price: 0, currency: await tryton.idOf("currency.currency", { code: "EUR" }) };
   const production = await tryton.create("production", {
     location: await location("production"),
     inputs: [["create", inputs]],
-    outputs: [["create", [{ ...(await move(batch, 100, "production", "storage")), ...cost }]]],
+    outputs: [["create", [await pricedMove(batch, 100, "production", "storage")]]],
   });
   await tryton.press("production", production, "wait", "assign_force", "run", "do");
+}
+
+/** Sends the only waiting shipment, and returns its number. */
+async function ship(number: string): Promise<string> {
+  const id = await tryton.idOf("stock.shipment.out", { state: "waiting" });
+  const pick = await tryton.idOf("stock.move", { "to_location.code": "OUT", state: "draft" });
+  await tryton.call("stock.move.write", [pick], { lot: await lot(number) });
+  await tryton.press("stock.shipment.out", id, "assign_force", "pick", "pack", "do");
+  expect(await failures()).toEqual([]);
+  return String((await tryton.read("stock.shipment.out", { id }, ["number"]))[0]?.["number"]);
+}
+
+/** Waits until these lots have these quantities, both in Tryton and on the ledger. */
+async function expectStock(expected: Record<string, number>): Promise<void> {
+  const context = { locations: [await location("warehouse")] };
+  expect(await failures()).toEqual([]);
+  for (const [number, quantity] of Object.entries(expected))
+    await eventually(async () => {
+      const found = await tryton.read("stock.lot", { number }, ["quantity", "touchmark_id"], context);
+      expect(found, number).toMatchObject([{ quantity }]);
+      const { body } = await mia.get(`/v1/records/lots/${found[0]?.["touchmark_id"]}`);
+      expect(body.record.left, number).toBe(`${quantity}`);
+    });
+}
+
+async function expectToShip(...quantities: readonly number[]): Promise<void> {
+  await eventually(async () => {
+    const moves = await tryton.read("stock.move", { "to_location.type": "customer", state: "draft" }, ["quantity"]);
+    expect(moves.map((it) => it["quantity"])).toEqual(quantities);
+  });
 }
 
 async function sellKnobs(): Promise<void> {
@@ -133,11 +171,7 @@ async function sellKnobs(): Promise<void> {
     { "party.": { name: "max" }, total_amount: { decimal: "15.00" } },
   ]);
   await tryton.press("sale.sale", sale, "quote", "confirm");
-  const shipment = await tryton.idOf("stock.shipment.out", {});
-  const pick = await tryton.idOf("stock.move", { "to_location.code": "OUT" });
-  await tryton.call("stock.move.write", [pick], { lot: await lot("K1") });
-  await tryton.press("stock.shipment.out", shipment, "assign_force", "pick", "pack", "do");
-  expect(await failures()).toEqual([]);
+  await ship("K1");
   await eventually(() => devnet.run("shipment show 1 --as max"));
   await devnet.run("shipment receive 1 --as max");
   await eventually(async () =>
@@ -164,7 +198,6 @@ async function recallPellets(): Promise<void> {
 }
 
 test("stock agrees in Tryton and on the ledger after each side is killed midway", async () => {
-  onTestFailed(() => console.error(tryton.output, mia.server.output));
   await receivePellets();
   // The ledger would accept a write-off twice, so only the idempotency key prevents that.
   await killTrytonAt("POST /v1/tasks/production/lot/write-off", () =>
@@ -192,6 +225,92 @@ test("stock agrees in Tryton and on the ledger after each side is killed midway"
     const parts = items.filter((it) => it.record.partNumber !== undefined);
     expect(parts.map((it) => `${it.number} ${it.record.left}`).toSorted()).toEqual(expected);
   });
+});
+
+test("a withdrawn recall frees its lots, and no others", async () => {
+  await devnet.run("service recall cancel Brittle --as sue");
+  for (const number of ["P1", "K1"])
+    await eventually(() => tryton.idOf("res.notification", { label: `Lot ${number} is no longer recalled` }));
+  const lots = await tryton.read("stock.lot", {}, ["number", "touchmark_recalls"]);
+  expect(lots.filter((it) => it["touchmark_recalls"])).toMatchObject([{ number: "P2" }]);
+});
+
+test("an inventory writes off a shortage, and puts a surplus in new lots", async () => {
+  const pellets = await product("PELLETS");
+  const lines = [
+    { product: pellets, lot: await lot("OPENING"), quantity: 3 },
+    { product: pellets, lot: await lot("P1"), quantity: 9 },
+  ];
+  const inventory = await tryton.create("stock.inventory", {
+    location: await location("storage"),
+    empty_quantity: "keep",
+    lines: [["create", lines]],
+  });
+  await tryton.press("stock.inventory", inventory, "complete_lines", "confirm");
+  await expectStock({ OPENING: 3, P1: 8.25, "P1/COUNT": 0.25, "P1-FOUND/COUNT": 0.5 });
+});
+
+test("a sale follows a changed order, a reversed despatch, a return and the order's closing", async () => {
+  await devnet.run('purchase create PO8 --from mia --line "mia/KNOB=20 at 0.25" --as max');
+  const sale = await eventually(() => tryton.idOf("sale.sale", { reference: "PO8" }));
+  await tryton.press("sale.sale", sale, "quote", "confirm");
+  await devnet.run("purchase change PO8 --line KNOB=12 --as max");
+  await devnet.run("purchase accept-change PO8 --as mia");
+  await expectToShip(12);
+  await mia.task("shipment/reverse", { shipment: await ship("K1"), reason: "Too early" });
+  await expectStock({ K1: 28, "K1/BACK": 12 });
+  await expectToShip(12);
+
+  const shipment = await ship("K1/BACK");
+  await eventually(() => devnet.run(`shipment receive ${shipment} --as max`));
+  await devnet.run(`shipment return ${shipment} --goods KNOB=5 --reference RMA1 --reason Loose --replace --as max`);
+  await devnet.run("shipment receive RMA1 --as mia");
+  await expectStock({ "K1/BACK": 0, "K1/RETURN": 5 });
+  await tryton.idOf("stock.move", { "from_location.type": "customer", "to_location.code": "IN" });
+  await expectToShip(5);
+  await devnet.run("purchase close PO8 --as max");
+  await expectToShip();
+});
+
+test("an outside customer gets a delivery link, and returns some of the goods", async () => {
+  const customer = await tryton.create("party.party", { name: "Nord Pumps" });
+  const address = await tryton.create("party.address", { party: customer });
+  const zone = (code: string) => tryton.idOf("stock.location", { code });
+  const sent = { ...(await pricedMove("P1", 2, "storage", "customer")), from_location: await zone("OUT") };
+  const id = await tryton.create("stock.shipment.out", { customer, delivery_address: address, moves: [["create", [sent]]] });
+  await tryton.press("stock.shipment.out", id, "wait");
+  const number = await ship("P1");
+  const delivery = await devnet.json(`shipment delivery show ${number} --as mia`);
+  expect(delivery.customer).toContain("Nord Pumps");
+  expect(await tryton.read("stock.shipment.out", { id }, ["touchmark_link"])).toMatchObject([
+    { touchmark_link: expect.stringContaining(delivery.link.replace(new URL(delivery.link).origin, "")) },
+  ]);
+
+  const back = { ...(await pricedMove("P1", 0.5, "customer", "storage")), to_location: await zone("IN") };
+  const returned = await tryton.create("stock.shipment.out.return", { customer, moves: [["create", [back]]] });
+  await tryton.press("stock.shipment.out.return", returned, "receive", "do");
+  await expectStock({ P1: 6.25, "P1/RETURN": 0.5 });
+});
+
+test("a return to a supplier is booked once, whichever side makes it", async () => {
+  const values = await pricedMove("P2", 1, "storage", "supplier");
+  const id = await tryton.create("stock.shipment.in.return", {
+    supplier: await tryton.create("party.party", { name: "Sue" }),
+    from_location: values.from_location,
+    to_location: values.to_location,
+    moves: [["create", [values]]],
+  });
+  await tryton.press("stock.shipment.in.return", id, "wait", "assign_force", "do");
+  await expectStock({ P2: 2 });
+  const [found] = await tryton.read("stock.lot", { number: "P2" }, ["touchmark_id"]);
+  const goods = { lot: found?.["touchmark_id"], goods: [{ item: "PA6", quantity: "0.5 kg" }] };
+  await mia.task("shipment/return", { shipment: "DN1", reference: "RMA2", reason: "Damp", ...goods });
+  await expectStock({ P2: 1.5 });
+  await mia.task("shipment/reverse", { shipment: "RMA2", reason: "Wrong bag" });
+  await expectStock({ "P2/BACK": 0.5 });
+  expect(await tryton.read("stock.lot", { number: "P2/BACK" }, ["touchmark_recalls"])).toMatchObject([
+    { touchmark_recalls: expect.stringContaining("Damp") },
+  ]);
 });
 
 test("a batch pays royalties only after a person has entered the digest of their terms", async () => {
