@@ -1,11 +1,18 @@
-import type { Id } from "@touchmark/core";
+import { type Id, must } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
 import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
-import { publicLots } from "../../../src/records/materials.ts";
-import { deliveryLinks, outsideDeliveries, partnerLists } from "../../../src/records/partners.ts";
+import { participants } from "../../../src/records/identity.ts";
+import { pieceLabels, publicLots } from "../../../src/records/materials.ts";
+import {
+  deliveryLinks,
+  outsideDeliveries,
+  partnerKeys,
+  partnerLists,
+} from "../../../src/records/partners.ts";
 import { allows, allowsListing } from "../../../src/store/visibility.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
+import { Company } from "../identity/staff-world.ts";
 import { ADD_PARTNER, OutsideFixture } from "./outside-fixture.ts";
 import { difference } from "./purchasing-fixture.ts";
 
@@ -23,9 +30,52 @@ test("OP-1 OP-2 a partner belongs to one company's list, which has one key", () 
   expect(it.trySend("Max", it.sendOp(1))).toBe("NOT_FOUND");
 });
 
+test("OP-1 attack: staff can add a partner, but need an approval to overwrite it", () => {
+  const mia = new Company(it.ledger, "Mia").hire("Ben", "warehouse");
+  const op = { ...ADD_PARTNER, partners: [{ reference: digestOf("West"), details: Uint8Array.of(2) }] };
+  expect([mia.code("Ben", op), mia.code("Ben", op)]).toEqual(["ok", "APPROVAL_NEEDED"]);
+});
+
+test("OP-2 attack: staff can add a copy, but only the company replaces a copy or the list's key", () => {
+  const [mia, company] = [new Company(it.ledger, "Mia").hire("Ben", "warehouse"), it.ledger.id("Mia")];
+  const keys = [must(it.ledger.view.get(participants, company), "the company").key, digestOf("colleague")];
+  const share = (byte: number) => ({
+    ...ADD_PARTNER,
+    partners: [],
+    copies: keys.map((key) => ({ key, encrypted: new Uint8Array(64).fill(byte) })),
+  });
+  const stored = () => keys.map((key) => it.ledger.view.get(partnerKeys, { company, key })?.[0]);
+  expect([mia.code("Ben", share(1)), mia.code("Ben", share(2)), stored()]).toEqual(["ok", "ok", [1, 1]]);
+  const newKey = { ...share(3), fingerprint: digestOf("new"), replaces: ADD_PARTNER.fingerprint };
+  expect([mia.code("Ben", newKey), it.trySend("Mia", newKey), stored()]).toEqual(["NOT_YOURS", "ok", [3, 3]]);
+  expect(mia.code("Ben", ADD_PARTNER)).toBe("TERMS_CHANGED");
+});
+
+test("OP-5 attack: a count neither brings delivered goods back nor hides an unconfirmed return", () => {
+  const count = (lot: Id<"lot">) => ({
+    kind: "lot.count",
+    lot,
+    reason: "Count",
+    recorded: it.lotRecord(lot).left,
+    quantity: 10,
+  });
+  const lot = it.delivered(10);
+  expect(it.trySend("Mia", count(lot))).toBe("WRONG_STATUS");
+  const back = idIn(it.send("Mia", it.backOp(lot, 1)), "delivery.reduced", "lot", "into");
+  expect(it.lotRecord(idIn(it.send("Mia", count(back)), "lot.found", "lot", "into")).wasOutside).toBe(true);
+});
+
+test("OP-5 only the labels of returned pieces show the lot with the unconfirmed return", () => {
+  const back = idIn(it.send("Mia", it.backOp(it.delivered(10), 4)), "delivery.reduced", "lot", "into");
+  expect(it.ledger.view.get(pieceLabels, { batch: it.pieces, first: 0 })).toMatchObject([
+    { first: 0, lot: back },
+    { first: 4, lot: it.pieces },
+  ]);
+});
+
 test("OP-3 a piece that was delivered outside cannot also be sold to a member, or delivered again", () => {
   const lot = it.delivered(10);
-  expect([it.stock(it.pieces).left, it.stock(lot).left]).toEqual([990, 0]);
+  expect([it.lotRecord(it.pieces).left, it.lotRecord(lot).left]).toEqual([990, 0]);
   expect(it.trySend("Mia", it.despatchOp(it.portion(1, it.pieces, FIRST)))).toBe("PIECES_MISMATCH");
   expect(it.trySend("Mia", it.despatchOp(it.portion(1, lot), { order: it.confirmed() }))).toBe(
     "WRONG_STATUS",
@@ -69,7 +119,7 @@ test("OP-5 OP-6 only the sender takes goods back or offers them, and each piece 
 
 test("OP-5 a fictitious return shows on the first link and to the next customer, even after a merge", () => {
   const back = idIn(it.send("Mia", it.backOp(it.delivered(10), 10)), "delivery.reduced", "lot", "into");
-  expect(it.stock(back)).toMatchObject({ status: "QUARANTINED", transferred: true });
+  expect(it.lotRecord(back)).toMatchObject({ status: "QUARANTINED", transferred: true });
   it.mustSend("Mia", { kind: "lot.release", lot: back });
   const lot = idIn(
     it.send("Mia", { kind: "lot.merge", lots: [it.pieces, back], digest: digestOf("mix") }),
@@ -92,7 +142,7 @@ test("OP-7 a recall and its withdrawal reach the earlier and later deliveries of
   const marks = (ids: readonly Id<"lot">[]) => {
     // Another block lets the timer spread the marks.
     it.mustSend("Mia", ADD_PARTNER);
-    return ids.map((id) => countsOf(it.ledger.view, { kind: "lot", id }).open);
+    return ids.map((each) => countsOf(it.ledger.view, { kind: "lot", id: each }).open);
   };
   const others = [receive("Bolt", "A7"), receive("Acme", "A8"), receive("Acme", "")];
   const [earlier, id] = [receive("Acme", "A7"), receive("Acme", "A7")];
@@ -110,4 +160,8 @@ test("OP-7 a recall and its withdrawal reach the earlier and later deliveries of
   ]);
   it.mustSend("Mia", { kind: "recall.withdraw", recall: idIn(opened, "recall.opened", "rcll", "recall") });
   expect(marks(batch)).toEqual([0, 0, 0, 0]);
+});
+
+test("OP-3 attack: blocked goods cannot be delivered from a new lot", () => {
+  expect(new OutsideFixture().deliverBlocked().refusal?.code).toBe("LOT_BLOCKED");
 });
