@@ -91,11 +91,17 @@ def book(lot, quantity, unit, source, target):
     move.do([move])
 
 
+def parents_of(record):
+    return [lot for parent in record["parents"] for lot in find("stock.lot", touchmark_id=parent)]
+
+
 def add_lot(found, product, source, me, suffix="", shelf=None):
     """Books a new lot of the ledger. One in quarantine goes to the input zone, from which Tryton does not pick."""
     record, warehouse = found["record"], location("warehouse")
     number = found["names"].get(found["id"], found["id"]) + suffix
     lot = create("stock.lot", touchmark_id=found["id"], number=number, product=product)
+    for parent in parents_of(record):
+        update(lot, touchmark_shipment=parent.touchmark_shipment, touchmark_item=parent.touchmark_item)
     target = warehouse.input_location if record["status"] == "QUARANTINED" else shelf or warehouse.storage_location
     book(lot, record["registered"], record["unit"], source, target)
     # A recall can arrive before Tryton has the lot.
@@ -142,8 +148,8 @@ def item_despatched(event, me):
     shipment = api.read("shipments", event["shipment"])["record"]
     if not is_return(shipment) or find("stock.move", touchmark_id=event["shipment"]):
         return
-    _, item = delivery_of(shipment, event["item"])
-    lot = only(find("stock.lot", touchmark_id=item["receipt"]["lot"]), f"lot for the return {shipment['reference']}")
+    sources = parents_of(api.read("lots", event["goods"]["id"])["record"])
+    lot = only(sources, f"lot for the return {shipment['reference']}")
     sent = shipment["items"][event["item"]]
     arrivals = find("stock.move", lot=lot.id, state="done", **{"to_location.type": "storage"})
     book(lot, sent["quantity"], sent["unit"], max(arrivals, key=int).to_location, location("supplier"))
@@ -157,7 +163,8 @@ def item_received(event, me):
     shipment, found = api.read("shipments", event["shipment"])["record"], api.read("lots", event["lot"])
     product = product_of(event["version"])
     if not is_return(shipment):
-        return update(add_lot(found, product, location("supplier"), me), touchmark_shipment=event["shipment"])
+        lot = add_lot(found, product, location("supplier"), me)
+        return update(lot, touchmark_shipment=event["shipment"], touchmark_item=event["item"] + 1)
     lot = add_lot(found, product, location("customer"), me, "/RETURN")
     # The event purchase.changed follows, and processes the sale.
     reopen_line(*delivery_of(shipment, event["item"]), found["record"]["registered"])

@@ -117,6 +117,7 @@ class Lot(Linked, metaclass=PoolMeta):
     __name__ = "stock.lot"
     touchmark_recalls = fields.Text("Recalls", help="The id and the reason of each open recall.")
     touchmark_shipment = fields.Char("Delivered By", help="The id of the supplier's shipment.")
+    touchmark_item = fields.Integer("Delivered As", help="The number of the item in that shipment.")
 
 
 class Product(Linked, Exported, metaclass=PoolMeta):

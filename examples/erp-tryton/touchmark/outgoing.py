@@ -154,7 +154,7 @@ def customer_return(move):
 
 def supplier_return(move):
     lot, total = only(totals_by_lot([move]), "lot")
-    part_number = api.read("lots", ledger_id(lot))["record"]["partNumber"]
-    body = {"shipment": lot.touchmark_shipment, "lot": lot.touchmark_id, "goods": [{"item": part_number, "quantity": total}],
+    goods = [{"item": str(lot.touchmark_item), "quantity": total}]
+    body = {"shipment": lot.touchmark_shipment, "lot": ledger_id(lot), "goods": goods,
             "reference": f"RETURN-{move.shipment.number}-{move.id}", "reason": f"Return {move.shipment.number}"}
     return "shipment/return", body, move

@@ -254,7 +254,7 @@ test("a sale follows a changed order, a reversed despatch, a return and the orde
   await devnet.run('purchase create PO8 --from mia --line "mia/KNOB=20 at 0.25" --as max');
   const sale = await eventually(() => tryton.idOf("sale.sale", { reference: "PO8" }));
   await tryton.press("sale.sale", sale, "quote", "confirm");
-  await devnet.run("purchase change PO8 --line KNOB=12 --as max");
+  await devnet.run("purchase change PO8 --line mia/KNOB=12 --as max");
   await devnet.run("purchase accept-change PO8 --as mia");
   await expectToShip(12);
   await mia.task("shipment/reverse", { shipment: await ship("K1"), reason: "Too early" });
@@ -277,7 +277,7 @@ test("an outside customer gets a delivery link, and returns some of the goods", 
   const address = await tryton.create("party.address", { party: customer });
   const zone = (code: string) => tryton.idOf("stock.location", { code });
   const sent = { ...(await pricedMove("P1", 2, "storage", "customer")), from_location: await zone("OUT") };
-  const id = await tryton.create("stock.shipment.out", { customer, delivery_address: address, moves: [["create", [sent]]] });
+  const id = await tryton.create("stock.shipment.out", { customer, warehouse_storage: await zone("STO"), warehouse_output: sent.from_location, delivery_address: address, moves: [["create", [sent]]] });
   await tryton.press("stock.shipment.out", id, "wait");
   const number = await ship("P1");
   const delivery = await devnet.json(`shipment delivery show ${number} --as mia`);
@@ -287,7 +287,7 @@ test("an outside customer gets a delivery link, and returns some of the goods", 
   ]);
 
   const back = { ...(await pricedMove("P1", 0.5, "customer", "storage")), to_location: await zone("IN") };
-  const returned = await tryton.create("stock.shipment.out.return", { customer, moves: [["create", [back]]] });
+  const returned = await tryton.create("stock.shipment.out.return", { customer, contact_address: address, warehouse_storage: await zone("STO"), warehouse_input: back.to_location, moves: [["create", [back]]] });
   await tryton.press("stock.shipment.out.return", returned, "receive", "do");
   await expectStock({ P1: 6.25, "P1/RETURN": 0.5 });
 });
@@ -302,9 +302,8 @@ test("a return to a supplier is booked once, whichever side makes it", async () 
   });
   await tryton.press("stock.shipment.in.return", id, "wait", "assign_force", "do");
   await expectStock({ P2: 2 });
-  const [found] = await tryton.read("stock.lot", { number: "P2" }, ["touchmark_id"]);
-  const goods = { lot: found?.["touchmark_id"], goods: [{ item: "PA6", quantity: "0.5 kg" }] };
-  await mia.task("shipment/return", { shipment: "DN1", reference: "RMA2", reason: "Damp", ...goods });
+  const goods = [{ item: "P2", quantity: "0.5 kg" }];
+  await mia.task("shipment/return", { shipment: "DN1", reference: "RMA2", reason: "Damp", goods });
   await expectStock({ P2: 1.5 });
   await mia.task("shipment/reverse", { shipment: "RMA2", reason: "Wrong bag" });
   await expectStock({ "P2/BACK": 0.5 });
