@@ -91,22 +91,19 @@ def book(lot, quantity, unit, source, target):
     move.do([move])
 
 
-def parents_of(record):
-    return [lot for parent in record["parents"] for lot in find("stock.lot", touchmark_id=parent)]
-
-
 def add_lot(found, product, source, me, suffix="", shelf=None):
     """Books a new lot of the ledger. One in quarantine goes to the input zone, from which Tryton does not pick."""
     record, warehouse = found["record"], location("warehouse")
     number = found["names"].get(found["id"], found["id"]) + suffix
     lot = create("stock.lot", touchmark_id=found["id"], number=number, product=product)
-    for parent in parents_of(record):
+    for parent in [it for key in record["parents"] for it in find("stock.lot", touchmark_id=key)]:
         update(lot, touchmark_shipment=parent.touchmark_shipment, touchmark_item=parent.touchmark_item)
     target = warehouse.input_location if record["status"] == "QUARANTINED" else shelf or warehouse.storage_location
     book(lot, record["registered"], record["unit"], source, target)
     # A recall can arrive before Tryton has the lot.
     for message in find("touchmark.message", subject=lot.touchmark_id):
-        recall_changed(json.loads(message.body), me)
+        if message.kind.startswith("recall."):
+            recall_changed(json.loads(message.body), me)
     return lot
 
 
@@ -129,12 +126,6 @@ def is_return(shipment):
     return bool(shipment.get("adjusts")) and shipment["adjusts"]["purpose"] != "raise"
 
 
-def delivery_of(shipment, item):
-    """The shipment and the item that delivered the goods of a return's item."""
-    original = api.read("shipments", shipment["adjusts"]["shipment"])["record"]
-    return original, original["items"][shipment["adjusts"]["items"][item]]
-
-
 def reopen_line(shipment, item, quantity):
     if shipment.get("order"):
         for line in find("sale.line", touchmark_id=str(item["line"]), **{"sale.touchmark_id": shipment["order"]}):
@@ -148,8 +139,9 @@ def item_despatched(event, me):
     shipment = api.read("shipments", event["shipment"])["record"]
     if not is_return(shipment) or find("stock.move", touchmark_id=event["shipment"]):
         return
-    sources = parents_of(api.read("lots", event["goods"]["id"])["record"])
-    lot = only(sources, f"lot for the return {shipment['reference']}")
+    # Once the supplier has accepted the shipped lot, only this event still shows its source.
+    split = only(find("touchmark.message", kind="lot.split", subject=event["goods"]["id"]), "split of the returned lot")
+    lot = only(find("stock.lot", touchmark_id=json.loads(split.body)["lot"]), f"lot for {shipment['reference']}")
     sent = shipment["items"][event["item"]]
     arrivals = find("stock.move", lot=lot.id, state="done", **{"to_location.type": "storage"})
     book(lot, sent["quantity"], sent["unit"], max(arrivals, key=int).to_location, location("supplier"))
@@ -166,8 +158,10 @@ def item_received(event, me):
         lot = add_lot(found, product, location("supplier"), me)
         return update(lot, touchmark_shipment=event["shipment"], touchmark_item=event["item"] + 1)
     lot = add_lot(found, product, location("customer"), me, "/RETURN")
+    original = api.read("shipments", shipment["adjusts"]["shipment"])["record"]
+    item = original["items"][shipment["adjusts"]["items"][event["item"]]]
     # The event purchase.changed follows, and processes the sale.
-    reopen_line(*delivery_of(shipment, event["item"]), found["record"]["registered"])
+    reopen_line(original, item, found["record"]["registered"])
     notify(lot, f"Lot {lot.number} is in quarantine", shipment["adjusts"]["reason"])
 
 
@@ -202,6 +196,7 @@ def recall_changed(event, me):
 
 
 HANDLERS = {
+    "lot.split": lambda event, me: None,  # Stored for item_despatched.
     "purchase.created": purchase_created,
     "purchase.changed": purchase_changed,
     "purchase.ended": purchase_changed,

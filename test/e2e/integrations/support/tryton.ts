@@ -55,9 +55,16 @@ export class Tryton {
     return (await this.call(`${model}.create`, [values]))[0];
   }
 
-  /** Presses a record's buttons in turn. */
+  /** Presses a record's buttons in turn, and confirms their warnings. */
   async press(model: string, id: number, ...buttons: readonly string[]): Promise<void> {
-    for (const button of buttons) await this.call(`${model}.${button}`, [id]);
+    for (const button of buttons)
+      await this.call(`${model}.${button}`, [id]).catch(async (error: unknown) => {
+        const name = /"UserWarning",\["([^"]+)"/.exec(String(error))?.[1];
+        if (name === undefined) throw error;
+        const user = await this.idOf("res.user", { login: "admin" });
+        await this.create("res.user.warning", { user, name, always: true });
+        await this.call(`${model}.${button}`, [id]);
+      });
   }
 
   read(model: string, where: Values, fields: readonly string[], context: Values = {}): Promise<Values[]> {
