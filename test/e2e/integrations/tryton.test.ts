@@ -158,7 +158,9 @@ async function expectStock(expected: Record<string, number>): Promise<void> {
 
 async function expectToShip(...quantities: readonly number[]): Promise<void> {
   await eventually(async () => {
-    const moves = await tryton.read("stock.move", { "to_location.type": "customer", state: "draft" }, ["quantity"]);
+    const moves = await tryton.read("stock.move", { "to_location.type": "customer", state: "draft" }, [
+      "quantity",
+    ]);
     expect(moves.map((it) => it["quantity"])).toEqual(quantities);
   });
 }
@@ -263,7 +265,9 @@ test("a sale follows a changed order, a reversed despatch, a return and the orde
 
   const shipment = await ship("K1/BACK");
   await eventually(() => devnet.run(`shipment receive ${shipment} --as max`));
-  await devnet.run(`shipment return ${shipment} --goods KNOB=5 --reference RMA1 --reason Loose --replace --as max`);
+  await devnet.run(
+    `shipment return ${shipment} --goods KNOB=5 --reference RMA1 --reason Loose --replace --as max`,
+  );
   await devnet.run("shipment receive RMA1 --as mia");
   await expectStock({ "K1/BACK": 0, "K1/RETURN": 5 });
   await tryton.idOf("stock.move", { "from_location.type": "customer", "to_location.code": "IN" });
@@ -277,7 +281,13 @@ test("an outside customer gets a delivery link, and returns some of the goods", 
   const address = await tryton.create("party.address", { party: customer });
   const zone = (code: string) => tryton.idOf("stock.location", { code });
   const sent = { ...(await pricedMove("P1", 2, "storage", "customer")), from_location: await zone("OUT") };
-  const id = await tryton.create("stock.shipment.out", { customer, warehouse_storage: await zone("STO"), warehouse_output: sent.from_location, delivery_address: address, moves: [["create", [sent]]] });
+  const id = await tryton.create("stock.shipment.out", {
+    customer,
+    warehouse_storage: await zone("STO"),
+    warehouse_output: sent.from_location,
+    delivery_address: address,
+    moves: [["create", [sent]]],
+  });
   await tryton.press("stock.shipment.out", id, "wait");
   const number = await ship("P1");
   const delivery = await devnet.json(`shipment delivery show ${number} --as mia`);
@@ -287,7 +297,13 @@ test("an outside customer gets a delivery link, and returns some of the goods", 
   ]);
 
   const back = { ...(await pricedMove("P1", 0.5, "customer", "storage")), to_location: await zone("IN") };
-  const returned = await tryton.create("stock.shipment.out.return", { customer, contact_address: address, warehouse_storage: await zone("STO"), warehouse_input: back.to_location, moves: [["create", [back]]] });
+  const returned = await tryton.create("stock.shipment.out.return", {
+    customer,
+    contact_address: address,
+    warehouse_storage: await zone("STO"),
+    warehouse_input: back.to_location,
+    moves: [["create", [back]]],
+  });
   await tryton.press("stock.shipment.out.return", returned, "receive", "do");
   await expectStock({ P1: 6.25, "P1/RETURN": 0.5 });
 });
