@@ -37,7 +37,7 @@ import {
 } from "./output.ts";
 
 const MORE_RESULTS =
-  "There are more results. Raise the limit, or pass `next` as --after (`cursor` in the API).";
+  "There are more results. Raise the limit, or start the next page after the value of `next`.";
 const INTEGER = { type: "integer", format: "int64" };
 const TEXTS = { type: "array", items: TEXT };
 const STEP = {

@@ -1,4 +1,5 @@
 import { domain } from "../../engine/module.ts";
+import { deviationsManifest } from "../../records/deviations.ts";
 import { fabricationManifest } from "../../records/fabrication.ts";
 import { materialsManifest } from "../../records/materials.ts";
 import { fabricationModule } from "./fabrication/module.ts";
@@ -10,6 +11,6 @@ export const productionDomain = domain({
   isOptional: false,
   dependsOn: ["certification", "designs", "identity", "payments", "trade"],
   modules: [materialsModule, fabricationModule],
-  manifests: [materialsManifest, fabricationManifest],
+  manifests: [materialsManifest, fabricationManifest, deviationsManifest],
   parameters: productionParameters,
 });

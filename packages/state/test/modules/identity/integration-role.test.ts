@@ -30,7 +30,7 @@ const DENIED = {
   gtin: "deauthorize",
   kit: "publish reprice retire",
   licence: "grantRemanufacture",
-  lot: "block unblock",
+  lot: "block resolve unblock",
   machine: "rescind retire",
   meter: "bind certify",
   order: "rule",
