@@ -158,7 +158,9 @@ export class PartnerList {
 
   /** OP-2: like `sharing`, with a new key. The partners keep their numbers, but lose their details. */
   static async sharingNewKey(client: TaskClient, people?: readonly Id<"acct">[]) {
-    const { fingerprint: replaces } = await client.require(partnerLists, { company: await client.me() });
+    const replaces = (await client.get(partnerLists, { company: await client.me() }))?.fingerprint;
+    if (replaces === undefined)
+      throw new InputError("you have no outside partners", "Add one first.", "NOT_FOUND");
     return { ...(await new PartnerList(client, newEncryptionKeyPair()).sharing(people)), replaces };
   }
 

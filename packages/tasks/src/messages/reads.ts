@@ -59,7 +59,7 @@ function flatten(entries: readonly ConversationEntry[], shownIn?: string): reado
   return entries.flatMap((it) => [{ ...it, shownIn }, ...flatten(it.shown, it.id)]);
 }
 
-/** Every line of a text is indented, so that a sender cannot imitate the heading of another message. */
+/** Every line of a message is indented, so that a sender cannot imitate the heading of another message. */
 async function entryLines(client: TaskClient, entry: ListedEntry): Promise<readonly string[]> {
   const { from, to, author, sentAt } = entry.header;
   const [sender, recipient, writer] = await Promise.all(

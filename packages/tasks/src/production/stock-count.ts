@@ -164,9 +164,7 @@ function describeCount({ left, unit }: Lot, change: number, found: number): stri
 
 /** Found stock counts as made, and a buyer may not make its supplier's part. */
 async function agreeFoundTerms(client: TaskClient, run: Run, version: Id<"vers">, found: number) {
-  try {
-    return await agreeTerms(client, run, version, found);
-  } catch (cause) {
+  return await agreeTerms(client, run, version, found).catch(async (cause: unknown) => {
     if (!(cause instanceof InputError) || cause.code !== "LICENCE_GRANT_REQUIRED") throw cause;
     if ((await client.require(designVersions, version)).part === undefined) throw cause;
     throw new InputError(
@@ -175,7 +173,7 @@ async function agreeFoundTerms(client: TaskClient, run: Run, version: Id<"vers">
       cause.code,
       { cause, fix: suggest("part.map", undefined, { to: idToText("vers", version) }) },
     );
-  }
+  });
 }
 
 async function planCount(client: TaskClient, run: Run, input: Values<typeof COUNT_FIELDS>) {

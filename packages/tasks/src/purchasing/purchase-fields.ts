@@ -56,8 +56,12 @@ async function suppliedVersion(
   return id;
 }
 
-/** The order's own part with this number, whoever owns it. Undefined unless exactly one matches. */
-async function orderedPart(client: TaskClient, name: string, { lines }: OrderContext): Promise<Id<"vers"> | undefined> {
+/** The order's own part with this number, of any owner. Undefined unless exactly one matches. */
+async function orderedPart(
+  client: TaskClient,
+  name: string,
+  { lines }: OrderContext,
+): Promise<Id<"vers"> | undefined> {
   let found: Id<"vers"> | undefined;
   for (const { version } of lines) {
     if ((await getIfReadable(client, designVersions, version))?.part?.number !== name) continue;
@@ -75,7 +79,9 @@ async function parsePart(
   const number = /^line (\d+)$/.exec(name)?.[1];
   if (number === undefined)
     return {
-      version: (await orderedPart(context.client, name, order)) ?? (await suppliedVersion(context.client, await versionField().kind.parse([name], context), order)),
+      version:
+        (await orderedPart(context.client, name, order)) ??
+        (await suppliedVersion(context.client, await versionField().kind.parse([name], context), order)),
     };
   const line = Number(number) - 1;
   const version = order.lines[line]?.version;

@@ -385,16 +385,23 @@ async function deliveredLines(client: TaskClient, order: PurchaseOrder, deliveri
     total: deliveries.reduce((sum, it) => sum + (it.line === at ? it.quantity : 0), 0),
   }));
   return await Promise.all(
-    totals.filter((it) => it.total > 0).map(async ({ line, total }) => {
-      const unit = unitOfVersion(await client.require(designVersions, line.version));
-      const part = await versionTitle(client, line.version);
-      const open = formatMeasurement(Math.max(0, line.quantity - line.received), unit);
-      return { line, total, part, open, delivered: formatMeasurement(total, unit) };
-    }),
+    totals
+      .filter((it) => it.total > 0)
+      .map(async ({ line, total }) => {
+        const unit = unitOfVersion(await client.require(designVersions, line.version));
+        const part = await versionTitle(client, line.version);
+        const open = formatMeasurement(Math.max(0, line.quantity - line.received), unit);
+        return { line, total, part, open, delivered: formatMeasurement(total, unit) };
+      }),
   );
 }
 
-async function checkDeliveries(client: TaskClient, order: PurchaseOrder, deliveries: Deliveries, number: string): Promise<void> {
+async function checkDeliveries(
+  client: TaskClient,
+  order: PurchaseOrder,
+  deliveries: Deliveries,
+  number: string,
+): Promise<void> {
   for (const { line, total, part, open, delivered } of await deliveredLines(client, order, deliveries)) {
     if (line.received + total > maxDelivery(line))
       throw new InputError(
@@ -404,7 +411,9 @@ async function checkDeliveries(client: TaskClient, order: PurchaseOrder, deliver
       );
     const key = { maker: order.buyer, version: line.version, number };
     if (number !== "" && (await getIfReadable(client, batchNumbers, key)) !== undefined)
-      client.warn(`Batch ${number} of ${part} was received before. If this is the same delivery, reverse the new lot.`);
+      client.warn(
+        `Batch ${number} of ${part} was received before. If this is the same delivery, reverse the new lot.`,
+      );
   }
 }
 

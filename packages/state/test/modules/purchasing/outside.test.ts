@@ -52,9 +52,9 @@ test("OP-2 attack: staff can add a copy, but only the company replaces a copy or
 });
 
 test("OP-5 attack: a count neither brings delivered goods back nor hides an unconfirmed return", () => {
-  const count = (lot: Id<"lot">) => ({
+  const count = (counted: Id<"lot">) => ({
     kind: "lot.count",
-    lot,
+    lot: counted,
     reason: "Count",
     recorded: it.lotRecord(lot).left,
     quantity: 10,
