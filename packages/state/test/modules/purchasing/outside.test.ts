@@ -56,7 +56,7 @@ test("OP-5 attack: a count neither brings delivered goods back nor hides an unco
     kind: "lot.count",
     lot: counted,
     reason: "Count",
-    recorded: it.lotRecord(lot).left,
+    recorded: it.lotRecord(counted).left,
     quantity: 10,
   });
   const lot = it.delivered(10);

@@ -336,7 +336,13 @@ function rescind(ctx: OracleContext, op: OpOf<"lot.rescind">): Effect {
   };
 }
 
-export function writeOff(ctx: OracleContext, id: string, quantity: bigint, named?: Positions): void {
+export function writeOff(
+  ctx: OracleContext,
+  id: string,
+  quantity: bigint,
+  named?: Positions,
+  reason?: string,
+): void {
   const { owner, status, certificates } = lotOf(ctx.model, id);
   const positions = removeFromLot(ctx, id, "lost", quantity, named);
   const earlier = ctx.model.series.writeOffs.get(`${owner} ${id}`);
@@ -346,7 +352,7 @@ export function writeOff(ctx: OracleContext, id: string, quantity: bigint, named
     certificates: earlier?.certificates ?? certificates,
     wasQuarantined: status === "QUARANTINED" || earlier?.wasQuarantined === true,
   });
-  ctx.emit("lot.lost", { lot: id, owner, quantity, positions });
+  ctx.emit("lot.lost", { lot: id, owner, quantity, positions, reason });
 }
 
 function lose(ctx: OracleContext, op: OpOf<"lot.lose">): Effect {
@@ -360,7 +366,7 @@ function lose(ctx: OracleContext, op: OpOf<"lot.lose">): Effect {
   ctx.check(quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
   return () => {
     dropExpiredOffer(ctx, view);
-    writeOff(ctx, id, quantity, positions);
+    writeOff(ctx, id, quantity, positions, op.reason);
   };
 }
 

@@ -187,16 +187,16 @@ export function importRows(ctx: OracleContext, { rows }: OpOf<"lot.import">): vo
   }
 }
 
-export function putInQuarantine(ctx: OracleContext, lot: string): void {
+export function putInQuarantine(ctx: OracleContext, lot: string, reason?: string): void {
   setStatus(ctx.model, lot, "QUARANTINED");
-  ctx.emit("lot.quarantined", { lot, owner: ctx.model.lots.get(lot)?.owner });
+  ctx.emit("lot.quarantined", { lot, owner: ctx.model.lots.get(lot)?.owner, reason });
 }
 
 export function quarantine(ctx: OracleContext, op: OpOf<"lot.quarantine">): void {
   const view = readOpenLot(ctx, show(op.lot));
   if (view === undefined) return;
   dropExpiredOffer(ctx, view);
-  putInQuarantine(ctx, view.id);
+  putInQuarantine(ctx, view.id, op.reason);
 }
 
 export function release(ctx: OracleContext, op: OpOf<"lot.release">): void {
