@@ -157,10 +157,15 @@ export class PartnerList {
   }
 
   /** OP-2: like `sharing`, with a new key. The partners keep their numbers, but lose their details. */
-  static async sharingNewKey(client: TaskClient, people?: readonly Id<"acct">[]) {
+  async sharingNewKey(people?: readonly Id<"acct">[]) {
+    const client = this.client;
     const replaces = (await client.get(partnerLists, { company: await client.me() }))?.fingerprint;
     if (replaces === undefined)
       throw new InputError("you have no outside partners", "Add one first.", "NOT_FOUND");
+    // A partner that has lost its name gets a second reference when that name is next used.
+    if (!this.isLocked)
+      throw new InputError("you can still decrypt your list of partners", "Share it without a new key.");
+    await client.confirm({ title: "Replace the key, and lose all names and contact details", lines: [] });
     return { ...(await new PartnerList(client, newEncryptionKeyPair()).sharing(people)), replaces };
   }
 
@@ -257,7 +262,10 @@ export class PartnerList {
 
   private keep(partner: Partner): void {
     this.byReference.set(bytesToHex(partner.reference), partner);
-    this.byName.set(partner.name.toLowerCase(), partner);
+    // OP-2: staff can add entries freely, so a later one must not take over a name.
+    const name = partner.name.toLowerCase();
+    const first = this.byName.get(name);
+    if (first === undefined || partner.number <= first.number) this.byName.set(name, partner);
   }
 
   /** Two colleagues who add the same name at once get the same partner. */

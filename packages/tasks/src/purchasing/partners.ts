@@ -57,9 +57,7 @@ export const sharePartners = task({
     run.submitOnly(async () => {
       const list = await PartnerList.read(client);
       const readers = people && [await client.me(), ...people];
-      if (!newKey || !list.isLocked) return await list.sharing(readers);
-      await client.confirm({ title: "Replace the key, and lose all names and contact details", lines: [] });
-      return await PartnerList.sharingNewKey(client, readers);
+      return newKey ? await list.sharingNewKey(readers) : await list.sharing(readers);
     }),
   report: "Shared your list of outside partners.",
 });

@@ -116,7 +116,9 @@ export function isDevaluedBy(ctx: Context, source: Id<"lot">, merged: Id<"lot">)
   return (
     after.certificates.length < before.certificates.length ||
     after.findings.length > before.findings.length ||
-    isExpired(ctx, after) !== isExpired(ctx, before) ||
+    // The merged lot has the earliest date. Repeated merges would defeat any tolerance.
+    (after.bestBefore !== before.bestBefore && !isExpired(ctx, before)) ||
+    (after.recycledBps ?? 0) < (before.recycledBps ?? 0) ||
     resolvedOn(merged) < resolvedOn(source) ||
     hasMoreMarks(ctx, merged, source)
   );

@@ -228,6 +228,9 @@ export const setBill = operation({
   run(ctx, { version, lines }) {
     requireOwnedPart(ctx, version);
     check(ctx.get(fixedBills, version) === undefined, "BILL_FIXED");
+    // CO-12: the part may be on order, and only its bill limits the material that leaves in each piece.
+    if (ctx.delegate !== undefined && ctx.require(designVersions, version).isUnused !== true)
+      ctx.countTrade();
     storeBill(ctx, version, lines);
     ctx.emit(billSet, { version, owner: ctx.acting });
   },

@@ -23,6 +23,7 @@ import { openObject } from "../identity/guards.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { addQuantities, requireOwnLot, ZERO } from "../lot-lifecycle/stock.ts";
 import {
+  chargedTotal,
   creditFor,
   type ItemQuantity,
   quantityOfItem,
@@ -144,6 +145,26 @@ function maxCost(price: UnitPrice | undefined, quantity: number): number {
   return Number((BigInt(price.amount) * BigInt(quantity) + per - 1n) / per);
 }
 
+/** RT-8: considers all the remaining goods, because other returns in transit may use the credit first. */
+function lacksFullCredit(
+  ctx: Context,
+  shipment: Id<"ship">,
+  charge: ReceiptCharge,
+  items: readonly ItemQuantity[],
+): boolean {
+  const rest = creditFor(
+    charge,
+    charge.lines.map(({ quantity }, item) => ({ item, quantity })),
+  );
+  if (rest.amount < chargedTotal(rest.lines)) return true;
+  const earlier = ctx.get(receiptAdjustments, shipment)?.items;
+  return items.some(({ item }) => {
+    const { price, credited } = must(charge.lines[item], "the item's charge");
+    const moved = earlier?.[item];
+    return price?.amount === 0 || credited > (moved === undefined ? 0 : moved.return + moved.lower);
+  });
+}
+
 /** RT-8: staff may exchange goods for their cost, but not give them away. A replacement is a new commitment. */
 function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: readonly ItemQuantity[]): void {
   const charge = ctx.get(receiptCharges, shipment);
@@ -151,6 +172,7 @@ function countReturn(ctx: Context, { shipment, reopens }: Adjustment, items: rea
     ctx.countTrade();
     return;
   }
+  if (ctx.delegate !== undefined && lacksFullCredit(ctx, shipment, charge, items)) ctx.countTrade();
   if (!reopens) return;
   const order = ctx.require(purchaseOrders, charge.purchase);
   check(order.status !== "CLOSED", "WRONG_STATUS", { reason: "a closed order cannot reopen" });

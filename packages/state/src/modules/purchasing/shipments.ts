@@ -290,7 +290,11 @@ export function sendShipment(
   requireDistinct(ssccs);
   recordSsccs(ctx, [...toSsccBlocks(ssccs), ...caseCodes]);
   if (packingList !== undefined) requireOwnFile(ctx, packingList);
-  if (logger !== undefined) checkLogger(ctx, logger);
+  if (logger !== undefined) {
+    checkLogger(ctx, logger);
+    // CO-12: staff who choose the key can mark the goods for ever, and any party can submit the reading.
+    ctx.countTrade();
+  }
   const id = ctx.newId("ship");
   const locked = items.map((it) => lockGoods(ctx, it, adjusts));
   const shipment: Shipment = {

@@ -2,6 +2,7 @@ import { DAY, type Id } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import { accept, register, rotate } from "../../../src/modules/identity/equipment.ts";
+import { lots } from "../../../src/records/materials.ts";
 import { spreadQueues } from "../../../src/records/recalls.ts";
 import { idIn } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
@@ -184,4 +185,39 @@ test("CO-2 attack: inputs that return through a marked lot's sibling get its mar
 test("CO-12 attack: no staff role or session can give a machine a key", () => {
   for (const { rights } of [register, rotate, accept])
     expect(rights).toMatchObject({ staff: [], session: "never" });
+});
+
+test("CO-12 attack: staff cannot put all the certified material into one piece of a batch", () => {
+  const [{ lot }, mia] = [it.certifiedLot(), hire()];
+  const declare = (changes = {}) => mia.code("Max", it.declareBatchOp(changes, lot));
+  expect(declare({ quantity: 1, scrap: 19, consumed: of(lot, 100) })).toBe("APPROVAL_NEEDED");
+  expect(declare({ version: it.part() })).toBe("APPROVAL_NEEDED");
+  expect(declare({ quantity: 1, scrap: 1 })).toBe("ok");
+});
+
+test("CO-12 attack: staff cannot write the bill of a part that a customer can order", () => {
+  const [shared, mia] = [it.part(), hire()];
+  it.mustSend("Mia", { kind: "part.share", versions: [shared], with: it.ledger.id("Cy"), mayMake: false });
+  const item = { kind: "version", version: it.part(), substitutes: [] };
+  const lines = [{ item, min: 1, max: 9_999, per: 1, isOptional: false, isInstalled: false }];
+  const setBill = (version: Id<"vers">): Named => ({ kind: "part.setBill", version, lines });
+  expect(mia.code("Max", setBill(shared))).toBe("APPROVAL_NEEDED");
+  expect(mia.code("Max", setBill(it.part()))).toBe("ok");
+});
+
+test("CO-12 attack: production staff cannot mark inputs by failing their batch", () => {
+  const mia = hire().hire("Cy", "quality");
+  const batch = it.make(it.declareBatchOp({ version: it.part() }, right));
+  expect(mia.code("Max", it.sampleOp(batch))).toBe("ok");
+  expect(mia.code("Max", it.sampleOp(batch, 2))).toBe("APPROVAL_NEEDED");
+  expect(mia.code("Cy", it.sampleOp(batch, 2))).toBe("ok");
+});
+
+test("CO-13 attack: staff cannot merge away shelf life or recycled content", () => {
+  const [plain, mia] = [it.lot(wrong), hire()];
+  for (const changes of [{ bestBefore: it.after(DAY) }, { recycledBps: 5_000 }]) {
+    it.ledger.plant(lots, wrong, { ...plain, ...changes });
+    expect(mia.code("Max", it.mergeOp(wrong, right))).toBe("APPROVAL_NEEDED");
+  }
+  it.ledger.plant(lots, wrong, plain);
 });

@@ -6,7 +6,7 @@ import { balances } from "../../../src/records/payments.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, plantRole } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
-import { difference } from "./purchasing-fixture.ts";
+import { difference, LOGGED } from "./purchasing-fixture.ts";
 import { ON_TERMS, ReturnFixture } from "./return-fixture.ts";
 
 function freeOf({ ledger }: ReturnFixture, name: string): number {
@@ -250,4 +250,26 @@ test("RT-4 attack: raising a receipt does not avoid the quarantine after a breac
   it.mustSend("Cy", it.receiveOp(more, { ...difference({ missing: 5 }), acknowledged: 1 }));
   expect(it.lotsOf(more).received?.status).toBe("QUARANTINED");
   expect(it.trySend("Mia", it.adjustOp(more, 5, { purpose: "raise" }))).toBe("WRONG_STATUS");
+});
+
+test("RT-8 attack: staff cannot return goods that are free, or whose credit is used", () => {
+  const it = new ReturnFixture();
+  const cy = new Company(it.ledger).hire("Ada", "warehouse");
+  const sendBack = (id: Id<"ship">) => cy.code("Ada", it.adjustOp(id, 10));
+  expect(sendBack(it.delivery({ lines: [it.line(100, 0)] }).shipment)).toBe("APPROVAL_NEEDED");
+  for (const kind of ["price", "goods"] as const) {
+    const { shipment } = it.delivery();
+    it.creditNote(it.adjustment(shipment, 10));
+    expect(sendBack(shipment)).toBe("ok");
+    it.mustSend("Mia", it.creditOp(shipment, 50, kind));
+    expect(sendBack(shipment)).toBe("APPROVAL_NEEDED");
+  }
+});
+
+test("CO-12 attack: staff cannot choose the logger whose reading marks the goods", () => {
+  const it = new ReturnFixture();
+  const order = it.confirmed();
+  const mia = new Company(it.ledger, "Mia").hire("Ben", "warehouse");
+  expect(mia.code("Ben", it.despatchOp(10, { order, ...LOGGED }))).toBe("APPROVAL_NEEDED");
+  expect(mia.code("Ben", it.despatchOp(10, { order }))).toBe("ok");
 });

@@ -79,7 +79,7 @@ import {
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
 import { linkGoods, linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
-import { readReturnable, recordBatchInputs } from "./job-inputs.ts";
+import { countUnlimitedInputs, readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {
   OUTPUT_CODES,
@@ -257,6 +257,7 @@ function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: Production): v
   const origin = job.machine === undefined ? "declared" : "machine";
   const batch = addBatch(ctx, { ...fields, version, job: id, origin, passport: passportOf(ctx, job) });
   recordBatchInputs(ctx, id, batch, inputs);
+  countUnlimitedInputs(ctx, version, inputs, fields);
   recordStatedDeviation(ctx, id, fields, batch);
 }
 

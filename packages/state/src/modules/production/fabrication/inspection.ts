@@ -23,7 +23,9 @@ import { acct, machines } from "../../../records/identity.ts";
 import { batches, lotId, lots } from "../../../records/materials.ts";
 import { orders } from "../../../records/orders.ts";
 import { recalls } from "../../../records/recalls.ts";
+import { staffOf } from "../../../records/staff.ts";
 import { defectText, type Unit, unitId, units } from "../../../records/units.ts";
+import { staffAccess } from "../../../store/rights.ts";
 import { named } from "../../../store/visibility.ts";
 import { requireAppointed } from "../../certification/assessors.ts";
 import { requireAccredited, requireIndependent } from "../../identity/guards.ts";
@@ -37,6 +39,8 @@ import { inspected } from "../../unit-lifecycle/events.ts";
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
 import { openQualityNotice } from "../../unit-lifecycle/recall-spread.ts";
 import { requireNotInTransit } from "../../unit-lifecycle/transitions.ts";
+import { inspectLot } from "./lot-quality.ts";
+import { consumedBy } from "./reversal.ts";
 
 // J-5: the inspector submits measurements and the ledger computes the verdict from the design's tolerances. A
 // reported defect fails the unit regardless. A failed unit stays FAIL until it is reworked or its deviation is
@@ -213,6 +217,7 @@ export const inspectBatch = operation({
     // BA-6: the maker could otherwise prevent a failure by emptying the first lot.
     if (verdict === "PASS")
       check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });
+    else if (role === "party") requireRightToFailInputs(ctx, id);
     const finding = role === "lab" ? { standard } : {};
     const failure =
       verdict === "FAIL"
@@ -232,6 +237,13 @@ export const inspectBatch = operation({
     if (verdict === "FAIL" && status !== "QUARANTINED" && status !== "EXHAUSTED") quarantineLot(ctx, id);
   },
 });
+
+/** CO-12: the inputs would return with the batch's mark (CO-2), as if each had failed an inspection. */
+function requireRightToFailInputs(ctx: Context, batch: Id<"lot">): void {
+  const staff = ctx.delegate && staffOf(ctx, ctx.acting, ctx.delegate, ctx.now);
+  if (staff === undefined || staffAccess(staff.roles, inspectLot.rights) !== "withApproval") return;
+  if (consumedBy(ctx, batch).length > 0) ctx.requireApproval();
+}
 
 /** BA-6: a batch's id is on every label, but only its maker can split a lot off its first lot. */
 function requireSampleLot(ctx: Context, batch: Id<"lot">, id: Id<"lot"> | undefined): void {

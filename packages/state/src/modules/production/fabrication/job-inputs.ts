@@ -94,6 +94,18 @@ export function recordBatchInputs(ctx: Context, job: Id<"job">, batch: Id<"lot">
   if (hasNoInputLimit(ctx, job)) ctx.countTrade();
 }
 
+/** CO-12: a claimed input cannot return once the batch is despatched, so a bill must limit it. */
+export function countUnlimitedInputs(
+  ctx: Context,
+  version: Id<"vers">,
+  inputs: Returnable,
+  { quantity, scrap }: { readonly quantity: number; readonly scrap: number },
+): void {
+  if (ctx.delegate === undefined || !inputs.some((it) => isClaimedInput(ctx, it.lot))) return;
+  // The job's totals would include batches that staff can reverse afterwards.
+  if (scrap > quantity || lotLines(ctx, version).length === 0) ctx.countTrade();
+}
+
 export function recordUnitInputs(ctx: Context, job: Id<"job">, inputs: Returnable, units: number): void {
   if (inputs.length === 0) return;
   recordInputs(ctx, { job }, inputs);

@@ -77,7 +77,7 @@ function jobOf(ctx: Context, batch: Id<"lot">): Job | undefined {
   return job && ctx.require(jobs, job);
 }
 
-function consumedBy(ctx: Context, batch: Id<"lot">): LotQuantities {
+export function consumedBy(ctx: Context, batch: Id<"lot">): LotQuantities {
   return (jobOf(ctx, batch)?.lots ?? []).flatMap(({ lot }) => {
     const input = ctx.get(batchInputs, { batch, lot });
     return input === undefined ? [] : [{ lot, ...input }];

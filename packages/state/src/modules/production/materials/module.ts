@@ -265,7 +265,7 @@ const merge = operation({
   who: "The owner of all the lots",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
   description:
-    "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every failed certificate and recall, and the earliest production and best-before dates. It is a write-off if any goods lose a certificate, gain a warning or expire.",
+    "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every failed certificate and recall, and the earliest production and best-before dates. It is a write-off if any goods lose a certificate or recycled content, gain a warning or expire earlier.",
   codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
   events: [lotMerged, lotMovedInto, markAdded, offerLapsed],
   objects: (fields) => fields.lots,
