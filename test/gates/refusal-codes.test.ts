@@ -57,7 +57,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
   [
     "QUANTITY_ZERO QUANTITY_EXCEEDED PIECES_MISMATCH LIST_FULL",
     "lot.inspect",
-    "It splits off all that is unreserved.",
+    "It splits off all of an unreserved lot.",
   ],
   ["STEPS_MISSING", "batch.declare", "It refuses a version that requires steps."],
   ["PROGRAMME_MISMATCH NOT_IN_PERIOD CAPACITY_EXCEEDED", "lot.import", "It has no programme."],

@@ -132,7 +132,7 @@ export type QualitySource = ValueOf<typeof qualitySource>;
 /** RC-19: the goods that a failure or a breach marked first, and the participant that pays for its spreading. */
 export const qualitySources = keyspace("qualitySources", 719, recallId, qualitySource, "operator", "blinded");
 
-/** QU-2: the lot to which the owner's latest incoming failure moved this lot's goods. */
+/** QU-2: the lot to which the owner's incoming failure moved this lot's goods. */
 export const failedSplits = keyspace(
   "failedSplits",
   3700,

@@ -3,10 +3,11 @@ import type { Named } from "../../src/engine/registry.ts";
 import { units } from "../../src/records/units.ts";
 import { plantRole, REASON } from "../modules/certification/world.ts";
 import { NO_UNIT } from "../modules/fabrication/fabrication-fixture.ts";
+import { ADD_PARTNER } from "../modules/purchasing/outside-fixture.ts";
 import { REFUND, REPAIR, type Recalled, RecallFixture } from "../modules/recalls/recall-fixture.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
-import { keyOf } from "../support/parties.ts";
+import { digestOf, keyOf } from "../support/parties.ts";
 import { type Case, casesOf, session } from "./cases.ts";
 import { freeze, pause } from "./orders.ts";
 
@@ -31,7 +32,7 @@ function refunded(it: RecallFixture): Recalled {
 }
 
 /** Sends an operation on a new lot before the timer has copied its marks. */
-export function withPendingLot(it: RecallFixture, op: Named, field: "lots" | "consumed"): void {
+export function withPendingLot(it: RecallFixture, op: Named, field: "lots" | "consumed" | "items"): void {
   const id = it.floodedLot();
   it.sendAtOnce("Mia", { ...op, [field]: [{ lot: it.split(id, 50), quantity: 10 }] });
 }
@@ -106,6 +107,13 @@ const RECALLS = casesOf(setUp, {
       consumed: [{ lot, quantity: 10 }],
     })),
     RECALLS_PENDING: (it) => withPendingLot(it, it.declareOp(it.plantPurchase()), "consumed"),
+  },
+  "delivery.send": {
+    RECALLS_PENDING: (it) => {
+      it.mustSend("Mia", ADD_PARTNER);
+      const op = { kind: "delivery.send", reference: "D1", partner: digestOf("Nord"), token: digestOf("D1") };
+      withPendingLot(it, op, "items");
+    },
   },
   "job.acknowledgeRecalls": {
     ok: (it) => it.trySend("Mia", it.acknowledgeOp(it.open(), 0)),

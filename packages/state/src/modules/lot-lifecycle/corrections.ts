@@ -89,10 +89,15 @@ export function inheritIncomingFailure(ctx: Context, source: Id<"lot">, into: Id
   showLotOnLabels(ctx, into, ctx.acting);
 }
 
+/** CO-2: the product, and the other lots of its batch that a notice has named. */
+export function withWarnedLots(ctx: Context, product: Id<"lot">): readonly Id<"lot">[] {
+  const { batch = product } = ctx.require(lots, product);
+  return [product, ...withoutId(ctx.get(warnedLots, batch) ?? [], product)];
+}
+
 /** CO-2: a copy alone would miss the notices that are still spreading, and no withdrawal would remove it. */
 export function inheritPresentMarks(ctx: Context, product: Id<"lot">, restored: Id<"lot">): void {
-  const { batch = product } = ctx.require(lots, product);
-  const sources = [product, ...withoutId(ctx.get(warnedLots, batch) ?? [], product)];
+  const sources = withWarnedLots(ctx, product);
   ctx.put(recoveredFrom, restored, sources);
   for (const id of sources) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: restored });
   if (sources.some((id) => countsOf(ctx, { kind: "lot", id }).open > 0))

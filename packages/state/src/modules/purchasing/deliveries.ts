@@ -78,8 +78,11 @@ function requireNewToken(ctx: Context, token: Digest): void {
 /** OP-3: the new lot is empty at once, so it is neither stock nor an open object. Marks still reach it. */
 function deliverLot(ctx: Context, index: number, goods: LotQuantity) {
   const { version, batch, unit } = requireOpenLot(ctx, goods.lot);
+  const { blocks, isPending } = countsOf(ctx, { kind: "lot", id: goods.lot });
   // Returning or restoring blocked goods creates a lot that can be OPEN, and has only the block's mark.
-  check(countsOf(ctx, { kind: "lot", id: goods.lot }).blocks === 0, "LOT_BLOCKED", { lot: goods.lot });
+  check(blocks === 0, "LOT_BLOCKED", { lot: goods.lot });
+  // A mark that has yet to arrive could be a block.
+  check(!isPending, "RECALLS_PENDING", { lot: goods.lot });
   const [lot, { quantity }] = [splitOff(ctx, goods.lot, goods), goods];
   // CO-3: goods that have left their maker cannot be reversed.
   const positions = removeFromLot(
@@ -109,7 +112,7 @@ export const sendDelivery = operation({
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
     "Deliver quantities of OPEN lots to one of your outside partners. They leave your stock, and recalls still reach them. Anyone who knows the random `token` can read the delivery note.",
-  codes: ["REFERENCE_USED", "LOT_BLOCKED", ...PIECE_CODES, ...STOCK_CODES],
+  codes: ["REFERENCE_USED", "LOT_BLOCKED", "RECALLS_PENDING", ...PIECE_CODES, ...STOCK_CODES],
   events: [sent, ...SPLIT_EVENTS, offerLapsed],
   objects: ({ items }) => items.map((it) => it.lot),
   run(ctx, { reference, partner, customerOrder, token, items: goods }) {

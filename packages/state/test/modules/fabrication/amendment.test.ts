@@ -3,8 +3,10 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import { accept, register, rotate } from "../../../src/modules/identity/equipment.ts";
 import { spreadQueues } from "../../../src/records/recalls.ts";
+import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
+import { ADD_PARTNER } from "../purchasing/outside-fixture.ts";
 import { REFUND } from "../recalls/recall-fixture.ts";
 import { BatchFixture } from "./batch-fixture.ts";
 
@@ -20,6 +22,7 @@ afterEach(() => it.expectInvariants());
 const subject = (id: Id<"lot">) => ({ kind: "lot", id }) as const;
 const of = (lot: Id<"lot">, quantity = 10) => [{ lot, quantity }];
 const batchFrom = (lot: Id<"lot">) => it.make(it.declareBatchOp({}, lot));
+const ownBatchFrom = (lot: Id<"lot">) => it.make(it.declareBatchOp({ version: it.part() }, lot));
 const hire = () => new Company(it.ledger, "Mia").hire("Max", "production", 1_000);
 
 function amendUnits(job: Id<"job">, changes: Partial<Named>) {
@@ -36,7 +39,7 @@ function amendUnits(job: Id<"job">, changes: Partial<Named>) {
 test.each([false, true])(
   "CO-8 CO-9 both lots' recalls reach the batch (true lot is empty: %s)",
   (isEmpty) => {
-    const batch = batchFrom(wrong);
+    const batch = isEmpty ? ownBatchFrom(wrong) : batchFrom(wrong);
     if (isEmpty) it.split(right, 100);
     const recall = it.recall("Sue", subject(right));
     it.spread();
@@ -57,6 +60,33 @@ test("CO-9 attack: a lot that was bought after the output is refused", () => {
   const [late, batch] = [it.register(10), batchFrom(wrong)];
   expect(it.trySend("Mia", it.amendOp(batch, of(it.pass(late, "Sue", "Mia"), 1)))).toBe("WRONG_STATUS");
 });
+
+test("CO-9 attack: a lot that was delivered outside is refused", () => {
+  const note = { reference: "D1", partner: digestOf("Nord"), token: digestOf("D1") };
+  const sent = it.mustSend("Mia", ADD_PARTNER, { kind: "delivery.send", ...note, items: of(right) });
+  const [delivered, batch] = [idIn(sent, "delivery.sent", "lot", "lot"), ownBatchFrom(wrong)];
+  const codes = [delivered, right].map((lot) => it.trySend("Mia", it.amendOp(batch, of(lot), of(wrong))));
+  expect(codes).toEqual(["WRONG_STATUS", "ok"]);
+});
+
+test("CO-10 attack: an empty lot frees no input of a design's batch", () => {
+  const batch = batchFrom(wrong);
+  it.split(right, 100);
+  expect(it.trySend("Mia", it.amendOp(batch, of(right), of(wrong)))).toBe("MASS_OUT_OF_BOUNDS");
+  expect(it.trySend("Mia", it.amendOp(batch, of(right)))).toBe("ok");
+});
+
+test.each([false, true])(
+  "CO-8 attack: an empty lot recovers no clean input from a recalled batch (it is marked: %s)",
+  (isMarked) => {
+    const batch = ownBatchFrom(wrong);
+    it.split(right, 100);
+    if (isMarked) it.recall("Sue", subject(right));
+    const recall = it.recall("Mia", subject(batch));
+    const receipt = it.mustSend("Mia", it.amendOp(batch, of(right), of(wrong)));
+    expect(it.isMarked(recall, subject(idIn(receipt, "lot.restored", "lot", "into")))).toBe(true);
+  },
+);
 
 test("CO-10 attack: one certified lot cannot be in two products", () => {
   const { lot } = it.certifiedLot();

@@ -48,6 +48,25 @@ test("QU-2 a complete lot keeps its id, and its failure misses the seller's job 
   expect(it.isMarked(must(it.failuresOn(lot)[0], "a failure"), { kind: "job", id: job })).toBe(false);
 });
 
+test("QU-2 CO-9 an amendment spreads the failures that have moved off the true lot", () => {
+  const [wrong, right] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
+  const product = it.make(use(wrong));
+  const first = it.failed(it.lose(right, 1));
+  it.failed(it.lose(first, 1));
+  it.mustSend("Mia", it.amendOp(product, [{ lot: right, quantity: 10 }], [{ lot: wrong, quantity: 10 }]));
+  it.spread();
+  expect(it.decisionsOn(product)).toBe("undecided undecided");
+});
+
+test("QU-2 attack: a reservation keeps no goods out of a failure", () => {
+  const lot = it.lose(it.giveLot("Mia", 101), 1);
+  const job = it.running(it.stock(), { lot, reserve: 99 });
+  expect(it.trySend("Mia", it.failOp(lot))).toBe("LOT_RESERVED");
+  it.mustSend("Mia", { kind: "lot.quarantine", lot }, { kind: "job.abort", job });
+  const failed = it.failed(lot);
+  expect([it.lot(failed).left, it.decisionsOn(failed)]).toEqual([100, "undecided"]);
+});
+
 test("QU-3 QU-4 a failed batch is usable only after rework and a new inspection, and its products show that", () => {
   const batch = it.imported();
   it.mustSend("Mia", it.sampleOp(batch, 5), it.passOp(batch, []));

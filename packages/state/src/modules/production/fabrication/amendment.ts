@@ -21,7 +21,8 @@ import {
   lotId,
   lots,
 } from "../../../records/materials.ts";
-import { jobPeriods } from "../../../records/recalls.ts";
+import { deliveredLots } from "../../../records/partners.ts";
+import { failedSplits, jobPeriods } from "../../../records/recalls.ts";
 import { readersOf } from "../../../store/visibility.ts";
 import { requireFitForEscrow } from "../../bills/strict-output.ts";
 import { changeJob, emitJobEvent, isJobOpen } from "../../job-lifecycle/transitions.ts";
@@ -32,6 +33,7 @@ import {
   isExpired,
   lotRestored,
   restoreToStock,
+  withWarnedLots,
 } from "../../lot-lifecycle/corrections.ts";
 import { movePieces } from "../../lot-lifecycle/pieces.ts";
 import {
@@ -48,7 +50,7 @@ import {
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
 import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
 import { linkInput } from "../../unit-lifecycle/recalls.ts";
-import { checkBillOrDeviate, deviated, isCertifiedBatch } from "./deviations.ts";
+import { checkBillOrDeviate, deviated, strictReason } from "./deviations.ts";
 import { addInput, correctionOf, inputOf, type JobOutput, takeInput } from "./job-inputs.ts";
 import { checkAmendedMass, requireLotsInBill } from "./mass-balance.ts";
 import { isClaimedInput } from "./reversal.ts";
@@ -86,10 +88,9 @@ function consumeTrueLot(ctx: Context, output: JobOutput, stated: LotQuantity, ma
     lot: id,
     status: lot.status,
   });
-  // The lot could be waiting for this job's marks, and the two would then wait for each other.
-  check(!countsOf(ctx, { kind: "lot", id }).isPending, "WRONG_STATUS", {
+  check(ctx.get(deliveredLots, { company: lot.owner, lot: id }) === undefined, "WRONG_STATUS", {
     lot: id,
-    reason: "the lot's marks are still arriving, so try again",
+    reason: "the lot was delivered outside, so name its source",
   });
   check(stated.quantity <= lot.registered, "QUANTITY_EXCEEDED", {
     max: lot.registered,
@@ -105,7 +106,25 @@ function consumeTrueLot(ctx: Context, output: JobOutput, stated: LotQuantity, ma
   return consumed;
 }
 
+/** QU-2: the lots to which incoming failures have moved the added lots' goods. Only they have those marks. */
+function failedSplitsOf(ctx: Context, added: LotQuantities): LotQuantities {
+  const found = new Map<string, Id<"lot">>(added.map(({ lot }) => [bytesToKey(lot), lot]));
+  // The loop also visits the entries that it adds, because a split can fail again.
+  for (const lot of found.values()) {
+    const failed = ctx.get(failedSplits, { owner: ctx.acting, lot });
+    if (failed !== undefined) found.set(bytesToKey(failed), failed);
+    check(found.size <= JOB_LOTS_MAX, "LIST_FULL", { max: JOB_LOTS_MAX });
+  }
+  return [...found.values()].slice(added.length).map((lot) => ({ lot, quantity: ZERO }));
+}
+
 function linkTrueLots(ctx: Context, job: Id<"job">, consumed: LotQuantities): void {
+  // A lot could be waiting for this job's marks, and the two would then wait for each other.
+  for (const { lot } of consumed)
+    check(!countsOf(ctx, { kind: "lot", id: lot }).isPending, "WRONG_STATUS", {
+      lot,
+      reason: "the lot's marks are still arriving, so try again",
+    });
   const [listed, correction] = [ctx.require(jobs, job).lots, correctionOf(ctx, job)];
   const ids = listed.map((it) => it.lot);
   const unlisted = consumed.filter((it) => !includesId(ids, it.lot));
@@ -163,6 +182,19 @@ function boundsOf(ctx: Context, { job, batch }: JobOutput) {
   return { min: ctx.get(batchReversals, batch)?.remaining ?? registered, max: withScrap(registered) };
 }
 
+function hasMarks(ctx: Context, id: Id<"lot">): boolean {
+  const { open, isPending } = countsOf(ctx, { kind: "lot", id });
+  return open > 0 || isPending;
+}
+
+/** CO-8: whether a link from the product would only pass the true lots' marks to goods that never met them. */
+function areOnlyTrueLotsMarked(ctx: Context, product: Id<"lot">, trueLots: LotQuantities): boolean {
+  return (
+    trueLots.some((it) => hasMarks(ctx, it.lot)) &&
+    !withWarnedLots(ctx, product).some((it) => hasMarks(ctx, it))
+  );
+}
+
 /** CO-12: an exchange with such a lot could spoil good stock or products for ever, or end a quarantine. */
 function isImpaired(ctx: Context, id: Id<"lot">): boolean {
   const lot = ctx.require(lots, id);
@@ -190,10 +222,12 @@ export const amendJob = operation({
     emitJobEvent(ctx, jobAmended, { ...output, maker: ctx.acting, by: authorOf(ctx), reason });
 
     const before = inputsOf(ctx, output);
+    const failed = failedSplitsOf(ctx, added);
+    const trueLots = [...added, ...failed];
     // Consuming all of a lot ends its quarantine, so this comes first.
-    const addsImpaired = added.some((it) => isImpaired(ctx, it.lot));
+    const addsImpaired = trueLots.some((it) => isImpaired(ctx, it.lot));
     const consumed = added.map((it) => consumeTrueLot(ctx, output, it, madeAt));
-    linkTrueLots(ctx, job, consumed);
+    linkTrueLots(ctx, job, [...consumed, ...failed]);
     const taken = returned.map((it) => takeInput(ctx, output, it));
     const unmatched = surplusOf(ctx, taken, consumed);
     for (const { lot } of unmatched)
@@ -202,25 +236,26 @@ export const amendJob = operation({
         reason: "it returns only against as much of the same kind",
       });
 
-    // An empty lot can explain a plain product, but must not make a certified one from nothing.
-    const isCertified = batch !== undefined && isCertifiedBatch(ctx, batch);
-    const excess = isCertified ? unmatched : surplusOf(ctx, taken, added);
+    const record = ctx.require(jobs, job);
+    const bounds = boundsOf(ctx, output);
+    // DV-4: the deviation also applies to the units that a machine signed, which the bounds leave out.
+    const deviation = { ...output, quantity: batch === undefined ? record.made : bounds.min, reason };
+    // An empty lot can explain a product that may deviate, but must not make any other from nothing.
+    const excess = strictReason(ctx, deviation) === undefined ? surplusOf(ctx, taken, added) : unmatched;
+    const product = batch && (ctx.get(batchReversals, batch)?.wholeLot ?? batch);
+    const inheriting =
+      product !== undefined && areOnlyTrueLotsMarked(ctx, product, trueLots) ? excess : unmatched;
     for (const it of taken) {
       const restored = restoreToStock(ctx, it, "consumed", job);
       // CO-2: without a replacement, this is the same as a reversal of zero.
-      if (batch !== undefined && excess.includes(it))
-        inheritPresentMarks(ctx, ctx.get(batchReversals, batch)?.wholeLot ?? batch, restored);
+      if (product !== undefined && inheriting.includes(it)) inheritPresentMarks(ctx, product, restored);
     }
 
-    const record = ctx.require(jobs, job);
     if (record.order !== undefined)
       for (const it of added) requireFitForEscrow(ctx, { kind: "lot", id: it.lot });
     const isExchange = excess.length === 0 && surplusOf(ctx, added, taken).length === 0;
-    const bounds = boundsOf(ctx, output);
-    // DV-4: the deviation also applies to the units that a machine signed, which the bounds leave out.
-    const quantity = batch === undefined ? record.made : bounds.min;
     if (!isExchange)
-      checkBillOrDeviate(ctx, { ...output, quantity, reason }, () => {
+      checkBillOrDeviate(ctx, deviation, () => {
         requireLotsInBill(ctx, record, added);
         checkAmendedMass(ctx, record, { before, after: inputsOf(ctx, output) }, bounds);
       });

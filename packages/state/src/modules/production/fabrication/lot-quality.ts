@@ -21,7 +21,7 @@ import {
 import { either, named, readersOf } from "../../../store/visibility.ts";
 import { requireStandardsBody } from "../../certification/guards.ts";
 import { requireAccredited } from "../../identity/guards.ts";
-import { authorOf, correctionFields, inheritIncomingFailure } from "../../lot-lifecycle/corrections.ts";
+import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";
 import {
   lotQuarantined,
   offerLapsed,
@@ -102,13 +102,12 @@ function failLot(ctx: Context, id: Id<"lot">, { left, registered, reserved, batc
   if (lost !== undefined) ctx.put(writeOffs, key, { ...lost, wasQuarantined: true });
   // Goods that have left the lot could get its marks through their labels or a correction.
   const isShared = left < registered || isSameId(batch, id);
-  if (isShared) check(reserved < left, "LOT_RESERVED");
-  const lot = isShared ? splitOff(ctx, id, { quantity: Quantity.of(left - reserved) }) : id;
-  if (isShared) {
-    // The goods were reserved during any earlier failure. The latest split thus has the marks of all.
-    inheritIncomingFailure(ctx, id, lot);
-    ctx.put(failedSplits, key, lot);
-  }
+  // Reserved goods cannot move, and would have no mark once their job released them.
+  check(!isShared || reserved === 0, "LOT_RESERVED", {
+    reason: "quarantine the lot now, and inspect it after its jobs end",
+  });
+  const lot = isShared ? splitOff(ctx, id, { quantity: left }) : id;
+  if (isShared) ctx.put(failedSplits, key, lot);
   return {
     lot,
     failure: openQualityNotice(ctx, "failure", ctx.acting, [{ kind: "lot", id: lot }], { inspected }),

@@ -23,8 +23,8 @@ export function inspectLot(ctx: OracleContext, op: OpOf<"lot.inspect">): void {
   const lost = writeOffs.get(key);
   if (lost !== undefined) writeOffs.set(key, { ...lost, wasQuarantined: true });
   if (lot.batch === id || lot.left !== lot.registered) {
-    ctx.check(lot.left > lot.reserved, "LOT_RESERVED");
-    splitOff(ctx, id, lot.left - lot.reserved);
+    ctx.check(lot.reserved === 0n, "LOT_RESERVED");
+    splitOff(ctx, id, lot.left);
   }
   ctx.newId("rcll");
 }

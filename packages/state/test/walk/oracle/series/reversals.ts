@@ -82,6 +82,7 @@ export function amend(ctx: OracleContext, op: OpOf<"job.amend">): void {
     if (view === undefined) return;
     dropExpiredOffer(ctx, view);
     const { left, reserved, registered, owner } = view.lot;
+    ctx.check(!ctx.model.series.outside.has(`${owner} ${view.id}`), "WRONG_STATUS");
     const quantity = it.quantity < left ? BigInt(it.quantity) : left;
     ctx.check(it.quantity <= registered && quantity <= left - reserved, "QUANTITY_EXCEEDED");
     const positions =
