@@ -61,7 +61,7 @@ export function idOf<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {
 const MEMBERS = "dave max cy mia moe ivo ben sue financier alice bob carol registrar operator-0".split(" ");
 
 /** Benchmarks run outside Vitest, so they cannot use a whole `TestDevnet`. */
-export interface WorldDevnet extends Pick<TestDevnet, "home" | "url" | "actors"> {
+export interface WorldDevnet extends Pick<TestDevnet, "home" | "url" | "actors" | "run"> {
   attempt(line: string): Promise<{ readonly out: string }>;
 }
 
@@ -281,7 +281,7 @@ export class World {
       "shipment receive DN-SHIM --as mia",
       "purchase credit create DN-SHIM --goods SHIM=1 --reference CN-SHIM --reason Bent --as sue",
     ])
-      await this.devnet.attempt(`${line} --yes`);
+      await this.devnet.run(line);
   }
 
   /** Mia borrows against a second order like the demo's. Its cancellation leaves an invoice against her. */
