@@ -256,6 +256,8 @@ test("a sale follows a changed order, a reversed despatch, a return and the orde
   await devnet.run('purchase create PO8 --from mia --line "mia/KNOB=20 at 0.25" --as max');
   const sale = await eventually(() => tryton.idOf("sale.sale", { reference: "PO8" }));
   await tryton.press("sale.sale", sale, "quote", "confirm");
+  // Agreeing to the change would also confirm the order, so the connector must have finished first.
+  expect(await failures()).toEqual([]);
   await devnet.run("purchase change PO8 --line mia/KNOB=12 --as max");
   await devnet.run("purchase accept-change PO8 --as mia");
   await expectToShip(12);
