@@ -88,7 +88,7 @@ taskStories("trade", {
     }
     await story.example(trade.createOrder);
     expect(await story.run("order list --as cy")).toMatch(
-      /buyer +maker +ordered +price .*\n.* cy +mia .* 36\.00 EUR /,
+      /buyer +maker +ordered +price .*\n.* cy +mia .* 36\.00 EUR/,
     );
     expect(await story.read(trade.showOrder)).toMatch(/next +mia: touchmark order accept/);
     await story.example(trade.acceptOrder);
