@@ -77,7 +77,9 @@ export async function prepareRecords(devnet: TestDevnet) {
     rfq: await create("rfq", "trade rfq create Gear --max-price 5 --as cy"),
     file: await create("file", `file create ${scratchFile("notes.txt", "notes")} --as mia`),
   };
-  await devnet.run("shipment delivery create DN-71 --to Acme --lot PLA=5g --as mia");
+  await devnet.run("part create WASHER --as mia");
+  await devnet.run("production lot import WASHER 5 --as mia");
+  await devnet.run("shipment delivery create DN-71 --to Acme --part WASHER=5 --as mia");
   await devnet.run("key create counter --insecure-plain-keys");
   await devnet.run("service authorise STOCK-1 --to certifier --as mia");
   const ids: Readonly<Record<string, string>> = {
