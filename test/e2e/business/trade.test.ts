@@ -171,7 +171,7 @@ test("a sealed bid is checked before it is committed, and is not revealed while 
   await devnet.run("trade bid create Gear --price 9 --as mia");
   expect(await devnet.failure("trade bid create Gear --price 8 --as mia")).toContain("cannot be changed");
   expect(await devnet.failure("trade bid reveal Gear --as mia")).toMatch(/^TOO_EARLY: bidding is open until/);
-  expect(await devnet.run("trade rfq show Gear --as cy")).toMatch(/mia[ -]+SEALED/);
+  expect(await devnet.run("trade rfq show Gear --as cy")).toMatch(/mia +Secret +SEALED/);
   expect(await devnet.run("trade rfq show Gear --as max")).toContain("No bids to show.");
   expect(await devnet.run("trade rfq cancel Gear --as cy")).toMatch(/bidders \(1 so far\) +1.00 EUR/);
 });

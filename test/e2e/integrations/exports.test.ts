@@ -82,6 +82,9 @@ const NOT_RUN = [
   "part bill show",
   "purchase show",
   "shipment show",
+  "shipment delivery show",
+  "shipment delivery recalled",
+  "purchase credit show",
   ...csvCommandPaths().filter((it) => it.startsWith("import ")),
 ];
 
