@@ -157,6 +157,7 @@ test("a sorted search shows proven names, and a bulk action asks once and report
   expect(await page.locator("td a").allInnerTexts()).toEqual(["Zirconia-A", "Zirconia-B", "Zirconia-C"]);
   await page.getByLabel("Select all on this page").check();
   await button(page, "Put in quarantine (3)").click();
+  await button(page.locator("dialog"), "Continue").click();
   const dialog = page.locator(".action-dialog");
   await dialog.getByText("Zirconia-A, Zirconia-B, Zirconia-C").waitFor();
   await cancelLot(sue, { lot });
