@@ -61,7 +61,7 @@ export function idOf<Kind extends IdKind>(kind: Kind, text: string): Id<Kind> {
 const MEMBERS = "dave max cy mia moe ivo ben sue financier alice bob carol registrar operator-0".split(" ");
 
 /** Benchmarks run outside Vitest, so they cannot use a whole `TestDevnet`. */
-export interface WorldDevnet extends Pick<TestDevnet, "home" | "url" | "actors" | "run"> {
+export interface WorldDevnet extends Pick<TestDevnet, "home" | "url" | "actors"> {
   attempt(line: string): Promise<{ readonly out: string }>;
 }
 
@@ -280,8 +280,11 @@ export class World {
       "shipment despatch DN-SHIM --purchase PO-SHIM --as sue",
       "shipment receive DN-SHIM --as mia",
       "purchase credit create DN-SHIM --goods SHIM=1 --reference CN-SHIM --reason Bent --as sue",
-    ])
-      await this.devnet.run(line);
+    ]) {
+      // The benchmark has no terminal, so it cannot answer a confirmation.
+      const { terms } = JSON.parse((await this.devnet.attempt(`${line} --dry-run --json`)).out);
+      await this.devnet.attempt(`${line} --yes${terms ? ` --accept-terms ${terms}` : ""}`);
+    }
   }
 
   /** Mia borrows against a second order like the demo's. Its cancellation leaves an invoice against her. */
