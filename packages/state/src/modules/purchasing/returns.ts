@@ -161,7 +161,9 @@ function lacksFullCredit(
   return items.some(({ item }) => {
     const { price, credited } = must(charge.lines[item], "the item's charge");
     const moved = earlier?.[item];
-    return price?.amount === 0 || credited > (moved === undefined ? 0 : moved.return + moved.lower);
+    // A hidden or missing price could be zero.
+    if (price === undefined || price.amount === 0) return true;
+    return credited > (moved === undefined ? 0 : moved.return + moved.lower);
   });
 }
 

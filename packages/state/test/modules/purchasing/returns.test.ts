@@ -257,6 +257,8 @@ test("RT-8 attack: staff cannot return goods that are free, or whose credit is u
   const cy = new Company(it.ledger).hire("Ada", "warehouse");
   const sendBack = (id: Id<"ship">) => cy.code("Ada", it.adjustOp(id, 10));
   expect(sendBack(it.delivery({ lines: [it.line(100, 0)] }).shipment)).toBe("APPROVAL_NEEDED");
+  const unpriced = it.delivery({ lines: [{ ...it.line(), price: undefined }], payment: { kind: "outside" } });
+  expect(sendBack(unpriced.shipment)).toBe("APPROVAL_NEEDED");
   for (const kind of ["price", "goods"] as const) {
     const { shipment } = it.delivery();
     it.creditNote(it.adjustment(shipment, 10));
