@@ -49,7 +49,7 @@ export interface SnapshotStore extends Store {
 }
 
 export class MemoryStore implements SnapshotStore, PinnedReader {
-  private readonly values = new Map<string, Uint8Array>();
+  protected readonly values = new Map<string, Uint8Array>();
 
   get size(): number {
     return this.values.size;

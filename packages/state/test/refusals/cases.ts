@@ -6,9 +6,10 @@ import { participants } from "../../src/records/identity.ts";
 import { parameters } from "../../src/records/parameters.ts";
 import { later, proofOf, sendOk } from "../modules/identity/world.ts";
 import { type Account, plantAccount } from "../support/accounts.ts";
+import { forkWorld } from "../support/fork-world.ts";
 import type { Ledger, LedgerOptions } from "../support/ledger.ts";
 import { keyOf } from "../support/parties.ts";
-import type { Coverage } from "../support/transition-table.ts";
+import { addCoverage, type Coverage } from "../support/transition-table.ts";
 
 export interface Case {
   /** The name of an operation or timer. */
@@ -25,16 +26,25 @@ type Tables<World> = Readonly<
   Record<string, { readonly [Code in BuiltInCode | "ok"]?: (world: World) => unknown }>
 >;
 
-/** Each case runs in a fresh world, so that cases are independent. */
+/** Each case runs in its own copy of the world, so that cases are independent. */
 export function casesOf<World>(
   createWorld: (options: LedgerOptions) => World,
   tables: Tables<World>,
 ): readonly Case[] {
+  const setUp: Coverage = new Map();
+  let original: World | undefined;
+  const worldFor = (transition: string, coverage: Coverage): World => {
+    original ??= createWorld({ coverage: setUp });
+    // A case must observe every run of its transition, including those of the set-up.
+    if (setUp.has(transition)) return createWorld({ coverage });
+    addCoverage(coverage, setUp);
+    return forkWorld(original, coverage);
+  };
   return Object.entries(tables).flatMap(([transition, codes]) =>
     Object.entries(codes).map(([code, provoke]) => ({
       transition,
       code,
-      run: (coverage: Coverage) => void provoke(createWorld({ coverage })),
+      run: (coverage: Coverage) => void provoke(worldFor(transition, coverage)),
     })),
   );
 }

@@ -1,4 +1,4 @@
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { MODULES, registry } from "../../src/modules/all.ts";
 import { Ledger } from "../support/ledger.ts";
 import {
@@ -22,15 +22,16 @@ function runWithOutsider(it: Case, coverage: Coverage): void {
   const { transaction } = Ledger.prototype;
   const results = outsiderResults.get(it.transition) ?? new Set();
   outsiderResults.set(it.transition, results);
-  const spy = vi.spyOn(Ledger.prototype, "transaction").mockImplementation(function (this: Ledger, sent) {
+  // A Vitest spy is slow to create, and keeps the ledger of each call in memory.
+  Ledger.prototype.transaction = function (this: Ledger, sent) {
     const result = sent.ops[0]?.kind === it.transition ? outsiderResult(this, sent) : undefined;
     if (result !== undefined) results.add(result);
     return transaction.call(this, sent);
-  });
+  };
   try {
     it.run(coverage);
   } finally {
-    spy.mockRestore();
+    Ledger.prototype.transaction = transaction;
   }
 }
 

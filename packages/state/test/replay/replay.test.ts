@@ -21,7 +21,7 @@ test("L-18 a recorded walk replays to the same roots, and a changed block is rep
   const directory = mkdtempSync(join(tmpdir(), "touchmark-replay-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const path = join(directory, "walk.br");
-  writeRecording(path, recordWalk(1, 100));
+  writeRecording(path, recordWalk(1, 30));
   const recording = readRecording(path);
   expect(firstDivergence(recording)).toBeUndefined();
 

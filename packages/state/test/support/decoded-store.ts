@@ -20,6 +20,18 @@ class Table {
   /** Sorted by key bytes. Cleared by a write. */
   sorted: readonly CachedEntry[] | undefined;
   decoded: readonly (readonly [key: unknown, value: unknown])[] | undefined;
+  /** The invariants look up the same ids after every block, and encoding is most of a lookup's cost. */
+  private names: WeakMap<Uint8Array, string> | undefined;
+
+  nameOf<K, V>(space: Keyspace<K, V>, key: K): string {
+    if (!(key instanceof Uint8Array)) return bytesToKey(storeKey(space, key));
+    this.names ??= new WeakMap();
+    const known = this.names.get(key);
+    if (known !== undefined) return known;
+    const name = bytesToKey(storeKey(space, key));
+    this.names.set(key, name);
+    return name;
+  }
 
   get inOrder(): readonly CachedEntry[] {
     this.sorted ??= [...this.entries.values()].sort((a, b) => compareBytes(a.key, b.key));
@@ -43,8 +55,20 @@ export class DecodedStore extends MemoryStore {
     return created;
   }
 
+  /** The copy shares the entries, which are immutable. */
+  copy(): DecodedStore {
+    const copy = new DecodedStore();
+    for (const [name, value] of this.values) copy.values.set(name, value);
+    for (const [number, table] of this.tables) {
+      const { entries } = copy.table(number);
+      for (const [name, entry] of table.entries) entries.set(name, entry);
+    }
+    return copy;
+  }
+
   find<K, V>(space: Keyspace<K, V>, key: K): V | undefined {
-    const entry = this.table(space.number).entries.get(bytesToKey(storeKey(space, key)));
+    const table = this.table(space.number);
+    const entry = table.entries.get(table.nameOf(space, key));
     return entry === undefined ? undefined : decodedOf(space, entry)[1];
   }
 

@@ -88,13 +88,18 @@ export function cachedInitialState(genesis: Partial<GenesisBody>): InitialState 
   return state;
 }
 
-const genesisCommitments = new Map<readonly Write[], SumCommitment>();
+type StoredState = Pick<Ledger, "store" | "commitment" | "lists">;
 
-function genesisCommitment(writes: readonly Write[]): SumCommitment {
-  const commitment = genesisCommitments.get(writes) ?? new SumCommitment();
-  if (!genesisCommitments.has(writes)) commitment.update(writes);
-  genesisCommitments.set(writes, commitment);
-  return commitment.copy();
+const genesisStates = new Map<readonly Write[], StoredState>();
+
+function genesisState(writes: readonly Write[]): StoredState {
+  const known = genesisStates.get(writes);
+  if (known !== undefined) return known;
+  const state: StoredState = { store: new DecodedStore(), commitment: new SumCommitment(), lists: new Map() };
+  state.store.write(writes);
+  state.commitment.update(writes);
+  genesisStates.set(writes, state);
+  return state;
 }
 
 export function chainOf(chainId: string, secret = SECRET): Chain {
@@ -106,9 +111,9 @@ export function chainOf(chainId: string, secret = SECRET): Chain {
  * default each transaction gets its own block, one second after the previous one.
  */
 export class Ledger {
-  readonly store = new DecodedStore();
+  readonly store: DecodedStore;
   readonly genesisWrites: readonly Write[];
-  readonly lists = new Map<number, Uint8Array>();
+  readonly lists: Map<number, Uint8Array>;
   readonly chain: Chain;
   readonly registry: Registry;
   readonly commitment: SumCommitment;
@@ -119,19 +124,23 @@ export class Ledger {
   now: Nanos;
   epoch: Epoch = Epoch.of(0);
   private sent = 0;
+  private readonly genesis: Partial<GenesisBody>;
   private readonly coverage: Coverage | undefined;
   private readonly preverifies: boolean;
   /** A change applies from the next restart. */
   limits: Pick<LedgerOptions, "cacheSize" | "blockTimersMax" | "containsFaults">;
 
-  constructor({
-    genesis = {},
-    secret = SECRET,
-    registry = ledgerRegistry,
-    coverage,
-    preverifies = true,
-    ...limits
-  }: LedgerOptions = {}) {
+  constructor(
+    {
+      genesis = {},
+      secret = SECRET,
+      registry = ledgerRegistry,
+      coverage,
+      preverifies = true,
+      ...limits
+    }: LedgerOptions = {},
+    origin?: StoredState,
+  ) {
     const { chainId, writes, time } = cachedInitialState(genesis);
     this.chain = chainOf(chainId, secret);
     this.registry = registry;
@@ -139,10 +148,28 @@ export class Ledger {
     this.preverifies = preverifies;
     this.coverage = coverage;
     this.genesisWrites = writes;
-    this.store.write(writes);
-    this.commitment = genesisCommitment(writes);
+    this.genesis = genesis;
+    const { store, commitment, lists } = origin ?? genesisState(writes);
+    this.store = store.copy();
+    this.commitment = commitment.copy();
+    this.lists = new Map(lists);
     this.now = time;
     this.engine = this.open();
+  }
+
+  /** An independent ledger with the same history. It counts its later results in `coverage`. */
+  fork(coverage: Coverage): Ledger {
+    const { genesis, chain, registry, preverifies, limits } = this;
+    const fork = new Ledger(
+      { ...limits, genesis, secret: chain.secret, registry, preverifies, coverage },
+      this,
+    );
+    fork.blocks.push(...this.blocks);
+    fork.preverified.push(...this.preverified);
+    fork.now = this.now;
+    fork.epoch = this.epoch;
+    fork.sent = this.sent;
+    return fork;
   }
 
   /** Creates a new engine on the stored state, as a restart would. */
