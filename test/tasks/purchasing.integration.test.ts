@@ -3,6 +3,7 @@ import { newKey, signerOf } from "@touchmark/client/keys";
 import { NodePassportSource, readDelivery } from "@touchmark/client/light";
 import { bytesToHex } from "@touchmark/core";
 import { loggerReadingDigest } from "@touchmark/state";
+import { readSupplyChain } from "@touchmark/tasks/internal/production";
 import * as purchasing from "@touchmark/tasks/internal/purchasing";
 import { expect } from "vitest";
 import { scratchFile } from "../support/devnet.ts";
@@ -94,6 +95,11 @@ taskStories("purchasing", {
     expect(await open(replaced)).toEqual({ status: "replaced" });
 
     await story.example(purchasing.takeBackDelivery);
+    await run("shipment delivery take-back DN-72 --quantity 12 --reason Plated");
+    const { deliveries } = await readSupplyChain(mia, "HEAT-1");
+    expect(
+      Object.fromEntries(deliveries.map((it) => [it.goods.record?.delivery?.reference, it.quantity])),
+    ).toEqual({ "DN-71": 8, "DN-73": 8 });
     await story.example(purchasing.offerDelivery);
     expect(await story.read(purchasing.showDelivery)).toMatch(/10pcs +2pcs +8pcs/);
     expect(await story.read(purchasing.listDeliveries)).toContain("Spared");

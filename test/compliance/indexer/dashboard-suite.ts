@@ -128,6 +128,33 @@ export function dashboardSuite(database: NewDatabase): void {
     expect(await read("Sue", "warehouse")).toMatchObject({ received: "" });
   });
 
+  test("a credit note reduces the sales and earnings of its own day", async () => {
+    const rows = `+1 s | Cy | purchase.create reference=P2 supplier=Sue currency=EUR payment={receipt} lines=[{version=part quantity=10 dueAt=due price={amount=5 per=1} received=0}] -> pord paid | ok
++1 s | Sue | purchase.confirm purchase=paid | ok
++1 s | Sue | shipment.despatch reference=D2 receiver=Cy order=paid ssccs=[] until=due items=[{lot lot=reel line=0 quantity=10}] -> ship second | ok
++1 s | Cy | shipment.receive shipment=second differences=[] | ok
++1 d | Sue | credit.issue shipment=second reference=CN-2 reason=Late basis={price amount=7} | ok`;
+    const { read, earnings } = await open(database, "goods-returned", rows);
+    expect(await read("Sue", "supplier")).toMatchObject({ sales: "43 EUR" });
+    expect(await earnings("Sue")).toMatchObject([{ amount: -7 }, { amount: 50 }]);
+  });
+
+  test("QU-5 a laboratory's inbox has a decision that waits for it, only while the owner appoints it", async () => {
+    const waitingAfter = async (rows: string) => {
+      const { story, node } = await open(database, "quality", rows);
+      const { items } = await node.get<{ action: string }>("/v1/inbox", {
+        query: { participant: story.id("acct", "Cert") },
+        as: story.member("Cert"),
+      });
+      return items.filter((it) => it.action === "lot.resolve").length;
+    };
+    const decided = `+1 s | Sue | lot.register class=PA11 unit=mg quantity=9 producedAt=@1 s digest=digest(bag) -> lot bag | ok
++1 s | Cert | certificate.issue subject={lot id=bag} standard=iso verdict=FAIL values=[] digest=digest(r) -> cert second, rcll wet | ok
++1 s | Sue | lot.decide lot=bag failures=[wet] decision=rework reason=Dry | ok`;
+    expect(await waitingAfter(decided)).toBe(1);
+    expect(await waitingAfter(`${decided}\n+1 s | Sue | assessor.dismiss assessor=Cert | ok`)).toBe(0);
+  });
+
   test("a certifier sees its programme, the audit, and its valid certificates by end date", async () => {
     const issue =
       "+1 s | Cert | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r)";

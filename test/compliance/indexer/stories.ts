@@ -65,6 +65,7 @@ const STATE_TABLES = [
     "machine_tags",
     "qualifications",
     "lot_parents",
+    "lot_resolutions",
     "stock",
     "expiries",
     "job_lots",

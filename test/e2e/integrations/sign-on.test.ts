@@ -15,6 +15,7 @@ import {
   staffMember,
 } from "@touchmark/tasks/internal/identity";
 import { transferMoney } from "@touchmark/tasks/payments";
+import { listPartners, setPartner } from "@touchmark/tasks/purchasing";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { scratchFile } from "../../support/devnet.ts";
 import { claimPorts } from "../../support/ports.ts";
@@ -64,7 +65,13 @@ class Device {
   constructor(signer: AsyncSigner = signerOf(newKey())) {
     const apis = [new Api({ url: devnet.url, credentials: { signer } })];
     this.signer = signer;
-    this.client = new TaskClient({ apis, trusted: company.options.trusted, key: signer, for: companyId });
+    this.client = new TaskClient({
+      apis,
+      trusted: company.options.trusted,
+      key: signer,
+      for: companyId,
+      partnerKey: (recipient) => this.call(ROUTES.partnerKey, { recipient }),
+    });
   }
 
   call<Request, Response>(route: RegistrarRoute<Request, Response>, request: Request, url = primary) {
@@ -221,6 +228,19 @@ test("a removed user who avoids the server loses access within 15 minutes, while
   ).toBe("NOT_PERMITTED");
   expect(await codeOf(removed.device.renew())).toBe("SIGN_ON_ENDED");
   expect(await others[0].device.hasAccess()).toEqual([true, true]);
+});
+
+test("OP-2 staff read partners' names through the server, but dismissed and unknown keys do not", async () => {
+  const [author, { device, account }] = [await signIn("Pia", ["stores"]), await signIn("Quin")];
+  await setPartner(author.device.client, { partner: "Nord Pumps" });
+  for (const client of [device.client, company])
+    expect((await listPartners(client, {})).all).toMatchObject([{ name: "Nord Pumps" }]);
+  await devnet.run(`participant staff remove ${idToText("acct", account)} --as financier`);
+  await passMinutes(1);
+  for (const it of [device, new Device()])
+    expect(await codeOf(it.call(ROUTES.partnerKey, { recipient: it.signer.publicKey }))).toBe(
+      "NOT_PERMITTED",
+    );
 });
 
 test("a person whom the company has dismissed cannot sign in until it readmits them", async () => {

@@ -1,5 +1,15 @@
 /** The figures on a company's home page. They come from the index, and have no proofs. */
-import { boolean, idSchema, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
+import {
+  boolean,
+  idSchema,
+  integer,
+  list,
+  Nanos,
+  optional,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import {
   characteristic,
   choice,
@@ -65,7 +75,9 @@ export type DashboardListName = (typeof LISTS)[number];
 /** A unit of measure or a currency. It is empty for a count of events. */
 const unit = text(0, 16);
 
-const dailyTotals = tuple({ unit, days: list(countSchema, DASHBOARD_DAYS, DASHBOARD_DAYS) });
+/** Negative on a day whose credit notes exceed its sales. */
+const dailyTotal = integer(-Number.MAX_SAFE_INTEGER, Number.MAX_SAFE_INTEGER);
+const dailyTotals = tuple({ unit, days: list(dailyTotal, DASHBOARD_DAYS, DASHBOARD_DAYS) });
 export type DailyTotals = ValueOf<typeof dailyTotals>;
 
 const dashboardRow = tuple({

@@ -144,7 +144,8 @@ const dailyEarning = tuple({
   version: optional(idSchema("vers")),
   source: choice(EARNING_SOURCES),
   currency: currencyCode,
-  amount: Amount.schema,
+  /** Negative if credit notes exceed the sales. */
+  amount: integer(-Amount.max, Amount.max),
   payments: countSchema,
 });
 export type DailyEarning = ValueOf<typeof dailyEarning>;
@@ -159,7 +160,7 @@ export type Earnings = ValueOf<typeof earningsResponse>;
 export const getEarnings = get("/v1/balances/{id}/earnings", {
   visibility: visibilityOf(balances),
   description:
-    "Sums the royalties, kit fees and access fees that a participant has received, and its share of sales that were paid or invoiced on the ledger, by day (UTC), design version and currency.",
+    "Sums the royalties, kit fees and access fees that a participant has received, and its share of sales that were paid or invoiced on the ledger, less credit notes, by day (UTC), design version and currency.",
   parameters: { id: idParameter("acct") },
   response: jsonResponse("The sums, newest day first.", earningsResponse),
   problems: INDEX_PROBLEMS,

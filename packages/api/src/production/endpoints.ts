@@ -143,8 +143,8 @@ const traceNode = tuple({
   edges: list(traceEdge, 0, SEARCH_PAGE_MAX),
   /** The `after` of this node's next page of edges. */
   next: optional(countSchema),
-  /** For a lot that was delivered outside the network. `customer` is like `outsideSupplier`. */
-  delivery: trailing(tuple({ reference: searchLine, customer: searchLine })),
+  /** For a lot that was delivered outside the network. `customer` is like `outsideSupplier`, and has not returned the quantity `kept`. */
+  delivery: trailing(tuple({ reference: searchLine, customer: searchLine, kept: countSchema })),
 });
 export type TraceNode = ValueOf<typeof traceNode>;
 

@@ -147,13 +147,17 @@ export async function printAuthenticity(
   requireGenuine(authenticity);
 }
 
+export function deviationFields({ hasDeviation }: Pick<Batch, "hasDeviation">): Row {
+  return hasDeviation ? { deviation: "The material differs from the bill" } : {};
+}
+
 export function batchFields(batch: Batch | undefined): Row {
   if (batch === undefined) return {};
   return {
     batch: batch.number,
     "made on": timeToText(batch.madeOn).split("T")[0],
     evidence: ORIGIN_TEXT[batch.origin],
-    ...(batch.hasDeviation && { deviation: "The material differs from the bill" }),
+    ...deviationFields(batch),
     ...(batch.verdict === "FAIL" && { warning: "The batch failed its inspection" }),
   };
 }

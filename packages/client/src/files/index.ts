@@ -21,6 +21,7 @@ export { type WaitForCopiesOptions, waitForCopies } from "./copies.ts";
 export * from "./custody/age.ts";
 export { type CustodianOutcome, collectShares } from "./custody/collect-shares.ts";
 export {
+  ENCRYPTION_KEY_BYTES,
   type EncryptionKeyPair,
   encryptionKeyPairOf,
   identityFromText,

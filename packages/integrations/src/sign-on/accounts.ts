@@ -213,6 +213,13 @@ export class Accounts {
     return member?.accepted === true ? member : undefined;
   }
 
+  async isCurrentDevice(key: Uint8Array): Promise<boolean> {
+    const use = await this.client.get(keys, key);
+    if (use?.kind !== "device" || (await this.member(use.id)) === undefined) return false;
+    const device = await this.device(use.id, key);
+    return device !== undefined && this.client.now() <= device.until;
+  }
+
   private async device(account: Id<"acct">, key: Uint8Array): Promise<Device | undefined> {
     const record = await this.client.get(managedAccounts, account).catch(ignoreDenial);
     return record?.devices.find((it) => equalBytes(it.key, key));

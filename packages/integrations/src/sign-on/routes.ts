@@ -2,6 +2,7 @@
 import { systemTimer } from "@touchmark/client";
 import { equalBytes, type Id, idToText, type ValueOf } from "@touchmark/core";
 import { keys } from "@touchmark/state";
+import { partnerKeyFor } from "@touchmark/tasks/internal/files";
 import {
   type SessionProof,
   SIGN_ON_ENDED,
@@ -135,6 +136,14 @@ export async function startSignOn(server: ServerContext, settings: SignOnSetting
     else if (!(await isColleague(signOn, key, request.session)))
       throw new HttpError(403, "NOT_PERMITTED", "Only the company and its staff may read these names.");
     return { people: await store.names(request.accounts) };
+  });
+  addSignedRoute(server, SIGN_ON_ROUTES.partnerKey, async ({ recipient }, key) => {
+    if ((await store.device(key)) === undefined || !(await accounts.isCurrentDevice(key)))
+      throw new HttpError(403, "NOT_PERMITTED", "Only staff who are signed in may read the partners' names.");
+    return {
+      serverKey: await server.client.publicKey(),
+      copy: await partnerKeyFor(server.client, recipient),
+    };
   });
   server.background("sign-on renewals", async (signal) => {
     while (!signal.aborted) {

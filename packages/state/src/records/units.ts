@@ -99,9 +99,17 @@ const publicFields = {
 const reworkField = { isReworked: trailing(boolean) } as const;
 /** OP-5: the unit was a piece of a lot with an unconfirmed return. */
 const outsideField = { wasOutside: trailing(boolean) } as const;
+/** DV-1: the job that made the unit has a deviation. For a former piece, its batch records that. */
+const deviationField = { hasDeviation: trailing(boolean) } as const;
 
 /** U-21: the restricted passport, which anyone with the unit's id may read. */
-const publicUnit = tuple({ ...publicFields, ...reworkField, partName: recordedPartName, ...outsideField });
+const publicUnit = tuple({
+  ...publicFields,
+  ...reworkField,
+  partName: recordedPartName,
+  ...outsideField,
+  ...deviationField,
+});
 export type PublicUnit = ValueOf<typeof publicUnit>;
 export const publicUnits = keyspace("publicUnits", 123, unitId, publicUnit, "label");
 
@@ -134,6 +142,7 @@ const details = tuple({
   ...detailFields,
   /** U-25: a hidden part has no id. */
   parts: list(tuple({ unit: optional(unitId), slot: slotName }), 0, CHILDREN_MAX),
+  ...deviationField,
 });
 export type UnitDetails = ValueOf<typeof details>;
 export const unitDetails = keyspace("unitDetails", 734, unitId, details, passportReaders);
@@ -170,6 +179,7 @@ const unit = tuple({
   acknowledgedAt: trailing(Nanos.schema),
   partName: recordedPartName,
   ...outsideField,
+  ...deviationField,
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

@@ -49,7 +49,7 @@ export interface Partner {
   readonly contact: string;
 }
 
-/** By encrypted copy. A browser would otherwise ask for the passphrase on every page. */
+/** By signing key and list. A browser would otherwise ask for the passphrase on every page. */
 const unlockedKeys = new Map<string, EncryptionKeyPair>();
 
 function derive({ secret }: EncryptionKeyPair, purpose: string): Digest {
@@ -109,6 +109,33 @@ async function unlockList(client: TaskClient, fingerprint: Digest, companyKey: U
   return undefined;
 }
 
+/** A browser's sign-on key can only sign, so the server encrypts the list's key to a temporary one. */
+async function unlockThroughServer(client: TaskClient, fingerprint: Digest) {
+  const name = bytesToHex(concatBytes(await client.publicKey(), fingerprint));
+  if (unlockedKeys.has(name)) return unlockedKeys.get(name);
+  const own = newEncryptionKeyPair();
+  // During an outage of the server, pages show numbers instead of failing.
+  const copy = (await client.options.partnerKey?.(own.publicKey).catch(() => undefined))?.copy;
+  const binding = { chainId: client.chainId, registrant: await client.me(), digest: fingerprint };
+  const key = copy && decryptReleasedKey(own, binding, copy);
+  if (key === undefined || !equalBytes(derive(key, "fingerprint"), fingerprint)) return undefined;
+  unlockedKeys.set(name, key);
+  return key;
+}
+
+/** Undefined if the company has no list, or the caller cannot decrypt it. */
+export async function partnerKeyFor(
+  client: TaskClient,
+  recipient: Uint8Array,
+): Promise<Uint8Array | undefined> {
+  const company = await client.me();
+  const head = await getIfReadable(client, partnerLists, { company });
+  if (head === undefined) return undefined;
+  const key = await unlockList(client, head.fingerprint, head.companyKey);
+  const binding = { chainId: client.chainId, registrant: company, digest: head.fingerprint };
+  return key && encryptReleasedKey(key, binding, recipient);
+}
+
 async function signingKeysOf(client: TaskClient, person: Id<"acct">): Promise<readonly Uint8Array[]> {
   const record = await getIfReadable(client, participants, person);
   if (record !== undefined) return [record.key];
@@ -144,7 +171,9 @@ export class PartnerList {
     const company = await client.me().catch(() => undefined);
     const head = company && (await getIfReadable(client, partnerLists, { company }));
     if (company === undefined || head === undefined) return new PartnerList(client, newEncryptionKeyPair());
-    const key = await unlockList(client, head.fingerprint, head.companyKey);
+    const key = client.options.partnerKey
+      ? await unlockThroughServer(client, head.fingerprint)
+      : await unlockList(client, head.fingerprint, head.companyKey);
     const list = new PartnerList(client, key);
     const indexes = Array.from({ length: head.count }, (_, index) => ({ company, index }));
     for (const [index, entry] of (await client.getMany(outsidePartners, indexes)).entries()) {
@@ -245,7 +274,9 @@ export class PartnerList {
     const [client, listKey] = [this.client, this.requireKey()];
     const [company, fingerprint] = [await client.me(), derive(listKey, "fingerprint")];
     const binding = { chainId: client.chainId, registrant: company, digest: fingerprint };
-    const found: Uint8Array[] = [await client.publicKey()];
+    // A sign-on user reads through the server, and may be unable to list it as a colleague.
+    const server = await client.options.partnerKey?.(newEncryptionKeyPair().publicKey);
+    const found: Uint8Array[] = [server?.serverKey ?? (await client.publicKey())];
     for (const person of people ?? (await colleagues(client)))
       found.push(...(await signingKeysOf(client, person)));
     const wanted = [...new Map(found.map((key) => [bytesToHex(key), { company, key }])).values()];

@@ -1,5 +1,6 @@
 /** The single sign-on routes of a company's server. The browser signs each request, so there are no cookies. */
 
+import { ENCRYPTION_KEY_BYTES } from "@touchmark/client/files";
 import {
   binary,
   boolean,
@@ -14,7 +15,7 @@ import {
   tuple,
   type ValueOf,
 } from "@touchmark/core";
-import { staffFields } from "@touchmark/state";
+import { releasedKey, staffFields } from "@touchmark/state";
 import { sessionProof } from "../records/session-proofs.ts";
 
 /** The page of the web app to which the provider sends the browser back. */
@@ -60,6 +61,12 @@ export const SIGN_ON_ROUTES = {
   renew: route("renew", nothing, signedOn),
   /** `url` is the provider's sign-out page. */
   end: route("end", nothing, tuple({ url: optional(url) })),
+  /** OP-2: `copy` is the key of the company's list of partners, encrypted to `recipient`. */
+  partnerKey: route(
+    "partner-key",
+    tuple({ recipient: binary(ENCRYPTION_KEY_BYTES) }),
+    tuple({ serverKey: binary(PUBLIC_KEY_BYTES.ed25519), copy: optional(releasedKey) }),
+  ),
   names: route(
     "names",
     tuple({ accounts: list(idSchema("acct"), 1, STAFF_NAMES_MAX), session: optional(sessionProof) }),

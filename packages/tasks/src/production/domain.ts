@@ -57,6 +57,10 @@ export const productionDomain: Domain = {
     "lot.accept": { summary: "Accept a lot", departments: ["warehouse"] },
     "lot.decide": { summary: "Use, rework, return or scrap a failed lot", departments: ["quality"] },
     "lot.inspect": { summary: "Inspect a reworked lot", departments: ["quality"] },
+    "lot.resolve": {
+      summary: "Confirm the use or rework of a lot that you failed",
+      departments: ["quality"],
+    },
     "machine.accept": { summary: "Accept a machine" },
   } satisfies InboxTexts<"production">,
 };

@@ -204,7 +204,8 @@ export const resolveLotFailure = task({
   audience: ["verified"],
   title: "Resolve your laboratory's failure",
   summary: "Agree to a failed lot's use or pass its rework, as the laboratory or its standards body",
-  details: "The lot's owner decides first, and gives you the lot's id.",
+  details:
+    "The lot's owner decides first. The lot is then in your inbox if the owner has appointed you. Otherwise, the owner gives you its id.",
   examples: ["lot1k3v9x2mq --decision use-as-is --as certifier"],
   input: {
     lot: field
@@ -220,6 +221,7 @@ export const resolveLotFailure = task({
       .optional(),
     document: reportField,
   },
+  inbox: ["lot.resolve"],
   async execute(client, { lot, failure, ...input }, run) {
     const decision = input.decision === "use-as-is" ? "useAsIs" : input.decision;
     const { file } = await submitWithDocument(client, run, input.document, async (digest) => {

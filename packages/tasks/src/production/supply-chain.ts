@@ -110,8 +110,11 @@ class ChainBuilder {
     const path = direction === "forward" ? stops : stops.toReversed();
     for (const [at, to] of path.slice(1).entries())
       this.add({ from: must(path[at], "the previous stop"), to, kind, quantity, unit }, path.join());
-    if (company?.kind === "customer")
-      this.deliveries.push({ customer: company, goods, shipment: next, kind, quantity, unit });
+    // OP-5: a partner that has returned everything, such as a subcontractor, has no goods to recall.
+    const kept = kind === "deliveredOutside" ? goods.record?.delivery?.kept : undefined;
+    if (company?.kind !== "customer" || kept === 0) return;
+    const held = quantity && Math.min(quantity, kept ?? quantity);
+    this.deliveries.push({ customer: company, goods, shipment: next, kind, quantity: held, unit });
   }
 
   private add(movement: Movement, path: string): void {

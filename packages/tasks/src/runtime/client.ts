@@ -195,6 +195,12 @@ export interface TaskClientOptions {
   readonly alias?: ((name: string) => Promise<Id<"acct"> | undefined>) | undefined;
   /** Looks up the name of a managed account, which is not on the ledger. */
   readonly staffName?: ((id: Id<"acct">) => Promise<string | undefined>) | undefined;
+  /** OP-2: asks the sign-on server for the key of the company's list of partners, encrypted to `recipient`. */
+  readonly partnerKey?:
+    | ((
+        recipient: Uint8Array,
+      ) => Promise<{ readonly serverKey: Uint8Array; readonly copy: Uint8Array | undefined }>)
+    | undefined;
   /** Makes a finished task return its earlier result when it is called again with the same key. */
   readonly idempotencyKey?: string | undefined;
   readonly signal?: AbortSignal | undefined;

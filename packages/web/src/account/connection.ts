@@ -16,7 +16,8 @@ export type AccountKey =
   | { readonly kind: "stored"; readonly file: StoredKey["file"] }
   | { readonly kind: "devnet"; readonly name: string; readonly signer: Signer }
   /** A managed account has no record of its own, so its connection has the company's. */
-  | ({ readonly kind: "device"; readonly company: Id<"acct">; readonly signer: AsyncSigner } & SignedOn);
+  | ({ readonly kind: "device"; readonly company: Id<"acct">; readonly signer: AsyncSigner } & SignedOn &
+      Pick<TaskClient["options"], "partnerKey">);
 
 export interface Holder {
   readonly id: Id<"acct">;
@@ -124,6 +125,7 @@ export async function connect(
     apis: [nodeApi(chain, tokens)],
     trusted: chain.trusted,
     for: device?.company,
+    partnerKey: device?.partnerKey,
     staffName:
       server &&
       (async (id) => {

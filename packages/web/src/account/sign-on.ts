@@ -33,7 +33,9 @@ function callSignOn<Request, Response>(
 }
 
 function accountKeyOf({ key, person }: Device): AccountKey {
-  return { kind: "device", ...person, company: company(), signer: webCryptoSigner(key) };
+  const signer = webCryptoSigner(key);
+  const partnerKey = (recipient: Uint8Array) => callSignOn(signer, SIGN_ON_ROUTES.partnerKey, { recipient });
+  return { kind: "device", ...person, company: company(), signer, partnerKey };
 }
 
 /** Leaves the app for the provider. `next` stays in the browser, so no link can choose where the user lands. */

@@ -134,7 +134,7 @@ export const salesChart: Panel = (figures) => {
   return dailyChart(
     "Sales",
     "sales",
-    `Completed orders and accepted goods, without shipping and tax${gap}`,
+    `Completed orders and accepted goods, less credit notes, without shipping and tax${gap}`,
   )(figures);
 };
 

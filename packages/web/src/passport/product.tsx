@@ -156,7 +156,7 @@ export function Origin({ product }: { readonly product: Product }) {
           ["Name at production", formerPartName(record, unit)],
           ["Best before", unit.bestBefore === undefined ? undefined : <Time value={unit.bestBefore} />],
           ["Evidence", batch && ORIGIN_TEXT[batch.origin]],
-          ["Deviation", batch?.hasDeviation ? "The material differs from the bill" : undefined],
+          ["Deviation", (batch ?? unit).hasDeviation ? "The material differs from the bill" : undefined],
           ["GTIN", gtin?.gtin],
           ["GS1 serial number", gtin?.serial === unit.serial ? undefined : gtin?.serial],
           [

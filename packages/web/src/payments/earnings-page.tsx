@@ -92,7 +92,7 @@ function Report({ earnings, format: { code, decimals }, range }: ReportProps) {
     <>
       <div class="columns columns-narrow">
         <Stat label="Total" value={money(sums.total)} note={countOf(sums.payments, "payment")} />
-        <Stat label="Sales" value={money(sums.sale)} note="After royalties and fees" />
+        <Stat label="Sales" value={money(sums.sale)} note="After royalties, fees and credit notes" />
         <Stat label="Royalties" value={money(sums.royalty)} note="For units made" />
         <Stat label="Access fees" value={money(sums.accessFee)} note="For opening your files" />
         <Stat label="Kit fees" value={money(sums.kitFee)} note="For using your settings" />

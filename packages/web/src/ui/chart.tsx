@@ -86,7 +86,10 @@ function optionsOf(element: HTMLElement, props: TimeChartProps): uPlot.Options {
         time: props.timeLabel === undefined,
         range: ({ data: [all] }) => [(all[0] ?? 0) - stepMs, (all[all.length - 1] ?? 0) + stepMs],
       },
-      y: range === "fit" ? {} : { range: (_, _min, max) => range ?? [0, max > 0 ? max * HEADROOM : 1] },
+      y:
+        range === "fit"
+          ? {}
+          : { range: (_, min, max) => range ?? [Math.min(0, min * HEADROOM), max > 0 ? max * HEADROOM : 1] },
     },
     axes: [
       {

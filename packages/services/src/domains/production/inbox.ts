@@ -15,6 +15,7 @@ import {
 } from "@touchmark/state";
 import type { InboxStages } from "../../indexer/inbox-collector.ts";
 import { entry, type InboxContext, type InboxEntry, isMe, OFFER_EXPIRES } from "../../indexer/inbox-rule.ts";
+import { collectResolutions } from "./resolutions.ts";
 
 function* jobEntries(ctx: InboxContext, { maker, status, dueBy }: Job): Iterable<InboxEntry> {
   if (isMe(ctx, maker) && (status === "OPEN" || status === "RUNNING"))
@@ -55,4 +56,5 @@ export const PRODUCTION_INBOX: InboxStages = {
       failureEntries,
     );
   },
+  incoming: collectResolutions,
 };

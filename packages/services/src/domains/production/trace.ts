@@ -187,9 +187,15 @@ export class Tracer {
     const supplier = this.read(batchDetails, lot)?.supplier;
     const delivered = this.read(deliveredLots, { company, lot });
     const delivery = delivered && this.read(outsideDeliveries, { company, index: delivered.index });
+    const item = delivery?.note.items.find((it) => equalBytes(it.lot, lot));
     return {
       outsideSupplier: supplier && bytesToHex(supplier),
-      delivery: delivery && { reference: delivery.note.reference, customer: bytesToHex(delivery.partner) },
+      delivery: delivery &&
+        item && {
+          reference: delivery.note.reference,
+          customer: bytesToHex(delivery.partner),
+          kept: item.quantity - item.returned,
+        },
     };
   }
 

@@ -1,14 +1,46 @@
-import { isGoingBack, lineAmount, purchaseOrders, receiptCharges, shipments } from "@touchmark/state";
+import { type Id, must } from "@touchmark/core";
+import {
+  chargedTotal,
+  creditNotes,
+  isGoingBack,
+  lineAmount,
+  purchaseOrders,
+  receiptCharges,
+  shipments,
+  type StateView,
+} from "@touchmark/state";
+import type { Sale } from "../../indexer/statements/payment-rule.ts";
 import type { Domain } from "../domain.ts";
 import { delivery } from "../production/activity.ts";
 import { PURCHASING_INBOX } from "./inbox.ts";
 import { PURCHASING_ROWS } from "./rows.ts";
+
+/** A credit note is a negative sale. Its parts share the amount in proportion to their cost. */
+function creditedSales(state: StateView, id: Id<"crdn">): readonly Sale[] {
+  const note = state.get(creditNotes, id);
+  if (note === undefined) return [];
+  const { supplier: seller, currency, shipment } = note;
+  const lines =
+    note.lines.length > 0 ? note.lines : must(state.get(receiptCharges, shipment), "the charge").lines;
+  const isOnLedger = note.deducted > 0 || note.refund !== undefined;
+  let amountLeft: number = note.amount;
+  let costLeft = chargedTotal(lines);
+  return lines.flatMap((line) => {
+    const cost = chargedTotal([line]);
+    if (cost === 0) return [];
+    const share = Math.round(amountLeft * (cost / costLeft));
+    amountLeft -= share;
+    costLeft -= cost;
+    return [{ seller, version: line.version, currency, amount: -share, earned: isOnLedger ? -share : 0 }];
+  });
+}
 
 export const purchasingDomain: Domain = {
   name: "purchasing",
   rows: PURCHASING_ROWS,
   inbox: PURCHASING_INBOX,
   sales: {
+    "credit.issued": ({ credit }, state) => creditedSales(state, credit),
     "shipment.itemReceived": ({ shipment, sender, version, line, accepted }, state) => {
       const id = state.get(shipments, shipment)?.order;
       const order = id && state.get(purchaseOrders, id);

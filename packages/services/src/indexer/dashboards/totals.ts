@@ -47,11 +47,12 @@ export async function findTotals(sql: Sql, company: Id<"acct">, metric: Metric, 
   const units = [...Map.groupBy(rows, (it) => textIn(it, "unit"))].sort(
     ([, a], [, b]) => eventsIn(b) - eventsIn(a),
   );
+  // Credit notes can exceed a day's sales. Other totals are negative only if the index lacks the output of a reversal.
+  const min = metric === "sales" ? -Number.MAX_SAFE_INTEGER : 0;
   const totals = units.slice(0, METRIC_UNITS_MAX).map(([unit, group]): DailyTotals => {
     const byDay = new Map(group.map((it) => [numberIn(it, "day") - start / DAY_MS, numberIn(it, "amount")]));
     const days = Array.from({ length: DASHBOARD_DAYS }, (_, at) =>
-      // A reversal is negative, and the index can lack the output that it corrects.
-      Math.min(Math.max(0, byDay.get(at) ?? 0), Number.MAX_SAFE_INTEGER),
+      Math.min(Math.max(min, byDay.get(at) ?? 0), Number.MAX_SAFE_INTEGER),
     );
     return { unit, days };
   });

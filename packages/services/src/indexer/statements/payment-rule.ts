@@ -39,6 +39,7 @@ export function fundOf(state: StateView): Id<"acct"> | undefined {
   return state.get(chainSpace, SINGLETON_KEY)?.fund;
 }
 
+/** The amounts of a credit note are negative. */
 export interface Sale {
   readonly seller: Id<"acct">;
   readonly version: Id<"vers"> | undefined;

@@ -36,7 +36,8 @@ export class StatementRows {
     for (const receipt of receipts) {
       for (const movement of movementsOf(receipt.events, state)) {
         this.addHeight(movement.account, height);
-        if (EARNINGS.has(movement.reason)) this.addEarning(height, receipt, movement.reason, movement);
+        if (EARNINGS.has(movement.reason) && movement.amount > 0)
+          this.addEarning(height, receipt, movement.reason, movement);
       }
       for (const event of receipt.events)
         for (const sale of salesOf(event, state))
@@ -55,7 +56,7 @@ export class StatementRows {
       amount,
     }: Pick<AccountMovement, "account" | "version" | "currency" | "amount">,
   ): void {
-    if (amount <= 0) return;
+    if (amount === 0) return;
     const origin = { source, version: version && idToText("vers", version) };
     const time = toMilliseconds(timeOfReceipt(receipt));
     this.earnings.push({ payee: accountText(account), height, time, ...origin, currency, amount });

@@ -129,7 +129,7 @@ export async function findEarnings(sql: Sql, { first }: IndexedChain, payee: Id<
     version: it["version"] === null ? undefined : storedId("vers", textIn(it, "version")),
     source: choiceIn(it, "source", EARNING_SOURCES),
     currency: textIn(it, "currency"),
-    amount: Amount.of(Math.min(numberIn(it, "amount"), Amount.max)),
+    amount: Math.max(-Amount.max, Math.min(numberIn(it, "amount"), Amount.max)),
     payments: numberIn(it, "payments"),
   }));
   const isAllSummed = items.reduce((sum, it) => sum + it.payments, 0) < PAYMENTS_SUMMED_MAX;

@@ -2,6 +2,8 @@ import { DAY, type Id, must, Quantity } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { materialLine } from "../../../src/records/bills.ts";
 import { deviations } from "../../../src/records/deviations.ts";
+import { JOB_UNITS_MAX } from "../../../src/records/fabrication.ts";
+import { publicUnits } from "../../../src/records/units.ts";
 import { Company } from "../identity/staff-world.ts";
 import { BatchFixture } from "./batch-fixture.ts";
 
@@ -42,6 +44,24 @@ test("DV-1 a job takes its excess from unreserved stock, unless its machine sign
   expect(it.trySend("printer", op)).toBe("DEVIATION_REFUSED");
   it.make(op);
   expect(it.lot(lot)).toMatchObject({ consumed: 50, reserved: 0 });
+});
+
+test("DV-1 the passports of a job's earlier and later units show its deviation", () => {
+  const job = it.running({ ...it.stock(), version }, { lot, qty: 3 });
+  const flagOf = (id: Id<"unit">) => it.view.get(publicUnits, id)?.hasDeviation;
+  const earlier = it.produce(job, 1);
+  expect(earlier.map(flagOf)).toEqual([undefined]);
+  it.mustSend("Mia", { ...it.produceOp(job, 1), deviation: "Spill" });
+  expect([...earlier, ...it.produce(job, 1)].map(flagOf)).toEqual([true, true]);
+});
+
+test("DV-1 a job with too many units to update cannot start to deviate", () => {
+  const job = it.running(
+    { ...it.stock(), version },
+    { lot: it.giveLot("Mia", 10_000), qty: JOB_UNITS_MAX + 2 },
+  );
+  for (const count of [JOB_UNITS_MAX, 1]) it.produce(job, count);
+  expect(it.trySend("Mia", { ...it.produceOp(job, 1), deviation: "Spill" })).toBe("DEVIATION_REFUSED");
 });
 
 test("DV-2 attack: a contractor cannot exceed, reuse or outlast an approval", () => {

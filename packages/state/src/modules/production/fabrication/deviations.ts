@@ -11,10 +11,11 @@ import {
   deviations,
   outputKeyOf,
 } from "../../../records/deviations.ts";
-import { jobCorrections, jobId, jobs } from "../../../records/fabrication.ts";
+import { JOB_UNITS_MAX, jobCorrections, jobId, jobs } from "../../../records/fabrication.ts";
 import { acct } from "../../../records/identity.ts";
 import { batches, lotId, lots } from "../../../records/materials.ts";
-import { forwardLinks } from "../../../records/recalls.ts";
+import { forwardLinks, linkCounts } from "../../../records/recalls.ts";
+import { units } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
 import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";
 
@@ -51,6 +52,26 @@ export function isCertifiedBatch(ctx: Context, id: Id<"lot">): boolean {
   );
 }
 
+export function hasDeviatingUnits(ctx: Context, id: Id<"job">): boolean {
+  return ctx.get(deviations, { kind: "units", id }) !== undefined;
+}
+
+/** How many of the job's links can lead to a unit that does not show the deviation yet. */
+function linksToFlag(ctx: Context, job: Id<"job">): number {
+  return hasDeviatingUnits(ctx, job) ? 0 : (ctx.get(linkCounts, { kind: "job", id: job }) ?? 0);
+}
+
+/** DV-1: a restricted passport cannot read the job, so each unit has its own flag. */
+function flagUnits(ctx: Context, job: Id<"job">): void {
+  const count = linksToFlag(ctx, job);
+  for (let index = 0; index < count; index++) {
+    const link = ctx.get(forwardLinks, { from: { kind: "job", id: job }, index });
+    if (link?.kind !== "unit") continue;
+    const unit = ctx.require(units, link.id);
+    if (unit.batch === undefined) ctx.put(units, link.id, { ...unit, hasDeviation: true });
+  }
+}
+
 /** DV-2, DV-3: why the output must follow its bill. Undefined if it may deviate. */
 export function strictReason(ctx: Context, { job, batch, quantity }: Deviation): string | undefined {
   const { version, maker, order, licence } = ctx.require(jobs, job);
@@ -61,6 +82,8 @@ export function strictReason(ctx: Context, { job, batch, quantity }: Deviation):
   if (ctx.machine !== undefined) return "a machine's key cannot record a deviation";
   if (batch ? isCertifiedBatch(ctx, batch) : ctx.get(certifiedOutputs, { kind: "units", id: job }))
     return "the output is certified";
+  if (batch === undefined && linksToFlag(ctx, job) > JOB_UNITS_MAX)
+    return `the job already has more than ${JOB_UNITS_MAX} units and lots, so use a new job`;
   if (isSameId(ownerOfVersion(ctx, version), maker)) return undefined;
   const approval = ctx.get(deviationApprovals, { version, maker });
   const isApproved = approval !== undefined && quantity <= approval.quantity && ctx.now <= approval.until;
@@ -78,6 +101,7 @@ function record(ctx: Context, { job, batch, quantity, reason }: Deviation): void
     if (rest === 0) ctx.remove(deviationApprovals, { version, maker });
     else ctx.put(deviationApprovals, { version, maker }, { ...approval, quantity: rest });
   }
+  if (batch === undefined) flagUnits(ctx, job);
   ctx.put(deviations, outputKeyOf(job, batch), { by, reason, at: ctx.now });
   if (batch !== undefined) ctx.put(batches, batch, { ...ctx.require(batches, batch), hasDeviation: true });
   ctx.emit(deviated, { version, owner, maker, job, lot: batch, by, reason });

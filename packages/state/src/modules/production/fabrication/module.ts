@@ -74,7 +74,7 @@ import { acknowledgeMarks, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycl
 import { amendJob } from "./amendment.ts";
 import { declareBatch, importStock, produceBatch } from "./batches.ts";
 import { convertPiece } from "./conversion.ts";
-import { approveDeviation } from "./deviations.ts";
+import { approveDeviation, hasDeviatingUnits } from "./deviations.ts";
 import { inspect, inspectBatch } from "./inspection.ts";
 import { readReturnable, recordUnitInputs } from "./job-inputs.ts";
 import { jobRequirement } from "./job-requirement.ts";
@@ -360,7 +360,8 @@ export const produce = operation({
     recordProduction(ctx, id, job, output);
     recordStatedDeviation(ctx, id, output);
     recordUnitInputs(ctx, id, inputs, count);
-    const ids = newUnits.map((unit) => createUnit(ctx, id, job, unit));
+    const hasDeviation = (version.part !== undefined && hasDeviatingUnits(ctx, id)) || undefined;
+    const ids = newUnits.map((unit) => createUnit(ctx, id, job, { ...unit, hasDeviation }));
     recordMaterialShares(ctx, job.version, { units: ids, scrap, consumed });
     if (job.type === "test") changeJob(ctx, id, { tested: [...job.tested, ...ids] });
     if (count > 0) unitsMade(ctx, job.order, ids);
