@@ -244,5 +244,5 @@ test("an outside customer sees a recall through its delivery link, without an ac
   await devnet.run(`service recall create --lot ${lot} --reason "The valve leaks" --as max`);
   const page = await openTab(new URL(must(link, "the link")).pathname);
   expect(await resultOf(page)).toBe("This delivery has recalled goods");
-  expect(await page.locator("main").innerText()).toMatch(/4pcs of OUTSIDE-VALVE.*The valve leaks/s);
+  expect(await page.locator("main").innerText()).toMatch(/4\spcs of OUTSIDE-VALVE.*The valve leaks/s);
 });

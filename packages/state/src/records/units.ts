@@ -142,6 +142,7 @@ const details = tuple({
   ...detailFields,
   /** U-25: a hidden part has no id. */
   parts: list(tuple({ unit: optional(unitId), slot: slotName }), 0, CHILDREN_MAX),
+  partName: recordedPartName,
   ...deviationField,
 });
 export type UnitDetails = ValueOf<typeof details>;

@@ -30,6 +30,7 @@ export const productionDomain: Domain = {
     job: { titlePrefix: "Job for" },
   },
   events: {
+    "batch.made": "Batch recorded",
     "job.inspected": "Unit inspected",
     "job.produced": "Output recorded",
     "lot.consumed": "Used in production",

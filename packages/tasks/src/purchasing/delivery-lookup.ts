@@ -73,6 +73,7 @@ export async function deliveryRows(
     const customer = {
       partner,
       customer: partners.describe(partner),
+      isNameLocked: partners.isLocked,
       contact: partners.get(partner)?.contact,
     };
     for (const item of note.items.filter(where))
@@ -90,6 +91,7 @@ type NamedItem = Awaited<ReturnType<typeof nameItem>>;
 
 export interface DeliveryRow extends NamedItem, Pick<OutsideDelivery, "partner" | "note"> {
   readonly customer: string;
+  readonly isNameLocked: boolean;
   readonly contact: string | undefined;
   readonly link: string;
 }

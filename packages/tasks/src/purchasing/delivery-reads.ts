@@ -35,9 +35,9 @@ export const listPartners = read({
       "Outside partners",
       (it) => it.all,
       (row) => ({
-        number: row.integer("Number", (it) => it.number),
         name: row.text("Name", (it) => it.name),
         contact: row.text("Contact", (it) => it.contact),
+        number: row.integer("Number", (it) => it.number),
         reference: row.text("Reference", (it) => bytesToHex(it.reference)).only("csv", "json"),
       }),
       "You have no outside partners.",
@@ -46,7 +46,7 @@ export const listPartners = read({
 });
 
 const CUSTOMER_COLUMNS = tableColumns<DeliveryRow>((out) => ({
-  delivery: out.text("Delivery note", (it) => it.note.reference),
+  delivery: out.text("Delivery", (it) => it.note.reference),
   customer: out.text("Customer", (it) => it.customer),
   customerOrder: out.text("Order", (it) => it.note.customerOrder).wide(),
   contact: out.text("Contact", (it) => it.contact).only("csv", "json"),
@@ -54,11 +54,11 @@ const CUSTOMER_COLUMNS = tableColumns<DeliveryRow>((out) => ({
 }));
 
 const GOODS_COLUMNS = tableColumns<DeliveryRow>((out) => ({
-  part: out.text("Part", (it) => it.part),
+  part: out.text("Part", (it) => it.part).wide(),
   batch: out.text("Batch", (it) => it.number).wide(),
   sent: out.quantity("Sent", (it) => [it.quantity, it.unit]),
   returned: out
-    .quantity("Taken back", (it) => (it.returned > 0 ? [it.returned, it.unit] : undefined))
+    .quantity("Returned", (it) => (it.returned > 0 ? [it.returned, it.unit] : undefined))
     .optional(),
   offered: out.quantity("Offered", (it) => (it.offered > 0 ? [it.offered, it.unit] : undefined)).optional(),
   lot: out.reference("Lot", "lot", (it) => it.lot).only("csv", "json"),

@@ -292,6 +292,11 @@ export const creditNoteList = entityList(creditNotes, {
     reference: out.text("Credit note", (it) => it.record.reference),
     supplier: out.participant("Supplier", (it) => it.record.supplier),
     buyer: out.participant("Buyer", (it) => it.record.buyer),
+    // With payment outside the ledger, the prices can be hidden and the currency unknown.
+    amount: out.moneyIn((it) => it.record.currency)("On the ledger", ({ record: it }) =>
+      it.deducted > 0 || it.refund !== undefined ? it.amount : undefined,
+    ),
+    currency: out.currency((it) => it.record.currency),
     reason: out.text("Reason", (it) => it.record.reason).wide(),
     issued: out.time("Issued", (it) => it.record.issuedAt).wide(),
   }),

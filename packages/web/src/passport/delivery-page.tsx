@@ -6,7 +6,7 @@ import {
   type ProvenDeliveryItem,
   readDelivery,
 } from "@touchmark/client/light";
-import { formatMeasurement } from "@touchmark/client/text";
+import { quantityText } from "@touchmark/client/text";
 import { describeMark, quantityOutside } from "@touchmark/state";
 import { network, nodeUrl } from "../network/network.ts";
 import { Card } from "../ui/card.tsx";
@@ -24,7 +24,7 @@ const MISSING = {
 
 function Item({ item }: { readonly item: ProvenDeliveryItem }) {
   const { title, number, quantity, returned, offered, recalls, warnings, certificates } = item;
-  const amount = (value: number) => formatMeasurement(value, item.unit);
+  const amount = (value: number) => quantityText(value, item.unit);
   const left = quantityOutside(item);
   return (
     <Card title={`${amount(quantity)} of ${title}${number && `, batch ${number}`}`}>
@@ -32,6 +32,7 @@ function Item({ item }: { readonly item: ProvenDeliveryItem }) {
         {recalls.map(({ record, decision }) => (
           <Notice tone="danger" title={record.cause === "recall" ? "Recalled" : "Quality warning"}>
             <bdi>{describeMark(record, decision)}</bdi> (<Time value={record.openedAt} />)
+            {record.cause === "recall" && <p>Stop using these goods, and contact the sender.</p>}
           </Notice>
         ))}
         {warnings.map((it) => (
@@ -40,7 +41,7 @@ function Item({ item }: { readonly item: ProvenDeliveryItem }) {
           </Notice>
         ))}
         {left < quantity && (
-          <Notice tone="warning" title={`This link no longer vouches for ${amount(quantity - left)}`}>
+          <Notice tone="warning" title={`This page now covers ${amount(left)} of the ${amount(quantity)}`}>
             {returned > 0 && `The sender states that ${amount(returned)} came back. `}
             {offered > 0 && `The sender has offered ${amount(offered)} to a member of the network. `}
             If you did not agree to this, contact the sender.

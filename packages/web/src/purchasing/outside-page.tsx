@@ -1,45 +1,47 @@
 /** A company's partners outside the network, and its deliveries to them. */
+import { must } from "@touchmark/core";
+import { quantityOutside } from "@touchmark/state";
 import * as purchasing from "@touchmark/tasks/internal/purchasing";
 import { useState } from "preact/hooks";
-import { ActionButton } from "../account/action-button.tsx";
 import { Read } from "../account/reads.tsx";
 import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 import { outputView } from "../reads/read-view.tsx";
 import { DocumentButton } from "../records/document-button.tsx";
+import { LockedPartnerNames } from "../records/partner-names.tsx";
 import { Card } from "../ui/card.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
 import { Page } from "../ui/page.tsx";
 
 const { listDeliveries, listPartners } = purchasing;
 
-function DeliveryActions({ delivery, link }: { readonly delivery: string; readonly link: string }) {
+type DeliveryRows = Awaited<ReturnType<typeof listDeliveries>>["rows"];
+
+/** The rows are the items of one delivery. */
+function DeliveryActions({ rows }: { readonly rows: DeliveryRows }) {
+  const { note, customer, link } = must(rows[0], "a delivered item");
+  const delivery = note.reference;
   return (
-    <div class="row entry">
-      <a href={link}>{delivery}</a>
-      <DocumentButton
-        title="Delivery note"
-        read={(it, client) => it.deliveryNoteDocument(client, delivery)}
-      />
-      <StaffTaskButton task={purchasing.takeBackDelivery} fixed={{ delivery }} />
-      <StaffTaskButton task={purchasing.offerDelivery} fixed={{ delivery }} />
-      <StaffTaskButton task={purchasing.replaceDeliveryLink} fixed={{ delivery }} />
-    </div>
+    <Disclosure summary={`${delivery} to ${customer}`}>
+      <div class="row disclosed">
+        <a href={link}>The customer's link</a>
+        <DocumentButton
+          title="Delivery note"
+          read={(it, client) => it.deliveryNoteDocument(client, delivery)}
+        />
+        {rows.some((it) => quantityOutside(it) > 0) && (
+          <>
+            <StaffTaskButton task={purchasing.takeBackDelivery} fixed={{ delivery }} />
+            <StaffTaskButton task={purchasing.offerDelivery} fixed={{ delivery }} />
+          </>
+        )}
+        <StaffTaskButton task={purchasing.replaceDeliveryLink} fixed={{ delivery }} />
+      </div>
+    </Disclosure>
   );
 }
 
 export function OutsidePage() {
   const [unlocks, setUnlocks] = useState(0);
-  const unlock = (
-    <ActionButton
-      title="Show names"
-      success="Read the list again."
-      run={async (client) => {
-        await listPartners(client, {});
-        setUnlocks(unlocks + 1);
-      }}
-    >
-      Show names
-    </ActionButton>
-  );
   return (
     <Page
       title="Outside the network"
@@ -52,7 +54,12 @@ export function OutsidePage() {
       }
     >
       <Read live read={(client) => listPartners(client, {})} inputs={[unlocks]}>
-        {(data) => outputView(listPartners, data, "items", data.isLocked && unlock)}
+        {(data) => (
+          <>
+            {data.isLocked && <LockedPartnerNames onUnlock={() => setUnlocks(unlocks + 1)} />}
+            {outputView(listPartners, data, "items")}
+          </>
+        )}
       </Read>
       <Read live read={(client) => listDeliveries(client, {})} inputs={[unlocks]}>
         {(data) => (
@@ -60,9 +67,12 @@ export function OutsidePage() {
             {outputView(listDeliveries, data, "items")}
             {outputView(listDeliveries, data, "warnings")}
             {data.rows.length > 0 && (
-              <Card title="Links and returns">
-                {[...new Map(data.rows.map((it) => [it.note.reference, it.link]))].map(([delivery, link]) => (
-                  <DeliveryActions key={delivery} delivery={delivery} link={link} />
+              <Card
+                title="Links and returns"
+                description="A customer's link shows its certificates and recalls, without an account."
+              >
+                {[...Map.groupBy(data.rows, (it) => it.note.reference)].map(([delivery, rows]) => (
+                  <DeliveryActions key={delivery} rows={rows} />
                 ))}
               </Card>
             )}

@@ -1,9 +1,11 @@
 import { ignoreDenial } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { listRecalledDeliveries } from "@touchmark/tasks/internal/purchasing";
+import { useState } from "preact/hooks";
 import { Read } from "../account/reads.tsx";
 import { outputView } from "../reads/read-view.tsx";
 import { DocumentButton } from "../records/document-button.tsx";
+import { LockedPartnerNames } from "../records/partner-names.tsx";
 
 /** The list is read again when the recall has finished spreading. */
 export function OutsideCustomers({
@@ -13,18 +15,22 @@ export function OutsideCustomers({
   readonly recall: Id<"rcll">;
   readonly isSpreading: boolean;
 }) {
+  const [unlocks, setUnlocks] = useState(0);
   const notices = (
     <DocumentButton title="Recall notices" read={(it, client) => it.recallNotices(client, recall)} />
   );
   return (
     <Read
       read={(client) => listRecalledDeliveries(client, { recall }).catch(ignoreDenial)}
-      inputs={[idToText("rcll", recall), isSpreading]}
+      inputs={[idToText("rcll", recall), isSpreading, unlocks]}
     >
       {(data) =>
         data && (
           <>
             {data.gap !== undefined && outputView(listRecalledDeliveries, data, "warnings")}
+            {data.rows.some((it) => it.isNameLocked) && (
+              <LockedPartnerNames onUnlock={() => setUnlocks(unlocks + 1)} />
+            )}
             {data.rows.length > 0 && outputView(listRecalledDeliveries, data, "items", notices)}
           </>
         )

@@ -48,7 +48,7 @@ export function History({ id }: { readonly id: string }) {
       description={entries.length > 0 ? "As this node reports it." : "No events that you may see."}
     >
       <ol class="trail small">
-        {entries.map(({ title, details, time, cursor, kind }) => (
+        {entries.map(({ title, details, time, cursor, kind }, at) => (
           <li key={cursor} class="tone-neutral">
             <p>
               <strong>{title}</strong> <bdi>{details}</bdi>
@@ -56,7 +56,8 @@ export function History({ id }: { readonly id: string }) {
             <p class="muted">
               <Time value={time} />
             </p>
-            {me && <Corrections id={id} kind={kind} />}
+            {/* A correction applies to the record, so only the newest event of a kind offers it. */}
+            {me && entries.findIndex((it) => it.kind === kind) === at && <Corrections id={id} kind={kind} />}
           </li>
         ))}
       </ol>

@@ -37,7 +37,7 @@ export function Corrections({ id, kind }: { readonly id: string; readonly kind: 
   return (
     <div class="row">
       {offered.map((it) => (
-        <TaskButton {...it} key={it.task.name} variant="quiet" />
+        <TaskButton {...it} key={it.task.name} small />
       ))}
     </div>
   );
