@@ -35,7 +35,7 @@ export function Corrections({ id, kind }: { readonly id: string; readonly kind: 
   const offered = (valueOfLoad(load) ?? []).filter((it) => isTaskForStaff(it.task, roles));
   if (offered.length === 0) return null;
   return (
-    <div class="row">
+    <div class="row disclosed">
       {offered.map((it) => (
         <TaskButton {...it} key={it.task.name} small />
       ))}
