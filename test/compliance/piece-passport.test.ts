@@ -64,7 +64,7 @@ test("PC-6 a passport shows a later recall of the raw material, and a named writ
   expect((await readPassport(nodeOf(batch), { batch: batch.id })).authenticity.result).toBe("recalled");
 });
 
-test("OP-5 a piece's passport shows an unconfirmed return, but not a delivery", async () => {
+test("OP-5 the passports of a piece and its assembly show an unconfirmed return, but not a delivery", async () => {
   const batch = new TestBatch(world, { passport: "restricted" });
   world.mustSend("Mia", ADD_PARTNER);
   const sent = world.mustSend("Mia", {
@@ -78,8 +78,10 @@ test("OP-5 a piece's passport shows an unconfirmed return, but not a delivery", 
   const back = world.mustSend("Mia", { kind: "delivery.takeBack", items, reason: "Unused" });
   expect([await reasonsOf(batch, 0), await reasonsOf(batch, 1)]).toEqual([["UNCONFIRMED_RETURN"], []]);
   world.mustSend("Mia", { kind: "lot.release", lot: idIn(back, "delivery.reduced", "lot", "into") });
-  batch.convert(0);
+  const unit = batch.convert(0);
   expect(await reasonsOf(batch, 0)).toEqual(["UNCONFIRMED_RETURN"]);
+  world.mustSend("Mia", { kind: "unit.install", unit, into: batch.convert(2), slot: "core" });
+  expect(await reasonsOf(batch, 2)).toEqual(["UNCONFIRMED_RETURN"]);
 });
 
 test("PC-6 attack: a node cannot hide a lot's recall with another lot, page or batch, or by withholding an entry", async () => {

@@ -89,9 +89,10 @@ taskStories("production", {
     await story.run("production lot write-off HEAT-71 20 --reason Rust --as mia");
     await story.example(production.restoreLot);
     expect(await story.example(production.countLot)).toMatchObject({ newLots: [expect.any(String)] });
-    expect(await story.json("production lot count HEAT-71 55 --reason Recount --as mia")).toMatchObject({
-      newLots: [],
-    });
+    for (const scope of ["HEAT-71", `${lot} --single-lot`])
+      expect(await story.json(`production lot count ${scope} 55 --reason Recount --as mia`)).toMatchObject({
+        newLots: [],
+      });
     const { lots: held } = await story.json("production lot quarantine HEAT-71 --reason Rust --as mia");
     expect(held).toHaveLength(2);
     await story.run(`production lot release ${lot} --as mia`);

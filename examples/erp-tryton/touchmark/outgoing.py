@@ -101,7 +101,7 @@ def count(move):
     recorded = api.read("lots", ledger_id(lot))["record"]
     difference = quantity(move, uom_of(recorded["unit"]))
     counted = Decimal(recorded["left"]) + (difference if is_surplus else -difference)
-    body = {"lot": lot.touchmark_id, "quantity": f"{counted.normalize():f} {recorded['unit']}", "isSingleLot": True,
+    body = {"lot": lot.touchmark_id, "quantity": f"{counted.normalize():f} {recorded['unit']}", "excludesSurplus": True,
             "reason": f"Inventory {move.origin.inventory.number}"}
     return "production/lot/count", {**body, **accepted_royalty(lot)}, move
 

@@ -142,7 +142,7 @@ when | who     | action | result
 +1 s | Mia | job.amend job=mistaken batch=mistake reason=<Timer~Driver> added=[{lot=spares quantity=<2~7>}] returned=[]
 +1 s | Mia | lot.lose lot=spares quantity=<4~9>
      | and | lot.restore lot=spares reason=<Timer~Driver> quantity=<1~3>
-     | and | lot.count lot=spares reason=<Timer~Driver> recorded=<14~74> quantity=<30~99>
+     | and | lot.count lot=spares reason=<Timer~Driver> recorded=<14~74> quantity=<30~99> surpluses=1
      | and | part.correct version=secretPart reason=<Timer~Driver> name=<Timer~Driver> unit=pcs
 +1 s | Mia | shipment.despatch reference=<B-7~B-8> receiver=<Cy~Ben> ssccs=[] until=@9 d items=[{lot lot=spares quantity=<2~5>}] -> ship misdirected
 +1 s | <Cy~Ben> | shipment.allowReversal shipment=misdirected

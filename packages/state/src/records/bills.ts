@@ -99,6 +99,8 @@ const bill = tuple({
    * or if one of them requires parts itself.
    */
   watched: optional(list(tuple({ version: versionId, priceSeq: countSchema }), 0, WATCHED_PARTS_MAX)),
+  /** CO-20: staff wrote it on their own, so it does not limit what they consume. */
+  isUnapproved: trailing(boolean),
 });
 export type Bill = ValueOf<typeof bill>;
 

@@ -21,7 +21,7 @@ import { isListedId, payoutTable, REQUIRED_STEPS_MAX, versionId } from "./design
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { lotId, lotQuantity, portionFields } from "./materials.ts";
+import { inputFields, lotId, lotQuantity } from "./materials.ts";
 import { orders } from "./orders.ts";
 import { passportKind } from "./units.ts";
 
@@ -138,7 +138,7 @@ export const jobInputs = keyspace(
   "jobInputs",
   838,
   tuple({ job: jobId, lot: lotId }),
-  tuple({ returned: Quantity.schema, ...portionFields }),
+  tuple({ returned: Quantity.schema, ...inputFields }),
   {
     who: "The job's maker",
     includes: (member, { key }) => isAmong(member, [member.state.get(jobs, key.job)?.maker]),

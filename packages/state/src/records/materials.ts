@@ -3,6 +3,7 @@ import {
   Amount,
   boolean,
   digestSchema,
+  type Id,
   idSchema,
   integer,
   list,
@@ -418,12 +419,18 @@ export const lotReferences = keyspace(
 
 export const CORRECTION_REASON_BYTES_MAX = 200;
 
+export const inputFields = {
+  ...portionFields,
+  /** CO-2: the lot's certificates when it was first consumed, if any. A later one does not cover these goods. */
+  certificates: trailing(list(certificateId, 1, CERTIFICATES_MAX)),
+} as const;
+
 /** CO-4: what a reversible batch has consumed of each lot, and not returned. */
 export const batchInputs = keyspace(
   "batchInputs",
   834,
   tuple({ batch: lotId, lot: lotId }),
-  tuple(portionFields),
+  tuple(inputFields),
   {
     who: "The batch's maker",
     includes: (member, { key }) => isAmong(member, [member.state.get(batches, key.batch)?.maker]),
@@ -483,6 +490,21 @@ export const foundStock = keyspace(
   "blinded",
 );
 
+export const SURPLUS_LOTS_MAX = 32;
+/** CO-15: how often a company has restored or found stock of a batch or of a raw material's lot, and the latest lots. */
+export const stockSurpluses = keyspace(
+  "stockSurpluses",
+  3502,
+  tuple({ owner: acct, lot: lotId }),
+  tuple({ count: countSchema, lots: list(lotId, 1, SURPLUS_LOTS_MAX) }),
+  keyParties("The company that counted", (key) => [key.owner]),
+  "blinded",
+);
+
+export function surplusKeyOf(id: Id<"lot">, it: Lot) {
+  return { owner: it.owner, lot: it.batch ?? id };
+}
+
 export const WARNED_LOTS_MAX = 16;
 /** CO-2: by batch, the split lots that a notice named while the maker owned them. */
 export const warnedLots = keyspace(
@@ -521,6 +543,7 @@ export const materialsManifest = {
     batchReversals,
     writeOffs,
     foundStock,
+    stockSurpluses,
     recoveredFrom,
     warnedLots,
     lotAcquisitions,
@@ -573,6 +596,8 @@ export const materialsManifest = {
         "batchReversals",
         "writeOffs",
         "foundStock",
+        "stockSurpluses",
+        "failedSplits",
       ],
       events: ["lot", "batch", "piece"],
     },

@@ -138,7 +138,7 @@ export const failedSplits = keyspace(
   3700,
   tuple({ owner: acct, lot: lotId }),
   lotId,
-  "operator",
+  keyParties("The company that inspected the lot", (key) => [key.owner]),
   "blinded",
 );
 

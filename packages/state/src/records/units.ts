@@ -60,6 +60,7 @@ const unitFlag = choice(["none", "stolen", "lost"]);
 export const PART_PROBLEMS = [
   ...["SEAL_SUSPECT", "SEAL_RETIRED_SUSPECT", "SEAL_TAMPERED", "FLAGGED_STOLEN", "FLAGGED_LOST"],
   ...["SEAL_NOT_ACTIVATED", "SEAL_SUSPENDED", "SEAL_REMOVED", "NO_SEAL", "INSPECTION_FAILED"],
+  "UNCONFIRMED_RETURN",
 ] as const;
 export type PartProblem = (typeof PART_PROBLEMS)[number];
 const partProblems = list(choice(PART_PROBLEMS), 0, PART_PROBLEMS.length);

@@ -6,6 +6,7 @@ import { type Job, jobs } from "../../src/records/fabrication.ts";
 import { machines, openJobCounts } from "../../src/records/identity.ts";
 import { licences } from "../../src/records/licences.ts";
 import { batchDetails, lots } from "../../src/records/materials.ts";
+import { failedSplits } from "../../src/records/recalls.ts";
 import { offerSales, offers, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { units } from "../../src/records/units.ts";
@@ -46,7 +47,10 @@ export function fabricationViolations(reader: Reader): readonly string[] {
     if (unitTotals.of(id) !== BigInt(job.made))
       faults.push(`made is ${job.made} but ${unitTotals.of(id)} units exist`);
     violations.push(...faults.map((it) => `job ${bytesToHex(id)}: ${it}`));
-    for (const { lot, reserved } of job.lots) lotTotals.add(lot, reserved);
+    // QU-2: a failure that moves the goods also releases them.
+    for (const { lot, reserved } of job.lots)
+      if (viewOf(reader).get(failedSplits, { owner: job.maker, lot }) === undefined)
+        lotTotals.add(lot, reserved);
     if (!isJobOpen(job)) continue;
     if (job.machine !== undefined) machineTotals.add(job.machine, 1);
     if (job.licence !== undefined && job.type !== "test") licenceTotals.add(job.licence, job.qty - job.made);

@@ -6,12 +6,6 @@ export const QUALITY: readonly Case[] = casesOf((options) => new QualityFixture(
   "lot.inspect": {
     ok: (it) => it.trySend("Mia", it.failOp(it.imported())),
     NOT_YOURS: (it) => it.trySend("Max", it.failOp(it.imported())),
-    LOT_RESERVED: (it) => {
-      const lot = it.giveLot("Mia", 1_000);
-      it.running(it.stock(), { lot, qty: 1 });
-      it.split(lot, 1_000 - it.lot(lot).reserved);
-      it.trySend("Mia", it.failOp(lot));
-    },
     RECALL_LIMIT: (it) => {
       const lot = it.giveLot("Mia", 1_000);
       it.running(it.stock(), { lot, qty: 1 });

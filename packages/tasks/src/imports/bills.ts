@@ -134,7 +134,12 @@ async function readBills(client: TaskClient, rows: readonly Row[], parts: OwnPar
   const found = await checkEach(groups, (group) => ({ group, version: parts.named(group[0]).version }));
   const versions = found.map((it) => it.version);
   const [stored, fixed] = [await client.getMany(bills, versions), await client.getMany(fixedBills, versions)];
-  return found.map((it, at) => ({ ...it, known: stored[at]?.lines ?? [], isFixed: fixed[at] !== undefined }));
+  return found.map((it, at) => ({
+    ...it,
+    known: stored[at]?.lines ?? [],
+    isFixed: fixed[at] !== undefined,
+    isUnapproved: stored[at]?.isUnapproved === true,
+  }));
 }
 
 async function planBills(client: TaskClient, rows: readonly Row[], replaces: boolean): Promise<Plan> {
@@ -143,10 +148,13 @@ async function planBills(client: TaskClient, rows: readonly Row[], replaces: boo
     rows.flatMap((it) => [nameIn(it), nameIn(it, "component"), ...substituteNames(it)]),
   );
   const found = await readBills(client, rows, parts);
-  const changes = await checkEach(found, async ({ group, version, known, isFixed }) => {
+  const changes = await checkEach(found, async ({ group, version, known, isFixed, isUnapproved }) => {
     const lines = await checkEach(group, (it) => lineIn(it, parts, known));
     const difference = findDifference(lines, known);
-    if (!areValid(group) || difference === undefined) return undefined;
+    if (!areValid(group)) return undefined;
+    // CO-20: setting a bill again approves it.
+    if (difference === undefined)
+      return replaces && isUnapproved ? billChange(group[0], group, version, known) : undefined;
     const row = group[difference.at] ?? group[0];
     if (isFixed) row.fail("component", `${difference.reason}, and ${FIXED}`);
     if (known.length > 0 && !replaces)
@@ -166,7 +174,10 @@ export const importBills = task({
   examples: ["bills.csv --as mia", "board.csv --default part=PCB-1 --column component=MPN --as mia"],
   input: {
     ...IMPORT_INPUT,
-    replace: field.flag("Replace changed bills", "Replace a bill that differs from the file"),
+    replace: field.flag(
+      "Replace changed bills",
+      "Replace a bill that differs from the file, and approve one that staff wrote",
+    ),
     fillDown: FILL_DOWN,
   },
   hasTable: true,

@@ -6,8 +6,10 @@ import {
   batchDetails,
   batches,
   batchInputs,
+  failedSplits,
   jobInputs,
   jobs,
+  type Lot,
   type LotQuantity,
   lots,
   publicLots,
@@ -63,6 +65,19 @@ async function returnableOf(client: TaskClient, { job, batch }: Output, lot: Id<
   return input?.quantity ?? 0;
 }
 
+async function describeShortage(
+  client: TaskClient,
+  lot: Id<"lot">,
+  { owner, left, unit }: Lot,
+  quantity: number,
+) {
+  if (left >= quantity) return "";
+  const failed = await getIfReadable(client, failedSplits, { owner, lot });
+  return failed === undefined
+    ? `, which has only ${formatMeasurement(left, unit)} left`
+    : `, whose failed goods moved to ${idToText("lot", failed)}`;
+}
+
 async function planChanges(
   client: TaskClient,
   output: Output,
@@ -89,8 +104,7 @@ async function planChanges(
           : "The lot never had more than that.",
         "QUANTITY_EXCEEDED",
       );
-    const isShort = label === "Consume" && own !== undefined && own.left < quantity;
-    const shortage = isShort ? `, which has only ${formatMeasurement(own.left, own.unit)} left` : "";
+    const shortage = label === "Consume" && own ? await describeShortage(client, id, own, quantity) : "";
     portions.push({ lot: id, quantity });
     lines.push({
       label: `${label} ${name}`,

@@ -106,6 +106,8 @@ export const inspectLot = task({
     const lot = await separate(client, run, input, reworked.length > 0);
     const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
       const notes = ["The failure stays visible on these goods, and on what you made from this lot."];
+      if ((await client.require(lots, lot)).reserved > 0)
+        notes.push("Jobs have reserved some of the lot. You may have to end them, and open new ones.");
       if (verdict === "FAIL")
         await client.confirm({ title: `Fail ${await describeLot(client, lot)}`, lines: [], notes });
       return { readers: [], ops: op("lot.inspect", { lot, verdict, reworked, digest }) };

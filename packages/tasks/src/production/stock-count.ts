@@ -13,6 +13,8 @@ import {
   type Op,
   partMappings,
   pieceSeeds,
+  stockSurpluses,
+  surplusKeyOf,
   toPositions,
   writeOffs,
 } from "@touchmark/state";
@@ -110,8 +112,14 @@ const COUNT_FIELDS = {
   ).positional(),
   reason: correctionReasonField,
   isSingleLot: field
-    .flag("Only this lot", "Leave out your other lots of the batch, and split, restored or found stock")
+    .flag(
+      "Only this lot",
+      "Leave out your other lots of the batch, but not the stock that was restored or found from this one",
+    )
     .flag("single-lot"),
+  excludesSurplus: field
+    .flag("Without earlier surplus", "Count only this lot, and leave out its restored or found stock too")
+    .flag("without-surplus"),
 };
 
 /** CO-16: the version and the batch number of a lot's found stock. */
@@ -154,6 +162,27 @@ async function otherLotsOnShelf(client: TaskClient, { id, record }: OwnLot): Pro
   return others;
 }
 
+/** The stock that was restored or found from this lot, newest first. */
+async function surplusLotsOf(client: TaskClient, { id, record }: OwnLot): Promise<readonly OwnLot[]> {
+  const { lots: ids = [] } = (await client.get(stockSurpluses, surplusKeyOf(id, record))) ?? {};
+  const surplus: OwnLot[] = [];
+  for (const it of ids) {
+    const lot = await getIfReadable(client, lots, it);
+    if (lot === undefined || !equalBytes(lot.owner, record.owner)) continue;
+    if (!equalBytes(lot.parents[0] ?? (await client.require(foundStock, it)).counted, id)) continue;
+    if (COUNTABLE.includes(lot.status) && lot.left + lot.lost > 0) surplus.unshift({ id: it, record: lot });
+    surplus.unshift(...(await surplusLotsOf(client, { id: it, record: lot })));
+  }
+  return surplus;
+}
+
+/** CO-15: the ledger's count of surpluses, once the earlier operations of the transaction have restored these lots. */
+async function surplusesAfter(client: TaskClient, { id, record }: OwnLot, restored: readonly OwnLot[]) {
+  const key = surplusKeyOf(id, record);
+  const { count = 0 } = (await client.get(stockSurpluses, key)) ?? {};
+  return count + restored.filter((it) => equalBytes(surplusKeyOf(it.id, it.record).lot, key.lot)).length;
+}
+
 function describeCount({ left, unit }: Lot, change: number, found: number): string {
   const terms = { "written off": -change, restored: change, found };
   const changes = Object.entries(terms).flatMap(([name, it]) =>
@@ -179,10 +208,12 @@ async function agreeFoundTerms(client: TaskClient, run: Run, version: Id<"vers">
 async function planCount(client: TaskClient, run: Run, input: Values<typeof COUNT_FIELDS>) {
   const named = { id: input.lot, record: await client.require(lots, input.lot) };
   const { unit } = named.record;
-  const shelf = [...(input.isSingleLot ? [] : await otherLotsOnShelf(client, named)), named];
+  const findOthers = input.isSingleLot ? surplusLotsOf : otherLotsOnShelf;
+  const shelf = [...(input.excludesSurplus ? [] : await findOthers(client, named)), named];
   const counted = measurementIn(input.quantity, unit) === 0 ? 0 : quantityIn(input.quantity, unit);
   let difference = counted - shelf.reduce((sum, it) => sum + it.record.left, 0);
   const ops: Op[] = [];
+  const restored: OwnLot[] = [];
   const lines: SummaryLine[] = [];
   for (const it of shelf) {
     const { left, reserved } = it.record;
@@ -205,8 +236,10 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
         number: stock?.number,
         licence: terms?.licence,
         maxPerUnit: terms?.maxPerUnit,
+        surpluses: await surplusesAfter(client, it, restored),
       }),
     );
+    if (change > 0) restored.push(it);
   }
   if (difference < 0)
     throw new InputError(

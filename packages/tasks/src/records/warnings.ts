@@ -4,7 +4,7 @@ import { type Api, withinRateLimit } from "@touchmark/client";
 import { UNCONFIRMED_RETURN } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { idFromText, idToText, isRejection } from "@touchmark/core";
-import { type Order, publicLots, recallCounts } from "@touchmark/state";
+import { type Order, publicLots, publicUnits, recallCounts } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 
 export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
@@ -75,11 +75,19 @@ export async function checkedWarningLines(
     publicLots,
     subjects.map((it) => it.id),
   );
+  const unitIds = ids.flatMap((text) => {
+    const id = idFromText("unit", text);
+    return isRejection(id) ? [] : [id];
+  });
+  const units = await client.getMany(publicUnits, unitIds);
+  const hasReturn =
+    [...records, ...units].some((it) => it?.wasOutside) ||
+    units.some((it) => it?.partProblems.includes("UNCONFIRMED_RETURN"));
   const counts = await client.getMany(recallCounts, unreported);
   const hidden = unreported.filter((_, at) => (counts[at]?.open ?? 0) > 0 || counts[at]?.isPending);
   return [
     ...warningsOf(warnings, ids).map(describeWarning),
-    ...(records.some((it) => it?.wasOutside) ? [UNCONFIRMED_RETURN] : []),
+    ...(hasReturn ? [UNCONFIRMED_RETURN] : []),
     ...hidden.map(
       (it) => `The ledger has a warning for ${shortId("lot", it.id)}, but the node reports no reason.`,
     ),

@@ -1,6 +1,6 @@
 /** What all corrections of goods share. See docs/spec/modules/corrections.md. */
 import { boolean, equalBytes, type Id, idSchema, optional, Quantity, text, trailing } from "@touchmark/core";
-import { withoutId } from "../../engine/checks.ts";
+import { includesId, withoutId } from "../../engine/checks.ts";
 import { type Context, event } from "../../engine/module.ts";
 import { acct } from "../../records/identity.ts";
 import {
@@ -44,13 +44,16 @@ export const lotRestored = event(
   named("owner"),
 );
 
+/** Goods that have left a lot, with the certificates that it had then. */
+export type RemovedGoods = LotQuantity & { readonly certificates?: Lot["certificates"] | undefined };
+
 /**
  * CO-2: returns goods to the acting participant, which the caller must know to have removed them. They form a new
  * lot, because their source may have been sold, and because their marks must not reach its other products.
  */
 export function restoreToStock(
   ctx: Context,
-  { lot: id, quantity, positions }: LotQuantity,
+  { lot: id, quantity, positions, certificates = [] }: RemovedGoods,
   from: "consumed" | "lost",
   job?: Id<"job">,
 ): Id<"lot"> {
@@ -62,6 +65,7 @@ export function restoreToStock(
     owner,
     producers: ctx.require(lotProducers, id),
     parents: [id],
+    certificates: source.certificates.filter((it) => includesId(certificates, it)),
     recycledFrom: undefined,
     positions,
     status: source.status === "QUARANTINED" && equalBytes(source.owner, owner) ? "QUARANTINED" : "OPEN",
@@ -121,6 +125,7 @@ export function isDevaluedBy(ctx: Context, source: Id<"lot">, merged: Id<"lot">)
   return (
     after.certificates.length < before.certificates.length ||
     after.findings.length > before.findings.length ||
+    after.wasOutside !== before.wasOutside ||
     // The merged lot has the earliest date. Repeated merges would defeat any tolerance.
     (after.bestBefore !== before.bestBefore && !isExpired(ctx, before)) ||
     (after.recycledBps ?? 0) < (before.recycledBps ?? 0) ||

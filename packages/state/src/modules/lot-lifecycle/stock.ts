@@ -344,6 +344,8 @@ export function reserveLot(
 export function releaseLot(ctx: Context, { lot: id, quantity }: LotQuantity): void {
   if (quantity === 0) return;
   const lot = ctx.require(lots, id);
+  // QU-2: a failure has released the goods and moved them. It cannot update an unbounded number of jobs.
+  if (lot.status === "EXHAUSTED") return;
   if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
   ctx.put(lots, id, { ...lot, reserved: subtractQuantities(lot.reserved, quantity) });
   ctx.emit(lotReleased, { lot: id, owner: lot.owner, quantity });

@@ -1,6 +1,5 @@
 /** CO-14: write-offs, and their reversal. The caller checks that the acting participant owns the lot. */
 import { type Id, Quantity } from "@touchmark/core";
-import { includesId } from "../../engine/checks.ts";
 import { type Context, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { acct } from "../../records/identity.ts";
@@ -51,7 +50,7 @@ export function writeOff(ctx: Context, id: Id<"lot">, portion: Portion, reason?:
   });
 }
 
-export function reverseWriteOff(ctx: Context, lot: Id<"lot">, { quantity, positions }: Portion): void {
+export function reverseWriteOff(ctx: Context, lot: Id<"lot">, { quantity, positions }: Portion): Id<"lot"> {
   requirePositiveQuantity(quantity);
   const key = { owner: ctx.acting, lot };
   const lost = ctx.get(writeOffs, key) ?? refuse("QUANTITY_EXCEEDED", { max: 0, quantity });
@@ -60,12 +59,13 @@ export function reverseWriteOff(ctx: Context, lot: Id<"lot">, { quantity, positi
   if (quantity === lost.quantity) ctx.remove(writeOffs, key);
   else ctx.put(writeOffs, key, { ...lost, quantity: Quantity.of(lost.quantity - quantity), positions: left });
 
-  const id = restoreToStock(ctx, { lot, quantity, positions: taken }, "lost");
+  const id = restoreToStock(
+    ctx,
+    { lot, quantity, positions: taken, certificates: lost.certificates },
+    "lost",
+  );
   const restored = ctx.require(lots, id);
-  ctx.put(lots, id, {
-    ...restored,
-    certificates: restored.certificates.filter((it) => includesId(lost.certificates, it)),
-    status: lost.wasQuarantined ? "QUARANTINED" : restored.status,
-  });
+  if (lost.wasQuarantined) ctx.put(lots, id, { ...restored, status: "QUARANTINED" });
   if (restored.batch && taken) restoreLabels(ctx, restored.batch, taken);
+  return id;
 }

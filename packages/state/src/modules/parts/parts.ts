@@ -14,7 +14,7 @@ import {
 import { requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
-import { billLines, fixedBills } from "../../records/bills.ts";
+import { billLines, bills, fixedBills } from "../../records/bills.ts";
 import { unitName } from "../../records/certification.ts";
 import {
   BPS,
@@ -221,17 +221,23 @@ export const setBill = operation({
   who: "The part's owner",
   rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
-    "Replace a part's bill of materials with up to 256 lines. This is possible until the part's first job, escrow order, offer or RFQ.",
+    "Replace a part's bill of materials with up to 256 lines. This is possible until the part's first job, escrow order, offer or RFQ. Staff need an approval, except for a first bill. Setting that bill again approves it, at any time.",
   codes: [...BILL_CODES, "BILL_FIXED"],
   events: [billSet],
   objects: (fields) => [fields.version],
   run(ctx, { version, lines }) {
     requireOwnedPart(ctx, version);
-    check(ctx.get(fixedBills, version) === undefined, "BILL_FIXED");
-    // CO-12: the part may be on order, and only its bill limits the material that leaves in each piece.
-    if (ctx.delegate !== undefined && ctx.require(designVersions, version).isUnused !== true)
-      ctx.countTrade();
-    storeBill(ctx, version, lines);
+    const before = ctx.get(bills, version);
+    if (before?.isUnapproved && equalBytes(encode(billLines, before.lines), encode(billLines, lines)))
+      ctx.put(bills, version, { ...before, isUnapproved: undefined });
+    else {
+      check(ctx.get(fixedBills, version) === undefined, "BILL_FIXED");
+      storeBill(ctx, version, lines);
+    }
+    // CO-20: only the bill limits the material that leaves in each piece.
+    if (before !== undefined) ctx.countTrade();
+    else if (lines.length > 0 && ctx.delegate !== undefined)
+      ctx.put(bills, version, { ...ctx.require(bills, version), isUnapproved: true });
     ctx.emit(billSet, { version, owner: ctx.acting });
   },
 });

@@ -2,6 +2,7 @@ import { DAY, type Id } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Named } from "../../../src/engine/registry.ts";
 import { accept, register, rotate } from "../../../src/modules/identity/equipment.ts";
+import { partLine } from "../../../src/records/bills.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { spreadQueues } from "../../../src/records/recalls.ts";
 import { digestOf } from "../../support/parties.ts";
@@ -24,6 +25,14 @@ const subject = (id: Id<"lot">) => ({ kind: "lot", id }) as const;
 const of = (lot: Id<"lot">, quantity = 10) => [{ lot, quantity }];
 const batchFrom = (lot: Id<"lot">) => it.make(it.declareBatchOp({}, lot));
 const ownBatchFrom = (lot: Id<"lot">) => it.make(it.declareBatchOp({ version: it.part() }, lot));
+function billOp(version: Id<"vers">, max = 5): Named {
+  const item = { kind: "class", class: it.lot(wrong).class, unit: it.lot(wrong).unit };
+  return {
+    kind: "part.setBill",
+    version,
+    lines: [{ item, min: 5, max, per: 1, isOptional: false, isInstalled: false }],
+  };
+}
 const hire = () => new Company(it.ledger, "Mia").hire("Max", "production", 1_000);
 
 function amendUnits(job: Id<"job">, changes: Partial<Named>) {
@@ -225,14 +234,48 @@ test("CO-12 attack: staff cannot put all the certified material into one piece o
   expect(declare({ quantity: 1, scrap: 1 })).toBe("ok");
 });
 
-test("CO-12 attack: staff cannot write the bill of a part that a customer can order", () => {
-  const [shared, mia] = [it.part(), hire()];
-  it.mustSend("Mia", { kind: "part.share", versions: [shared], with: it.ledger.id("Cy"), mayMake: false });
-  const item = { kind: "version", version: it.part(), substitutes: [] };
-  const lines = [{ item, min: 1, max: 9_999, per: 1, isOptional: false, isInstalled: false }];
-  const setBill = (version: Id<"vers">): Named => ({ kind: "part.setBill", version, lines });
-  expect(mia.code("Max", setBill(shared))).toBe("APPROVAL_NEEDED");
-  expect(mia.code("Max", setBill(it.part()))).toBe("ok");
+test("CO-20 attack: a bill that staff wrote lets them consume no certified material until it is approved", () => {
+  const [version, { lot }, mia] = [it.part(), it.certifiedLot(), hire()];
+  const bill = billOp(version, 9_999);
+  const declare = (id: Id<"lot">) => it.declareBatchOp({ version, quantity: 1, consumed: of(id, 100) });
+  const codes = [bill, declare(wrong), declare(lot), bill].map((op) => mia.code("Max", op));
+  expect(codes).toEqual(["ok", "ok", "APPROVAL_NEEDED", "APPROVAL_NEEDED"]);
+  expect([billOp(version), bill].map((op) => it.trySend("Mia", op))).toEqual(["BILL_FIXED", "ok"]);
+  expect(mia.code("Max", declare(lot))).toBe("ok");
+});
+
+test("CO-20 staff write first bills from the top level down, but need an approval to change one", () => {
+  const [top, child, mia] = [it.part(), it.part(), hire()];
+  const ops = [{ ...billOp(top), lines: [partLine(child, 1)] }, billOp(child), billOp(child, 9_999)];
+  expect(ops.map((op) => mia.code("Max", op))).toEqual(["ok", "ok", "APPROVAL_NEEDED"]);
+});
+
+test("CO-10 attack: an empty lot frees an own part's input only with a deviation", () => {
+  const version = it.part();
+  it.mustSend("Mia", billOp(version));
+  const batch = it.make(it.declareBatchOp({ version }, wrong));
+  it.split(right, 100);
+  it.mustSend("Mia", it.amendOp(batch, of(right), of(wrong)));
+  expect(it.batch(batch).hasDeviation).toBe(true);
+});
+
+test("CO-8 attack: an input cannot return ahead of a recall that is spreading to its batch", () => {
+  const other = it.imported();
+  const batch = it.make(it.declareBatchOp({ version: it.part(), consumed: [...of(wrong), ...of(other)] }));
+  it.recall("Sue", subject(it.lose(right, 100)));
+  it.spread();
+  const op = it.amendOp(batch, of(right), of(wrong));
+  expect(it.trySend("Mia", it.recallOp(subject(other)), op)).toBe("WRONG_STATUS");
+  expect(it.trySend("Mia", op)).toBe("ok");
+});
+
+test("CO-9 attack: a split makes neither a later purchase nor a batch's returned input old enough", () => {
+  const [late, batch] = [it.register(10), ownBatchFrom(wrong)];
+  const back = idIn(it.mustSend("Mia", it.amendOp(batch, [], of(wrong, 5))), "lot.restored", "lot", "into");
+  const codes = [it.pass(late, "Sue", "Mia"), back, right].map((lot) =>
+    it.trySend("Mia", it.amendOp(batch, of(it.split(lot, 5), 5), of(wrong, 5))),
+  );
+  expect(codes).toEqual(["WRONG_STATUS", "WRONG_STATUS", "ok"]);
 });
 
 test("CO-12 attack: production staff cannot mark inputs by failing their batch", () => {
@@ -243,11 +286,21 @@ test("CO-12 attack: production staff cannot mark inputs by failing their batch",
   expect(mia.code("Cy", it.sampleOp(batch, 2))).toBe("ok");
 });
 
-test("CO-13 attack: staff cannot merge away shelf life or recycled content", () => {
+test("CO-13 attack: staff cannot merge away shelf life or recycled content, or merge in an unconfirmed return", () => {
   const [plain, mia] = [it.lot(wrong), hire()];
-  for (const changes of [{ bestBefore: it.after(DAY) }, { recycledBps: 5_000 }]) {
+  for (const changes of [{ bestBefore: it.after(DAY) }, { recycledBps: 5_000 }, { wasOutside: true }]) {
     it.ledger.plant(lots, wrong, { ...plain, ...changes });
     expect(mia.code("Max", it.mergeOp(wrong, right))).toBe("APPROVAL_NEEDED");
   }
   it.ledger.plant(lots, wrong, plain);
+});
+
+test("CO-2 attack: material that a batch held during an audit returns without that certificate", () => {
+  const [reversed, amended] = [ownBatchFrom(wrong), ownBatchFrom(wrong)];
+  for (const lot of [wrong, right]) it.certify("Cert", subject(lot));
+  const exchange = it.amendOp(amended, of(right), of(wrong));
+  expect(hire().code("Max", exchange)).toBe("APPROVAL_NEEDED");
+  const ops = [it.reverseOp(reversed, 2, of(wrong)), exchange, it.reverseOp(amended, 2, of(right))];
+  const restored = ops.map((op) => idIn(it.mustSend("Mia", op), "lot.restored", "lot", "into"));
+  expect(restored.map((lot) => it.lot(lot).certificates.length)).toEqual([0, 0, 1]);
 });

@@ -1,7 +1,15 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 import type { Version } from "../../../src/records/designs.ts";
-import { type Batch, batchDetails, batches, type Lot, lots } from "../../../src/records/materials.ts";
+import {
+  type Batch,
+  batchDetails,
+  batches,
+  type Lot,
+  lots,
+  stockSurpluses,
+  surplusKeyOf,
+} from "../../../src/records/materials.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { RecallFixture } from "../recalls/recall-fixture.ts";
@@ -60,7 +68,8 @@ export class BatchFixture extends RecallFixture {
   }
 
   countOp(lot: Id<"lot">, quantity: number): Named {
-    return { kind: "lot.count", lot, reason: "Count", recorded: this.lot(lot).left, quantity };
+    const surpluses = this.view.get(stockSurpluses, surplusKeyOf(lot, this.lot(lot)))?.count;
+    return { kind: "lot.count", lot, reason: "Count", recorded: this.lot(lot).left, quantity, surpluses };
   }
 
   lose(lot: Id<"lot">, quantity: number, by = "Mia"): Id<"lot"> {

@@ -58,12 +58,26 @@ test("QU-2 CO-9 an amendment spreads the failures that have moved off the true l
   expect(it.decisionsOn(product)).toBe("undecided undecided");
 });
 
+test.each(["old", "new"])(
+  "QU-2 CO-9 an amendment that names the %s lot consumes the failed goods",
+  (name) => {
+    const [wrong, right] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
+    const product = it.make(it.declareBatchOp({}, wrong));
+    const failed = it.failed(it.lose(right, 1));
+    const added = [{ lot: name === "old" ? right : failed, quantity: 10 }];
+    it.mustSend("Mia", it.amendOp(product, added, [{ lot: wrong, quantity: 10 }]));
+    it.spread();
+    expect([it.lot(failed).left, it.decisionsOn(product)]).toEqual([89, "undecided"]);
+  },
+);
+
 test("QU-2 attack: a reservation keeps no goods out of a failure", () => {
   const lot = it.lose(it.giveLot("Mia", 101), 1);
   const job = it.running(it.stock(), { lot, reserve: 99 });
-  expect(it.trySend("Mia", it.failOp(lot))).toBe("LOT_RESERVED");
-  it.mustSend("Mia", { kind: "lot.quarantine", lot }, { kind: "job.abort", job });
   const failed = it.failed(lot);
+  it.expectInvariants();
+  expect(it.trySend("Mia", it.produceOp(job, 1))).toBe("WRONG_STATUS");
+  it.mustSend("Mia", { kind: "job.abort", job });
   expect([it.lot(failed).left, it.decisionsOn(failed)]).toEqual([100, "undecided"]);
 });
 

@@ -72,6 +72,22 @@ test("CO-15 less is a write-off, more first reverses it, and a stale count is re
   expect(it.lot(lot)).toMatchObject({ left: 70, lost: 0, moved: 30 });
 });
 
+test("CO-15 a surplus is added once, even if the other entry names another lot of the batch or is a restoration", () => {
+  const lot = it.imported({ quantity: 100 });
+  const other = it.split(lot, 50);
+  const pending = [lot, lot, other].map((id) => it.countOp(id, 55));
+  expect(pending.map((op) => it.trySend("Mia", op))).toEqual(["ok", "TERMS_CHANGED", "TERMS_CHANGED"]);
+  const count = it.countOp(it.lose(lot, 10), 50);
+  restore(lot, 10);
+  expect(it.trySend("Mia", count)).toBe("TERMS_CHANGED");
+});
+
+test("CO-16 attack: counting the lot that a failure emptied does not avoid the quarantine", () => {
+  const lot = it.imported();
+  it.failed(lot);
+  expect(it.lot(find(lot, 1_000)).status).toBe("QUARANTINED");
+});
+
 test("CO-15 attack: warehouse staff need an approval to count or to restore", () => {
   const [mia, lot] = [new Company(it.ledger, "Mia").hire("Max", "warehouse"), it.lose(it.imported(), 1)];
   for (const op of [it.countOp(lot, 0), it.restoreOp(lot, 1)])

@@ -3,6 +3,8 @@ import { expect, test } from "vitest";
 import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
 import { creditRecords, invoices, receivables } from "../../../src/records/finance.ts";
 import { balances } from "../../../src/records/payments.ts";
+import { reputations } from "../../../src/records/reputation.ts";
+import { readAll } from "../../invariants/reader.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn, plantRole } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
@@ -177,6 +179,27 @@ test("RT-8 attack: cycles of returns and deliveries stay within the limits of bo
   expect(cy.code("Ada", it.receiveOp(again))).toBe("ok");
   expect(cy.code("Ada", it.adjustOp(again, 30, { reopens: true }))).toBe("APPROVAL_NEEDED");
   expect(mia.code("Ben", it.receiveOp(it.adjustment(again, 30)))).toBe("APPROVAL_NEEDED");
+});
+
+test("RT-7 attack: cycles of paid deliveries and returns improve no credit record or reputation", () => {
+  const it = new ReturnFixture();
+  const { ledger } = it;
+  ledger.plant(creditRecords, ledger.id("Cy"), { defaults: 1, overdue: 0 });
+  const standing = () => [
+    ...readAll(ledger.store, creditRecords),
+    ...readAll(ledger.store, reputations),
+    freeOf(it, "Cy"),
+  ];
+  const before = standing();
+  const order = it.confirmed({ ...ON_TERMS, lines: [it.line(10, 10, 1)] });
+  for (let cycle = 0; cycle < 3; cycle++) {
+    const shipment = it.despatched(10, { order });
+    it.mustSend("Cy", it.receiveOp(shipment));
+    it.mustSend("Cy", { kind: "invoice.pay", invoice: it.invoiceOf(shipment).id, amount: 100 });
+    it.creditNote(it.adjustment(shipment, 10, { reopens: true }));
+  }
+  ledger.wait(90n * DAY);
+  expect(standing()).toEqual(before);
 });
 
 test("RT-3 attack: a returned over-delivery cannot be delivered and paid for again", () => {

@@ -28,7 +28,7 @@ when | who                    | action | result
 +1 s | Mia | job.amend job=declared batch=hinges reason=Forgotten added=[{lot=coil quantity=10}] returned=[] | ok; job.amended
 +1 s | Mia | lot.lose lot=pins quantity=30 | ok
 +1 s | Mia | lot.restore lot=pins reason=Mistake quantity=10 | ok; lot.restored quantity=10
-+1 s | Mia | lot.count lot=pins reason=Annual recorded=370 quantity=395 | ok; lot.found quantity=5
++1 s | Mia | lot.count lot=pins reason=Annual recorded=370 quantity=395 surpluses=1 | ok; lot.found quantity=5
 +1 s | Mia | part.share versions=[hinge] with=Max mayMake=yes | ok
 +1 s | Max | batch.declare version=hinge quantity=5 number=H-9 scrap=0 consumed=[] deviation=Unpinned | DEVIATION_REFUSED
 +1 s | Mia | part.approveDeviation version=hinge maker=Max quantity=5 until=due reason=Unpinned | ok; part.deviationApproved

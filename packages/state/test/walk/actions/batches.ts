@@ -15,6 +15,8 @@ import {
   PAGE_PIECES,
   type Pieces,
   pieceSeeds,
+  stockSurpluses,
+  surplusKeyOf,
 } from "../../../src/records/materials.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { type BatchOperation, ownMachine, registerMachine } from "./fabrication.ts";
@@ -214,7 +216,8 @@ function countStock(world: World): WalkAction | undefined {
   const quantity = Quantity.of(
     Math.min(Quantity.max, world.pick([Math.floor(left / 2), left + 1, left + lost + 1])),
   );
-  const terms = { number: undefined, licence: undefined, maxPerUnit: undefined };
+  const surpluses = world.chance(0.9) ? world.find(stockSurpluses, surplusKeyOf(...found))?.count : undefined;
+  const terms = { number: undefined, licence: undefined, maxPerUnit: undefined, surpluses };
   return world.by(owner, { kind: "lot.count", lot, reason: "Count", recorded: left, quantity, ...terms });
 }
 

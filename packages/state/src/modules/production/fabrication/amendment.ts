@@ -16,13 +16,16 @@ import { acct } from "../../../records/identity.ts";
 import {
   batchDetails,
   batchReversals,
+  type Lot,
   type LotQuantity,
   lotAcquisitions,
   lotId,
   lots,
+  recoveredFrom,
 } from "../../../records/materials.ts";
 import { deliveredLots } from "../../../records/partners.ts";
-import { failedSplits, jobPeriods } from "../../../records/recalls.ts";
+import { failedSplits, jobPeriods, recallBacklog } from "../../../records/recalls.ts";
+import { SINGLETON_KEY } from "../../../store/keyspace.ts";
 import { readersOf } from "../../../store/visibility.ts";
 import { requireFitForEscrow } from "../../bills/strict-output.ts";
 import { changeJob, emitJobEvent, isJobOpen } from "../../job-lifecycle/transitions.ts";
@@ -55,6 +58,9 @@ import { addInput, correctionOf, inputOf, type JobOutput, takeInput } from "./jo
 import { checkAmendedMass, requireLotsInBill } from "./mass-balance.ts";
 import { isClaimedInput } from "./reversal.ts";
 
+/** CO-9: the splits that can lie between an added lot and the lot that the maker held. */
+const LATER_SPLITS_MAX = 32;
+
 const outputFields = { job: jobId, batch: optional(lotId) } as const;
 const jobAmended = event(
   "job.amended",
@@ -76,19 +82,46 @@ function requireAmendable(ctx: Context, { job: id, batch }: JobOutput): Nanos {
   return ctx.require(lots, batch).registeredAt;
 }
 
-/** CO-9: consumes as much of the stated quantity as is left. */
-function consumeTrueLot(ctx: Context, output: JobOutput, stated: LotQuantity, madeAt: Nanos): LotQuantity {
+/** CO-9: a later split counts as its parent, unless the goods came from outside or out of a product. */
+function wasHeldBefore(ctx: Context, id: Id<"lot">, time: Nanos, splits = 0): boolean {
+  const [lot, acquiredAt] = [ctx.get(lots, id), ctx.get(lotAcquisitions, id)];
+  if (lot === undefined || !isSameId(lot.owner, ctx.acting)) return false;
+  if (acquiredAt !== undefined) return acquiredAt < time;
+  if (lot.registeredAt < time) return true;
+  const [parent, ...others] = lot.parents;
+  if (parent === undefined || others.length > 0 || splits === LATER_SPLITS_MAX) return false;
+  // An input that returned with its product's marks could otherwise be exchanged for one without them.
+  if (ctx.get(recoveredFrom, id) !== undefined || isDelivered(ctx, parent)) return false;
+  return wasHeldBefore(ctx, parent, time, splits + 1);
+}
+
+function isDelivered(ctx: Context, lot: Id<"lot">): boolean {
+  return ctx.get(deliveredLots, { company: ctx.acting, lot }) !== undefined;
+}
+
+function isAtHand(ctx: Context, { owner, status }: Lot): boolean {
+  return isSameId(owner, ctx.acting) && !["OFFERED", "IN_TRANSIT", "WITHDRAWN"].includes(status);
+}
+
+/** QU-2: the lot that has this lot's goods after its incoming failures. `failedSplitsOf` has bounded their number. */
+function currentLotOf(ctx: Context, lot: Id<"lot">): Id<"lot"> {
+  const failed = ctx.get(failedSplits, { owner: ctx.acting, lot });
+  const record = failed && ctx.get(lots, failed);
+  return failed && record && isAtHand(ctx, record) ? currentLotOf(ctx, failed) : lot;
+}
+
+function requireTrueLot(ctx: Context, stated: LotQuantity, madeAt: Nanos): void {
   const id = stated.lot;
   const lot = requireOwnLot(ctx, id);
-  check((ctx.get(lotAcquisitions, id) ?? lot.registeredAt) < madeAt, "WRONG_STATUS", {
+  check(wasHeldBefore(ctx, id, madeAt), "WRONG_STATUS", {
     lot: id,
     reason: "you did not hold the lot before the output",
   });
-  check(!["OFFERED", "IN_TRANSIT", "WITHDRAWN"].includes(lot.status), "WRONG_STATUS", {
+  check(isAtHand(ctx, lot), "WRONG_STATUS", {
     lot: id,
     status: lot.status,
   });
-  check(ctx.get(deliveredLots, { company: lot.owner, lot: id }) === undefined, "WRONG_STATUS", {
+  check(!isDelivered(ctx, id), "WRONG_STATUS", {
     lot: id,
     reason: "the lot was delivered outside, so name its source",
   });
@@ -96,6 +129,12 @@ function consumeTrueLot(ctx: Context, output: JobOutput, stated: LotQuantity, ma
     max: lot.registered,
     quantity: stated.quantity,
   });
+}
+
+/** CO-9: consumes as much of the stated quantity as is left. */
+function consumeTrueLot(ctx: Context, output: JobOutput, stated: LotQuantity): LotQuantity {
+  const id = currentLotOf(ctx, stated.lot);
+  const lot = ctx.require(lots, id);
   const quantity = Quantity.of(Math.min(stated.quantity, lot.left));
   const positions =
     quantity > 0 ? removeFromLot(ctx, id, lot, { ...stated, quantity }, "consumed") : undefined;
@@ -118,16 +157,16 @@ function failedSplitsOf(ctx: Context, added: LotQuantities): LotQuantities {
   return [...found.values()].slice(added.length).map((lot) => ({ lot, quantity: ZERO }));
 }
 
-function linkTrueLots(ctx: Context, job: Id<"job">, consumed: LotQuantities): void {
+function linkTrueLots(ctx: Context, job: Id<"job">, trueLots: LotQuantities, consumed: LotQuantities): void {
   // A lot could be waiting for this job's marks, and the two would then wait for each other.
-  for (const { lot } of consumed)
+  for (const { lot } of trueLots)
     check(!countsOf(ctx, { kind: "lot", id: lot }).isPending, "WRONG_STATUS", {
       lot,
       reason: "the lot's marks are still arriving, so try again",
     });
   const [listed, correction] = [ctx.require(jobs, job).lots, correctionOf(ctx, job)];
   const ids = listed.map((it) => it.lot);
-  const unlisted = consumed.filter((it) => !includesId(ids, it.lot));
+  const unlisted = trueLots.filter((it) => !includesId(ids, it.lot));
   const unlinked = unlisted.map((it) => it.lot).filter((it) => !includesId(correction.linked, it));
   const linked = [...correction.linked, ...unlinked];
   check(new Set([...ids, ...linked].map(bytesToKey)).size <= JOB_LOTS_MAX, "LIST_FULL", {
@@ -135,7 +174,10 @@ function linkTrueLots(ctx: Context, job: Id<"job">, consumed: LotQuantities): vo
   });
   ctx.put(jobCorrections, job, { ...correction, linked });
   // Passports show the job's lots, and an empty lot must not give its certificates to a second product.
-  const shown = unlisted.filter((it) => it.quantity > 0).map(({ lot }) => ({ lot, reserved: ZERO }));
+  const used = new Set(consumed.filter((it) => it.quantity > 0).map((it) => bytesToKey(it.lot)));
+  const shown = unlisted
+    .filter((it) => used.has(bytesToKey(it.lot)))
+    .map(({ lot }) => ({ lot, reserved: ZERO }));
   changeJob(ctx, job, { lots: [...listed, ...shown] });
   for (const id of unlinked) linkInput(ctx, { kind: "lot", id }, { kind: "job", id: job });
 }
@@ -198,8 +240,8 @@ function areOnlyTrueLotsMarked(ctx: Context, product: Id<"lot">, trueLots: LotQu
 /** CO-12: an exchange with such a lot could spoil good stock or products for ever, or end a quarantine. */
 function isImpaired(ctx: Context, id: Id<"lot">): boolean {
   const lot = ctx.require(lots, id);
-  const isMarked = countsOf(ctx, { kind: "lot", id }).open > 0;
-  return isMarked || lot.status === "QUARANTINED" || lot.findings.length > 0 || isExpired(ctx, lot);
+  const isSuspect = lot.status === "QUARANTINED" || lot.wasOutside === true;
+  return hasMarks(ctx, id) || isSuspect || lot.findings.length > 0 || isExpired(ctx, lot);
 }
 
 export const amendJob = operation({
@@ -221,13 +263,15 @@ export const amendJob = operation({
     requireDistinct(changes.map((it) => bytesToKey(it.lot)));
     emitJobEvent(ctx, jobAmended, { ...output, maker: ctx.acting, by: authorOf(ctx), reason });
 
+    for (const it of added) requireTrueLot(ctx, it, madeAt);
+    const wasSpreading = ctx.get(recallBacklog, SINGLETON_KEY) !== undefined;
     const before = inputsOf(ctx, output);
-    const failed = failedSplitsOf(ctx, added);
-    const trueLots = [...added, ...failed];
+    const trueLots = [...added, ...failedSplitsOf(ctx, added)];
     // Consuming all of a lot ends its quarantine, so this comes first.
     const addsImpaired = trueLots.some((it) => isImpaired(ctx, it.lot));
-    const consumed = added.map((it) => consumeTrueLot(ctx, output, it, madeAt));
-    linkTrueLots(ctx, job, [...consumed, ...failed]);
+    const consumed = added.map((it) => consumeTrueLot(ctx, output, it));
+    requireDistinct([...consumed, ...returned].map((it) => bytesToKey(it.lot)));
+    linkTrueLots(ctx, job, trueLots, consumed);
     const taken = returned.map((it) => takeInput(ctx, output, it));
     const unmatched = surplusOf(ctx, taken, consumed);
     for (const { lot } of unmatched)
@@ -240,11 +284,15 @@ export const amendJob = operation({
     const bounds = boundsOf(ctx, output);
     // DV-4: the deviation also applies to the units that a machine signed, which the bounds leave out.
     const deviation = { ...output, quantity: batch === undefined ? record.made : bounds.min, reason };
-    // An empty lot can explain a product that may deviate, but must not make any other from nothing.
+    // CO-8: only in a product that may deviate can an empty lot explain why an input was not used.
     const excess = strictReason(ctx, deviation) === undefined ? surplusOf(ctx, taken, added) : unmatched;
     const product = batch && (ctx.get(batchReversals, batch)?.wholeLot ?? batch);
     const inheriting =
       product !== undefined && areOnlyTrueLotsMarked(ctx, product, trueLots) ? excess : unmatched;
+    // A notice could be on its way to the product, and would miss the inputs that get no link from it.
+    check(!wasSpreading || unmatched.every((it) => inheriting.includes(it)), "WRONG_STATUS", {
+      reason: "marks are still spreading, so try again",
+    });
     for (const it of taken) {
       const restored = restoreToStock(ctx, it, "consumed", job);
       // CO-2: without a replacement, this is the same as a reversal of zero.
@@ -253,13 +301,16 @@ export const amendJob = operation({
 
     if (record.order !== undefined)
       for (const it of added) requireFitForEscrow(ctx, { kind: "lot", id: it.lot });
-    const isExchange = excess.length === 0 && surplusOf(ctx, added, taken).length === 0;
+    const isExchange = unmatched.length === 0 && surplusOf(ctx, added, taken).length === 0;
     if (!isExchange)
       checkBillOrDeviate(ctx, deviation, () => {
         requireLotsInBill(ctx, record, added);
         checkAmendedMass(ctx, record, { before, after: inputsOf(ctx, output) }, bounds);
       });
     const hasImpaired = addsImpaired || taken.some((it) => isImpaired(ctx, it.lot));
-    if (!isExchange || unmatched.length > 0 || hasImpaired) ctx.countTrade();
+    const losesCertificate = taken.some(({ lot, certificates: kept = [] }) =>
+      ctx.require(lots, lot).certificates.some((it) => !includesId(kept, it)),
+    );
+    if (!isExchange || hasImpaired || losesCertificate) ctx.countTrade();
   },
 });

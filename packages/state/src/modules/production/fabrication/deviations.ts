@@ -73,7 +73,10 @@ function flagUnits(ctx: Context, job: Id<"job">): void {
 }
 
 /** DV-2, DV-3: why the output must follow its bill. Undefined if it may deviate. */
-export function strictReason(ctx: Context, { job, batch, quantity }: Deviation): string | undefined {
+export function strictReason(
+  ctx: Context,
+  { job, batch, quantity }: Omit<Deviation, "reason">,
+): string | undefined {
   const { version, maker, order, licence } = ctx.require(jobs, job);
   if (order !== undefined) return "the job is for an escrow order";
   if (licence !== undefined || ctx.require(designVersions, version).part === undefined)

@@ -2,13 +2,14 @@
 import { bytesToKey, type Id, Quantity } from "@touchmark/core";
 import type { Context } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
+import { bills } from "../../../records/bills.ts";
 import { jobCorrections, jobInputs, jobs, type LotQuantities } from "../../../records/fabrication.ts";
-import { batchInputs, type Lot, type LotQuantity, lots, type Portion } from "../../../records/materials.ts";
-import { hasMoreMarks } from "../../lot-lifecycle/corrections.ts";
+import { batchInputs, type Lot, type LotQuantity, lots } from "../../../records/materials.ts";
+import { hasMoreMarks, type RemovedGoods } from "../../lot-lifecycle/corrections.ts";
 import { requireFewRanges, takePositions } from "../../lot-lifecycle/pieces.ts";
 import { subtractPositions, unitePositions } from "../../lot-lifecycle/positions.ts";
 import { addQuantities, ZERO } from "../../lot-lifecycle/stock.ts";
-import { hasBatch } from "./deviations.ts";
+import { hasBatch, strictReason } from "./deviations.ts";
 import { lotLines } from "./mass-balance.ts";
 import { isClaimedInput, isOwnPart } from "./reversal.ts";
 
@@ -18,7 +19,7 @@ export interface JobOutput {
   readonly batch?: Id<"lot"> | undefined;
 }
 
-export function inputOf(ctx: Context, { job, batch }: JobOutput, lot: Id<"lot">): Portion {
+export function inputOf(ctx: Context, { job, batch }: JobOutput, lot: Id<"lot">): Omit<RemovedGoods, "lot"> {
   return (
     (batch ? ctx.get(batchInputs, { batch, lot }) : ctx.get(jobInputs, { job, lot })) ?? { quantity: ZERO }
   );
@@ -31,7 +32,7 @@ export function correctionOf(ctx: Context, job: Id<"job">) {
 function putInput(
   ctx: Context,
   { job, batch }: JobOutput,
-  { lot, ...portion }: LotQuantity,
+  { lot, ...portion }: RemovedGoods,
   returned = ZERO,
 ): void {
   if (batch === undefined) {
@@ -43,8 +44,10 @@ function putInput(
 
 export function addInput(ctx: Context, output: JobOutput, { lot, quantity, positions }: LotQuantity): void {
   const earlier = inputOf(ctx, output, lot);
+  const { certificates = [] } = earlier.quantity > 0 ? earlier : ctx.require(lots, lot);
   putInput(ctx, output, {
     lot,
+    certificates: certificates.length > 0 ? certificates : undefined,
     quantity: addQuantities(earlier.quantity, quantity),
     positions: positions && requireFewRanges(unitePositions(earlier.positions ?? [], positions)),
   });
@@ -54,12 +57,18 @@ export function takeInput(
   ctx: Context,
   output: JobOutput,
   { lot, quantity, positions }: LotQuantity,
-): LotQuantity {
+): RemovedGoods {
   const input = inputOf(ctx, output, lot);
   check(quantity <= input.quantity, "QUANTITY_EXCEEDED", { max: input.quantity, quantity });
   const { taken, left } = takePositions(input.positions, quantity, positions);
-  putInput(ctx, output, { lot, quantity: Quantity.of(input.quantity - quantity), positions: left }, quantity);
-  return { lot, quantity, positions: taken };
+  const { certificates } = input;
+  putInput(
+    ctx,
+    output,
+    { lot, certificates, quantity: Quantity.of(input.quantity - quantity), positions: left },
+    quantity,
+  );
+  return { lot, quantity, positions: taken, certificates };
 }
 
 type Returnable = readonly { readonly lot: Id<"lot">; readonly before: Lot }[];
@@ -72,7 +81,17 @@ export function readReturnable(ctx: Context, consumed: LotQuantities): Returnabl
   return ids.map((lot) => ({ lot, before: ctx.require(lots, lot) }));
 }
 
+/** CO-20: claimed inputs, and those of output that cannot deviate, do not return once the output has left. */
+function countUnapprovedBill(ctx: Context, output: JobOutput, inputs: Returnable): void {
+  if (ctx.delegate === undefined || inputs.length === 0) return;
+  const { version } = ctx.require(jobs, output.job);
+  if (!isOwnPart(ctx, version) || ctx.get(bills, version)?.isUnapproved !== true) return;
+  const isStrict = strictReason(ctx, { ...output, quantity: 0 }) !== undefined;
+  if (isStrict || inputs.some((it) => isClaimedInput(ctx, it.lot))) ctx.countTrade();
+}
+
 function recordInputs(ctx: Context, output: JobOutput, inputs: Returnable): void {
+  countUnapprovedBill(ctx, output, inputs);
   for (const { lot, before } of inputs) {
     const { left, positions: rest = [] } = ctx.require(lots, lot);
     const positions = before.positions && subtractPositions(before.positions, rest);

@@ -24,8 +24,10 @@ import { requireAccredited } from "../../identity/guards.ts";
 import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";
 import {
   lotQuarantined,
+  lotReleased,
   offerLapsed,
   quarantineLot,
+  releaseLot,
   requireOwnLot,
   SPLIT_EVENTS,
   splitOff,
@@ -102,10 +104,8 @@ function failLot(ctx: Context, id: Id<"lot">, { left, registered, reserved, batc
   if (lost !== undefined) ctx.put(writeOffs, key, { ...lost, wasQuarantined: true });
   // Goods that have left the lot could get its marks through their labels or a correction.
   const isShared = left < registered || isSameId(batch, id);
-  // Reserved goods cannot move, and would have no mark once their job released them.
-  check(!isShared || reserved === 0, "LOT_RESERVED", {
-    reason: "quarantine the lot now, and inspect it after its jobs end",
-  });
+  // Reserved goods move too, or they would have no mark once their job released them.
+  if (isShared) releaseLot(ctx, { lot: id, quantity: reserved });
   const lot = isShared ? splitOff(ctx, id, { quantity: left }) : id;
   if (isShared) ctx.put(failedSplits, key, lot);
   return {
@@ -151,9 +151,9 @@ export const inspectLot = operation({
   who: "The owner",
   rights: { ...QUALITY_STAFF, essential: "basic" },
   description:
-    "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold and your jobs that used the lot. The goods move to a new lot if others have left this one, or if it is a batch's first lot. A pass resolves the failures in `reworked`.",
-  codes: ["RECALL_LIMIT", "LOT_RESERVED"],
-  events: [lotInspected, lotQuarantined, ...SPLIT_EVENTS, offerLapsed],
+    "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold and your jobs that used the lot. The goods move to a new lot if others have left this one, or if it is a batch's first lot. Jobs then lose their reservations of it. A pass resolves the failures in `reworked`.",
+  codes: ["RECALL_LIMIT"],
+  events: [lotInspected, lotQuarantined, lotReleased, ...SPLIT_EVENTS, offerLapsed],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, verdict, reworked, digest }) {
     const held = requireHeldLot(ctx, id);

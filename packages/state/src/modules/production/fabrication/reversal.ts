@@ -135,9 +135,9 @@ function returnInput(ctx: Context, batch: Id<"lot">, wanted: LotQuantity, shareO
     ctx.put(
       batchInputs,
       { batch, lot },
-      { quantity: Quantity.of(input.quantity - quantity), positions: left },
+      { ...input, quantity: Quantity.of(input.quantity - quantity), positions: left },
     );
-  return restoreToStock(ctx, { lot, quantity, positions: taken }, "consumed");
+  return restoreToStock(ctx, { ...input, lot, quantity, positions: taken }, "consumed");
 }
 
 function returnsEachShare(consumed: LotQuantities, returned: LotQuantities, shareOf: Share): boolean {

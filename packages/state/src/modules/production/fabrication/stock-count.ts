@@ -1,8 +1,18 @@
 /** CO-14 to CO-16: makes a lot's quantity match the shelf. */
-import { Amount, type Id, idSchema, optional, Quantity, type TupleOf, ZERO_DIGEST } from "@touchmark/core";
+import {
+  Amount,
+  type Id,
+  idSchema,
+  optional,
+  Quantity,
+  type TupleOf,
+  trailing,
+  ZERO_DIGEST,
+} from "@touchmark/core";
 import { type Context, event, operation } from "../../../engine/module.ts";
 import { check } from "../../../engine/refusal.ts";
 import { designVersions, partMappings } from "../../../records/designs.ts";
+import { countSchema } from "../../../records/fields.ts";
 import { acct } from "../../../records/identity.ts";
 import {
   batches,
@@ -12,9 +22,13 @@ import {
   lotId,
   lots,
   portionFields,
+  SURPLUS_LOTS_MAX,
+  stockSurpluses,
+  surplusKeyOf,
   writeOffs,
 } from "../../../records/materials.ts";
 import { deliveredLots } from "../../../records/partners.ts";
+import { failedSplits } from "../../../records/recalls.ts";
 import { named } from "../../../store/visibility.ts";
 import { inheritDeviation } from "../../bills/strict-output.ts";
 import {
@@ -61,6 +75,13 @@ const rights = {
   essential: false,
 } as const;
 
+/** CO-15: a surplus forms a new lot, so the source's quantity does not show that it was recorded. */
+function recordSurplus(ctx: Context, source: Id<"lot">, into: Id<"lot">): void {
+  const key = surplusKeyOf(source, ctx.require(lots, source));
+  const { count = 0, lots: earlier = [] } = ctx.get(stockSurpluses, key) ?? {};
+  ctx.put(stockSurpluses, key, { count: count + 1, lots: [...earlier, into].slice(-SURPLUS_LOTS_MAX) });
+}
+
 export const restoreLot = operation({
   name: "lot.restore",
   number: 3500,
@@ -76,7 +97,7 @@ export const restoreLot = operation({
   run(ctx, { lot, reason, ...portion }) {
     const { owner } = requireOwnLot(ctx, lot);
     ctx.emit(writeOffReversed, { lot, owner, quantity: portion.quantity, by: authorOf(ctx), reason });
-    reverseWriteOff(ctx, lot, portion);
+    recordSurplus(ctx, lot, reverseWriteOff(ctx, lot, portion));
   },
 });
 
@@ -127,16 +148,17 @@ export const countLot = operation({
     recorded: Quantity.schema,
     quantity: Quantity.schema,
     ...foundFields,
+    surpluses: trailing(countSchema),
   },
   who: "The owner",
   rights,
   isDisposal: true,
   description:
-    "Record that a lot has `quantity` on the shelf. `recorded` must be what it has left on the ledger. Less is a write-off. More first reverses your write-offs. The rest is a new lot of found stock, with the lot's marks but no certificate, pass, programme or serial numbers. Found stock of a part or design is an import with the batch number `number`.",
+    "Record that a lot has `quantity` on the shelf. `recorded` must be what it has left on the ledger. Less is a write-off. For more, `surpluses` must be the count in `stockSurpluses`, if any. More first reverses your write-offs. The rest is a new lot of found stock, with the lot's marks but no certificate, pass, programme or serial numbers. Found stock of a part or design is an import with the batch number `number`.",
   codes: IMPORT_CODES.filter((it) => it !== "QUANTITY_ZERO"),
   events: [lotCounted, lotLost, lotRestored, lotFound, lotRegistered, offerLapsed, ...IMPORT_EVENTS],
   objects: (fields) => [fields.lot],
-  run(ctx, { lot: id, reason, recorded, quantity, ...terms }) {
+  run(ctx, { lot: id, reason, recorded, quantity, surpluses = 0, ...terms }) {
     const lot = requireOwnLot(ctx, id);
     const [key, { status }] = [{ owner: lot.owner, lot: id }, lot];
     check(["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"].includes(status), "WRONG_STATUS", { status });
@@ -149,19 +171,26 @@ export const countLot = operation({
     ctx.emit(lotCounted, { ...key, quantity, recorded, by: authorOf(ctx), reason });
     if (quantity < recorded) return writeOff(ctx, id, { quantity: Quantity.of(recorded - quantity) });
 
+    const { count = 0 } = ctx.get(stockSurpluses, surplusKeyOf(id, lot)) ?? {};
+    check(quantity === recorded || surpluses === count, "TERMS_CHANGED", {
+      reason: "stock was restored or found since the count",
+    });
     const lost = ctx.get(writeOffs, key);
     const restored = Quantity.of(Math.min(quantity - recorded, lost?.quantity ?? 0));
-    if (restored > 0) reverseWriteOff(ctx, id, { quantity: restored });
+    if (restored > 0) recordSurplus(ctx, id, reverseWriteOff(ctx, id, { quantity: restored }));
     const found = Quantity.of(quantity - recorded - restored);
     if (found === 0) return;
     const into = addFoundLot(ctx, lot, found, terms);
     ctx.put(lots, into, { ...ctx.require(lots, into), findings: lot.findings, wasOutside: lot.wasOutside });
     inheritDeviation(ctx, id, into);
     ctx.put(foundStock, into, { finder: lot.owner, counted: id });
+    recordSurplus(ctx, id, into);
     ctx.emit(lotFound, { ...key, into, quantity: found });
     linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: into });
     inheritIncomingFailure(ctx, id, into);
-    const hasFailed = lot.batch !== undefined && ctx.require(batches, lot.batch).verdict === "FAIL";
+    const hasFailed =
+      ctx.get(failedSplits, key) !== undefined ||
+      (lot.batch !== undefined && ctx.require(batches, lot.batch).verdict === "FAIL");
     if (status === "QUARANTINED" || lost?.wasQuarantined === true || hasFailed) quarantineLot(ctx, into);
   },
 });

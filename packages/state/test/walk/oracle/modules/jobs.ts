@@ -322,6 +322,7 @@ export function endJob(ctx: OracleContext, id: string): void {
   for (const [name, quantity] of job.lots) {
     const lot = model.lots.get(name);
     if (lot === undefined || quantity === 0n) continue;
+    if (model.series.failedSplits.has(`${lot.owner} ${name}`)) continue;
     model.lots.set(name, { ...lot, reserved: lot.reserved - quantity });
     ctx.emit("lot.released", { lot: name, owner: lot.owner, quantity });
   }

@@ -126,7 +126,11 @@ export function produce(
     const after = ctx.model.lots.get(lot);
     if (before === undefined || after === undefined) continue;
     const positions = dividePieces(ctx, before.positions, after.left, after.positions).rest;
-    ctx.model.series.inputs.set(`${batch} ${lot}`, { quantity: before.left - after.left, positions });
+    ctx.model.series.inputs.set(`${batch} ${lot}`, {
+      quantity: before.left - after.left,
+      positions,
+      certificates: before.certificates,
+    });
   }
 }
 

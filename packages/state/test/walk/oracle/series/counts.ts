@@ -17,6 +17,16 @@ import type { OpOf } from "../modules/payments.ts";
 import { importRows, putInQuarantine } from "./batches.ts";
 import { dividePieces } from "./pieces.ts";
 
+function surplusKey({ model }: OracleContext, id: string): string {
+  const { owner, batch = id } = lotOf(model, id);
+  return `${owner} ${batch}`;
+}
+
+function countSurplus(ctx: OracleContext, id: string): void {
+  const [{ surpluses }, key] = [ctx.model.series, surplusKey(ctx, id)];
+  surpluses.set(key, (surpluses.get(key) ?? 0) + 1);
+}
+
 function restore(ctx: OracleContext, id: string, quantity: bigint, named?: Positions): void {
   const { model, acting: owner = "" } = ctx;
   const [source, key] = [lotOf(model, id), `${owner} ${id}`];
@@ -37,6 +47,7 @@ function restore(ctx: OracleContext, id: string, quantity: bigint, named?: Posit
     certificates,
   });
   if (lost.wasQuarantined || source.status === "QUARANTINED") setStatus(model, into, "QUARANTINED");
+  countSurplus(ctx, id);
   ctx.emit("lot.restored", { lot: id, owner, into, quantity, positions, wasLost: true });
 }
 
@@ -98,11 +109,16 @@ export function countLot(ctx: OracleContext, op: OpOf<"lot.count">): void {
   const surplus = BigInt(op.quantity) - lot.left;
   const { quantity: lost = 0n, wasQuarantined = false } =
     model.series.writeOffs.get(`${lot.owner} ${id}`) ?? {};
+  const known = model.series.surpluses.get(surplusKey(ctx, id)) ?? 0;
+  ctx.check(surplus <= 0n || (op.surpluses ?? 0) === known, "TERMS_CHANGED");
   if (surplus < 0n) writeOff(ctx, id, -surplus);
   if (surplus > 0n && lost > 0n) restore(ctx, id, surplus < lost ? surplus : lost);
   if (surplus <= lost) return;
   const into = addFound(ctx, op, lot, surplus - lost);
   model.lots.set(into, { ...lotOf(model, into), findings: lot.findings, wasOutside: lot.wasOutside });
+  countSurplus(ctx, id);
   ctx.emit("lot.found", { lot: id, owner: lot.owner, into, quantity: surplus - lost });
-  if (wasQuarantined || lot.status === "QUARANTINED" || hasFailed(model, id)) putInQuarantine(ctx, into);
+  const hasMoved = model.series.failedSplits.has(`${lot.owner} ${id}`);
+  if (hasMoved || wasQuarantined || lot.status === "QUARANTINED" || hasFailed(model, id))
+    putInQuarantine(ctx, into);
 }

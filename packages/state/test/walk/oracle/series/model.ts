@@ -18,10 +18,13 @@ interface ModelBatch {
   readonly seed: Uint8Array | undefined;
 }
 
-interface ModelWriteOff {
+interface RemovedGoods {
   readonly quantity: bigint;
   readonly positions: Positions | undefined;
   readonly certificates: readonly string[];
+}
+
+interface ModelWriteOff extends RemovedGoods {
   readonly wasQuarantined: boolean;
 }
 
@@ -92,11 +95,15 @@ export class SeriesModel {
   imports = new Map<string, string>();
   batches = new Map<string, ModelBatch>();
   /** What can still return, keyed by batch and lot. */
-  inputs = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
+  inputs = new Map<string, RemovedGoods>();
   /** What outside customers have, keyed by sender and lot. */
   outside = new Map<string, { readonly quantity: bigint; readonly positions: Positions | undefined }>();
   /** Keyed by company and lot. */
   writeOffs = new Map<string, ModelWriteOff>();
+  /** The lot to which a failure moved the goods, keyed by company and lot. */
+  failedSplits = new Map<string, string>();
+  /** The number of restored and found lots, keyed by company and batch or lot. */
+  surpluses = new Map<string, number>();
   /** The pieces with which each serialised lot was created. */
   initialPieces = new Map<string, Positions>();
   /** The piece from which each unit was converted. */
@@ -116,6 +123,8 @@ export class SeriesModel {
     copy.imports = new Map(this.imports);
     copy.inputs = new Map(this.inputs);
     copy.writeOffs = new Map(this.writeOffs);
+    copy.failedSplits = new Map(this.failedSplits);
+    copy.surpluses = new Map(this.surpluses);
     copy.batches = new Map(this.batches);
     copy.initialPieces = new Map(this.initialPieces);
     copy.unitPieces = new Map(this.unitPieces);

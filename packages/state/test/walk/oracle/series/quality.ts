@@ -1,7 +1,7 @@
 /** QU-1 to QU-3: what inspections and decisions do to stock. The invariants check their marks. */
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
-import { dropExpiredOffer, readOwnLot, splitOff } from "../modules/lots.ts";
+import { dropExpiredOffer, lotOf, readOwnLot, splitOff } from "../modules/lots.ts";
 import type { OpOf } from "../modules/payments.ts";
 import { putInQuarantine } from "./batches.ts";
 
@@ -23,8 +23,9 @@ export function inspectLot(ctx: OracleContext, op: OpOf<"lot.inspect">): void {
   const lost = writeOffs.get(key);
   if (lost !== undefined) writeOffs.set(key, { ...lost, wasQuarantined: true });
   if (lot.batch === id || lot.left !== lot.registered) {
-    ctx.check(lot.reserved === 0n, "LOT_RESERVED");
-    splitOff(ctx, id, lot.left);
+    if (lot.reserved > 0n) ctx.emit("lot.released", { lot: id, owner: lot.owner, quantity: lot.reserved });
+    ctx.model.lots.set(id, { ...lotOf(ctx.model, id), reserved: 0n });
+    ctx.model.series.failedSplits.set(key, splitOff(ctx, id, lot.left));
   }
   ctx.newId("rcll");
 }

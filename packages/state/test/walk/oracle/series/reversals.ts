@@ -37,9 +37,20 @@ function restore(
   if (isLicensed || source.programme !== undefined || source.certificates.length > 0)
     ctx.check(quantity * remaining <= input.quantity * reversed, "QUANTITY_EXCEEDED");
   const { taken: positions, rest } = dividePieces(ctx, input.positions, quantity, wanted.positions);
-  model.series.inputs.set(`${batch} ${id}`, { quantity: input.quantity - quantity, positions: rest });
+  model.series.inputs.set(`${batch} ${id}`, {
+    ...input,
+    quantity: input.quantity - quantity,
+    positions: rest,
+  });
   model.lots.set(id, { ...source, consumed: source.consumed - quantity, moved: source.moved + quantity });
-  const into = addLot(ctx, quantity, { ...provenanceOf(source), owner, parents: [id], positions });
+  const certificates = source.certificates.filter((it) => input.certificates.includes(it));
+  const into = addLot(ctx, quantity, {
+    ...provenanceOf(source),
+    owner,
+    parents: [id],
+    positions,
+    certificates,
+  });
   if (source.status === "QUARANTINED" && source.owner === owner) setStatus(model, into, "QUARANTINED");
   ctx.emit("lot.restored", { lot: id, owner, into, job, quantity, positions });
 }
@@ -72,25 +83,39 @@ export function reverse(ctx: OracleContext, op: OpOf<"batch.reverse">): void {
   if (latest?.[0] === id) releaseName(ctx, batch.name);
 }
 
+function afterFailures({ model, acting }: OracleContext, named: string): string {
+  let id = named;
+  // The map has the failures in their order.
+  for (const [key, failed] of model.series.failedSplits) {
+    const { owner, status } = lotOf(model, failed);
+    if (key === `${acting} ${id}` && owner === acting && status !== "OFFERED") id = failed;
+  }
+  return id;
+}
+
 export function amend(ctx: OracleContext, op: OpOf<"job.amend">): void {
   const { inputs } = ctx.model.series;
   const [job, output, changes] = [show(op.job), show(op.batch ?? op.job), [...op.added, ...op.returned]];
   ctx.check(changes.length > 0 && changes.every((it) => it.quantity > 0), "QUANTITY_ZERO");
   ctx.check(new Set(changes.map((it) => show(it.lot))).size === changes.length, "DUPLICATE");
+  const seen = new Set(op.returned.map((it) => show(it.lot)));
   for (const it of op.added) {
     const view = readOwnLot(ctx, show(it.lot));
     if (view === undefined) return;
     dropExpiredOffer(ctx, view);
-    const { left, reserved, registered, owner } = view.lot;
+    const [{ registered, owner }, id] = [view.lot, afterFailures(ctx, view.id)];
+    const { left, reserved } = lotOf(ctx.model, id);
+    ctx.check(!seen.has(id), "DUPLICATE");
+    seen.add(id);
     ctx.check(!ctx.model.series.outside.has(`${owner} ${view.id}`), "WRONG_STATUS");
     const quantity = it.quantity < left ? BigInt(it.quantity) : left;
     ctx.check(it.quantity <= registered && quantity <= left - reserved, "QUANTITY_EXCEEDED");
-    const positions =
-      quantity > 0n ? removeFromLot(ctx, view.id, "consumed", quantity, it.positions) : undefined;
-    ctx.emit("lot.consumed", { lot: view.id, owner, quantity, job, positions });
+    const positions = quantity > 0n ? removeFromLot(ctx, id, "consumed", quantity, it.positions) : undefined;
+    ctx.emit("lot.consumed", { lot: id, owner, quantity, job, positions });
     if (quantity === 0n) continue;
-    const earlier = inputs.get(`${output} ${view.id}`);
-    inputs.set(`${output} ${view.id}`, {
+    const earlier = inputs.get(`${output} ${id}`);
+    inputs.set(`${output} ${id}`, {
+      certificates: (earlier?.quantity ? earlier : lotOf(ctx.model, id)).certificates,
       quantity: (earlier?.quantity ?? 0n) + quantity,
       positions: positions && unitePositions(earlier?.positions ?? [], positions),
     });
