@@ -2,6 +2,8 @@
 from collections import Counter
 from decimal import Decimal
 
+from trytond.modules.product import round_price
+
 from . import api
 from .models import find, part_moves
 
@@ -117,11 +119,28 @@ def batch(production):
     return "production/batch/create", {**body, **accepted_royalty(lot)}, lot
 
 
+def is_confirmed(sale):
+    return api.read("purchases", sale.touchmark_id)["record"]["status"] in {"CONFIRMED", "COMPLETED", "CLOSED"}
+
+
+def shows_order(sale, found):
+    """A person can edit a draft sale, and the sale lacks hidden prices that were locked when it was copied."""
+    shown, lines = {it.touchmark_id: it for it in sale.lines}, found["record"]["lines"]
+    for index, line in enumerate(lines):
+        copy = shown.get(str(index))
+        if not copy or quantity(copy, uom_of(line["unit"])) != Decimal(line["quantity"]):
+            return False
+        if line.get("price") and copy.unit_price != round_price(Decimal(line["price"])):
+            return False
+    return not found.get("lockedFiles")
+
+
 def confirmation(sale):
-    if api.read("purchases", sale.touchmark_id)["record"]["status"] == "CONFIRMED":
-        return None, None, None  # Agreeing to a change has confirmed the order.
+    if not shows_order(sale, api.read("purchases", sale.touchmark_id)):
+        raise api.Refused(f"The sale does not show the quantities and prices of order {sale.reference}. "
+                          "Confirm or change the order in Touchmark, and retry.")
     task, body = "purchase/confirm", {"purchase": sale.touchmark_id}
-    # The sale was copied from the order with this id, and an order cannot change before it is confirmed.
+    # The ledger confirms an order only as it was placed, so a change after this check causes a refusal.
     return task, {**body, "acceptTerms": api.current_terms(task, body)}, None
 
 

@@ -63,11 +63,21 @@ def process(reference, me, locks):
             # The request is committed before it is sent, so that a restart repeats it exactly.
             update(message, body=json.dumps(getattr(outgoing, message.kind)(load(message.subject)), default=str))
         key, (task, body, target) = message.key, json.loads(message.body)
-    result = task and api.run_task(task, body, key)
+    result = api.run_task(task, body, key)
     with transaction(**locks):
         if target:
             store_result(load(target), result, me)
         update(message, state="done")
+
+
+def finish_if_confirmed(reference):
+    """Agreeing to a change also confirms an order, and can do so at any step of the connector's confirmation."""
+    with transaction():
+        message = load(reference)
+        is_done = message.kind == "confirmation" and outgoing.is_confirmed(load(message.subject))
+        if is_done:
+            update(message, state="done")
+        return is_done
 
 
 def process_with_locks(reference, me):
@@ -80,6 +90,10 @@ def process_with_locks(reference, me):
             break
         except TransactionError as error:
             error.fix(locks)
+        except api.Refused:
+            if finish_if_confirmed(reference):
+                return
+            raise
     while follow_ups:
         run_task(Pool(DATABASE), follow_ups.pop())
 

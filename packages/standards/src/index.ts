@@ -8,6 +8,7 @@ export {
   wantsLinkset,
 } from "./digital-link/linkset.ts";
 export { digitalLinkPath, unitUrl } from "./digital-link/uri.ts";
+export { correctiveEvent, errorDeclaration, withLotQuantity } from "./epcis/corrections.ts";
 export { epcisEventsOf, validateEpcisDocument } from "./epcis/document.ts";
 export { epcisEventHash, ignoredFieldsOf } from "./epcis/event-hash.ts";
 export type { LedgerFacts } from "./epcis/event-parts.ts";
@@ -18,13 +19,20 @@ export {
   completeEvent,
   eventOrigin,
   recordsNeededBy,
-  retractionBy,
   toEpcisEvents,
 } from "./epcis/ledger-events.ts";
 export { EPCIS_CONTEXT, TOUCHMARK_EPCIS_CONTEXT, usesTouchmarkNamespace } from "./epcis/namespaces.ts";
 export { type EpcisFilter, type EpcisParameters, type EpcisQuery, parseEpcisQuery } from "./epcis/query.ts";
 export { EPC_FIELDS, type SearchTerm, searchTermsOf, timeAt } from "./epcis/search-terms.ts";
-export { itemIdentifier, type PackedGoods, packingEvent } from "./epcis/shipment-events.ts";
+export {
+  itemIdentifier,
+  type PackedGoods,
+  packingEvent,
+  RECEIPT_DIFFERENCES,
+  type ReceiptPart,
+  receiptGoods,
+  receiptParts,
+} from "./epcis/shipment-events.ts";
 export {
   FILE_READ_KEY_NUMBER,
   META_READ_KEY_NUMBER,

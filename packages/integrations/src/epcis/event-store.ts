@@ -1,4 +1,5 @@
 /** The stored EPCIS events and their search index, and the rules for who may use an event id. */
+import { must } from "@touchmark/core";
 import { type JsonObject, type SearchTerm, searchTermsOf, timeAt } from "@touchmark/standards";
 import type { Database } from "../server/database.ts";
 
@@ -12,7 +13,6 @@ const TABLES = `
   CREATE INDEX IF NOT EXISTS epcis_events_hash ON epcis_events (full_hash, partner);
   CREATE INDEX IF NOT EXISTS epcis_events_event_time ON epcis_events (event_time);
   CREATE INDEX IF NOT EXISTS epcis_events_record_time ON epcis_events (record_time);
-  CREATE TABLE IF NOT EXISTS epcis_creations (record BLOB PRIMARY KEY, id TEXT NOT NULL) WITHOUT ROWID;
   CREATE TABLE IF NOT EXISTS epcis_terms (
     field TEXT NOT NULL, value NOT NULL, seq INTEGER NOT NULL, PRIMARY KEY (field, value, seq)) WITHOUT ROWID`;
 
@@ -63,28 +63,16 @@ export class EventStore {
     this.insert({ event, id, hash: id, fullHash: id, declaration: "" }, [null, null], moreTerms);
   }
 
-  /** Remembers the ledger event that created a record, for `retractCreation`. */
-  setCreation(record: Uint8Array, event: JsonObject): void {
-    this.db.run("REPLACE INTO epcis_creations VALUES (?, ?)", [record, String(event["eventID"])]);
+  ledgerEvent(id: string): JsonObject {
+    const row = this.db.get("SELECT json FROM epcis_events WHERE id = ? AND declaration = ''", [id]);
+    return JSON.parse(String(must(row, "the ledger event")["json"]));
   }
 
-  /** EPCIS keeps the original, and adds a copy with the same id and the declaration. Returns whether it did. */
-  retractCreation(record: Uint8Array, errorDeclaration: JsonObject): boolean {
-    const row = this.db.get(
-      "SELECT id, json FROM epcis_creations CROSS JOIN epcis_events USING (id) WHERE record = ?",
-      [record],
-    );
-    if (row === undefined) return false;
-    this.db.run("DELETE FROM epcis_creations WHERE record = ?", [record]);
-    const id = String(row["id"]);
-    const original: JsonObject = JSON.parse(String(row["json"]));
+  /** EPCIS keeps the original, and adds a copy with the same id and the declaration. */
+  declareError(id: string, errorDeclaration: JsonObject, moreTerms: readonly SearchTerm[]): void {
+    const event = { ...this.ledgerEvent(id), errorDeclaration };
     const declaration = JSON.stringify(errorDeclaration);
-    this.insert(
-      { event: { ...original, errorDeclaration }, id, hash: id, fullHash: id, declaration },
-      [null, null],
-      [],
-    );
-    return true;
+    this.insert({ event, id, hash: id, fullHash: id, declaration }, [null, null], moreTerms);
   }
 
   /** Returns the first few reasons why the partner may not add these events. */

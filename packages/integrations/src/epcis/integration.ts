@@ -3,6 +3,7 @@ import type { Integration } from "../server/integration.ts";
 import { CaptureJobs } from "./capture-jobs.ts";
 import { captureEndpoints } from "./capture-routes.ts";
 import { CaptureWorker } from "./capture-worker.ts";
+import { CorrectableEvents } from "./correctable-events.ts";
 import { EventStore } from "./event-store.ts";
 import { addEndpoints, CAPTURE_SCOPE, READ_SCOPE } from "./http.ts";
 import { addMappedEvent, indexLedger, retainUnindexedEvents } from "./indexer.ts";
@@ -35,6 +36,7 @@ export const epcis: Integration = {
       const repository = {
         store: new EventStore(db),
         facts: new StoredFacts(db),
+        correctable: new CorrectableEvents(db),
         jobs: new CaptureJobs(db),
         packing: new PackingQueue(db),
       };

@@ -3,7 +3,15 @@ import type { FeedEvent } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { type GtinSource, lotGtin, unitGtin } from "@touchmark/client/light";
 import { bytesToHex, type Id } from "@touchmark/core";
-import { gtinIdentifier, type LedgerFacts, recordsNeededBy, recordUri } from "@touchmark/standards";
+import {
+  gtinIdentifier,
+  type JsonObject,
+  type LedgerFacts,
+  recordsNeededBy,
+  recordUri,
+  type SearchTerm,
+  searchTermsOf,
+} from "@touchmark/standards";
 import {
   type GtinOrigin,
   isEvent,
@@ -50,11 +58,20 @@ export class StoredFacts implements LedgerFacts {
   }
 
   /** The reverse of `gs1Identifier`. */
-  recordOf(identifier: string): string | undefined {
+  private recordOf(identifier: string): string | undefined {
     return this.text(
       "SELECT record AS value FROM epcis_valid_gtins WHERE identifier = ? AND is_from_event",
       identifier,
     );
+  }
+
+  /** The record URI still finds the event after the GTIN has been removed. A batch finds the events of its lots. */
+  recordTerms(event: JsonObject): readonly SearchTerm[] {
+    return searchTermsOf(event).flatMap(([field, value]): SearchTerm[] => {
+      if (typeof value !== "string") return [];
+      const record = value.startsWith("https:") ? this.recordOf(value) : this.batchOf(value);
+      return record === undefined ? [] : [[field, record]];
+    });
   }
 
   orderUnits(order: Id<"ordr">): readonly string[] {
@@ -88,7 +105,7 @@ export class StoredFacts implements LedgerFacts {
 
   private async loadShipment(client: GtinSource, id: Id<"ship">, event: Named): Promise<void> {
     const record = await client.get(shipments, id);
-    const hasEnded = isEvent(event, "shipment.received", "shipment.takenBack");
+    const hasEnded = isEvent(event, "shipment.received", "shipment.takenBack", "shipment.adjusted");
     if (record === undefined || (hasEnded && record.endedAt === undefined))
       throw new Error(`the node does not have the latest state of ${recordUri("ship", id)} yet`);
     this.shipments.set(bytesToHex(id), record);
@@ -141,8 +158,9 @@ export class StoredFacts implements LedgerFacts {
     } else if (isEvent(event, "batch.made")) {
       const lot = recordUri("lot", event.lot);
       db.run("INSERT INTO epcis_batch_lots VALUES (?, ?)", [lot, lot]);
-    } else if (isEvent(event, "lot.split")) {
-      const [part, parent] = [recordUri("lot", event.part), recordUri("lot", event.lot)];
+    } else if (isEvent(event, "lot.split", "lot.restored")) {
+      const part = recordUri("lot", event.kind === "lot.split" ? event.part : event.into);
+      const parent = recordUri("lot", event.lot);
       db.run("INSERT INTO epcis_batch_lots SELECT ?, batch FROM epcis_batch_lots WHERE lot = ?", [
         part,
         parent,

@@ -130,7 +130,15 @@ test("the ledger events that no demo emits also become valid EPCIS events", () =
     ],
   ];
   const lots = { lot, part: id("lot", 2), into: id("lot", 3), quantity: 5, gtin: GTIN, batch: "B/1" };
-  const fields = { ...lots, unit, seal: id("seal", 1), recall, how: "destroyed", reason: "Cracks" };
+  const fields = {
+    ...lots,
+    owner: mia,
+    unit,
+    seal: id("seal", 1),
+    recall,
+    how: "destroyed",
+    reason: "Cracks",
+  };
   const marks = ["recall.marked", "recall.cleared"].flatMap((kind) => [
     { kind, recall, subject: { kind: "lot", id: lot } },
     { kind, recall, subject: { kind: "unit", id: unit } },
@@ -190,71 +198,21 @@ test("quantities of an imported batch have its GTIN, but a quarantine names only
   expect(validateEpcisDocument(JSON.parse(documentOf(events)))).toEqual([]);
 });
 
-test("reversing a whole batch declares an error in its creation, and reversing a part deletes that part", () => {
+test("a lot's query finds its corrections after the GTIN that they name has been removed", () => {
   const repository = new TestRepository();
-  for (const [batch, quantity] of [
-    [lot, 9],
-    [id("lot", 2), 4],
-  ] as const)
-    repository.emit(
-      {
-        kind: "batch.made",
-        lot: batch,
-        maker: mia,
-        version,
-        job,
-        number: "B1",
-        quantity: 9,
-        origin: "declared",
-      },
-      { kind: "batch.reversed", lot: batch, batch, quantity, isWhole: quantity === 9 },
-    );
-  repository.emit({ kind: "lot.restored", lot, owner: mia, into: id("lot", 3), quantity: 5 });
-  const events = repository.find();
-  expect(events.map((it) => it["action"])).toEqual([undefined, undefined, undefined, "DELETE", "ADD"]);
-  expect(repository.values("eventID", "EQ_errorReason=did_not_occur")).toEqual([events[0]?.["eventID"]]);
-  expect(validateEpcisDocument(JSON.parse(documentOf(events)))).toEqual([]);
-});
-
-test("an amendment declares a wrong consumption an error, once", () => {
-  const repository = new TestRepository();
-  const used = { job, lot, owner: mia, quantity: 5 };
-  repository.emit({ kind: "lot.consumed", ...used });
-  for (const fill of [3, 4]) repository.emit({ kind: "lot.restored", ...used, into: id("lot", fill) });
-  const events = repository.find();
-  expect(events.map((it) => it["action"])).toEqual([undefined, undefined, undefined, "ADD"]);
-  expect(repository.values("eventID", "EQ_errorReason=did_not_occur")).toEqual([events[0]?.["eventID"]]);
-});
-
-test("reversing a whole write-off declares it an error", () => {
-  const repository = new TestRepository();
-  const goods = { lot, owner: mia, quantity: 5 };
-  repository.emit({ kind: "lot.lost", ...goods });
-  repository.emit({ kind: "lot.restored", ...goods, into: id("lot", 3), wasLost: true });
-  const events = repository.find();
-  expect(events.map((it) => it["action"])).toEqual(["DELETE", "DELETE", undefined]);
-  expect(repository.values("eventID", "EQ_errorReason=did_not_occur")).toEqual([events[0]?.["eventID"]]);
-});
-
-test("each lowering of a receipt declares the previous quantity an error, and a return does not", () => {
-  const repository = new TestRepository();
-  const items = [
-    { goods: { kind: "lot", id: lot }, quantity: 9, unit: "pcs", receipt: { accepted: 9, lot } },
+  const [goods, gtin] = [
+    { lot, owner: mia, quantity: 5 },
+    { lot, gtin: GTIN, batch: "B1", brand: mia },
   ];
-  vi.spyOn(repository.facts, "shipment").mockReturnValue({ reference: "DN-1", ssccs: [], items } as never);
-  const subject = { shipment: id("ship", 1), sender: bob, receiver: mia };
   repository.emit(
-    { kind: "shipment.received", ...subject },
-    { kind: "shipment.adjusted", ...subject, purpose: "lower", received: [7] },
-    { kind: "shipment.adjusted", ...subject, purpose: "lower", received: [4] },
-    { kind: "shipment.adjusted", ...subject, purpose: "return", received: [4] },
+    confirmed,
+    { kind: "lot.gtinAssigned", ...gtin },
+    { kind: "lot.lost", ...goods },
+    { kind: "lot.gtinRemoved", ...gtin },
+    { kind: "lot.restored", ...goods, quantity: 2, into: id("lot", 3), wasLost: true },
   );
-  expect(repository.values("quantityList", "EQ_errorReason=incorrect_data")).toMatchObject([
-    [{ quantity: 9 }],
-    [{ quantity: 7 }],
-  ]);
-  expect(repository.values("quantityList").at(-1)).toMatchObject([{ quantity: 4 }]);
-  expect(validateEpcisDocument(JSON.parse(documentOf(repository.find())))).toEqual([]);
+  const query = `EQ_action=DELETE&MATCH_anyEPCClass=${recordUri("lot", lot)}`;
+  expect(repository.values("touchmark:quantity", query)).toEqual([5, 5, 3]);
 });
 
 test("an unreadable packing list delays no other, and is retried a limited number of times", async () => {

@@ -8,6 +8,7 @@ import { EPCIS_CONTEXT, type JsonObject, parseEpcisQuery } from "@touchmark/stan
 import { onTestFinished } from "vitest";
 import { captureContent, parseCapture } from "../../src/epcis/capture-file.ts";
 import { CaptureJobs } from "../../src/epcis/capture-jobs.ts";
+import { CorrectableEvents } from "../../src/epcis/correctable-events.ts";
 import { EventStore } from "../../src/epcis/event-store.ts";
 import { indexEvent } from "../../src/epcis/indexer.ts";
 import { StoredFacts } from "../../src/epcis/ledger-facts.ts";
@@ -37,6 +38,7 @@ export class TestRepository {
   readonly db: Database;
   readonly store: EventStore;
   readonly facts: StoredFacts;
+  readonly correctable: CorrectableEvents;
   readonly jobs: CaptureJobs;
   readonly packing: PackingQueue;
   private seq = 0;
@@ -47,6 +49,7 @@ export class TestRepository {
     this.db.define("PRAGMA synchronous = OFF");
     this.store = new EventStore(this.db);
     this.facts = new StoredFacts(this.db);
+    this.correctable = new CorrectableEvents(this.db);
     this.jobs = new CaptureJobs(this.db);
     this.packing = new PackingQueue(this.db);
     onTestFinished(() => {

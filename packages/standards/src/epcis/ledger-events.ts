@@ -3,7 +3,7 @@
 import type { FeedEvent } from "@touchmark/api";
 import { parseCursor } from "@touchmark/client";
 import { bytesToHex, type Id } from "@touchmark/core";
-import { handleEvent } from "@touchmark/state";
+import { handleEvent, isEvent } from "@touchmark/state";
 import { epcisEventHash } from "./event-hash.ts";
 import { type EventBody, type LedgerFacts, type Mappings, timestampOf } from "./event-parts.ts";
 import type { JsonObject } from "./json.ts";
@@ -23,7 +23,7 @@ const MAPPINGS: Mappings = {
   ...RECALL_MAPPINGS,
 };
 
-/** The records for which `toEpcisEvents` calls `lotUnit` and `shipment`, so that a caller can read them first. */
+/** The records that an event's mapping or correction needs from `LedgerFacts`, so that a caller can read them first. */
 export function recordsNeededBy({ event }: FeedEvent) {
   const lots: Id<"lot">[] = [];
   const shipments: Id<"ship">[] = [];
@@ -34,6 +34,7 @@ export function recordsNeededBy({ event }: FeedEvent) {
     lotUnit: (id) => void lots.push(id),
     shipment: (id) => void shipments.push(id),
   });
+  if (isEvent(event, "shipment.adjusted")) shipments.push(event.shipment, event.adjustment);
   return { lots, shipments };
 }
 
@@ -54,11 +55,6 @@ export function eventOrigin(entry: FeedEvent, chainId: string): JsonObject {
 export function completeEvent(body: EventBody, origin: JsonObject): JsonObject {
   const event = { "@context": [TOUCHMARK_EPCIS_CONTEXT], ...body, ...origin };
   return { ...event, eventID: epcisEventHash(event) };
-}
-
-/** The `errorDeclaration` with which a correction retracts an earlier event. */
-export function retractionBy({ time }: FeedEvent): JsonObject {
-  return { declarationTime: timestampOf(time), reason: "did_not_occur" };
 }
 
 /** Empty for events that say nothing about physical objects, such as payments. */

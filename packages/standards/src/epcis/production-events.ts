@@ -183,11 +183,9 @@ export const BATCH_MAPPINGS: Mappings = {
       return lotEvent(output, { action: "ADD", ...fields });
     return transformation(it.job, { outputQuantityList: [output], ...transactions(it), ...fields });
   },
-  // The reversal of a whole batch is an error declaration instead. Both together would remove the goods twice.
+  // As with `lot.restored`, this is only for the quantity that no error declaration covers.
   "batch.reversed": (it, facts) =>
-    it.isWhole || it.quantity === 0
-      ? undefined
-      : measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning", "inactive") }),
+    measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning", "inactive") }),
   "part.deviated": (it, facts) =>
     it.lot &&
     lotEvent(wholeLot(facts, it.lot), { ...step("other", "active"), "touchmark:deviation": it.reason }),

@@ -41,7 +41,7 @@ export function itemIdentifier(facts: LedgerFacts, { goods }: Pick<ShipmentItem,
 }
 
 function listGoods(
-  { record, identifiers }: IdentifiedShipment,
+  { record, identifiers }: Omit<IdentifiedShipment, "id">,
   ssccs: readonly string[],
   contents: readonly Content[],
 ) {
@@ -56,7 +56,7 @@ function listGoods(
   return { epcList, quantityList };
 }
 
-function references({ id, record }: IdentifiedShipment): JsonObject {
+function references({ id, record }: Omit<IdentifiedShipment, "identifiers">): JsonObject {
   return {
     ...transactions({ purchase: record.order, shipment: id }),
     "touchmark:reference": record.reference,
@@ -103,64 +103,66 @@ function wholeShipment(facts: LedgerFacts, id: Id<"ship">, fields: JsonObject): 
   };
 }
 
+/** In the order in which a raised receipt reduces them. */
+export const RECEIPT_DIFFERENCES = ["missing", "damaged", "rejected"] as const;
+
+/** Each item's quantity with one outcome. */
+export interface ReceiptPart {
+  readonly outcome: "accepted" | (typeof RECEIPT_DIFFERENCES)[number];
+  readonly quantities: readonly number[];
+}
+
+/** One for each event of the receipt, in the same order. */
+export function receiptParts({ items, adjusts }: Shipment): readonly ReceiptPart[] {
+  if (adjusts?.purpose === "lower") return [];
+  // The original receipt already reports the goods that a raise leaves out.
+  const differences = adjusts?.purpose === "raise" ? [] : RECEIPT_DIFFERENCES;
+  return (["accepted", ...differences] as const)
+    .map((outcome) => ({ outcome, quantities: items.map((it) => it.receipt?.[outcome] ?? 0) }))
+    .filter(({ quantities }) => quantities.some((it) => it > 0));
+}
+
+export function receiptGoods(
+  facts: LedgerFacts,
+  record: Shipment,
+  { outcome, quantities }: ReceiptPart,
+): JsonObject {
+  const contents = quantities.map((quantity, item) => ({ item, quantity })).filter((it) => it.quantity > 0);
+  const identifiers = record.items.map((it) =>
+    outcome === "accepted" && it.receipt?.lot ? lotClass(facts, it.receipt.lot) : itemIdentifier(facts, it),
+  );
+  // The ledger does not record which pallets a difference concerns.
+  const ssccs = record.items.every((it, item) => quantities[item] === it.quantity) ? record.ssccs : [];
+  return listGoods({ record, identifiers }, ssccs, contents);
+}
+
 /** Only accepted goods have the step `receiving`, so that the quantities of that step add up to the stock. */
 function receiptEvents(
   { shipment: id, sender, receiver }: EventOf<"shipment.received">,
   facts: LedgerFacts,
 ): readonly EventBody[] {
   const record = facts.shipment(id);
-  if (record === undefined || record.adjusts?.purpose === "lower") return [];
-  const { items, breach } = record;
-  const condition = breach === undefined ? "active" : "non_sellable_other";
-  const outcome = (name: "accepted" | "missing" | "damaged" | "rejected", fields: JsonObject) => {
-    const contents = items
-      .map((it, item) => ({ item, quantity: it.receipt?.[name] ?? 0 }))
-      .filter((it) => it.quantity > 0);
-    if (contents.length === 0) return [];
-    const identifiers = items.map((it) =>
-      name === "accepted" && it.receipt?.lot ? lotClass(facts, it.receipt.lot) : itemIdentifier(facts, it),
-    );
-    const shipment = { id, record, identifiers };
-    // The ledger does not record which pallets a difference concerns.
-    const ssccs = items.every((it) => it.receipt?.[name] === it.quantity) ? record.ssccs : [];
-    return [{ ...OBSERVATION, ...listGoods(shipment, ssccs, contents), ...references(shipment), ...fields }];
-  };
-  return [
-    ...outcome("accepted", {
+  if (record === undefined) return [];
+  const condition = record.breach === undefined ? "active" : "non_sellable_other";
+  const fields = {
+    accepted: {
       ...step("receiving", record.adjusts?.purpose === "return" ? "returned" : condition),
       ...heldBy(receiver),
       ...transfer("both", sender, receiver),
-    }),
-    ...outcome("missing", step("inspecting", "mismatch_quantity")),
-    ...outcome("damaged", step("inspecting", "damaged")),
-    ...outcome("rejected", step("inspecting", "non_conformant")),
-  ];
-}
-
-/** Replaces the receiving event, for which the repository declares an error. */
-function loweredReceipt(
-  { shipment: id, sender, receiver, purpose, received }: EventOf<"shipment.adjusted">,
-  facts: LedgerFacts,
-): EventBody | undefined {
-  const record = facts.shipment(id);
-  const contents = received.map((quantity, item) => ({ item, quantity })).filter((it) => it.quantity > 0);
-  if (record === undefined || purpose !== "lower" || contents.length === 0) return undefined;
-  const identifiers = record.items.map((it) =>
-    it.receipt?.lot ? lotClass(facts, it.receipt.lot) : itemIdentifier(facts, it),
-  );
-  const shipment = { id, record, identifiers };
-  return {
-    ...OBSERVATION,
-    ...listGoods(shipment, [], contents),
-    ...references(shipment),
-    // It has the time of the correction, so a disposition or a location could override a later one.
-    ...step("receiving"),
-    ...transfer("both", sender, receiver),
+    },
+    missing: step("inspecting", "mismatch_quantity"),
+    damaged: step("inspecting", "damaged"),
+    rejected: step("inspecting", "non_conformant"),
   };
+  return receiptParts(record).map((part) => ({
+    ...OBSERVATION,
+    ...receiptGoods(facts, record, part),
+    ...references({ id, record }),
+    ...fields[part.outcome],
+  }));
 }
 
 export const SHIPMENT_MAPPINGS: Mappings = {
-  "shipment.adjusted": loweredReceipt,
   "shipment.despatched": (it, facts) =>
     wholeShipment(facts, it.shipment, {
       ...step("shipping", "in_transit"),
