@@ -14,9 +14,12 @@ beforeAll(async () => {
 
 test.each([
   ["formerSupplier", ["boards", "box", "powder"]],
-  ["formerCustomer", ["boards", "returned"]],
-] as const)("N-870 PC-9 a %s learns nothing about later use, scrap and resale", async (reader, lots) => {
-  const { differences, known } = await compare(worlds, reader);
-  expect.soft(differences).toEqual([]);
-  expect(known.filter((it) => worlds[0]?.id(it).startsWith("lot1"))).toEqual(lots);
-});
+  ["formerCustomer", ["boards", "delivered", "offered", "reissued", "returned"]],
+] as const)(
+  "N-870 PC-9 a %s learns nothing about later use, scrap, resale and corrections",
+  async (reader, lots) => {
+    const { differences, known } = await compare(worlds, reader);
+    expect.soft(differences).toEqual([]);
+    expect(known.filter((it) => worlds[0]?.id(it).startsWith("lot1"))).toEqual(lots);
+  },
+);

@@ -20,19 +20,43 @@ when | who | action | result
 
 # Use, scrap, resale and quarantine. Only the second world uses up the lots.
 +1 s | Mia | batch.declare version=timer quantity=<2~9> number=T-1 scrap=0
-             ... consumed=[{lot=box quantity=<2~7>}, {lot=returned quantity=<1~2>}, {lot=powder quantity=<50~500>}] -> lot timers
+             ... consumed=[{lot=box quantity=<2~7>}, {lot=returned quantity=<1~2>}, {lot=powder quantity=<50~500>}] -> job timerJob, lot timers
+     | and | batch.declare version=timer quantity=3 number=<T-2~T-3> scrap=0 consumed=[] -> lot mistake
 =    | Mia | lot.lose lot=box quantity=<1~3>
 =    | Mia | lot.split lot=box quantities=[<3~6>] -> lot resold
 +1 s | Mia | lot.offer lot=resold to=<Ben~Moe> until=@9 d
 =    | <Ben~Moe> | lot.accept lot=resold quantity=<3~6>
 =    | Mia | <lot.quarantine lot=returned~lot.lose lot=returned quantity=2>
 
-# The former holders probe with transactions.
-+1 s | Sue | lot.split lot=box quantities=[5] | REFUSED
+# Only in the first world does the open batch replace a reversed one, and do the powder's failed goods move to a new lot.
+=    | Mia | batch.reverse lot=mistake reason=Typo quantity=3 returned=[]
+=    | Mia | batch.declare version=timer quantity=<8~20> number=T-2 scrap=0 consumed=[] passport=open -> lot reissued
+=    | Mia | lot.lose lot=<powder~timers> quantity=2
+     | and | job.amend job=timerJob batch=timers reason=Typo added=[] returned=[{lot=<powder~box> quantity=1}]
+     | and | lot.inspect lot=<powder~timers> verdict=FAIL reworked=[] digest=digest(report)
+     | and | lot.restore lot=<powder~timers> reason=Found quantity=1
+     | and | lot.count lot=powder reason=Found recorded=0 quantity=<5~0>
+
+# Cy has the link of an outside delivery, and is offered some of it as a member. Another delivery differs.
++1 s | Mia | partner.record fingerprint=digest(key) partners=[{reference=digest(<valve~pump>) details=digest(<one~two>)}] copies=[]
+     | and | delivery.send reference=D-1 partner=digest(<valve~pump>) token=digest(link) items=[{lot=reissued quantity=4}] -> lot delivered
+     | and | delivery.send reference=<B-2~B-3> partner=digest(<valve~pump>) token=digest(other) items=[{lot=reissued quantity=<4~7>}] -> lot elsewhere
++1 s | Mia | shipment.despatch reference=D-1 receiver=Cy ssccs=[] until=@9 d items=[{lot lot=delivered quantity=3}] -> lot offered
+=    | Mia | delivery.takeBack items=[{lot=elsewhere quantity=<1~7>}] reason=Unwanted
+
+# The former holders probe with transactions, and preview them.
+=    | Sue | lot.split lot=box quantities=[5] | REFUSED
 =    | Sue | lot.withdraw lot=powder | REFUSED
 =    | Sue | batch.declare version=board quantity=1 number=B-3 scrap=0 consumed=[{lot=powder quantity=100}] | REFUSED
 =    | Sue | shipment.despatch reference=S-2 receiver=Cy ssccs=[] until=@9 d items=[{lot lot=box quantity=5}] | REFUSED
 =    | Cy  | lot.release lot=returned | REFUSED
 =    | Cy  | lot.accept lot=returned quantity=3 | REFUSED
+=    | Sue | lot.inspect lot=box verdict=FAIL reworked=[] digest=digest(report) | REFUSED
+=    | Sue | lot.restore lot=box reason=Found quantity=2 | REFUSED
+=    | Sue | lot.count lot=box reason=Found recorded=0 quantity=1 | REFUSED
+=    | Sue | batch.reverse lot=box reason=Typo quantity=5 returned=[] | REFUSED
+=    | Sue | shipment.adjust shipment=inbound purpose=raise reference=S-2 reason=Typo reopens=no until=@9 d items=[{item=0 quantity=5}] | REFUSED
+=    | Cy  | delivery.takeBack items=[{lot=delivered quantity=1}] reason=Unwanted | REFUSED
+=    | Cy  | shipment.despatch reference=S-2 receiver=Ben ssccs=[] until=@9 d items=[{lot lot=delivered quantity=1}] | REFUSED
 =    | Max | lot.lose lot=box quantity=5 | REFUSED
 +1 s | Ada | pay.transfer to=Max currency=EUR amount=1

@@ -1,6 +1,7 @@
 /** Calls every route with everything that an outsider knows, can guess, or learns from the answers. */
 import { Writable } from "node:stream";
 import { type Parameter, Problem } from "@touchmark/api";
+import { DEFAULT_VALIDITY } from "@touchmark/client";
 import { describeEntry } from "@touchmark/client/text";
 import {
   bytesToHex,
@@ -26,13 +27,15 @@ import {
   PIECE_SECRET_BYTES,
   pieceSecret,
   pieceSeeds,
+  registry,
   storeKey,
   tokenToText,
 } from "@touchmark/state";
+import { previewByReading, type ReadEntries } from "@touchmark/tasks/internal";
 import { ANONYMOUS, clientOf } from "../../../packages/services/test/api/handlers.ts";
 import { txidOf } from "../../../packages/services/test/api/node.ts";
 import { UNSIGNED_MESSAGE, UNSIGNED_QUERY } from "../../../packages/services/test/messages/support.ts";
-import { digestOf } from "../../../packages/state/test/support/parties.ts";
+import { digestOf, keyOf } from "../../../packages/state/test/support/parties.ts";
 import { leafOf } from "../../support/mined-neighbour.ts";
 import { ID_PATTERN, kindOf, type World } from "./world.ts";
 
@@ -50,11 +53,13 @@ export type Reader = keyof typeof READERS;
 
 /** Not a route: tests whether guessed entries exist, with the absence proofs of neighbouring keys. */
 export const NEIGHBOURS = "mined neighbours";
+/** Not a route: previews the reader's probes on the entries that the node proves to it (ADR 102). */
+const PREVIEWS = "previews";
 
 /** The other participants act alike in both worlds, so guesses about them would only cost time. */
 const SUSPECTS = ["Mia", "Cy", "Ben", "Sue", "Moe"];
 const WORDS = ["EUR", "B-2", "B-3", "S-1", "PA12", "09521234000013", "09521234000020"];
-/** "valve" is the file of the private design in the first world. */
+/** "valve" is the file of the private design, and the reference of the outside partner, in the first world. */
 const DIGESTS = ["valve", ...SUSPECTS.map((it) => `register entry of ${it}`)].map((it) =>
   bytesToHex(digestOf(it)),
 );
@@ -95,12 +100,15 @@ export class Outsider {
   private readonly client: ReturnType<typeof clientOf>;
   private readonly accounts: readonly string[];
   private readonly tokens: readonly string[];
-  /** The keys that the pieces' labels have led to. */
-  private readonly pages = new Set<string>();
+  private readonly probes: World["probes"];
+  /** The token of a delivery's link, and the keys that the pieces' labels have led to. */
+  private readonly secretKeys = new Set<string>();
 
   constructor(world: World, reader: Reader) {
     const { name, labels, pieces } = READERS[reader];
     this.world = world;
+    this.probes = world.probes.filter((it) => it.by === name);
+    if (reader === "formerCustomer") this.secretKeys.add(bytesToHex(digestOf("link")));
     this.tokens = this.guessTokens(pieces);
     this.client = clientOf(name ? world.caller(name) : ANONYMOUS);
     this.accounts = [...SUSPECTS, ...(name ? [name] : [])].map((it) => world.id(it));
@@ -113,17 +121,18 @@ export class Outsider {
 
   /** Repeats the requests that match `only` until they reveal no new id. */
   async explore(only: RegExp): Promise<this> {
-    for (let known = 0; known < this.ids.size + this.pages.size; ) {
-      known = this.ids.size + this.pages.size;
+    for (let known = 0; known < this.ids.size + this.secretKeys.size; ) {
+      known = this.ids.size + this.secretKeys.size;
       for (const route of ROUTES)
         if (only.test(`${route.method} ${route.path}`)) await this.exploreRoute(route);
     }
     if (only.test(NEIGHBOURS)) await this.mineNeighbours();
+    if (only.test(PREVIEWS)) await this.previewProbes();
     return this;
   }
 
   private learn(text: string): void {
-    for (const page of text.match(/(?<="page":")\w{64}/g) ?? []) this.pages.add(page);
+    for (const page of text.match(/(?<="page":")\w{64}/g) ?? []) this.secretKeys.add(page);
     for (const id of text.match(ID_PATTERN) ?? [])
       if (kindOf(id) !== "acct" && this.world.aliases.has(id)) this.ids.add(id);
   }
@@ -249,7 +258,7 @@ export class Outsider {
     if (shape.kind === "choice") return shape.names;
     if (shape.kind === "text") return WORDS;
     if (shape.kind === "binary")
-      return [...DIGESTS, ...this.pages, ...[...this.ids].map((it) => this.world.hexOf(it))];
+      return [...DIGESTS, ...this.secretKeys, ...[...this.ids].map((it) => this.world.hexOf(it))];
     return [0, 1, 2];
   }
 
@@ -258,6 +267,28 @@ export class Outsider {
     if ("problem" in answer) return answer;
     const [{ value }] = (answer["entries"] ?? [answer]) as readonly [Json];
     return { record: describeEntry(key, value === undefined ? undefined : bytesOf(value)).record };
+  }
+
+  private async previewProbes(): Promise<void> {
+    const { start, nextTime: now } = this.world.node.loop.builder;
+    const { height } = this.world.node.chain;
+    const route = must(
+      ROUTES.find((it) => it.path === "/v1/proofs/entries"),
+      "the route of proofs",
+    );
+    const read: ReadEntries = async (keys) => {
+      const entries = (await this.call(route, {}, keys))["entries"] as readonly Json[] | undefined;
+      return entries?.map(({ key, value }) => ({
+        key: bytesOf(key),
+        value: value === undefined ? undefined : bytesOf(value),
+        height,
+      }));
+    };
+    const request = { registry, chain: start.chain, for: undefined, now, validFor: DEFAULT_VALIDITY };
+    for (const { by, line, ops } of this.probes) {
+      const { result } = await previewByReading(read, { ...request, sender: keyOf(by), ops }, []);
+      this.answers.set(`${PREVIEWS} of line ${line}`, result);
+    }
   }
 
   private async mineNeighbours(): Promise<void> {

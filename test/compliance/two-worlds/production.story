@@ -109,7 +109,7 @@ when | who     | action | result
      | and     | part.setBill version=board
                  ... lines=[{item={version version=secretPart substitutes=[]} min=<2~3> max=<2~3> per=1 isOptional=no isInstalled=no}]
      | and     | purchase.create reference=<B-2~B-3> supplier=<Sue~Moe> currency=EUR payment={receipt}
-                 ... lines=[{version=secretChip quantity=<100~1000> dueAt=@9 d price={amount=<3~7> per=10} received=0}] -> pord supply
+                 ... lines=[{version=secretChip quantity=<95~1000> dueAt=@9 d price={amount=<3~7> per=10} received=0 toleranceBps=<600~50>}] -> pord supply
 =    | <Cy~Ben> | purchase.create reference=S-1 supplier=Mia currency=EUR payment={outside}
                  ... lines=[{version=board quantity=<20~200> dueAt=@9 d price={amount=<50~40> per=1} received=0}] -> pord sale
 +1 s | <Sue~Moe> | purchase.confirm purchase=supply
@@ -121,36 +121,50 @@ when | who     | action | result
 +1 s | Mia     | purchase.confirm purchase=sale
      | and     | shipment.despatch reference=<B-2~B-3> receiver=<Cy~Ben> order=sale ssccs=[] until=@9 d
                  ... items=[{lot lot=boards line=0 quantity=<20~150>}] -> ship outbound
-+1 s | Mia     | partner.record fingerprint=digest(<one~two>) partners=[{reference=digest(<one~two>) details=digest(<one~two>)}] copies=[]
-     | and     | delivery.send reference=<B-2~B-3> partner=digest(<one~two>) token=digest(<one~two>) items=[{lot=boards quantity=<2~5>}] -> lot outside
-+1 s | Mia     | delivery.takeBack items=[{lot=outside quantity=<1~4>}] reason=<Timer~Driver>
+     | and     | partner.record fingerprint=digest(<one~two>) partners=[{reference=digest(<valve~pump>) details=digest(<one~two>)}] copies=[]
+     | and     | purchase.create reference=<S-1~S-2> outsideSupplier=digest(<valve~pump>) currency=EUR payment={outside}
+                 ... lines=[{version=secretPart quantity=<20~100> dueAt=@9 d received=0 <toleranceBps=1000~>}] -> pord outsideSupply
+=    | Mia     | delivery.send reference=<B-2~B-3> partner=digest(<valve~pump>) token=digest(<one~two>) items=[{lot=boards quantity=<2~7>}] -> lot outside
+
+# Outside partners, returns, inspections and corrections. They share blocks, because each block adds many requests.
++1 s | Mia     | shipment.despatch reference=S-3 receiver=<Ben~Cy> ssccs=[] until=@9 d items=[{lot lot=outside quantity=<1~2>}] -> ship joined
+     | and     | delivery.takeBack items=[{lot=outside quantity=<1~4>}] reason=<Timer~Driver>
      | and     | delivery.replaceLink reference=<B-2~B-3> token=digest(<two~one>)
-+1 s | <Cy~Ben> | shipment.receive shipment=outbound differences=[{item=0 missing=0 damaged=<0~9> rejected=0}]
-+1 s | <Cy~Ben> | shipment.adjust shipment=outbound purpose=<return~lower> reference=S-2 reason=<Timer~Driver> reopens=<no~yes> until=@9 d
+     | and     | partner.record fingerprint=digest(<three~two>) partners=[] copies=[] <replaces=digest(one)~>
+=    | <Cy~Ben> | shipment.receive shipment=outbound differences=[{item=0 missing=<1~3> damaged=<0~9> rejected=0}]
+     | and     | shipment.adjust shipment=outbound purpose=<return~lower> reference=S-2 reason=<Timer~Driver> reopens=<no~yes> until=@9 d
                  ... items=[{item=0 quantity=<2~30>}] -> ship sentBack
-+1 s | Mia     | shipment.receive shipment=sentBack differences=[]
-+1 s | <Sue~Moe> | credit.issue shipment=inbound reference=S-2 reason=<Timer~Driver> basis={price amount=<5~90>}
-+1 s | <Sue~Moe> | lot.import rows=[{version=secretChip quantity=<50~600> number=S-1 isQuarantined=no}] -> lot rejects
-+1 s | <Sue~Moe> | batch.inspect batch=rejects result={stated verdict=FAIL} digest=digest(report)
-+1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=Q-1 isQuarantined=no}] -> lot incoming
-+1 s | Mia | lot.split lot=incoming quantities=[<5~60>] -> lot burred
-+1 s | Mia | lot.inspect lot=burred verdict=FAIL reworked=[] digest=digest(<one~two>) -> rcll burrs
-+1 s | Mia | lot.decide lot=burred failures=[burrs] decision=<useAsIs~return> reason=<Timer~Driver>
-+1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=S-1 isQuarantined=no}] -> lot timers
-+1 s | Mia | lot.import rows=[{version=secretPart quantity=<20~90> number=S-9 isQuarantined=no}] -> lot spares
-+1 s | Mia | batch.declare version=board quantity=<10~30> number=B-3 scrap=0 consumed=[{lot=timers quantity=<20~90>}] -> job mistaken, lot mistake
-+1 s | Mia | job.amend job=mistaken batch=mistake reason=<Timer~Driver> added=[{lot=spares quantity=<2~7>}] returned=[]
-+1 s | Mia | lot.lose lot=spares quantity=<4~9>
-     | and | lot.restore lot=spares reason=<Timer~Driver> quantity=<1~3>
-     | and | lot.count lot=spares reason=<Timer~Driver> recorded=<14~74> quantity=<30~99>
-     | and | part.correct version=secretPart reason=<Timer~Driver> name=<Timer~Driver> unit=pcs
-+1 s | Mia | shipment.despatch reference=<B-7~B-8> receiver=<Cy~Ben> ssccs=[] until=@9 d items=[{lot lot=spares quantity=<2~5>}] -> ship misdirected
+=    | <Sue~Moe> | credit.issue shipment=inbound reference=S-2 reason=<Timer~Driver> basis={price amount=<5~90>}
+     | and     | lot.import rows=[{version=secretChip quantity=<50~600> number=S-1 isQuarantined=no}] -> lot rejects
+# Only the first world has an over-delivery, which completes the order.
+=    | Mia     | purchase.receive purchase=outsideSupply deliveries=[{line=0 quantity=<22~90> number=Q-1}] -> lot incoming
+     | and     | lot.import rows=[{version=secretPart quantity=<20~90> number=S-1 isQuarantined=no}] -> lot timers
+     | and     | lot.import rows=[{version=secretPart quantity=<20~90> number=S-9 isQuarantined=no}] -> lot spares
++1 s | <Ben~Cy> | shipment.receive shipment=joined differences=[]
+=    | <Sue~Moe> | batch.inspect batch=rejects result={stated verdict=FAIL} digest=digest(report)
+=    | Mia     | shipment.receive shipment=sentBack differences=[]
+     | and     | shipment.adjust shipment=outbound purpose=raise reference=S-4 reason=<Timer~Driver> reopens=no until=@9 d
+                 ... items=[{item=0 quantity=<1~2>}] -> ship raised
+=    | Mia     | batch.reverse lot=incoming reason=<Timer~Driver> quantity=<5~9> returned=[]
+     | and     | lot.inspect lot=incoming verdict=FAIL reworked=[] digest=digest(<one~two>) -> lot burred, rcll burrs
+     | and     | batch.declare version=board quantity=<10~30> number=B-3 scrap=0 consumed=[{lot=timers quantity=<20~90>}] -> job mistaken, lot mistake
++1 s | <Cy~Ben> | shipment.receive shipment=raised differences=[]
+=    | Otto    | certificate.issue subject={lot id=burred} standard=iso verdict=FAIL values=[] digest=digest(<one~two>) -> rcll cracks
+=    | Mia     | job.amend job=mistaken batch=mistake reason=<Timer~Driver> added=[{lot=spares quantity=<2~7>}] returned=[]
+     | and     | lot.lose lot=spares quantity=<4~9>
+     | and     | lot.restore lot=spares reason=<Timer~Driver> quantity=<1~3>
+     | and     | lot.count lot=spares reason=<Timer~Driver> recorded=<14~74> quantity=<30~99>
+     | and     | part.correct version=secretPart reason=<Timer~Driver> name=<Timer~Driver> unit=pcs
+     | and     | shipment.despatch reference=<B-7~B-8> receiver=<Cy~Ben> ssccs=[] until=@9 d items=[{lot lot=spares quantity=<2~5>}] -> ship misdirected
 +1 s | <Cy~Ben> | shipment.allowReversal shipment=misdirected
-+1 s | Mia | shipment.takeBack shipment=misdirected reason=<Timer~Driver>
-+1 s | Mia | batch.declare version=board quantity=<3~4> number=S-2 scrap=0 consumed=[] deviation=<Timer~Driver>
-     | and | part.share versions=[board] with=<Sue~Moe> mayMake=yes
-     | and | part.approveDeviation version=board maker=<Sue~Moe> quantity=<5~500> until=@9 d reason=<Timer~Driver>
-+1 s | Mia | batch.reverse lot=mistake reason=<Timer~Driver> quantity=<10~5> returned=[{lot=timers quantity=<20~15>}]
+=    | Mia     | shipment.takeBack shipment=misdirected reason=<Timer~Driver>
+     | and     | lot.decide lot=burred failures=[burrs, cracks] decision=<useAsIs~rework> reason=<Timer~Driver>
+     | and     | lot.inspect lot=burred verdict=PASS reworked=[<~burrs>] digest=digest(<one~two>)
+     | and     | part.share versions=[board] with=<Sue~Moe> mayMake=yes
+     | and     | part.approveDeviation version=board maker=<Sue~Moe> quantity=<5~500> until=@9 d reason=<Timer~Driver>
+     | and     | batch.reverse lot=mistake reason=<Timer~Driver> quantity=<10~5> returned=[{lot=timers quantity=<20~15>}]
+     | and     | batch.declare version=board quantity=<3~4> number=<B-3~S-2> scrap=0 consumed=[] deviation=<Timer~Driver>
+=    | <Otto~Std> | lot.resolve lot=burred failure=cracks decision=<useAsIs~rework> digest=digest(<one~two>)
 
 # The notices are the same, but the recalls reach different companies and quantities.
 +1 s | Sue     | recall.open source={lot id=faulty} reason="Damp powder" certificates=[] -> rcll damp
@@ -160,7 +174,7 @@ when | who     | action | result
 +1 s | clock   | waits | nothing
 +1 s | clock   | waits | nothing
 
-# The rival probes with transactions, and reads their results later.
+# The rival probes with transactions, and reads their results later. It also previews each of them.
 +1 s | Max     | gtin.assignUnits gtin="09521234000013" units=[{unit=open serial=B-2}] | REFUSED
 =    | Max     | unit.accept unit=restricted what=both | REFUSED
 =    | Max     | lot.accept lot=powder quantity=1000 | REFUSED
@@ -173,5 +187,19 @@ when | who     | action | result
 =    | Max     | lot.count lot=boards reason=Timer recorded=100 quantity=1 | REFUSED
 =    | Max     | job.amend job=openJob reason=Timer added=[] returned=[] | REFUSED
 =    | Max     | part.approveDeviation version=board maker=Sue quantity=0 until=@9 d reason=Timer | REFUSED
+=    | Max     | part.correct version=board reason=Timer name=Timer unit=mg | REFUSED
+=    | Max     | lot.inspect lot=boards verdict=FAIL reworked=[] digest=digest(report) | REFUSED
+=    | Max     | lot.decide lot=boards failures=[cracks] decision=useAsIs reason=Timer | REFUSED
+=    | Max     | lot.resolve lot=boards failure=cracks decision=useAsIs digest=digest(report) | REFUSED
+=    | Max     | purchase.receive purchase=outsideSupply deliveries=[{line=0 quantity=10 number=Q-1}] | REFUSED
+=    | Max     | shipment.adjust shipment=outbound purpose=raise reference=S-4 reason=Timer reopens=no until=@9 d items=[{item=0 quantity=2}] | REFUSED
+=    | Max     | shipment.allowReversal shipment=outbound | REFUSED
+=    | Max     | shipment.takeBack shipment=outbound reason=Timer | REFUSED
+=    | Max     | partner.record fingerprint=digest(one) partners=[] copies=[] replaces=digest(two) | REFUSED
+=    | Max     | partner.record fingerprint=digest(one) partners=[{reference=digest(valve) details=digest(one)}] copies=[]
+=    | Max     | delivery.send reference=B-2 partner=digest(valve) token=digest(guess) items=[{lot=boards quantity=100}] | REFUSED
+=    | Max     | delivery.takeBack items=[{lot=boards quantity=1}] reason=Timer | REFUSED
+=    | Max     | delivery.replaceLink reference=B-2 token=digest(guess) | REFUSED
+=    | Max     | recall.open source={jobs ids=[openJob]} reason=Porous certificates=[] | REFUSED
 =    | Max     | offer.take offer=offer qty=10 | REFUSED
 +1 s | Ada     | pay.transfer to=Max currency=EUR amount=1

@@ -35,8 +35,8 @@ const ON_LABELS = ["boards", "open", "openJob", "powder", "restricted"];
 test.each([
   ["stranger", []],
   ["customer", ON_LABELS],
-  // The rival names these two shipments in its own refused transactions.
-  ["rival", [...ON_LABELS, "inbound", "outbound"].sort((a, b) => (a < b ? -1 : 1))],
+  // The rival names these shipments and this order in its own refused transactions.
+  ["rival", [...ON_LABELS, "inbound", "outbound", "outsideSupply"].sort((a, b) => (a < b ? -1 : 1))],
 ] as const)(
   "N-870 a %s gets the same answers in both worlds, and no id beyond its labels",
   async (reader, ids) => {

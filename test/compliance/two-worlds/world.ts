@@ -34,6 +34,8 @@ export class World {
   /** Ids and txids differ between the worlds. This gives each one a name that is the same in both. */
   readonly aliases = new Map<string, string>();
   readonly transactions: { readonly by: string; readonly bytes: Uint8Array }[] = [];
+  /** The transactions that the story expects to be refused. */
+  readonly probes: { readonly by: string; readonly line: number; readonly ops: readonly Op[] }[] = [];
   private readonly file: string;
 
   private constructor(node: TestNode, file: string) {
@@ -97,7 +99,7 @@ export class World {
     for (const [at, row] of rows.entries()) this.readReceipt(row, must(receipts[at], "a receipt"));
   }
 
-  private sign({ who, line, operations }: Row): Uint8Array {
+  private sign({ who, line, operations, outcomes }: Row): Uint8Array {
     const { builder } = this.node.loop;
     const ops = operations.map(({ kind, fields }) => {
       const schema = tuple(registry.operation(kind).fields);
@@ -106,6 +108,7 @@ export class World {
     });
     const bytes = builder.transaction(who, ops, builder.nextTime);
     this.transactions.push({ by: who, bytes });
+    if (outcomes.length > 0) this.probes.push({ by: who, line, ops });
     this.aliases.set(bytesToHex(txidOf(bytes)), `txid of line ${line}`);
     return bytes;
   }

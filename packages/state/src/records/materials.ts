@@ -369,12 +369,8 @@ export const batches = keyspace("batches", 830, lotId, batch, "label");
 const batchDetail = tuple({
   job: optional(idSchema("job")),
   supplier: optional(partnerReference),
-  /** BA-4: the maker's previous batch of this version and number. */
-  previous: trailing(lotId),
-  /** CO-6: the reversed lots whose batch number or serial numbers this batch reuses. */
-  replaces: trailing(list(lotId, 1, REPLACED_LOTS_MAX)),
   isMachineSigned: trailing(boolean),
-  /** OP-7: an earlier delivery of the same outside batch, from which `previous` links lead to all the others. */
+  /** OP-7: an earlier delivery of the same outside batch, from which the links of BA-4 lead to all the others. */
   firstDelivery: trailing(lotId),
 });
 export const batchDetails = keyspace("batchDetails", 831, lotId, batchDetail, {
@@ -385,6 +381,19 @@ export const batchDetails = keyspace("batchDetails", 831, lotId, batchDetail, {
     audience: (state, { key }) => (state.get(batches, key)?.passport === "open" ? "label" : undefined),
   },
 });
+
+/**
+ * BA-4, CO-6: the maker's previous batch of this version and number, and the reversed lots whose number or serial
+ * numbers the batch reuses. Their ids are labels, so an open passport must not lead to them.
+ */
+export const batchPredecessors = keyspace(
+  "batchPredecessors",
+  3523,
+  lotId,
+  list(lotId, 1, REPLACED_LOTS_MAX + 1),
+  "operator",
+  "blinded",
+);
 
 /** BA-1: a maker's latest batch with each number. */
 export const batchNumbers = keyspace(
@@ -515,6 +524,7 @@ export const materialsManifest = {
     lotProducers,
     batches,
     batchDetails,
+    batchPredecessors,
     batchNumbers,
     outsideBatches,
     batchInputs,

@@ -1,7 +1,14 @@
 /** RC-3, RC-5: compares the marks with a search of the records' own references. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
 import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
-import { batchDetails, batches, foundStock, lots, recoveredFrom } from "../../src/records/materials.ts";
+import {
+  batchDetails,
+  batches,
+  batchPredecessors,
+  foundStock,
+  lots,
+  recoveredFrom,
+} from "../../src/records/materials.ts";
 import {
   forwardLinks,
   jobPeriods,
@@ -47,9 +54,8 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
     ...edgesOfFailedSplits(reader),
     ...[...readAll(reader, foundStock)].flatMap(([id, it]) => edges(id, [it.counted])),
     ...[...readAll(reader, batches)].flatMap(([id, it]) => edges(id, [it.version])),
-    ...[...readAll(reader, batchDetails)].flatMap(([id, it]) =>
-      edges(id, [it.job, it.previous, ...(it.replaces ?? [])]),
-    ),
+    ...[...readAll(reader, batchDetails)].flatMap(([id, it]) => edges(id, [it.job])),
+    ...[...readAll(reader, batchPredecessors)].flatMap(([id, it]) => edges(id, it)),
     ...[...readAll(reader, lots)].flatMap(([id, it]) => edges(id, [...it.parents, it.recycledFrom])),
     ...[...readAll(reader, jobs)].flatMap(([id, it]) => it.lots.flatMap(({ lot }) => edges(id, [lot]))),
     ...[...readAll(reader, jobCorrections)].flatMap(([id, it]) => edges(id, it.linked)),

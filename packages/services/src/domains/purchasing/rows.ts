@@ -1,4 +1,4 @@
-import { creditNotes, outsideReceipts, purchaseOrders, shipments } from "@touchmark/state";
+import { creditNotes, purchaseOrders, shipments } from "@touchmark/state";
 import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 
 export const PURCHASING_ROWS: readonly RowRule[] = [
@@ -10,8 +10,6 @@ export const PURCHASING_ROWS: readonly RowRule[] = [
     name: reference,
     listing: { partners: [buyer, supplier] },
   })),
-  // CO-3: reversing a batch changes its purchase order without naming it in an event.
-  rowRule("lot", outsideReceipts, ({ purchase }) => ({ related: [{ kind: "pord", id: purchase }] })),
   // Taking a shipment back changes its lots without naming them in an event.
   rowRule("ship", shipments, ({ reference, items, status, sender, receiver, reversal }) => ({
     name: reference,

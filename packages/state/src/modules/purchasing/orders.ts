@@ -8,8 +8,9 @@ import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
 import { fixUnit } from "../designs/part-units.ts";
-import { closeObject, openObject, requireVerified } from "../identity/guards.ts";
+import { changeUsage, closeObject, openObject, requireVerified } from "../identity/guards.ts";
 import { checkPaymentTerms, requireNoDefault } from "../invoice-lifecycle/transitions.ts";
+import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
 import { commitBuyer } from "./payment.ts";
 import {
   addedAmount,
@@ -40,7 +41,6 @@ const created = event("purchase.created", 3240, { ...eventFields, reference: tra
 const confirmed = event("purchase.confirmed", 3241, eventFields, PARTIES);
 const proposed = event("purchase.proposed", 3242, { ...eventFields, by: acct }, PARTIES);
 const proposalDropped = event("purchase.proposalDropped", 3243, { ...eventFields, by: acct }, PARTIES);
-export const changed = event("purchase.changed", 3244, eventFields, PARTIES);
 export const purchaseEnded = event(
   "purchase.ended",
   3245,
@@ -83,6 +83,22 @@ export function putPurchase(ctx: Context, id: Id<"pord">, order: PurchaseOrder):
   const isComplete = isPurchaseOpen(order) && order.lines.every((it) => it.received >= it.quantity);
   if (isComplete) endPurchase(ctx, id, order, "COMPLETED");
   else ctx.put(purchaseOrders, id, order);
+}
+
+/** CO-3, RT-3: writes an order whose received quantities have fallen. If a line is short, it can reopen. */
+export function putLoweredPurchase(
+  ctx: Context,
+  id: Id<"pord">,
+  order: PurchaseOrder,
+  mayReopen = true,
+): void {
+  const isReopened =
+    mayReopen && order.status === "COMPLETED" && order.lines.some((it) => it.received < it.quantity);
+  // A limit would block a correction, or show the buyer's usage to its supplier. The excess is bounded, because
+  // each reopening needs an open lot or shipment of the buyer.
+  if (isReopened) changeUsage(ctx, order.buyer, "openObjects", 1);
+  ctx.emit(purchaseChanged, eventOf(id, order));
+  putPurchase(ctx, id, isReopened ? { ...order, status: "CONFIRMED" } : order);
 }
 
 /** PO-4: adds to a line's delivered quantities, which never exceed the ordered quantity and its tolerance. */
@@ -252,7 +268,7 @@ export const propose = operation({
   description:
     "Propose new lines for the current `revision` of an open purchase order, replacing any earlier proposal. Without `change`, withdraw or reject the proposal. With an outside supplier, the change applies at once.",
   codes: CHANGE_CODES,
-  events: [proposed, proposalDropped, changed, purchaseEnded],
+  events: [proposed, proposalDropped, purchaseChanged, purchaseEnded],
   objects,
   run(ctx, { purchase: id, revision, change }) {
     const before = requirePurchase(ctx, id, "PLACED", "CONFIRMED");
@@ -269,7 +285,7 @@ export const propose = operation({
     if (equalBytes(by, order.buyer)) commitBuyer(ctx, order, raisedAmount(order, change));
     else ctx.countTrade();
     if (order.supplier === undefined) {
-      ctx.emit(changed, eventOf(id, order));
+      ctx.emit(purchaseChanged, eventOf(id, order));
       putPurchase(ctx, id, after);
       return;
     }
@@ -292,7 +308,7 @@ export const agree = operation({
   description:
     "Agree to the change that is proposed in the order's current `revision`. This also confirms the order.",
   codes: CHANGE_CODES,
-  events: [changed, purchaseEnded],
+  events: [purchaseChanged, purchaseEnded],
   objects,
   run(ctx, { purchase: id, revision }) {
     const order = requirePurchase(ctx, id, "PLACED", "CONFIRMED");
@@ -306,7 +322,7 @@ export const agree = operation({
       ctx.countTrade();
       if (raised > 0 && order.payment.kind !== "outside") requireNoDefault(ctx, order.buyer);
     }
-    ctx.emit(changed, eventOf(id, order));
+    ctx.emit(purchaseChanged, eventOf(id, order));
     putPurchase(ctx, id, { ...after, revision: revision + 1 });
   },
 });

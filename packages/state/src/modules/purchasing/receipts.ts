@@ -9,7 +9,7 @@ import { batchNumber, lotId, lots, positionsSchema } from "../../records/materia
 import { recallAcknowledgement } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
-import { closeObject, openObject } from "../identity/guards.ts";
+import { closeObject } from "../identity/guards.ts";
 import { takePositions } from "../lot-lifecycle/pieces.ts";
 import {
   ACCEPTANCE_CODES,
@@ -29,7 +29,7 @@ import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
 import { requireAcknowledged } from "../unit-lifecycle/recalls.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { chargeReceipt } from "./credits.ts";
-import { purchaseEnded, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
+import { purchaseEnded, putLoweredPurchase, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
 import {
   isGoingBack,
   isSuspectShipment,
@@ -248,7 +248,5 @@ export function lowerOutsideReceipt(ctx: Context, batch: Id<"lot">, quantity: nu
   if (receipt === undefined) return;
   const before = ctx.require(purchaseOrders, receipt.purchase);
   const order = withDelivery(before, receipt.line, { inTransit: 0, received: -quantity });
-  const isReopened = order.status === "COMPLETED" && order.lines.some((it) => it.received < it.quantity);
-  if (isReopened) openObject(ctx, order.buyer);
-  ctx.put(purchaseOrders, receipt.purchase, { ...order, status: isReopened ? "CONFIRMED" : order.status });
+  putLoweredPurchase(ctx, receipt.purchase, order);
 }

@@ -19,8 +19,8 @@ import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { lotId, lots, portionFields } from "../../records/materials.ts";
 import { named } from "../../store/visibility.ts";
-import { openObject } from "../identity/guards.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
+import { purchaseChanged } from "../lot-lifecycle/purchase-events.ts";
 import { addQuantities, requireOwnLot, ZERO } from "../lot-lifecycle/stock.ts";
 import {
   chargedTotal,
@@ -33,7 +33,7 @@ import {
   receiptCharges,
 } from "./credit-records.ts";
 import { CREDIT_EVENTS, issueCreditNote } from "./credits.ts";
-import { changed as purchaseChanged, putPurchase } from "./orders.ts";
+import { putLoweredPurchase } from "./orders.ts";
 import { commitBuyer } from "./payment.ts";
 import {
   type Adjustment,
@@ -243,7 +243,6 @@ function reduceOrder(
   items: readonly ItemQuantity[],
 ): void {
   const order = ctx.require(purchaseOrders, purchase);
-  const { buyer, supplier } = order;
   const lines = [...order.lines];
   for (const { item, quantity: back } of items) {
     if (back === 0) continue;
@@ -260,11 +259,12 @@ function reduceOrder(
       ...(!reopens && { quantity, toleranceBps: undefined }),
     };
   }
-  const isReopened = reopens && order.status === "COMPLETED";
-  if (isReopened) openObject(ctx, buyer);
-  const status = isReopened ? "CONFIRMED" : order.status;
-  ctx.emit(purchaseChanged, { purchase, buyer, supplier });
-  putPurchase(ctx, purchase, { ...order, lines, status, proposal: undefined, revision: order.revision + 1 });
+  putLoweredPurchase(
+    ctx,
+    purchase,
+    { ...order, lines, proposal: undefined, revision: order.revision + 1 },
+    reopens,
+  );
 }
 
 /** RT-3, RT-4: applies the accepted part of an adjustment that has just been received. */

@@ -341,3 +341,14 @@ test("CO-3 reversing an outside delivery reopens its order, unless that is close
   expect(it.purchase(purchase)).toMatchObject({ status: "CLOSED", lines: [{ received: 10 }] });
   it.expectInvariants();
 });
+
+test("CO-3 a reversal reopens its order with an event, even at the limit of open objects", () => {
+  const purchase = it.placed({ ...OUTSIDE, lines: [it.line(20, 1, 1)] }, "Mia");
+  const lot = idIn(it.send("Mia", it.deliveryOp(purchase, 20)), "purchase.received", "lot", "lot");
+  change(it.ledger, "Mia", { openObjects: 10_010 });
+  const reversal = { lot, reason: "Typo", returned: [], quantity: quantity(1), positions: undefined };
+  const receipt = it.send("Mia", { kind: "batch.reverse", ...reversal });
+  expect(idIn(receipt, "purchase.changed", "pord", "purchase")).toEqual(purchase);
+  expect(it.purchase(purchase).status).toBe("CONFIRMED");
+  expect(usageOf(it.ledger.view, it.ledger.id("Mia")).openObjects).toBe(10_011);
+});

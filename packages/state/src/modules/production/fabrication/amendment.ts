@@ -199,7 +199,9 @@ function areOnlyTrueLotsMarked(ctx: Context, product: Id<"lot">, trueLots: LotQu
 function isImpaired(ctx: Context, id: Id<"lot">): boolean {
   const lot = ctx.require(lots, id);
   const isMarked = countsOf(ctx, { kind: "lot", id }).open > 0;
-  return isMarked || lot.status === "QUARANTINED" || lot.findings.length > 0 || isExpired(ctx, lot);
+  // L-95: a returned input may have been sold, and its new owner's quarantine is confidential.
+  const isQuarantined = lot.status === "QUARANTINED" && isSameId(lot.owner, ctx.acting);
+  return isMarked || isQuarantined || lot.findings.length > 0 || isExpired(ctx, lot);
 }
 
 export const amendJob = operation({

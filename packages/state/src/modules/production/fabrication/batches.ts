@@ -49,6 +49,7 @@ import {
   batchNumber,
   batchNumbers,
   batchOrigin,
+  batchPredecessors,
   batchReversals,
   IMPORT_ROWS_MAX,
   lotId,
@@ -215,12 +216,11 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   const previous = ctx.get(batchNumbers, { maker, version, number });
   if (number !== "") ctx.put(batchNumbers, { maker, version, number }, lot);
   const replaced = replacedLots(ctx, batch, previous);
-  const replaces = replaced.length > 0 ? replaced : undefined;
+  const predecessors = distinctLots(previous ? [previous, ...replaced] : replaced);
+  if (predecessors.length > 0) ctx.put(batchPredecessors, lot, predecessors);
   ctx.put(batchDetails, lot, {
     job,
     supplier,
-    previous,
-    replaces,
     isMachineSigned: ctx.machine && true,
     firstDelivery: joinOutsideBatch(ctx, lot, batch),
   });
@@ -229,7 +229,7 @@ function addBatch(ctx: Context, batch: NewBatch): Id<"lot"> {
   linkInput(ctx, { kind: "version", id: version }, { kind: "lot", id: lot });
   if (job !== undefined) linkGoods(ctx, [{ kind: "job", id: job }], { kind: "lot", id: lot });
   // BA-4: the labels of both batches show the same number, so they can be the same goods.
-  for (const id of distinctLots(previous ? [previous, ...replaced] : replaced)) {
+  for (const id of predecessors) {
     linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: lot });
     if (origin === "imported") inheritDeviation(ctx, id, lot);
   }

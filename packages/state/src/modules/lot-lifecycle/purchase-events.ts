@@ -1,0 +1,12 @@
+/** CO-3: `batch.reverse` must declare this event, and production cannot import purchasing. */
+import { idSchema, optional } from "@touchmark/core";
+import { event } from "../../engine/module.ts";
+import { acct } from "../../records/identity.ts";
+import { named } from "../../store/visibility.ts";
+
+export const purchaseChanged = event(
+  "purchase.changed",
+  3244,
+  { purchase: idSchema("pord"), buyer: acct, supplier: optional(acct) },
+  named("buyer", "supplier"),
+);
