@@ -240,8 +240,10 @@ function areOnlyTrueLotsMarked(ctx: Context, product: Id<"lot">, trueLots: LotQu
 /** CO-12: an exchange with such a lot could spoil good stock or products for ever, or end a quarantine. */
 function isImpaired(ctx: Context, id: Id<"lot">): boolean {
   const lot = ctx.require(lots, id);
-  const isSuspect = lot.status === "QUARANTINED" || lot.wasOutside === true;
-  return hasMarks(ctx, id) || isSuspect || lot.findings.length > 0 || isExpired(ctx, lot);
+  const hasWarning = hasMarks(ctx, id) || lot.wasOutside === true;
+  // L-95: a returned input may have been sold, and its new owner's quarantine is confidential.
+  const isQuarantined = lot.status === "QUARANTINED" && isSameId(lot.owner, ctx.acting);
+  return hasWarning || isQuarantined || lot.findings.length > 0 || isExpired(ctx, lot);
 }
 
 export const amendJob = operation({
