@@ -51,6 +51,8 @@ test("RT-1 RT-5 RT-7 invariants hold in a short walk that returns and credits go
 
 const FOCUSED_WALKS_MIN = sampleSize({ quick: 1, full: 8 });
 const FOCUSED_WALKS_MAX = 12;
+/** Seeds 6 and 12 come early, because they reach the rarest operations of identity. */
+const FOCUSED_SEEDS = [...new Set([1, 6, 12, ...Array.from({ length: FOCUSED_WALKS_MAX }, (_, i) => i + 1)])];
 /** Walks only send these to be refused. modules/identity/staff.test.ts and cost-cap.story cover the rest. */
 const NEVER_SUCCEEDS = /^approval\.|^pay\.cap$/;
 
@@ -71,7 +73,8 @@ test.each([
   ["BA-1 BM-6 PC-1 PC-3 PO-4 PO-5 SH-1 SH-3", "series"],
 ] as const)("%s invariants hold in walks that run every operation and timer of %s", (_, focus) => {
   let missing = transitionsOf(focus).filter((it) => !NEVER_SUCCEEDS.test(it));
-  for (let seed = 1; seed <= (missing.length > 0 ? FOCUSED_WALKS_MAX : FOCUSED_WALKS_MIN); seed++) {
+  for (const [walks, seed] of FOCUSED_SEEDS.entries()) {
+    if (missing.length === 0 && walks >= FOCUSED_WALKS_MIN) break;
     const result = walk(seed, { ops: OPS, focus });
     summary.add(result);
     expect(lines(result)).toEqual([]);
