@@ -3,7 +3,9 @@
  * records the responses that the scenario uses. Then run the scenario under each of `attacks()`.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import type { Json } from "@touchmark/core";
+import { text } from "node:stream/consumers";
+import { nodeFetch } from "@touchmark/client/native";
+import { type Json, must } from "@touchmark/core";
 
 export interface ProxyReply {
   readonly status: number;
@@ -184,9 +186,10 @@ export class ByzantineProxy {
     const forward = async (): Promise<ProxyReply> => {
       const { authorization, "content-type": type = "" } = request.headers;
       const headers = { "content-type": type, ...(authorization && { authorization }) };
-      const init = method === "GET" ? { headers } : { method, headers, body: Buffer.concat(chunks) };
-      const honest = await fetch(`${this.target}${url}`, init);
-      return { status: honest.status, json: JSON.parse(await honest.text()) };
+      const { signal } = new AbortController();
+      const init = { method, headers, signal, ...(method !== "GET" && { body: Buffer.concat(chunks) }) };
+      const honest = await nodeFetch(`${this.target}${url}`, init);
+      return { status: honest.status, json: JSON.parse(await text(must(honest.chunks?.(), "a body"))) };
     };
     const route = routeOf(method, url);
     const isAttacked = active?.attack.route === route;

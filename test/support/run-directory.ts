@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestProject } from "vitest/node";
+import { currentBundles } from "../../scripts/bundle-cache.ts";
 
 declare module "vitest" {
   interface ProvidedContext {
@@ -14,6 +15,8 @@ export function setup(project: TestProject): (() => void) | undefined {
   // Projects inherit the root's values, so they all share the directory and its prepared chains.
   const root = project.vitest.getRootProject();
   if ("runDirectory" in root.getProvidedContext()) return undefined;
+  // Otherwise every worker would build the same bundles at the start of the run.
+  currentBundles();
   const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   root.provide("runDirectory", directory);
   // The node of a shared devnet may still be writing while it shuts down.

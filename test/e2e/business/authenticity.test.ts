@@ -12,7 +12,7 @@ import {
   readThread,
   verifyAuthenticity,
 } from "@touchmark/client/light";
-import { ChipFile } from "@touchmark/client/native";
+import { ChipFile, nodeFetch } from "@touchmark/client/native";
 import { type IdKind, idFromText, isRejection, must, toJson } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
 import { registry, SINGLETON_KEY, secretRotations } from "@touchmark/state";
@@ -72,7 +72,7 @@ function copyOf(original: Hinge): Hinge {
 }
 
 function connect(node: string, options: { readonly fetch?: Fetch; readonly now?: () => number } = {}) {
-  const api = new Api({ url: node, fetch: options.fetch ?? fetch });
+  const api = new Api({ url: node, fetch: options.fetch ?? nodeFetch });
   const crypto = { hasher: nativeHasher, verifier: nativeVerifier };
   return { api, light: new LightClient(api, devnet.actors.trusted, { ...crypto, now: options.now }) };
 }

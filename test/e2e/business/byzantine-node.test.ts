@@ -11,6 +11,7 @@ import {
   submitOnce,
 } from "@touchmark/client";
 import { LightClient } from "@touchmark/client/light";
+import { nodeFetch } from "@touchmark/client/native";
 import { bytesToHex, idToText } from "@touchmark/core";
 import { balances } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
@@ -37,7 +38,7 @@ async function start() {
   const node = await ProvableNode.start();
   const proxy = await ByzantineProxy.start(node.api.url);
   onTestFinished(() => proxy.stop());
-  return { node, proxy, api: new Api({ url: proxy.url }) };
+  return { node, proxy, api: new Api({ url: proxy.url, fetch: nodeFetch }) };
 }
 
 /** Errors that the client raises on purpose. Anything else is a bug. */
@@ -106,7 +107,7 @@ test("a node that hides a receipt cannot prove expiry with any attack on the txi
   const { node, proxy } = await start();
   const hiding: Fetch = async (url, init) => {
     if (init.method === "POST") return Response.json({ txid: bytesToHex(paid.txid), status: "expired" });
-    return await fetch(url.replace(/receipts\/.*/, `receipts/${"00".repeat(32)}`), init);
+    return await nodeFetch(url.replace(/receipts\/.*/, `receipts/${"00".repeat(32)}`), init);
   };
   const api = new Api({ url: proxy.url, fetch: hiding });
   const paid = node.sign(node.transfer(1));

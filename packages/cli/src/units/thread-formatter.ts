@@ -9,6 +9,7 @@ import {
   unlessRestricted,
   verifyAuthenticity,
 } from "@touchmark/client/light";
+import { NATIVE_CRYPTO } from "@touchmark/client/native";
 import { formatMeasurement, formatTotals, shortId } from "@touchmark/client/text";
 import { fromJson, type Id, idFromText, idToText, isRejection, type Json, toJson } from "@touchmark/core";
 import {
@@ -67,7 +68,7 @@ export class ThreadFormatter {
 
   constructor(api: Api, trusted: TrustPoint) {
     this.api = api;
-    this.client = new TaskClient({ apis: [api], trusted });
+    this.client = new TaskClient({ apis: [api], trusted, crypto: NATIVE_CRYPTO });
     this.light = this.client.light;
   }
 

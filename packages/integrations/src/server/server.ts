@@ -1,5 +1,6 @@
 /** Starts the integration server for one organisation. */
 import { Api, type ConfigSection, InputError } from "@touchmark/client";
+import { nodeFetch } from "@touchmark/client/native";
 import { idToText } from "@touchmark/core";
 import { TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import { ApiKeys } from "./api-keys.ts";
@@ -59,14 +60,14 @@ async function clientsOf(options: TaskClientOptions, signal: AbortSignal) {
   const key = await new TaskClient(options).signer();
   // If signing in fails, reads must fail too. Anonymous reads would silently skip the organisation's events.
   const signedIn = apis.map(
-    ({ url, timeoutMs }) => new Api({ url, timeoutMs, credentials: { signer: key } }),
+    ({ url, timeoutMs }) => new Api({ url, timeoutMs, credentials: { signer: key }, fetch: nodeFetch }),
   );
   const base = { ...options, apis: signedIn, key, signal, preview: false };
   const authority = await requireDelegatedKey(new TaskClient(base));
   const clientWith = (more: Partial<TaskClientOptions>) =>
     new TaskClient({ ...base, for: authority.company, ...more });
   const anonymous = new TaskClient({
-    apis: apis.map(({ url, timeoutMs }) => new Api({ url, timeoutMs })),
+    apis: apis.map(({ url, timeoutMs }) => new Api({ url, timeoutMs, fetch: nodeFetch })),
     trusted,
     crypto,
     signal,

@@ -1,6 +1,6 @@
 /** Sign-in, and the check of the credentials on each request. */
 
-import { createHash, createHmac, randomBytes, timingSafeEqual } from "node:crypto";
+import { createHash, createHmac, createSecretKey, randomBytes, timingSafeEqual } from "node:crypto";
 import {
   type ChallengeResponse,
   Problem,
@@ -95,7 +95,8 @@ export type NodeIdentity = Omit<ChallengeResponse, "challenge">;
  */
 export class Authenticator {
   readonly isChannel: boolean;
-  private readonly secret = randomBytes(SECRET_BYTES);
+  /** `createHmac` is several times faster with a key object than with bytes. */
+  private readonly secret = createSecretKey(randomBytes(SECRET_BYTES));
   private readonly access: AccessMode;
   private readonly state: StateView;
   private apiKeys: ReadonlySet<string> = new Set();

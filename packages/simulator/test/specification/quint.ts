@@ -7,6 +7,9 @@ import { join } from "node:path";
 const QUINT = join(import.meta.dirname, "../../node_modules/@informalsystems/quint/dist/src/cli.js");
 const SPECIFICATIONS = join(import.meta.dirname, "../../../consensus/spec");
 
+/** The first few traces of this seed expose rare bugs in agreement. Other seeds need up to 24 traces. */
+export const EVENTFUL_SEED = 16_834;
+
 interface Simulation {
   readonly seed: number;
   readonly traces: number;

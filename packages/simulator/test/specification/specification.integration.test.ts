@@ -1,13 +1,10 @@
 import { must } from "@touchmark/core";
 import { beforeAll, describe, expect, test } from "vitest";
 import { PLANTED_FAULTS } from "../../src/planted-faults/planted-faults.ts";
-import { simulate } from "./quint.ts";
+import { EVENTFUL_SEED, simulate } from "./quint.ts";
 import { type AgreementState, replayAgreement } from "./replay-agreement.ts";
 import type { ReplayOptions } from "./replay-host.ts";
 import { type OrderState, replayOrder } from "./replay-order.ts";
-
-/** The first few traces of this seed expose the rare bugs below. Other seeds need up to 24 traces. */
-const EVENTFUL_SEED = 16_834;
 
 function withFault(name: string): ReplayOptions {
   const { rules, hostBehaviour } = must(PLANTED_FAULTS.get(name), name);
@@ -48,20 +45,6 @@ describe("agreement.qnt", () => {
       expect(() => traces.map((it) => replayAgreement(it, withFault(name)))).toThrow(/after step \d+/);
     },
   );
-
-  test("P-4 an invariant fails if replicas ignore the choice of a new view", async () => {
-    const change = [" and r.followsChoice(p)", ""] as const;
-    expect(
-      (await simulate("agreement.qnt", { seed: EVENTFUL_SEED, traces: 100, steps: 150, change })).isSafe,
-    ).toBe(false);
-  });
-
-  test("P-11 an invariant fails if FINALs of different views add up", async () => {
-    const change = ["r.finals).map(p => p.cut)", "r.finals.map(p => p.cut))"] as const;
-    expect((await simulate("agreement.qnt", { seed: 1, traces: 100, steps: 150, change })).isSafe).toBe(
-      false,
-    );
-  });
 });
 
 describe("order.qnt", () => {
@@ -79,9 +62,8 @@ describe("order.qnt", () => {
 });
 
 test.each([
-  ["S-7", "clock.qnt", 30, ["    isConfirmed.get(v),\n", ""]],
-  ["K-4", "recovery.qnt", 120, [" and isUnlocked(vote)", ""]],
-] as const)("%s the invariant of %s holds, and fails without the rule", async (_, name, steps, change) => {
+  ["S-7", "clock.qnt", 30],
+  ["K-4", "recovery.qnt", 120],
+])("%s the invariant of %s holds", async (_, name, steps) => {
   expect((await simulate(name, { seed: 1, traces: 10, steps })).isSafe).toBe(true);
-  expect((await simulate(name, { seed: 1, traces: 300, steps, change })).isSafe).toBe(false);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { simulate } from "./quint.ts";
+import { EVENTFUL_SEED, simulate } from "./quint.ts";
 import { type AgreementState, replayAgreement } from "./replay-agreement.ts";
 import { type OrderState, replayOrder } from "./replay-order.ts";
 
@@ -24,4 +24,13 @@ test.each([
   ["K-4", "recovery.qnt", 120],
 ])("%s the invariant of %s holds in 30 traces", async (_, name, steps) => {
   expect((await simulate(name, { seed: 1, traces: 30, steps })).isSafe).toBe(true);
+});
+
+test.each([
+  ["P-4", "agreement.qnt", EVENTFUL_SEED, 150, [" and r.followsChoice(p)", ""]],
+  ["P-11", "agreement.qnt", 1, 150, ["r.finals).map(p => p.cut)", "r.finals.map(p => p.cut))"]],
+  ["S-7", "clock.qnt", 1, 30, ["    isConfirmed.get(v),\n", ""]],
+  ["K-4", "recovery.qnt", 1, 120, [" and isUnlocked(vote)", ""]],
+] as const)("%s an invariant of %s fails without the rule", async (_, name, seed, steps, change) => {
+  expect((await simulate(name, { seed, traces: 300, steps, change })).isSafe).toBe(false);
 });
