@@ -335,6 +335,32 @@ test("a return to a supplier is booked once, whichever side makes it", async () 
   ]);
 });
 
+test("confirming a sale succeeds if a change has confirmed its order before the dry run", async () => {
+  await devnet.run('purchase create PO10 --from mia --line "mia/KNOB=2 at 0.25" --as max');
+  await devnet.run("purchase change PO10 --line mia/KNOB=3 --as max");
+  await devnet.run("purchase accept-change PO10 --as mia");
+  await eventually(() => tryton.idOf("res.notification", { label: "Purchase order PO10 was changed" }));
+  await tryton.press("sale.sale", await tryton.idOf("sale.sale", { reference: "PO10" }), "quote", "confirm");
+  expect(await failures()).toEqual([]);
+});
+
+test("the connector confirms no price that the sale does not show, and agrees to no change", async () => {
+  await devnet.run('purchase create PO9 --from mia --line "mia/KNOB=2 at 3" --as max');
+  const sale = await eventually(() => tryton.idOf("sale.sale", { reference: "PO9" }));
+  const line = await tryton.idOf("sale.line", { sale });
+  const order = async () => (await mia.get("/v1/records/purchases/PO9")).body.record;
+  await tryton.call("sale.line.write", [line], { unit_price: 4 });
+  await tryton.press("sale.sale", sale, "quote", "confirm");
+  expect(await failures()).toMatchObject([{ error: expect.stringContaining("prices of order PO9") }]);
+  expect(await order()).toMatchObject({ status: "PLACED" });
+
+  await devnet.run("purchase change PO9 --line mia/KNOB=5 --as max");
+  await tryton.call("sale.line.write", [line], { unit_price: 3 });
+  await tryton.press(MESSAGE, await tryton.idOf(MESSAGE, { state: "failed" }), "retry");
+  expect(await failures()).toEqual([]);
+  expect(await order()).toMatchObject({ status: "CONFIRMED", lines: [{ quantity: "2" }] });
+});
+
 test("a batch pays royalties only after a person has entered the digest of their terms", async () => {
   const model = scratchFile("dial.stl", stl("dial"));
   const { version } = await devnet.json(
@@ -349,33 +375,6 @@ test("a batch pays royalties only after a person has entered the digest of their
   await tryton.call("product.product.write", [knob], { touchmark_terms: error.split(" ").at(-1) });
   await tryton.press(MESSAGE, await tryton.idOf(MESSAGE, { state: "failed" }), "retry");
   expect(await failures()).toEqual([]);
-});
-
-test("confirming a sale succeeds if a change has confirmed its order before the dry run", async () => {
-  await devnet.run('purchase create PO10 --from mia --line "mia/KNOB=2 at 0.25" --as max');
-  await devnet.run("purchase change PO10 --line mia/KNOB=3 --as max");
-  await devnet.run("purchase accept-change PO10 --as mia");
-  await eventually(() => tryton.idOf("res.notification", { label: "Purchase order PO10 was changed" }));
-  await tryton.press("sale.sale", await tryton.idOf("sale.sale", { reference: "PO10" }), "quote", "confirm");
-  expect(await failures()).toEqual([]);
-});
-
-test("the connector confirms no price that the sale does not show, and agrees to no change", async () => {
-  await devnet.run("part share PELLETS --with max --as mia");
-  await devnet.run('purchase create PO9 --from mia --line "mia/PELLETS=2kg at 3" --as max');
-  const sale = await eventually(() => tryton.idOf("sale.sale", { reference: "PO9" }));
-  const line = await tryton.idOf("sale.line", { sale });
-  const order = async () => (await mia.get("/v1/records/purchases/PO9")).body.record;
-  await tryton.call("sale.line.write", [line], { unit_price: 4 });
-  await tryton.press("sale.sale", sale, "quote", "confirm");
-  expect(await failures()).toMatchObject([{ error: expect.stringContaining("prices of order PO9") }]);
-  expect(await order()).toMatchObject({ status: "PLACED" });
-
-  await devnet.run("purchase change PO9 --line mia/PELLETS=5kg --as max");
-  await tryton.call("sale.line.write", [line], { unit_price: 3 });
-  await tryton.press(MESSAGE, await tryton.idOf(MESSAGE, { state: "failed" }), "retry");
-  expect(await failures()).toEqual([]);
-  expect(await order()).toMatchObject({ status: "CONFIRMED", lines: [{ quantity: "2" }] });
 });
 
 test("the connector refuses a webhook with a wrong signature", async () => {
