@@ -7,7 +7,8 @@ import { newName } from "./parts.ts";
 function record(world: World): WalkAction | undefined {
   const owner = lotWith(world, "OPEN", () => true)?.[1].owner;
   const partners = [{ reference: ZERO_DIGEST, details: world.digest() }];
-  const fingerprint = world.chance(0.9) ? ZERO_DIGEST : world.digest();
+  const list = owner && world.find(partnerLists, { company: owner });
+  const fingerprint = world.chance(0.9) ? (list?.fingerprint ?? ZERO_DIGEST) : world.digest();
   return owner && world.by(owner, { kind: "partner.record", fingerprint, partners, copies: [] });
 }
 

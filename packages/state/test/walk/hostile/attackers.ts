@@ -6,7 +6,8 @@ import { ENTITIES } from "../../../src/records/all.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { ALL_ACTIONS, drawAction, drawRoute, PRELUDE } from "../generator.ts";
 import { isRecord, mayBeAltered, type Route } from "../mutations.ts";
-import { type WalkAction, World } from "../world.ts";
+import { isSame, type WalkAction, World } from "../world.ts";
+import type { Area, Target } from "./areas.ts";
 import { idsIn, names, recordsOf } from "./step.ts";
 
 export interface Attempt extends Route {
@@ -19,21 +20,6 @@ interface Move {
   draw(): Attempt | undefined;
 }
 
-/** With equal weights for 300 operations, few would meet on one record. The seed selects one area. */
-const AREAS = {
-  stock: /^(?:part\.register|lot\.(?:import|split|merge|offer|accept)|piece\.|recall\.)/,
-  production: /^job\.|^part\.(?:register|share)/,
-  batches: /^(?:part|batch)\.|^lot\.(?:import|split)|^recall\.(?:open|withdraw)/,
-  certification: /^(?:lot|assessor|certificate|recall)\.|^(?:part|machine)\.register/,
-  shipping: /^(?:shipment|purchase|assessor|batch|lot|piece)\.|^part\.register/,
-  service: /^(?:core|warranty|piece)\.|^part\.register|^lot\.import|^participant\.(?:suspend|reinstate)/,
-  units: /^(?:unit|piece|recall|service|contract|seal)\.|^part\.register|^lot\.import/,
-  /** The themes of the ordinary walk, which cover every module. */
-  themes: undefined,
-} as const;
-export type Area = keyof typeof AREAS;
-export const AREA_NAMES: readonly string[] = Object.keys(AREAS);
-
 /** Swarm testing: each phase of a walk multiplies the weight of each operation by one of these. */
 const WEIGHTS = [0.02, 1, 1, 5];
 /** These are rare, because many unrelated records would dilute the walk. */
@@ -43,7 +29,14 @@ const ADDS_RECORDS_WEIGHT = 0.02;
 const FLOOD_LENGTH = 20;
 /** A refusal changes nothing, so it counts as this many further uses of its move. */
 const REFUSAL_USES = 3;
+/** After this many draws, a walk stops preferring the targets that it has not reached. */
+const GUIDED_DRAWS_MAX = 200;
+/** A generator chooses among the uses of its operation at random. */
+const TARGET_TRIES = 8;
 const CHANCE = {
+  guided: 0.8,
+  target: 0.5,
+  rival: 0.05,
   theme: 0.6,
   otherArea: 0.02,
   newWeights: 0.005,
@@ -65,7 +58,11 @@ export class Attackers extends World {
   private move: Move | undefined;
   private successes = 0;
   private draws = 0;
-  area = 0;
+  /** A valid operation that a rival sends first, while the state still allows it. */
+  private contested: (Attempt & { readonly target: Target | undefined }) | undefined;
+  /** The targets that succeeded directly after a rival had tried the same operation. */
+  readonly reached = new Set<Target>();
+  area: Area = {};
 
   /** Prefers the state entries that were used last, so that operations build on each other. */
   override pick<T>(items: readonly T[]): T {
@@ -81,13 +78,15 @@ export class Attackers extends World {
   next(): Attempt {
     for (;;) {
       const attempt = this.planned.pop() ?? this.draw();
-      if (attempt === undefined || NEEDS_OTHER_VALIDATORS.test(attempt.op.kind)) continue;
-      if (isWellFormed(attempt)) return attempt;
+      if (attempt !== undefined && maySend(attempt)) return attempt;
     }
   }
 
   /** Sometimes floods the ledger with an accepted operation, until it is refused. */
   learn(attempt: Attempt, isAccepted: boolean, events: readonly Named[]): void {
+    if (this.contested !== undefined && attempt !== this.contested) return;
+    if (isAccepted && this.contested?.target) this.reached.add(this.contested.target);
+    this.contested = undefined;
     if (!isAccepted) this.planned = [];
     if (!isAccepted && this.move) this.move.uses += REFUSAL_USES;
     this.move = undefined;
@@ -108,10 +107,36 @@ export class Attackers extends World {
     return { op, sender: this.keyOf(sender), for: undefined };
   }
 
+  /** Returns the operation as another participant sends it, and plans the original next. */
+  private contest(action: WalkAction, target?: Target): Attempt | undefined {
+    const rival = this.byAnyone(action.op);
+    if (isSame(rival.sender, action.sender)) return this.contest(action, target);
+    if (!maySend(rival)) return undefined;
+    this.contested = { ...action, for: undefined, target };
+    this.planned = [this.contested];
+    return rival;
+  }
+
+  /** Contests a target if possible. Otherwise a valid operation may create the records that one needs. */
+  private approach(targets: readonly Target[]): Attempt | undefined {
+    const target = this.pick(targets);
+    let action = this.chance(CHANCE.target) ? target.draw(this) : undefined;
+    for (let tries = 1; action && !target.matches(action.op) && tries < TARGET_TRIES; tries++)
+      action = target.draw(this);
+    if (action && target.matches(action.op)) return this.contest(action, target);
+    const [, [, drawOther]] = this.pick(actionsIn(this.area.operations));
+    action ??= drawOther(this);
+    if (action === undefined) return this.approach(targets);
+    return { ...action, for: undefined };
+  }
+
   private draw(): Attempt | undefined {
     const first = PRELUDE[this.draws++];
     if (first !== undefined) return { ...drawAction(this, first), for: undefined };
-    const area = Object.values(AREAS)[this.area];
+    const { operations: area, targets = [] } = this.area;
+    const missing = targets.filter((it) => !this.reached.has(it));
+    if (missing.length > 0 && this.draws < GUIDED_DRAWS_MAX && this.chance(CHANCE.guided))
+      return this.approach(missing);
     if (this.chance(area === undefined ? CHANCE.theme : CHANCE.otherArea))
       return this.routed(drawAction(this));
     if (this.moves.length === 0 || this.chance(CHANCE.newWeights)) this.moves = this.movesIn(area);
@@ -132,8 +157,7 @@ export class Attackers extends World {
 
   /** Three moves for each operation: a valid one, a variation of an accepted one, and one from its schema alone. */
   private movesIn(area: RegExp | undefined): readonly Move[] {
-    const actions = Object.entries(ALL_ACTIONS).filter(([kind]) => area?.test(kind) ?? true);
-    return actions.flatMap(([kind, [usual, drawValid]]) => {
+    return actionsIn(area).flatMap(([kind, [usual, drawValid]]) => {
       const weight = this.pick(WEIGHTS) * (ADDS_RECORDS.test(kind) ? ADDS_RECORDS_WEIGHT : Math.sqrt(usual));
       const repeat = () => {
         const earlier = this.accepted.get(kind);
@@ -152,6 +176,7 @@ export class Attackers extends World {
   }
 
   private routed(action: WalkAction | undefined): Attempt | undefined {
+    if (action !== undefined && this.chance(CHANCE.rival)) return this.contest(action);
     const attempt = action && { op: action.op, ...drawRoute(this, registry, action) };
     return attempt && this.chance(CHANCE.mutate) ? this.mutated(attempt) : attempt;
   }
@@ -224,6 +249,14 @@ export class Attackers extends World {
       }
     }
   }
+}
+
+function actionsIn(area: RegExp | undefined) {
+  return Object.entries(ALL_ACTIONS).filter(([kind]) => area?.test(kind) ?? true);
+}
+
+function maySend(attempt: Attempt): boolean {
+  return !NEEDS_OTHER_VALIDATORS.test(attempt.op.kind) && isWellFormed(attempt);
 }
 
 function shapesOf(kind: string): FieldShapes {

@@ -5,12 +5,12 @@ import { contracts } from "../../../src/modules/contracts/records.ts";
 import { creditNotes } from "../../../src/modules/purchasing/credit-records.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";
-import { deliveredLots, deliveryLinks, outsidePartners, partnerKeys } from "../../../src/records/partners.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import type { DecodedStore } from "../../support/decoded-store.ts";
 import { type Violation, violationsNamed } from "../invariants.ts";
 import { isSame } from "../world.ts";
 import type { Attempt } from "./attackers.ts";
+import { forcedCorrections } from "./corrections.ts";
 import { changesOf, createdIn, idsIn, names, recordsOf, type Step } from "./step.ts";
 
 type Acct = Id<"acct">;
@@ -64,23 +64,6 @@ function* losses<K extends Uint8Array, V>(
 /** Anyone may end an offer or a lien without harm to the owner, but not make one. */
 function addsNobody(old: unknown, next: unknown): boolean {
   return idsIn(next).every((it) => names(old, it));
-}
-
-/** OP-1, OP-4, OP-5: only a company changes its partners and its deliveries. */
-function* outsideRecordsChanged(step: Step): Iterable<string> {
-  yield* losses(
-    step,
-    deliveryLinks,
-    (it) => it.note?.sender,
-    () => false,
-  );
-  for (const { key } of [
-    ...changesOf(step, outsidePartners),
-    ...changesOf(step, partnerKeys),
-    ...changesOf(step, deliveredLots),
-  ])
-    if (!isSame(key.company, step.signer))
-      yield `the outside records of ${hex(key.company)} changed without its consent`;
 }
 
 function* goodsLost(step: Step): Iterable<string> {
@@ -159,6 +142,9 @@ function* forgedGrants(step: Step): Iterable<string> {
       .map(({ key }) => designOwner(before, key.version)),
     appointment: changesOf(step, records.assessors).map(({ key }) => key.company),
     "credit note": createdIn(step, creditNotes).map(([, it]) => it.supplier),
+    "refund of a credit": createdIn(step, records.invoices).flatMap(([, it]) =>
+      it.origin === "credit" ? [it.debtor] : [],
+    ),
     session: createdIn(step, records.sessions).map(([, it]) => it.grantor),
     delegation: createdIn(step, records.delegations).map(([key]) => key.from),
     "offer of a design": createdIn(step, records.designOffers).map(
@@ -183,19 +169,8 @@ function* forgedGrants(step: Step): Iterable<string> {
   );
 }
 
-/** CO-14, CO-17, CO-18: a correction changes only its author's records. */
-function* forcedCorrections(step: Step): Iterable<string> {
-  for (const { key } of changesOf(step, records.writeOffs))
-    if (!isSame(key.owner, step.signer)) yield `another company changed the write-offs of ${hex(key.lot)}`;
-  yield* losses(
-    step,
-    shipments,
-    (it) => it.receiver,
-    (old, next) =>
-      old.reversal === next.reversal ||
-      (next.reversal !== "ALLOWED" &&
-        (old.reversal === "ALLOWED" || old.handovers.length === 0 || step.now > old.until)),
-  );
+/** CO-18, CO-19 */
+function* partsCorrected(step: Step): Iterable<string> {
   yield* losses(
     step,
     records.designVersions,
@@ -253,10 +228,11 @@ export class ConsentOracle {
       this.pieces.set(bytesToKey(id), Number(step.op?.["position"]));
     return [
       ...violationsNamed("money", [...this.moneyLost(step)]),
-      ...violationsNamed("goods", [...goodsLost(step), ...outsideRecordsChanged(step)]),
+      ...violationsNamed("goods", [...goodsLost(step)]),
       ...violationsNamed("rights", [
         ...forgedGrants(step),
         ...forcedCorrections(step),
+        ...partsCorrected(step),
         ...unlicensedOutput(step),
         ...unapprovedDeviations(step),
         ...this.defaults(step, records.coreDeposits, (it) => it.dispute?.arbiter),

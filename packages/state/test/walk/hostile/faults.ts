@@ -4,7 +4,9 @@ import type { Context, Module, Operation } from "../../../src/engine/module.ts";
 import { refuse } from "../../../src/engine/refusal.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
+import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";
+import { deliveryLinks } from "../../../src/records/partners.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import {
   NO_PLANTED_FAULT,
@@ -13,12 +15,12 @@ import {
   withOverrides,
 } from "../planted-faults/faults.ts";
 import { isSame } from "../world.ts";
-import type { Area } from "./attackers.ts";
+import type { AreaName } from "./areas.ts";
 import { names } from "./step.ts";
 
 interface HostileFault extends PlantedFault {
   /** Tests search only the seeds of this area, to save time. */
-  readonly area: Area;
+  readonly area: AreaName;
   /** A part of the violation that the oracle must report. */
   readonly finding: string;
 }
@@ -26,7 +28,7 @@ interface HostileFault extends PlantedFault {
 type Wrap = (ctx: Context) => Context;
 
 /** Runs the operations and timers that match `handlers` with a wrapped context. */
-function fault(area: Area, finding: string, handlers: RegExp, wrap: Wrap): HostileFault {
+function fault(area: AreaName, finding: string, handlers: RegExp, wrap: Wrap): HostileFault {
   const wrapped = <T extends Pick<Operation, "name" | "run">>(it: T): T => {
     const run: Operation["run"] = (ctx, fields) => it.run(wrap(ctx), fields);
     return handlers.test(it.name) ? { ...it, run } : it;
@@ -154,6 +156,21 @@ export const HOSTILE_FAULTS: ReadonlyMap<string, HostileFault> = new Map(
       "earlier batch",
       /^lot\.import$/,
       reading(records.batchNumbers, undefined),
+    ),
+    // OP-4
+    "reused-delivery-token": fault(
+      "partners",
+      "without its sender's consent",
+      /^delivery\./,
+      reading(deliveryLinks, undefined),
+    ),
+    // CO-8
+    "amendment-by-rival": fault("corrections", "amended without its maker", /^job\.amend$/, (ctx) =>
+      withAlteredReads(ctx, records.jobs, (it) => ({ ...it, maker: ctx.acting })),
+    ),
+    // RT-6
+    "credit-by-rival": fault("returns", "did not sign this credit note", /^credit\.issue$/, (ctx) =>
+      withAlteredReads(ctx, shipments, (it) => ({ ...it, sender: ctx.acting })),
     ),
     // RC-18
     "unlimited-marks": fault("batches", "marks of one issuer", /./, reading(records.issuerMarks, undefined)),

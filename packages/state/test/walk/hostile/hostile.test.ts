@@ -2,15 +2,24 @@ import { must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import { violationLines } from "../report.ts";
-import { AREA_NAMES } from "./attackers.ts";
+import { AREA_NAMES, areaOf } from "./areas.ts";
 import { HOSTILE_FAULTS } from "./faults.ts";
 import { hostileWalk } from "./walk.ts";
 
-const SEEDS = Array.from({ length: AREA_NAMES.length * sampleSize({ quick: 1, full: 16 }) }, (_, at) => at);
-const OPS = sampleSize({ quick: 250, full: 1_000 });
+const SEEDS = Array.from({ length: AREA_NAMES.length * sampleSize({ quick: 1, full: 12 }) }, (_, at) => at);
+const OPS = sampleSize({ quick: 160, full: 1_000 });
+/** Any change to an operation changes what one seed covers, so a walk that misses a target is followed by another. */
+const WALKS_MAX = 10;
 
-test.each(SEEDS)("CN-1 CN-2 CN-3 no attack succeeds in hostile walk %i", (seed) => {
-  expect(violationLines(hostileWalk(seed, { ops: OPS }))).toEqual([]);
+test.each(SEEDS)("CN-1 CN-2 CN-3 hostile walk %i reaches its targets, and no attack succeeds", (seed) => {
+  const missing = new Set(areaOf(seed).targets?.map((it) => it.name));
+  for (let at = 0; at < WALKS_MAX; at++) {
+    const result = hostileWalk(seed + at * SEEDS.length, { ops: OPS });
+    expect(violationLines(result)).toEqual([]);
+    for (const name of result.reached) missing.delete(name);
+    if (missing.size === 0) break;
+  }
+  expect([...missing]).toEqual([]);
 });
 
 /** Most walks detect the quick one. */

@@ -16,7 +16,8 @@ import type { Coverage } from "../../support/transition-table.ts";
 import { type Violation, violationsNamed, violationsOf } from "../invariants.ts";
 import { NO_PLANTED_FAULT } from "../planted-faults/faults.ts";
 import { catchAssertion, REPORT_BOND, WARRANTY_FEE, type WalkOptions, type WalkResult } from "../walk.ts";
-import { AREA_NAMES, Attackers, type Attempt } from "./attackers.ts";
+import { AREA_NAMES, areaOf } from "./areas.ts";
+import { Attackers, type Attempt } from "./attackers.ts";
 import { ConsentOracle, signerOf } from "./consents.ts";
 import { WarningOracle } from "./warnings.ts";
 
@@ -82,6 +83,11 @@ function preparedLedger(registry: Registry, coverage: Coverage): Ledger {
   return ledger;
 }
 
+interface HostileResult extends WalkResult {
+  /** The names of the area's targets that a rival tried and that then succeeded. */
+  readonly reached: readonly string[];
+}
+
 class HostileWalk {
   private readonly coverage: Coverage = new Map();
   private readonly before = new DecodedStore();
@@ -98,17 +104,18 @@ class HostileWalk {
     this.before.write([...allEntries(store)]);
     this.attackers = new Attackers(new Prng(seed).fork("hostile"), store, chain, now);
     this.longGapChance = this.attackers.pick(LONG_GAP_CHANCES);
-    this.attackers.area = seed % AREA_NAMES.length;
+    this.attackers.area = areaOf(seed);
     this.attackers.theme = Math.floor(seed / AREA_NAMES.length);
   }
 
-  run(seed: number, length: number): WalkResult {
+  run(seed: number, length: number): HostileResult {
     let violations: readonly Violation[] = [];
     while (this.ops < length && violations.length === 0) violations = catchAssertion(() => this.advance());
     const { coverage, ledger, ops, timers } = this;
     if (violations.length === 0) violations = violationsOf(ledger.store, ledger.registry);
     const [blocks, root] = [ledger.engine.height, bytesToHex(ledger.commitment.root)];
-    return { seed, ops, blocks, transactions: ops, timers, coverage, violations, root };
+    const reached = [...this.attackers.reached].map((it) => it.name);
+    return { seed, ops, blocks, transactions: ops, timers, coverage, violations, root, reached };
   }
 
   /** Runs the timers of a random period, each due time in its own block, and then one operation. */
@@ -161,6 +168,6 @@ class HostileWalk {
 export function hostileWalk(
   seed: number,
   { ops, plantedFault = NO_PLANTED_FAULT }: Pick<WalkOptions, "ops" | "plantedFault">,
-): WalkResult {
+): HostileResult {
   return new HostileWalk(seed, plantedFault.registry).run(seed, ops);
 }
