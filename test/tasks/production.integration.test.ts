@@ -94,8 +94,7 @@ taskStories("production", {
     });
     const { lots: held } = await story.json("production lot quarantine HEAT-71 --reason Rust --as mia");
     expect(held).toHaveLength(2);
-    await story.run(`production lot release ${lot} --as mia`);
-    await story.run("production lot release HEAT-71 --as mia");
+    expect(await story.json("production lot release HEAT-71 --as mia")).toMatchObject({ lots: held });
     await story.run("production batch create PEG-71 4 --number LOT-2071 --consumed HEAT-71=45 --as mia");
     expect(await story.run(`production trace ${lot} --as mia`)).toMatch(
       /= 20\D+split or merged\D+30\D+consumed/,
@@ -106,6 +105,30 @@ taskStories("production", {
     expect(await story.json(count)).toMatchObject({ newLots: [] });
     expect(await story.run(count)).not.toContain("newLots");
     expect(await story.run(`production lot quarantine ${raw} --quantity 2kg --as sue`)).toMatch(/Put 2\s?kg/);
+  },
+
+  async "a batch number selects the lots to which a correction applies"(story) {
+    const mia = (command: string) => story.run(`production ${command} --as mia`);
+    for (const part of ["BAR-72", "PEG-72"]) await story.run(`part create ${part} --as mia`);
+    await mia("batch create BAR-72 20 --number HEAT-72 --serials B01..B20");
+    await mia("lot split HEAT-72 10");
+    await story.interrupted("production lot write-off HEAT-72 2 --serial B10..B11 --as mia");
+    expect(await mia("lot restore HEAT-72 --serial B10..B11 --reason Found")).toContain("new lots");
+    await mia("lot import BAR-72 20 --number HEAT-73");
+    await mia("lot split HEAT-73 10");
+    await mia("batch create PEG-72 4 --number LOT-2072 --consumed HEAT-73=15");
+    await mia("lot split LOT-2072 1");
+    const amend =
+      "production job amend --batch LOT-2072 --add HEAT-72=15 --return HEAT-73=15 --reason Bin --as mia";
+    expect((await story.json(amend))["returnedLots"]).toHaveLength(2);
+    expect(await mia("lot write-off HEAT-72 4")).toContain("leaves 1pcs");
+
+    await mia("lot import BAR-72 20 --number HEAT-74");
+    await mia("lot inspect HEAT-74 --verdict fail --quantity 5");
+    await mia("lot quarantine HEAT-74");
+    expect(await mia("lot release HEAT-74")).toContain("Released 15pcs");
+    await mia("lot write-off HEAT-74 6");
+    expect(await mia("stock --batch HEAT-74")).toMatch(/14pcs +OPEN/);
   },
 
   async "a contractor records a deviation that the part's owner has approved"(story) {

@@ -3,8 +3,10 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Io, run } from "@touchmark/cli";
+import type { Actors } from "@touchmark/devnet";
 import { realNodeHost } from "../../../packages/cli/test/support/test-io.ts";
 import { scratchDirectory } from "../devnet.ts";
+import { LOGGER_KEY, writeBreachReading } from "./logger.ts";
 import { missingLines, parsePage, type ShellCommand } from "./page.ts";
 import { createSampleFiles } from "./sample-files.ts";
 
@@ -15,6 +17,8 @@ interface Shell {
   readonly home: string;
   /** The working directory. The default is a new one. */
   readonly directory?: string;
+  /** Needed by a page that reports a breach. */
+  readonly actors?: Actors;
 }
 
 /** The state of one page's shell. */
@@ -48,8 +52,8 @@ export async function runMarkdown(shell: Shell, markdown: string, name = "page")
     for (const { commands, expected } of blocks) {
       let output = "";
       for (const command of commands) {
-        const label = transcript.match(/unit1\w{30,}/g)?.at(-1) ?? "";
-        const words = command.words.map((it) => (it === "UNIT_ID" ? label : it));
+        const words = command.words.map((it) => fillPlaceholder(it, transcript));
+        if (shell.actors) await writeBreachReading(shell.actors, words);
         const { code, shown } = await runCommand(page, { ...command, words });
         output += shown;
         transcript += `$ ${command.source}\n${shown}`;
@@ -64,6 +68,13 @@ export async function runMarkdown(shell: Shell, markdown: string, name = "page")
   } finally {
     process.chdir(previous);
   }
+}
+
+/** An id's placeholder means the last such id that a command printed. */
+function fillPlaceholder(word: string, transcript: string): string {
+  if (word === "UNIT_ID") return transcript.match(/unit1\w{30,}/g)?.at(-1) ?? "";
+  if (word === "LOT_ID") return transcript.match(/lot1\w{30,}/g)?.at(-1) ?? "";
+  return word === "LOGGER_KEY" ? LOGGER_KEY : word;
 }
 
 /** Returns the exit code, and the text that a terminal would show. */

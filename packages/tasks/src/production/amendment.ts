@@ -1,41 +1,46 @@
 /** Correcting the inputs that a job recorded. */
 import { InputError, op } from "@touchmark/client";
-import { formatMeasurement, quantityIn } from "@touchmark/client/text";
-import { type Id, idToText } from "@touchmark/core";
+import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
+import { type Id, idToText, Quantity } from "@touchmark/core";
 import {
   batchDetails,
   batches,
   batchInputs,
+  deliveredLots,
   jobInputs,
+  jobPeriods,
   jobs,
+  type Lot,
+  type LotQuantities,
   type LotQuantity,
   lots,
   publicLots,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { correctionReasonField, wantedField } from "../fields/production.ts";
+import { correctionReasonField, type Wanted, wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
-import { resolveAnyLot } from "../records/production-names.ts";
+import type { Found } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { task } from "../runtime/task.ts";
+import {
+  allocate,
+  coveredInputs,
+  coveredLots,
+  isOpenLot,
+  recordedLotField,
+  totalOf,
+} from "./stock-changes.ts";
 
 function lotsField(label: string, flag: string) {
-  const lot = field.record(lots, { find: (text, { client }) => resolveAnyLot(client, text) });
-  return wantedField(label, "Each lot with its quantity, as in B200=1.5kg", lot)
+  return wantedField(label, "Each lot with its quantity, as in B200=1.5kg", recordedLotField())
     .structured(LOT_QUANTITY)
     .flag(flag);
 }
 
 const FIELDS = {
-  batch: field
-    .record(lots, {
-      hint: "The batch whose inputs are wrong",
-      find: (text, { client }) => resolveAnyLot(client, text),
-    })
-    .optional()
-    .flag("batch"),
+  batch: recordedLotField("The batch whose inputs are wrong").optional().flag("batch"),
   job: field.record(jobs, { hint: "The job, if it made units or only scrap" }).optional(),
   reason: correctionReasonField,
   added: lotsField("Used, but not recorded", "add"),
@@ -56,11 +61,55 @@ async function outputOf(
 
 type Output = Awaited<ReturnType<typeof outputOf>>;
 
-async function returnableOf(client: TaskClient, { job, batch }: Output, lot: Id<"lot">): Promise<number> {
-  const input = batch
-    ? await client.get(batchInputs, { batch, lot })
-    : await client.get(jobInputs, { job, lot });
-  return input?.quantity ?? 0;
+/** The lots that a name covers, in the order of their use, and the most that the ledger accepts for them. */
+interface Sources {
+  readonly available: LotQuantities;
+  readonly max: number;
+}
+
+async function returnableOf(
+  client: TaskClient,
+  { job, batch }: Output,
+  wanted: Wanted<"lot">,
+): Promise<Sources> {
+  const available: LotQuantity[] = [];
+  for (const { lot } of await coveredInputs(client, wanted, (await client.require(jobs, job)).lots)) {
+    const input = batch
+      ? await client.get(batchInputs, { batch, lot })
+      : await client.get(jobInputs, { job, lot });
+    if (input) available.push({ lot, quantity: input.quantity });
+  }
+  return { available, max: totalOf(available) };
+}
+
+const ADDABLE: readonly Lot["status"][] = ["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"];
+
+/** CO-9: only lots from before the output count. Open ones come first, because the others can spread a warning. */
+async function addableOf(
+  client: TaskClient,
+  { job, batch }: Output,
+  wanted: Wanted<"lot">,
+  quantity: Quantity,
+): Promise<Sources> {
+  const madeAt = batch
+    ? (await client.require(lots, batch)).registeredAt
+    : (await getIfReadable(client, jobPeriods, job))?.to;
+  const applies = (it: Lot) => ADDABLE.includes(it.status) && it.registeredAt < (madeAt ?? client.now());
+  const isReadable = (await getIfReadable(client, lots, wanted.id)) !== undefined;
+  const held: Found<"lot", Lot>[] = [];
+  for (const it of isReadable ? await coveredLots(client, wanted, applies) : [])
+    if (!(await getIfReadable(client, deliveredLots, { company: it.record.owner, lot: it.id })))
+      held.push(it);
+  const freeOf = ({ record }: Found<"lot", Lot>) => Quantity.of(record.left - record.reserved);
+  const inOrder = (rank: (it: Found<"lot", Lot>) => number) =>
+    held.toSorted((a, b) => rank(a) - rank(b)).map((it) => ({ lot: it.id, quantity: freeOf(it) }));
+  // The ledger's refusal says why the named lot does not count.
+  if (held.length === 0) return { available: [{ lot: wanted.id, quantity }], max: quantity };
+  const available = inOrder((it) => Number(!isOpenLot(it.record)));
+  // A shortage goes to the last lot, which must once have had that much.
+  const usedOf = (it: Found<"lot", Lot>) => it.record.registered - freeOf(it);
+  const max = totalOf(available) + Math.max(...held.map(usedOf));
+  return { available: totalOf(available) < quantity ? inOrder(usedOf) : available, max };
 }
 
 async function planChanges(
@@ -71,7 +120,8 @@ async function planChanges(
 ) {
   const portions: LotQuantity[] = [];
   const lines: SummaryLine[] = [];
-  for (const { id, quantity: stated } of wanted ?? []) {
+  for (const named of wanted ?? []) {
+    const { id, quantity: stated } = named;
     const [material, own] = [await client.get(publicLots, id), await getIfReadable(client, lots, id)];
     const text = idToText("lot", id);
     if (material === undefined)
@@ -79,9 +129,11 @@ async function planChanges(
     if (stated === undefined) throw new InputError(`${text} has no quantity`, "Add one, as in B200=1.5kg.");
     const quantity = quantityIn(stated, material.unit);
     const name = (own?.batch && (await client.get(batches, own.batch))?.number) || material.class;
+    const { available, max } = await (label === "Return"
+      ? returnableOf(client, output, named)
+      : addableOf(client, output, named, quantity));
     // The ledger's refusal has neither the lot nor its unit.
-    const max = label === "Return" ? await returnableOf(client, output, id) : own?.registered;
-    if (max !== undefined && quantity > max)
+    if (quantity > max)
       throw new InputError(
         `you can ${label.toLowerCase()} at most ${formatMeasurement(max, material.unit)} of ${name}, not ${formatMeasurement(quantity, material.unit)}`,
         label === "Return"
@@ -89,13 +141,16 @@ async function planChanges(
           : "The lot never had more than that.",
         "QUANTITY_EXCEEDED",
       );
-    const isShort = label === "Consume" && own !== undefined && own.left < quantity;
-    const shortage = isShort ? `, which has only ${formatMeasurement(own.left, own.unit)} left` : "";
-    portions.push({ lot: id, quantity });
-    lines.push({
-      label: `${label} ${name}`,
-      value: `${formatMeasurement(quantity, material.unit)} of ${text}${shortage}`,
-    });
+    for (const it of allocate(available, quantity)) {
+      const left = (await getIfReadable(client, lots, it.lot))?.left ?? it.quantity;
+      const isShort = label === "Consume" && left < it.quantity;
+      const shortage = isShort ? `, which has only ${formatMeasurement(left, material.unit)} left` : "";
+      portions.push(it);
+      lines.push({
+        label: `${label} ${name}`,
+        value: `${formatMeasurement(it.quantity, material.unit)} of ${shortId("lot", it.lot)}${shortage}`,
+      });
+    }
   }
   return { portions, lines };
 }
@@ -118,7 +173,7 @@ export const amendJob = task({
       const lines = [...added.lines, ...returned.lines];
       if (lines.length === 0) throw new InputError("nothing would change", "Name a lot to add or to return.");
       await client.confirm({
-        title: `Amend job ${idToText("job", output.job)}`,
+        title: `Amend job ${shortId("job", output.job)}`,
         lines,
         notes: ["Recalls of all these lots will reach the job's products. You cannot undo that."],
       });

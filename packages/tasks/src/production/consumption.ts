@@ -11,13 +11,13 @@ import { wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
-import { batchStockField, takeWanted } from "./stock-changes.ts";
+import { batchStockField, isOpenLot, takeWanted } from "./stock-changes.ts";
 
 export const EXACT_FIELDS = {
   consumed: wantedField(
     "Exact consumption",
     "Every lot that was used, with its quantity, as in B200=1.5kg. A lot alone means all of it, or all that the job reserved",
-    batchStockField(["OPEN"]),
+    batchStockField(isOpenLot),
   )
     .structured(LOT_QUANTITY)
     .flag("consumed")

@@ -182,9 +182,18 @@ export const decideLot = task({
     const recorded = { message: "Recorded the decision.", fields: { lot: id } };
     if (decision === "scrap") return { ...recorded, message: "Scrapped the goods." };
     if (decision === "return")
-      return { ...recorded, message: "The goods stay in quarantine.", next: [suggest("shipment.return")] };
+      return {
+        ...recorded,
+        message: "Recorded the decision. The goods stay in quarantine until you return them.",
+        next: [suggest("shipment.return")],
+      };
     if ((await unresolvedFailures(client, lot)).some((it) => it.record.isByLaboratory))
-      return { ...recorded, next: [{ ...suggest("production.lot.resolve", id), by: "the laboratory" }] };
+      return {
+        ...recorded,
+        message:
+          "Recorded the decision. The failure is unresolved until the laboratory confirms the decision.",
+        next: [{ ...suggest("production.lot.resolve", id), by: "the laboratory" }],
+      };
     const next =
       decision === "rework" ? [suggest("production.lot.inspect", id)] : await releaseSuggestions(client, lot);
     return { ...recorded, next };

@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId, storageUnitOf, timeFromText } from "@touchmark/client/text";
-import { addNanos, equalBytes, type Id, idToText, type Nanos } from "@touchmark/core";
+import { addNanos, equalBytes, type Id, idToText, must, type Nanos, Quantity } from "@touchmark/core";
 import {
   batches,
   type Lot,
@@ -21,18 +21,28 @@ import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { confirmPurchase } from "../payments/sales.ts";
 import { versionTitle } from "../records/design-metadata.ts";
-import { isIdPrefix } from "../records/names.ts";
+import type { Found } from "../records/names.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import { checkedWarningLines } from "../records/warnings.ts";
-import type { TaskClient } from "../runtime/client.ts";
+import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { acknowledgeReceivedLots } from "./lot-recalls.ts";
+import { acknowledgeReceivedLots, isLotMarked } from "./lot-recalls.ts";
 import { positionsOf, serialsField } from "./pieces.ts";
-import { batchStockField, confirmRemoval, findOwnLots, isSameBatch } from "./stock-changes.ts";
+import {
+  allocate,
+  allocatePieces,
+  confirmRemoval,
+  coveredLots,
+  isOpenLot,
+  lotLabel,
+  lotOrBatchField,
+  namedLot,
+  withinOneStep,
+} from "./stock-changes.ts";
 
 export const LOT_DATE_FIELDS = {
   // The time stays as text, so that a relative time is the same request in a retry.
@@ -94,9 +104,13 @@ export async function productionTime(client: TaskClient, text: string | undefine
   );
 }
 
-export async function describeLot(client: TaskClient, id: Id<"lot">): Promise<string> {
-  const { left, unit, version, class: material } = await client.require(lots, id);
-  return `${formatMeasurement(left, unit)} of ${version === undefined ? material : await versionTitle(client, version)}`;
+/** Several lots must be of one batch. */
+export async function describeLot(client: TaskClient, ...ids: readonly Id<"lot">[]): Promise<string> {
+  const stock = await Promise.all(ids.map((it) => client.require(lots, it)));
+  const { unit, version, class: material } = must(stock[0], "a lot");
+  const left = stock.reduce((sum, it) => sum + it.left, 0);
+  const item = version === undefined ? material : await versionTitle(client, version);
+  return `${formatMeasurement(left, unit)} of ${item}${ids.length > 1 ? ` (${ids.length} lots)` : ""}`;
 }
 
 export const createLot = task({
@@ -157,10 +171,13 @@ const offeredLotField = field
   .record(lots, { hint, where: (it, { isMe }) => isMe(it.offer?.to) })
   .positional();
 
-function requireFree({ left, reserved, unit }: Lot, quantity: number): void {
+function requireFree(stock: readonly Lot[], quantity: number): void {
+  const { unit } = must(stock[0], "a lot");
+  const left = stock.reduce((sum, it) => sum + it.left, 0);
+  const reserved = stock.reduce((sum, it) => sum + it.reserved, 0);
   if (quantity <= left - reserved) return;
   throw new InputError(
-    `the lot has ${formatMeasurement(left - reserved, unit)} available, not ${formatMeasurement(quantity, unit)}`,
+    `the ${stock.length > 1 ? "batch" : "lot"} has ${formatMeasurement(left - reserved, unit)} available, not ${formatMeasurement(quantity, unit)}`,
     reserved === 0
       ? "Use a smaller quantity."
       : `Jobs have reserved ${formatMeasurement(reserved, unit)} more.`,
@@ -196,7 +213,7 @@ export const splitLot = task({
       const record = await client.require(lots, input.lot);
       const quantities = input.quantities.map((it) => quantityIn(it, record.unit));
       requireFree(
-        record,
+        [record],
         quantities.reduce((sum: number, it) => sum + it, 0),
       );
       return op("lot.split", {
@@ -259,34 +276,50 @@ export const mergeLots = task({
   }),
 });
 
+function isInStock(lot: Lot): boolean {
+  return ["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status);
+}
+
 export const writeOffLot = task({
   name: "production.lot.write-off",
   operations: ["lot.lose"],
   title: "Write off material",
   summary: "Write off material that was lost, spoiled or destroyed",
   details:
-    "If you name serial numbers, their labels warn against use, and your supplier can read that too. A quantity alone changes no label.",
+    "A batch number covers all your lots of it: first blocked and quarantined ones, and then the oldest. If you name serial numbers, their labels warn against use, and your supplier can read that too. A quantity alone changes no label.",
   examples: ["ABS 250g --as sue"],
   input: {
-    lot: ownLotField(["OPEN", "BLOCKED", "QUARANTINED"]).positional(),
+    lot: lotOrBatchField(isInStock).positional(),
     quantity: measurementField("Quantity", "A number and its unit, such as 250g").positional(),
     serials: piecesField,
     reason: correctionReasonField.optional(),
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const record = await client.require(lots, input.lot);
-      const quantity = quantityIn(input.quantity, record.unit);
-      requireFree(record, quantity);
-      await confirmRemoval(client, "Write off stock", [{ lot: input.lot, quantity }]);
-      return op("lot.lose", {
-        reason: input.reason,
-        lot: input.lot,
+      const stock = await coveredLots(client, input.lot, isInStock);
+      const quantity = quantityIn(input.quantity, must(stock[0], "a lot").record.unit);
+      requireFree(
+        stock.map((it) => it.record),
         quantity,
-        positions: await namedPositions(client, input.lot, input.serials),
-      });
+      );
+      const available = stock
+        .toSorted((a, b) => Number(isOpenLot(a.record)) - Number(isOpenLot(b.record)))
+        .map(({ id, record: { left, reserved, positions } }) => ({
+          lot: id,
+          quantity: Quantity.of(left - reserved),
+          positions,
+        }));
+      const ids = stock.map((it) => it.id);
+      const portions = input.serials
+        ? allocatePieces(available, quantity, await positionsOf(client, ids, input.serials))
+        : allocate(available, quantity);
+      await confirmRemoval(client, "Write off stock", portions);
+      return withinOneStep(portions).map((it) => op("lot.lose", { ...it, reason: input.reason }));
     }),
-  report: async ({ client, input }) => `The lot has ${await describeLot(client, input.lot)} left.`,
+  async report({ client, input }) {
+    const ids = (await coveredLots(client, input.lot, isInStock)).map((it) => it.id);
+    return `Wrote off the goods. That leaves ${await describeLot(client, ...ids)}.`;
+  },
   fixes,
 });
 
@@ -310,7 +343,7 @@ export const transferLot = task({
     const check = async () => {
       const record = await client.require(lots, input.lot);
       const offered = quantity === undefined ? record.left : quantityIn(quantity, record.unit);
-      requireFree(record, offered);
+      requireFree([record], offered);
       if (equalBytes(input.to, record.owner))
         throw new InputError("the lot is already yours", "Choose another recipient.");
       return offered;
@@ -381,21 +414,6 @@ export const cancelLotTransfer = task({
   report: "Cancelled the offer.",
 });
 
-const openStockField = batchStockField(["OPEN"]);
-
-/** An id means only that lot. A name also means the caller's other lots of the batch. */
-const lotOrBatchField = new Field<Id<"lot"> | { readonly batchOf: Id<"lot"> }>(
-  {
-    control: openStockField.kind.control,
-    argument: "lot",
-    async parse(entries, context) {
-      const id = await openStockField.kind.parse(entries, context);
-      return entries.some((it) => typeof it === "string" && !isIdPrefix("lot", it)) ? { batchOf: id } : id;
-    },
-  },
-  openStockField.options,
-);
-
 export const quarantineLot = task({
   name: "production.lot.quarantine",
   operations: ["lot.quarantine", "lot.split"],
@@ -404,7 +422,7 @@ export const quarantineLot = task({
   details: "A batch number covers all your open lots of the batch. An id covers only that lot.",
   examples: ["LOT-2031 --as mia"],
   input: {
-    lot: lotOrBatchField.positional(),
+    lot: lotOrBatchField(isOpenLot).positional(),
     quantity: measurementField(
       "Quantity",
       "The part of one lot to split off. Leave it out for all",
@@ -416,13 +434,8 @@ export const quarantineLot = task({
     { lot: named, quantity, reason },
     run,
   ): Promise<{ readonly lots: readonly Id<"lot">[] }> {
-    const id = "batchOf" in named ? named.batchOf : named;
-    const covered = async () => {
-      const record = await client.require(lots, id);
-      if (!("batchOf" in named) || record.batch === undefined) return [id];
-      const open = await findOwnLots(client, (it) => it.status === "OPEN" && isSameBatch(it, record));
-      return [id, ...open.map((it) => it.id).filter((it) => !equalBytes(it, id))];
-    };
+    const id = namedLot(named);
+    const covered = async () => (await coveredLots(client, named, isOpenLot)).map((it) => it.id);
     const split =
       quantity &&
       (await run.submit("split", async () => {
@@ -435,42 +448,68 @@ export const quarantineLot = task({
         const record = await client.require(lots, id);
         if (record.status !== "OPEN") throw new InputError("the lot is not open", "", "WRONG_STATUS");
         const part = quantityIn(quantity, record.unit);
-        requireFree(record, part);
+        requireFree([record], part);
         return op("lot.split", { lot: id, quantities: [part] });
       }));
     const build = async () => {
       const ids = split ? [split.event("lot.split").part] : await covered();
-      return ids.map((lot) => op("lot.quarantine", { lot, reason }));
+      return withinOneStep(ids).map((lot) => op("lot.quarantine", { lot, reason }));
     };
     const receipt = await (split ? run.submit("quarantine", build) : run.submitOnly(build));
     return { lots: receipt.eventsOf("lot.quarantined").map((it) => it.lot) };
   },
   report: async ({ client, result }) => ({
-    message: `Put ${(await Promise.all(result.lots.map((it) => describeLot(client, it)))).join(" and ")} in quarantine.`,
+    message: `Put ${await describeLot(client, ...result.lots)} in quarantine.`,
     fields: { lots: result.lots.map((it) => idToText("lot", it)) },
   }),
   fixes,
 });
+
+function isQuarantined(lot: Lot): boolean {
+  return lot.status === "QUARANTINED";
+}
+
+/** Releasing the good lots of a batch must not also release its failed or recalled lots. */
+async function confirmRelease(client: TaskClient, held: readonly Found<"lot", Lot>[]) {
+  const isMarked = await Promise.all(held.map((it) => isLotMarked(client, it.id)));
+  const released = isMarked.includes(false) ? held.filter((_, at) => !isMarked[at]) : held;
+  const ids = released.map((it) => it.id);
+  const notes = await checkedWarningLines(
+    client,
+    ids.map((it) => idToText("lot", it)),
+  );
+  if (notes.length === 0 && held.length === 1) return ids;
+  const lines: SummaryLine[] = [];
+  for (const it of held) {
+    const outcome = released.includes(it) ? "" : ", which has a warning and stays in quarantine";
+    const value = `${formatMeasurement(it.record.left, it.record.unit)}${outcome}`;
+    lines.push({ label: await lotLabel(client, it.id, it.record), value });
+  }
+  const title = `Release ${await describeLot(client, ...ids)}${notes.length > 0 ? " despite a warning" : ""}`;
+  await client.confirm({ title, lines, notes });
+  return ids;
+}
 
 export const releaseLot = task({
   name: "production.lot.release",
   operations: ["lot.release"],
   title: "Release",
   summary: "Release a lot from quarantine",
+  details:
+    "A batch number covers all your quarantined lots of it. If only some have an unresolved warning, they stay in quarantine.",
   examples: ["LOT-2031 --as mia"],
-  input: { lot: ownLotField(["QUARANTINED"]).positional() },
-  execute: (client, { lot }, run) =>
-    run.submitOnly(async () => {
-      const notes = await checkedWarningLines(client, [idToText("lot", lot)]);
-      if (notes.length > 0)
-        await client.confirm({
-          title: `Release ${await describeLot(client, lot)} despite a warning`,
-          lines: [],
-          notes,
-        });
-      return op("lot.release", { lot });
-    }),
-  report: async ({ client, input }) => `Released ${await describeLot(client, input.lot)}.`,
+  input: { lot: lotOrBatchField(isQuarantined).positional() },
+  async execute(client, input, run) {
+    const receipt = await run.submitOnly(async () => {
+      const ids = await confirmRelease(client, await coveredLots(client, input.lot, isQuarantined));
+      return withinOneStep(ids).map((lot) => op("lot.release", { lot }));
+    });
+    return { lots: receipt.eventsOf("lot.quarantineEnded").map((it) => it.lot) };
+  },
+  report: async ({ client, result }) => ({
+    message: `Released ${await describeLot(client, ...result.lots)}.`,
+    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
+  }),
   fixes,
 });
 

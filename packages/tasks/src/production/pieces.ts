@@ -167,8 +167,8 @@ export async function piecesOfLot(
 }
 
 /** Each text is a serial number, a range of them, or a scanned label. */
-async function findPieces(client: TaskClient, lot: Id<"lot">, texts: readonly string[]) {
-  const pieces = await readPieces(client, lot);
+async function findPieces(client: TaskClient, ids: readonly Id<"lot">[], texts: readonly string[]) {
+  const pieces = (await Promise.all(ids.map((it) => readPieces(client, it)))).flat();
   const bySerial = new Map(pieces.map((it) => [it.serial, it]));
   const byPosition = new Map(pieces.map((it) => [it.position, it]));
   const byLabel = (text: string) => {
@@ -188,12 +188,13 @@ async function findPieces(client: TaskClient, lot: Id<"lot">, texts: readonly st
   });
 }
 
+/** Several lots must be of one batch. */
 export async function positionsOf(
   client: TaskClient,
-  lot: Id<"lot">,
+  lot: Id<"lot"> | readonly Id<"lot">[],
   serials: readonly string[],
 ): Promise<Positions> {
-  return toPositions((await findPieces(client, lot, serials)).map((it) => it.position));
+  return toPositions((await findPieces(client, [lot].flat(), serials)).map((it) => it.position));
 }
 
 /** Returns the units. */
@@ -217,7 +218,7 @@ export const convertPieces = task({
   async execute(client, { lot, serials }, run) {
     // A resumed run would no longer find the converted pieces in the lot.
     const saved = await run.remember("pieces", async () =>
-      utf8ToBytes((await findPieces(client, lot, serials)).map(tokenToText).join(" ")),
+      utf8ToBytes((await findPieces(client, [lot], serials)).map(tokenToText).join(" ")),
     );
     const conversionOf = async (text: string) => {
       const token = must(parseToken(text), "a saved token");

@@ -1,6 +1,6 @@
 /** Reversing a batch or an import that was recorded wrongly. */
 import { InputError, op } from "@touchmark/client";
-import { formatMeasurement, measurementIn, quantityIn } from "@touchmark/client/text";
+import { formatMeasurement, measurementIn, quantityIn, shortId } from "@touchmark/client/text";
 import { type Id, idToText, Quantity } from "@touchmark/core";
 import {
   batchDetails,
@@ -18,12 +18,12 @@ import {
 import { field } from "../fields/field.ts";
 import { correctionReasonField, measurementField, wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
-import { resolveAnyLot } from "../records/production-names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { task } from "../runtime/task.ts";
 import { positionsOf, serialsField } from "./pieces.ts";
+import { allocate, coveredInputs, recordedLotField, totalOf } from "./stock-changes.ts";
 
 const FIELDS = {
   lot: field
@@ -38,7 +38,7 @@ const FIELDS = {
   returned: wantedField(
     "Inputs that return",
     "Each lot with its quantity, as in B200=1.5kg. Leave it out to return every input in proportion",
-    field.record(lots, { find: (text, { client }) => resolveAnyLot(client, text) }),
+    recordedLotField(),
   )
     .structured(LOT_QUANTITY)
     .flag("return")
@@ -67,25 +67,36 @@ async function readInputs(client: TaskClient, batch: Id<"lot">): Promise<Readonl
   return inputs;
 }
 
-function statedReturns({ returned, keepInputs }: Input, inputs: ReadonlyMap<string, Consumed>) {
+async function statedReturns(
+  client: TaskClient,
+  { returned, keepInputs }: Input,
+  inputs: ReadonlyMap<string, Consumed>,
+) {
   if (returned === undefined) return keepInputs ? new Map<string, Quantity>() : undefined;
   if (keepInputs)
     throw new InputError("inputs cannot both return and stay consumed", "Choose one of the two.");
   const stated = new Map<string, Quantity>();
-  for (const { id, quantity } of returned) {
-    const text = idToText("lot", id);
-    const input = inputs.get(text);
+  for (const wanted of returned) {
+    const covered = await coveredInputs(client, wanted, inputs.values());
+    const [input] = covered;
     if (input === undefined)
-      throw new InputError(`the batch has nothing of ${text} to return`, "Name a lot that it consumed.");
-    if (stated.has(text)) throw new InputError(`${input.name} is named twice`, "Give its total quantity.");
-    stated.set(text, quantity ? quantityIn(quantity, input.unit) : input.quantity);
+      throw new InputError(
+        `the batch has nothing of ${idToText("lot", wanted.id)} to return`,
+        "Name a lot that it consumed.",
+      );
+    const total = wanted.quantity ? quantityIn(wanted.quantity, input.unit) : totalOf(covered);
+    for (const { lot, quantity } of allocate(covered, total)) {
+      const text = idToText("lot", lot);
+      if (stated.has(text)) throw new InputError(`${input.name} is named twice`, "Give its total quantity.");
+      stated.set(text, quantity);
+    }
   }
   return stated;
 }
 
 async function planReturns(client: TaskClient, input: Input, batch: Id<"lot">, reversed: Quantity) {
   const inputs = await readInputs(client, batch);
-  const stated = statedReturns(input, inputs);
+  const stated = await statedReturns(client, input, inputs);
   const remaining =
     (await client.get(batchReversals, batch))?.remaining ?? (await client.require(lots, batch)).registered;
   const returned: LotQuantity[] = [];
@@ -93,7 +104,7 @@ async function planReturns(client: TaskClient, input: Input, batch: Id<"lot">, r
   for (const [id, { lot, quantity: consumed, unit, name }] of inputs) {
     const quantity = stated ? stated.get(id) : shareOfInput(consumed, reversed, remaining);
     if (quantity) returned.push({ lot, quantity });
-    const value = `${formatMeasurement(quantity ?? 0, unit)} of ${formatMeasurement(consumed, unit)}, from ${id}`;
+    const value = `${formatMeasurement(quantity ?? 0, unit)} of ${formatMeasurement(consumed, unit)}, from ${shortId("lot", lot)}`;
     lines.push({ label: `${name} returns`, value });
   }
   return { returned, lines };

@@ -2,24 +2,84 @@
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, Quantity } from "@touchmark/core";
-import { batches, type Job, type Lot, type LotQuantities, type LotQuantity, lots } from "@touchmark/state";
+import {
+  batches,
+  countPositions,
+  listPositions,
+  type Positions,
+  toPositions,
+  type Job,
+  type Lot,
+  type LotQuantities,
+  type LotQuantity,
+  lots,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { Wanted } from "../fields/production.ts";
-import { resolve } from "../records/names.ts";
+import { type Found, isIdPrefix, preferring, resolve } from "../records/names.ts";
+import { resolveAnyLot } from "../records/production-names.ts";
 import { findMine } from "../records/related.ts";
+import { STEP_OPS_MAX } from "../runtime/batches.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
+import { Field } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 export function isSameBatch(a: Lot, b: Lot): boolean {
   return a.batch !== undefined && b.batch !== undefined && equalBytes(a.batch, b.batch);
 }
 
 /** A batch number is not ambiguous here, because the task looks up the batch's other lots. */
-export function batchStockField(statuses: readonly Lot["status"][]) {
+export function batchStockField(applies: (lot: Lot) => boolean) {
   return field.record(lots, {
     hint: "The batch number, the material or the lot's id",
-    where: (it, { isMe }) => isMe(it.owner) && statuses.includes(it.status),
+    where: (it, { isMe }) => isMe(it.owner) && applies(it),
     find: (text, { client }, where) => resolve(client, lots, text, { where, areAlike: isSameBatch }),
   });
+}
+
+/** Like `batchStockField`, for a job's input or output, which the caller may have sold since. */
+export function recordedLotField(hint = "The batch number or the lot's id") {
+  return field.record(lots, {
+    hint,
+    async find(text, { client }) {
+      const findAny = () => resolveAnyLot(client, text);
+      if (isIdPrefix("lot", text)) return await findAny();
+      const me = await client.me();
+      const own = resolve(client, lots, text, {
+        where: (it) => equalBytes(it.owner, me),
+        areAlike: isSameBatch,
+      });
+      return await preferring<{ readonly id: Id<"lot"> }>(own, findAny);
+    },
+  });
+}
+
+type LotOrBatch = Id<"lot"> | Omit<Wanted<"lot">, "quantity">;
+
+/** Pass its value to `coveredLots`, with the same condition. */
+export function lotOrBatchField(applies: (lot: Lot) => boolean) {
+  const { kind, options } = batchStockField(applies);
+  return new Field<LotOrBatch>(
+    {
+      control: kind.control,
+      argument: "lot",
+      async parse(entries, context) {
+        const id = await kind.parse(entries, context);
+        return entries.some((it) => typeof it === "string" && !isIdPrefix("lot", it))
+          ? { id, isByName: true }
+          : id;
+      },
+    },
+    options,
+  );
+}
+
+export function namedLot(named: LotOrBatch): Id<"lot"> {
+  return "id" in named ? named.id : named;
+}
+
+export function isOpenLot(lot: Lot): boolean {
+  return lot.status === "OPEN";
 }
 
 /** The caller's lots that meet a condition, oldest first. */
@@ -28,18 +88,73 @@ export async function findOwnLots(client: TaskClient, where: (lot: Lot) => boole
   return found.toSorted((a, b) => Number(a.record.registeredAt - b.record.registeredAt));
 }
 
-/** What a job has reserved or, without a job, what is free. A batch number means all the caller's lots of it. */
-async function availableOf(
+/**
+ * An id covers only that lot. A name covers the caller's lots of the batch to which the action applies, oldest
+ * first. If there are none, the result is the named lot, so that the ledger's refusal can say why.
+ */
+export async function coveredLots(
+  client: TaskClient,
+  named: LotOrBatch,
+  applies: (lot: Lot) => boolean,
+): Promise<readonly Found<"lot", Lot>[]> {
+  const id = namedLot(named);
+  const record = await client.require(lots, id);
+  const isBatch = "id" in named && named.isByName && record.batch !== undefined;
+  const found = isBatch ? await findOwnLots(client, (it) => isSameBatch(it, record) && applies(it)) : [];
+  return found.length > 0 ? found : [{ id, record }];
+}
+
+/** Like `coveredLots`, among the inputs of a job. */
+export async function coveredInputs<Input extends { readonly lot: Id<"lot"> }>(
   client: TaskClient,
   { id, isByName }: Wanted<"lot">,
-  lot: Lot,
-  job?: Job,
-): Promise<LotQuantities> {
-  const ofBatch =
-    isByName && lot.batch
-      ? await findOwnLots(client, (it) => it.status === "OPEN" && isSameBatch(it, lot))
-      : [];
-  return (ofBatch.length > 1 ? ofBatch : [{ id, record: lot }]).flatMap((own) => {
+  inputs: Iterable<Input>,
+): Promise<readonly Input[]> {
+  const named = isByName ? await getIfReadable(client, lots, id) : undefined;
+  const found: Input[] = [];
+  for (const it of inputs) {
+    const record = named?.batch && (await getIfReadable(client, lots, it.lot));
+    if (equalBytes(it.lot, id) || (named && record && isSameBatch(named, record))) found.push(it);
+  }
+  return found;
+}
+
+export function totalOf(portions: LotQuantities): number {
+  return portions.reduce((sum, it) => sum + it.quantity, 0);
+}
+
+/** Takes a quantity from the lots in their order. The last lot also gets any excess. */
+export function allocate(available: LotQuantities, wanted: number): LotQuantities {
+  const portions: LotQuantity[] = [];
+  let missing = wanted;
+  for (const it of available) {
+    const quantity = Quantity.of(it === available.at(-1) ? missing : Math.min(missing, it.quantity));
+    if (quantity > 0) portions.push({ lot: it.lot, quantity });
+    missing -= quantity;
+  }
+  return portions;
+}
+
+/** Takes each piece from the lot that has it. */
+export function allocatePieces(available: LotQuantities, wanted: number, pieces: Positions): LotQuantities {
+  const named = listPositions(pieces);
+  const portions = available.flatMap(({ lot, positions: held }) => {
+    const positions = toPositions(named.filter((at) => held?.some((it) => it.first <= at && at <= it.last)));
+    return positions.length === 0
+      ? []
+      : [{ lot, quantity: Quantity.of(countPositions(positions)), positions }];
+  });
+  if (named.length === wanted && totalOf(portions) === wanted) return portions;
+  throw new InputError(
+    `the quantity is ${wanted}, and ${totalOf(portions)} of the ${named.length} named pieces are available`,
+    "Check the quantity and the serial numbers.",
+    "PIECES_MISMATCH",
+  );
+}
+
+/** What a job has reserved or, without a job, what is free. */
+async function availableOf(client: TaskClient, wanted: Wanted<"lot">, job?: Job): Promise<LotQuantities> {
+  return (await coveredLots(client, wanted, isOpenLot)).flatMap((own) => {
     const free = Quantity.of(own.record.left - own.record.reserved);
     const quantity = job ? job.lots.find((it) => equalBytes(it.lot, own.id))?.reserved : free;
     return quantity === undefined ? [] : [{ lot: own.id, quantity }];
@@ -53,30 +168,23 @@ export async function takeWanted(
   job?: Job,
 ): Promise<LotQuantities> {
   const lot = await client.require(lots, wanted.id);
-  const available = await availableOf(client, wanted, lot, job);
-  const last = available.at(-1);
-  if (last === undefined)
+  const available = await availableOf(client, wanted, job);
+  if (available.length === 0)
     throw new InputError(
       "a lot is not one of the job's",
       "Record the output without it. Once the job has ended, amend the job to add the lot.",
       "MATERIAL_MISMATCH",
     );
-  const total = available.reduce((sum, it) => sum + it.quantity, 0);
-  let missing = wanted.quantity ? quantityIn(wanted.quantity, lot.unit) : total;
+  const total = totalOf(available);
+  const quantity = wanted.quantity ? quantityIn(wanted.quantity, lot.unit) : total;
   // A job that deviates can use more than it has reserved.
-  if (missing === 0 || (missing > total && job === undefined))
+  if (quantity === 0 || (quantity > total && job === undefined))
     throw new InputError(
       `only ${formatMeasurement(total, lot.unit)} of ${(await batchNumberOf(client, lot)) || lot.class} is available`,
       "Use a smaller quantity, or name another lot.",
       "QUANTITY_EXCEEDED",
     );
-  const portions: LotQuantity[] = [];
-  for (const it of available) {
-    const quantity = Quantity.of(it === last ? missing : Math.min(missing, it.quantity));
-    if (quantity > 0) portions.push({ lot: it.lot, quantity });
-    missing -= quantity;
-  }
-  return portions;
+  return allocate(available, quantity);
 }
 
 /** Empty for raw material, and for a batch without a number. */
@@ -97,8 +205,17 @@ export async function confirmRemoval(
   const lines: SummaryLine[] = [];
   for (const { lot: id, quantity } of portions) {
     const lot = await client.require(lots, id);
-    const value = `${formatMeasurement(quantity, lot.unit)} of ${formatMeasurement(lot.left, lot.unit)}`;
+    const value = `${formatMeasurement(quantity, lot.unit)} of ${formatMeasurement(lot.left, lot.unit)}${isOpenLot(lot) ? "" : `, ${lot.status.toLowerCase()}`}`;
     lines.push({ label: await lotLabel(client, id, lot), value });
   }
   if (lines.length > 0) await client.confirm({ title, lines });
+}
+
+/** For a step that has one operation for each lot. */
+export function withinOneStep<T>(stock: readonly T[]): readonly T[] {
+  if (stock.length <= STEP_OPS_MAX) return stock;
+  throw new InputError(
+    `the goods are in ${stock.length} lots, and one step can change at most ${STEP_OPS_MAX}`,
+    "Select the lots in the web app's stock list, or name each by its id.",
+  );
 }

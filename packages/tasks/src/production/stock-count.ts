@@ -9,6 +9,7 @@ import {
   designVersions,
   foundStock,
   type Lot,
+  type LotQuantity,
   lots,
   type Op,
   partMappings,
@@ -27,7 +28,20 @@ import { suggest, task } from "../runtime/task.ts";
 import { agreeTerms } from "./batches.ts";
 import { serialsField, serialsOfBatch } from "./pieces.ts";
 import { expandSerials } from "./serials.ts";
-import { batchNumberOf, batchStockField, findOwnLots, isSameBatch, lotLabel } from "./stock-changes.ts";
+import {
+  allocate,
+  allocatePieces,
+  batchNumberOf,
+  batchStockField,
+  coveredLots,
+  lotOrBatchField,
+  namedLot,
+  withinOneStep,
+  totalOf,
+  findOwnLots,
+  isSameBatch,
+  lotLabel,
+} from "./stock-changes.ts";
 
 type OwnLot = Found<"lot", Lot>;
 
@@ -56,6 +70,10 @@ async function lostPositions(client: TaskClient, { batch }: Lot, texts: readonly
   return toPositions(positions);
 }
 
+function hasWriteOffs(lot: Lot): boolean {
+  return lot.lost > 0;
+}
+
 export const restoreLot = task({
   name: "production.lot.restore",
   operations: ["lot.restore"],
@@ -63,7 +81,7 @@ export const restoreLot = task({
   summary: "Return goods to stock that you wrote off by mistake",
   examples: ['HEAT-71 --reason "Wrong bin" --as mia'],
   input: {
-    lot: field.record(lots, { where: (it, { isMe }) => isMe(it.owner) && it.lost > 0 }).positional(),
+    lot: lotOrBatchField(hasWriteOffs).positional(),
     reason: correctionReasonField,
     quantity: measurementField("Quantity", "Leave it out for all that you wrote off").optional(),
     serials: serialsField(
@@ -73,8 +91,13 @@ export const restoreLot = task({
   corrects: ["lot.lost"],
   async execute(client, { lot, reason, serials, quantity: stated }, run) {
     const receipt = await run.submitOnly(async () => {
-      const record = await client.require(lots, lot);
-      const max = await restorableOf(client, { id: lot, record });
+      const record = await client.require(lots, namedLot(lot));
+      const available: LotQuantity[] = [];
+      for (const { id } of await coveredLots(client, lot, hasWriteOffs)) {
+        const lost = await client.get(writeOffs, { owner: record.owner, lot: id });
+        if (lost) available.push({ lot: id, quantity: lost.quantity, positions: lost.positions });
+      }
+      const max = totalOf(available);
       const positions = serials && (await lostPositions(client, record, serials));
       const quantity = stated
         ? quantityIn(stated, record.unit)
@@ -85,25 +108,30 @@ export const restoreLot = task({
           "If there is more on the shelf, count the lot.",
           "QUANTITY_EXCEEDED",
         );
-      const line = {
-        label: await lotLabel(client, lot, record),
-        value: formatMeasurement(quantity, record.unit),
-      };
-      await client.confirm({ title: "Return to stock", lines: [line] });
-      return op("lot.restore", { lot, reason, quantity, positions });
+      const portions = positions
+        ? allocatePieces(available, quantity, positions)
+        : allocate(available, quantity);
+      const lines: SummaryLine[] = [];
+      for (const it of portions)
+        lines.push({
+          label: await lotLabel(client, it.lot, record),
+          value: formatMeasurement(it.quantity, record.unit),
+        });
+      await client.confirm({ title: "Return to stock", lines });
+      return withinOneStep(portions).map((it) => op("lot.restore", { ...it, reason }));
     });
-    return { restoredLot: receipt.event("lot.restored").into };
+    return { restoredLots: receipt.eventsOf("lot.restored").map((it) => it.into) };
   },
-  report: ({ result }) => ({
-    message: "Reversed the write-off. The goods are in a new lot.",
-    fields: { restoredLot: idToText("lot", result.restoredLot) },
+  report: ({ result: { restoredLots } }) => ({
+    message: `Reversed the write-off. The goods are in ${restoredLots.length > 1 ? "new lots" : "a new lot"}.`,
+    fields: { restoredLots: restoredLots.map((it) => idToText("lot", it)) },
   }),
 });
 
 const COUNTABLE: readonly Lot["status"][] = ["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"];
 
 const COUNT_FIELDS = {
-  lot: batchStockField(COUNTABLE).positional(),
+  lot: batchStockField((it) => COUNTABLE.includes(it.status)).positional(),
   quantity: measurementField(
     "Quantity",
     "What is on the shelf of the whole batch, such as 12kg",
