@@ -7,6 +7,7 @@ import {
   batches,
   batchInputs,
   deliveredLots,
+  failedSplits,
   jobInputs,
   jobPeriods,
   jobs,
@@ -112,6 +113,19 @@ async function addableOf(
   return { available: totalOf(available) < quantity ? inOrder(usedOf) : available, max };
 }
 
+async function describeShortage(
+  client: TaskClient,
+  lot: Id<"lot">,
+  { owner, left, unit }: Lot,
+  quantity: number,
+) {
+  if (left >= quantity) return "";
+  const failed = await getIfReadable(client, failedSplits, { owner, lot });
+  return failed === undefined
+    ? `, which has only ${formatMeasurement(left, unit)} left`
+    : `, whose failed goods moved to ${shortId("lot", failed)}`;
+}
+
 async function planChanges(
   client: TaskClient,
   output: Output,
@@ -142,9 +156,8 @@ async function planChanges(
         "QUANTITY_EXCEEDED",
       );
     for (const it of allocate(available, quantity)) {
-      const left = (await getIfReadable(client, lots, it.lot))?.left ?? it.quantity;
-      const isShort = label === "Consume" && left < it.quantity;
-      const shortage = isShort ? `, which has only ${formatMeasurement(left, material.unit)} left` : "";
+      const lot = label === "Consume" ? await getIfReadable(client, lots, it.lot) : undefined;
+      const shortage = lot ? await describeShortage(client, it.lot, lot, it.quantity) : "";
       portions.push(it);
       lines.push({
         label: `${label} ${name}`,
