@@ -169,7 +169,8 @@ async function surplusLotsOf(client: TaskClient, { id, record }: OwnLot): Promis
   for (const it of ids) {
     const lot = await getIfReadable(client, lots, it);
     if (lot === undefined || !equalBytes(lot.owner, record.owner)) continue;
-    if (!equalBytes(lot.parents[0] ?? (await client.require(foundStock, it)).counted, id)) continue;
+    const source = lot.parents[0] ?? (await client.get(foundStock, it))?.counted;
+    if (source === undefined || !equalBytes(source, id)) continue;
     if (COUNTABLE.includes(lot.status) && lot.left + lot.lost > 0) surplus.unshift({ id: it, record: lot });
     surplus.unshift(...(await surplusLotsOf(client, { id: it, record: lot })));
   }
