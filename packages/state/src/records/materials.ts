@@ -3,6 +3,7 @@ import {
   Amount,
   boolean,
   digestSchema,
+  type Id,
   idSchema,
   integer,
   list,
@@ -369,12 +370,8 @@ export const batches = keyspace("batches", 830, lotId, batch, "label");
 const batchDetail = tuple({
   job: optional(idSchema("job")),
   supplier: optional(partnerReference),
-  /** BA-4: the maker's previous batch of this version and number. */
-  previous: trailing(lotId),
-  /** CO-6: the reversed lots whose batch number or serial numbers this batch reuses. */
-  replaces: trailing(list(lotId, 1, REPLACED_LOTS_MAX)),
   isMachineSigned: trailing(boolean),
-  /** OP-7: an earlier delivery of the same outside batch, from which `previous` links lead to all the others. */
+  /** OP-7: an earlier delivery of the same outside batch, from which the links of BA-4 lead to all the others. */
   firstDelivery: trailing(lotId),
 });
 export const batchDetails = keyspace("batchDetails", 831, lotId, batchDetail, {
@@ -385,6 +382,19 @@ export const batchDetails = keyspace("batchDetails", 831, lotId, batchDetail, {
     audience: (state, { key }) => (state.get(batches, key)?.passport === "open" ? "label" : undefined),
   },
 });
+
+/**
+ * BA-4, CO-6: the maker's previous batch of this version and number, and the reversed lots whose number or serial
+ * numbers the batch reuses. Their ids are labels, so an open passport must not lead to them.
+ */
+export const batchPredecessors = keyspace(
+  "batchPredecessors",
+  3523,
+  lotId,
+  list(lotId, 1, REPLACED_LOTS_MAX + 1),
+  "operator",
+  "blinded",
+);
 
 /** BA-1: a maker's latest batch with each number. */
 export const batchNumbers = keyspace(
@@ -418,12 +428,18 @@ export const lotReferences = keyspace(
 
 export const CORRECTION_REASON_BYTES_MAX = 200;
 
+export const inputFields = {
+  ...portionFields,
+  /** CO-2: the lot's certificates when it was first consumed, if any. A later one does not cover these goods. */
+  certificates: trailing(list(certificateId, 1, CERTIFICATES_MAX)),
+} as const;
+
 /** CO-4: what a reversible batch has consumed of each lot, and not returned. */
 export const batchInputs = keyspace(
   "batchInputs",
   834,
   tuple({ batch: lotId, lot: lotId }),
-  tuple(portionFields),
+  tuple(inputFields),
   {
     who: "The batch's maker",
     includes: (member, { key }) => isAmong(member, [member.state.get(batches, key.batch)?.maker]),
@@ -483,6 +499,21 @@ export const foundStock = keyspace(
   "blinded",
 );
 
+export const SURPLUS_LOTS_MAX = 32;
+/** CO-15: how often a company has restored or found stock of a batch or of a raw material's lot, and the latest lots. */
+export const stockSurpluses = keyspace(
+  "stockSurpluses",
+  3502,
+  tuple({ owner: acct, lot: lotId }),
+  tuple({ count: countSchema, lots: list(lotId, 1, SURPLUS_LOTS_MAX) }),
+  keyParties("The company that counted", (key) => [key.owner]),
+  "blinded",
+);
+
+export function surplusKeyOf(id: Id<"lot">, it: Lot) {
+  return { owner: it.owner, lot: it.batch ?? id };
+}
+
 export const WARNED_LOTS_MAX = 16;
 /** CO-2: by batch, the split lots that a notice named while the maker owned them. */
 export const warnedLots = keyspace(
@@ -515,12 +546,14 @@ export const materialsManifest = {
     lotProducers,
     batches,
     batchDetails,
+    batchPredecessors,
     batchNumbers,
     outsideBatches,
     batchInputs,
     batchReversals,
     writeOffs,
     foundStock,
+    stockSurpluses,
     recoveredFrom,
     warnedLots,
     lotAcquisitions,
@@ -573,6 +606,8 @@ export const materialsManifest = {
         "batchReversals",
         "writeOffs",
         "foundStock",
+        "stockSurpluses",
+        "failedSplits",
       ],
       events: ["lot", "batch", "piece"],
     },

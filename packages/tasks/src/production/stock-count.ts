@@ -9,10 +9,13 @@ import {
   designVersions,
   foundStock,
   type Lot,
+  type LotQuantity,
   lots,
   type Op,
   partMappings,
   pieceSeeds,
+  stockSurpluses,
+  surplusKeyOf,
   toPositions,
   writeOffs,
 } from "@touchmark/state";
@@ -27,7 +30,20 @@ import { suggest, task } from "../runtime/task.ts";
 import { agreeTerms } from "./batches.ts";
 import { serialsField, serialsOfBatch } from "./pieces.ts";
 import { expandSerials } from "./serials.ts";
-import { batchNumberOf, batchStockField, findOwnLots, isSameBatch, lotLabel } from "./stock-changes.ts";
+import {
+  allocate,
+  allocatePieces,
+  batchNumberOf,
+  batchStockField,
+  coveredLots,
+  lotOrBatchField,
+  namedLot,
+  withinOneStep,
+  totalOf,
+  findOwnLots,
+  isSameBatch,
+  lotLabel,
+} from "./stock-changes.ts";
 
 type OwnLot = Found<"lot", Lot>;
 
@@ -56,6 +72,10 @@ async function lostPositions(client: TaskClient, { batch }: Lot, texts: readonly
   return toPositions(positions);
 }
 
+function hasWriteOffs(lot: Lot): boolean {
+  return lot.lost > 0;
+}
+
 export const restoreLot = task({
   name: "production.lot.restore",
   operations: ["lot.restore"],
@@ -63,7 +83,7 @@ export const restoreLot = task({
   summary: "Return goods to stock that you wrote off by mistake",
   examples: ['HEAT-71 --reason "Wrong bin" --as mia'],
   input: {
-    lot: field.record(lots, { where: (it, { isMe }) => isMe(it.owner) && it.lost > 0 }).positional(),
+    lot: lotOrBatchField(hasWriteOffs).positional(),
     reason: correctionReasonField,
     quantity: measurementField("Quantity", "Leave it out for all that you wrote off").optional(),
     serials: serialsField(
@@ -73,8 +93,13 @@ export const restoreLot = task({
   corrects: ["lot.lost"],
   async execute(client, { lot, reason, serials, quantity: stated }, run) {
     const receipt = await run.submitOnly(async () => {
-      const record = await client.require(lots, lot);
-      const max = await restorableOf(client, { id: lot, record });
+      const record = await client.require(lots, namedLot(lot));
+      const available: LotQuantity[] = [];
+      for (const { id } of await coveredLots(client, lot, hasWriteOffs)) {
+        const lost = await client.get(writeOffs, { owner: record.owner, lot: id });
+        if (lost) available.push({ lot: id, quantity: lost.quantity, positions: lost.positions });
+      }
+      const max = totalOf(available);
       const positions = serials && (await lostPositions(client, record, serials));
       const quantity = stated
         ? quantityIn(stated, record.unit)
@@ -85,33 +110,44 @@ export const restoreLot = task({
           "If there is more on the shelf, count the lot.",
           "QUANTITY_EXCEEDED",
         );
-      const line = {
-        label: await lotLabel(client, lot, record),
-        value: formatMeasurement(quantity, record.unit),
-      };
-      await client.confirm({ title: "Return to stock", lines: [line] });
-      return op("lot.restore", { lot, reason, quantity, positions });
+      const portions = positions
+        ? allocatePieces(available, quantity, positions)
+        : allocate(available, quantity);
+      const lines: SummaryLine[] = [];
+      for (const it of portions)
+        lines.push({
+          label: await lotLabel(client, it.lot, record),
+          value: formatMeasurement(it.quantity, record.unit),
+        });
+      await client.confirm({ title: "Return to stock", lines });
+      return withinOneStep(portions).map((it) => op("lot.restore", { ...it, reason }));
     });
-    return { restoredLot: receipt.event("lot.restored").into };
+    return { restoredLots: receipt.eventsOf("lot.restored").map((it) => it.into) };
   },
-  report: ({ result }) => ({
-    message: "Reversed the write-off. The goods are in a new lot.",
-    fields: { restoredLot: idToText("lot", result.restoredLot) },
+  report: ({ result: { restoredLots } }) => ({
+    message: `Reversed the write-off. The goods are in ${restoredLots.length > 1 ? "new lots" : "a new lot"}.`,
+    fields: { restoredLots: restoredLots.map((it) => idToText("lot", it)) },
   }),
 });
 
 const COUNTABLE: readonly Lot["status"][] = ["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"];
 
 const COUNT_FIELDS = {
-  lot: batchStockField(COUNTABLE).positional(),
+  lot: batchStockField((it) => COUNTABLE.includes(it.status)).positional(),
   quantity: measurementField(
     "Quantity",
     "What is on the shelf of the whole batch, such as 12kg",
   ).positional(),
   reason: correctionReasonField,
   isSingleLot: field
-    .flag("Only this lot", "Leave out your other lots of the batch, and split, restored or found stock")
+    .flag(
+      "Only this lot",
+      "Leave out your other lots of the batch, but not the stock that was restored or found from this one",
+    )
     .flag("single-lot"),
+  excludesSurplus: field
+    .flag("Without earlier surplus", "Count only this lot, and leave out its restored or found stock too")
+    .flag("without-surplus"),
 };
 
 /** CO-16: the version and the batch number of a lot's found stock. */
@@ -154,6 +190,28 @@ async function otherLotsOnShelf(client: TaskClient, { id, record }: OwnLot): Pro
   return others;
 }
 
+/** The stock that was restored or found from this lot, newest first. */
+async function surplusLotsOf(client: TaskClient, { id, record }: OwnLot): Promise<readonly OwnLot[]> {
+  const { lots: ids = [] } = (await client.get(stockSurpluses, surplusKeyOf(id, record))) ?? {};
+  const surplus: OwnLot[] = [];
+  for (const it of ids) {
+    const lot = await getIfReadable(client, lots, it);
+    if (lot === undefined || !equalBytes(lot.owner, record.owner)) continue;
+    const source = lot.parents[0] ?? (await client.get(foundStock, it))?.counted;
+    if (source === undefined || !equalBytes(source, id)) continue;
+    if (COUNTABLE.includes(lot.status) && lot.left + lot.lost > 0) surplus.unshift({ id: it, record: lot });
+    surplus.unshift(...(await surplusLotsOf(client, { id: it, record: lot })));
+  }
+  return surplus;
+}
+
+/** CO-15: the ledger's count of surpluses, once the earlier operations of the transaction have restored these lots. */
+async function surplusesAfter(client: TaskClient, { id, record }: OwnLot, restored: readonly OwnLot[]) {
+  const key = surplusKeyOf(id, record);
+  const { count = 0 } = (await client.get(stockSurpluses, key)) ?? {};
+  return count + restored.filter((it) => equalBytes(surplusKeyOf(it.id, it.record).lot, key.lot)).length;
+}
+
 function describeCount({ left, unit }: Lot, change: number, found: number): string {
   const terms = { "written off": -change, restored: change, found };
   const changes = Object.entries(terms).flatMap(([name, it]) =>
@@ -179,10 +237,12 @@ async function agreeFoundTerms(client: TaskClient, run: Run, version: Id<"vers">
 async function planCount(client: TaskClient, run: Run, input: Values<typeof COUNT_FIELDS>) {
   const named = { id: input.lot, record: await client.require(lots, input.lot) };
   const { unit } = named.record;
-  const shelf = [...(input.isSingleLot ? [] : await otherLotsOnShelf(client, named)), named];
+  const findOthers = input.isSingleLot ? surplusLotsOf : otherLotsOnShelf;
+  const shelf = [...(input.excludesSurplus ? [] : await findOthers(client, named)), named];
   const counted = measurementIn(input.quantity, unit) === 0 ? 0 : quantityIn(input.quantity, unit);
   let difference = counted - shelf.reduce((sum, it) => sum + it.record.left, 0);
   const ops: Op[] = [];
+  const restored: OwnLot[] = [];
   const lines: SummaryLine[] = [];
   for (const it of shelf) {
     const { left, reserved } = it.record;
@@ -205,8 +265,10 @@ async function planCount(client: TaskClient, run: Run, input: Values<typeof COUN
         number: stock?.number,
         licence: terms?.licence,
         maxPerUnit: terms?.maxPerUnit,
+        surpluses: await surplusesAfter(client, it, restored),
       }),
     );
+    if (change > 0) restored.push(it);
   }
   if (difference < 0)
     throw new InputError(

@@ -35,9 +35,9 @@ export function Corrections({ id, kind }: { readonly id: string; readonly kind: 
   const offered = (valueOfLoad(load) ?? []).filter((it) => isTaskForStaff(it.task, roles));
   if (offered.length === 0) return null;
   return (
-    <div class="row">
+    <div class="row disclosed">
       {offered.map((it) => (
-        <TaskButton {...it} key={it.task.name} variant="quiet" />
+        <TaskButton {...it} key={it.task.name} small />
       ))}
     </div>
   );
