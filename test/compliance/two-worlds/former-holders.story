@@ -35,7 +35,7 @@ when | who | action | result
      | and | job.amend job=timerJob batch=timers reason=Typo added=[] returned=[{lot=<powder~box> quantity=1}]
      | and | lot.inspect lot=<powder~timers> verdict=FAIL reworked=[] digest=digest(report)
      | and | lot.restore lot=<powder~timers> reason=Found quantity=1
-     | and | lot.count lot=powder reason=Found recorded=0 quantity=<5~0>
+     | and | lot.count lot=powder reason=Found recorded=0 quantity=<5~0> surpluses=1
 
 # Cy has the link of an outside delivery, and is offered some of it as a member. Another delivery differs.
 +1 s | Mia | partner.record fingerprint=digest(key) partners=[{reference=digest(<valve~pump>) details=digest(<one~two>)}] copies=[]

@@ -113,7 +113,9 @@ class Picker {
     const { client } = this;
     const isOf = ({ version }: Lot, id: Id<"vers">) => version !== undefined && equalBytes(version, id);
     const found = await findOpenLots(client, (it) => parts.some(({ id }) => isOf(it, id)));
-    const usable = found.toSorted((a, b) => byExpiryThenAge(a.record, b.record));
+    const usable = found.toSorted(
+      (a, b) => byExpiryThenAge(a.record, b.record) || Number(a.record.registeredAt - b.record.registeredAt),
+    );
     for (const { id, quantity } of parts) {
       const unit = unitOfVersion(await client.require(designVersions, id));
       let missing = quantity ? quantityIn(quantity, unit) : this.openQuantity(id);
