@@ -60,6 +60,7 @@ const unitFlag = choice(["none", "stolen", "lost"]);
 export const PART_PROBLEMS = [
   ...["SEAL_SUSPECT", "SEAL_RETIRED_SUSPECT", "SEAL_TAMPERED", "FLAGGED_STOLEN", "FLAGGED_LOST"],
   ...["SEAL_NOT_ACTIVATED", "SEAL_SUSPENDED", "SEAL_REMOVED", "NO_SEAL", "INSPECTION_FAILED"],
+  "UNCONFIRMED_RETURN",
 ] as const;
 export type PartProblem = (typeof PART_PROBLEMS)[number];
 const partProblems = list(choice(PART_PROBLEMS), 0, PART_PROBLEMS.length);
@@ -99,9 +100,17 @@ const publicFields = {
 const reworkField = { isReworked: trailing(boolean) } as const;
 /** OP-5: the unit was a piece of a lot with an unconfirmed return. */
 const outsideField = { wasOutside: trailing(boolean) } as const;
+/** DV-1: the job that made the unit has a deviation. For a former piece, its batch records that. */
+const deviationField = { hasDeviation: trailing(boolean) } as const;
 
 /** U-21: the restricted passport, which anyone with the unit's id may read. */
-const publicUnit = tuple({ ...publicFields, ...reworkField, partName: recordedPartName, ...outsideField });
+const publicUnit = tuple({
+  ...publicFields,
+  ...reworkField,
+  partName: recordedPartName,
+  ...outsideField,
+  ...deviationField,
+});
 export type PublicUnit = ValueOf<typeof publicUnit>;
 export const publicUnits = keyspace("publicUnits", 123, unitId, publicUnit, "label");
 
@@ -134,6 +143,8 @@ const details = tuple({
   ...detailFields,
   /** U-25: a hidden part has no id. */
   parts: list(tuple({ unit: optional(unitId), slot: slotName }), 0, CHILDREN_MAX),
+  partName: recordedPartName,
+  ...deviationField,
 });
 export type UnitDetails = ValueOf<typeof details>;
 export const unitDetails = keyspace("unitDetails", 734, unitId, details, passportReaders);
@@ -170,6 +181,7 @@ const unit = tuple({
   acknowledgedAt: trailing(Nanos.schema),
   partName: recordedPartName,
   ...outsideField,
+  ...deviationField,
 });
 export type Unit = ValueOf<typeof unit>;
 const unitSpace = keyspace(

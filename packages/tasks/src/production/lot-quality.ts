@@ -106,6 +106,8 @@ export const inspectLot = task({
     const lot = await separate(client, run, input, reworked.length > 0);
     const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
       const notes = ["The failure stays visible on these goods, and on what you made from this lot."];
+      if ((await client.require(lots, lot)).reserved > 0)
+        notes.push("Jobs have reserved some of the lot. You may have to end them, and open new ones.");
       if (verdict === "FAIL")
         await client.confirm({ title: `Fail ${await describeLot(client, lot)}`, lines: [], notes });
       return { readers: [], ops: op("lot.inspect", { lot, verdict, reworked, digest }) };
@@ -182,9 +184,18 @@ export const decideLot = task({
     const recorded = { message: "Recorded the decision.", fields: { lot: id } };
     if (decision === "scrap") return { ...recorded, message: "Scrapped the goods." };
     if (decision === "return")
-      return { ...recorded, message: "The goods stay in quarantine.", next: [suggest("shipment.return")] };
+      return {
+        ...recorded,
+        message: "Recorded the decision. The goods stay in quarantine until you return them.",
+        next: [suggest("shipment.return")],
+      };
     if ((await unresolvedFailures(client, lot)).some((it) => it.record.isByLaboratory))
-      return { ...recorded, next: [{ ...suggest("production.lot.resolve", id), by: "the laboratory" }] };
+      return {
+        ...recorded,
+        message:
+          "Recorded the decision. The failure is unresolved until the laboratory confirms the decision.",
+        next: [{ ...suggest("production.lot.resolve", id), by: "the laboratory" }],
+      };
     const next =
       decision === "rework" ? [suggest("production.lot.inspect", id)] : await releaseSuggestions(client, lot);
     return { ...recorded, next };
@@ -204,7 +215,8 @@ export const resolveLotFailure = task({
   audience: ["verified"],
   title: "Resolve your laboratory's failure",
   summary: "Agree to a failed lot's use or pass its rework, as the laboratory or its standards body",
-  details: "The lot's owner decides first, and gives you the lot's id.",
+  details:
+    "The lot's owner decides first. The lot is then in your inbox if the owner has appointed you. Otherwise, the owner gives you its id.",
   examples: ["lot1k3v9x2mq --decision use-as-is --as certifier"],
   input: {
     lot: field
@@ -220,6 +232,7 @@ export const resolveLotFailure = task({
       .optional(),
     document: reportField,
   },
+  inbox: ["lot.resolve"],
   async execute(client, { lot, failure, ...input }, run) {
     const decision = input.decision === "use-as-is" ? "useAsIs" : input.decision;
     const { file } = await submitWithDocument(client, run, input.document, async (digest) => {
