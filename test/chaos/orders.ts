@@ -76,7 +76,7 @@ export class Orders {
     const plan = {
       machine,
       lots: [],
-      qty: 1,
+      quantity: 1,
       settingsDigest: CONTENT.contentDigest,
       dueBy: fromNow(DAY / 2n),
     };
@@ -103,7 +103,7 @@ export class Orders {
     return op("order.place", {
       ...{ maker: idOf(MAKER), kit: undefined, unitPrice, acceptBy: dueAt, dueAt },
       agreement: {
-        ...{ version: this.version, currency: CURRENCY, qty: 1, configDigest: undefined },
+        ...{ version: this.version, currency: CURRENCY, quantity: 1, configDigest: undefined },
         ...{ inspector: undefined, inspectionFee: NOTHING, carrier: undefined, lines: [] },
         ...{ lateMax: DAY, lateBpsPerDay: 0, lateCapBps: 0, window: Duration.of(7n * DAY) },
         ...{ releaseSeal: false, releaseInspection: false, releaseCertificates: false },

@@ -33,7 +33,7 @@ test.each([
   [1, 437],
   [3, 4_999],
   [7, 1_033],
-])("the planned payouts for %i units at %i are what every party receives", (qty, price) => {
+])("the planned payouts for %i units at %i are what every party receives", (quantity, price) => {
   const fixture = new OrderFixture();
   fixture.plantVersion(fixture.version, "Ben", [{ version: fixture.version, amount: 349 }], {
     authors: [
@@ -42,7 +42,7 @@ test.each([
     ],
   });
   const before = fixture.free(...PAYEES);
-  const order = fixture.delivered({ qty, unitPrice: amount(price), lines: freight(fixture) });
+  const order = fixture.delivered({ quantity, unitPrice: amount(price), lines: freight(fixture) });
   const terms = fixture.terms(order);
   const planned = totals(fixture, plannedPayouts(fixture.ledger.view, terms));
   fixture.mustSend("Cy", { kind: "order.confirm", order });

@@ -133,7 +133,7 @@ test("a passport proves the label, the warranty and the recycled content, or sho
   };
   const lot = idIn(fixture.send("Mia", recycle), "lot.registered", "lot", "lot");
   const unit = must(
-    fixture.produce(fixture.running(fixture.stock(), { lot, qty: 1, reserve: 5 }), 1)[0],
+    fixture.produce(fixture.running(fixture.stock(), { lot, quantity: 1, reserve: 5 }), 1)[0],
     "a unit",
   );
   const terms = {

@@ -24,7 +24,7 @@ async function stepsOf(order: Id<"ordr">): Promise<readonly string[]> {
 const ship = (order: Id<"ordr">) => fixture.trySend("Mia", { kind: "order.ship", order });
 
 function madeUnit(order: Id<"ordr">): Id<"unit"> {
-  const job = fixture.running({ kind: "order", order }, { qty: 1 });
+  const job = fixture.running({ kind: "order", order }, { quantity: 1 });
   const [unit] = fixture.produce(job, 1);
   fixture.mustSend("Mia", { kind: "job.close", job });
   return must(unit, "a unit");
@@ -33,15 +33,15 @@ function madeUnit(order: Id<"ordr">): Id<"unit"> {
 test("an order asks for jobs until they cover its quantity", async () => {
   const order = fixture.plantOrder();
   expect(await stepsOf(order)).toEqual(["Mia openJob"]);
-  const job = fixture.open({ kind: "order", order }, { qty: 1 });
+  const job = fixture.open({ kind: "order", order }, { quantity: 1 });
   expect(await stepsOf(order)).toEqual(["Mia startJob", "Mia openJob"]);
   fixture.mustSend("printer", fixture.startOp(job));
-  fixture.open({ kind: "order", order }, { qty: 1 });
+  fixture.open({ kind: "order", order }, { quantity: 1 });
   expect((await stepsOf(order)).toSorted()).toEqual(["Mia finishJob", "Mia startJob"]);
 });
 
 test("shipping is offered only once the ledger accepts it", async () => {
-  const order = fixture.plantOrder({}, { qty: 1, releaseSeal: true, activation: "inspector" });
+  const order = fixture.plantOrder({}, { quantity: 1, releaseSeal: true, activation: "inspector" });
   const unit = madeUnit(order);
   expect([await stepsOf(order), ship(order)]).toEqual([["Ivo inspect", "Mia attachSeals"], "RELEASE_UNMET"]);
   fixture.mustSend("Ivo", fixture.inspectOp(unit, 100, fixture.gauge));
@@ -54,7 +54,10 @@ test("shipping is offered only once the ledger accepts it", async () => {
 
 test("steps that the terms do not require are optional, and a carrier delivers", async () => {
   const carrier = fixture.ledger.id("Sue");
-  const order = fixture.plantOrder({}, { qty: 1, inspector: undefined, releaseInspection: false, carrier });
+  const order = fixture.plantOrder(
+    {},
+    { quantity: 1, inspector: undefined, releaseInspection: false, carrier },
+  );
   madeUnit(order);
   expect([await stepsOf(order), ship(order)]).toEqual([
     ["Mia inspect?", "Mia attachSeals?", "Mia ship"],
@@ -64,11 +67,11 @@ test("steps that the terms do not require are optional, and a carrier delivers",
 });
 
 test("a failed unit must be replaced, and a tampered seal blocks shipping", async () => {
-  const failed = fixture.plantOrder({}, { qty: 1, releaseSeal: true });
+  const failed = fixture.plantOrder({}, { quantity: 1, releaseSeal: true });
   fixture.mustSend("Ivo", fixture.inspectOp(madeUnit(failed), 200, fixture.gauge));
   expect([await stepsOf(failed), ship(failed)]).toEqual([["Mia replace"], "RELEASE_UNMET"]);
 
-  const opened = fixture.plantOrder({}, { qty: 1, activation: "inspector" });
+  const opened = fixture.plantOrder({}, { quantity: 1, activation: "inspector" });
   const unit = madeUnit(opened);
   fixture.mustSend("Ivo", fixture.inspectOp(unit, 100, fixture.gauge));
   fixture.tamper(fixture.sealed(unit));

@@ -15,7 +15,7 @@ function publishCard() {
 }
 
 const { card: CARD } = publishCard();
-const ONE: Choice = { qty: 1, country: "DE" };
+const ONE: Choice = { quantity: 1, country: "DE" };
 const FREE_OF_FUND: Part = { ...BRACKET, fundBps: 0 };
 
 function quoted(part: Part, choice: Partial<Choice> = {}, card = CARD): Quote {
@@ -33,7 +33,7 @@ test("a worked example has the card's rates, with the royalty and the fund's sha
   const part = { ...BRACKET, royalty: { amount: Amount.of(349), currency: "EUR" } };
   const munich = { latitude: 48.14, longitude: 11.58 };
   // 3.00 + 2 × 4.90 for the maker and 6.98 of royalties are 98.5 % of 20.08. A unit then costs 10.05.
-  expect(quoted(part, { qty: 2, position: munich })).toEqual({
+  expect(quoted(part, { quantity: 2, position: munich })).toEqual({
     kind: "quote",
     currency: "EUR",
     material: "PLA",
@@ -52,10 +52,10 @@ test("a worked example has the card's rates, with the royalty and the fund's sha
 test("the ledger accepts each quote, holds exactly its sum, and pays the maker at least its rates", () => {
   const { fixture, id, card } = publishCard();
   const royalty = { amount: Amount.of(349), currency: "EUR" };
-  for (const qty of [1, 2, 3, 7, 19, 20, 256])
+  for (const quantity of [1, 2, 3, 7, 19, 20, 256])
     for (const volume of [0, 1, 7_777, 59_999]) {
       const size = { ...BRACKET.size, volume };
-      const choice = { qty, country: qty % 2 === 0 ? "DE" : "FR" };
+      const choice = { quantity, country: quantity % 2 === 0 ? "DE" : "FR" };
       const price = quoted({ ...BRACKET, size, royalty }, choice, card);
       const { material, colour, unitPrice, lines } = price;
       const [before = 0] = fixture.held("Cy");
@@ -70,16 +70,16 @@ test("the ledger accepts each quote, holds exactly its sum, and pays the maker a
         price.dueNow,
       );
       expect(makerShare(fixture.terms(idIn(receipt, "order.placed", "ordr", "order")))).toBe(lines.making);
-      const discount = qty >= 20 ? 0.75 : qty >= 5 ? 0.9 : 1;
-      const rates = Math.max(500, 300 + qty * (volume / 100 + 90) * discount);
+      const discount = quantity >= 20 ? 0.75 : quantity >= 5 ? 0.9 : 1;
+      const rates = Math.max(500, 300 + quantity * (volume / 100 + 90) * discount);
       expect(lines.making).toBeGreaterThanOrEqual(rates);
       // The unit price is rounded up to a whole cent.
-      expect(lines.making).toBeLessThan(rates + qty + 2);
+      expect(lines.making).toBeLessThan(rates + quantity + 2);
     }
 });
 
 test("a discount starts at its quantity and spares the set-up fee, and a tiny part costs the minimum", () => {
-  const making = (qty: number) => quoted(FREE_OF_FUND, { qty }).lines.making;
+  const making = (quantity: number) => quoted(FREE_OF_FUND, { quantity }).lines.making;
   expect([4, 5, 20].map(making)).toEqual([300 + 4 * 490, 300 + 5 * 441, 7_660]);
   const size = { dimensions: { width: 1, depth: 1, height: 1 }, volume: 1, surface: 6 };
   expect(quoted({ size, fundBps: 0 }).lines.making).toBe(500);
@@ -110,6 +110,6 @@ test("a card that cannot make the part gives the reason", () => {
     reasonFor({}, { material: "Steel" }),
     reasonFor({ materials: ["PLA"] }, { material: "PETG" }),
     reasonFor({}, { material: "PLA", colour: "Clear" }),
-    reasonFor({}, { qty: 256 }, { pricePerBoxLitre: Amount.of(Number.MAX_SAFE_INTEGER) }),
+    reasonFor({}, { quantity: 256 }, { pricePerBoxLitre: Amount.of(Number.MAX_SAFE_INTEGER) }),
   ]).toEqual(["withdrawn", "currency", "country", "material", "material", "colour", "price"]);
 });

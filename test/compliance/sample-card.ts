@@ -19,8 +19,8 @@ export function sampleCardFields(arbiter: Id<"acct">, backupArbiter: Id<"acct">)
     pricePer100Cm2: Amount.of(20),
     minPrice: Amount.of(500),
     discounts: [
-      { minQty: 5, bps: 1_000 },
-      { minQty: 20, bps: 2_500 },
+      { minQuantity: 5, bps: 1_000 },
+      { minQuantity: 20, bps: 2_500 },
     ],
     leadTime: days(4n),
     zones: [

@@ -70,7 +70,7 @@ export async function manufacturingOrder(network: CountedNetwork): Promise<Workl
   const placement = op("order.place", {
     ...{ maker: network.idOf("Mia"), kit: undefined, unitPrice: PRICE, acceptBy: dueAt, dueAt },
     agreement: {
-      ...{ version, currency, qty: 1, configDigest: undefined },
+      ...{ version, currency, quantity: 1, configDigest: undefined },
       ...{ inspector: undefined, inspectionFee: NOTHING, carrier: undefined, lines: [] },
       ...{ lateMax: DAY, lateBpsPerDay: 0, lateCapBps: 0, window: Duration.of(7n * DAY) },
       ...{ releaseSeal: false, releaseInspection: false, releaseCertificates: false },
@@ -82,7 +82,7 @@ export async function manufacturingOrder(network: CountedNetwork): Promise<Workl
   return async () => {
     const order = idIn(await network.submit(["Cy", placement]), "order.placed", "ordr", "order");
     await network.submit(["Mia", op("order.accept", { order, licence: undefined })]);
-    const plan = { machine, lots: [], qty: 1, settingsDigest: digest, dueBy: dueAt };
+    const plan = { machine, lots: [], quantity: 1, settingsDigest: digest, dueBy: dueAt };
     const opened = await network.submit([
       "Mia",
       op("job.open", { purpose: { kind: "order", order }, ...plan }),

@@ -341,7 +341,7 @@ export class World {
       licence: undefined,
       machineModel: "P400",
       region: "",
-      qty: 1,
+      quantity: 1,
       firm: false,
     };
     await send("mia", op("offer.publish", { ...offer, unitPrice: Amount.of(900), leadTime: HOUR, until }));

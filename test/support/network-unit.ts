@@ -48,7 +48,7 @@ export async function makeUnit(network: TestNetwork): Promise<void> {
     price: Amount.of(0),
   });
   const { machine } = await createMachine(maker, { model: "P400", serial: "P-1", newKey: printerKey });
-  const { job } = await startJob(maker, { target: { version }, type: "stock", qty: 1, machine });
+  const { job } = await startJob(maker, { target: { version }, type: "stock", quantity: 1, machine });
   const { units } = await finishJob(maker, { job, serials: [serial] });
   await assignUnitGtins(maker, { gtin, serial, units: units.map((it) => it.unit) });
 }

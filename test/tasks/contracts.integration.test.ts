@@ -4,7 +4,7 @@ import { type Story, taskStories } from "./support/story.ts";
 
 async function makeBike(story: Story): Promise<void> {
   await story.run("design create bike.stl --title Bike --price 0 --policy open --as ada");
-  await story.run("production job start Bike --stock --qty 1 --machine mia-printer --as mia");
+  await story.run("production job start Bike --stock --quantity 1 --machine mia-printer --as mia");
   await story.run("production job finish Bike --as mia");
 }
 

@@ -147,7 +147,7 @@ taskStories("files", {
     await story.run("design revise Falcon hub-v2.stl --retire-previous --as ada");
     expect(await story.run("design show Falcon --as ada")).toContain("Confidential title: Stealth");
     expect(await story.run("file show Falcon --as ada")).toMatch(/key release +By the owner/);
-    await story.run("design licence grant Falcon --to mia --qty 1 --as ada");
+    await story.run("design licence grant Falcon --to mia --quantity 1 --as ada");
     const { out, err } = await story.attempt("design show Falcon --as mia");
     expect(out).not.toMatch(/Stealth|hub/);
     await story.failure(`file ${/download file1\w+/.exec(err)} --as mia`);

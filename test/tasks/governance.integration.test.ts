@@ -31,13 +31,13 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     await story.run("design create hub.stl --title Hub --price 1.00 --policy open --as ada");
     await story.run("design create knob.stl --title Knob --price 1.00 --policy open --as ada");
     await story.run("service plan Knob --warranty 730d --as ada");
-    await story.run("order create Knob --maker mia --qty 1 --price 12.00 --as cy");
+    await story.run("order create Knob --maker mia --quantity 1 --price 12.00 --as cy");
     for (const step of ["order accept", "production job start", "production job finish", "order ship"])
       await story.run(`${step} Knob --as mia`);
     await story.run("order receive Knob --as cy");
     await story.run("participant staff invite mia --role approver --as moe");
     await story.run("participant staff accept moe --as mia");
-    await story.run("order create Hub --maker mia --qty 1 --price 12.00 --as cy");
+    await story.run("order create Hub --maker mia --quantity 1 --price 12.00 --as cy");
     for (const step of ["order accept", "production job start", "production job finish"])
       await story.run(`${step} Hub --as mia`);
     const { rfq } = await story.json("trade rfq create Hub --max-price 20 --sealed --closes 1d --as cy");

@@ -41,7 +41,7 @@ async function place(story: Story, addressDigest: Digest = messages.addressDiges
       ...{
         card,
         revision: record.revision,
-        qty: 1,
+        quantity: 1,
         material,
         colour: must(colours[0], "a colour"),
         country: "DE",

@@ -39,7 +39,7 @@ taskStories("parts", {
     await story.run("production job finish BRK-100 --as max");
     expect(await story.read(parts.showPart)).toContain("max: 1pcs");
 
-    await story.run("order create mia/BRK-100 --maker max --qty 1 --price 5 --due 14d --as mia");
+    await story.run("order create mia/BRK-100 --maker max --quantity 1 --price 5 --due 14d --as mia");
     expect(await story.run("order accept BRK-100 --as max")).not.toContain("licence");
     await story.run("production job start BRK-100 --as max");
   },
@@ -53,7 +53,7 @@ taskStories("parts", {
 
   async "a part can be licensed, labelled with a GTIN and recalled, but not priced"(story) {
     await story.run("part create V8 --name Valve --as mia");
-    await story.run("design licence grant V8 --to max --qty 1 --as mia");
+    await story.run("design licence grant V8 --to max --quantity 1 --as mia");
     await story.run("production job start mia/V8 --stock --as max");
     await story.run("production job finish V8 --as max");
     await story.run("unit gtin confirm-prefix 9526666 max --as registrar");

@@ -175,7 +175,7 @@ taskStories("production", {
     await story.run("part create RACK --as mia");
     await story.run("part bill set RACK SPACER-8=4 --as mia");
     await story.run("production batch create RACK 100 --number R-1 --as mia");
-    await story.run("production job start RACK --stock --qty 300 --as mia");
+    await story.run("production job start RACK --stock --quantity 300 --as mia");
     await story.run("production batch create RACK 300 --number R-2 --job RACK --as mia");
     expect(await stock("--batch acme-77")).toMatchObject({ left: "400pcs" });
     await story.run("service recall create --lot ACME-77 --reason Brittle --as mia");
@@ -225,7 +225,9 @@ taskStories("production", {
     await story.run(
       'design create hub.stl --title "Wheel hub" --price 1.00 --policy open --step print --tolerance width=40mm+-0.1mm --as ada',
     );
-    await story.run('order create "Wheel hub" --qty 2 --maker mia --price 100.00 --inspector ivo --as cy');
+    await story.run(
+      'order create "Wheel hub" --quantity 2 --maker mia --price 100.00 --inspector ivo --as cy',
+    );
     await story.run('order accept "Wheel hub" --as mia');
     await story.example(production.createJob);
     await story.example(production.cancelJob);
@@ -246,7 +248,7 @@ taskStories("production", {
     expect(await story.run("unit thread WHEEL-HUB-1 --json --as mia")).not.toMatch(/Cracked|\b40030\b/);
 
     const changes = await story.watchBalances("mia");
-    await story.interrupted('production job start "Wheel hub" --stock --qty 3 --as mia');
+    await story.interrupted('production job start "Wheel hub" --stock --quantity 3 --as mia');
     await story.interrupted('production job finish "Wheel hub" --as mia');
     expect(await changes()).toEqual({ mia: -300 });
   },
@@ -309,8 +311,10 @@ taskStories("production", {
     await story.run(
       'design create hub.stl --title "Wheel hub" --price 0 --policy open --qif results.qif --as ada',
     );
-    await story.run('order create "Wheel hub" --qty 2 --maker mia --price 100.00 --inspector ivo --as cy');
-    for (const step of ["order accept", "production job start", "production job finish --qty 1"])
+    await story.run(
+      'order create "Wheel hub" --quantity 2 --maker mia --price 100.00 --inspector ivo --as cy',
+    );
+    for (const step of ["order accept", "production job start", "production job finish --quantity 1"])
       await story.run(`${step} "Wheel hub" --as mia`);
     const line = "production job inspect --qif results.qif --maker mia --prefix WHEEL-HUB --as ivo";
     expect(await story.failure(line)).toMatch(/Run `touchmark production job inspect .*--partial/);

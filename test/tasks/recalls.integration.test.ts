@@ -52,7 +52,7 @@ taskStories("recalls", {
       'design create clamp.stl --title "Hose clamp" --price 0 --policy open --material PVDF=8g..12g --as ada',
       "production lot transfer PVDF --to mia --as sue",
       "production lot accept PVDF --as mia",
-      'production job start "Hose clamp" --stock --qty 3 --machine mia-printer --as mia',
+      'production job start "Hose clamp" --stock --quantity 3 --machine mia-printer --as mia',
       'production job finish "Hose clamp" --as mia',
       "unit transfer HOSE-CLAMP-1 --to cy --as mia",
       "unit accept HOSE-CLAMP-1 --as cy",
@@ -338,7 +338,7 @@ taskStories("recalls", {
       "shipment despatch IN-1 --to mia --lot R-B1=3 --as max",
       "shipment receive IN-1 --as mia",
       "design create clamp.stl --title Pump --price 0 --policy open --as ada",
-      "production job start Pump --stock --qty 1 --machine mia-printer --as mia",
+      "production job start Pump --stock --quantity 1 --machine mia-printer --as mia",
       "production job finish Pump --as mia",
     ])
       await story.run(line);

@@ -9,7 +9,7 @@ taskStories("rewards", {
     await story.example(rewards.createReward);
     expect(await changes()).toEqual({ cy: -10_000, mia: 0 });
 
-    await story.run("production job start Hub --stock --qty 2 --machine mia-printer --as mia");
+    await story.run("production job start Hub --stock --quantity 2 --machine mia-printer --as mia");
     await story.run("production job finish Hub --as mia");
     await story.example(rewards.claimRewards);
     await story.example(rewards.acceptRewardClaims);

@@ -4,8 +4,10 @@ import * as service from "@touchmark/tasks/service";
 import { expect } from "vitest";
 import { type Story, taskStories } from "./support/story.ts";
 
-async function make(story: Story, title: string, qty: number): Promise<void> {
-  await story.run(`production job start "${title}" --stock --qty ${qty} --machine mia-printer --as mia`);
+async function make(story: Story, title: string, quantity: number): Promise<void> {
+  await story.run(
+    `production job start "${title}" --stock --quantity ${quantity} --machine mia-printer --as mia`,
+  );
   await story.run(`production job finish "${title}" --as mia`);
 }
 

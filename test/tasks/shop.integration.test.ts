@@ -23,7 +23,7 @@ async function orderUnderstatedPart(story: Story): Promise<string> {
   const price = shop.quote(
     record,
     { size, fundBps: await cy.parameter("fundBps") },
-    { qty: 1, country: "DE" },
+    { quantity: 1, country: "DE" },
   );
   assert(price.kind === "quote", "the card has a price");
   const { material, colour, unitPrice, lines } = price;
@@ -31,7 +31,16 @@ async function orderUnderstatedPart(story: Story): Promise<string> {
   const { version } = await cy.run("part", "hub", (run) => registerPart(cy, run, { file, currency: "EUR" }));
   const receipt = await cy.submit("buy", "hub", () =>
     op("order.buy", {
-      ...{ card, revision: record.revision, version, qty: 1, material, colour, country: "DE", unitPrice },
+      ...{
+        card,
+        revision: record.revision,
+        version,
+        quantity: 1,
+        material,
+        colour,
+        country: "DE",
+        unitPrice,
+      },
       ...{
         shipping: lines.shipping,
         tax: lines.tax,
@@ -64,7 +73,7 @@ taskStories("shop", {
     );
     const changes = await story.watchBalances("ada");
     const spent = await story.watchBalances("cy");
-    const { order = "" } = await story.json(`shop buy "Wheel hub" --qty 2 ${ADDRESS} --as cy`);
+    const { order = "" } = await story.json(`shop buy "Wheel hub" --quantity 2 ${ADDRESS} --as cy`);
     await story.example(shop.withdrawRateCard);
     expect(await story.failure(`shop packing-slip ${order} --as mia`)).toContain("after accepting");
     expect(await printed(story, `shop receipt ${order} --out early.pdf --as mia`)).not.toContain("Torstr");
@@ -123,7 +132,7 @@ taskStories("shop", {
   async "a buyer reviews a completed order, the maker replies, and the buyer withdraws its text"(story) {
     await story.run("design create hub.stl --title Hub --price 0 --policy open --as ada");
     const { order = "" } = await story.json(
-      "order create Hub --maker mia --qty 1 --price 20.00 --due 14d --as cy",
+      "order create Hub --maker mia --quantity 1 --price 20.00 --due 14d --as cy",
     );
     const ids = { "ordr1…": order };
     await story.run(`order accept ${order} --as mia`);

@@ -38,7 +38,7 @@ test("four validators store an encrypted design, and release its key to a licens
   await story.interrupted(
     'design create hub.stl --title "Wheel hub" --price 1.00 --policy licensed --as ada',
   );
-  await story.interrupted('design licence grant "Wheel hub" --to mia --qty 1 --as ada');
+  await story.interrupted('design licence grant "Wheel hub" --to mia --quantity 1 --as ada');
   await story.run('file download "Wheel hub" --out copy.stl --as mia');
   expect(readFileSync("copy.stl", "utf8")).toBe(readFileSync("hub.stl", "utf8"));
 });

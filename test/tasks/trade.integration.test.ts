@@ -104,7 +104,7 @@ taskStories("trade", {
     await createHub(story);
     const changes = await story.watchBalances("cy", "arbiter");
     const terms = "--carrier carl --arbiter arbiter --backup-arbiter backup --arbiter-fee 1.00";
-    await story.run(`order create "Wheel hub" --maker mia --qty 2 --price 12.00 ${terms} --as cy`);
+    await story.run(`order create "Wheel hub" --maker mia --quantity 2 --price 12.00 ${terms} --as cy`);
     await story.run('order accept "Wheel hub" --as mia');
     await make(story);
     await story.run('order ship "Wheel hub" --as mia');
@@ -135,7 +135,7 @@ taskStories("trade", {
 
   async "a buyer pays for recalled units only with an acknowledgement"(story) {
     await createHub(story);
-    await story.run('order create "Wheel hub" --maker mia --qty 2 --price 12.00 --as cy');
+    await story.run('order create "Wheel hub" --maker mia --quantity 2 --price 12.00 --as cy');
     await story.run('order accept "Wheel hub" --as mia');
     await make(story);
     await story.run('order ship "Wheel hub" --as mia');
@@ -176,7 +176,7 @@ taskStories("trade", {
 
   async "an assembly ships only when its parts are installed, and a settlement states their changes"(story) {
     await createHub(story, "open");
-    await make(story, "Wheel hub", "--stock --qty 2");
+    await make(story, "Wheel hub", "--stock --quantity 2");
     const design = '--title "Wheel module" --price 1.00 --policy open --part "Wheel hub=2"';
     await story.run(`design create module.stl ${design} --as ada`);
     await story.run('order create "Wheel module" --maker mia --price 40.00 --as cy');

@@ -67,7 +67,7 @@ taskStories("units", {
     await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
     for (const maker of ["mia", "max"]) {
       await story.run(
-        `production job start "Wheel hub" --stock --qty 1 --machine ${maker}-printer --as ${maker}`,
+        `production job start "Wheel hub" --stock --quantity 1 --machine ${maker}-printer --as ${maker}`,
       );
       await story.run(`production job finish "Wheel hub" --as ${maker}`);
     }
@@ -82,7 +82,7 @@ taskStories("units", {
     await story.run('design create hub.stl --title "Wheel hub" --price 0 --policy open --as ada');
     for (const maker of ["mia", "max"]) {
       await story.run(
-        `production job start "Wheel hub" --stock --qty 1 --machine ${maker}-printer --as ${maker}`,
+        `production job start "Wheel hub" --stock --quantity 1 --machine ${maker}-printer --as ${maker}`,
       );
       await story.run(`production job finish "Wheel hub" --as ${maker}`);
     }
@@ -96,7 +96,7 @@ taskStories("units", {
   },
 
   async "an owner installs, pledges, flags, sells and retires a sealed unit"(story) {
-    await makeForOrder(story, "--qty 2 --terms inspected --inspector ivo");
+    await makeForOrder(story, "--quantity 2 --terms inspected --inspector ivo");
     await story.run("unit inspect WHEEL-HUB-1 WHEEL-HUB-2 --measure bore=8.02mm --as ivo");
     expect((await story.example<{ seals: string[] }>(units.createSeals)).seals).toHaveLength(10);
     await story.example(units.attachSeals);

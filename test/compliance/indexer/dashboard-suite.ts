@@ -31,7 +31,7 @@ async function open(database: NewDatabase, file: string, rows?: string) {
   return { story, node, get, read, earnings };
 }
 
-const FAILED_TWICE = `+1 s | Mia | job.open purpose={order order=three} machine=press lots=[{lot=white quantity=1500000}] qty=3 settingsDigest=digest(settings) dueBy=due -> job run | ok
+const FAILED_TWICE = `+1 s | Mia | job.open purpose={order order=three} machine=press lots=[{lot=white quantity=1500000}] quantity=3 settingsDigest=digest(settings) dueBy=due -> job run | ok
 +1 s | Mia with machine press | job.start job=run content=digest(stronger bracket) | ok
 +1 s | Mia | job.produce job=run units=[{serial=B1 fingerprints=[]}, {serial=B2 fingerprints=[]}] scrap=1 consumed=[{lot=white quantity=1500000}] -> unit b1, unit b2 | ok
 +1 s | Ivo | job.inspect unit=b1 instrument=cmm values=[{code=D1 value=9000}] digest=digest(r) | ok

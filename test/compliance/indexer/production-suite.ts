@@ -10,7 +10,7 @@ function machine(owner: string, key: string, region: string, tags: string): stri
   return `+1 s | ${owner} | machine.register type=fabricator model=F serial=${key} site="" region="${region}" tags=[${tags}] key=key(${key}) proof=possession(machine, ${key}, ${owner}) -> mach ${key} | ok`;
 }
 
-const AGREEMENT = `{version=d1 currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer bond=600 arbiter=Arb backupArbiter=Backup arbiterFee=600 termsDigest=digest(terms) jurisdiction=DE market=EU qty=1}`;
+const AGREEMENT = `{version=d1 currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer bond=600 arbiter=Arb backupArbiter=Backup arbiterFee=600 termsDigest=digest(terms) jurisdiction=DE market=EU quantity=1}`;
 
 /** Mia has completed an order. Only Max has a certified machine. The bids show what the ledger decides. */
 const MAKERS = [
@@ -37,7 +37,7 @@ const MIXED = [
   "+1 s | Sue | lot.merge lots=[part, second] digest=digest(m) -> lot mixed | ok",
   "+1 s | Sue | lot.offer lot=mixed to=Mia until=+9 d | ok",
   "+1 s | Mia | lot.accept lot=mixed quantity=1000000 | ok",
-  "+1 s | Mia | job.open purpose={stock version=d2 licence=ten} machine=press lots=[{lot=mixed quantity=1000000}] qty=2 settingsDigest=digest(own) dueBy=+9 d -> job stock | ok",
+  "+1 s | Mia | job.open purpose={stock version=d2 licence=ten} machine=press lots=[{lot=mixed quantity=1000000}] quantity=2 settingsDigest=digest(own) dueBy=+9 d -> job stock | ok",
   "+1 s | Mia with machine press | job.start job=stock content=digest(stronger bracket) | ok",
   "+1 s | Mia | job.produce job=stock units=[{serial=X1 fingerprints=[]}, {serial=X2 fingerprints=[]}] scrap=0 consumed=[{lot=mixed quantity=1000000}] | ok",
   "+1 s | Mia | job.close job=stock | ok",

@@ -68,7 +68,7 @@ test.each([
     expect([before - total - inspection]).toEqual(fixture.free("Cy"));
     expect({ paid, quantity: item.quantity, reasons: allowances.map((it) => it.reason) }).toEqual({
       paid: total,
-      quantity: terms.qty - voided,
+      quantity: terms.quantity - voided,
       reasons,
     });
     expect(allowances.reduce((sum, it) => sum + it.amount, total)).toBe(item.quantity * terms.unitPrice);
@@ -79,13 +79,13 @@ test("with payment terms, the totals of the order and its invoice add up to the 
   const fixture = new FinanceFixture();
   const { invoice } = fixture.invoiced(NET_60);
   const order = must(fixture.invoice(invoice).order, "the order");
-  const { qty, unitPrice } = fixture.terms(order);
+  const { quantity, unitPrice } = fixture.terms(order);
   const [escrow, credit] = [
     await readOrderCharge(readerOf(fixture), order),
     await readInvoiceCharge(readerOf(fixture), invoice),
   ];
   expect(credit).toMatchObject({ total: SHARE, paid: 0, payee: undefined, notes: [] });
-  expect(escrow.total + credit.total).toBe(qty * unitPrice);
+  expect(escrow.total + credit.total).toBe(quantity * unitPrice);
 });
 
 test("a buyer of the whole invoice is its payee, and a buyer of a part is not", async () => {

@@ -29,7 +29,7 @@ when | who     | action | result
                  ... metaDigest=digest(<valve~pump>) requiredSteps=[] policy=private termsCode=TM-1 termsDigest=digest(terms)
                  ... authors=[{payee=Mia bps=10000}] parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=<71~72>
                  ... characteristics=[{code=D1 nominal=<500~501> lower=490 upper=510 unit=um}] -> dsgn secrets, vers secret
-=    | Mia     | offer.publish unitPrice=<901~902> leadTime=30 d qty=9 firm=no until=@20 d machineModel=P400 region=""
+=    | Mia     | offer.publish unitPrice=<901~902> leadTime=30 d quantity=9 firm=no until=@20 d machineModel=P400 region=""
                  ... agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
                  ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                  ... activation=maker bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
@@ -54,11 +54,11 @@ when | who     | action | result
 =    | Mia     | licence.grant subject={version id=secret} grantee=Mia quota=9 scrap=0 tests=0 until=@300 d -> licn own
 
 # Stock. The labels of the units "open" and "restricted" reach the customer and the rival.
-+1 s | Mia     | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=<50~60>}] qty=<2~3>
++1 s | Mia     | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=<50~60>}] quantity=<2~3>
                  ... settingsDigest=digest(settings) dueBy=@30 d -> job openJob
-=    | Mia     | job.open purpose={stock version=bracket} machine=printer lots=[{lot=<powder~spare> quantity=50}] qty=<2~4>
+=    | Mia     | job.open purpose={stock version=bracket} machine=printer lots=[{lot=<powder~spare> quantity=50}] quantity=<2~4>
                  ... settingsDigest=digest(<fine~coarse>) dueBy=@30 d passport=restricted -> job restrictedJob
-=    | Mia     | job.open purpose={stock version=secret licence=own} machine=printer lots=[] qty=<1~7>
+=    | Mia     | job.open purpose={stock version=secret licence=own} machine=printer lots=[] quantity=<1~7>
                  ... settingsDigest=digest(settings) dueBy=@30 d -> job secretJob
 +1 s | printer | job.start job=openJob content=digest(bracket)
      | and     | job.start job=restrictedJob content=digest(bracket)
@@ -84,12 +84,12 @@ when | who     | action | result
      | and     | licence.grant subject={version id=secret} grantee=<Moe~Otto> quota=<5~6> scrap=0 tests=0 until=@300 d
 =    | Nova    | unit.accept unit=open what=both
 =    | <Cy~Ben> | order.place maker=Mia unitPrice=<4100~4200> acceptBy=@9 d dueAt=@30 d
-                 ... agreement={version=bracket currency=EUR qty=1 inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
+                 ... agreement={version=bracket currency=EUR quantity=1 inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
                  ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                  ... activation=maker bond=500 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
                  ... jurisdiction=DE market=EU} -> ordr order
 +1 s | Mia     | order.accept order=order
-     | and     | job.open purpose={order order=order} machine=printer lots=[{lot=<faulty~powder> quantity=10}] qty=1
+     | and     | job.open purpose={order order=order} machine=printer lots=[{lot=<faulty~powder> quantity=10}] quantity=1
                  ... settingsDigest=digest(settings) dueBy=@30 d -> job orderJob
 +1 s | printer | job.start job=orderJob content=digest(bracket)
      | and     | job.produce job=orderJob units=[{serial=O-1 fingerprints=[]}] scrap=0
@@ -201,5 +201,5 @@ when | who     | action | result
 =    | Max     | delivery.takeBack items=[{lot=boards quantity=1}] reason=Timer | REFUSED
 =    | Max     | delivery.replaceLink reference=B-2 token=digest(guess) | REFUSED
 =    | Max     | recall.open source={jobs ids=[openJob]} reason=Porous certificates=[] | REFUSED
-=    | Max     | offer.take offer=offer qty=10 | REFUSED
+=    | Max     | offer.take offer=offer quantity=10 | REFUSED
 +1 s | Ada     | pay.transfer to=Max currency=EUR amount=1

@@ -29,7 +29,7 @@ test("an agent that is killed after signing each transaction delivers an assembl
   const part = await publishProduct(actors, { title: "Pin" });
   const { version } = await publishProduct(actors, {
     title: "Latch",
-    parts: [{ version: part.version, qty: 2 }],
+    parts: [{ version: part.version, quantity: 2 }],
   });
   const before = await provenBalance(actors, "mia");
   const { height } = (await cy.light.readHead()).header;
@@ -37,7 +37,7 @@ test("an agent that is killed after signing each transaction delivers an assembl
   const { order } = await createOrder(cy, {
     version,
     maker,
-    qty: 1,
+    quantity: 1,
     currency: "EUR",
     unitPrice: Amount.of(2_000),
   });

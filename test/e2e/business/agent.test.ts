@@ -57,7 +57,7 @@ async function agentOf(maker: string, designs: readonly Id<"vers">[], rest = `si
 }
 
 async function design(title: string, ...parts: readonly Id<"vers">[]): Promise<Id<"vers">> {
-  return (await publishProduct(actors, { title, parts: parts.map((version) => ({ version, qty: 2 })) }))
+  return (await publishProduct(actors, { title, parts: parts.map((version) => ({ version, quantity: 2 })) }))
     .version;
 }
 
@@ -69,7 +69,7 @@ async function order(
   const deal = {
     version,
     maker: actors.account("mia"),
-    qty: 1,
+    quantity: 1,
     currency: "EUR",
     unitPrice: Amount.of(cents),
   };
@@ -113,7 +113,7 @@ test("an agent reveals its sealed bid, waits for its machine's reports, and sees
   const [version, cy, mia] = [await design("Knob"), await actors.as("cy"), await actors.as("mia")];
   const agent = await agentOf("mia", [version], LIMITS);
   await createRfq(cy, {
-    ...{ version, qty: 1, currency: "EUR", maxUnitPrice: Amount.of(500), isSealed: true },
+    ...{ version, quantity: 1, currency: "EUR", maxUnitPrice: Amount.of(500), isSealed: true },
     ...{ dueIn: Duration.of(9n * DAY), closesIn: Duration.of(BIDDING_SECONDS * SECOND) },
   });
   await agent.runUntil("book");
@@ -159,7 +159,7 @@ test("an agent makes a part itself if its RFQ ends without a bid, and a node tha
     { title: "Pin", needed: 2, installed: 2, subOrders: [{ details: undefined }] },
   ]);
   expect(await cy.api.call(getBill, { id: version })).toEqual({
-    items: expect.arrayContaining([installedLine({ version: part, qty: 2 })]),
+    items: expect.arrayContaining([installedLine({ version: part, quantity: 2 })]),
   });
   expect((await cy.api.call(listAssemblies, { id: part })).items).toEqual([{ version }]);
   expect((await cy.api.call(listSubOrders, { id })).items).toMatchObject([{ version: part }]);

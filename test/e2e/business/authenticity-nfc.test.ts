@@ -45,7 +45,7 @@ beforeAll(async () => {
   verifier = await workshop.startVerifier("auditor", [peer.url]);
   await workshop.commands(
     "design create knob.stl --title Knob --price 1 --currency EUR --policy licensed --material PLA=5g..20g --as ada",
-    "production job start Knob --stock --qty 1 --as mia",
+    "production job start Knob --stock --quantity 1 --as mia",
     "production job finish Knob --as mia",
     ...tagCommands(EITHER, "04000000000001", 1),
     ...tagCommands(BOTH, "04000000000002", 2),

@@ -44,7 +44,7 @@ beforeAll(async () => {
 afterAll(() => devnet.stop());
 
 test("an order is made by a machine with its own key, inspected, sealed and received", async () => {
-  await run("order create Hub --maker mia --qty 2 --price 10 --terms inspected --inspector ivo --as cy");
+  await run("order create Hub --maker mia --quantity 2 --price 10 --terms inspected --inspector ivo --as cy");
   expect(await errorOf("production job start Hub --as mia")).toContain("touchmark order accept");
   await run("order accept Hub --as mia");
   renameSync(join(home, "keys/mia-printer.json"), path("printer.json"));
@@ -84,7 +84,7 @@ test("an order is made by a machine with its own key, inspected, sealed and rece
 });
 
 test("a job whose result was never printed is not opened twice", async () => {
-  const line = "production job start Pin --stock --qty 2 --as max";
+  const line = "production job start Pin --stock --quantity 2 --as max";
   expect(await errorOf(line, { outputError: new Error("disk full") })).toContain("OUTPUT_FAILED");
   expect((await devnet.attempt(line)).err).toContain("started earlier");
   // With two running jobs, the title would be ambiguous.

@@ -58,7 +58,7 @@ function fileOf(name: string) {
 async function publishDrive(ada: TaskClient) {
   const terms = { currency: "EUR", policy: "open", licence: "MIT", price: Amount.of(5) } as const;
   const parts = await Promise.all(
-    Object.entries(PARTS).map(async ([title, qty]) => {
+    Object.entries(PARTS).map(async ([title, quantity]) => {
       const file = fileOf(`${title}.stl`);
       const { volume } = inMillimetres(await measureModel(file, readModel));
       const mg = Math.ceil(volume * PLA_MG_PER_CUBIC_MM);
@@ -68,7 +68,7 @@ async function publishDrive(ada: TaskClient) {
         file,
         materials: [parseMaterial(`PLA=${mg}mg`)],
       });
-      return { version, qty };
+      return { version, quantity };
     }),
   );
   const drive = { title: "Sawppy wheel drive", file: fileOf("Parts List.md"), parts };
@@ -104,7 +104,7 @@ describe.skipIf(isAbsent)("the Sawppy rover", () => {
     for (const it of rivals) it.start();
     const killing = winner.runWithKills();
     const { rfq } = await createRfq(cy, {
-      ...{ version, qty: DRIVES, currency: "EUR", maxUnitPrice: Amount.of(9_000) },
+      ...{ version, quantity: DRIVES, currency: "EUR", maxUnitPrice: Amount.of(9_000) },
       ...{ dueIn: Duration.of(14n * DAY), closesIn: Duration.of(BIDDING_SECONDS * SECOND) },
     });
     const id = await waitFor(
@@ -125,9 +125,9 @@ describe.skipIf(isAbsent)("the Sawppy rover", () => {
     const parts = await readOrderParts(mia, { id, record: await mia.require(orders, id) });
     expect(
       parts.map((it) => [it.title, it.installed, it.subOrders.map(({ details }) => details?.status)]),
-    ).toEqual(Object.entries(PARTS).map(([title, qty]) => [title, qty * DRIVES, ["SETTLED"]]));
+    ).toEqual(Object.entries(PARTS).map(([title, quantity]) => [title, quantity * DRIVES, ["SETTLED"]]));
     const bought = parts.flatMap((it) => it.subOrders.flatMap(({ details }) => details ?? []));
-    const spent = bought.reduce((sum, it) => sum + it.qty * it.unitPrice, 0);
+    const spent = bought.reduce((sum, it) => sum + it.quantity * it.unitPrice, 0);
     const outcome = await mia.get(orderOutcomes, id);
     const earned = outcome?.kind === "settled" ? outcome.earned : 0;
     expect(await provenBalance(actors, "mia")).toEqual({ free: before.free + earned - spent, held: 0 });

@@ -38,7 +38,7 @@ test("a mistake or a declined summary moves no money, and the error names the fi
     [` --price 5 --terms ${terms}`, /terms.yaml:2: review-window: 400d is outside/],
     [" --price 5 --inspector max", /maker \(max\) and the inspector \(max\) are not independent/],
     [" --price 5 --bond 0.10 --arbiter-fee 1", /Raise the bond/],
-    [" --price 9999 --qty 2", /INSUFFICIENT_FUNDS/],
+    [" --price 9999 --quantity 2", /INSUFFICIENT_FUNDS/],
   ] as const)
     expect(await devnet.failure(`${place}${flags}`)).toMatch(expected);
   expect((await devnet.attempt(`${place} --price 5`, { typed: ["n"] })).err).toContain("CANCELLED");
@@ -61,8 +61,8 @@ test("an order whose output was lost is not placed again", async () => {
 test("a firm offer with a carrier and seals pays each party what the summary showed", async () => {
   const terms = "--terms sealed --carrier carl --payments '3 to ben on delivery'";
   const before = await Promise.all(["mia", "ada", "ben"].map(free));
-  await devnet.run(`trade offer create Gear --price 10 --qty 2 --firm ${terms} --as mia`);
-  const summary = await devnet.run("order create Gear --maker mia --qty 2 --as cy");
+  await devnet.run(`trade offer create Gear --price 10 --quantity 2 --firm ${terms} --as mia`);
+  const summary = await devnet.run("order create Gear --maker mia --quantity 2 --as cy");
   expect(summary).toMatch(
     /mia \(maker\) +17.70.*ada \(royalty\) +2.00.*ben \(on delivery\) +3.00.*ACCEPTED/s,
   );
@@ -180,7 +180,7 @@ test("a price that rises while the user reads the summary is not paid", async ()
   await devnet.run(`design create ${scratchFile("cam.step", "cam")} --title Cam --price 1 --as ben`);
   const before = [await free("max"), await free("cy")];
   const commands = [
-    "production job start Cam --stock --qty 2 --as max",
+    "production job start Cam --stock --quantity 2 --as max",
     "order create Cam --maker mia --price 12 --as cy",
   ];
   for (const [at, line] of commands.entries()) {

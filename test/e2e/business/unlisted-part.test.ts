@@ -48,7 +48,7 @@ test("D-12 A-15 A-18 only the accepting maker gets a buyer's file, and is paid s
   const bought = await send(
     cy,
     op("order.buy", {
-      ...{ card, revision: 1, version, qty: 1, material: "PLA", colour: "red", country: "DE" },
+      ...{ card, revision: 1, version, quantity: 1, material: "PLA", colour: "red", country: "DE" },
       ...{ unitPrice: Amount.of(1_000), shipping: Amount.of(500), tax: Amount.of(285) },
       ...{ addressDigest: ZERO_DIGEST, maxDuesPerUnit: Amount.of(0) },
     }),

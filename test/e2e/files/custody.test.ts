@@ -306,7 +306,7 @@ test("F-13 all custodians together cannot decrypt a direct file", async () => {
   writeFileSync(pathOf("rotor.stl"), DESIGN.replaceAll(" 9", " 8"));
   const terms = ["--title", SECRET_MARK, "--code-name", "Rotor", "--policy", "private", "--price", "1"];
   await cli("ben", "design", "create", pathOf("rotor.stl"), ...terms);
-  await cli("ben", "design", "licence", "grant", "Rotor", "--to", "mia", "--qty", "1");
+  await cli("ben", "design", "licence", "grant", "Rotor", "--to", "mia", "--quantity", "1");
   await cli("ben", "file", "rekey", "Rotor");
   const download = ["file", "download", "Rotor", "--out", pathOf("rotor-copy.stl")];
   expect((await tryCli("mia", ...download)).err).toContain("ben has not released the key");

@@ -199,7 +199,7 @@ test("the server exports the organisation's records to a key with the scope, and
     "Guide roller",
     "--maker",
     "max",
-    "--qty",
+    "--quantity",
     "1",
     "--price",
     "9",

@@ -20,7 +20,7 @@ test("a maker with a devnet prefix labels a job with its own serial numbers, and
   await expectOutput(
     [
       'design create cup.stl --title "Pen cup" --price 0 --currency EUR --policy open --as ada',
-      'production job start "Pen cup" --stock --qty 2 --as mia',
+      'production job start "Pen cup" --stock --quantity 2 --as mia',
       'production job finish "Pen cup" --as mia',
       "unit gtin assign 9521234000020 PEN-CUP-1 --as mia",
       assign,
@@ -34,7 +34,7 @@ test("a maker with a devnet prefix labels a job with its own serial numbers, and
 test("a maker's serial number that looks like a GTIN does not resolve as one", async () => {
   await expectOutput(
     [
-      'production job start "Desk tray" --stock --qty 1 --as max',
+      'production job start "Desk tray" --stock --quantity 1 --as max',
       'production job finish "Desk tray" --serial 9521234000020/FAKE --as max',
       "unit show 9521234000020/FAKE --as max  # fails",
       "unit show 9521234000020/FAKE --maker max --as max",

@@ -28,7 +28,7 @@ beforeAll(async () => {
     own: await factory.openJob("Hub"),
     sibling: await factory.openJob("Pin", "--machine second --as mia"),
     rival: await factory.openJob("Pin", "--as max"),
-    order: (await factory.json("order create Pin --maker mia --qty 1 --price 10 --as cy --yes")).order,
+    order: (await factory.json("order create Pin --maker mia --quantity 1 --price 10 --as cy --yes")).order,
     file: (await factory.json(`file create ${factory.write("secret.txt", "prices")} --as mia`)).file,
   };
 });

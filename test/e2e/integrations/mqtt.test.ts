@@ -91,7 +91,7 @@ test("counted pieces become a batch of a private part, which consumes the lots o
     "part create PIN",
     "part bill set PIN BLANK=2",
     "production lot import BLANK 1000",
-    "production job create PIN --stock --qty 300",
+    "production job create PIN --stock --quantity 300",
   ])
     await factory.run(`${command} --as mia`);
   const config = plant.configure("count", "batches: { counter: parts, size: 300 }");

@@ -40,10 +40,10 @@ function touchmark(...commands: readonly string[]): Promise<string> {
 }
 
 /** Publishes a design, and starts a job for it. Returns the job's id. */
-async function startJob(title: string, qty: number, flags = ""): Promise<string> {
+async function startJob(title: string, quantity: number, flags = ""): Promise<string> {
   const output = await touchmark(
     `design create ${title}.stl --title ${title} --price 0 --currency EUR --policy open ${flags} --as ben`,
-    `production job start ${title} --stock --qty ${qty} --as mia`,
+    `production job start ${title} --stock --quantity ${quantity} --as mia`,
   );
   return /job1\w+/.exec(output)?.[0] ?? "";
 }
@@ -145,7 +145,7 @@ test("a mismatch records nothing, and a partial import is completed later withou
   const job = await startJob("Ring", 2, "--tolerance Bore=12.7mm+-0.1mm");
   const inspect = `production job inspect ${job} --qif flange.qif --as ivo`;
   const refused = await touchmark(
-    "production job finish Ring --qty 1 --as mia",
+    "production job finish Ring --quantity 1 --as mia",
     "production job inspect Ring --qif flange.qif --as mia # fails",
   );
   expect(refused).toContain("Serial number 2: the job made no such unit with the prefix RING.");

@@ -10,10 +10,10 @@ const { actors } = await webDevnet();
 test("a maker installs the parts of an order, and the passport then shows a complete unit", async () => {
   const part = await publishProduct(actors, { title: uniqueName("Castor") });
   const { order, path } = await acceptedOrder(
-    await newDesign({ parts: [{ version: part.version, qty: 2 }] }),
+    await newDesign({ parts: [{ version: part.version, quantity: 2 }] }),
   );
   const unit = await produce(order);
-  await makeStock(actors, part, { qty: 2, maker: "max" });
+  await makeStock(actors, part, { quantity: 2, maker: "max" });
   const page = await visit("/assemblies", "max");
   await page.getByRole("listitem").filter({ hasText: "0 of 2" }).locator(`a[href="${path}"]`).click();
   await press(page, "Install the parts");

@@ -52,7 +52,7 @@ async function makeUnit() {
   const { job } = await startJob(mia, {
     target: { version },
     type: "stock",
-    qty: 1,
+    quantity: 1,
     machine,
   });
   const { unit } = must((await finishJob(mia, { job, serials: [SERIAL] })).units[0], "a unit");

@@ -89,7 +89,7 @@ export const BUYING_STORIES: Readonly<Record<string, (story: Story) => Promise<v
     const cy = await story.as("cy");
     const { part } = await designGoods(cy, (await resolveVersion(cy, "Wheel hub")).id);
     const totals = async () =>
-      (await (await Market.load(cy)).quotes(part, { qty: 1, country: "DE" })).map((it) => it.total);
+      (await (await Market.load(cy)).quotes(part, { quantity: 1, country: "DE" })).map((it) => it.total);
     const [honest, page] = [await totals(), await cy.api.list(rateCards)];
     const items = page.items.map((it) => ({ ...it, record: { ...it.record, setupFee: Amount.of(0) } }));
     const list = vi.spyOn(cy.api, "list").mockResolvedValueOnce({ ...page, items });

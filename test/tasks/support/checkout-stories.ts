@@ -17,7 +17,7 @@ async function openShop(story: Story) {
   await story.run("shop card set --country DE --town Munich --material PLA=0.10:black --as mia");
   const { id: card } = must((await shop.ownRateCards(await story.as("mia")))[0], "a card");
   const { id: version } = await resolveVersion(await story.as("cy"), "Wheel hub");
-  const choice = { card, material: "PLA", colour: "black", qty: 1 };
+  const choice = { card, material: "PLA", colour: "black", quantity: 1 };
   const goods = { kind: "design", title: "Wheel hub", version } as const;
   /** Each device has its own empty store. */
   const device = async (name: string, more: Partial<TaskClient["options"]> = {}) =>

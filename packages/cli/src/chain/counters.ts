@@ -11,7 +11,7 @@ export const COUNTER_COLUMNS = ["used", "remaining"];
 
 function counterOf(id: string) {
   const [offer, programme] = [idFromText("offr", id), idFromText("prog", id)];
-  if (!isRejection(offer)) return { key: storeKey(offerSales, offer), totalField: "qty" };
+  if (!isRejection(offer)) return { key: storeKey(offerSales, offer), totalField: "quantity" };
   if (!isRejection(programme)) return { key: storeKey(usedCapacity, programme), totalField: "capacity" };
   return undefined;
 }

@@ -106,7 +106,7 @@ function placement(plan: ManufacturingPlan, { carrier, fabricator, instrument }:
   return op("order.place", {
     ...{ maker: fabricator.owner.id, kit: undefined, unitPrice: UNIT_PRICE, acceptBy: dueAt, dueAt },
     agreement: {
-      ...{ version, currency, qty: plan.order.units, configDigest: undefined },
+      ...{ version, currency, quantity: plan.order.units, configDigest: undefined },
       ...{ inspector: instrument.owner.id, inspectionFee: NOTHING, carrier: carrier.id, lines: [] },
       ...{ lateMax: HOUR, lateBpsPerDay: 0, lateCapBps: 0, window: REVIEW_WINDOW },
       ...{ releaseSeal: false, releaseInspection: false, releaseCertificates: false },
@@ -118,11 +118,11 @@ function placement(plan: ManufacturingPlan, { carrier, fabricator, instrument }:
 }
 
 function* production(plan: ManufacturingPlan, order: Id<"ordr">, { id: machine, key, owner }: Machine) {
-  const { units: qty, telemetry } = plan.order;
+  const { units: quantity, telemetry } = plan.order;
   const machineKey = { name: `a machine of ${owner.name}`, key };
   const opened: SignedTransaction = yield step("job.open", owner, () => [
     op("job.open", {
-      ...{ purpose: { kind: "order", order }, machine, lots: [], qty },
+      ...{ purpose: { kind: "order", order }, machine, lots: [], quantity },
       ...{ settingsDigest: plan.contentDigest, dueBy: fromNow(HOUR) },
     }),
   ]);
@@ -134,7 +134,7 @@ function* production(plan: ManufacturingPlan, order: Id<"ordr">, { id: machine, 
       const at = fromNow(NOW);
       return [op("job.step", { job, step: `step-${report}`, ...digests, from: at, to: at })];
     });
-  const units = Array.from({ length: qty }, () => ({
+  const units = Array.from({ length: quantity }, () => ({
     serial: randomName(),
     fingerprints: [],
     bestBefore: undefined,

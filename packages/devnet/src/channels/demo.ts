@@ -110,7 +110,7 @@ async function buyGearboxes(actors: Actors): Promise<Id<"unit">> {
   const { order } = await createOrder(mia, {
     version,
     maker: actors.account("max"),
-    qty: GEARBOXES,
+    quantity: GEARBOXES,
     currency: CURRENCY,
     unitPrice: GEARBOX_PRICE,
     contract: await hashFile(sampleFile("agreement.txt", text)),

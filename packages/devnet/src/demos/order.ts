@@ -26,7 +26,7 @@ export async function runTender(actors: Actors, version: Id<"vers">, kit: Id<"ki
   const closesIn = biddingPeriod(start, BIDDING_TIME_FACTOR);
   const { rfq } = await createRfq(await actors.as("cy"), {
     version,
-    qty: UNITS,
+    quantity: UNITS,
     currency: CURRENCY,
     maxUnitPrice: Amount.of(6_000),
     isSealed: true,

@@ -99,7 +99,7 @@ export async function publishProduct(actors: Actors, input: ProductInput): Promi
 
 export interface StockInput {
   /** The default is 1, and the maximum is 256. */
-  readonly qty?: number;
+  readonly quantity?: number;
   /** The default is Mia. */
   readonly maker?: MakerName;
   /** The default is the maker's shared lot. */
@@ -118,13 +118,13 @@ export interface Stock {
 export async function makeStock(
   actors: Actors,
   { version, metadata }: Pick<PublishedDesign, "version" | "metadata">,
-  { qty = 1, maker = "mia", lots }: StockInput = {},
+  { quantity = 1, maker = "mia", lots }: StockInput = {},
 ): Promise<Stock> {
   const [client, { machine, gauge, lot }] = await Promise.all([actors.as(maker), equipMaker(actors, maker)]);
   const prefix = `${serialPrefixOf(metadata.title)}-${uniqueTag()}`;
-  const serials = Array.from({ length: qty }, (_, at) => `${prefix}-${at + 1}`);
+  const serials = Array.from({ length: quantity }, (_, at) => `${prefix}-${at + 1}`);
   const { job } = await startJob(client, {
-    ...{ target: { version }, type: "stock", qty, machine, lots: lots ?? [lot] },
+    ...{ target: { version }, type: "stock", quantity, machine, lots: lots ?? [lot] },
     // Identical requests would share one run, and so one job.
     settings: await digestOfSource(sampleFile("settings.ini", prefix).source),
   });

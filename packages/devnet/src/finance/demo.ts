@@ -68,10 +68,16 @@ async function chapter<T>(
 async function order(
   actors: Actors,
   version: Id<"vers">,
-  qty: number,
+  quantity: number,
   paymentPeriod?: Duration,
 ): Promise<Id<"ordr">> {
-  const deal = { version, qty, maker: actors.account("otto"), currency: CURRENCY, unitPrice: UNIT_PRICE };
+  const deal = {
+    version,
+    quantity,
+    maker: actors.account("otto"),
+    currency: CURRENCY,
+    unitPrice: UNIT_PRICE,
+  };
   const { order: id } = await createOrder(await actors.as("alice"), { ...deal, terms: { paymentPeriod } });
   await acceptOrder(await actors.as("otto"), { order: id });
   return id;

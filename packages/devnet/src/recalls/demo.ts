@@ -63,8 +63,8 @@ async function manufacture({
     fund(actors, ["sue"], REFUND * REFUNDS_ESCROWED),
   ]);
   out.note("Sue supplies two lots of PLA. Mia splits both, and blends a part of each.");
-  const make = async (design: typeof wheel, lot: Id<"lot">, qty = 1) =>
-    (await makeStock(actors, design, { lots: [lot], qty })).units;
+  const make = async (design: typeof wheel, lot: Id<"lot">, quantity = 1) =>
+    (await makeStock(actors, design, { lots: [lot], quantity })).units;
   const [blended, ...singles] = await Promise.all([
     make(wheel, blend, 2),
     make(wheel, dampPart),

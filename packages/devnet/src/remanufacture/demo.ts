@@ -73,7 +73,7 @@ export async function runRemanufactureDemo(demo: Demo): Promise<void> {
     watchBalances(actors, Object.keys(EXPECTED)),
     declareServicePlan(await actors.as("noor"), { version: design.version, warranty: WARRANTY }),
   ]);
-  const { units } = await makeStock(actors, design, { qty: BATCH });
+  const { units } = await makeStock(actors, design, { quantity: BATCH });
   const [worn, spare] = [itemOf(units, 0), itemOf(units, 1)];
   await Promise.all([
     sellUnit(actors, worn, "mia", "carol", { price: euros(PRICES.new) }),

@@ -23,7 +23,7 @@ export async function runBonusTender({ actors, out }: Demo, { version }: Publish
   const closesIn = biddingPeriod(start, BIDDING_TIME_FACTOR, BIDDING_MS_MIN);
   const carol = await actors.as("carol");
   const { rfq } = await createRfq(carol, {
-    ...{ version, qty: 1, currency: COMMUNITY_CURRENCY.code },
+    ...{ version, quantity: 1, currency: COMMUNITY_CURRENCY.code },
     maxUnitPrice: Amount.of(PRICES.max),
     bonus: Amount.of(BONUS),
     dueIn: Duration.of(14n * DAY),

@@ -93,7 +93,7 @@ async function claimAndDecide(demo: Demo, reward: Id<"rwrd">, design: PublishedD
   const claim = async (name: string, activity: RewardActivity, subjects: readonly RewardWork["id"][]) =>
     (await claimRewards(await actors.as(name), { reward, activity, subjects })).claims;
   const [bavarian, dutch, kit] = await Promise.all([
-    makeStock(actors, design, { qty: 4 }),
+    makeStock(actors, design, { quantity: 4 }),
     makeStock(actors, design, { maker: "max" }),
     publishKit(actors, design.version, {
       settings: sampleFile("bracket.ini", `; ${Date.now()}\nlayer_height = 0.2\n`),

@@ -50,13 +50,13 @@ interface Fleet {
 async function makeParts(
   { actors }: Demo,
   title: string,
-  qty: number,
+  quantity: number,
   terms: Omit<Parameters<typeof declareServicePlan>[1], "version">,
 ) {
   const design = await publishProduct(actors, { title });
   const plan = { version: design.version, ...terms };
   const [{ units, serials }] = await Promise.all([
-    makeStock(actors, design, { qty }),
+    makeStock(actors, design, { quantity }),
     declareServicePlan(await actors.as("ada"), { ...plan, unmeteredMax: Duration.of(5n * MINUTE) }),
   ]);
   return (at: number): Part => ({ unit: itemOf(units, at), serial: itemOf(serials, at) });

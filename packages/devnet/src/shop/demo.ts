@@ -28,7 +28,7 @@ const ADDRESS = {
   town: "Berlin",
   country: "DE",
 };
-const CHOICE = { qty: 2, material: "PLA", colour: "black" };
+const CHOICE = { quantity: 2, material: "PLA", colour: "black" };
 const ROYALTY = Amount.of(80);
 const QUESTION = "Could you leave the parcel with a neighbour?";
 const TRACKING = { carrier: "DHL", number: "00340434161094042557" };
@@ -59,7 +59,7 @@ export async function runShopDemo(demo: Demo): Promise<void> {
   const { making, shipping, tax, fund } = price.lines;
   const earned = Amount.of(making + shipping + tax);
   await watch.check(out, {
-    ada: [CHOICE.qty * ROYALTY, "royalty (2 × 0.80)"],
+    ada: [CHOICE.quantity * ROYALTY, "royalty (2 × 0.80)"],
     fund: [fund, "network fee"],
     mia: [earned, "making, shipping and tax"],
   });

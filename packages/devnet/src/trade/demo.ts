@@ -63,8 +63,8 @@ async function publishDesigns(actors: Actors) {
     ...{ title: "Rover wheel module", price: Amount.of(100) },
     materials: ["PLA=18g..22g", "bearing-608=2pcs"].map(parseMaterial),
     parts: [
-      { version: hub.version, qty: 1 },
-      { version: bracket.version, qty: 2 },
+      { version: hub.version, quantity: 1 },
+      { version: bracket.version, quantity: 2 },
     ],
   });
   const biddingMs = Number(biddingPeriod(start, BIDDING_TIME_FACTOR) / MILLISECOND);
@@ -119,7 +119,7 @@ async function buy({ actors, out }: Demo, { version, biddingMs }: Designs, isPai
   const client = await actors.as(BUYER);
   const deadline = performance.now() + BIDDING_PERIODS_MAX * biddingMs;
   const { rfq } = await createRfq(client, {
-    ...{ version, qty: QTY, currency: CURRENCY, maxUnitPrice: Amount.of(3_000) },
+    ...{ version, quantity: QTY, currency: CURRENCY, maxUnitPrice: Amount.of(3_000) },
     dueIn: Duration.of(14n * DAY),
     closesIn: Duration.of(BigInt(biddingMs) * MILLISECOND),
   });

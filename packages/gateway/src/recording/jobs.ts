@@ -36,7 +36,7 @@ async function namedJob(client: TaskClient, machine: Id<"mach">, id: Id<"job">):
 /** The only running job, or else the only open one. A running job that has made all its units comes last. */
 function currentJob(active: readonly MachineJob[]): MachineJob {
   const groups = [
-    active.filter((it) => it.status === "RUNNING" && it.made < it.qty),
+    active.filter((it) => it.status === "RUNNING" && it.made < it.quantity),
     active.filter((it) => it.status === "OPEN"),
     active,
   ];

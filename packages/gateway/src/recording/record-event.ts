@@ -95,7 +95,7 @@ async function batchOp(recording: Recording, body: BodyOf<"batch">): Promise<Op>
   const { client } = recording;
   const job = await startedJob(recording, body);
   const isCounted = unitOfVersion(await client.require(designVersions, job.version)) === "pcs";
-  if (!isCounted || body.pieces > job.qty - job.made)
+  if (!isCounted || body.pieces > job.quantity - job.made)
     throw new InputError(
       `${shortId("job", job.id)} does not have ${body.pieces} pieces left to make`,
       "Choose another job with `touchmark production gateway retry EVENT --job JOB`.",

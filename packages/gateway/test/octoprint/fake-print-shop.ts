@@ -16,7 +16,7 @@ function idBytes(number: number): Uint8Array {
   return new Uint8Array(20).fill(number);
 }
 
-export function jobOf(number: number, qty: number, status: MachineJob["status"] = "OPEN"): MachineJob {
+export function jobOf(number: number, quantity: number, status: MachineJob["status"] = "OPEN"): MachineJob {
   const unset = { order: undefined, kit: undefined, licence: undefined, royaltyHold: undefined };
   const counts = { priceSeq: 0, made: 0, scrapped: 0, seq: 0, passed: 0, failed: 0 };
   return {
@@ -38,7 +38,7 @@ export function jobOf(number: number, qty: number, status: MachineJob["status"] 
     settingsDigest: DIGEST,
     head: DIGEST,
     dueBy: Nanos.of(now() + DAY),
-    qty,
+    quantity,
     status,
   };
 }

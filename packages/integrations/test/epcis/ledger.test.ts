@@ -87,7 +87,7 @@ test("a shipped order lists its units without the scrapped ones, and no price", 
   const repository = new TestRepository();
   const parties = { order, buyer: bob, maker: mia };
   repository.emit(
-    { kind: "order.placed", ...parties, version, qty: 1, currency: "EUR", unitPrice: 987_654 },
+    { kind: "order.placed", ...parties, version, quantity: 1, currency: "EUR", unitPrice: 987_654 },
     ...[made, { kind: "unit.scrapped", unit, how: undefined }, { ...made, unit: other }],
     { kind: "order.statusChanged", ...parties, status: "SHIPPED" },
   );

@@ -71,7 +71,7 @@ export async function printUnit(
     maxPerUnit: undefined,
   } as const;
   const dueBy = Nanos.of(builder.nextTime + DAY);
-  const plan = { purpose, machine, lots: [], qty: 1, settingsDigest: digestOf("settings"), dueBy };
+  const plan = { purpose, machine, lots: [], quantity: 1, settingsDigest: digestOf("settings"), dueBy };
   const job = toId("job", idIn(await send("Ben", { kind: "job.open", ...plan, passport }), "job"));
   const output = [{ serial: "B-1", fingerprints: [], bestBefore: undefined }];
   const produced = await send(

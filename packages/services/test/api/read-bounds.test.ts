@@ -42,7 +42,7 @@ async function production(): Promise<readonly Op[]> {
     purpose: { kind: "stock", version, kit: undefined, licence: undefined, maxPerUnit: undefined },
     machine: must(chain.view.get(jobs, first)?.machine, "a machine"),
     lots: [],
-    qty: JOB_UNITS_MAX,
+    quantity: JOB_UNITS_MAX,
     settingsDigest: digestOf("settings"),
     dueBy: Nanos.of(loop.builder.nextTime + DAY),
   };

@@ -120,7 +120,7 @@ function transformation(job: Id<"job">, fields: JsonObject): EventBody {
 export const JOB_MAPPINGS: Mappings = {
   "job.opened": (it) =>
     transactionEvent("ADD", {
-      quantityList: [{ epcClass: recordUri("vers", it.version), quantity: it.qty }],
+      quantityList: [{ epcClass: recordUri("vers", it.version), quantity: it.quantity }],
       ...step("reserving"),
       ...onMachine(it.machine),
       ...transactions(it),
@@ -229,7 +229,7 @@ const ORDER_STEPS: Partial<Record<EventOf<"order.statusChanged">["status"], Json
 export const ORDER_MAPPINGS: Mappings = {
   "order.placed": (it) =>
     transactionEvent("ADD", {
-      quantityList: [{ epcClass: recordUri("vers", it.version), quantity: it.qty }],
+      quantityList: [{ epcClass: recordUri("vers", it.version), quantity: it.quantity }],
       ...step("reserving"),
       ...transactions(it),
       ...transfer("ownership", it.maker, it.buyer),

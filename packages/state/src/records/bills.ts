@@ -68,8 +68,8 @@ export function materialLine({ class: name, unit, min, max }: Material): BillLin
   return { item: { kind: "class", class: name, unit }, min, max, ...REQUIRED_FROM_LOTS };
 }
 
-export function partLine(version: Id<"vers">, qty: number): BillLine {
-  const exact = Quantity.of(qty);
+export function partLine(version: Id<"vers">, quantity: number): BillLine {
+  const exact = Quantity.of(quantity);
   return {
     item: { kind: "version", version, substitutes: [] },
     min: exact,
@@ -80,11 +80,11 @@ export function partLine(version: Id<"vers">, qty: number): BillLine {
 
 export interface PartCount {
   readonly version: Id<"vers">;
-  readonly qty: number;
+  readonly quantity: number;
 }
 
-export function installedLine({ version, qty }: PartCount): BillLine {
-  return { ...partLine(version, qty), isInstalled: true };
+export function installedLine({ version, quantity }: PartCount): BillLine {
+  return { ...partLine(version, quantity), isInstalled: true };
 }
 
 /** The line's version, and then its substitutes. */

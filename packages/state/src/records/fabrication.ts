@@ -57,7 +57,7 @@ const job = tuple({
   machine: optional(idSchema("mach")),
   /** The quantity still reserved in each lot. */
   lots: list(tuple({ lot: lotId, reserved: Quantity.schema }), 0, JOB_LOTS_MAX),
-  qty: jobQuantity,
+  quantity: jobQuantity,
   made: countSchema,
   scrapped: countSchema,
   /** Stock jobs only: the hold that covers the royalties and kit fees of the units not yet made. */
@@ -129,7 +129,7 @@ const jobSpace = keyspace(
 export const jobs = entity(withProjection(jobSpace, publicJobs, toPublicJob), {
   noun: "job",
   namedBy: "version",
-  columns: ["type", "made", "qty", "status", "maker"],
+  columns: ["type", "made", "quantity", "status", "maker"],
   linkIndex: 9,
 });
 

@@ -85,7 +85,7 @@ const offerTermsFields = {
 /** The terms that the buyer chooses. An RFQ fixes them before there is a maker. */
 const agreementFields = {
   ...offerTermsFields,
-  qty: integer(1, ORDER_UNITS_MAX),
+  quantity: integer(1, ORDER_UNITS_MAX),
   configDigest: optional(digestSchema),
 } as const;
 /** FI-1: absent if the maker is paid from the escrow. */
@@ -140,7 +140,7 @@ export type Ruling = ValueOf<typeof ruling>;
 
 /** The new value of every amendable term. */
 const amendment = tuple({
-  qty: integer(1, ORDER_UNITS_MAX),
+  quantity: integer(1, ORDER_UNITS_MAX),
   unitPrice: Amount.schema,
   dueAt: Nanos.schema,
   lateMax: Duration.schema,
@@ -354,7 +354,7 @@ const offer = tuple({
   region: text(0, 32),
   unitPrice: Amount.schema,
   leadTime: Duration.schema,
-  qty: countSchema,
+  quantity: countSchema,
   /** Orders from a firm offer are accepted automatically. */
   firm: boolean,
   publishedAt: Nanos.schema,
@@ -381,7 +381,7 @@ const offerSpace = keyspace("offers", 100, offerId, offer, {
 export const offers = entity(offerSpace, {
   noun: "offer",
   namedBy: "agreement.version",
-  columns: ["machineModel", "unitPrice", "qty", "status"],
+  columns: ["machineModel", "unitPrice", "quantity", "status"],
   linkIndex: 5,
 });
 

@@ -85,8 +85,8 @@ export const rateCardFields = {
   pricePer100Cm2: Amount.schema,
   /** The least that making one order costs, with the set-up fee and without royalties, shipping and tax. */
   minPrice: Amount.schema,
-  /** In ascending order of `minQty`. The last one that the quantity reaches applies. */
-  discounts: list(tuple({ minQty: countSchema, bps }), 0, CARD_DISCOUNTS_MAX),
+  /** In ascending order of `minQuantity`. The last one that the quantity reaches applies. */
+  discounts: list(tuple({ minQuantity: countSchema, bps }), 0, CARD_DISCOUNTS_MAX),
   /** The time from placing an order to shipping it. */
   leadTime: Duration.schema,
   /** A country is in at most one zone. */

@@ -92,8 +92,8 @@ function recordJobs(recorder: Recorder): void {
     ...limits,
   }));
   it.plantVersion({ characteristics });
-  const job = it.running(it.test(), { qty: JOB_UNITS_MAX, lot: it.giveLot("Mia", 2_000) });
-  const [unit, purchase] = [it.liveUnit(), it.plantPurchase({}, { qty: JOB_UNITS_MAX })];
+  const job = it.running(it.test(), { quantity: JOB_UNITS_MAX, lot: it.giveLot("Mia", 2_000) });
+  const [unit, purchase] = [it.liveUnit(), it.plantPurchase({}, { quantity: JOB_UNITS_MAX })];
   recorder.watch(it.ledger);
   it.mustSend("Mia", {
     ...it.inspectOp(unit),
@@ -107,7 +107,7 @@ function recordJobs(recorder: Recorder): void {
 
 function recordOrder(recorder: Recorder, end: "confirmation" | "agreement"): void {
   const it = new FabricationFixture();
-  const [qty, zero, digest] = [ORDER_UNITS_MAX, amount(0), digestOf("reasons")];
+  const [quantity, zero, digest] = [ORDER_UNITS_MAX, amount(0), digestOf("reasons")];
   const free = {
     inspector: undefined,
     inspectionFee: zero,
@@ -118,7 +118,7 @@ function recordOrder(recorder: Recorder, end: "confirmation" | "agreement"): voi
   const terms = {
     ...free,
     version: it.version,
-    qty,
+    quantity,
     kit: undefined,
     activation: "buyer",
     unitPrice: amount(200),
@@ -133,9 +133,9 @@ function recordOrder(recorder: Recorder, end: "confirmation" | "agreement"): voi
   it.mustSend("Mia", { kind: "order.accept", order });
   const job = it.running(
     { kind: "order", order },
-    { qty, lot: it.giveLot("Mia", 2_000), dueBy: it.after(DAY) },
+    { quantity, lot: it.giveLot("Mia", 2_000), dueBy: it.after(DAY) },
   );
-  const units = it.produce(job, qty);
+  const units = it.produce(job, quantity);
   it.mustSend("Mia", { kind: "job.close", job });
   recorder.watch(it.ledger);
   it.mustSend("Mia", { kind: "order.ship", order });

@@ -173,7 +173,10 @@ test("L-9 L-12 a large record costs more than a small one, and the same with and
 test("L-9 the largest job can be aborted with the smallest quota, but only in a transaction of its own", () => {
   const fixture = new FabricationFixture();
   const { ledger } = fixture;
-  const job = fixture.running(fixture.test(), { qty: JOB_UNITS_MAX, lot: fixture.giveLot("Mia", 2_000) });
+  const job = fixture.running(fixture.test(), {
+    quantity: JOB_UNITS_MAX,
+    lot: fixture.giveLot("Mia", 2_000),
+  });
   plantParts(fixture, fixture.produce(job, JOB_UNITS_MAX), MADE_CHILDREN_MAX);
   setParameter(ledger, "quotaOps", PARAMETERS.quotaOps.min);
   const abort = { kind: "job.abort", job } as const;

@@ -39,9 +39,9 @@ export function fabricationViolations(reader: Reader): readonly string[] {
     if (job !== undefined) unitTotals.add(job, viewOf(reader).get(lots, id)?.registered ?? 0);
   for (const [, { licence, quota }] of readAll(reader, orders))
     if (licence !== undefined) licenceTotals.add(licence, quota);
-  for (const [id, { licence, firm, status, qty }] of readAll(reader, offers))
+  for (const [id, { licence, firm, status, quantity }] of readAll(reader, offers))
     if (licence !== undefined && firm && status === "OPEN")
-      licenceTotals.add(licence, qty - (viewOf(reader).get(offerSales, id) ?? 0));
+      licenceTotals.add(licence, quantity - (viewOf(reader).get(offerSales, id) ?? 0));
   for (const [id, job] of readAll(reader, jobs)) {
     const faults = [...jobFaults(reader, job)];
     if (unitTotals.of(id) !== BigInt(job.made))
@@ -53,7 +53,8 @@ export function fabricationViolations(reader: Reader): readonly string[] {
         lotTotals.add(lot, reserved);
     if (!isJobOpen(job)) continue;
     if (job.machine !== undefined) machineTotals.add(job.machine, 1);
-    if (job.licence !== undefined && job.type !== "test") licenceTotals.add(job.licence, job.qty - job.made);
+    if (job.licence !== undefined && job.type !== "test")
+      licenceTotals.add(job.licence, job.quantity - job.made);
   }
   const compare = (kind: string, id: Uint8Array, recorded: number, sums: Sums) => {
     if (BigInt(recorded) !== sums.of(id))
@@ -67,8 +68,8 @@ export function fabricationViolations(reader: Reader): readonly string[] {
 }
 
 function* jobFaults(reader: Reader, job: Job): Iterable<string> {
-  if (job.made > job.qty) yield `made ${job.made} units, more than the planned ${job.qty}`;
-  const owed = (job.qty - job.made) * (royaltyPerUnit(job.table) + job.fee);
+  if (job.made > job.quantity) yield `made ${job.made} units, more than the planned ${job.quantity}`;
+  const owed = (job.quantity - job.made) * (royaltyPerUnit(job.table) + job.fee);
   const balance = job.royaltyHold === undefined ? 0 : (viewOf(reader).get(holds, job.royaltyHold)?.left ?? 0);
   const expected = isJobOpen(job) && job.type === "stock" ? owed : 0;
   if (balance !== expected) yield `royalty hold has ${balance}, expected ${expected}`;

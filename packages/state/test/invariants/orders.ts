@@ -40,8 +40,8 @@ export function orderViolations(reader: Reader): readonly string[] {
     ];
     violations.push(...faults.map((it) => `order ${bytesToHex(id)}: ${it}`));
   }
-  for (const [id, { status, qty, firm, agreement }] of readAll(reader, offers)) {
-    if (status === "OPEN" && (viewOf(reader).get(offerSales, id) ?? 0) >= qty)
+  for (const [id, { status, quantity, firm, agreement }] of readAll(reader, offers)) {
+    if (status === "OPEN" && (viewOf(reader).get(offerSales, id) ?? 0) >= quantity)
       violations.push(`offer ${bytesToHex(id)}: OPEN with no quantity left`);
     if (owned.has(bytesToKey(id)) !== (status === "OPEN" && firm && agreement.bond > 0))
       violations.push(`offer ${bytesToHex(id)}: its bonds do not match its status`);
@@ -57,9 +57,9 @@ export function escrowPerUnit({ paymentTerms, unitPrice, table, fee, fundBps }: 
 }
 
 /** A-15: shipping, and the tax on it and on the units, rounded half up. */
-export function chargesIn({ charges, qty, unitPrice }: Order["terms"]): bigint {
+export function chargesIn({ charges, quantity, unitPrice }: Order["terms"]): bigint {
   if (charges === undefined) return 0n;
-  const taxable = BigInt(qty) * BigInt(unitPrice) + BigInt(charges.shipping);
+  const taxable = BigInt(quantity) * BigInt(unitPrice) + BigInt(charges.shipping);
   return BigInt(charges.shipping) + (taxable * BigInt(charges.taxBps) + 5_000n) / 10_000n;
 }
 
@@ -78,7 +78,8 @@ function* purchaseFaults(view: StateView, order: Order): Iterable<string> {
     yield "the period for checking the file does not match the acceptance";
   if (!isPart || committedAt === undefined) return;
   const licence = order.licence && view.get(licences, order.licence);
-  if (licence === undefined || licence.quota < terms.qty) yield "its part is not licensed for the quantity";
+  if (licence === undefined || licence.quota < terms.quantity)
+    yield "its part is not licensed for the quantity";
   if (licence?.status === "ACTIVE" && isOrderEnded(order)) yield "has ended, but its part is still licensed";
 }
 
@@ -90,7 +91,7 @@ function* moneyFaults(view: StateView, order: Order, owned: number): Iterable<st
     .filter(({ when }) => (when === "shipped" ? shippedAt : deliveredAt) === undefined)
     .reduce(
       (sum, { amount }) => sum + BigInt(amount),
-      BigInt(terms.qty) * escrowPerUnit(terms) +
+      BigInt(terms.quantity) * escrowPerUnit(terms) +
         chargesIn(terms) +
         (isInspectionPaid ? 0n : BigInt(terms.inspectionFee)),
     );
@@ -123,15 +124,15 @@ function* unitFaults(view: StateView, id: Id<"ordr">, order: Order): Iterable<st
   }
   const planned = open
     .map((it) => view.get(jobs, it))
-    .reduce((sum, job) => sum + (job ? job.qty - job.made : 0), 0);
-  if (made.length + planned > terms.qty)
-    yield `${made.length} made and ${planned} planned exceed the ${terms.qty} ordered`;
-  const isComplete = made.length === terms.qty;
+    .reduce((sum, job) => sum + (job ? job.quantity - job.made : 0), 0);
+  if (made.length + planned > terms.quantity)
+    yield `${made.length} made and ${planned} planned exceed the ${terms.quantity} ordered`;
+  const isComplete = made.length === terms.quantity;
   const isMaking = status === "PLACED" || status === "ACCEPTED" || status === "MAKING";
   // A-10, A-11, BM-5: an unfinished order can be disputed, which ends its jobs.
   const isStopped = order.dispute !== undefined && open.length === 0 && order.shippedAt === undefined;
   if (isMaking === isComplete && !isStopped)
-    yield `status ${status} with ${made.length} of ${terms.qty} units made`;
+    yield `status ${status} with ${made.length} of ${terms.quantity} units made`;
 }
 
 function* statusFaults(order: Order): Iterable<string> {

@@ -4,11 +4,11 @@ import { BillFixture, type SubOrderKind } from "../modules/bills/bill-fixture.ts
 import { type Case, casesOf } from "./cases.ts";
 
 function tooLarge({ hub, clip }: BillFixture) {
-  return { bill: [hub, clip].map((version) => installedLine({ version, qty: 9 })) };
+  return { bill: [hub, clip].map((version) => installedLine({ version, quantity: 9 })) };
 }
 
 function invalid({ hub }: BillFixture) {
-  return { bill: [{ ...installedLine({ version: hub, qty: 1 }), per: 2 }] };
+  return { bill: [{ ...installedLine({ version: hub, quantity: 1 }), per: 2 }] };
 }
 
 function subOrderCases(kind: SubOrderKind) {
@@ -49,7 +49,7 @@ export const BILLS: readonly Case[] = casesOf((options) => new BillFixture(optio
   "rfq.publish": subOrderCases("rfq.publish"),
   "unit.install": {
     SUBASSEMBLY_INCOMPLETE: (it) => {
-      const axle = it.stock(it.assembly([{ version: it.wheel, qty: 2 }]));
+      const axle = it.stock(it.assembly([{ version: it.wheel, quantity: 2 }]));
       it.code("Mia", it.installOp(it.stock(it.wheel), axle));
     },
   },

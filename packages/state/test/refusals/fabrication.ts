@@ -83,7 +83,7 @@ const OPENING = casesOf(setUp, {
       it.plantVersion({ policy: "licensed" });
       open(it, {}, it.stock(it.plantLicence({ quota: 1 })));
     },
-    INSUFFICIENT_FUNDS: (it) => open(it, { qty: 101 }),
+    INSUFFICIENT_FUNDS: (it) => open(it, { quantity: 101 }),
     FROZEN: (it) => {
       const order = { account: it.ledger.id("Mia"), order: digestOf("order") };
       it.mustSend("Iss", { kind: "pay.freeze", currency: "EUR", ...order });

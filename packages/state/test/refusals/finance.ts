@@ -125,7 +125,7 @@ const INVOICES = casesOf((options: LedgerOptions) => new FinanceFixture(options)
   },
   "order.approve": {
     IN_DEFAULT: (it) => {
-      const amendment = it.amendmentOf(it.accepted({ paymentTerms: NET_60 }), { qty: 4 });
+      const amendment = it.amendmentOf(it.accepted({ paymentTerms: NET_60 }), { quantity: 4 });
       it.mustSend("Mia", { kind: "order.propose", ...amendment });
       markOverdue(it, "Cy");
       it.code("Cy", { kind: "order.approve", ...amendment });
@@ -144,7 +144,7 @@ const INVOICES = casesOf((options: LedgerOptions) => new FinanceFixture(options)
     IN_DEFAULT: (it) => {
       const id = it.offer({ agreement: { ...it.offerOp().agreement, paymentTerms: NET_60 } });
       markOverdue(it, "Cy");
-      it.code("Cy", { kind: "offer.take", offer: id, qty: 1, configDigest: undefined });
+      it.code("Cy", { kind: "offer.take", offer: id, quantity: 1, configDigest: undefined });
     },
   },
 });

@@ -161,7 +161,7 @@ const SERVICING = casesOf(setUp, {
       const version = it.design();
       const [part, into] = [it.make(version), it.make(version)];
       it.ledger.plant(bills, version, {
-        lines: [installedLine({ version, qty: 1 })],
+        lines: [installedLine({ version, quantity: 1 })],
         watched: undefined,
       });
       installDuringService(it, part, into);

@@ -31,8 +31,8 @@ function useLicence(order: Id<"ordr">, licence: Id<"licn">) {
   return { kind: "order.useLicence", order, licence } as const;
 }
 
-function take(offer: Id<"offr">, qty = 1) {
-  return { kind: "offer.take", offer, qty, configDigest: undefined } as const;
+function take(offer: Id<"offr">, quantity = 1) {
+  return { kind: "offer.take", offer, quantity, configDigest: undefined } as const;
 }
 
 function rule(order: Id<"ordr">, ruling = RULING) {
@@ -271,8 +271,8 @@ const FULFILMENT = casesOf(setUp, {
 });
 
 function amendment(it: OrderFixture, order: Id<"ordr">, changes: object = {}): Proposal {
-  const { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = it.terms(order);
-  const terms = { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...changes };
+  const { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = it.terms(order);
+  const terms = { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...changes };
   return { kind: "amend", terms };
 }
 
@@ -301,9 +301,9 @@ function amend(
 
 /** The buyer cannot pay for an amendment that it proposes or approves. */
 function unpaidAmendments(kind: "order.propose" | "order.approve") {
-  const send = (qty: number, prepare?: (it: OrderFixture) => void) => (it: OrderFixture) => {
+  const send = (quantity: number, prepare?: (it: OrderFixture) => void) => (it: OrderFixture) => {
     const order = it.accepted();
-    const proposal = amendment(it, order, { qty });
+    const proposal = amendment(it, order, { quantity });
     it.mustSend("Mia", { kind: "order.propose", order, proposal });
     prepare?.(it);
     it.code("Cy", { kind, order, proposal });
@@ -349,7 +349,7 @@ const AGREEMENTS = casesOf(setUp, {
     },
     QUANTITY_EXCEEDED: (it) => {
       const order = inspected(it);
-      agree(it, order, amendment(it, order, { qty: 1 }));
+      agree(it, order, amendment(it, order, { quantity: 1 }));
     },
     NOT_VERIFIED: (it) => amend(it, {}, () => unverify(it.ledger, "Cy")),
     PRICE_TOO_LOW: (it) => amend(it, { unitPrice: amount(435) }),
@@ -363,7 +363,7 @@ const AGREEMENTS = casesOf(setUp, {
     LICENCE_EXHAUSTED: (it) => {
       const order = it.place();
       it.mustSend("Mia", accept(order, it.plantLicence(3)));
-      agree(it, order, amendment(it, order, { qty: 4 }));
+      agree(it, order, amendment(it, order, { quantity: 4 }));
     },
     ...unpaidAmendments("order.approve"),
   },

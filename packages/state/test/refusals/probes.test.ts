@@ -19,7 +19,7 @@ test("L-94 attack: taking a firm offer until it fails shows neither the maker's 
   const probe = (makerCash: number, quota: number) => {
     const it = new OrderFixture({ buyerCash: 100_000, makerCash });
     const offer = it.offer({ licence: it.plantLicence(quota) });
-    const take = { kind: "offer.take", offer, qty: 1, configDigest: undefined } as const;
+    const take = { kind: "offer.take", offer, quantity: 1, configDigest: undefined } as const;
     return it.send("Cy", pay(it, "Mia", 500), take, take, take, take, pay(it, "Mia", 0)).refusal;
   };
   const first = probe(2_499, 5);
@@ -31,7 +31,7 @@ test("L-94 attack: approving the buyer's amendment does not show the buyer's bal
   const probe = (left: number) => {
     const it = new OrderFixture();
     const order = it.accepted();
-    const proposal = { kind: "amend", terms: { ...it.terms(order), qty: 4 } } as const;
+    const proposal = { kind: "amend", terms: { ...it.terms(order), quantity: 4 } } as const;
     it.mustSend("Cy", { kind: "order.propose", order, proposal });
     it.mustSend("Cy", pay(it, "Max", (it.free("Cy")[0] ?? 0) - left));
     return it.code("Mia", pay(it, "Cy", 999), { kind: "order.approve", order, proposal }, pay(it, "Cy", 0));

@@ -10,7 +10,7 @@ function buy(it: PurchaseFixture, change: Parameters<PurchaseFixture["buyOp"]>[0
 export const PURCHASES: readonly Case[] = casesOf((options) => new PurchaseFixture(options), {
   "rateCard.set": {
     ok: (it) => it.revise(),
-    INVALID_BOUNDS: (it) => it.code("Mia", it.cardOp({ discounts: [{ minQty: 1, bps: 1 }] })),
+    INVALID_BOUNDS: (it) => it.code("Mia", it.cardOp({ discounts: [{ minQuantity: 1, bps: 1 }] })),
     BOND_TOO_LOW: (it) => it.code("Mia", it.cardOp({}, { bond: amount(599) })),
     PENALTY_TOO_HIGH: (it) => [setParameter(it, "lateBpsMax", 999), it.code("Mia", it.cardOp())],
   },
@@ -30,7 +30,7 @@ export const PURCHASES: readonly Case[] = casesOf((options) => new PurchaseFixtu
       it.plantVersion(it.version, "Ben", [{ version: it.version, amount: 349 }], { currency: "USD" });
       buy(it);
     },
-    INSUFFICIENT_FUNDS: (it) => buy(it, { qty: 20, tax: amount(7_695) }),
+    INSUFFICIENT_FUNDS: (it) => buy(it, { quantity: 20, tax: amount(7_695) }),
     FROZEN: (it) => [freeze(it, "Cy"), buy(it)],
     CURRENCY_PAUSED: (it) => [pause(it), buy(it)],
   },

@@ -98,7 +98,7 @@ const RECALLS = casesOf(setUp, {
   },
   "job.open": {
     ...markedLotCases((it, lot) => it.openOp(it.stock(), { lot })),
-    RECALLS_PENDING: (it) => withPendingLot(it, it.openOp(it.stock(), { qty: 1 }), "lots"),
+    RECALLS_PENDING: (it) => withPendingLot(it, it.openOp(it.stock(), { quantity: 1 }), "lots"),
   },
   "job.produce": markedLotCases((it, lot) => it.produceOp(it.running(it.stock(), { lot }), 1)),
   "job.declare": {

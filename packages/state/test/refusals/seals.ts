@@ -18,7 +18,7 @@ const activate = { kind: "activate" } as const;
 
 /** An order's unit and a provisioned seal that is not bound yet. */
 function unboundSeal(it: SealFixture, chip = newChip()) {
-  const order = it.ready({ qty: 1 });
+  const order = it.ready({ quantity: 1 });
   const unit = must(it.order(order).units[0], "a unit");
   return { order, unit, chip, seal: it.provision(chip) };
 }

@@ -265,7 +265,7 @@ const LIFECYCLES: readonly Lifecycle[] = [
     statusOf: (it) => it.status,
     transitions: { OPEN: ["CLOSED"], CLOSED: [] },
     fieldViolation: (previous, current) =>
-      current.qty === previous.qty && previous.unitPrice === current.unitPrice
+      current.quantity === previous.quantity && previous.unitPrice === current.unitPrice
         ? undefined
         : "price or quantity changed",
   }),
@@ -480,7 +480,7 @@ const LIFECYCLES: readonly Lifecycle[] = [
       const isUnchanged =
         isSame(previous.maker, current.maker) &&
         isSame(previous.version, current.version) &&
-        previous.qty === current.qty;
+        previous.quantity === current.quantity;
       return isUnchanged && previous.made <= current.made && previous.seq <= current.seq
         ? undefined
         : "an immutable field changed or a count decreased";

@@ -48,20 +48,20 @@ async function evaluate(ctx: AgentContext, terms: Request, startsAt: Nanos) {
   const { client, policy } = ctx;
   const objection = objectionTo(policy, terms);
   if (objection !== undefined) throw new Declined(objection);
-  const { qty, version, currency } = terms;
+  const { quantity, version, currency } = terms;
   const plan = await estimate(client, policy, version);
   const price = priceFor(policy, plan.cost, terms);
   if (price > terms.unitPrice)
     throw new Declined(
       `the buyer pays at most ${await client.money(terms.unitPrice, currency)} each, and the price is ${await client.money(price, currency)}`,
     );
-  const parts = plan.parts.map((it) => ({ record: it.record, qty: it.qty * qty }));
-  if (parts.some((it) => it.qty > ORDER_UNITS_MAX))
+  const parts = plan.parts.map((it) => ({ record: it.record, quantity: it.quantity * quantity }));
+  if (parts.some((it) => it.quantity > ORDER_UNITS_MAX))
     throw new Declined(`it needs more than ${ORDER_UNITS_MAX} of one part`);
   const sourcingTime = parts.length > 0 ? (policy.sourcing?.delivery ?? 0n) : 0n;
   if (startsAt + sourcingTime + policy.leadTime > terms.dueAt)
     throw new Declined(`it is due too soon for the lead time of ${durationToText(policy.leadTime)}`);
-  await chooseLots(ctx, [{ record: plan.record, qty }, ...(policy.sourcing === undefined ? parts : [])]);
+  await chooseLots(ctx, [{ record: plan.record, quantity }, ...(policy.sourcing === undefined ? parts : [])]);
   const exposure: Amount = exposureOf(policy, plan, terms);
   await requireFunds(client, exposure, currency);
   return { price, exposure };

@@ -46,9 +46,9 @@ async function produce(ctx: AgentContext, id: Id<"ordr">, own: Commitment, parts
     // The job waits for the parts, so that it does not block a machine that must make some of them.
     const machine = (await partsInHand(ctx, own, parts)) && (await freeMachine(ctx));
     if (machine === undefined) return;
-    const lots = await chooseLots(ctx, [{ record: production.version, qty: step.qty }]);
+    const lots = await chooseLots(ctx, [{ record: production.version, quantity: step.quantity }]);
     const { job } = await createJob(client, { target: { order: id }, machine, lots });
-    await logBooking(ctx, job, machine, await describeGoods(client, { ...terms, qty: step.qty }));
+    await logBooking(ctx, job, machine, await describeGoods(client, { ...terms, quantity: step.quantity }));
   } else if (step.kind === "assemble") {
     const inHand = await partsInHand(ctx, own, parts);
     if (inHand === undefined) return;

@@ -35,7 +35,7 @@ export interface PartPlan {
   readonly version: Id<"vers">;
   readonly record: Version;
   /** For one unit of the assembly. */
-  readonly qty: number;
+  readonly quantity: number;
   /** A part that has parts of its own can only be bought. */
   readonly isAssembly: boolean;
   /** With sourcing, the highest price for the part. Without, the cost of making it. */
@@ -76,7 +76,7 @@ export async function estimate(client: Reader, policy: Prices, root: Id<"vers">)
   // A version can occur many times in the levels of a bill.
   const known = new Map<string, Estimate>();
   let visited = 0;
-  const planPart = async ({ version, qty }: PartCount): Promise<PartPlan> => {
+  const planPart = async ({ version, quantity }: PartCount): Promise<PartPlan> => {
     const { record, cost, parts } = known.get(bytesToKey(version)) ?? (await estimateOf(version));
     const name = `the part ${shortId("vers", version)}`;
     if (record.status === "RETIRED") throw new Declined(`${name} is retired`);
@@ -88,7 +88,7 @@ export async function estimate(client: Reader, policy: Prices, root: Id<"vers">)
       sourcing === undefined
         ? scaled(cost + record.price, 1, 1)
         : scaled(priceFor(policy, cost, { table: record.table, fundBps }), BPS + sourcing.premiumBps, BPS);
-    return { version, record, qty, budget, isAssembly: parts.length > 0 };
+    return { version, record, quantity, budget, isAssembly: parts.length > 0 };
   };
   const estimateOf = async (id: Id<"vers">): Promise<Estimate> => {
     const record = await client.require(designVersions, id);
@@ -103,7 +103,7 @@ export async function estimate(client: Reader, policy: Prices, root: Id<"vers">)
       throw new Declined(`${name} has too many materials`);
     const parts: PartPlan[] = [];
     for (const part of partsToInstall(lines)) parts.push(await planPart(part));
-    const partsCost = parts.reduce((sum, it) => sum + it.qty * it.budget, 0);
+    const partsCost = parts.reduce((sum, it) => sum + it.quantity * it.budget, 0);
     const result = { record, parts, cost: pricing.perUnit + materialCost(policy, record) + partsCost };
     known.set(bytesToKey(id), result);
     return result;
@@ -111,19 +111,19 @@ export async function estimate(client: Reader, policy: Prices, root: Id<"vers">)
   return await estimateOf(root);
 }
 
-/** The amounts of an RFQ for `qty` parts. `held` is what the ledger takes from the agent's balance. */
-export function rfqAmounts(maxUnitPrice: Amount, qty: number) {
-  const total = scaled(maxUnitPrice, qty, 1);
+/** The amounts of an RFQ for `quantity` parts. `held` is what the ledger takes from the agent's balance. */
+export function rfqAmounts(maxUnitPrice: Amount, quantity: number) {
+  const total = scaled(maxUnitPrice, quantity, 1);
   const [bond, arbiterFee] = [scaled(total, BOND_BPS, BPS), scaled(total, ARBITER_FEE_BPS, BPS)];
   return { bond, arbiterFee, held: total + bond + arbiterFee };
 }
 
-/** The most that each part takes from the agent's balance for `qty` units: its RFQ's holds, or its royalties. */
-export function partCostsOf({ sourcing }: Prices, { parts }: Estimate, qty: number): readonly Amount[] {
+/** The most that each part takes from the agent's balance for `quantity` units: its RFQ's holds, or its royalties. */
+export function partCostsOf({ sourcing }: Prices, { parts }: Estimate, quantity: number): readonly Amount[] {
   return parts.map((it) =>
     sourcing === undefined
-      ? scaled(it.record.price, it.qty * qty, 1)
-      : scaled(rfqAmounts(it.budget, it.qty * qty).held, 1, 1),
+      ? scaled(it.record.price, it.quantity * quantity, 1)
+      : scaled(rfqAmounts(it.budget, it.quantity * quantity).held, 1, 1),
   );
 }
 
@@ -131,8 +131,8 @@ export function partCostsOf({ sourcing }: Prices, { parts }: Estimate, qty: numb
 export function exposureOf(
   policy: Prices,
   plan: Estimate,
-  { qty, bond }: Pick<Terms, "qty" | "bond">,
+  { quantity, bond }: Pick<Terms, "quantity" | "bond">,
 ): Amount {
-  const total = partCostsOf(policy, plan, qty).reduce((sum: number, it) => sum + it, bond);
+  const total = partCostsOf(policy, plan, quantity).reduce((sum: number, it) => sum + it, bond);
   return scaled(total, 1, 1);
 }

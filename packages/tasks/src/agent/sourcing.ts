@@ -42,7 +42,7 @@ const RFQ_ATTEMPTS_MAX = 3;
 const PLAN_IDS_MAX = 256;
 
 const rfqPlan = tuple({
-  qty: integer(1, ORDER_UNITS_MAX),
+  quantity: integer(1, ORDER_UNITS_MAX),
   maxUnitPrice: Amount.schema,
   suppliers: list(idSchema("acct"), 1, PLAN_IDS_MAX),
   bidding: Duration.schema,
@@ -50,7 +50,7 @@ const rfqPlan = tuple({
 });
 
 const jobPlan = tuple({
-  qty: integer(1, JOB_UNITS_MAX),
+  quantity: integer(1, JOB_UNITS_MAX),
   machine: idSchema("mach"),
   lots: list(idSchema("lot"), 0, PLAN_IDS_MAX),
 });
@@ -69,10 +69,10 @@ export async function receiveParts(ctx: AgentContext, parts: readonly OrderPart[
         if ((await client.get(publicUnits, unit))?.quality === "FAIL")
           throw new Declined(`a person must dispute ${name}, because a part has failed its inspection`);
       await receiveOrder(client, { order });
-      const paid = await client.money(terms.qty * terms.unitPrice, terms.currency);
+      const paid = await client.money(terms.quantity * terms.unitPrice, terms.currency);
       ctx.log(
         "receive",
-        `Received ${terms.qty} × ${title} from ${await participantName(client, terms.maker)} for ${paid}`,
+        `Received ${terms.quantity} × ${title} from ${await participantName(client, terms.maker)} for ${paid}`,
       );
     }
 }
@@ -88,11 +88,11 @@ async function requestQuotes(
   await purchaseOnce(ctx, {
     key: `rfq ${bytesToHex(parent)} ${bytesToHex(version)} ${subOrders.length}`,
     schema: rfqPlan,
-    plan: () => ({ ...wanted, qty: unorderedParts(part) }),
-    async perform(client, { qty, maxUnitPrice, suppliers, bidding, delivery }) {
-      const { bond, arbiterFee } = rfqAmounts(maxUnitPrice, qty);
+    plan: () => ({ ...wanted, quantity: unorderedParts(part) }),
+    async perform(client, { quantity, maxUnitPrice, suppliers, bidding, delivery }) {
+      const { bond, arbiterFee } = rfqAmounts(maxUnitPrice, quantity);
       const { rfq } = await createRfq(client, {
-        ...{ parent, version, qty, currency, maxUnitPrice, closesIn: bidding, dueIn: delivery },
+        ...{ parent, version, quantity, currency, maxUnitPrice, closesIn: bidding, dueIn: delivery },
         invited: suppliers,
         // Without a grace period, a supplier that fails leaves the lead time for making the part.
         terms: { bond, arbiterFee, lateMax: Duration.of(0n) },
@@ -100,7 +100,7 @@ async function requestQuotes(
       const price = await client.money(maxUnitPrice, currency);
       ctx.log(
         "source",
-        `Requested quotes for ${qty} × ${title} at up to ${price} each as ${shortId("rfq", rfq)}`,
+        `Requested quotes for ${quantity} × ${title} at up to ${price} each as ${shortId("rfq", rfq)}`,
       );
     },
   });
@@ -126,13 +126,13 @@ function withRoyaltyLimit({ options }: TaskClient, max: Amount): TaskClient {
 async function makePart(ctx: AgentContext, own: Commitment, part: OrderPart, { record }: PartPlan) {
   const { version, title } = part;
   const machine = await freeMachine(ctx);
-  const qty = unorderedParts(part);
+  const quantity = unorderedParts(part);
   const opened = await purchaseOnce(ctx, {
     key: `job ${own.order && bytesToHex(own.order)} ${bytesToHex(version)}`,
     schema: jobPlan,
     async plan() {
       if (machine === undefined) throw new Declined("all machines are busy");
-      return { qty, machine, lots: await chooseLots(ctx, [{ record, qty }]) };
+      return { quantity, machine, lots: await chooseLots(ctx, [{ record, quantity }]) };
     },
     perform: async (client, plan) => ({
       ...plan,
@@ -144,7 +144,7 @@ async function makePart(ctx: AgentContext, own: Commitment, part: OrderPart, { r
     }),
   });
   await ctx.commitments.change(own, { jobs: [...own.jobs, { version, job: opened.job }] });
-  await logBooking(ctx, opened.job, opened.machine, `${opened.qty} × ${title}`);
+  await logBooking(ctx, opened.job, opened.machine, `${opened.quantity} × ${title}`);
 }
 
 /** Runs the jobs that make parts, and orders or starts to make each part that nothing covers. Returns whether there was one. */
@@ -165,7 +165,7 @@ export async function sourceParts(
   if (uncovered.length === 0) return false;
   // The royalties of the parts can have risen since the bid.
   const plan = await estimate(client, policy, terms.version);
-  const costs = partCostsOf(policy, plan, terms.qty);
+  const costs = partCostsOf(policy, plan, terms.quantity);
   await commitments.reserveParts(own, { costs, bond: terms.bond, earned: makerShare(terms) }, client.now());
   for (const wanted of plan.parts) {
     const part = uncovered.find((it) => equalBytes(it.version, wanted.version));

@@ -13,7 +13,7 @@ import { Declined } from "./pricing.ts";
 
 export interface Batch {
   readonly record: Version;
-  readonly qty: number;
+  readonly quantity: number;
 }
 
 /** Lots that cover the batches' highest consumption, largest first. Throws `Declined` if there is too little. */
@@ -21,8 +21,8 @@ export async function chooseLots(
   { client }: AgentContext,
   batches: readonly Batch[],
 ): Promise<readonly Id<"lot">[]> {
-  const needs = batches.flatMap(({ record, qty }) =>
-    record.materials.map((it) => ({ ...it, total: it.max * qty })),
+  const needs = batches.flatMap(({ record, quantity }) =>
+    record.materials.map((it) => ({ ...it, total: it.max * quantity })),
   );
   const owned = await usableLots(client, needs.map(materialLine));
   const chosen = new Set<Id<"lot">>();
@@ -63,7 +63,7 @@ export async function runJob(ctx: AgentContext, { id: job, record }: Found<"job"
   const { client, policy } = ctx;
   const name = shortId("job", job);
   if (record.status !== "OPEN" && record.status !== "RUNNING") return;
-  if (record.made === record.qty) await closeJob(client, { job });
+  if (record.made === record.quantity) await closeJob(client, { job });
   else if (!policy.simulate) return;
   else {
     if (record.status === "OPEN") {

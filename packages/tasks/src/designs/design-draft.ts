@@ -241,7 +241,7 @@ function fieldsOf(
 function billOf({ materials = [], parts = [], keptLines = [] }: DraftInput): BillLines | undefined {
   checkCount(
     "part",
-    parts.reduce((sum, it) => sum + it.qty, 0),
+    parts.reduce((sum, it) => sum + it.quantity, 0),
     BILL_PARTS_MAX,
   );
   checkIds(

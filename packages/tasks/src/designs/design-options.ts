@@ -88,8 +88,9 @@ const part = field.parsed<PartCount>(
     argument: "design=count",
     async parse(text, context) {
       const [, name = text, count = "1"] = /^(.+)=(\d+)$/.exec(text) ?? [];
-      const qty = Number(count);
-      if (qty >= 1 && qty <= BILL_PARTS_MAX) return { version: await lookUpVersion(context, name), qty };
+      const quantity = Number(count);
+      if (quantity >= 1 && quantity <= BILL_PARTS_MAX)
+        return { version: await lookUpVersion(context, name), quantity };
       throw new InputError(
         `the quantity of the part ${JSON.stringify(name)} is ${count}`,
         `Use 1 to ${BILL_PARTS_MAX}. Group further parts into subassemblies.`,

@@ -60,11 +60,13 @@ export const grantLicence = task({
   audience: ["designer"],
   title: "Grant licence",
   summary: "Let a maker download and make your design",
-  examples: ['"Wheel hub" --to mia --qty 10 --as ada'],
+  examples: ['"Wheel hub" --to mia --quantity 10 --as ada'],
   input: {
     version: ownDesignField((it) => it.policy !== "open"),
     grantee: GRANTEE,
-    quota: unitsField("Units that may be made", "How many units the maker may make").optional().flag("qty"),
+    quota: unitsField("Units that may be made", "How many units the maker may make")
+      .optional()
+      .flag("quantity"),
     scrap: unitsField("Scrap units", "How many failed units do not count and pay no royalty").optional(),
     tests: unitsField("Test units", "How many test units the maker may make without royalties").optional(),
     ...GRANT_TERMS,
@@ -115,12 +117,12 @@ export const takeLicence = task({
   summary: "Take a licence for a design whose policy is licensed",
   details:
     "The licence is free. Royalties are due for each unit made. Accepting an order takes a licence by itself.",
-  examples: ['"Wheel hub" --qty 10 --as mia'],
+  examples: ['"Wheel hub" --quantity 10 --as mia'],
   input: {
     version: designField(
       (it, viewer) => it.status === "LIVE" && it.policy === "licensed" && viewerHasRole(viewer, "maker"),
     ),
-    quota: unitsField("Units", "How many units you may make").flag("qty"),
+    quota: unitsField("Units", "How many units you may make").flag("quantity"),
     validFor: VALID_FOR,
     order: field
       .record(orders, {

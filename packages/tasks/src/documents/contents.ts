@@ -72,7 +72,7 @@ export async function orderReceipt(client: TaskClient, id: Id<"ordr">): Promise<
     },
     parties: { Maker: maker, Customer: address ?? [await participantName(client, terms.buyer)] },
     tables: [
-      { columns: [{ label: "Item", width: 0.8 }, QUANTITY], rows: [[item, `${terms.qty}`]] },
+      { columns: [{ label: "Item", width: 0.8 }, QUANTITY], rows: [[item, `${terms.quantity}`]] },
       {
         columns: [
           { label: "Payment", width: 0.7 },
@@ -112,7 +112,7 @@ export async function orderPackingSlip(client: TaskClient, id: Id<"ordr">): Prom
     tables: [
       {
         columns: [{ label: "Item", width: 0.5 }, { label: "Serial numbers", width: 0.3 }, QUANTITY],
-        rows: [[item, units.map((it) => it.serial).join(", "), `${order.terms.qty}`]],
+        rows: [[item, units.map((it) => it.serial).join(", "), `${order.terms.quantity}`]],
       },
     ],
     notes: ["Check the contents. Then confirm receipt, or report a problem, on the order's page."],

@@ -18,7 +18,7 @@ const LABELS: ReadonlyMap<string, string> = new Map([
 ]);
 
 const WORDS: ReadonlyMap<string, string> = new Map([
-  ["qty", "quantity"],
+  ["quantity", "quantity"],
   ["seq", "number"],
   ["bps", "rate"],
   ["rfq", "RFQ"],

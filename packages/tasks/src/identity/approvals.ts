@@ -72,9 +72,9 @@ async function describeOperation(client: TaskClient, it: Op): Promise<string> {
     case "invoice.pay":
       return `Pay an invoice from ${await name((await client.require(invoices, it.invoice)).creditor)}`;
     case "order.place":
-      return `Order ${it.agreement.qty} × ${await versionTitle(client, it.agreement.version)} from ${await name(it.maker)}`;
+      return `Order ${it.agreement.quantity} × ${await versionTitle(client, it.agreement.version)} from ${await name(it.maker)}`;
     case "order.buy":
-      return `Order ${it.qty} × ${await versionTitle(client, it.version)} from ${await name((await client.require(rateCards, it.card)).maker)}`;
+      return `Order ${it.quantity} × ${await versionTitle(client, it.version)} from ${await name((await client.require(rateCards, it.card)).maker)}`;
     case "rfq.choose":
       return `Accept the quote of ${await name((await client.require(bids, it.bid)).bidder)}`;
     case "unit.offer":

@@ -43,7 +43,7 @@ export async function confirmPurchase(
 export async function dueLines(
   client: TaskClient,
   { table, fee, currency }: Pick<Job, "table" | "fee" | "currency">,
-  qty: number,
+  quantity: number,
 ): Promise<readonly SummaryLine[]> {
   const dues: (readonly [label: string, perUnit: number])[] = [];
   for (const { version, amount } of table)
@@ -51,6 +51,6 @@ export async function dueLines(
   dues.push(["Kit fee", fee], ["You pay", dues.reduce((sum: number, [, amount]) => sum + amount, fee)]);
   const lines: SummaryLine[] = [];
   for (const [label, amount] of dues)
-    if (amount > 0) lines.push({ label, value: await client.money(amount * qty, currency) });
+    if (amount > 0) lines.push({ label, value: await client.money(amount * quantity, currency) });
   return lines;
 }

@@ -88,18 +88,18 @@ async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
 }
 
 /** Asks before royalties are paid, and takes a licence if the design needs one. */
-export async function agreeTerms(client: TaskClient, run: Run, version: Id<"vers">, qty: number) {
+export async function agreeTerms(client: TaskClient, run: Run, version: Id<"vers">, quantity: number) {
   const record = await client.require(designVersions, version);
-  const { licence, takesLicence } = await chooseLicence(client, version, { kind: "stock", qty });
-  const lines = await dueLines(client, { ...record, fee: Amount.of(0) }, qty);
-  const title = `Pay the royalties of ${qty} × ${await versionTitle(client, version)}`;
+  const { licence, takesLicence } = await chooseLicence(client, version, { kind: "stock", quantity });
+  const lines = await dueLines(client, { ...record, fee: Amount.of(0) }, quantity);
+  const title = `Pay the royalties of ${quantity} × ${await versionTitle(client, version)}`;
   if (lines.length > 0) await client.confirm({ title, lines, terms: termsDigest(version, record.price) });
   const terms = { version, licence, maxPerUnit: record.price };
   if (!takesLicence) return terms;
   // The step is new in each attempt. A later attempt finds this licence, unless it has been used up.
   const until = client.after(LICENCE_TERM);
   const taken = await run.submit(`licence ${until}`, () =>
-    op("licence.take", { version, order: undefined, quota: qty, until }),
+    op("licence.take", { version, order: undefined, quota: quantity, until }),
   );
   return { ...terms, licence: taken.event("licence.granted").licence };
 }
@@ -173,7 +173,7 @@ async function produceOps(
     (await consumptionOfBatch(client, job, output.quantity + output.scrap, input.used));
   await confirmRemoval(client, `Consume stock for batch ${input.number}`, consumed);
   await recordMissingSteps(client, run, id);
-  const closes = job.made + output.quantity === job.qty && !(await actingMachine(client));
+  const closes = job.made + output.quantity === job.quantity && !(await actingMachine(client));
   return [
     op("job.produceBatch", { job: id, ...output, consumed }),
     ...(closes ? [op("job.close", { job: id })] : []),

@@ -85,7 +85,7 @@ export const recordStep = task({
 
 const FINISH_FIELDS = {
   job: jobField(["RUNNING"]),
-  qty: field
+  quantity: field
     .integer(
       "Good units",
       "How many good units were made. Leave it out for all that are left",
@@ -118,11 +118,11 @@ const FINISH_FIELDS = {
 
 type Output = Values<typeof FINISH_FIELDS>;
 
-async function serialsFor(client: TaskClient, input: Output, { maker, version, qty, made }: Job) {
-  const count = input.qty ?? input.serials?.length ?? qty - made;
-  if (count > qty - made)
+async function serialsFor(client: TaskClient, input: Output, { maker, version, quantity, made }: Job) {
+  const count = input.quantity ?? input.serials?.length ?? quantity - made;
+  if (count > quantity - made)
     throw new InputError(
-      `the job has ${qty - made} left to make, not ${count}`,
+      `the job has ${quantity - made} left to make, not ${count}`,
       "Record fewer units.",
       "QUANTITY_EXCEEDED",
     );
@@ -170,7 +170,8 @@ async function planProduction(client: TaskClient, input: Output): Promise<readon
   const bestBefore = shelfLife === undefined ? undefined : client.after(shelfLife);
   const units = serials.map((serial) => ({ serial, fingerprints: [], bestBefore }));
   // Closing a test job scraps its units, which must be inspected first.
-  const closes = job.made + units.length === job.qty && job.type !== "test" && !(await actingMachine(client));
+  const closes =
+    job.made + units.length === job.quantity && job.type !== "test" && !(await actingMachine(client));
   if (pieces === 0 && !closes)
     throw new InputError("there is nothing to record", "The maker can close the job.", "USAGE", {
       fix: suggest("production.job.close", idToText("job", id)),
@@ -198,9 +199,9 @@ async function stepsAfter(
   id: Id<"job">,
   serial: string | undefined,
 ): Promise<readonly Suggestion[]> {
-  const { order, made, qty, type, status } = await client.require(jobs, id);
+  const { order, made, quantity, type, status } = await client.require(jobs, id);
   const [job, units] = [idToText("job", id), { units: serial ?? "SERIAL" }];
-  if (made < qty) return [suggest("production.job.finish", job)];
+  if (made < quantity) return [suggest("production.job.finish", job)];
   if (type === "test")
     return [suggest("unit.inspect", undefined, units), suggest("production.job.close", job)];
   if (status === "RUNNING") return [{ ...suggest("production.job.close", job), by: "its maker" }];
@@ -222,7 +223,7 @@ export const finishJob = task({
   summary: "Record the units that a job made, and close it",
   details:
     "Required steps that are missing are recorded with the machine's key. A test job stays open until you close it.",
-  examples: ['"Wheel hub" --qty 1 --as mia', '"Wheel hub" --serial HUB-0042 --as mia'],
+  examples: ['"Wheel hub" --quantity 1 --as mia', '"Wheel hub" --serial HUB-0042 --as mia'],
   input: FINISH_FIELDS,
   inbox: ["job.finish"],
   fixes: { LOT_RECALLED: "production.job.acknowledge-recall" },

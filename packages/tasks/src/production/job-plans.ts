@@ -60,7 +60,7 @@ export const JOB_OPTIONS = {
       { isFlags: true },
     )
     .optional(),
-  qty: field
+  quantity: field
     .integer("Units to make", "Leave it out for what the order still needs, or 1", 1, STOCK_PIECES_MAX)
     .optional(),
   amount: measurementField("Amount to make", "For a part that is not counted in pieces, such as 25kg")
@@ -159,10 +159,10 @@ function reserveMaterial(
   client: TaskClient,
   input: JobOptions,
   version: Id<"vers">,
-  qty: number,
+  quantity: number,
   order?: Order,
 ) {
-  return lotsToReserve(client, version, qty + (input.spare ?? 0), input.lots, order);
+  return lotsToReserve(client, version, quantity + (input.spare ?? 0), input.lots, order);
 }
 
 /** A digest that no kit has. Anyone could publish a kit for a fixed one, and charge its fee. */
@@ -191,12 +191,12 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
   const order = await requireOrderFor(client, id, { by: ["maker"], in: ["ACCEPTED", "MAKING"] });
   const { terms } = order;
   const missing = await unplannedUnits(client, order);
-  const qty = input.qty ?? missing;
-  if (qty === 0 || qty > missing)
+  const quantity = input.quantity ?? missing;
+  if (quantity === 0 || quantity > missing)
     throw new InputError(
       missing === 0
         ? "a job is already making the order's units"
-        : `the order needs ${missing} more, not ${qty}`,
+        : `the order needs ${missing} more, not ${quantity}`,
       missing === 0 ? "" : "Leave out the number of units.",
       "QUANTITY_EXCEEDED",
       { fix: missing === 0 ? suggest("production.job.finish", idToText("ordr", id)) : undefined },
@@ -206,14 +206,14 @@ async function planForOrder(client: TaskClient, input: JobOptions, id: Id<"ordr"
   const latest = client.after(Duration.of((await client.parameter("deadlineMax")) / 2n));
   const failsAt = addNanos(terms.dueAt, terms.lateMax);
   const defaultDue = failsAt < latest ? failsAt : latest;
-  const reserved = await reserveMaterial(client, input, terms.version, qty, order);
+  const reserved = await reserveMaterial(client, input, terms.version, quantity, order);
   if (terms.releaseCertificates) await warnOfUncertified(client, reserved, terms.lotStandards);
   return {
     purpose: { kind: "order", order: id },
     machine: await chooseMachine(client, input.machine ?? licence?.machine, terms.version, kit?.machineModel),
     lots: reserved,
     acknowledged: await acknowledgeLots(client, reserved, input.acknowledgeWarnings),
-    qty,
+    quantity,
     settingsDigest: input.settings ?? kit?.settingsDigest ?? unpublishedSettings(),
     dueBy: input.due === undefined ? defaultDue : client.after(input.due),
     takesLicence: false,
@@ -237,7 +237,7 @@ async function findLicence(client: TaskClient, version: Id<"vers">, covers: (lic
 
 interface LicenceNeed {
   readonly kind: "stock" | "test";
-  readonly qty: number;
+  readonly quantity: number;
   readonly machine?: Id<"mach">;
 }
 
@@ -245,19 +245,19 @@ interface LicenceNeed {
 export async function chooseLicence(
   client: TaskClient,
   id: Id<"vers">,
-  { kind, qty, machine }: LicenceNeed,
+  { kind, quantity, machine }: LicenceNeed,
   chosen?: Id<"licn">,
 ) {
   const version = await client.require(designVersions, id);
   const covers = (it: Licence) =>
     (it.machine === undefined || (machine !== undefined && equalBytes(it.machine, machine))) &&
-    (kind === "test" ? it.testLeft : it.quota - it.used - it.reserved) >= qty;
+    (kind === "test" ? it.testLeft : it.quota - it.used - it.reserved) >= quantity;
   const needsLicence = version.policy !== "open" && !(await hasPartConsent(client, id, await client.me()));
   const licence = needsLicence ? (chosen ?? (await findLicence(client, id, covers))) : undefined;
   const takesLicence = needsLicence && licence === undefined;
   if (takesLicence && (kind === "test" || version.policy !== "licensed"))
     throw new InputError(
-      `you have no licence for ${qty} ${kind === "test" ? "test units" : "units"} of this design`,
+      `you have no licence for ${quantity} ${kind === "test" ? "test units" : "units"} of this design`,
       version.part ? "Ask the part's owner to let you make it." : "Ask its owner to grant you one.",
       "LICENCE_GRANT_REQUIRED",
     );
@@ -273,19 +273,27 @@ async function planWithoutOrder(
   const { settings: settingsDigest = unpublishedSettings(), due = DEFAULT_DUE } = input;
   const version = await client.require(designVersions, id);
   if (version.part === undefined) await requireOwnRole(client, "maker");
-  const qty = quantityIn(input.amount ?? parseMeasurement(`${input.qty ?? 1}`), unitOfVersion(version));
+  const quantity = quantityIn(
+    input.amount ?? parseMeasurement(`${input.quantity ?? 1}`),
+    unitOfVersion(version),
+  );
   const published =
     kind === "stock" ? await client.get(kitSettings, { version: id, settingsDigest }) : undefined;
   const record = published && (await client.require(kits, published));
   const kit = published && record?.status === "LIVE" ? { id: published, ...record } : undefined;
   const machine = await chooseMachine(client, input.machine, id, kit?.machineModel);
-  const { licence, takesLicence } = await chooseLicence(client, id, { kind, qty, machine }, input.licence);
-  const reserved = await reserveMaterial(client, input, id, qty);
+  const { licence, takesLicence } = await chooseLicence(
+    client,
+    id,
+    { kind, quantity, machine },
+    input.licence,
+  );
+  const reserved = await reserveMaterial(client, input, id, quantity);
   const acknowledged = await acknowledgeLots(client, reserved, input.acknowledgeWarnings);
   const lines =
-    kind === "test" ? [] : await dueLines(client, { ...version, fee: kit?.fee ?? Amount.of(0) }, qty);
+    kind === "test" ? [] : await dueLines(client, { ...version, fee: kit?.fee ?? Amount.of(0) }, quantity);
   const notes = ["The money is held now and paid as units are made. The rest is returned when the job ends."];
-  const title = `Make ${qty} × ${await versionTitle(client, id)} for stock`;
+  const title = `Make ${quantity} × ${await versionTitle(client, id)} for stock`;
   const maxPerUnit = Amount.of(version.price + (kit?.fee ?? 0));
   if (lines.length > 0) await client.confirm({ title, lines, notes, terms: termsDigest(id, maxPerUnit) });
   const purpose =
@@ -297,7 +305,7 @@ async function planWithoutOrder(
     machine,
     lots: reserved,
     acknowledged,
-    qty,
+    quantity,
     settingsDigest,
     dueBy: client.after(due),
     takesLicence,

@@ -62,7 +62,7 @@ async function open(
       passport: input.passport,
     };
     await check(fields);
-    const { purpose, qty: quota, dueBy: until } = fields;
+    const { purpose, quantity: quota, dueBy: until } = fields;
     // An order from an RFQ or a firm offer can be accepted without a licence.
     if (purpose.kind === "order") await licenseOrder(client, run, purpose.order);
     if (purpose.kind === "order" || !takesLicence) return op("job.open", fields);
@@ -80,10 +80,10 @@ async function open(
 
 async function reportJob(client: TaskClient, id: Id<"job">, past: string, next: string): Promise<TaskReport> {
   const record = await client.require(jobs, id);
-  const { qty, version, lots: reserved } = record;
+  const { quantity, version, lots: reserved } = record;
   const [{ serial }, job] = [await client.require(machines, machineOfJob(record)), idToText("job", id)];
   const unit = unitOfVersion(await client.require(designVersions, version));
-  const amount = unit === "pcs" ? `${qty} ×` : `${formatMeasurement(qty, unit)} of`;
+  const amount = unit === "pcs" ? `${quantity} ×` : `${formatMeasurement(quantity, unit)} of`;
   return {
     message: `${past} a job for ${amount} ${await versionTitle(client, version)} on ${serial}.`,
     fields: { job, ...(reserved.length > 0 && { lots: reserved.map((it) => idToText("lot", it.lot)) }) },
@@ -122,7 +122,7 @@ export const startJob = task({
   summary: "Create a job for an order, for stock or as a test, and start it",
   details:
     "The machine's key must be on this computer. Given a job that is open already, this only starts it.",
-  examples: ['"Wheel hub" --as mia', '"Wheel hub" --stock --qty 10 --as mia'],
+  examples: ['"Wheel hub" --as mia', '"Wheel hub" --stock --quantity 10 --as mia'],
   input: {
     target: startTargetField,
     ...JOB_OPTIONS,

@@ -26,7 +26,7 @@ export const jobList = entityList(jobs, {
     due: out.time("Due", (it) => it.record.dueBy).wide(),
     status: out
       .status(JOB_STATUSES, (it) => it.record.status)
-      .note(({ record }) => `${record.made} of ${record.qty} made`),
+      .note(({ record }) => `${record.made} of ${record.quantity} made`),
   }),
 });
 

@@ -55,7 +55,7 @@ export type ProductionStep = {
   /** The order can continue without this step. */
   readonly isOptional?: boolean;
 } & (
-  | { readonly kind: "openJob"; readonly qty: number }
+  | { readonly kind: "openJob"; readonly quantity: number }
   | { readonly kind: "startJob" | "finishJob"; readonly job: Found<"job", Job> }
   | {
       /** `replace` is for units that failed a required inspection, and `unblock` for those with a bad seal. */
@@ -68,12 +68,15 @@ export type ProductionStep = {
 function jobSteps({ order: { terms }, jobs: all, units }: OrderProduction): readonly ProductionStep[] {
   const by = terms.maker;
   const open = all.filter(({ record }) => record.status === "OPEN" || record.status === "RUNNING");
-  const qty = open.reduce((left, { record }) => left - (record.qty - record.made), terms.qty - units.length);
+  const quantity = open.reduce(
+    (left, { record }) => left - (record.quantity - record.made),
+    terms.quantity - units.length,
+  );
   return [
     ...open.map(
       (job) => ({ kind: job.record.status === "OPEN" ? "startJob" : "finishJob", by, job }) as const,
     ),
-    ...(qty > 0 ? [{ kind: "openJob", by, qty } as const] : []),
+    ...(quantity > 0 ? [{ kind: "openJob", by, quantity } as const] : []),
   ];
 }
 

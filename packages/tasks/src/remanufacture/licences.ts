@@ -14,11 +14,13 @@ export const grantRemanufacture = task({
   title: "Grant a remanufacturing licence",
   summary: "Let a maker remanufacture used units of your design",
   details: "The maker can download the design's files, but cannot make new units.",
-  examples: ['"Wheel hub" --to max --qty 50 --royalty 0.40 --as ada'],
+  examples: ['"Wheel hub" --to max --quantity 50 --royalty 0.40 --as ada'],
   input: {
     version: ownDesignField(),
     grantee: field.participant("Remanufacturer", undefined, "maker").flag("to"),
-    quota: unitsField("Units per period", "How many units it may remanufacture in each period").flag("qty"),
+    quota: unitsField("Units per period", "How many units it may remanufacture in each period").flag(
+      "quantity",
+    ),
     period: field.duration("Period", "The length of a period").default("30d").flag("per"),
     royalty: field
       .money("Royalty per unit", "What it pays the design's authors for each unit", { mayBeZero: true })

@@ -51,7 +51,7 @@ const buyFields = {
     .optional(),
   material: field.text("Material", "Default: the cheapest").optional(),
   colour: field.text("Colour", "Default: the maker's first").optional(),
-  qty: field.integer("Quantity", "The number of units", 1, ORDER_UNITS_MAX).default("1"),
+  quantity: field.integer("Quantity", "The number of units", 1, ORDER_UNITS_MAX).default("1"),
   maker: field.participant("Maker", "Default: the one with the lowest total", "maker").optional(),
   name: field.text("Full name", "Who receives the parcel"),
   street: field.text("Street address", "The street and the house number"),
@@ -85,7 +85,7 @@ export const buyPart = task({
   details:
     "Your payment is held until you receive the parts. Your address and your file are encrypted for the maker, and the ledger holds only a salted digest of the address.",
   examples: [
-    '"Wheel hub" --qty 2 --name "Cy Young" --street "Torstr. 1" --postcode 10119 --town Berlin --country DE --as cy',
+    '"Wheel hub" --quantity 2 --name "Cy Young" --street "Torstr. 1" --postcode 10119 --town Berlin --country DE --as cy',
     '--file hub.stl --material PETG --name "Cy Young" --street "Torstr. 1" --town Berlin --country DE --as cy',
   ],
   input: buyFields,
@@ -140,7 +140,7 @@ async function prepareOrder(
   source: Source,
   digest: Digest,
 ): Promise<Op> {
-  const { qty, country } = input;
+  const { quantity, country } = input;
   const goods = source.own === undefined ? await designGoods(client, source.version) : source.own;
   const price = await chooseQuote(client, input, goods);
   const { currency, material, colour, unitPrice, lines } = price;
@@ -155,7 +155,7 @@ async function prepareOrder(
   const { version } =
     source.own === undefined ? source : await registerPart(client, run, { file: source.own.file, currency });
   return op("order.buy", {
-    ...{ card: price.cardId, revision: price.card.revision, version, qty, material, colour, country },
+    ...{ card: price.cardId, revision: price.card.revision, version, quantity, material, colour, country },
     ...{ unitPrice, shipping: lines.shipping, tax: lines.tax, addressDigest: digest },
     maxDuesPerUnit: goods.part.royalty?.amount ?? Amount.of(0),
   });
@@ -184,7 +184,7 @@ async function chooseQuote(client: TaskClient, input: BuyInput, { part }: Goods)
 
 async function confirmPurchase(
   client: TaskClient,
-  { version, qty, name, street, postcode, town, country }: BuyInput,
+  { version, quantity, name, street, postcode, town, country }: BuyInput,
   { title }: Goods,
   price: MakerQuote,
   notes: readonly string[],
@@ -199,7 +199,7 @@ async function confirmPurchase(
   ];
   await client.confirm({
     terms: termsDigest(version, price.cardId, card.revision, price.dueNow),
-    title: `Order ${qty} × ${title} in ${colour} ${material} from ${maker}`,
+    title: `Order ${quantity} × ${title} in ${colour} ${material} from ${maker}`,
     lines: await Promise.all(amounts.map((it) => moneyLine(client, it.label, it.amount, currency))),
     notes: [
       ...notes,

@@ -282,7 +282,7 @@ export const markPurchaseMade = task({
       const { consumed, text } = await declaredMaterial(client, { id, record }, material, count);
       const acknowledged = await acknowledgeLots(client, consumed, material.acknowledgeWarnings);
       await client.confirm({
-        title: `Mark ${await describeGoods(client, { version, qty: count })} as made`,
+        title: `Mark ${await describeGoods(client, { version, quantity: count })} as made`,
         lines: [{ label: "Material", value: text }],
         notes: ["Each one gets a serial number and a passport, which says that you declared it as made."],
       });

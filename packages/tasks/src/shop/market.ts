@@ -153,7 +153,10 @@ export class Market {
     const offered = this.cards
       .flatMap((card) =>
         card.record.materials.flatMap(({ name, colours }) =>
-          this.quoteOn(card, part, { qty: 1, country, material: name }).map((it) => ({ ...it, colours })),
+          this.quoteOn(card, part, { quantity: 1, country, material: name }).map((it) => ({
+            ...it,
+            colours,
+          })),
         ),
       )
       .toSorted(byTotal);

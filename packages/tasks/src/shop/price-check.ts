@@ -73,8 +73,11 @@ export function describeSize({ dimensions: { width, depth, height }, volume }: P
 
 /** The lines of an order's total, as its buyer saw them at the checkout. */
 export function orderPriceLines(terms: Terms): ReturnType<typeof priceLines> {
-  const gross = Amount.of(terms.unitPrice * terms.qty);
-  const [royalty, fund] = [Amount.of(royaltiesAndKitFee(terms) * terms.qty), bpsOf(gross, terms.fundBps)];
+  const gross = Amount.of(terms.unitPrice * terms.quantity);
+  const [royalty, fund] = [
+    Amount.of(royaltiesAndKitFee(terms) * terms.quantity),
+    bpsOf(gross, terms.fundBps),
+  ];
   return priceLines({
     lines: { making: Amount.of(gross - royalty - fund), royalty, fund, ...chargesOf(terms) },
   });
@@ -101,8 +104,8 @@ export async function checkPurchasePrice(
   { terms, purchase }: PurchaseOrder,
   size: PartSize | undefined,
 ): Promise<PriceCheck> {
-  const { qty, currency, fundBps } = terms;
-  const ordered = Amount.of(terms.unitPrice * qty);
+  const { quantity, currency, fundBps } = terms;
+  const ordered = Amount.of(terms.unitPrice * quantity);
   if (size === undefined)
     return {
       ordered,
@@ -111,12 +114,12 @@ export async function checkPurchasePrice(
     };
   const card = await client.require(rateCards, purchase.card);
   const part = { size, fundBps, royalty: { amount: royaltiesAndKitFee(terms), currency } };
-  const price = quote({ ...card, status: "ACTIVE" }, part, { ...purchase, qty });
+  const price = quote({ ...card, status: "ACTIVE" }, part, { ...purchase, quantity });
   if (price.kind === "none") {
     const warning = OBSTACLE_TEXTS[price.reason] ?? "Your rate card gives no price for this order.";
     return { ordered, expected: undefined, warning };
   }
-  const expected = Amount.of(price.unitPrice * qty);
+  const expected = Amount.of(price.unitPrice * quantity);
   if (ordered >= expected) return { ordered, expected, warning: undefined };
   const change =
     card.revision === purchase.revision ? "" : " You have changed the card since the order was placed.";

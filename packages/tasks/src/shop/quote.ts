@@ -31,7 +31,7 @@ export interface Part {
 
 /** Materials and colours match in any case. */
 export interface Choice {
-  readonly qty: number;
+  readonly quantity: number;
   /** The country of the delivery address. */
   readonly country: string;
   /** The default is the card's cheapest material that has the colour. */
@@ -113,7 +113,7 @@ function divideUp(dividend: bigint, divisor: bigint): bigint {
 }
 
 /** What the maker asks for the whole order, without shipping and tax. Only the result is rounded. */
-function makingPrice(card: RateCard, material: CardMaterial, size: PartSize, qty: number): bigint {
+function makingPrice(card: RateCard, material: CardMaterial, size: PartSize, quantity: number): bigint {
   const { width, depth, height } = size.dimensions;
   const whole = (measure: number) => BigInt(Math.round(measure));
   // In millionths of a minor unit.
@@ -121,8 +121,8 @@ function makingPrice(card: RateCard, material: CardMaterial, size: PartSize, qty
     whole(size.volume) * BigInt(material.pricePerCm3) * (MM3_PER_LITRE / MM3_PER_CM3) +
     whole(width * depth * height) * BigInt(card.pricePerBoxLitre) +
     whole(size.surface) * BigInt(card.pricePer100Cm2) * (MM3_PER_LITRE / MM2_PER_100_CM2);
-  const discount = card.discounts.findLast((it) => it.minQty <= qty)?.bps ?? 0;
-  const units = divideUp(perUnit * BigInt(qty * (BPS - discount)), MM3_PER_LITRE * BigInt(BPS));
+  const discount = card.discounts.findLast((it) => it.minQuantity <= quantity)?.bps ?? 0;
+  const units = divideUp(perUnit * BigInt(quantity * (BPS - discount)), MM3_PER_LITRE * BigInt(BPS));
   const price = BigInt(card.setupFee) + units;
   return price > card.minPrice ? price : BigInt(card.minPrice);
 }
@@ -145,7 +145,7 @@ export function distanceToMaker({ location: { latitude, longitude } }: RateCard,
 export function quote(card: RateCard, part: Part, choice: Choice): Quote | NoQuote {
   const none = (reason: Obstacle): NoQuote => ({ kind: "none", reason });
   const { currency, taxBps } = card;
-  const { qty, position } = choice;
+  const { quantity, position } = choice;
   if (card.status !== "ACTIVE") return none("withdrawn");
   if (part.royalty !== undefined && part.royalty.currency !== currency) return none("currency");
   if (!fitsIn(part.size.dimensions, card.buildVolume)) return none("size");
@@ -154,16 +154,16 @@ export function quote(card: RateCard, part: Part, choice: Choice): Quote | NoQuo
   const chosen = chooseMaterial(card, part, choice);
   if (typeof chosen === "string") return none(chosen);
 
-  const royalties = BigInt(part.royalty?.amount ?? 0) * BigInt(qty);
-  const net = makingPrice(card, chosen.material, part.size, qty) + royalties;
-  const perUnit = divideUp(net * BigInt(BPS), BigInt(qty * (BPS - part.fundBps)));
+  const royalties = BigInt(part.royalty?.amount ?? 0) * BigInt(quantity);
+  const net = makingPrice(card, chosen.material, part.size, quantity) + royalties;
+  const perUnit = divideUp(net * BigInt(BPS), BigInt(quantity * (BPS - part.fundBps)));
   const deposit = card.terms.arbiterFee;
-  if ([perUnit * BigInt(qty), zone.price, deposit].some((it) => it > PRICE_MAX)) return none("price");
+  if ([perUnit * BigInt(quantity), zone.price, deposit].some((it) => it > PRICE_MAX)) return none("price");
 
   const unitPrice = Amount.of(Number(perUnit));
-  const gross = Amount.of(unitPrice * qty);
+  const gross = Amount.of(unitPrice * quantity);
   const [royalty, fund] = [Amount.of(Number(royalties)), bpsOf(gross, part.fundBps)];
-  const { shipping, tax } = chargesOf({ qty, unitPrice, charges: { shipping: zone.price, taxBps } });
+  const { shipping, tax } = chargesOf({ quantity, unitPrice, charges: { shipping: zone.price, taxBps } });
   const total = Amount.of(gross + shipping + tax);
   return {
     kind: "quote",

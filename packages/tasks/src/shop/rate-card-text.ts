@@ -48,13 +48,13 @@ export function parseCardMaterial(text: string, currency: CurrencyFormat): CardM
 }
 
 export function parseDiscount(text: string): Discount {
-  const [qty, share] = splitCardRow(text);
-  if (!/^\d{1,6}$/.test(qty) || share === "")
+  const [quantity, share] = splitCardRow(text);
+  if (!/^\d{1,6}$/.test(quantity) || share === "")
     throw new InputError(
       `the discount ${JSON.stringify(text)} is incomplete`,
       "Give a quantity and a percentage, as in 10=5%.",
     );
-  return { minQty: Number(qty), bps: parseShare(share.endsWith("%") ? share : `${share}%`) };
+  return { minQuantity: Number(quantity), bps: parseShare(share.endsWith("%") ? share : `${share}%`) };
 }
 
 export function parseZone(text: string, currency: CurrencyFormat): ShippingZone {
@@ -116,7 +116,7 @@ export function rateCardEntries(card: RateCard, { decimals }: CurrencyFormat) {
     minPrice: amount(card.minPrice),
     pricePerBoxLitre: amount(card.pricePerBoxLitre),
     pricePer100Cm2: amount(card.pricePer100Cm2),
-    discounts: card.discounts.map((it) => joinCardRow([`${it.minQty}`, formatShare(it.bps), ""])),
+    discounts: card.discounts.map((it) => joinCardRow([`${it.minQuantity}`, formatShare(it.bps), ""])),
     leadTime: durationToText(card.leadTime),
     zones: zones.map((it, at) =>
       joinCardRow([placesOf(it, zones.slice(0, at)), amount(it.price), durationToText(it.transitTime)]),

@@ -146,7 +146,7 @@ export async function defaultRateCard(
     materials: [{ name: "PLA", colours: ["black", "white"], pricePerCm3: amount(0.1) }],
     buildVolume: { x: 220, y: 220, z: 250 },
     ...{ setupFee: amount(3), minPrice: amount(5), pricePerBoxLitre: amount(0), pricePer100Cm2: amount(0) },
-    discounts: [{ minQty: 10, bps: 1_000 }],
+    discounts: [{ minQuantity: 10, bps: 1_000 }],
     leadTime: days(5),
     zones: [{ countries: [location.country], price: amount(5), transitTime: days(3) }],
     taxBps: 0,
@@ -201,7 +201,7 @@ export async function draftRateCard(
     minPrice: input.minPrice ?? base.minPrice,
     pricePerBoxLitre: input.pricePerBoxLitre ?? base.pricePerBoxLitre,
     pricePer100Cm2: input.pricePer100Cm2 ?? base.pricePer100Cm2,
-    discounts: input.discounts?.flat().toSorted((a, b) => a.minQty - b.minQty) ?? base.discounts,
+    discounts: input.discounts?.flat().toSorted((a, b) => a.minQuantity - b.minQuantity) ?? base.discounts,
     zones: withoutOverlaps(input.zones ?? base.zones),
     terms: {
       ...base.terms,

@@ -81,7 +81,7 @@ export const showQuotes = read({
   summary: "Compare makers' delivered prices for a design or your own file",
   details: "The prices are computed on this computer, so your file does not leave it.",
   examples: [
-    '"Wheel hub" --country DE --town Berlin --qty 2',
+    '"Wheel hub" --country DE --town Berlin --quantity 2',
     "hub.stl --unit mm --country FR --material PETG",
   ],
   isLocal: true,
@@ -92,7 +92,7 @@ export const showQuotes = read({
       parse: parseCountry,
     }),
     town: field.text("Town", "Your town, for the distance to each maker").optional(),
-    qty: field.integer("Quantity", "The number of units", 1, ORDER_UNITS_MAX).default("1"),
+    quantity: field.integer("Quantity", "The number of units", 1, ORDER_UNITS_MAX).default("1"),
     material: field.text("Material", "The material (default: each maker's cheapest)").optional(),
     colour: field.text("Colour", "The colour (default: any)").optional(),
     unit: field

@@ -45,7 +45,7 @@ const sharedCheckout = tuple({
   card: idSchema("card"),
   material: name,
   colour: name,
-  qty: integer(1, ORDER_UNITS_MAX),
+  quantity: integer(1, ORDER_UNITS_MAX),
   address: addressFields.address,
 });
 

@@ -49,7 +49,7 @@ export interface BillPart {
   readonly version: Id<"vers">;
   readonly title: string;
   /** For one unit of the assembly. */
-  readonly qty: number;
+  readonly quantity: number;
 }
 
 export interface BillOfMaterials {
@@ -81,15 +81,18 @@ export function lineQuantityText({ min, max, per, unit, isOptional }: NamedLine)
 
 function totalsByVersion(counts: readonly PartCount[]): readonly PartCount[] {
   const totals = new Map<string, PartCount>();
-  for (const { version, qty } of counts)
-    totals.set(bytesToHex(version), { version, qty: qty + (totals.get(bytesToHex(version))?.qty ?? 0) });
+  for (const { version, quantity } of counts)
+    totals.set(bytesToHex(version), {
+      version,
+      quantity: quantity + (totals.get(bytesToHex(version))?.quantity ?? 0),
+    });
   return [...totals.values()];
 }
 
 function stillNeeded(line: BillLine, filled: bigint): readonly PartCount[] {
-  const qty = Number(minimumOf(line, 1) - filled);
-  return line.isInstalled && line.item.kind === "version" && qty > 0
-    ? [{ version: line.item.version, qty }]
+  const quantity = Number(minimumOf(line, 1) - filled);
+  return line.isInstalled && line.item.kind === "version" && quantity > 0
+    ? [{ version: line.item.version, quantity }]
     : [];
 }
 
@@ -149,7 +152,7 @@ function countOf(version: Id<"vers">, { parts }: AssemblyState): number {
 }
 
 export interface SubOrderDetails {
-  readonly qty: number;
+  readonly quantity: number;
   readonly status: Order["status"] | Rfq["status"];
   readonly isOpen: boolean;
   /** Undefined until an RFQ is awarded. The price is then the RFQ's maximum. */
@@ -162,15 +165,22 @@ async function detailsOf(client: TaskClient, entry: SubOrder): Promise<SubOrderD
   if (entry.order !== undefined) {
     const order = await getIfReadable(client, orders, entry.order);
     if (order === undefined) return undefined;
-    const { qty, maker, unitPrice, currency } = order.terms;
-    return { qty, maker, unitPrice, currency, status: order.status, isOpen: order.until !== undefined };
+    const { quantity, maker, unitPrice, currency } = order.terms;
+    return { quantity, maker, unitPrice, currency, status: order.status, isOpen: order.until !== undefined };
   }
   const rfq = entry.rfq && (await getIfReadable(client, rfqs, entry.rfq));
   if (rfq === undefined) return undefined;
   const { agreement, status, maxUnitPrice: unitPrice } = rfq;
   // The RFQ can have been awarded since the entry was read.
   const isOpen = status !== "CANCELLED" && status !== "FAILED";
-  return { qty: agreement.qty, maker: undefined, unitPrice, currency: agreement.currency, status, isOpen };
+  return {
+    quantity: agreement.quantity,
+    maker: undefined,
+    unitPrice,
+    currency: agreement.currency,
+    status,
+    isOpen,
+  };
 }
 
 export interface OrderPart extends BillPart {
@@ -193,9 +203,14 @@ export async function readOrderParts(
     readAssemblies(client, order.units),
   ]);
   return await Promise.all(
-    lines.map(async ({ version, qty }) => ({
-      ...{ version, qty, title: await versionTitle(client, version), needed: qty * order.terms.qty },
-      installed: assemblies.reduce((sum, it) => sum + (it.isComplete ? qty : countOf(version, it)), 0),
+    lines.map(async ({ version, quantity }) => ({
+      ...{
+        version,
+        quantity,
+        title: await versionTitle(client, version),
+        needed: quantity * order.terms.quantity,
+      },
+      installed: assemblies.reduce((sum, it) => sum + (it.isComplete ? quantity : countOf(version, it)), 0),
       subOrders: await Promise.all(
         entries
           .filter((it) => equalBytes(it.version, version))
@@ -208,7 +223,7 @@ export async function readOrderParts(
 /** The number of parts that no open or settled sub-order covers, and that are not installed. */
 export function unorderedParts({ needed, installed, subOrders: entries }: OrderPart): number {
   const total = (counts: (details: SubOrderDetails) => boolean) =>
-    entries.reduce((sum, { details }) => sum + (details && counts(details) ? details.qty : 0), 0);
+    entries.reduce((sum, { details }) => sum + (details && counts(details) ? details.quantity : 0), 0);
   const inHand = Math.max(
     installed,
     total((it) => it.status === "SETTLED"),
@@ -219,7 +234,11 @@ export function unorderedParts({ needed, installed, subOrders: entries }: OrderP
 /** The ledger checks the same (BM-4), but names neither the parts nor the fix. */
 export async function checkSubOrder(
   client: TaskClient,
-  { parent, version, qty }: Pick<BillPart, "version" | "qty"> & { readonly parent?: Id<"ordr"> | undefined },
+  {
+    parent,
+    version,
+    quantity,
+  }: Pick<BillPart, "version" | "quantity"> & { readonly parent?: Id<"ordr"> | undefined },
 ): Promise<void> {
   if (parent === undefined) return;
   const record = await requireOrderFor(client, parent, { by: ["maker"], in: IN_PRODUCTION });
@@ -239,8 +258,8 @@ export async function checkSubOrder(
         : `The bill lists: ${parts.map((it) => `${it.title} (${shortId("vers", it.version)})`).join(", ")}.`,
       "NOT_IN_BILL",
     );
-  const open = part.subOrders.reduce((sum, { details }) => sum + (details?.isOpen ? details.qty : 0), 0);
-  if (open + qty > part.needed)
+  const open = part.subOrders.reduce((sum, { details }) => sum + (details?.isOpen ? details.quantity : 0), 0);
+  if (open + quantity > part.needed)
     throw new InputError(
       `order ${name} needs ${part.needed} × ${part.title}, and open sub-orders cover ${open}`,
       `Order at most ${Math.max(0, part.needed - open)}.`,
@@ -374,9 +393,9 @@ export const assembleOrder = task({
     const parent = shortId("ordr", input.order);
     return {
       message: `${message} Order or make the missing parts.`,
-      fields: { installed, missing: missing.map((it) => `${it.qty} × ${it.title}`) },
+      fields: { installed, missing: missing.map((it) => `${it.quantity} × ${it.title}`) },
       next: missing.map((it) =>
-        suggest("trade.rfq.create", idToText("vers", it.version), { qty: `${it.qty}`, parent }),
+        suggest("trade.rfq.create", idToText("vers", it.version), { quantity: `${it.quantity}`, parent }),
       ),
     };
   },
@@ -389,8 +408,8 @@ export async function requireAssembled(client: TaskClient, id: Id<"ordr">, order
   if (!incomplete) return;
   const counts = await Promise.all(
     partsToInstall(await installedLinesOf(client, order)).map(
-      async ({ version, qty }) =>
-        `${countOf(version, incomplete)} of ${qty} × ${await versionTitle(client, version)}`,
+      async ({ version, quantity }) =>
+        `${countOf(version, incomplete)} of ${quantity} × ${await versionTitle(client, version)}`,
     ),
   );
   throw new InputError(

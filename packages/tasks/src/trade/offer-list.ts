@@ -14,6 +14,6 @@ export const offerList = entityList(offers, {
     leadTime: out.text("Lead time", (it) => durationInWords(it.record.leadTime)).wide(),
     expires: out.time("Expires", (it) => it.record.until, { isRelative: true }).wide(),
     unitPrice: out.moneyIn((it) => it.record.agreement.currency)("Unit price", (it) => it.record.unitPrice),
-    quantity: out.integer("Quantity", (it) => it.record.qty).only("text"),
+    quantity: out.integer("Quantity", (it) => it.record.quantity).only("text"),
   }),
 });

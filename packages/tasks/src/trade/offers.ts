@@ -56,7 +56,7 @@ export const createOffer = task({
       })
       .flag("price"),
     currency: currencyField,
-    qty: field
+    quantity: field
       .integer("Units on offer", "The most units that you offer, across all orders", 1, QTY_MAX)
       .default("100"),
     leadTime: field.duration("Lead time", "The time from an order to its delivery").default("14d"),
@@ -77,13 +77,13 @@ export const createOffer = task({
     contract: contractField("It is a public file, because any member may take the offer"),
   },
   async execute(client, input, run) {
-    const { version, currency, unitPrice, qty, leadTime, kit, licence, isFirm: firm } = input;
+    const { version, currency, unitPrice, quantity, leadTime, kit, licence, isFirm: firm } = input;
     const contract = await hashOptional(input.contract);
     const receipt = await run.submitOnly(async () => {
       const maker = await client.me();
       const dues = await currentDues(client, { version, currency, kit });
       await checkPrice(client, { ...dues, unitPrice, currency });
-      const deal = { version, currency, unitPrice, qty: 1, maker };
+      const deal = { version, currency, unitPrice, quantity: 1, maker };
       const agreement = await completeTerms(
         client,
         { ...deal, contract: contract?.digest },
@@ -100,11 +100,11 @@ export const createOffer = task({
         acceptBy: dueAt,
         dueAt,
       };
-      const maxOrders = Math.min(qty, input.maxOrders ?? qty);
+      const maxOrders = Math.min(quantity, input.maxOrders ?? quantity);
       const bonds = firm ? agreement.bond * maxOrders : 0;
       await client.confirm({
         terms: termsDigest(version, royaltiesAndKitFee(dues)),
-        title: `Offer up to ${qty} × ${await versionTitle(client, version)} until ${formatDeadline(until)}`,
+        title: `Offer up to ${quantity} × ${await versionTitle(client, version)} until ${formatDeadline(until)}`,
         lines: [
           await moneyLine(client, "A buyer of one unit pays", orderTotal(sample), currency),
           ...(await plannedLines(client, sample)),
@@ -129,7 +129,7 @@ export const createOffer = task({
         region,
         unitPrice,
         leadTime,
-        qty,
+        quantity,
         firm,
         until,
         maxDuesPerUnit: royaltiesAndKitFee(dues),
@@ -207,13 +207,13 @@ export const cancelOffer = task({
 export interface OfferQuery {
   readonly version: Id<"vers">;
   readonly maker?: Id<"acct"> | undefined;
-  readonly qty: number;
+  readonly quantity: number;
 }
 
 /** The offers that are open, cheapest first. Only its maker knows how much of a firm offer is left. */
 export async function findOffers(
   client: TaskClient,
-  { version, maker, qty }: OfferQuery,
+  { version, maker, quantity }: OfferQuery,
 ): Promise<readonly Found<"offr", Offer>[]> {
   const { priceSeq } = await client.require(designVersions, version);
   const fits = (it: Offer) =>
@@ -221,7 +221,7 @@ export async function findOffers(
     equalBytes(it.agreement.version, version) &&
     (maker === undefined || equalBytes(it.maker, maker)) &&
     it.priceSeq === priceSeq &&
-    it.qty >= qty;
+    it.quantity >= quantity;
   const found = await findRelated(client, offers, idToText("vers", version), fits);
   return found.toSorted((a, b) => a.record.unitPrice - b.record.unitPrice);
 }

@@ -376,7 +376,7 @@ const SETTLE = "Settle now";
 
 const proposalFields = {
   order: runningOrder,
-  qty: field.integer("New quantity", "The new number of units", 1, ORDER_UNITS_MAX).optional(),
+  quantity: field.integer("New quantity", "The new number of units", 1, ORDER_UNITS_MAX).optional(),
   unitPrice: field
     .money("New price per unit", "The new price per unit", { mayBeZero: true })
     .flag("price")
@@ -409,7 +409,8 @@ type OrderChange = Values<typeof proposalFields>;
 
 function kindOfChange(change: OrderChange): OrderProposal["kind"] {
   const isAmendment =
-    (change.qty ?? change.unitPrice ?? change.dueIn ?? change.lateMax ?? change.inspectionFee) !== undefined;
+    (change.quantity ?? change.unitPrice ?? change.dueIn ?? change.lateMax ?? change.inspectionFee) !==
+    undefined;
   const isChosen = {
     cancel: change.isCancellation,
     settle: change.isSettlement || hasOutcome(change),
@@ -432,7 +433,7 @@ export const proposeOrderChange = task({
   details:
     "It takes effect when the other side approves it. An order can be amended until its units are made, cancelled until it ships, and settled once its units are made.",
   examples: [
-    '"Wheel hub" --qty 5 --due 21d --as cy',
+    '"Wheel hub" --quantity 5 --due 21d --as cy',
     '"Wheel hub" --refund 20% --as mia',
     '"Wheel hub" --cancel --as mia',
   ],
@@ -489,14 +490,17 @@ function proposalOf(client: TaskClient, { terms, ruling }: Order, change: OrderC
   if (kind === "settle")
     return { kind, ruling: rulingOf(change, { feeOnBuyerBps: ruling?.ruling.feeOnBuyerBps ?? BPS / 2 }) };
   const {
-    qty = terms.qty,
+    quantity = terms.quantity,
     unitPrice = terms.unitPrice,
     lateMax = terms.lateMax,
     inspectionFee = terms.inspectionFee,
   } = change;
   const dueAt = change.dueIn === undefined ? terms.dueAt : client.after(change.dueIn);
   const { lines, configDigest } = terms;
-  return { kind: "amend", terms: { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } };
+  return {
+    kind: "amend",
+    terms: { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest },
+  };
 }
 
 async function proposalSummary(client: TaskClient, verb: string, order: Order, proposal: OrderProposal) {
@@ -550,7 +554,7 @@ export async function describeProposal(
       await moneyLine(client, "The buyer's total so far", orderTotal(terms), currency),
       await moneyLine(
         client,
-        `The new total, for ${after.qty} at ${await client.money(after.unitPrice, currency)} each`,
+        `The new total, for ${after.quantity} at ${await client.money(after.unitPrice, currency)} each`,
         orderTotal(after),
         currency,
       ),

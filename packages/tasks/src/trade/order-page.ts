@@ -173,10 +173,10 @@ async function describeOutcome(
   outcome: OrderOutcome,
 ): Promise<readonly string[]> {
   if (outcome.kind === "cancelled") return [CANCELLATION_TEXTS[outcome.reason]];
-  const { qty, currency, paymentTerms } = order.terms;
+  const { quantity, currency, paymentTerms } = order.terms;
   const { units, penalty } = outcome;
   return [
-    units < qty && `The buyer paid for ${units} of ${qty} ${qty === 1 ? "unit" : "units"}.`,
+    units < quantity && `The buyer paid for ${units} of ${quantity} ${quantity === 1 ? "unit" : "units"}.`,
     penalty > 0 &&
       `${paymentTerms ? "The invoice is net of" : "The refund includes"} a late penalty of ${await client.money(penalty, currency)}.`,
     order.ruling !== undefined && (await describeArbiterFee(client, order.terms, outcome.feeOnBuyerBps)),

@@ -110,7 +110,7 @@ const SUB_ORDER_COLUMNS = tableColumns<SubOrderRow>((out) => {
   return {
     id: out.anyReference("Sub-order", idAs(idToText), idAs(shortId)),
     version: out.reference("Version", "vers", (it) => it.version).only("json"),
-    parts: out.text("Parts", ({ details, title }) => (details ? `${details.qty} × ${title}` : title)),
+    parts: out.text("Parts", ({ details, title }) => (details ? `${details.quantity} × ${title}` : title)),
     status: out.text("Status", (it) => it.details?.status ?? "PRIVATE"),
     maker: out.participant("Maker", (it) => it.details?.maker),
     unitPrice: money("Each", (it) => it.details?.unitPrice).note((it) =>
@@ -164,7 +164,7 @@ export const showOrder = read({
       ...out.record(orders, ({ id, order }) => ({ id, record: order })),
       status: out.status(STATUSES, (it) => it.order.status),
       goods: out.text("Goods", (it) => it.title).only(...NOT_WEB),
-      qty: out.integer("Quantity", (it) => it.order.terms.qty).only("web"),
+      quantity: out.integer("Quantity", (it) => it.order.terms.quantity).only("web"),
       unitPrice: money("Price per unit", (it) => it.order.terms.unitPrice),
       total: money("Agreed total", (it) => orderTotal(it.order.terms)).only("web", "json"),
       currency: out.currency((it) => it.order.terms.currency),

@@ -23,8 +23,11 @@ import { formatPercent } from "./order-terms.ts";
 import { type OrderPayout, payoutTotal, plannedPayouts } from "./payouts.ts";
 
 /** For example "3 × Wheel hub". */
-export async function describeGoods(client: TaskClient, { qty, version }: Pick<Terms, "qty" | "version">) {
-  return `${qty} × ${await versionTitle(client, version)}`;
+export async function describeGoods(
+  client: TaskClient,
+  { quantity, version }: Pick<Terms, "quantity" | "version">,
+) {
+  return `${quantity} × ${await versionTitle(client, version)}`;
 }
 
 export function payoutLines(

@@ -66,7 +66,7 @@ export interface Deal {
   readonly version: Id<"vers">;
   readonly currency: string;
   readonly unitPrice: Amount;
-  readonly qty: number;
+  readonly quantity: number;
   /** The buyer and the maker, as far as they are known. */
   readonly buyer?: Id<"acct">;
   readonly maker?: Id<"acct">;
@@ -101,7 +101,7 @@ export async function completeTerms(
   const { version, currency } = deal;
   await checkLimits(client, chosen);
   const terms = await withDefaults(client, chosen, offered);
-  const price = deal.unitPrice * deal.qty;
+  const price = deal.unitPrice * deal.quantity;
   if (!Amount.is(price))
     throw new InputError("the total price is too large", "Lower the price or the quantity.");
   const amountOf = (charge: Charge) => (typeof charge === "number" ? charge : bpsOf(price, charge.bps));

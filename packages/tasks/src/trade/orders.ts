@@ -83,7 +83,7 @@ const READERS = "It is stored encrypted, for the maker and the arbiters";
 const orderFields = {
   version: designField,
   maker: field.participant("Maker", "Who makes the units", "maker"),
-  qty: quantityField.default("1"),
+  quantity: quantityField.default("1"),
   unitPrice: field
     .money("Price per unit", "The price per unit, including royalties. Default: that of the maker's offer", {
       mayBeZero: true,
@@ -120,7 +120,7 @@ export const createOrder = task({
   details:
     "Your payment is held in escrow until you receive the units. Without a price, the price and the terms come from the maker's offer. To compare prices, create a request for quotes.",
   examples: [
-    '"Wheel hub" --maker mia --qty 3 --due 14d --price 12.00 --as cy',
+    '"Wheel hub" --maker mia --quantity 3 --due 14d --price 12.00 --as cy',
     '"Wheel hub" --maker mia --price 12.00 --terms inspected --inspector ivo --as cy',
   ],
   input: orderFields,
@@ -144,20 +144,20 @@ export function documentReaders({ buyer, maker, arbiter, backupArbiter }: Terms)
 }
 
 async function draftOrder(client: TaskClient, input: OrderInput) {
-  const { version, maker, qty, currency, parent } = input;
+  const { version, maker, quantity, currency, parent } = input;
   await checkSubOrder(client, input);
   const { unitPrice, id, offer } = await priceOf(client, input);
   const kit = input.kit ?? offer?.kit;
   const dues = await currentDues(client, { version, currency, kit });
   await checkPrice(client, { ...dues, unitPrice, currency });
-  const deal = { version, currency, unitPrice, qty, buyer: await client.me(), maker };
+  const deal = { version, currency, unitPrice, quantity, buyer: await client.me(), maker };
   const contract = input.contract?.digest;
   const configDigest = input.configuration?.digest;
   const agreed = await completeTerms(client, { ...deal, contract }, chosenTerms(input), offer?.agreement);
-  const agreement = { ...agreed, qty, configDigest };
+  const agreement = { ...agreed, quantity, configDigest };
   const isTaken = offer !== undefined && takesAsOffered(client, input, offer);
-  if (isTaken && qty > offer.qty)
-    throw new InputError("the offer has too few units left", `Order at most ${offer.qty}.`);
+  if (isTaken && quantity > offer.quantity)
+    throw new InputError("the offer has too few units left", `Order at most ${offer.quantity}.`);
   const dueIn = (isTaken ? undefined : input.dueIn) ?? offer?.leadTime ?? Duration.of(DEFAULT_DUE_DAYS * DAY);
   const dueAt = client.after(dueIn);
   const answerBy = client.after(acceptanceDeadline(client, input, client.timeUntil(dueIn)));
@@ -167,7 +167,7 @@ async function draftOrder(client: TaskClient, input: OrderInput) {
   const maxDuesPerUnit = royaltiesAndKitFee(dues);
   const operation =
     isTaken && id !== undefined
-      ? op("offer.take", { offer: id, qty, configDigest, parent })
+      ? op("offer.take", { offer: id, quantity, configDigest, parent })
       : op("order.place", { maker, agreement, kit, unitPrice, acceptBy, dueAt, parent, maxDuesPerUnit });
   return { terms, operation, offer: id, isFirm: isTaken && offer.firm };
 }
@@ -188,12 +188,12 @@ export async function previewOrder(client: TaskClient, entries: Entries): Promis
 /** Whether the maker cannot start until the design's owner grants a licence. Unreadable licences do not count. */
 export async function needsLicenceGrant(
   client: TaskClient,
-  deal: Pick<Terms, "maker" | "version" | "qty">,
+  deal: Pick<Terms, "maker" | "version" | "quantity">,
   order?: Id<"ordr">,
 ): Promise<boolean> {
   const { policy } = await client.require(designVersions, deal.version);
   if (policy !== "private" || (await hasPartConsent(client, deal.version, deal.maker))) return false;
-  return (await usableLicence(client, order, deal, deal.qty)) === undefined;
+  return (await usableLicence(client, order, deal, deal.quantity)) === undefined;
 }
 
 /** Any change makes the order a new request, which the maker may reject even if its offer is firm. */
@@ -242,8 +242,8 @@ async function priceOf(client: TaskClient, input: OrderInput): Promise<Price> {
   return { unitPrice: unitPrice ?? offer.unitPrice, id, offer };
 }
 
-async function onlyOffer(client: TaskClient, { version, maker, qty }: OrderInput): Promise<Id<"offr">> {
-  const all = await findOffers(client, { version, qty });
+async function onlyOffer(client: TaskClient, { version, maker, quantity }: OrderInput): Promise<Id<"offr">> {
+  const all = await findOffers(client, { version, quantity });
   const own = all.filter(({ record }) => equalBytes(record.maker, maker));
   const [only] = own;
   if (only !== undefined && own.length === 1) return only.id;
@@ -256,7 +256,7 @@ async function onlyOffer(client: TaskClient, { version, maker, qty }: OrderInput
     );
   const others = all.length === 0 ? "" : `\nOther makers offer it:\n${await listOffers(client, all)}`;
   throw new InputError(
-    `${name} has no open offer for ${await describeGoods(client, { qty, version })}, so the price is unknown`,
+    `${name} has no open offer for ${await describeGoods(client, { quantity, version })}, so the price is unknown`,
     `Propose a unit price, or ask makers for quotes.${others}`,
     "PRICE_UNKNOWN",
     { fix: suggest("trade.rfq.create", idToText("vers", version)) },
@@ -320,7 +320,7 @@ export const acceptOrder = task({
     if (!(status === "ACCEPTED" || status === "MAKING") || (await run.isSigned("accept")))
       await run.submit("accept", async () => {
         const order = await requireOrderFor(client, id, ORDER_ACTIONS.accept);
-        const licence = input.licence ?? (await usableLicence(client, id, order.terms, order.terms.qty));
+        const licence = input.licence ?? (await usableLicence(client, id, order.terms, order.terms.quantity));
         await confirmAcceptance(client, id, order.terms, licence !== undefined);
         return op("order.accept", { order: id, licence });
       });
@@ -390,10 +390,10 @@ async function usableLicence(
 
 /** How many of an order's units are neither made nor covered by a job. */
 export async function unplannedUnits(client: TaskClient, order: Order): Promise<number> {
-  let missing = order.terms.qty - order.units.length;
+  let missing = order.terms.quantity - order.units.length;
   for (const id of order.jobs) {
-    const { qty, made } = await client.require(jobs, id);
-    missing -= qty - made;
+    const { quantity, made } = await client.require(jobs, id);
+    missing -= quantity - made;
   }
   return missing;
 }

@@ -42,9 +42,11 @@ export interface OrderPayout {
 
 /** The payouts if every unit is delivered on time. They add up to the order's total. */
 export function plannedPayouts(state: StateView, terms: Terms): readonly OrderPayout[] {
-  const division = dividePayment(terms, { units: terms.qty, tenderedAt: terms.dueAt }, PAY_IN_FULL);
+  const division = dividePayment(terms, { units: terms.quantity, tenderedAt: terms.dueAt }, PAY_IN_FULL);
   const thirdParties = [inspectionPayout(terms), ...terms.lines.map(linePayout)];
-  return [...unitPayouts(state, terms, terms.qty, division), ...thirdParties].filter((it) => it.amount > 0);
+  return [...unitPayouts(state, terms, terms.quantity, division), ...thirdParties].filter(
+    (it) => it.amount > 0,
+  );
 }
 
 /**

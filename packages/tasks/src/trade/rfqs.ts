@@ -52,7 +52,7 @@ const READERS = "Anyone can read it, unless you invite makers by name";
 
 const rfqFields = {
   version: designField,
-  qty: quantityField.default("1"),
+  quantity: quantityField.default("1"),
   maxUnitPrice: field
     .money("Highest price per unit", "The most that you pay per unit, including royalties")
     .flag("max-price"),
@@ -150,7 +150,7 @@ export const createRfq = task({
   summary: "Ask makers to bid for an order",
   details:
     "The winning bid becomes an accepted order. Until then, your money for the highest price is held, with a deposit that you lose if you cancel. A percentage in the terms refers to the highest total price.",
-  examples: ['"Wheel hub" --qty 3 --max-price 15.00 --sealed --closes 5m --as cy'],
+  examples: ['"Wheel hub" --quantity 3 --max-price 15.00 --sealed --closes 5m --as cy'],
   inbox: ["order.sourceParts"],
   input: rfqFields,
   async execute(client, input, run) {
@@ -178,7 +178,16 @@ export function suggestShowRfq(id: Id<"rfq">): Suggestion {
 }
 
 async function buildRfq(client: TaskClient, input: RfqInput) {
-  const { version, currency, qty, maxUnitPrice, isSealed, contract, configuration, invited = [] } = input;
+  const {
+    version,
+    currency,
+    quantity,
+    maxUnitPrice,
+    isSealed,
+    contract,
+    configuration,
+    invited = [],
+  } = input;
   if (isSealed && input.tick !== undefined)
     throw new InputError("a sealed bid cannot be lowered", "Leave out the smallest step.");
   if (!isSealed && input.revealWithin !== undefined)
@@ -188,11 +197,11 @@ async function buildRfq(client: TaskClient, input: RfqInput) {
     );
   await checkSubOrder(client, input);
   const buyer = await client.me();
-  const deal = { version, currency, qty, buyer, unitPrice: maxUnitPrice };
+  const deal = { version, currency, quantity, buyer, unitPrice: maxUnitPrice };
   const dues = await currentDues(client, { version, currency, kit: undefined });
   await checkPrice(client, { ...dues, ...deal });
   const agreed = await completeTerms(client, { ...deal, contract: contract?.digest }, chosenTerms(input));
-  const agreement = { ...agreed, qty, configDigest: configuration?.digest };
+  const agreement = { ...agreed, quantity, configDigest: configuration?.digest };
   const { closesIn, revealWithin } = await periodsOf(client, input);
   const dueAt = client.after(input.dueIn);
   const dearest = { ...agreement, ...dues, ...deal, maker: buyer, acceptBy: dueAt, dueAt };

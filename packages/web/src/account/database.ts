@@ -52,7 +52,7 @@ export interface Checkout {
   readonly card: Id<"card">;
   readonly material: string;
   readonly colour: string;
-  readonly qty: number;
+  readonly quantity: number;
   readonly address: Omit<DeliveryAddress, "phone">;
   readonly attempt?: OrderAttempt;
   /** Set while other devices can finish the order. The choices above cannot change meanwhile. */

@@ -23,7 +23,7 @@ import type { DesignView } from "./design-view.ts";
 
 /** The value is undefined for a visitor. A customer's list is empty. */
 export function useOffers({ id, idText }: DesignView) {
-  return useRead((client) => findOffers(client, { version: id, qty: 1 }).catch(ignoreDenial), [idText]);
+  return useRead((client) => findOffers(client, { version: id, quantity: 1 }).catch(ignoreDenial), [idText]);
 }
 
 interface OffersProps extends DesignView {

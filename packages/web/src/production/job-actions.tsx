@@ -66,12 +66,12 @@ export function JobActions({ job, small = false }: JobProps) {
 }
 
 function NextJobAction({ job, small, machine, version }: JobProps & JobContext) {
-  const { status, stepsDone, made, qty } = job.record;
+  const { status, stepsDone, made, quantity } = job.record;
   const style = { small, variant: small ? undefined : "primary" } as const;
   const hasKey = useLoad(() => hasMachineKey(machine), [machine], { live: true });
   const start = useStartTask();
   const needsKey = status === "OPEN" || version.requiredSteps.some((it) => !stepsDone.includes(it));
-  if (made === qty) return null;
+  if (made === quantity) return null;
   return (
     <Loaded load={hasKey} inline>
       {(isHeld) => {
@@ -121,6 +121,6 @@ async function usedFieldsOf(client: TaskClient, job: Job): Promise<readonly Quan
 function FinishJob({ job, fields, style }: FinishJobProps) {
   const { entries: used, controls } = useQuantities(fields);
   const fixed = { job: idToText("job", job.id), used };
-  const initial = { qty: `${job.record.qty - job.record.made}` };
+  const initial = { quantity: `${job.record.quantity - job.record.made}` };
   return <TaskButton {...style} task={finishJob} fixed={fixed} initial={initial} note={controls} />;
 }

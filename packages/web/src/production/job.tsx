@@ -19,7 +19,7 @@ export const describe: Describe<"job"> = async (client, id) => {
       ["Maker", <ParticipantLink id={job.maker} />],
       ["Order", job.order && <NamedLink id={idToText("ordr", job.order)} />],
       ["Machine", <JobMachine job={job} />],
-      ["Made", `${formatCount(job.made)} of ${formatCount(job.qty)}`],
+      ["Made", `${formatCount(job.made)} of ${formatCount(job.quantity)}`],
       ["Scrapped", job.scrapped > 0 && formatCount(job.scrapped)],
       ["Inspections", `${job.passed} passed, ${job.failed} failed`],
       ["Due", <Time value={job.dueBy} />],

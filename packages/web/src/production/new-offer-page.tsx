@@ -21,7 +21,7 @@ import { Page } from "../ui/page.tsx";
 import { machineOption } from "../units/labels.tsx";
 
 const OFFERS_PATH = "/workshop/offers";
-const DEAL = ["unitPrice", "qty", "leadTime", "expiresIn"];
+const DEAL = ["unitPrice", "quantity", "leadTime", "expiresIn"];
 
 export function NewOfferPage() {
   const { design } = useLocation().query;

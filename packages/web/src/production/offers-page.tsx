@@ -61,7 +61,7 @@ export const OffersPage = listPage({
 
 function UnitsLeft({ id, record }: Found<"offr", Offer>) {
   const sold = useLiveRead((client) => client.get(offerSales, id), [idToText("offr", id)]);
-  return <>{sold.status === "done" && record.qty - (sold.value ?? 0)}</>;
+  return <>{sold.status === "done" && record.quantity - (sold.value ?? 0)}</>;
 }
 
 /** an offer stays OPEN after the design's royalty changes, but nobody can take it. */

@@ -71,7 +71,7 @@ const JOB_COLUMNS: readonly Column<Found<"job", Job>>[] = [
   { header: "Job on machine", cell: ({ record }) => <JobMachine job={record} /> },
   { header: "Status", cell: ({ record }) => <JobBadge status={record.status} /> },
   { header: "Failed pieces", number: true, wideOnly: true, cell: ({ record }) => record.scrapped },
-  { header: "Made", number: true, cell: ({ record }) => `${record.made} of ${record.qty}` },
+  { header: "Made", number: true, cell: ({ record }) => `${record.made} of ${record.quantity}` },
 ];
 
 function Production({ order, production }: PanelProps) {
@@ -94,7 +94,7 @@ function Production({ order, production }: PanelProps) {
   return (
     <Card
       title="Production and delivery"
-      description={`${units.length} of ${terms.qty} made`}
+      description={`${units.length} of ${terms.quantity} made`}
       actions={downloads}
     >
       {steps.length > 0 && (

@@ -26,7 +26,7 @@ interface StartJobProps {
   readonly order: Id<"ordr">;
   readonly production: OrderProduction;
   /** How many units the order still needs. */
-  readonly qty: number;
+  readonly quantity: number;
 }
 
 async function readResources(client: TaskClient, { order }: OrderProduction) {
@@ -138,7 +138,7 @@ function StartJobForm(props: StartJobProps & Resources & { readonly first: Resou
       variant="primary"
       task={machine.hasKey ? startJob : createJob}
       fixed={fixed}
-      initial={{ qty: `${props.qty}` }}
+      initial={{ quantity: `${props.quantity}` }}
       note={controls}
       provide={provide}
     >

@@ -25,7 +25,7 @@ export function StepActions({ order, production, step }: OrderProps & { readonly
   const variant = step.isOptional ? undefined : "primary";
   switch (step.kind) {
     case "openJob":
-      return <StartJob key={step.qty} order={order} production={production} qty={step.qty} />;
+      return <StartJob key={step.quantity} order={order} production={production} quantity={step.quantity} />;
     case "startJob":
     case "finishJob":
       return <JobActions job={step.job} />;

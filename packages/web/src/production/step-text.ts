@@ -23,7 +23,7 @@ export function stepText(step: ProductionStep, production: OrderProduction): Ste
   switch (step.kind) {
     case "openJob":
       return {
-        task: `make ${countOf(step.qty, "unit")}`,
+        task: `make ${countOf(step.quantity, "unit")}`,
         help: "Choose the machine, and a lot for each material that the design lists. They appear in each unit's passport.",
       };
     case "startJob":

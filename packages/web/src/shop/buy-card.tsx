@@ -17,7 +17,7 @@ import "./shop.css";
 
 export interface BuyProps {
   readonly prices: Prices;
-  readonly onBuy: (quote: MakerQuote, qty: number) => unknown;
+  readonly onBuy: (quote: MakerQuote, quantity: number) => unknown;
 }
 
 const LOADING = (
@@ -67,7 +67,7 @@ function NoPrice({ prices }: Pick<BuyProps, "prices">) {
 
 /** The lowest delivered price, the choices that it depends on, and the button that buys at that price. */
 export function BuyCard({ prices, onBuy }: BuyProps) {
-  const { materials, options, setOptions, qty, quotes } = prices;
+  const { materials, options, setOptions, quantity, quotes } = prices;
   const cheapest = valueOfLoad(quotes)?.[0];
   const colours = materials.find((it) => it.name === options.material)?.colours ?? [];
   return (
@@ -93,9 +93,9 @@ export function BuyCard({ prices, onBuy }: BuyProps) {
             <TextField
               label="Quantity"
               inputMode="numeric"
-              value={options.qty}
-              onChange={(text) => setOptions({ qty: text })}
-              error={qty === undefined ? `Enter a number from 1 to ${ORDER_UNITS_MAX}.` : undefined}
+              value={options.quantity}
+              onChange={(text) => setOptions({ quantity: text })}
+              error={quantity === undefined ? `Enter a number from 1 to ${ORDER_UNITS_MAX}.` : undefined}
             />
           </>
         )}
@@ -106,8 +106,8 @@ export function BuyCard({ prices, onBuy }: BuyProps) {
           <Button
             variant="primary"
             icon={ShoppingCart}
-            disabled={cheapest === undefined || qty === undefined}
-            onClick={() => cheapest && qty && onBuy(cheapest, qty)}
+            disabled={cheapest === undefined || quantity === undefined}
+            onClick={() => cheapest && quantity && onBuy(cheapest, quantity)}
           >
             Buy now
           </Button>

@@ -137,12 +137,12 @@ function FinishOrder({ checkout, finish }: CheckoutProps & { readonly finish: ()
 
 /** The chosen maker's price as it is now, from proven records. */
 async function currentPrice(client: TaskClient, checkout: Checkout): Promise<MakerQuote> {
-  const { goods, card, material, colour, qty, address } = checkout;
+  const { goods, card, material, colour, quantity, address } = checkout;
   const [market, { part }] = await Promise.all([
     Market.ofCard(client, card),
     goods.kind === "design" ? designGoods(client, goods.version) : { part: { size: goods.size } },
   ]);
-  const choice = { material, colour, qty, country: address.country };
+  const choice = { material, colour, quantity, country: address.country };
   const [price] = await market.quotes(part, choice);
   if (price === undefined) throw noQuoteError(market.obstacle(part, choice), choice, "this maker");
   return price;

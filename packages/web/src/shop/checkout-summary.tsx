@@ -14,7 +14,7 @@ import { DeliveryDate } from "./delivery-date.tsx";
 import "./shop.css";
 
 export function CheckoutGoods({ checkout }: { readonly checkout: Checkout }) {
-  const { goods, qty, material, colour } = checkout;
+  const { goods, quantity, material, colour } = checkout;
   return (
     <>
       <div class="with-picture">
@@ -29,7 +29,7 @@ export function CheckoutGoods({ checkout }: { readonly checkout: Checkout }) {
         )}
         <div>
           <strong>
-            {qty} × <bdi>{goods.title}</bdi>
+            {quantity} × <bdi>{goods.title}</bdi>
           </strong>
           <p class="muted small">
             <bdi>{capitalize(colour)}</bdi> <bdi>{material}</bdi>

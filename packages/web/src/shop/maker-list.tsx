@@ -88,7 +88,7 @@ function MakerRow({
 }
 
 /** Every maker's price for the buyer's choices. `BuyCard` explains why there is none. */
-export function MakerList({ prices: { quotes, qty, materials }, onBuy }: BuyProps) {
+export function MakerList({ prices: { quotes, quantity, materials }, onBuy }: BuyProps) {
   const [sort, setSort] = useState<Sort>("total");
   // The towns load after the prices, which must not wait for them.
   const origin = useOrigin();
@@ -115,7 +115,7 @@ export function MakerList({ prices: { quotes, qty, materials }, onBuy }: BuyProp
             <MakerRow
               key={idToText("card", it.cardId)}
               price={it}
-              onChoose={qty === undefined ? undefined : () => onBuy(it, qty)}
+              onChoose={quantity === undefined ? undefined : () => onBuy(it, quantity)}
             />
           ))}
         </ul>

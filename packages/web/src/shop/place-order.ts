@@ -56,7 +56,7 @@ export async function unfinishedAttempt(
 /** Returns the function that goes to the checkout with a maker's price. */
 export function useStartCheckout(goods: Checkout["goods"], file?: File) {
   const [client, act, { route }] = [useClient(), useAction(), useLocation()];
-  const start = async ({ cardId: card, material, colour }: MakerQuote, qty: number): Promise<void> => {
+  const start = async ({ cardId: card, material, colour }: MakerQuote, quantity: number): Promise<void> => {
     const earlier = await readCheckout();
     if (earlier !== undefined && (await unfinishedAttempt(client, earlier)) !== undefined) {
       showToast("Finish your previous order first.", "warning");
@@ -72,11 +72,11 @@ export function useStartCheckout(goods: Checkout["goods"], file?: File) {
         ? earlier.address
         : { name: "", street: "", postcode: "", town: "", country };
     const id = newCheckoutId();
-    await saveCheckout({ id, startedAt: Date.now(), goods, card, material, colour, qty, address }, file);
+    await saveCheckout({ id, startedAt: Date.now(), goods, card, material, colour, quantity, address }, file);
     route("/checkout");
   };
-  return (price: MakerQuote, qty: number) =>
-    start(price, qty).catch(() =>
+  return (price: MakerQuote, quantity: number) =>
+    start(price, quantity).catch(() =>
       showToast("This browser could not save your checkout. Free some disk space, and try again.", "danger"),
     );
 }
@@ -124,7 +124,7 @@ export async function placeOrder(
   const checkout = await requireCurrent(shown);
   const attempt = (await unfinishedAttempt(client, checkout)) ?? agreed;
   await updateCheckout(checkout, { attempt });
-  const { goods, card, material, colour, qty, ticket } = checkout;
+  const { goods, card, material, colour, quantity, ticket } = checkout;
   const { address, ...price } = attempt;
   const file = await readCheckoutFile();
   const source =
@@ -137,7 +137,7 @@ export async function placeOrder(
     card,
     material,
     colour,
-    qty,
+    quantity,
     ...address,
     ...price,
     ticket,

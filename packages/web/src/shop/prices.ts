@@ -19,7 +19,7 @@ export function useMarket(): Load<Market> {
 interface Options {
   readonly material: string;
   readonly colour: string;
-  readonly qty: string;
+  readonly quantity: string;
 }
 
 export interface Prices {
@@ -27,7 +27,7 @@ export interface Prices {
   readonly options: Options;
   readonly setOptions: (changes: Partial<Options>) => void;
   /** Undefined while the field does not hold a valid quantity. */
-  readonly qty: number | undefined;
+  readonly quantity: number | undefined;
   /** Cheapest first. */
   readonly quotes: Load<readonly MakerQuote[]>;
   /** The explanation for an empty `quotes`. */
@@ -44,8 +44,9 @@ function isSameGoods(a: Goods, b: Goods): boolean {
 /** A buyer who comes back from the checkout keeps the earlier choices. */
 function initialOptions(goods: Goods): Options {
   const saved = savedCheckout.peek();
-  if (saved === undefined || !isSameGoods(saved.goods, goods)) return { material: "", colour: "", qty: "1" };
-  return { material: saved.material, colour: saved.colour, qty: `${saved.qty}` };
+  if (saved === undefined || !isSameGoods(saved.goods, goods))
+    return { material: "", colour: "", quantity: "1" };
+  return { material: saved.material, colour: saved.colour, quantity: `${saved.quantity}` };
 }
 
 /** `part` must keep its identity between renders. */
@@ -55,14 +56,14 @@ export function usePrices(market: Market, part: MarketPart, goods: Goods): Price
   const materials = market.materials(part, country);
   const material = materials.find((it) => it.name === entered.material) ?? materials[0];
   const colour = material?.colours.find((it) => it === entered.colour) ?? material?.colours[0];
-  const number = /^\d+$/.test(entered.qty.trim()) ? Number(entered.qty) : 0;
-  const qty = number >= 1 && number <= ORDER_UNITS_MAX ? number : undefined;
-  const choice = { qty: qty ?? 1, country, material: material?.name, colour };
+  const number = /^\d+$/.test(entered.quantity.trim()) ? Number(entered.quantity) : 0;
+  const quantity = number >= 1 && number <= ORDER_UNITS_MAX ? number : undefined;
+  const choice = { quantity: quantity ?? 1, country, material: material?.name, colour };
   return {
     materials,
-    options: { material: material?.name ?? "", colour: colour ?? "", qty: entered.qty },
+    options: { material: material?.name ?? "", colour: colour ?? "", quantity: entered.quantity },
     setOptions: (changes) => setEntered({ ...entered, ...changes }),
-    qty,
+    quantity,
     quotes: useLoad(() => market.quotes(part, choice), [market, part, ...Object.values(choice)]),
     whyNone: () => noQuoteError(market.obstacle(part, choice), choice),
   };

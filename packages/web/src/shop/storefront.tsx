@@ -25,7 +25,9 @@ function FromPrice({ version, market }: { readonly version: Id<"vers">; readonly
         catalogueEntry(client, version),
       ]);
       const part = designPart(record, metadata);
-      return typeof part === "string" ? undefined : (await cards.quotes(part, { qty: 1, country }, 1))[0];
+      return typeof part === "string"
+        ? undefined
+        : (await cards.quotes(part, { quantity: 1, country }, 1))[0];
     },
     [cards, country],
   );

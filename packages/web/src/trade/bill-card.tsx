@@ -18,13 +18,13 @@ interface Line {
   readonly key: string;
   readonly part: ComponentChildren;
   readonly source: string;
-  readonly qty: string;
+  readonly quantity: string;
 }
 
 const COLUMNS: readonly Column<Line>[] = [
   { header: "Part", cell: (it) => it.part },
   { header: "Source", cell: (it) => it.source },
-  { header: "Per unit", number: true, cell: (it) => it.qty },
+  { header: "Per unit", number: true, cell: (it) => it.quantity },
 ];
 
 function linesOf({ parts, materials }: BillOfMaterials): readonly Line[] {
@@ -32,13 +32,13 @@ function linesOf({ parts, materials }: BillOfMaterials): readonly Line[] {
   return [
     ...parts.map((line, number) => ({
       key: `line ${number}`,
-      qty: lineQuantityText(line),
+      quantity: lineQuantityText(line),
       source: line.isInstalled ? "Made and installed" : "From stock",
       part: versionsOfLine(line).map((it, at) => [at > 0 && " or ", <DesignLink version={it} />]),
     })),
     ...boughtIn.map(({ class: name, max }) => ({
       key: `class ${name}`,
-      qty: `${max}`,
+      quantity: `${max}`,
       source: "Bought in",
       part: <bdi>{name}</bdi>,
     })),

@@ -6,7 +6,7 @@ import "../records/trade.css";
 
 interface GoodsLinkProps {
   readonly href: string;
-  readonly goods: { readonly qty: number; readonly version: Id<"vers"> };
+  readonly goods: { readonly quantity: number; readonly version: Id<"vers"> };
 }
 
 export function GoodsLink({ href, goods }: GoodsLinkProps) {
@@ -14,7 +14,7 @@ export function GoodsLink({ href, goods }: GoodsLinkProps) {
     <a class="goods" href={href}>
       <DesignImage version={goods.version} />
       <span>
-        {goods.qty} × <DesignTitle version={goods.version} />
+        {goods.quantity} × <DesignTitle version={goods.version} />
         <WarningBadges of={idToText("vers", goods.version)} />
       </span>
     </a>

@@ -16,7 +16,7 @@ import { Form } from "../ui/forms/form.tsx";
 import { Page } from "../ui/page.tsx";
 import { OrderTermsFields } from "./terms-fields.tsx";
 
-const NEEDS = ["qty", "maxUnitPrice", "dueIn", "configuration"];
+const NEEDS = ["quantity", "maxUnitPrice", "dueIn", "configuration"];
 const BIDDING = ["closesIn", "chooseWithin", "isSealed"];
 
 interface RequestedDesign {
@@ -27,10 +27,10 @@ interface RequestedDesign {
 
 function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
   const [{ route, query }, start] = [useLocation(), useStartTask()];
-  const { parent, qty = "1" } = query;
+  const { parent, quantity = "1" } = query;
   const fields = useTaskFields(createRfq, {
     fixed: { version: idToText("vers", version), currency: currency.code, parent },
-    initial: { qty },
+    initial: { quantity },
   });
   const onDone = (report: TaskReport) => route(`/rfqs/${report.fields?.["rfq"]}`);
   return (

@@ -25,7 +25,7 @@ export async function readOrderChoices(client: TaskClient, id: Id<"vers">): Prom
     versionTitle(client, id),
     client.require(designs, version.design),
     client.currency(version.currency),
-    findOffers(client, { version: id, qty: 1 }),
+    findOffers(client, { version: id, quantity: 1 }),
     listMakers(client, me),
   ]);
   const named = offers

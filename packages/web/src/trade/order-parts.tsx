@@ -27,7 +27,7 @@ function SubOrderStatus({ details }: Pick<SubOrderRow, "details">) {
 const SUB_ORDER_COLUMNS: readonly Column<SubOrderRow>[] = [
   {
     header: "Sub-order",
-    cell: (it) => (it.details ? <a href={pathOf(it)}>{`${it.details.qty} × ${it.title}`}</a> : it.title),
+    cell: (it) => (it.details ? <a href={pathOf(it)}>{`${it.details.quantity} × ${it.title}`}</a> : it.title),
   },
   { header: "Status", cell: ({ details }) => <SubOrderStatus details={details} /> },
   {
@@ -53,16 +53,16 @@ export function OrderParts({ order, parts, canSource }: OrderPartsProps) {
   const sourcing: Column<OrderPart> = {
     header: "Sourcing",
     cell(part) {
-      const qty = unorderedParts(part);
-      if (qty === 0) return <span class="muted">Covered</span>;
+      const quantity = unorderedParts(part);
+      if (quantity === 0) return <span class="muted">Covered</span>;
       const query = {
         design: idToText("vers", part.version),
-        qty: `${qty}`,
+        quantity: `${quantity}`,
         parent: idToText("ordr", order),
       };
       return (
         <ButtonLink small href={`/rfqs/new?${new URLSearchParams(query)}`}>
-          Request quotes for {qty}
+          Request quotes for {quantity}
         </ButtonLink>
       );
     },

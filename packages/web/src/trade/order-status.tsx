@@ -9,7 +9,7 @@ function stepsOf(order: Order): readonly Step[] {
   const usual = [
     step("Placed", true),
     step("Accepted", committedAt !== undefined),
-    step("Made", units.length === terms.qty),
+    step("Made", units.length === terms.quantity),
     step("Shipped", shippedAt !== undefined),
     step("Delivered", deliveredAt !== undefined),
   ];

@@ -25,17 +25,17 @@ const OWN_PRICE = {
   hint: "Choose any maker. The maker can accept or reject.",
 };
 const DEAL = ["maker", "unitPrice", "dueIn"];
-const NEEDS = ["qty", "configuration"];
+const NEEDS = ["quantity", "configuration"];
 
 function offerOption({ id, makerName, record }: OrderChoices["offers"][number]) {
-  const { unitPrice, agreement, leadTime, firm, qty } = record;
+  const { unitPrice, agreement, leadTime, firm, quantity } = record;
   return {
     value: idToText("offr", id),
     label: makerName,
     hint: (
       <>
         <Money amount={unitPrice} currency={agreement.currency} /> each, within {durationInWords(leadTime)}.{" "}
-        Up to {qty} available.{agreement.releaseSeal && " Sealed."}
+        Up to {quantity} available.{agreement.releaseSeal && " Sealed."}
         {agreement.releaseInspection && " Inspected."}
         {firm && " Accepted at once."}
       </>
@@ -68,7 +68,7 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
       offer: "",
       ...offered,
     },
-    initial: { maker, qty: "1", dueIn: "14d" },
+    initial: { maker, quantity: "1", dueIn: "14d" },
     choices: makers.length === 0 ? {} : { maker: makers },
   });
   const isGone = (text = OWN_PRICE.value) => text !== OWN_PRICE.value && offerWith(text) === undefined;

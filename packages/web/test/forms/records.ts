@@ -44,17 +44,17 @@ export async function prepareRecords(devnet: TestDevnet) {
   );
   const ordr = await create(
     "order",
-    "order create Gear --maker mia --qty 4 --price 5 --terms inspected --inspector ivo --as cy",
+    "order create Gear --maker mia --quantity 4 --price 5 --terms inspected --inspector ivo --as cy",
   );
   await devnet.run("service plan Gear --max-rate hours=1/1h --as ada");
   await devnet.run(`order accept ${ordr} --as mia`);
-  await devnet.run("production job start Gear --stock --qty 2 --machine mia-printer --as mia");
+  await devnet.run("production job start Gear --stock --quantity 2 --machine mia-printer --as mia");
   await devnet.run("production job finish Gear --prefix STOCK --as mia");
   await devnet.run("unit transfer STOCK-2 --to sue --as mia");
   await devnet.run("unit accept STOCK-2 --as sue");
   // The order has units to inspect, a running job, and a unit that needs another job.
-  const job = await create("job", `production job start ${ordr} --qty 3 --machine mia-printer --as mia`);
-  await devnet.run(`production job finish ${job} --qty 2 --as mia`);
+  const job = await create("job", `production job start ${ordr} --quantity 3 --machine mia-printer --as mia`);
+  await devnet.run(`production job finish ${job} --quantity 2 --as mia`);
   await devnet.run("trade offer create Gear --price 5 --lead-time 7d --machine mia-printer --as mia");
   const purchase = async (last: string) => {
     const order = await create("order", `shop buy ${PURCHASE} --as cy`);

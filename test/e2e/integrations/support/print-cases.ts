@@ -173,7 +173,7 @@ export const crashOctoPrint: Failure = {
 
 export async function printFailures(failures: readonly Failure[]): Promise<void> {
   await publish("Tower", LONG_PRINT);
-  const job = await factory.openJob("Tower", `--qty ${failures.length} --as mia`);
+  const job = await factory.openJob("Tower", `--quantity ${failures.length} --as mia`);
   const before = octoPrint.prints();
   const running = await restartGateway();
   for (const [at, failure] of failures.entries()) {

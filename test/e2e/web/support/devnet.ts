@@ -53,19 +53,19 @@ export async function newDesign(options: Partial<DesignOptions> = {}) {
 
 interface OrderOptions {
   readonly maker?: string;
-  readonly qty?: number;
+  readonly quantity?: number;
   readonly terms?: OrderTerms;
 }
 
 /** An order by cy at 20.00 EUR per unit, which the maker has accepted. */
 export async function acceptedOrder(
   { version }: { readonly version: Id<"vers"> },
-  { maker = "max", qty = 1, terms = {} }: OrderOptions = {},
+  { maker = "max", quantity = 1, terms = {} }: OrderOptions = {},
 ) {
   const client = await clientOf(maker);
   const deal = {
     version,
-    qty,
+    quantity,
     terms,
     maker: await client.me(),
     currency: "EUR",

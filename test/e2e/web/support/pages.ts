@@ -138,7 +138,7 @@ export const CHANNEL_PAGES: readonly string[] = ["/channels/:channel"];
 /** Max borrows against an order that is then cancelled, which is the quickest way to an invoice. */
 async function financedOrder(version: Id<"vers">, actors: Actors) {
   const [cy, max, financier] = await Promise.all([actors.as("cy"), actors.as("max"), actors.as("financier")]);
-  const deal = { version, qty: 1, currency: "EUR", unitPrice: Amount.of(2_000), maker: await max.me() };
+  const deal = { version, quantity: 1, currency: "EUR", unitPrice: Amount.of(2_000), maker: await max.me() };
   const { order } = await createOrder(cy, deal);
   await acceptOrder(max, { order });
   const loan = { financier: await financier.me(), amount: Amount.of(1_000), repayment: Amount.of(1_020) };

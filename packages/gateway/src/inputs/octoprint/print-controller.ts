@@ -114,7 +114,7 @@ export class PrintController {
     if (current !== undefined) {
       const { prints, failures } = this.assignmentOf(current.id);
       const counted = Math.max(prints - Math.min(failures, this.options.reprintsMax), current.made);
-      if (counted < current.qty) return isDue(current) ? current : undefined;
+      if (counted < current.quantity) return isDue(current) ? current : undefined;
     }
     return jobs.find((it) => it.status === "OPEN" && isDue(it));
   }

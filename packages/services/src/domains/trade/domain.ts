@@ -10,7 +10,7 @@ export const tradeDomain: Domain = {
     {
       name: "orders",
       columns: `id TEXT PRIMARY KEY, buyer TEXT NOT NULL, maker TEXT NOT NULL, version TEXT NOT NULL,
-      qty INTEGER NOT NULL, currency TEXT NOT NULL, unit_price INTEGER NOT NULL, placed_at INTEGER NOT NULL,
+      quantity INTEGER NOT NULL, currency TEXT NOT NULL, unit_price INTEGER NOT NULL, placed_at INTEGER NOT NULL,
       due_at INTEGER NOT NULL, status TEXT NOT NULL, parent TEXT, rate_card TEXT, shipping INTEGER NOT NULL,
       tax INTEGER NOT NULL`,
       recordColumn: "id",

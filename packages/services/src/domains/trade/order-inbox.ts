@@ -78,8 +78,8 @@ function* productionEntries(ctx: InboxContext, order: Order): Iterable<InboxEntr
   const isMaker = isMe(ctx, terms.maker);
   const planned = order.jobs
     .map((id) => ctx.require(jobs, id))
-    .reduce((sum, it) => sum + it.qty - it.made, 0);
-  if (isMaker && order.units.length + planned < terms.qty) yield due(makingAction(ctx, order));
+    .reduce((sum, it) => sum + it.quantity - it.made, 0);
+  if (isMaker && order.units.length + planned < terms.quantity) yield due(makingAction(ctx, order));
   const made = order.units.map((id) => ({ id, ...ctx.require(units, id), seals: sealsOf(ctx, id) }));
   // BM-2: installing a part resets an inspection, so the inspector waits for the parts.
   const complete = order.hasBill ? made.filter((it) => isComplete(ctx, it.id)) : made;

@@ -26,10 +26,10 @@ export const TRADE_ROWS: readonly RowRule[] = [
   })),
   rowRule("ordr", orders, (order, { state, id, text }) => {
     const { terms, placedAt, status, escrow, reserve, bond, parent, purchase } = order;
-    const { version, qty, currency, unitPrice } = terms;
+    const { version, quantity, currency, unitPrice } = terms;
     const parties = { buyer: accountText(terms.buyer), maker: accountText(terms.maker) };
     const times = { placed_at: toMilliseconds(placedAt), due_at: toMilliseconds(terms.dueAt) };
-    const goods = { version: idToText("vers", version), qty, currency, unit_price: unitPrice };
+    const goods = { version: idToText("vers", version), quantity, currency, unit_price: unitPrice };
     const held = {
       escrow,
       arbiterReserve: reserve,

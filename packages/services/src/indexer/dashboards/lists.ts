@@ -160,10 +160,10 @@ const LISTS: Readonly<Record<DashboardListName, (list: ListReader) => Promise<re
     const accepted = await list.own("ordr", orders, "maker", ["ACCEPTED", "MAKING", "READY"]);
     const confirmed = await list.own("pord", purchaseOrders, "supplier", ["CONFIRMED"]);
     return [
-      ...accepted.map(({ record, terms: { buyer, qty, dueAt } }) => ({
+      ...accepted.map(({ record, terms: { buyer, quantity, dueAt } }) => ({
         record,
         party: buyer,
-        quantity: { value: qty, unit: "pcs" },
+        quantity: { value: quantity, unit: "pcs" },
         time: dueAt,
         isUrgent: dueAt < list.source.now,
       })),

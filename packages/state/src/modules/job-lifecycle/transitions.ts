@@ -43,7 +43,7 @@ export const opened = event(
     version: versionId,
     kit: optional(idSchema("kit")),
     machine: idSchema("mach"),
-    qty: countSchema,
+    quantity: countSchema,
     settingsDigest: digestSchema,
     dueBy: Nanos.schema,
   },
@@ -115,7 +115,7 @@ export function endJob(
   const job = ctx.require(jobs, id);
   const { licence, royaltyHold, made, scrapped } = job;
   for (const { lot, reserved } of job.lots) releaseLot(ctx, { lot, quantity: reserved });
-  const unused = job.qty - made - orderQuota;
+  const unused = job.quantity - made - orderQuota;
   if (licence !== undefined && unused > 0)
     releaseQuota(ctx, licence, { units: unused, test: job.type === "test" });
   // An emptied hold has already been deleted.

@@ -43,7 +43,7 @@ export function reputationOf(state: StateView, who: Id<"acct">, side: Side): Rep
 export interface EndedOrder {
   readonly maker: Id<"acct">;
   readonly buyer: Id<"acct">;
-  /** qty × unitPrice, in minor units. */
+  /** quantity × unitPrice, in minor units. */
   readonly value: number;
   /** Whether any unit was paid for. */
   readonly isSettled: boolean;

@@ -41,8 +41,8 @@ function requireOrderable(ctx: Context, id: Id<"vers">, maker: Id<"acct">): Vers
 }
 
 function checkPrices(card: RateCard, terms: Terms, stated: { shipping: Amount; tax: Amount }): void {
-  const { currency, qty } = terms;
-  const min = royaltiesAndKitFee(terms) + Math.ceil(minMakingPrice(card) / qty);
+  const { currency, quantity } = terms;
+  const min = royaltiesAndKitFee(terms) + Math.ceil(minMakingPrice(card) / quantity);
   check(terms.unitPrice >= min, "PRICE_NOT_AS_CARD", { field: "unitPrice", expected: min, currency });
   const charges = chargesOf(terms);
   for (const field of ["shipping", "tax"] as const)
@@ -60,7 +60,7 @@ export const buy = operation({
     card: rateCardId,
     revision: countSchema,
     version: versionId,
-    qty: integer(1, ORDER_UNITS_MAX),
+    quantity: integer(1, ORDER_UNITS_MAX),
     material: materialName,
     colour: colourName,
     country: countryCode,
@@ -86,7 +86,17 @@ export const buy = operation({
   events: [placed],
   objects: (fields) => [fields.card],
   run(ctx, fields) {
-    const { card: id, revision, version, qty, material, colour, country, unitPrice, addressDigest } = fields;
+    const {
+      card: id,
+      revision,
+      version,
+      quantity,
+      material,
+      colour,
+      country,
+      unitPrice,
+      addressDigest,
+    } = fields;
     const card = ctx.require(rateCards, id);
     check(card.status === "ACTIVE", "WRONG_STATUS", { reason: "the rate card is withdrawn" });
     check(card.revision === revision, "TERMS_CHANGED", { revision: card.revision });
@@ -103,7 +113,7 @@ export const buy = operation({
         kit: undefined,
         currency: card.currency,
       }),
-      ...{ buyer: ctx.acting, version, qty, unitPrice },
+      ...{ buyer: ctx.acting, version, quantity, unitPrice },
       charges: { shipping: zone.price, taxBps: card.taxBps },
     };
     checkDues(terms, fields.maxDuesPerUnit);

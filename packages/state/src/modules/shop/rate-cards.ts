@@ -66,7 +66,9 @@ function checkCard(ctx: Context, card: RateCard): void {
   requireDistinct(materials.map((it) => it.name));
   for (const { colours } of materials) requireDistinct(colours);
   requireDistinct(zones.flatMap((it) => (it.countries.length === 0 ? ["other"] : it.countries)));
-  const isAscending = discounts.every((it, i) => it.minQty > (discounts[i - 1]?.minQty ?? 1) && it.bps < BPS);
+  const isAscending = discounts.every(
+    (it, i) => it.minQuantity > (discounts[i - 1]?.minQuantity ?? 1) && it.bps < BPS,
+  );
   check(isAscending, "INVALID_BOUNDS", {
     reason: "discounts must be below 100% and in ascending order of quantity, from 2 units",
   });

@@ -41,8 +41,8 @@ export class BillFixture extends DesignFixture {
   constructor(options: LedgerOptions = {}) {
     super(options);
     this.wheel = this.assembly([
-      { version: this.hub, qty: 1 },
-      { version: this.clip, qty: 2 },
+      { version: this.hub, quantity: 1 },
+      { version: this.clip, quantity: 2 },
     ]);
     const registration = {
       ...machineRegistration(this.ledger, "Mia", "printer"),
@@ -86,11 +86,11 @@ export class BillFixture extends DesignFixture {
     return this.register("Ada", { policy: "open", bill: parts.map(installedLine) });
   }
 
-  agreement(version: Id<"vers">, qty: number, changes: Partial<Agreement> = {}): Agreement {
+  agreement(version: Id<"vers">, quantity: number, changes: Partial<Agreement> = {}): Agreement {
     return {
       ...{
         version,
-        qty,
+        quantity,
         currency: "EUR",
         inspectionFee: amount(0),
         inspector: undefined,
@@ -118,18 +118,18 @@ export class BillFixture extends DesignFixture {
   }
 
   /** Cy's order with Mia, which she has accepted. */
-  accepted(version = this.wheel, qty = 1, changes: Partial<Agreement> = {}): Id<"ordr"> {
-    const placed = this.send("Cy", this.placeOp("Mia", this.agreement(version, qty, changes)));
+  accepted(version = this.wheel, quantity = 1, changes: Partial<Agreement> = {}): Id<"ordr"> {
+    const placed = this.send("Cy", this.placeOp("Mia", this.agreement(version, quantity, changes)));
     const order = idIn(placed, "order.placed", "ordr", "order");
     this.send("Mia", { kind: "order.accept", order, licence: undefined });
     return order;
   }
 
-  subOrderOp(kind: SubOrderKind, parent: Id<"ordr">, version: Id<"vers">, qty: number): Op {
-    const agreement = this.agreement(version, qty);
+  subOrderOp(kind: SubOrderKind, parent: Id<"ordr">, version: Id<"vers">, quantity: number): Op {
+    const agreement = this.agreement(version, quantity);
     if (kind === "order.place") return { ...this.placeOp("Max", agreement), parent };
     if (kind === "offer.take")
-      return { kind, offer: this.offer(agreement), qty, configDigest: undefined, parent };
+      return { kind, offer: this.offer(agreement), quantity, configDigest: undefined, parent };
     const anyMaker = { role: undefined, model: undefined, minCompleted: 0, maxDisputedBps: 10_000 };
     return {
       ...{ kind, agreement, parent, maxUnitPrice: amount(500), chooseBy: undefined },
@@ -152,7 +152,7 @@ export class BillFixture extends DesignFixture {
       ...{
         unitPrice: amount(500),
         leadTime: Duration.of(5n * DAY),
-        qty: 99,
+        quantity: 99,
         firm: true,
         maxOrders: 3,
         until: this.after(DAY),
@@ -170,20 +170,20 @@ export class BillFixture extends DesignFixture {
     this.ledger.plant(subOrders, parent, new Array<typeof entry>(SUB_ORDERS_MAX).fill(entry));
   }
 
-  openOp(purpose: Purpose, qty: number, lots: JobOpen["lots"]): Op {
-    const settings = { lots, qty, settingsDigest: digestOf("settings"), dueBy: this.after(30n * DAY) };
+  openOp(purpose: Purpose, quantity: number, lots: JobOpen["lots"]): Op {
+    const settings = { lots, quantity, settingsDigest: digestOf("settings"), dueBy: this.after(30n * DAY) };
     return { kind: "job.open", purpose, machine: this.printer, ...settings };
   }
 
-  openJob(purpose: Purpose, qty: number, lots: JobOpen["lots"] = []): Id<"job"> {
-    const opened = this.send("Mia", this.openOp(purpose, qty, lots));
+  openJob(purpose: Purpose, quantity: number, lots: JobOpen["lots"] = []): Id<"job"> {
+    const opened = this.send("Mia", this.openOp(purpose, quantity, lots));
     return idIn(opened, "job.opened", "job", "job");
   }
 
-  private run(purpose: Purpose, version: Id<"vers">, qty: number, deviation?: string) {
-    const job = this.openJob(purpose, qty);
+  private run(purpose: Purpose, version: Id<"vers">, quantity: number, deviation?: string) {
+    const job = this.openJob(purpose, quantity);
     this.send("printer", { kind: "job.start", job, content: this.version(version).contentDigest });
-    const made = Array.from({ length: qty }, () => ({
+    const made = Array.from({ length: quantity }, () => ({
       serial: `S-${this.serials++}`,
       fingerprints: [],
       bestBefore: undefined,
@@ -211,9 +211,9 @@ export class BillFixture extends DesignFixture {
   }
 
   /** Makes units of the order, without parts, and returns the last one. */
-  make(order: Id<"ordr">, qty = this.order(order).terms.qty): Id<"unit"> {
+  make(order: Id<"ordr">, quantity = this.order(order).terms.quantity): Id<"unit"> {
     const { version } = this.order(order).terms;
-    return must(this.run({ kind: "order", order }, version, qty).at(-1), "a unit");
+    return must(this.run({ kind: "order", order }, version, quantity).at(-1), "a unit");
   }
 
   installOp(unit: Id<"unit">, into: Id<"unit">) {

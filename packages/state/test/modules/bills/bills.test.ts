@@ -14,16 +14,16 @@ function ship(it: BillFixture, order: Id<"ordr">): string {
 }
 
 function one(version: Id<"vers">) {
-  return { version, qty: 1 };
+  return { version, quantity: 1 };
 }
 
 describe("registration", () => {
   test("BM-1 a bill that no order could meet is refused", () => {
     const it = new BillFixture();
-    const register = (...bill: { version: Id<"vers">; qty: number }[]) =>
+    const register = (...bill: { version: Id<"vers">; quantity: number }[]) =>
       it.code("Ada", it.registerOp("Ada", { bill: bill.map(installedLine) }));
-    expect(register({ version: it.hub, qty: 15 }, one(it.clip))).toBe("ok");
-    expect(register({ version: it.hub, qty: 16 }, one(it.clip))).toBe("BILL_TOO_LARGE");
+    expect(register({ version: it.hub, quantity: 15 }, one(it.clip))).toBe("ok");
+    expect(register({ version: it.hub, quantity: 16 }, one(it.clip))).toBe("BILL_TOO_LARGE");
     expect(register(one(it.hub), one(it.hub))).toBe("ok");
     expect(register(one(toId("vers", new Uint8Array(20))))).toBe("NOT_FOUND");
     it.send("Ben", { kind: "design.retire", version: it.hub });
@@ -278,7 +278,7 @@ describe("sub-orders", () => {
       it.subOrderOp("rfq.publish", parent, it.clip, 2),
       it.subOrderOp("order.place", parent, it.hub, 2),
     );
-    const take = (qty: number) => it.code("Mia", it.subOrderOp("offer.take", parent, it.clip, qty));
+    const take = (quantity: number) => it.code("Mia", it.subOrderOp("offer.take", parent, it.clip, quantity));
     expect([take(2), take(1), take(1)]).toEqual(["PARTS_ALREADY_ORDERED", "ok", "PARTS_ALREADY_ORDERED"]);
     it.send("Mia", { kind: "order.withdraw", order: idIn(placed, "order.placed", "ordr", "order") });
     it.ledger.wait(HOUR);

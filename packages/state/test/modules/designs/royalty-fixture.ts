@@ -57,7 +57,7 @@ export class RoyaltyFixture extends DesignFixture {
         openedAt: ledger.now,
         region: undefined,
         fee: amount(0),
-        qty: 1,
+        quantity: 1,
         made: 1,
         scrapped: 0,
         head: digestOf("head"),
@@ -107,7 +107,7 @@ export class RoyaltyFixture extends DesignFixture {
     const parties = { buyer, maker: ledger.id(by), arbiter, backupArbiter: arbiter, inspector: undefined };
     const kit = { kit: undefined, feeSeq: undefined, carrier: undefined, activation: "buyer" } as const;
     const where = { jurisdiction: "", market: "", acceptBy: soon, dueAt: soon };
-    const work = { version, priceSeq, currency, table, qty: 2 };
+    const work = { version, priceSeq, currency, table, quantity: 2 };
     const terms = { ...work, ...money, ...late, ...release, ...documents, ...parties, ...kit, ...where };
     const unset = { escrow: undefined, reserve: undefined, bond: undefined, licence: undefined };
     const undelivered = {

@@ -199,7 +199,7 @@ test("CO-12 attack: staff cannot mark good stock by declaring a batch of it and 
 });
 
 test("CO-11 attack: a recall and its withdrawal finish when a job has consumed its own batch", () => {
-  const job = it.running({ ...it.stock(), version: it.part() }, { lot: wrong, reserve: 100, qty: 4 });
+  const job = it.running({ ...it.stock(), version: it.part() }, { lot: wrong, reserve: 100, quantity: 4 });
   const [first, second] = [it.make(it.produceBatchOp(job)), it.make(it.produceBatchOp(job))];
   it.mustSend("Mia", { kind: "job.close", job });
   it.mustSend("Mia", it.amendOp(second, of(first, 1)));

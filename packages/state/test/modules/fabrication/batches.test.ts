@@ -61,12 +61,12 @@ test("BA-2 a job for a test or an order, which has paid no royalties, makes no b
 });
 
 test("BA-2 the size of a job is limited, except for a stock job of a part", () => {
-  expect(it.trySend("Mia", it.openOp(it.test(), { qty: JOB_UNITS_MAX + 1, reserve: 1 }))).toBe(
+  expect(it.trySend("Mia", it.openOp(it.test(), { quantity: JOB_UNITS_MAX + 1, reserve: 1 }))).toBe(
     "QUANTITY_EXCEEDED",
   );
   const quantity = STOCK_PIECES_MAX + 1;
   expect(it.trySend("Mia", it.importOp({ quantity }))).toBe("QUANTITY_EXCEEDED");
-  const job = it.running({ ...it.stock(), version: it.part("Mia", "mg") }, { qty: quantity, reserve: 10 });
+  const job = it.running({ ...it.stock(), version: it.part("Mia", "mg") }, { quantity, reserve: 10 });
   expect(it.trySend("Mia", it.produceOp(job, 1))).toBe("WRONG_STATUS");
   expect(it.lot(it.make(it.produceBatchOp(job, { quantity }), "printer"))).toMatchObject({
     left: quantity,

@@ -44,8 +44,8 @@ describe("declared units", () => {
 
   test("J-7 a maker declares only the units that no job has planned, and never reuses a serial", () => {
     const it = new FabricationFixture();
-    const order = it.plantPurchase({}, { qty: 3 });
-    it.open({ kind: "order", order }, { qty: 1 });
+    const order = it.plantPurchase({}, { quantity: 3 });
+    it.open({ kind: "order", order }, { quantity: 1 });
     expect(it.trySend("Mia", it.declareOp(order, 3))).toBe("QUANTITY_EXCEEDED");
     expect(it.trySend("Mia", { ...it.declareOp(order), serials: ["A", "A"] })).toBe("DUPLICATE");
     declare(it, order);

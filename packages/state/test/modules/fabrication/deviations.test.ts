@@ -47,7 +47,7 @@ test("DV-1 a job takes its excess from unreserved stock, unless its machine sign
 });
 
 test("DV-1 the passports of a job's earlier and later units show its deviation", () => {
-  const job = it.running({ ...it.stock(), version }, { lot, qty: 3 });
+  const job = it.running({ ...it.stock(), version }, { lot, quantity: 3 });
   const flagOf = (id: Id<"unit">) => it.view.get(publicUnits, id)?.hasDeviation;
   const earlier = it.produce(job, 1);
   expect(earlier.map(flagOf)).toEqual([undefined]);
@@ -58,7 +58,7 @@ test("DV-1 the passports of a job's earlier and later units show its deviation",
 test("DV-1 a job with too many units to update cannot start to deviate", () => {
   const job = it.running(
     { ...it.stock(), version },
-    { lot: it.giveLot("Mia", 10_000), qty: JOB_UNITS_MAX + 2 },
+    { lot: it.giveLot("Mia", 10_000), quantity: JOB_UNITS_MAX + 2 },
   );
   for (const count of [JOB_UNITS_MAX, 1]) it.produce(job, count);
   expect(it.trySend("Mia", { ...it.produceOp(job, 1), deviation: "Spill" })).toBe("DEVIATION_REFUSED");
@@ -164,7 +164,7 @@ test("DV-4 attack: a contractor's approval must cover the units that its machine
 test.each(["first", "last"])(
   "DV-4 attack: units that a job makes %s hide no deviation of its batch",
   (order) => {
-    const job = it.running({ ...it.stock(), version }, { lot, qty: 4 });
+    const job = it.running({ ...it.stock(), version }, { lot, quantity: 4 });
     const added = [{ lot: it.imported(), quantity: 1 }];
     const ops = [it.produceOp(job, 2), it.produceBatchOp(job)];
     it.mustSend("Mia", ...(order === "first" ? ops : ops.toReversed()), { kind: "job.close", job });

@@ -39,7 +39,7 @@ const registry = createRegistry([
 
 interface OpenOptions {
   readonly by?: string;
-  readonly qty?: number;
+  readonly quantity?: number;
   readonly lot?: Id<"lot">;
   readonly passport?: Unit["passport"];
   readonly acknowledged?: number;
@@ -154,7 +154,7 @@ export class FabricationFixture extends CertificationWorld {
   }
 
   openOp(purpose: Named, opening: OpenOptions = {}): Named {
-    const { by = "Mia", qty = 2, reserve = qty * 6, dueBy = this.after(30n * DAY) } = opening;
+    const { by = "Mia", quantity = 2, reserve = quantity * 6, dueBy = this.after(30n * DAY) } = opening;
     const { machine = this.printer } = opening;
     const lot = opening.lot ?? this.giveLot(by, 1_000);
     const lots = [{ lot, quantity: quantity(reserve) }];
@@ -163,7 +163,7 @@ export class FabricationFixture extends CertificationWorld {
       purpose,
       machine,
       lots,
-      qty,
+      quantity,
       settingsDigest: SETTINGS,
       dueBy,
       passport: opening.passport,
@@ -230,7 +230,7 @@ export class FabricationFixture extends CertificationWorld {
 
   /** Makes LIVE stock units for Mia. */
   made(count = 1): readonly Id<"unit">[] {
-    const job = this.running(this.stock(), { qty: count });
+    const job = this.running(this.stock(), { quantity: count });
     const made = this.produce(job, count);
     this.mustSend("Mia", { kind: "job.close", job });
     return made;
@@ -341,7 +341,7 @@ export class FabricationFixture extends CertificationWorld {
     return {
       version,
       currency: "EUR",
-      qty: 2,
+      quantity: 2,
       inspectionFee: zero,
       inspector: ledger.id("Ivo"),
       lines: [],

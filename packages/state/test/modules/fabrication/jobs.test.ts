@@ -32,11 +32,11 @@ test("J-1 two jobs never make the same units of an order", () => {
   const fixture = new FabricationFixture();
   const order = fixture.plantOrder();
   const purpose = { kind: "order", order };
-  const first = fixture.running(purpose, { qty: 1 });
-  fixture.open(purpose, { qty: 1 });
-  expect(fixture.trySend("Mia", fixture.openOp(purpose, { qty: 1 }))).toBe("QUANTITY_EXCEEDED");
+  const first = fixture.running(purpose, { quantity: 1 });
+  fixture.open(purpose, { quantity: 1 });
+  expect(fixture.trySend("Mia", fixture.openOp(purpose, { quantity: 1 }))).toBe("QUANTITY_EXCEEDED");
   fixture.produce(first, 1);
-  expect(fixture.trySend("Mia", fixture.openOp(purpose, { qty: 1 }))).toBe("QUANTITY_EXCEEDED");
+  expect(fixture.trySend("Mia", fixture.openOp(purpose, { quantity: 1 }))).toBe("QUANTITY_EXCEEDED");
 });
 
 test("J-1 an order job for a licensed version needs the order's licence and uses its quota", () => {
@@ -47,12 +47,12 @@ test("J-1 an order job for a licensed version needs the order's licence and uses
   expect(fixture.trySend("Mia", fixture.openOp(purpose))).toBe("LICENCE_MISMATCH");
   const licence = fixture.plantLicence({ quota: 2, reserved: 2 });
   fixture.changeOrder(order, { licence, quota: 2 });
-  const job = fixture.running(purpose, { qty: 1 });
+  const job = fixture.running(purpose, { quantity: 1 });
   expect(fixture.order(order).quota).toBe(1);
   fixture.produce(job, 1);
   fixture.mustSend("Mia", { kind: "job.close", job });
   expect(fixture.view.get(licences, licence)).toMatchObject({ used: 1, reserved: 1 });
-  const next = fixture.open(purpose, { qty: 1 });
+  const next = fixture.open(purpose, { quantity: 1 });
   fixture.mustSend("Mia", { kind: "job.abort", job: next });
   expect(fixture.order(order).quota).toBe(1);
   fixture.expectInvariants();
@@ -61,7 +61,7 @@ test("J-1 an order job for a licensed version needs the order's licence and uses
 test("A-4 a job opened without a licence returns no quota to the order when it ends", () => {
   const fixture = new FabricationFixture();
   const order = fixture.plantOrder();
-  const job = fixture.open({ kind: "order", order }, { qty: 1 });
+  const job = fixture.open({ kind: "order", order }, { quantity: 1 });
   const licence = fixture.plantLicence();
   fixture.mustSend("Mia", { kind: "order.useLicence", order, licence }, { kind: "job.abort", job });
   expect(fixture.order(order).quota).toBe(1);
@@ -83,9 +83,9 @@ test("A-4 a scrapped unit can be replaced under a new licence when the first is 
   const [unit] = fixture.orderUnits(order);
   fixture.mustSend("Mia", { kind: "unit.scrap", unit: must(unit, "a unit"), how: "recycled" });
   const purpose = { kind: "order", order };
-  expect(fixture.trySend("Mia", fixture.openOp(purpose, { qty: 1 }))).toBe("LICENCE_EXHAUSTED");
+  expect(fixture.trySend("Mia", fixture.openOp(purpose, { quantity: 1 }))).toBe("LICENCE_EXHAUSTED");
   fixture.mustSend("Mia", { kind: "order.useLicence", order, licence: second });
-  fixture.produce(fixture.running(purpose, { qty: 1 }), 1);
+  fixture.produce(fixture.running(purpose, { quantity: 1 }), 1);
   expect(fixture.order(order).status).toBe("READY");
   expect(fixture.view.get(licences, second)).toMatchObject({ used: 1, reserved: 0 });
   fixture.expectInvariants();
@@ -107,7 +107,7 @@ test("D-5 a maker can take a licence for an accepted order after the version is 
 
 test("J-4 material consumed must be within the per-piece bounds, counting scrap", () => {
   const fixture = new FabricationFixture();
-  const job = fixture.running(fixture.stock(), { qty: 3, reserve: 40 });
+  const job = fixture.running(fixture.stock(), { quantity: 3, reserve: 40 });
   const made = fixture.produceOp(job, 1, 1);
   const { lot } = must(fixture.job(job).lots[0], "a lot");
   const consume = (count: number) =>
@@ -134,7 +134,7 @@ test("J-4 each unit uses quota, and so does scrap beyond the allowance", () => {
   const fixture = new FabricationFixture();
   fixture.plantVersion({ policy: "licensed" });
   const licence = fixture.plantLicence({ quota: 4 });
-  const job = fixture.running(fixture.stock(licence), { qty: 3, reserve: 60 });
+  const job = fixture.running(fixture.stock(licence), { quantity: 3, reserve: 60 });
   expect(fixture.trySend("printer", fixture.produceOp(job, 1, 3))).toBe("LICENCE_EXHAUSTED");
   expect(fixture.trySend("printer", fixture.produceOp(job, 1, 2))).toBe("ok");
   expect(fixture.view.get(licences, licence)).toMatchObject({ used: 2, reserved: 2, scrapLeft: 0 });
@@ -150,7 +150,7 @@ test("J-4 each unit uses quota, and so does scrap beyond the allowance", () => {
 
 test("J-4 stock units pay royalties as they are made, and the rest of the hold is refunded", () => {
   const fixture = new FabricationFixture();
-  const job = fixture.running(fixture.stock(), { qty: 3 });
+  const job = fixture.running(fixture.stock(), { quantity: 3 });
   const [unit] = fixture.produce(job, 1);
   expect(fixture.unit(must(unit, "a unit"))).toMatchObject({ royalty: "PAID", status: "LIVE" });
   expect([free(fixture.ledger, "Ada"), held(fixture.ledger, "Mia")]).toEqual([100, 200]);
@@ -217,7 +217,7 @@ test("J-1, J-4 a job for a design without materials records any lot, and consume
   const fixture = new FabricationFixture();
   fixture.plantVersion({ materials: [] });
   const lot = fixture.giveLot("Mia", 20, { class: "Steel" });
-  const job = fixture.running(fixture.stock(), { lot, qty: 2, reserve: 7 });
+  const job = fixture.running(fixture.stock(), { lot, quantity: 2, reserve: 7 });
   fixture.produce(job, 1);
   expect(fixture.trySend("printer", fixture.produceOp(job, 1))).toBe("QUANTITY_EXCEEDED");
   expect(fixture.view.get(lots, lot)).toMatchObject({ left: 15, consumed: 5, reserved: 2 });

@@ -42,7 +42,7 @@ test("QU-2 a buyer of a lot's remainder cannot fail its supplier's batch, produc
 
 test("QU-2 a complete lot keeps its id, and its failure misses the seller's job that had reserved it", () => {
   const lot = it.giveLot("Mia", 100);
-  const job = it.running(it.stock(), { lot, qty: 1 });
+  const job = it.running(it.stock(), { lot, quantity: 1 });
   it.mustSend("Mia", { kind: "job.abort", job });
   expect(it.failed(it.pass(lot, "Mia", "Max"), "Max")).toEqual(lot);
   expect(it.isMarked(must(it.failuresOn(lot)[0], "a failure"), { kind: "job", id: job })).toBe(false);

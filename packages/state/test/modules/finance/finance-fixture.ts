@@ -54,8 +54,8 @@ export class FinanceFixture extends OrderFixture {
   }
 
   amendmentOf(order: Id<"ordr">, change: Partial<Amendment>): Omit<OpOf<"order.propose">, "kind"> {
-    const { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = this.terms(order);
-    const terms = { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...change };
+    const { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = this.terms(order);
+    const terms = { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...change };
     return { order, proposal: { kind: "amend", terms } };
   }
 

@@ -105,9 +105,9 @@ describe("payment terms", () => {
     );
     const other = new FinanceFixture();
     const order = other.accepted({ paymentTerms: NET_60 });
-    const { qty, dueAt, lateMax, inspectionFee, lines, configDigest } = other.terms(order);
+    const { quantity, dueAt, lateMax, inspectionFee, lines, configDigest } = other.terms(order);
     // One more per unit leaves the escrow as it is.
-    const terms = { qty, unitPrice: amount(5_000), dueAt, lateMax, inspectionFee, lines, configDigest };
+    const terms = { quantity, unitPrice: amount(5_000), dueAt, lateMax, inspectionFee, lines, configDigest };
     const approval = { kind: "order.approve", order, proposal: { kind: "amend", terms } } as const;
     other.mustSend("Mia", { ...approval, kind: "order.propose" });
     expect(other.code(session(other.ledger, "Cy", 620), approval)).toBe("NOT_PERMITTED");
@@ -128,9 +128,9 @@ describe("payment terms", () => {
   });
 
   test.each([
-    [{ qty: 4 }, "IN_DEFAULT"],
+    [{ quantity: 4 }, "IN_DEFAULT"],
     [{ unitPrice: amount(5_399), inspectionFee: amount(0) }, "IN_DEFAULT"],
-    [{ qty: 2 }, "ok"],
+    [{ quantity: 2 }, "ok"],
   ])("FI-3 attack: for a buyer in default, the amendment %o results in %s", (terms, code) => {
     const it = new FinanceFixture();
     const { invoice } = it.invoiced({ ...NET_60, period: Duration.of(DAY) });

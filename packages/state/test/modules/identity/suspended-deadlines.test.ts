@@ -34,6 +34,6 @@ test("I-5 attack: a suspension does not delay the tender of a finished order", (
   const order = it.ready();
   suspend(it.ledger, "Mia");
   expect(it.code("Mia", { kind: "order.ship", order })).toBe("ok");
-  expect(it.order(order).tendered).toHaveLength(it.terms(order).qty);
+  expect(it.order(order).tendered).toHaveLength(it.terms(order).quantity);
   it.expectInvariants();
 });

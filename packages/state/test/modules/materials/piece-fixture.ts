@@ -39,7 +39,7 @@ export class TestBatch {
     this.material = world.giveLot("Mia", count * 6);
     const receipt = world.mustSend("Mia", {
       kind: "job.produceBatch",
-      job: world.running(world.stock(), { qty: count, lot: this.material, passport }),
+      job: world.running(world.stock(), { quantity: count, lot: this.material, passport }),
       quantity: count,
       number: world.serial(),
       pieces: { seed: SEED, root: this.tree.root, serials: serials ?? this.unusedPattern() },
@@ -110,7 +110,7 @@ export class TestBatch {
       ...must(world.view.get(bills, world.version), "the bill"),
       lines: [partLine(world.version, 1)],
     });
-    return world.running({ ...world.stock(), version }, { qty: 1, lot: this.id, reserve: 1 });
+    return world.running({ ...world.stock(), version }, { quantity: 1, lot: this.id, reserve: 1 });
   }
 
   consume(position: number): void {

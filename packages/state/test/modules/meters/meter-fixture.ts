@@ -94,8 +94,8 @@ export class MeterFixture extends FabricationFixture {
     return { kind: "service.plan", version, ...defaults, standard: undefined, warranty: undefined, ...plan };
   }
 
-  makeMany(version: Id<"vers">, qty: number): readonly Unit[] {
-    return this.produce(this.running({ ...this.stock(), version }, { qty }), qty);
+  makeMany(version: Id<"vers">, quantity: number): readonly Unit[] {
+    return this.produce(this.running({ ...this.stock(), version }, { quantity }), quantity);
   }
 
   /** Without a version, makes a unit that has no service plan. */

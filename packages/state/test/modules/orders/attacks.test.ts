@@ -28,25 +28,29 @@ describe("attacks on orders", () => {
   test("A-4 two jobs cannot make the same units", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    fixture.mustSend("Mia", { kind: "stub.open", order, qty: 3 });
-    expect(fixture.code("Mia", { kind: "stub.open", order, qty: 1 })).toBe("QUANTITY_EXCEEDED");
+    fixture.mustSend("Mia", { kind: "stub.open", order, quantity: 3 });
+    expect(fixture.code("Mia", { kind: "stub.open", order, quantity: 1 })).toBe("QUANTITY_EXCEEDED");
   });
 
   test("A-8 an amendment cannot go below the units made or planned, or set a past deadline", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    fixture.mustSend("Mia", { kind: "stub.open", order, qty: 2 }, { kind: "stub.make", order, count: 1 });
+    fixture.mustSend(
+      "Mia",
+      { kind: "stub.open", order, quantity: 2 },
+      { kind: "stub.make", order, count: 1 },
+    );
     const { unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = fixture.terms(order);
     const same = { unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest };
     const agree = (change: object) => {
-      const proposal = { kind: "amend", terms: { ...same, qty: 3, ...change } } as const;
+      const proposal = { kind: "amend", terms: { ...same, quantity: 3, ...change } } as const;
       fixture.mustSend("Mia", { kind: "order.propose", order, proposal });
       return fixture.code("Cy", { kind: "order.approve", order, proposal });
     };
-    expect(agree({ qty: 1 })).toBe("QUANTITY_EXCEEDED");
+    expect(agree({ quantity: 1 })).toBe("QUANTITY_EXCEEDED");
     const past = { dueAt: Nanos.of(0n), lateMax: Duration.of(fixture.ledger.now) };
     expect(agree(past)).toBe("DEADLINE_PASSED");
-    expect(agree({ qty: 2 })).toBe("ok");
+    expect(agree({ quantity: 2 })).toBe("ok");
     // The second unit completes the order.
     fixture.mustSend("Mia", { kind: "stub.make", order, count: 1 });
     expect(fixture.order(order).status).toBe("READY");
@@ -56,9 +60,13 @@ describe("attacks on orders", () => {
   test("A-8 an order amended down to the units already made becomes READY", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    fixture.mustSend("Mia", { kind: "stub.open", order, qty: 1 }, { kind: "stub.make", order, count: 1 });
+    fixture.mustSend(
+      "Mia",
+      { kind: "stub.open", order, quantity: 1 },
+      { kind: "stub.make", order, count: 1 },
+    );
     const { unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = fixture.terms(order);
-    const terms = { qty: 1, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest };
+    const terms = { quantity: 1, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest };
     fixture.mustSend("Mia", { kind: "order.propose", order, proposal: { kind: "amend", terms } });
     fixture.mustSend("Cy", { kind: "order.approve", order, proposal: { kind: "amend", terms } });
     expect(fixture.order(order).status).toBe("READY");

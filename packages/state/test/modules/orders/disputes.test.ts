@@ -105,7 +105,7 @@ describe("rulings", () => {
     const fixture = new OrderFixture();
     const order = fixture.disputed();
     const unit = must(fixture.order(order).units[0], "a unit");
-    const other = must(fixture.order(fixture.accepted({ qty: 1 })).terms.table[0], "a row").version;
+    const other = must(fixture.order(fixture.accepted({ quantity: 1 })).terms.table[0], "a row").version;
     expect(fixture.code("Arb", ruleOp(order, { voidUnits: [unit, unit] }))).toBe("INVALID_VOID_UNITS");
     const unknownUnit = Object.assign(Uint8Array.from(other));
     expect(

@@ -6,15 +6,15 @@ import { amount } from "../../support/money.ts";
 import { idIn } from "../certification/world.ts";
 import { OrderFixture } from "./order-fixture.ts";
 
-function takeOp(offer: Id<"offr">, qty = 1) {
-  return { kind: "offer.take", offer, qty, configDigest: undefined } as const;
+function takeOp(offer: Id<"offr">, quantity = 1) {
+  return { kind: "offer.take", offer, quantity, configDigest: undefined } as const;
 }
 
 describe("licences", () => {
   test("A-4 a licence attached after acceptance reserves quota for the unplanned units only", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    fixture.mustSend("Mia", { kind: "stub.open", order, qty: 1 });
+    fixture.mustSend("Mia", { kind: "stub.open", order, quantity: 1 });
     const licence = fixture.plantLicence(5);
     fixture.mustSend("Mia", { kind: "order.useLicence", order, licence });
     expect(fixture.order(order)).toMatchObject({ licence, quota: 2 });
@@ -34,7 +34,7 @@ describe("offers", () => {
     expect(fixture.order(order)).toMatchObject({ status: "ACCEPTED", licence, quota: 3 });
     expect(fixture.terms(order)).toMatchObject({
       buyer: fixture.ledger.id("Cy"),
-      qty: 3,
+      quantity: 3,
       dueAt: now + 10n * DAY,
     });
     expect(fixture.held("Cy", "Mia")).toEqual([16_797, 2_000]);
@@ -42,7 +42,7 @@ describe("offers", () => {
     // Reserved quota outlives the licence and is released when the order ends.
     const record = must(fixture.ledger.view.get(licences, licence), "a licence");
     fixture.ledger.plant(licences, licence, { ...record, status: "REVOKED" });
-    fixture.mustSend("Mia", { kind: "stub.open", order, qty: 2 });
+    fixture.mustSend("Mia", { kind: "stub.open", order, quantity: 2 });
     expect(fixture.order(order).quota).toBe(1);
     fixture.ledger.wait(21n * DAY);
     expect(fixture.ledger.view.get(licences, licence)).toMatchObject({ reserved: 0 });
@@ -65,7 +65,7 @@ describe("offers", () => {
     expect(fixture.terms(order).acceptBy).toBe(must(fixture.ledger.view.get(offers, offer), "it").until);
     expect(fixture.held("Mia")).toEqual([0]);
     // The quantity is unchanged, so orders that are later withdrawn cannot drain the offer.
-    expect(fixture.ledger.view.get(offers, offer)).toMatchObject({ status: "OPEN", qty: 5 });
+    expect(fixture.ledger.view.get(offers, offer)).toMatchObject({ status: "OPEN", quantity: 5 });
     expect(fixture.ledger.view.get(offerSales, offer)).toBeUndefined();
     fixture.mustSend("Mia", { kind: "order.accept", order, licence: undefined });
     fixture.expectInvariants();
@@ -73,12 +73,12 @@ describe("offers", () => {
 
   test("A-1 an offer is valid until its exact deadline, for the remaining quantity, at unchanged prices", () => {
     const fixture = new OrderFixture({ buyerCash: 100_000, makerCash: 20_000 });
-    const offer = fixture.offer({ qty: 2 });
+    const offer = fixture.offer({ quantity: 2 });
     const { until } = must(fixture.ledger.view.get(offers, offer), "an offer");
     expect(fixture.code("Cy", takeOp(offer, 3))).toBe("QUANTITY_EXCEEDED");
     expect(fixture.codeAt(until, "Cy", takeOp(offer))).toBe("ok");
     expect(fixture.codeAt(until + 1n, "Cy", takeOp(offer))).toBe("WRONG_STATUS");
-    const other = fixture.offer({ qty: 1 });
+    const other = fixture.offer({ quantity: 1 });
     fixture.plantKit({ fee: amount(4_000), feeSeq: 2 });
     expect(fixture.code("Cy", takeOp(other))).toBe("TERMS_CHANGED");
     fixture.plantKit({});

@@ -146,7 +146,7 @@ export class OrderFixture {
     return {
       version: D2,
       currency: "EUR",
-      qty: 3,
+      quantity: 3,
       inspectionFee: amount(1_200),
       inspector: ledger.id("Ivo"),
       lines: [],
@@ -218,7 +218,7 @@ export class OrderFixture {
   offerOp(
     change: Partial<Extract<Op, { kind: "offer.publish" }>> = {},
   ): Extract<Op, { kind: "offer.publish" }> {
-    const { qty: _, configDigest: __, ...agreement } = this.agreement();
+    const { quantity: _, configDigest: __, ...agreement } = this.agreement();
     return {
       kind: "offer.publish",
       agreement,
@@ -228,7 +228,7 @@ export class OrderFixture {
       region: "EU",
       unitPrice: amount(4_999),
       leadTime: Duration.of(10n * DAY),
-      qty: 5,
+      quantity: 5,
       firm: true,
       maxOrders: 2,
       until: this.after(20n * DAY),
@@ -250,8 +250,12 @@ export class OrderFixture {
   }
 
   makeAll(order: Id<"ordr">): void {
-    const { qty } = this.order(order).terms;
-    this.mustSend("Mia", { kind: "stub.open", order, qty }, { kind: "stub.make", order, count: qty });
+    const { quantity } = this.order(order).terms;
+    this.mustSend(
+      "Mia",
+      { kind: "stub.open", order, quantity },
+      { kind: "stub.make", order, count: quantity },
+    );
   }
 
   shipped(change: PlaceOptions = {}): Id<"ordr"> {

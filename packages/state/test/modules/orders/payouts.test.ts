@@ -116,7 +116,7 @@ describe("payouts", () => {
         const late = Nanos.of(BigInt(random.below(13)) * DAY + BigInt(random.below(3)));
         const order = fixture.ready({
           version,
-          qty: random.between(1, 4),
+          quantity: random.between(1, 4),
           unitPrice: amount(random.between(1_450, 9_999)),
           inspectionFee: amount(random.below(500)),
           lines: [{ payee: fixture.ledger.id("Sue"), amount: amount(random.below(99)), when: "shipped" }],

@@ -109,7 +109,7 @@ describe("before acceptance", () => {
   test("A-3 the maker can accept at exactly acceptBy, and its bond is then held", () => {
     const fixture = new OrderFixture();
     const accept = (order: Id<"ordr">) => ({ kind: "order.accept", order, licence: undefined }) as const;
-    const [one, two] = [fixture.place(), fixture.place({ qty: 1 })];
+    const [one, two] = [fixture.place(), fixture.place({ quantity: 1 })];
     const { acceptBy } = fixture.terms(one);
     expect(fixture.code("Max", accept(one))).toBe("NOT_YOURS");
     expect(fixture.codeAt(acceptBy, "Mia", accept(one))).toBe("ok");
@@ -136,7 +136,7 @@ describe("before acceptance", () => {
 
   test("A-3 either side can cancel, and the buyer is fully refunded", () => {
     const fixture = new OrderFixture();
-    const [one, two] = [fixture.place(), fixture.place({ qty: 1 })];
+    const [one, two] = [fixture.place(), fixture.place({ quantity: 1 })];
     expect(fixture.code("Mia", { kind: "order.withdraw", order: one })).toBe("NOT_YOURS");
     expect(fixture.code("Cy", { kind: "order.decline", order: one })).toBe("NOT_YOURS");
     fixture.mustSend("Cy", { kind: "order.withdraw", order: one });

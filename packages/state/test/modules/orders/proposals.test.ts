@@ -22,8 +22,8 @@ function settleProposal(ruling: Partial<Ruling> = {}): Proposal {
 }
 
 function amendProposal(fixture: OrderFixture, order: Id<"ordr">, change: object): Proposal {
-  const { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = fixture.terms(order);
-  const terms = { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...change };
+  const { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = fixture.terms(order);
+  const terms = { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest, ...change };
   return { kind: "amend", terms };
 }
 
@@ -37,7 +37,7 @@ describe("proposals", () => {
   test("A-8 a proposal is stored in full until it is approved", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    const proposal = amendProposal(fixture, order, { qty: 2 });
+    const proposal = amendProposal(fixture, order, { quantity: 2 });
     fixture.mustSend("Cy", { kind: "order.propose", order, proposal });
     expect(fixture.ledger.view.get(orderProposals, order)).toEqual(proposal);
     fixture.mustSend("Mia", { kind: "order.approve", order, proposal });
@@ -66,11 +66,11 @@ describe("proposals", () => {
       const grant = sessionGrant(ledger, ledger.id(name), key);
       fixture.mustSend(name, { ...grant, ops: [600, 619], limits: [] });
     }
-    const { unitPrice, qty } = fixture.terms(order);
+    const { unitPrice, quantity } = fixture.terms(order);
     const propose = (by: string, change: object) =>
       fixture.code(by, { kind: "order.propose", order, proposal: amendProposal(fixture, order, change) });
     expect(propose("Cy's session", { unitPrice: amount(unitPrice + 1) })).toBe("SPENDING_LIMIT");
-    expect(propose("Cy's session", { qty: qty + 1 })).toBe("SPENDING_LIMIT");
+    expect(propose("Cy's session", { quantity: quantity + 1 })).toBe("SPENDING_LIMIT");
     expect(propose("Cy's session", { unitPrice: amount(unitPrice - 1) })).toBe("ok");
     expect(propose("Mia's session", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
     expect(propose("Cy", { unitPrice: amount(unitPrice + 1) })).toBe("ok");
@@ -140,27 +140,29 @@ describe("amendments", () => {
   test("A-8 an amendment adjusts the escrow immediately", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    expect(agree(fixture, order, amendProposal(fixture, order, { qty: 4, unitPrice: amount(5_000) }))).toBe(
-      "ok",
-    );
+    expect(
+      agree(fixture, order, amendProposal(fixture, order, { quantity: 4, unitPrice: amount(5_000) })),
+    ).toBe("ok");
     expect(fixture.held("Cy")).toEqual([20_000 + 1_200 + 600]);
     fixture.expectInvariants();
-    expect(agree(fixture, order, amendProposal(fixture, order, { qty: 1, inspectionFee: amount(0) }))).toBe(
-      "ok",
-    );
+    expect(
+      agree(fixture, order, amendProposal(fixture, order, { quantity: 1, inspectionFee: amount(0) })),
+    ).toBe("ok");
     expect(fixture.held("Cy")).toEqual([5_600]);
     fixture.expectInvariants();
-    expect(agree(fixture, order, amendProposal(fixture, order, { qty: 200 }))).toBe("INSUFFICIENT_FUNDS");
+    expect(agree(fixture, order, amendProposal(fixture, order, { quantity: 200 }))).toBe(
+      "INSUFFICIENT_FUNDS",
+    );
   });
 
   test("A-8 the money for a buyer's amendment returns when the proposal is replaced or lapses", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    const propose = (by: string, qty: number) => {
+    const propose = (by: string, quantity: number) => {
       fixture.mustSend(by, {
         kind: "order.propose",
         order,
-        proposal: amendProposal(fixture, order, { qty }),
+        proposal: amendProposal(fixture, order, { quantity }),
       });
       fixture.expectInvariants();
       return fixture.held("Cy")[0];
@@ -202,7 +204,7 @@ describe("amendments", () => {
   test("A-8 a suspended party can approve a cancellation but not an amendment", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    const proposal = amendProposal(fixture, order, { qty: 4 });
+    const proposal = amendProposal(fixture, order, { quantity: 4 });
     fixture.mustSend("Cy", { kind: "order.propose", order, proposal });
     plantParticipant(fixture.ledger, "Mia", () => ({ status: "SUSPENDED" }));
     expect(fixture.code("Mia", { kind: "order.approve", order, proposal })).toBe("NOT_VERIFIED");

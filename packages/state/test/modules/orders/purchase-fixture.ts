@@ -51,7 +51,7 @@ export class PurchaseFixture extends OrderFixture {
         pricePerBoxLitre: amount(0),
         pricePer100Cm2: amount(0),
       },
-      discounts: [{ minQty: 10, bps: 1_000 }],
+      discounts: [{ minQuantity: 10, bps: 1_000 }],
       leadTime: days(5),
       zones: [{ countries: ["DE", "AT"], price: amount(500), transitTime: days(3) }],
       taxBps: 1_900,
@@ -80,7 +80,7 @@ export class PurchaseFixture extends OrderFixture {
     const { revision } = must(this.ledger.view.get(rateCards, this.card), "the card");
     return {
       kind: "order.buy",
-      ...{ card: this.card, revision, version: this.version, qty: 2, material: "PLA", colour: "red" },
+      ...{ card: this.card, revision, version: this.version, quantity: 2, material: "PLA", colour: "red" },
       ...{ country: "AT", addressDigest: ADDRESS, maxDuesPerUnit: amount(349) },
       ...{ unitPrice: amount(2_000), shipping: amount(500), tax: amount(855) },
       ...change,
@@ -106,7 +106,7 @@ export class PurchaseFixture extends OrderFixture {
   /** An order whose units the buyer has received. */
   received(change: BuyChange = {}): Id<"ordr"> {
     const order = this.ship(this.bought(change));
-    this.take(order, this.terms(order).qty);
+    this.take(order, this.terms(order).quantity);
     return order;
   }
 
@@ -123,11 +123,11 @@ export class PurchaseFixture extends OrderFixture {
     this.mustSend("Cy", { kind: "order.approve", order, proposal });
   }
 
-  amendQuantity(order: Id<"ordr">, qty: number): void {
+  amendQuantity(order: Id<"ordr">, quantity: number): void {
     const { unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest } = this.terms(order);
     this.agree(order, {
       kind: "amend",
-      terms: { qty, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest },
+      terms: { quantity, unitPrice, dueAt, lateMax, inspectionFee, lines, configDigest },
     });
   }
 

@@ -34,8 +34,8 @@ describe("rate cards", () => {
     const cards = [
       it.cardOp({ zones: [...zones, ...zones] }),
       it.cardOp({ materials: [...materials, ...materials] }),
-      it.cardOp({ discounts: [10, 10].map((minQty) => ({ minQty, bps: 500 })) }),
-      it.cardOp({ discounts: [{ minQty: 2, bps: 10_000 }] }),
+      it.cardOp({ discounts: [10, 10].map((minQuantity) => ({ minQuantity, bps: 500 })) }),
+      it.cardOp({ discounts: [{ minQuantity: 2, bps: 10_000 }] }),
       it.cardOp({}, { acceptWithin: days(6) }),
       it.cardOp({}, { window: days(1) }),
       it.cardOp({ leadTime: days(720) }),
@@ -150,7 +150,7 @@ describe("shipping and tax", () => {
     const it = new PurchaseFixture();
     const zones = [{ countries: ["AT"], price: amount(9_900), transitTime: days(3) }];
     it.revise({ zones, setupFee: amount(0), minPrice: amount(0) });
-    const price = { qty: 1, unitPrice: amount(100), shipping: amount(9_900), tax: amount(1_900) };
+    const price = { quantity: 1, unitPrice: amount(100), shipping: amount(9_900), tax: amount(1_900) };
     return { it, order: it.ship(it.bought({ ...price, version: it.part().version })) };
   }
 
@@ -227,9 +227,9 @@ describe("shipping and tax", () => {
   test("A-15 an amendment cannot move the price into a payment that leaves the escrow on shipping", () => {
     const it = new PurchaseFixture();
     const order = it.bought();
-    const { qty, dueAt, lateMax, inspectionFee, configDigest } = it.terms(order);
+    const { quantity, dueAt, lateMax, inspectionFee, configDigest } = it.terms(order);
     const lines = [{ payee: it.ledger.id("Mia"), amount: amount(3_000), when: "shipped" }];
-    const terms = { qty, unitPrice: amount(500), dueAt, lateMax, inspectionFee, lines, configDigest };
+    const terms = { quantity, unitPrice: amount(500), dueAt, lateMax, inspectionFee, lines, configDigest };
     const proposal = { kind: "amend", terms };
     it.mustSend("Mia", { kind: "order.propose", order, proposal });
     expect(it.code("Cy", { kind: "order.approve", order, proposal })).toBe("WRONG_STATUS");
@@ -275,7 +275,7 @@ describe("leaving after checking the file", () => {
   test("A-17 it cannot leave after opening a job, even one that has ended", () => {
     const it = new PurchaseFixture();
     const order = it.bought();
-    it.mustSend("Mia", { kind: "stub.open", order, qty: 2 }, { kind: "stub.end", order });
+    it.mustSend("Mia", { kind: "stub.open", order, quantity: 2 }, { kind: "stub.end", order });
     expect(it.code("Mia", leave(order))).toBe("WRONG_STATUS");
   });
 

@@ -20,8 +20,8 @@ describe("making", () => {
   test("A-4 jobs never exceed the ordered quantity, and a scrapped unit must be made again", () => {
     const fixture = new OrderFixture();
     const order = fixture.accepted();
-    const open = (qty: number) => fixture.code("Mia", { kind: "stub.open", order, qty });
-    expect(fixture.code("Max", { kind: "stub.open", order, qty: 1 })).toBe("NOT_YOURS");
+    const open = (quantity: number) => fixture.code("Mia", { kind: "stub.open", order, quantity });
+    expect(fixture.code("Max", { kind: "stub.open", order, quantity: 1 })).toBe("NOT_YOURS");
     expect(open(4)).toBe("QUANTITY_EXCEEDED");
     expect([open(2), open(2), open(1)]).toEqual(["ok", "QUANTITY_EXCEEDED", "ok"]);
     fixture.mustSend("Mia", { kind: "stub.make", order, count: 1 });

@@ -47,13 +47,13 @@ const openJob = operation({
   ...common,
   name: "stub.open",
   number: 60_101,
-  fields: { order: orderId, qty: integer(1, 256) },
-  run(ctx, { order, qty }) {
+  fields: { order: orderId, quantity: integer(1, 256) },
+  run(ctx, { order, quantity }) {
     const { terms } = ctx.require(orders, order);
     const job = ctx.newId("job");
     const { version, currency, table, priceSeq, kit, fee, maker } = terms;
     const licence = ctx.require(orders, order).licence;
-    const reserved = hooks.jobOpened(ctx, order, job, qty);
+    const reserved = hooks.jobOpened(ctx, order, job, quantity);
     const machine = ctx.newId("mach");
     ctx.put(machines, machine, { ...PRINTER, owner: maker, key: ctx.cause });
     ctx.put(openJobCounts, machine, 1);
@@ -73,7 +73,7 @@ const openJob = operation({
       licence,
       machine,
       lots: [],
-      qty,
+      quantity,
       made: 0,
       scrapped: reserved,
       royaltyHold: undefined,

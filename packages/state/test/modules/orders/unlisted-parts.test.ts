@@ -92,7 +92,7 @@ test("D-12 a part cannot become a product, earn money or be contested", () => {
     it.code("Mia", { kind: "licence.take", version, quota: 1, until }),
     it.code("Ben", { kind: "design.contest", version, bond: 1_000, reason: ZERO_DIGEST }),
     it.code("Ada", { ...design, parents: [{ version, bps: 0 }] }),
-    it.code("Ada", { ...design, bill: [installedLine({ version, qty: 1 })] }),
+    it.code("Ada", { ...design, bill: [installedLine({ version, quantity: 1 })] }),
   ]).toEqual([...Array(3).fill("NOT_YOURS"), ...Array(5).fill("WRONG_STATUS")]);
 });
 

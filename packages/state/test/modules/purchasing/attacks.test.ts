@@ -51,10 +51,16 @@ test("PT-3 attack: another buyer's orders make nothing after the consent ends, a
       machineModel: "P",
       region: "",
     },
-    ...{ unitPrice: Amount.of(500), leadTime: Duration.of(DAY), qty: 2, firm: true, until: it.after(DAY) },
+    ...{
+      unitPrice: Amount.of(500),
+      leadTime: Duration.of(DAY),
+      quantity: 2,
+      firm: true,
+      until: it.after(DAY),
+    },
   });
   const offer = idIn(published, "offer.published", "offr", "offer");
-  const take = { kind: "offer.take", offer, qty: 1, configDigest: undefined } as const;
+  const take = { kind: "offer.take", offer, quantity: 1, configDigest: undefined } as const;
   const earlier = it.accepted(part);
   const job = it.openJob({ kind: "order", order: earlier }, 1);
   it.send("printer", { kind: "job.start", job, content: ZERO_DIGEST });

@@ -62,7 +62,7 @@ test("PT-3 an open job makes nothing after the consent ends, and the owner learn
   const share = (mayMake: boolean) =>
     it.mustSend("Max", { kind: "part.share", versions: [version], with: it.ledger.id("Mia"), mayMake });
   share(true);
-  const job = it.running({ ...it.stock(), version }, { qty: 10 });
+  const job = it.running({ ...it.stock(), version }, { quantity: 10 });
   const made = [it.produceBatchOp(job), it.importOp({ version })].flatMap(
     (op) => it.mustSend("Mia", op).events,
   );

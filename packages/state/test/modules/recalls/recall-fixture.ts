@@ -172,7 +172,7 @@ export class RecallFixture extends FabricationFixture {
   }
 
   madeFrom(lot: Id<"lot">): { readonly job: Id<"job">; readonly unit: Id<"unit"> } {
-    const job = this.running(this.stock(), { lot, qty: 1 });
+    const job = this.running(this.stock(), { lot, quantity: 1 });
     const unit = must(this.produce(job, 1)[0], "a unit");
     this.mustSend("Mia", { kind: "job.close", job });
     return { job, unit };

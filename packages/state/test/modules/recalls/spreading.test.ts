@@ -111,7 +111,9 @@ describe("attacks", () => {
     it.mustSend("Cert", { kind: "lot.block", lot: root, reason: REASON });
     expect(it.trySend("printer", it.produceOp(job, 1))).toBe("LOT_BLOCKED");
     it.mustSend("Mia", { kind: "job.abort", job });
-    expect(it.produce(it.running(purpose, { qty: 1 }), 1).map((id) => it.isAffected(id))).toEqual([false]);
+    expect(it.produce(it.running(purpose, { quantity: 1 }), 1).map((id) => it.isAffected(id))).toEqual([
+      false,
+    ]);
     it.expectInvariants();
   });
 
@@ -125,7 +127,7 @@ describe("attacks", () => {
     const split = (id: Id<"lot">, count: number) =>
       idIn(it.sendAtOnce("Mia", it.splitOp(id, count)), "lot.split", "lot", "part");
     const open = (id: Id<"lot">) => {
-      const op = it.openOp(it.stock(), { lot: id, qty: 1, reserve: 5 });
+      const op = it.openOp(it.stock(), { lot: id, quantity: 1, reserve: 5 });
       return it.sendAtOnce("Mia", { ...op, acknowledged: it.marksAdded(id) }).refusal?.code;
     };
     const child = split(lot, 60);
@@ -308,7 +310,10 @@ function randomActions(it: RecallFixture, prng: Prng): readonly (() => unknown)[
   const make = () => {
     const id = lot();
     const acknowledged = it.marksAdded(id);
-    const receipt = send("Mia", { ...it.openOp(it.stock(), { lot: id, qty: 1, reserve: 5 }), acknowledged });
+    const receipt = send("Mia", {
+      ...it.openOp(it.stock(), { lot: id, quantity: 1, reserve: 5 }),
+      acknowledged,
+    });
     if (receipt.refusal !== undefined) return;
     const job = idIn(receipt, "job.opened", "job", "job");
     send("printer", it.startOp(job), it.stepOp(job), it.produceOp(job, 1));

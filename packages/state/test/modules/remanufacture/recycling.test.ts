@@ -14,7 +14,7 @@ afterEach(() => it.expectInvariants());
 function batch(count: number, scrap: number, ...inputs: readonly (readonly [Id<"lot">, number])[]) {
   const consumed = inputs.map(([lot, amount]) => ({ lot, quantity: quantity(amount) }));
   const opened = it.mustSend("Mia", {
-    ...it.openOp(it.stock(), { qty: count, lot: must(inputs[0], "an input")[0] }),
+    ...it.openOp(it.stock(), { quantity: count, lot: must(inputs[0], "an input")[0] }),
     lots: consumed,
   });
   const job = idIn(opened, "job.opened", "job", "job");
@@ -107,7 +107,7 @@ test("RM-9 recycled content is weighted by quantity and rounded down, in a merge
 test("RM-9 attack: reserving a recycled lot without consuming it adds no recycled content", () => {
   const inputs = [it.giveLot("Mia", 100), it.recycle(it.liveUnit())].map((lot) => ({ lot, quantity: 5 }));
   const job = idIn(
-    it.send("Mia", { ...it.openOp(it.stock(), { qty: 1 }), lots: inputs }),
+    it.send("Mia", { ...it.openOp(it.stock(), { quantity: 1 }), lots: inputs }),
     "job.opened",
     "job",
     "job",

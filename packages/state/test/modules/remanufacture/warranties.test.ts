@@ -77,7 +77,7 @@ test("RM-10 settlement starts a warranty with the order's arbiters but not its p
     until: market.after(100n * YEAR),
   };
   expect(units.map((unit) => market.ledger.view.get(unitWarranties, unit)?.warranties)).toMatchObject(
-    Array(terms.qty).fill([warranty]),
+    Array(terms.quantity).fill([warranty]),
   );
 });
 
@@ -101,7 +101,7 @@ test.each([
   plantPlan(market, committedAt + 1n);
   market.mustSend("Cy", { kind: "order.confirm", order });
   expect(record.units.map((unit) => market.ledger.view.get(unitWarranties, unit))).toEqual(
-    Array(record.terms.qty).fill(undefined),
+    Array(record.terms.quantity).fill(undefined),
   );
 });
 

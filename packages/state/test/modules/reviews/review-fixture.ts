@@ -7,7 +7,7 @@ import { OrderFixture } from "../orders/order-fixture.ts";
 export class ReviewFixture extends OrderFixture {
   /** An order from Cy to Mia that Cy has confirmed. */
   settled(): Id<"ordr"> {
-    const order = this.shipped({ qty: 1 });
+    const order = this.shipped({ quantity: 1 });
     this.take(order, 1);
     if (this.order(order).status !== "SETTLED") this.mustSend("Cy", { kind: "order.confirm", order });
     return order;

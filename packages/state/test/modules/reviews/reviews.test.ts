@@ -51,7 +51,7 @@ function reviewers() {
 
 test("RV-1 only the buyer reviews, only after settlement and only once", () => {
   const it = new ReviewFixture();
-  expect(it.code("Cy", it.reviewOp(it.place({ qty: 1 })))).toBe("WRONG_STATUS");
+  expect(it.code("Cy", it.reviewOp(it.place({ quantity: 1 })))).toBe("WRONG_STATUS");
   const order = it.settled();
   for (const name of ["Mia", "Arb", "Max"]) expect(it.code(name, it.reviewOp(order))).toBe("NOT_YOURS");
   expect(it.code("Cy", it.reviewOp(order, 4), it.reviewOp(order, 5))).toBe("ALREADY_REVIEWED");

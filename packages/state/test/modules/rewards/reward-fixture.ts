@@ -66,7 +66,7 @@ export class RewardFixture extends FabricationFixture {
 
   /** Mia tests settings on her printer and publishes them. */
   kit(settings: string): RewardWork {
-    const opening = { ...this.openOp(this.test(), { qty: 1 }), settingsDigest: digestOf(settings) };
+    const opening = { ...this.openOp(this.test(), { quantity: 1 }), settingsDigest: digestOf(settings) };
     const job = idIn(this.mustSend("Mia", opening), "job.opened", "job", "job");
     this.mustSend("printer", this.startOp(job), this.stepOp(job));
     const inspection = this.inspectOp(must(this.produce(job, 1)[0], "a test unit"));

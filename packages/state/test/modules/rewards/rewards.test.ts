@@ -118,7 +118,7 @@ describe("eligible work", () => {
 
   test("RW-3 attack: test units and failed units earn nothing", () => {
     const reward = it.openReward();
-    const sample = must(it.produce(it.running(it.test(), { qty: 1 }), 1)[0], "a test unit");
+    const sample = must(it.produce(it.running(it.test(), { quantity: 1 }), 1)[0], "a test unit");
     const failed = it.liveUnit();
     it.mustSend("Mia", it.inspectOp(failed, 200));
     for (const id of [sample, failed])

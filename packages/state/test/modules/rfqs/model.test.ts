@@ -13,7 +13,7 @@ import { type BuyerAction, type ModelBid, type Outcome, outcomeOf } from "./mode
 import { RfqFixture } from "./rfq-fixture.ts";
 
 const MAKERS = ["Mia", "Max", "Moe"] as const;
-const REQUEST = { qty: 3n, maxUnitPrice: 6_000n, inspection: 1_200n, arbiter: 600n, deposit: 1_000n };
+const REQUEST = { quantity: 3n, maxUnitPrice: 6_000n, inspection: 1_200n, arbiter: 600n, deposit: 1_000n };
 
 interface Placed extends ModelBid {
   readonly id: Id<"bid">;

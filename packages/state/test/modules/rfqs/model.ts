@@ -10,7 +10,7 @@ export interface ModelBid {
 }
 
 export interface ModelRequest {
-  readonly qty: bigint;
+  readonly quantity: bigint;
   readonly maxUnitPrice: bigint;
   readonly inspection: bigint;
   readonly arbiter: bigint;
@@ -68,7 +68,7 @@ export function outcomeOf(
     buyerAction === "best" ? ranked : buyerAction.flatMap((name) => standing.filter((it) => it.by === name));
   for (const it of tried) {
     if (it.lostRole) continue;
-    hold("Cy", request.qty * it.price + request.inspection + request.arbiter);
+    hold("Cy", request.quantity * it.price + request.inspection + request.arbiter);
     hold(it.by, request.deposit);
     return ended("AWARDED");
   }

@@ -24,7 +24,7 @@ describe("sealed bids", () => {
 
   test("R-3 a reveal is accepted at exactly revealsBy and no later", () => {
     const fixture = new RfqFixture();
-    const [first, second] = [fixture.publish({ qty: 1 }), fixture.publish({ qty: 1 })];
+    const [first, second] = [fixture.publish({ quantity: 1 }), fixture.publish({ quantity: 1 })];
     const bids = [first, second].map((rfq) => fixture.commit("Mia", rfq, { price: 5_000 }));
     const [inTime, late] = bids.map((bid) => fixture.revealOp("Mia", bid, { price: 5_000 }));
     const ends = [first, second].map((rfq) => (fixture.rfq(rfq).until ?? 0n) + HOUR);
@@ -94,7 +94,7 @@ describe("sealed bids", () => {
     plantSameLegalEntity(fixture.ledger, "Max", "Mia");
     expect(fixture.code("Max", fixture.commitOp("Max", rfq, { price: 4_000 }))).toBe("NOT_INDEPENDENT");
     expect(fixture.code("Moe", fixture.bidOp(rfq, { price: 4_000 }))).toBe("BIDDING_MISMATCH");
-    expect(fixture.code("Moe", fixture.commitOp("Moe", fixture.auction({ qty: 1 }), { price: 1 }))).toBe(
+    expect(fixture.code("Moe", fixture.commitOp("Moe", fixture.auction({ quantity: 1 }), { price: 1 }))).toBe(
       "BIDDING_MISMATCH",
     );
   });

@@ -215,7 +215,7 @@ describe("seal maintenance", () => {
 
 test("SE-1 an attested chip can be bound only by its binder, who must be independent of its verifiers", () => {
   const fixture = new SealFixture();
-  const unit = must(fixture.order(fixture.ready({ qty: 1 })).units[0], "a unit");
+  const unit = must(fixture.order(fixture.ready({ quantity: 1 })).units[0], "a unit");
   const provision = fixture.provisionAttestedOp(["Aud"], 1);
   const seal = fixture.sealIn(
     fixture.mustSend("SealIss", {
@@ -237,7 +237,7 @@ test("SE-1 an attested chip can be bound only by its binder, who must be indepen
 
 test("SE-5 an attested chip's proof needs a threshold of matching attestations", () => {
   const fixture = new SealFixture();
-  const order = fixture.ready({ qty: 1 });
+  const order = fixture.ready({ quantity: 1 });
   const unit = must(fixture.order(order).units[0], "a unit");
   const seal = fixture.sealIn(
     fixture.mustSend("SealIss", fixture.provisionAttestedOp(["Aud", "Sue", "Otto"], 2)),

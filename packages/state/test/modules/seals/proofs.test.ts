@@ -139,7 +139,7 @@ describe("proof purposes", () => {
       ["maker", "Mia"],
     ] as const) {
       const fixture = new SealFixture();
-      const order = fixture.ready({ qty: 1, activation });
+      const order = fixture.ready({ quantity: 1, activation });
       const unit = must(fixture.order(order).units[0], "a unit");
       const chip = new TestChip("one");
       const seal = fixture.provision(chip);

@@ -77,7 +77,7 @@ test("J-1 exactly one of several jobs competing for the last licensed unit succe
     fc.property(races, ({ order, gap }) => {
       const licence = fixture.plantLicence({ quota: 1 });
       const attempts = order.map(() => {
-        return { by: "Mia", op: fixture.openOp(fixture.stock(licence), { qty: 1 }) };
+        return { by: "Mia", op: fixture.openOp(fixture.stock(licence), { quantity: 1 }) };
       });
       expect(winnersOf(race(fixture, attempts, order, gap))).toBe(1);
       expect(fixture.view.get(licences, licence)).toMatchObject({ used: 0, reserved: 1 });
@@ -92,7 +92,7 @@ test("J-4 exactly one of several units with the same serial is created", () => {
   fc.assert(
     fc.property(races, ({ order, gap }) => {
       const serial = fixture.serial();
-      const jobs = order.map(() => fixture.running(fixture.stock(), { qty: 1 }));
+      const jobs = order.map(() => fixture.running(fixture.stock(), { quantity: 1 }));
       const attempts = jobs.map((job) => ({ by: "printer", op: fixture.produceOp(job, 1, 0, [serial]) }));
       expect(winnersOf(race(fixture, attempts, order, gap))).toBe(1);
       expect(jobs.filter((it) => fixture.job(it).made === 1)).toHaveLength(1);

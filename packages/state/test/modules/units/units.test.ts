@@ -218,7 +218,7 @@ test("Q-4 a unit's certifier must be independent, and the certificate enters the
 test("U-3 the maximum number of units, each with the maximum number of parts, can be scrapped in one step", () => {
   const fixture = new FabricationFixture();
   const lot = fixture.giveLot("Mia", 2_000);
-  const job = fixture.running(fixture.test(), { qty: JOB_UNITS_MAX, lot });
+  const job = fixture.running(fixture.test(), { quantity: JOB_UNITS_MAX, lot });
   const tested = fixture.produce(job, JOB_UNITS_MAX);
   plantParts(fixture, tested, MADE_CHILDREN_MAX);
   const assembly = must(tested[0], "a unit");

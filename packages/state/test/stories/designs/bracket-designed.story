@@ -43,7 +43,7 @@ when | who                   | action                                           
 +1 s | Ben                   | licence.grant subject={version id=d2} grantee=Otto quota=0 scrap=0 tests=1 until=@300 d -> licn forTest | ok
 =    | Ben                   | licence.grant subject={version id=d2} grantee=Mia quota=10 scrap=0 tests=0
                                ... until=@300 d -> licn ten | ok
-+1 s | Otto                  | job.open purpose={test version=d2 licence=forTest} machine=jet lots=[{lot=grey quantity=500000}] qty=1
++1 s | Otto                  | job.open purpose={test version=d2 licence=forTest} machine=jet lots=[{lot=grey quantity=500000}] quantity=1
                                ... settingsDigest=digest(settings) dueBy=due -> job trial              | ok
 +1 s | Otto with machine jet | job.start job=trial content=digest(stronger bracket)                        | ok
 +1 s | Otto                  | job.produce job=trial units=[{serial=T1 fingerprints=[]}] scrap=0 consumed=[{lot=grey quantity=500000}]

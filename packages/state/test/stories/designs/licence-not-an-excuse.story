@@ -12,12 +12,12 @@ when  | who    | action                                                         
 +1 s  | Ben    | file.attach file=part subject={version id=d2} role=content               | ok
 # Mia cannot escape by ending the licence or by requesting the file again.
 +1 s  | Ben    | licence.grant subject={version id=d2} grantee=Mia quota=2 scrap=0 tests=0 until=@300 d -> licn bare | ok
-+1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d2 qty=1
++1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d2 quantity=1
                  ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
                  ... releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
                  ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> ordr started | ok
-+1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@31 d agreement={version=d2 qty=1
++1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@31 d agreement={version=d2 quantity=1
                  ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
                  ... releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
                  ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
@@ -27,11 +27,11 @@ when  | who    | action                                                         
 +1 s  | Mia    | order.accept order=keyed licence=bare                                    | ok
 +1 s  | Mia    | file.request file=part reason={licence licence=bare} recipient=key(laptop)            | ok
 +1 s  | Mia    | licence.revoke licence=bare                                              | ok
-+1 s  | Mia    | job.open purpose={order order=started} machine=press lots=[] qty=1 settingsDigest=digest(own) dueBy=@9 d -> job run | ok
++1 s  | Mia    | job.open purpose={order order=started} machine=press lots=[] quantity=1 settingsDigest=digest(own) dueBy=@9 d -> job run | ok
 +1 s  | Mia    | job.abort job=run                                                        | ok
 
 +1 s  | Max    | participant.affiliate participant=Max other=Ben consent={until=@2 d signature=consent(Max, Ben, @2 d)} | ok
-+1 s  | Cy     | order.place maker=Max unitPrice=5000 acceptBy=@9 d dueAt=@32 d agreement={version=d2 qty=1
++1 s  | Cy     | order.place maker=Max unitPrice=5000 acceptBy=@9 d dueAt=@32 d agreement={version=d2 quantity=1
                  ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
                  ... releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
                  ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}

@@ -4,7 +4,7 @@ after: bracket-designed.story
 
 when  | who    | action                                                                   | result
 +1 s  | Cy     | pay.transfer to=Ben currency=EUR amount=10000                            | ok
-+1 s  | Ben    | rfq.publish agreement={version=d2 qty=1
++1 s  | Ben    | rfq.publish agreement={version=d2 quantity=1
                  ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
                  ... releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
                  ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}

@@ -4,7 +4,7 @@ after: bracket-designed.story
 
 when  | who    | action                                                                   | result
 +1 s  | Ben    | licence.grant subject={version id=d2} grantee=Mia quota=1 scrap=0 tests=0 until=@300 d -> licn bare | ok
-+1 s  | Cy     | rfq.publish agreement={version=d2 qty=1
++1 s  | Cy     | rfq.publish agreement={version=d2 quantity=1
                  ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
                  ... releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
                  ... bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}

@@ -10,17 +10,17 @@ when  | who    | action                                                         
 +1 s  | Max    | licence.take version=d1 quota=5 until=@100 d -> licn own                         | ok
 +1 s  | Mia    | machine.register type=fabricator model="Jet 5" serial=M1 site="" region="" tags=[] key=key(press)
                  ... proof=possession(machine, press, Mia) -> mach press | ok
-+1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d1 qty=1
++1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d1 quantity=1
                  ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
                  ... releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
                  ... bond=400 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> ordr one | ok
-+1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d1 qty=1
++1 s  | Cy     | order.place maker=Mia unitPrice=5000 acceptBy=@9 d dueAt=@30 d agreement={version=d1 quantity=1
                  ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
                  ... releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
                  ... bond=400 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
                  ... -> ordr started | ok
-+1 s  | Cy     | order.place maker=Max unitPrice=5000 acceptBy=@9 d dueAt=@31 d agreement={version=d1 qty=1
++1 s  | Cy     | order.place maker=Max unitPrice=5000 acceptBy=@9 d dueAt=@31 d agreement={version=d1 quantity=1
                  ... currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d
                  ... releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[] activation=buyer
                  ... bond=400 arbiter=Arb backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms) jurisdiction=DE market=EU}
@@ -28,7 +28,7 @@ when  | who    | action                                                         
 +1 s  | Mia    | order.accept order=one licence=five                                              | ok
 +1 s  | Mia    | order.accept order=started licence=five                                          | ok
 +1 s  | Max    | order.accept order=inHouse licence=own                                           | ok
-+1 s  | Mia    | job.open purpose={order order=started} machine=press lots=[] qty=1 settingsDigest=digest(own) dueBy=@9 d -> job run | ok
++1 s  | Mia    | job.open purpose={order order=started} machine=press lots=[] quantity=1 settingsDigest=digest(own) dueBy=@9 d -> job run | ok
 +1 s  | Mia    | job.abort job=run                                                                | ok
 +1 s  | Mia    | file.request file=plan reason={licence licence=five} recipient=key(laptop) fee={currency=EUR amount=300} -> freq mias | ok
 +1 s  | Max    | file.request file=plan reason={licence licence=own} recipient=key(laptop) fee={currency=EUR amount=300} -> freq maxs | ok

@@ -12,7 +12,7 @@ when | who                    | action | result
 +1 s | Mia                    | lot.import rows=[{version=wire quantity=9000 number=W-1 reference=S-1 supplier=digest(Acme) isQuarantined=no}] -> lot coil | ok; batch.made origin=imported
 +1 s | Mia                    | machine.register type=fabricator model=P400 serial=A1 site="" region="" tags=[] key=key(press)
                                 ... proof=possession(machine, press, Mia) -> mach press | ok
-+1 s | Mia                    | job.open purpose={stock version=pin} machine=press lots=[{lot=coil quantity=5000}] qty=1000
++1 s | Mia                    | job.open purpose={stock version=pin} machine=press lots=[{lot=coil quantity=5000}] quantity=1000
                                 ... settingsDigest=digest(settings) dueBy=due -> job pressing | ok
 +1 s | Mia with machine press | job.start job=pressing content=digest(program) | ok
 +1 s | Mia with machine press | job.produceBatch job=pressing quantity=1000 number=P-1 scrap=4 consumed=[{lot=coil quantity=5000}] -> lot pins | ok; batch.made origin=machine

@@ -3,7 +3,7 @@ rules: A-4, A-5
 after: bracket-ordered.story
 
 when | who                    | action                                                                                  | result
-+1 s | Mia                    | job.open purpose={order order=three} machine=press lots=[{lot=white quantity=1500000}] qty=3
++1 s | Mia                    | job.open purpose={order order=three} machine=press lots=[{lot=white quantity=1500000}] quantity=3
                                 ... settingsDigest=digest(settings) dueBy=due -> job run                          | ok; order.statusChanged status=MAKING
 +1 s | Mia with machine press | job.start job=run content=digest(stronger bracket)                                      | ok
 +1 s | Mia                    | job.produce job=run units=[{serial=B1 fingerprints=[]}, {serial=B2 fingerprints=[]}, {serial=B3 fingerprints=[]}]

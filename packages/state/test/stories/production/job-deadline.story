@@ -4,9 +4,9 @@ after: made-for-stock.story
 times: last = @10 d
 
 when  | who                      | action                                     | result
-+1 s  | Mia                      | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=12}] qty=2
++1 s  | Mia                      | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=12}] quantity=2
                                    ... settingsDigest=digest(settings) dueBy=last -> job late | ok
-+1 s  | Mia                      | job.open purpose={test version=bracket} machine=printer lots=[{lot=powder quantity=6}] qty=1
++1 s  | Mia                      | job.open purpose={test version=bracket} machine=printer lots=[{lot=powder quantity=6}] quantity=1
                                    ... settingsDigest=digest(settings) dueBy=last -> job trial | ok
 +1 s  | Mia                      | job.abort job=trial                        | ok; lot.released quantity=6; job.aborted made=0
 +1 s  | Mia with machine printer | job.start job=late content=digest(bracket) | ok

@@ -22,11 +22,11 @@ when | who                      | action                                        
 =    | Std                      | accreditation.grant standard=iso holder=Aud office=auditor until=@1000 d -> accr ofAud | ok
 +1 s | Aud                      | machine.calibrate machine=gauge standard=iso until=@365 d digest=digest(report) | ok
 # Mia agreed to a lower price than Ada now asks.
-=    | Mia                      | job.open purpose={stock version=bracket maxPerUnit=99} machine=printer lots=[{lot=powder quantity=15}] qty=2
+=    | Mia                      | job.open purpose={stock version=bracket maxPerUnit=99} machine=printer lots=[{lot=powder quantity=15}] quantity=2
                                   ... settingsDigest=digest(settings) dueBy=due | TERMS_CHANGED
 # Opening the job holds royalties of 2 x 100 and reserves the powder.
-+1 s | Mia                      | job.open purpose={stock version=bracket maxPerUnit=100} machine=printer lots=[{lot=powder quantity=15}] qty=2
-                                  ... settingsDigest=digest(settings) dueBy=due -> job batch | ok; lot.reserved quantity=15; job.opened type=stock qty=2
++1 s | Mia                      | job.open purpose={stock version=bracket maxPerUnit=100} machine=printer lots=[{lot=powder quantity=15}] quantity=2
+                                  ... settingsDigest=digest(settings) dueBy=due -> job batch | ok; lot.reserved quantity=15; job.opened type=stock quantity=2
      | expect                   | balance Mia EUR free=800 held=200                        |
 +1 s | Mia with machine printer | job.start job=batch content=digest(a better bracket)     | CONTENT_MISMATCH
 +1 s | Mia with machine printer | job.start job=batch content=digest(bracket)              | ok; job.started machine=printer

@@ -9,9 +9,9 @@ when | who    | action                                                          
 +1 s | Sue    | recall.open source={lot id=powder} reason="Damp powder" certificates=[] -> rcll damp | ok
 # The ledger carries the recall from the lot to the job, its units and their assemblies.
 +1 s | clock  | waits                                                                        | runs recall.spread; recall.marked owner=Mia
-+1 s | Mia    | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=6}] qty=1
++1 s | Mia    | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=6}] quantity=1
                 ... settingsDigest=digest(settings) dueBy=due | LOT_RECALLED
-+1 s | Mia    | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=6}] qty=1
++1 s | Mia    | job.open purpose={stock version=bracket} machine=printer lots=[{lot=powder quantity=6}] quantity=1
                 ... settingsDigest=digest(settings) dueBy=due acknowledged=1 -> job second | ok; recall.marked
 +1 s | Mia    | job.acknowledgeRecalls job=second marks=1                                    | ok
 =    | Mia    | unit.offer unit=b1 what=both to=Cy until=end                                 | ok

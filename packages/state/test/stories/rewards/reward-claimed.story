@@ -7,7 +7,7 @@ when  | who                    | action                                         
 +1 s  | Mia                    | machine.update machine=press site="" region=DE-BY tags=[]                   | ok
 +1 s  | Cy                     | reward.open name="Made in Germany" currency=EUR budget=1000 rates=[{activity=production amount=150}] cap=300
                                  ... attestors=[Ivo] designs=[strong] regions=[DE] until=end reviewTerm=5 d -> rwrd local | ok; reward.opened amount=1000
-+1 s  | Mia                    | job.open purpose={stock version=d2 licence=ten} machine=press lots=[{lot=white quantity=1500000}] qty=3
++1 s  | Mia                    | job.open purpose={stock version=d2 licence=ten} machine=press lots=[{lot=white quantity=1500000}] quantity=3
                                  ... settingsDigest=digest(own settings) dueBy=due -> job run           | ok
 +1 s  | Mia with machine press | job.start job=run content=digest(stronger bracket)                          | ok
 +1 s  | Mia                    | job.produce job=run units=[{serial=B1 fingerprints=[]}, {serial=B2 fingerprints=[]}, {serial=B3 fingerprints=[]}]

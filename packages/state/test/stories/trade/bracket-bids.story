@@ -10,7 +10,7 @@ when  | who    | action                              | result
 +1 s  | Cy     | rfq.publish agreement={version=d2 currency=EUR inspectionFee=1200 inspector=Ivo lines=[] lateMax=10 d
                  ... lateBpsPerDay=100 lateCapBps=1000 window=3 d releaseSeal=yes releaseInspection=yes releaseCertificates=no
                  ... lotStandards=[] unitStandards=[] activation=inspector bond=1000 arbiter=Arb backupArbiter=Backup arbiterFee=600
-                 ... termsDigest=digest(terms) jurisdiction=DE market=EU qty=3}
+                 ... termsDigest=digest(terms) jurisdiction=DE market=EU quantity=3}
                  ... maxUnitPrice=6000 dueAt=due eligibility={role=maker standards=[] tags=[] regions=[] minCompleted=0
                  ... maxDisputedBps=10000 invited=[]} bidding={sealed revealsBy=prices} closesAt=close -> rfq brackets3 | ok
       | expect | balance Cy EUR free=9200 held=20800 |

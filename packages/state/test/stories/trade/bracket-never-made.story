@@ -5,7 +5,7 @@ times: over = @40 d
 
 when        | who    | action                           | result
 # Opening a job shows that Mia was ready to start, so no arbiter is needed (A-11).
-+1 s        | Mia    | job.open purpose={order order=three} machine=press lots=[] qty=3 settingsDigest=digest(settings)
++1 s        | Mia    | job.open purpose={order order=three} machine=press lots=[] quantity=3 settingsDigest=digest(settings)
                        ... dueBy=@9 d -> job run        | ok
 +1 s        | Mia    | job.abort job=run                | ok
 over - 1 ns | clock  | waits                            | nothing

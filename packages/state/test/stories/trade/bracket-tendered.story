@@ -10,7 +10,7 @@ when  | who                    | action                                         
       | expect                 | balance Cy EUR free=13203 held=16797                                        |
       | expect                 | balance Mia EUR free=1000 held=1000                                         |
       | expect                 | balance Moe EUR free=2000 held=0                                            |
-+1 d  | Mia                    | job.open purpose={order order=three} machine=press lots=[{lot=white quantity=1500000}] qty=3
++1 d  | Mia                    | job.open purpose={order order=three} machine=press lots=[{lot=white quantity=1500000}] quantity=3
                                  ... settingsDigest=digest(settings) dueBy=due -> job run               | ok
 +1 s  | Mia with machine press | job.start job=run content=digest(stronger bracket)                          | ok
 +1 s  | Mia                    | job.produce job=run units=[{serial=B1 fingerprints=[]}, {serial=B2 fingerprints=[]}, {serial=B3 fingerprints=[]}]

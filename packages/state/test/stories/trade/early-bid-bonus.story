@@ -4,7 +4,7 @@ after: bracket-designed.story
 
 # The bonus falls from 1,000 to zero in ten days.
 when  | who                    | action                                                                      | result
-@1 d  | Cy                     | rfq.publish agreement={version=d2 currency=EUR qty=1 inspectionFee=0 lines=[] lateMax=5 d lateBpsPerDay=0 lateCapBps=0
+@1 d  | Cy                     | rfq.publish agreement={version=d2 currency=EUR quantity=1 inspectionFee=0 lines=[] lateMax=5 d lateBpsPerDay=0 lateCapBps=0
                                  ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                                  ... activation=buyer bond=600 arbiter=Arb backupArbiter=Backup arbiterFee=600 termsDigest=digest(terms)
                                  ... jurisdiction=DE market=EU} maxUnitPrice=6000 dueAt=due
@@ -16,7 +16,7 @@ when  | who                    | action                                         
 +1 s  | Cy                     | rfq.choose bid=mias -> ordr won                                             | ok; order.placed maker=Mia
       | expect                 | balance Max EUR free=2000 held=0                                            |
       | expect                 | balance Cy EUR free=23700 held=6300                                         |
-+1 s  | Mia                    | job.open purpose={order order=won} machine=press lots=[{lot=white quantity=500000}] qty=1
++1 s  | Mia                    | job.open purpose={order order=won} machine=press lots=[{lot=white quantity=500000}] quantity=1
                                  ... settingsDigest=digest(own settings) dueBy=due -> job run           | ok
 +1 s  | Mia with machine press | job.start job=run content=digest(stronger bracket)                          | ok
 +1 s  | Mia                    | job.produce job=run units=[{serial=B1 fingerprints=[]}] scrap=0 consumed=[{lot=white quantity=500000}] -> unit b1 | ok

@@ -4,24 +4,24 @@ after: bracket-ordered.story
 times: last = @20 d
 
 when | who    | action                                     | result
-+1 s | Mia    | offer.publish kit=quick unitPrice=900 leadTime=30 d qty=2 firm=yes until=last machineModel="Jet 5" region=""
++1 s | Mia    | offer.publish kit=quick unitPrice=900 leadTime=30 d quantity=2 firm=yes until=last machineModel="Jet 5" region=""
                 ... agreement={version=d2 currency=EUR inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
                 ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                 ... activation=maker bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
                 ... jurisdiction=DE market=EU} -> offr firm                               | ok; offer.published maker=Mia unitPrice=900
-+1 s | Mia    | offer.publish kit=quick unitPrice=800 leadTime=30 d qty=9 firm=no until=last machineModel="Jet 5" region=""
++1 s | Mia    | offer.publish kit=quick unitPrice=800 leadTime=30 d quantity=9 firm=no until=last machineModel="Jet 5" region=""
                 ... agreement={version=d2 currency=EUR inspectionFee=0 lines=[] lateMax=1 d lateBpsPerDay=0 lateCapBps=0
                 ... window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                 ... activation=maker bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=50 termsDigest=digest(terms)
                 ... jurisdiction=DE market=EU} -> offr loose                              | ok
-+1 s | Cy     | offer.take offer=firm qty=3                | QUANTITY_EXCEEDED
-+1 s | Cy     | offer.take offer=firm qty=1 -> ordr one    | ok
++1 s | Cy     | offer.take offer=firm quantity=3                | QUANTITY_EXCEEDED
++1 s | Cy     | offer.take offer=firm quantity=1 -> ordr one    | ok
      | expect | order one status=ACCEPTED                  |
 +1 s | Mia    | order.useLicence order=one licence=ten     | ok
-+1 s | Cy     | offer.take offer=loose qty=1 -> ordr two   | ok
++1 s | Cy     | offer.take offer=loose quantity=1 -> ordr two   | ok
      | expect | order two status=PLACED                    |
 +1 s | Mia    | order.decline order=two                    | ok; order.statusChanged status=CANCELLED
-+1 s | Cy     | offer.take offer=loose qty=1 -> ordr other | ok
++1 s | Cy     | offer.take offer=loose quantity=1 -> ordr other | ok
 +1 s | Cy     | order.withdraw order=other                 | ok
 +1 s | Mia    | offer.withdraw offer=loose                 | ok; offer.closed left=9
 last | clock  | waits                                      | runs offer.ends offer=firm; offer.closed left=1

@@ -7,7 +7,7 @@ when        | who    | action                                                   
 +1 s        | Cy     | rfq.publish agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0
                        ... lateCapBps=0 window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                        ... activation=buyer bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=10 termsDigest=digest(terms)
-                       ... jurisdiction=DE market=EU qty=1} maxUnitPrice=600 dueAt=due eligibility={standards=[] tags=[] regions=[] minCompleted=0
+                       ... jurisdiction=DE market=EU quantity=1} maxUnitPrice=600 dueAt=due eligibility={standards=[] tags=[] regions=[] minCompleted=0
                        ... maxDisputedBps=10000 invited=[Max, Moe]} bidding={open tick=10 softClose={window=5 min closesBy=last}}
                        ... closesAt=end chooseBy=choice -> rfq one | ok
 +1 s        | Mia    | rfq.bid rfq=one unitPrice=500 dueAt=due qualifications=[] | NOT_ELIGIBLE criterion=invitation
@@ -24,7 +24,7 @@ choice      | clock  | waits                                                    
 +1 s        | Cy     | rfq.publish agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0
                        ... lateCapBps=0 window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                        ... activation=buyer bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=10 termsDigest=digest(terms)
-                       ... jurisdiction=DE market=EU qty=1} maxUnitPrice=600 dueAt=due eligibility={standards=[] tags=[] regions=[] minCompleted=0
+                       ... jurisdiction=DE market=EU quantity=1} maxUnitPrice=600 dueAt=due eligibility={standards=[] tags=[] regions=[] minCompleted=0
                        ... maxDisputedBps=10000 invited=[]} bidding={open tick=10} closesAt=@30 d -> rfq idle | ok
 +1 s        | Cy     | rfq.cancel rfq=idle                                       | ok; rfq.statusChanged status=CANCELLED
             | expect | rfq idle status=CANCELLED                                 |

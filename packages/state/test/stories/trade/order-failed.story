@@ -15,9 +15,9 @@ when | who                      | action                                        
 +1 s | Cy                       | order.place maker=Mia agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=0 s lateBpsPerDay=0
                                   ... lateCapBps=0 window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                                   ... activation=buyer bond=10 arbiter=Arb backupArbiter=Backup arbiterFee=10 termsDigest=digest(terms)
-                                  ... jurisdiction=DE market=EU qty=2} unitPrice=500 acceptBy=@10 d dueAt=due -> ordr two | ok
+                                  ... jurisdiction=DE market=EU quantity=2} unitPrice=500 acceptBy=@10 d dueAt=due -> ordr two | ok
 +1 s | Mia                      | order.accept order=two                          | ok
-+1 s | Mia                      | job.open purpose={order order=two} machine=printer lots=[] qty=2 settingsDigest=digest(settings) dueBy=@60 d -> job batch
++1 s | Mia                      | job.open purpose={order order=two} machine=printer lots=[] quantity=2 settingsDigest=digest(settings) dueBy=@60 d -> job batch
                                   ... | ok; order.statusChanged status=MAKING
 +1 s | Mia with machine printer | job.start job=batch content=digest(bracket)     | ok
 +1 s | Mia with machine printer | job.produce job=batch units=[{serial=B-1 fingerprints=[]}] scrap=0 consumed=[] -> unit b1 | ok

@@ -9,7 +9,7 @@ when  | who    | action                                                         
                  ... location={town=Leipzig country=DE latitude=5134 longitude=1237}
                  ... terms={acceptWithin=2 d lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d bond=400 arbiter=Arb
                  ... backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms)} -> card prices | ok; rateCard.published revision=1
-+1 s  | Cy     | order.buy card=prices revision=1 version=d1 qty=1 material=PLA colour=red country=DE unitPrice=1500 shipping=500
++1 s  | Cy     | order.buy card=prices revision=1 version=d1 quantity=1 material=PLA colour=red country=DE unitPrice=1500 shipping=500
                  ... tax=380 addressDigest=digest(address) maxDuesPerUnit=199 -> ordr listed | ok; order.placed escrow=2380
 +1 s  | Mia    | order.accept order=listed licence=five                                           | ok
 +1 s  | Mia    | file.request file=plan reason={licence licence=five} recipient=key(laptop) fee={currency=EUR amount=300} -> freq paid | ok
@@ -20,7 +20,7 @@ when  | who    | action                                                         
                  ... ownerCopies=[{key=key(owner) encrypted=key(copy)}]
                  ... shares=[{custodian=Std key=key(Std box) encrypted=key(share of Std) digest=digest(share of Std)}]} -> file upload | ok
 +1 s  | Cy     | design.registerPart file=upload currency=EUR -> vers part                        | ok; design.partRegistered owner=Cy
-+1 s  | Cy     | order.buy card=prices revision=1 version=part qty=1 material=PLA colour=red country=DE unitPrice=1000 shipping=500
++1 s  | Cy     | order.buy card=prices revision=1 version=part quantity=1 material=PLA colour=red country=DE unitPrice=1000 shipping=500
                  ... tax=285 addressDigest=digest(address) maxDuesPerUnit=0 -> ordr custom | ok
 +1 s  | Mia    | rateCard.withdraw card=prices                                                    | ok
 +1 s  | Mia    | order.accept order=custom -> licn once                                           | ok; licence.granted grantee=Mia quota=1

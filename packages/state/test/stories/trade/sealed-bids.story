@@ -14,7 +14,7 @@ when   | who    | action                                                       |
 +1 s   | Cy     | rfq.publish agreement={version=bracket currency=EUR inspectionFee=0 lines=[] lateMax=10 d lateBpsPerDay=0
                   ... lateCapBps=0 window=2 d releaseSeal=no releaseInspection=no releaseCertificates=no lotStandards=[] unitStandards=[]
                   ... activation=buyer bond=100 arbiter=Arb backupArbiter=Backup arbiterFee=10 termsDigest=digest(terms)
-                  ... jurisdiction=DE market=EU qty=2} maxUnitPrice=600 dueAt=due eligibility={standards=[] tags=[] regions=[] minCompleted=0
+                  ... jurisdiction=DE market=EU quantity=2} maxUnitPrice=600 dueAt=due eligibility={standards=[] tags=[] regions=[] minCompleted=0
                   ... maxDisputedBps=10000 invited=[]} bidding={sealed revealsBy=prices} closesAt=close -> rfq two
                   ... | ok; rfq.published buyer=Cy maxUnitPrice=600
        | expect | balance Cy EUR free=3690 held=1310                           |
@@ -27,7 +27,7 @@ close  | Max    | rfq.commit rfq=two commitment=quote(Max, two, 450, due) qualif
 +1 s   | Mia    | rfq.reveal bid=mias unitPrice=500 dueAt=due salt=digest(Mia) | ok; rfq.quoted bidder=Mia unitPrice=500
 # Max bid the lowest price but did not reveal it.
 prices | clock  | waits                                                        | runs rfq.revealingEnds rfq=two;
-                  ... rfq.bidEnded bidder=Max status=FORFEITED; order.placed maker=Mia unitPrice=500 qty=2;
+                  ... rfq.bidEnded bidder=Max status=FORFEITED; order.placed maker=Mia unitPrice=500 quantity=2;
                   ... rfq.bidEnded bidder=Mia status=AWARDED; rfq.bidEnded bidder=Moe status=RETURNED; rfq.statusChanged status=AWARDED
        | expect | balance Cy EUR free=3990 held=1010                           |
        | expect | balance Mia EUR free=100 held=100                            |

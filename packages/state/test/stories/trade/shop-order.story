@@ -10,7 +10,7 @@ when  | who    | action                                                         
                  ... terms={acceptWithin=2 d lateMax=10 d lateBpsPerDay=0 lateCapBps=0 window=3 d bond=400 arbiter=Arb
                  ... backupArbiter=Backup arbiterFee=100 termsDigest=digest(terms)} -> card prices | ok
 # A zone without countries covers every country that no other zone lists.
-+1 s  | Cy     | order.buy card=prices revision=1 version=d1 qty=2 material=PLA colour=red country=NZ unitPrice=1500 shipping=500
++1 s  | Cy     | order.buy card=prices revision=1 version=d1 quantity=2 material=PLA colour=red country=NZ unitPrice=1500 shipping=500
                  ... tax=665 addressDigest=digest(address) maxDuesPerUnit=199 -> ordr two | ok; order.placed escrow=4165
 +1 s  | Mia    | order.accept order=two licence=five                                              | ok
 +1 s  | Mia    | job.declare order=two serials=[B-1, B-2] -> job batch, unit b1, unit b2          | ok; job.declared units=2

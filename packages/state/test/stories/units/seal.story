@@ -16,10 +16,10 @@ when | who                      | action                                        
 +1 s | Cy                       | order.place maker=Mia agreement={version=bracket currency=EUR inspectionFee=0 inspector=Ivo lines=[] lateMax=0 s
                                   ... lateBpsPerDay=0 lateCapBps=0 window=2 d releaseSeal=yes releaseInspection=no releaseCertificates=no
                                   ... lotStandards=[] unitStandards=[] activation=inspector bond=10 arbiter=Arb backupArbiter=Backup arbiterFee=10
-                                  ... termsDigest=digest(terms) jurisdiction=DE market=EU qty=1} unitPrice=500 acceptBy=@10 d dueAt=due
+                                  ... termsDigest=digest(terms) jurisdiction=DE market=EU quantity=1} unitPrice=500 acceptBy=@10 d dueAt=due
                                   ... -> ordr one | ok
 +1 s | Mia                      | order.accept order=one                                                        | ok
-+1 s | Mia                      | job.open purpose={order order=one} machine=printer lots=[] qty=1 settingsDigest=digest(settings) dueBy=@60 d -> job batch
++1 s | Mia                      | job.open purpose={order order=one} machine=printer lots=[] quantity=1 settingsDigest=digest(settings) dueBy=@60 d -> job batch
                                   ... | ok
 +1 s | Mia with machine printer | job.start job=batch content=digest(bracket)                                   | ok
 +1 s | Mia with machine printer | job.produce job=batch units=[{serial=B-1 fingerprints=[]}] scrap=0 consumed=[] -> unit b1 | ok; order.statusChanged status=READY

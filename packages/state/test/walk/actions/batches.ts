@@ -139,14 +139,14 @@ function openJob(world: World): WalkAction | undefined {
   const { maker, ...terms } = work;
   const [machine] = ownMachine(world, maker, "fabricator") ?? [];
   if (machine === undefined) return registerMachine(world, maker, "fabricator");
-  const qty = world.prng.between(1, OUTPUT_MAX);
-  const inputs = inputsFor(world, work, qty);
+  const quantity = world.prng.between(1, OUTPUT_MAX);
+  const inputs = inputsFor(world, work, quantity);
   return world.by(maker, {
     kind: "job.open",
     purpose: { kind: "stock", ...terms, kit: undefined, maxPerUnit: undefined },
     machine,
     lots: inputs,
-    qty,
+    quantity,
     settingsDigest: world.digest(),
     dueBy: world.after(60n * DAY),
     acknowledged: recallsOfLots(world, inputs),
@@ -162,7 +162,7 @@ function produce(world: World): WalkAction | undefined {
   if (found === undefined || world.chance(0.2)) return openJob(world);
   const [id, job] = found;
   const inputs = job.lots.map(({ lot, reserved }) => ({ lot, quantity: reserved }));
-  const fields = production(world, job, Math.min(job.qty, OUTPUT_MAX), inputs);
+  const fields = production(world, job, Math.min(job.quantity, OUTPUT_MAX), inputs);
   return world.by(job.maker, { kind: "job.produceBatch", job: id, ...fields });
 }
 

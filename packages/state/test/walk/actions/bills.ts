@@ -37,14 +37,14 @@ function drawBill(world: World): BillLines {
     const [version] =
       (isLarge ? undefined : simple) ?? world.pickLikely(designVersions, (it) => it.status === "LIVE") ?? [];
     if (version !== undefined)
-      lines.set(bytesToHex(version), { version, qty: isLarge ? 9 : world.pick([1, 1, 2]) });
+      lines.set(bytesToHex(version), { version, quantity: isLarge ? 9 : world.pick([1, 1, 2]) });
   }
   return [...lines.values()].map(installedLine);
 }
 
 function partsOf(world: World, version: Id<"vers">): readonly PartCount[] {
   return (world.find(bills, version)?.lines ?? []).flatMap(({ item, max, isInstalled }) =>
-    isInstalled && item.kind === "version" ? [{ version: item.version, qty: max }] : [],
+    isInstalled && item.kind === "version" ? [{ version: item.version, quantity: max }] : [],
   );
 }
 
@@ -65,24 +65,29 @@ function isFree(it: Unit, owner: Id<"acct">): boolean {
 }
 
 /** Makes simple units, from designs that the walk then prefers to register. */
-export function makeSimpleStock(world: World, qty: number): WalkAction | undefined {
+export function makeSimpleStock(world: World, quantity: number): WalkAction | undefined {
   assemblyWalks.add(world);
   const open = world.pickMatching(
     jobs,
-    (it) => it.made < it.qty && ["OPEN", "RUNNING"].includes(it.status),
+    (it) => it.made < it.quantity && ["OPEN", "RUNNING"].includes(it.status),
   )?.[1];
-  if (open !== undefined && world.chance(0.8)) return makeForStock(world, open.maker, open.version, qty);
+  if (open !== undefined && world.chance(0.8)) return makeForStock(world, open.maker, open.version, quantity);
   const [version] = world.pickMatching(designVersions, (it) => it.status === "LIVE" && isSimple(it)) ?? [];
-  return version && makeForStock(world, world.withRole("maker"), version, qty);
+  return version && makeForStock(world, world.withRole("maker"), version, quantity);
 }
 
-function makeForStock(world: World, maker: Id<"acct">, version: Id<"vers">, qty = 2): WalkAction | undefined {
+function makeForStock(
+  world: World,
+  maker: Id<"acct">,
+  version: Id<"vers">,
+  quantity = 2,
+): WalkAction | undefined {
   const running = world.pickMatching(
     jobs,
     (it) =>
       isSame(it.maker, maker) &&
       isSame(it.version, version) &&
-      it.made < it.qty &&
+      it.made < it.quantity &&
       world.now < it.dueBy &&
       it.status !== "ABORTED",
   );
@@ -98,7 +103,7 @@ function makeForStock(world: World, maker: Id<"acct">, version: Id<"vers">, qty 
     ...{
       machine: machine[0],
       lots: [],
-      qty,
+      quantity,
       settingsDigest: world.digest(),
       dueBy: world.after(60n * DAY),
     },
@@ -110,7 +115,7 @@ function addPart(world: World, into: Id<"unit">, { version, owner }: Unit): Walk
   const children = installedParts({ get: (space, key) => world.find(space, key) }, into);
   const count = (of: Id<"vers">) =>
     children.filter((it) => isSame(world.find(units, it.unit)?.version, of)).length;
-  const line = partsOf(world, version).find((it) => count(it.version) < it.qty);
+  const line = partsOf(world, version).find((it) => count(it.version) < it.quantity);
   if (line === undefined || owner === undefined) return undefined;
   const part = world.pickMatching(units, (it) => isSame(it.version, line.version) && isFree(it, owner));
   if (part === undefined) return makeForStock(world, owner, line.version);
@@ -154,7 +159,7 @@ function subOrder(world: World): WalkAction | undefined {
   const [offer] =
     world.pickMatching(offers, (it) => it.status === "OPEN" && isSame(it.agreement.version, version)) ?? [];
   if (offer !== undefined && world.chance(0.5))
-    return world.by(terms.maker, { kind: "offer.take", offer, qty: 1, configDigest: undefined, parent });
+    return world.by(terms.maker, { kind: "offer.take", offer, quantity: 1, configDigest: undefined, parent });
   const op = purchase(world, version);
   return op && world.by(terms.maker, { ...op, parent });
 }

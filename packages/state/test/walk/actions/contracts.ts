@@ -194,7 +194,7 @@ export function kindsForContracts(world: World): readonly Op["kind"][] {
       "currency.mint",
     ];
   const isMaking = (it: Job) =>
-    it.type === "stock" && it.made < it.qty && ["OPEN", "RUNNING"].includes(it.status);
+    it.type === "stock" && it.made < it.quantity && ["OPEN", "RUNNING"].includes(it.status);
   if (world.pickMatching(jobs, isMaking) !== undefined && world.chance(0.7))
     return ["job.start", "job.step", "job.produce"];
   return world.pickMatching(designVersions, (it) => it.status === "LIVE" && it.policy === "open") ===

@@ -70,7 +70,7 @@ function reservations(
   world: World,
   owner: Id<"acct">,
   version: Version,
-  qty: number,
+  quantity: number,
 ): JobOpen["lots"] | undefined {
   const stock = world.prng.shuffle([...stockLots(world, owner, version)]);
   if (version.materials.length === 0)
@@ -79,7 +79,7 @@ function reservations(
     const found = stock.find(([, it]) => it.class === name);
     if (found === undefined) return undefined;
     const [lot, { left, reserved }] = found;
-    const wanted = Math.min(left - reserved, max * qty);
+    const wanted = Math.min(left - reserved, max * quantity);
     return { lot, quantity: Quantity.of(world.chance(0.95) ? wanted : world.near(left)) };
   });
   const found = candidates.filter((it) => it !== undefined);
@@ -99,7 +99,7 @@ interface Plan {
   readonly maker: Id<"acct">;
   readonly purpose: Purpose;
   readonly version: Version;
-  readonly qty: number;
+  readonly quantity: number;
   readonly settings: Digest;
 }
 
@@ -110,7 +110,7 @@ function needsUnits(world: World, it: Order): boolean {
 function missingUnits(world: World, order: Order): number {
   const requireJob = <V>(value: V | undefined) => must(value, "a job of an order");
   const open = order.jobs.map((id) => requireJob(world.find(jobs, id)));
-  return order.terms.qty - order.units.length - open.reduce((sum, it) => sum + it.qty - it.made, 0);
+  return order.terms.quantity - order.units.length - open.reduce((sum, it) => sum + it.quantity - it.made, 0);
 }
 
 function orderPlan(world: World): Plan | undefined {
@@ -119,10 +119,10 @@ function orderPlan(world: World): Plan | undefined {
   const [order, { terms }] = found;
   const version = versionOf(world, terms.version);
   const missing = missingUnits(world, found[1]);
-  const qty = Math.min(Math.max(world.chance(0.7) ? missing : world.near(missing), 1), 256);
+  const quantity = Math.min(Math.max(world.chance(0.7) ? missing : world.near(missing), 1), 256);
   const kit = terms.kit && world.find(kits, terms.kit);
   const settings = kit?.settingsDigest ?? world.pick(SETTINGS);
-  return { maker: terms.maker, purpose: { kind: "order", order }, version, qty, settings };
+  return { maker: terms.maker, purpose: { kind: "order", order }, version, quantity, settings };
 }
 
 /** Picks a maker and a version that it may make, either under a licence or because the version is open. */
@@ -154,7 +154,7 @@ function ownPlan(world: World): Plan | undefined {
   const purpose: Purpose = test
     ? { kind: "test", version: id, licence }
     : { kind: "stock", version: id, kit: world.chance(0.9) ? kit : undefined, licence, maxPerUnit };
-  return { maker, purpose, version, qty: world.prng.between(1, 3), settings };
+  return { maker, purpose, version, quantity: world.prng.between(1, 3), settings };
 }
 
 function openJob(world: World): WalkAction | undefined {
@@ -180,7 +180,13 @@ export function openStockJob(
   } as const;
   const [material] = version.materials;
   if (material === undefined || stockLots(world, maker, version).length > 0)
-    return openPlanned(world, { maker, purpose, version, qty: STOCK_JOB_UNITS, settings: world.digest() });
+    return openPlanned(world, {
+      maker,
+      purpose,
+      version,
+      quantity: STOCK_JOB_UNITS,
+      settings: world.digest(),
+    });
   const offered = world.pickMatching(
     lots,
     (it) => isSame(it.offer?.to, maker) && it.offer?.price === undefined,
@@ -204,17 +210,17 @@ export function openStockJob(
 }
 
 function openPlanned(world: World, plan: Plan): WalkAction | undefined {
-  const { maker, purpose, version, qty, settings: settingsDigest } = plan;
+  const { maker, purpose, version, quantity, settings: settingsDigest } = plan;
   const machine = ownMachine(world, maker, "fabricator");
   if (machine === undefined) return registerMachine(world, maker, "fabricator");
-  const reserved = reservations(world, maker, version, qty);
+  const reserved = reservations(world, maker, version, quantity);
   if (reserved === undefined) return offerMaterial(world, maker, version);
   const op = {
     kind: "job.open",
     purpose,
     machine: machine[0],
     lots: reserved,
-    qty: Math.min(Math.max(1, qty), 256),
+    quantity: Math.min(Math.max(1, quantity), 256),
   } as const;
   // Usually leave enough time to finish the job.
   const dueBy = world.chance(0.8) ? world.after(60n * DAY) : world.deadline(60n * DAY);
@@ -241,9 +247,9 @@ function byMachine(
   return found && machine && { sender: machine.key, op: op(...found) };
 }
 
-function isReady(world: World, { status, made, qty, version, stepsDone }: Job): boolean {
+function isReady(world: World, { status, made, quantity, version, stepsDone }: Job): boolean {
   const { requiredSteps } = versionOf(world, version);
-  return status === "RUNNING" && made < qty && requiredSteps.every((it) => stepsDone.includes(it));
+  return status === "RUNNING" && made < quantity && requiredSteps.every((it) => stepsDone.includes(it));
 }
 
 /** For each material, a quantity between the minimum and maximum for this many units. */
@@ -268,8 +274,8 @@ function produce(world: World): WalkAction | undefined {
   const [id, job] = found;
   const scrap = world.chance(0.2) ? 1 : 0;
   const count = world.chance(0.9)
-    ? world.prng.between(1 - scrap, Math.max(1, job.qty - job.made))
-    : job.qty + 1;
+    ? world.prng.between(1 - scrap, Math.max(1, job.quantity - job.made))
+    : job.quantity + 1;
   if (count > JOB_UNITS_MAX) return undefined;
   const made = Array.from({ length: count }, () => ({
     // Sometimes draw from a small range, to produce duplicate serials.
@@ -377,7 +383,7 @@ export const fabricationActions: ActionTable<JobOperation> = {
       if (found === undefined) return undefined;
       const [order, { terms, units: made }] = found;
       const serials = Array.from(
-        { length: terms.qty - made.length },
+        { length: terms.quantity - made.length },
         () => `D-${world.prng.below(1_000_000)}`,
       );
       const version = world.find(designVersions, terms.version);
@@ -398,7 +404,7 @@ export const fabricationActions: ActionTable<JobOperation> = {
   "job.close": [
     2.5,
     (world) => {
-      const found = jobWith(world, (it) => it.status === "RUNNING" && it.made === it.qty);
+      const found = jobWith(world, (it) => it.status === "RUNNING" && it.made === it.quantity);
       return found && world.by(found[1].maker, { kind: "job.close", job: found[0] });
     },
   ],

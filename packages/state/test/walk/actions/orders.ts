@@ -193,7 +193,7 @@ function placeOrder(world: World): WalkAction | undefined {
   return world.by(by, {
     kind: "order.place",
     maker,
-    agreement: { ...terms, qty: world.prng.between(1, 2), configDigest: undefined },
+    agreement: { ...terms, quantity: world.prng.between(1, 2), configDigest: undefined },
     kit,
     unitPrice: price,
     acceptBy: world.chance(0.9) ? dueAt : world.deadline(10n * DAY),
@@ -213,7 +213,7 @@ function publishOffer(world: World): WalkAction | undefined {
     machineModel: "printer",
     region: "",
     leadTime: Duration.of(BigInt(world.prng.between(10, 90)) * DAY),
-    qty: world.prng.between(1, 5),
+    quantity: world.prng.between(1, 5),
     firm: world.chance(0.7),
     maxOrders: maybe(world, () => world.prng.between(1, 3)),
     until: farDeadline(world, 600),
@@ -223,13 +223,13 @@ function publishOffer(world: World): WalkAction | undefined {
 function takeOffer(world: World): WalkAction | undefined {
   const found = world.pickLikely(offers, (it) => it.status === "OPEN");
   if (found === undefined) return undefined;
-  const [offer, { qty: offered, agreement: terms }] = found;
-  const qtyLeft = offered - (world.find(offerSales, offer) ?? 0);
-  const qty = Math.min(Math.max(world.near(qtyLeft), 1), 256);
+  const [offer, { quantity: offered, agreement: terms }] = found;
+  const quantityLeft = offered - (world.find(offerSales, offer) ?? 0);
+  const quantity = Math.min(Math.max(world.near(quantityLeft), 1), 256);
   return world.by(pickBuyer(world, terms.currency)[0], {
     kind: "offer.take",
     offer,
-    qty,
+    quantity,
     configDigest: undefined,
   });
 }
@@ -276,16 +276,16 @@ function buy(world: World): WalkAction | undefined {
   if (ordered === undefined) return undefined;
   const [version, record] = ordered;
   const owner = part && world.pickMatching(files, (it) => isSame(it.attachedTo?.id, version))?.[1].registrant;
-  const [qty, shipping] = [world.prng.between(1, 3), must(zones[0], "a zone").price];
+  const [quantity, shipping] = [world.prng.between(1, 3), must(zones[0], "a zone").price];
   const price = unitPrice(world, record, Math.max(setupFee, minPrice));
-  const tax = Math.min(Amount.max, Math.round(((price * qty + shipping) * taxBps) / 10_000));
+  const tax = Math.min(Amount.max, Math.round(((price * quantity + shipping) * taxBps) / 10_000));
   return world.by(owner ?? buyer, {
     kind: "order.buy",
     ...{
       card,
       revision: world.chance(0.95) ? revision : revision - 1,
       version,
-      qty,
+      quantity,
       unitPrice: price,
       shipping,
     },
@@ -332,11 +332,11 @@ const AS_AGREED: Ruling = { voidUnits: [], buyerBps: 0, feeOnBuyerBps: 0, bondBp
  * its digest.
  */
 function proposals({ terms, units, ruling }: Order): readonly OrderProposal[] {
-  const { qty, unitPrice: price, dueAt, lateMax, inspectionFee, lines, configDigest } = terms;
-  const unchanged = { qty, unitPrice: price, dueAt, lateMax, inspectionFee, lines, configDigest };
+  const { quantity, unitPrice: price, dueAt, lateMax, inspectionFee, lines, configDigest } = terms;
+  const unchanged = { quantity, unitPrice: price, dueAt, lateMax, inspectionFee, lines, configDigest };
   const changes = [
-    { qty: Math.min(qty + 1, 256) },
-    { qty: Math.max(qty - 1, 1) },
+    { quantity: Math.min(quantity + 1, 256) },
+    { quantity: Math.max(quantity - 1, 1) },
     { unitPrice: Amount.of(price + 3) },
     { unitPrice: Amount.of(Math.max(price - 2, 0)), lines: [] },
     { dueAt: Nanos.of(dueAt + DAY), inspectionFee: Amount.of(inspectionFee + 1) },

@@ -102,9 +102,9 @@ export function replenishStock(world: World): WalkAction | undefined {
     (it) => it.type === "stock" && (it.status === "OPEN" || it.status === "RUNNING"),
   );
   if (found === undefined) return startStock(world);
-  const [job, { status, maker, made, qty, version, stepsDone, lots }] = found;
+  const [job, { status, maker, made, quantity, version, stepsDone, lots }] = found;
   const { requiredSteps, materials } = must(world.find(designVersions, version), "a version");
-  if (made === qty || materials.some((it) => (lots[0]?.reserved ?? 0) < it.min))
+  if (made === quantity || materials.some((it) => (lots[0]?.reserved ?? 0) < it.min))
     return world.by(maker, { kind: "job.abort", job });
   const next = stepsDone.length < requiredSteps.length ? "job.step" : "job.produce";
   return fabricationActions[status === "OPEN" ? "job.start" : next][1](world);

@@ -66,7 +66,7 @@ function publish(world: World): WalkAction | undefined {
       carrier: world.chance(0.95) ? undefined : agreement.carrier,
       window: world.chance(0.95) ? world.parameter("windowMin") : agreement.window,
       bond: Amount.of(Math.max(agreement.bond, world.chance(0.95) ? 1 : 0)),
-      qty: world.prng.between(1, 3),
+      quantity: world.prng.between(1, 3),
       configDigest: undefined,
     },
     maxUnitPrice,

@@ -146,7 +146,7 @@ export interface ModelJob extends UnitCharges {
   readonly maker: string;
   readonly type: "order" | "stock" | "test";
   readonly lots: ReadonlyMap<string, bigint>;
-  readonly qty: bigint;
+  readonly quantity: bigint;
   readonly made: bigint;
   readonly hold: string | undefined;
   readonly lastOutputAt?: bigint;
@@ -309,7 +309,7 @@ export class Model {
   /** Keyed by order id. */
   orderCharges = new Map<string, UnitCharges>();
   /** The accepted, open orders for unlisted parts. */
-  partOrders = new Map<string, { readonly licence: string; readonly qty: bigint }>();
+  partOrders = new Map<string, { readonly licence: string; readonly quantity: bigint }>();
   kits = new Map<string, { readonly author: string; readonly fee: bigint }>();
   /** The maker and serial of every unit. */
   serials = new Set<string>();

@@ -27,11 +27,11 @@ const batch = { quantity: 500, number: "B-1", bestBefore: SAMPLE_TIME, pieces: u
 const output = { ...batch, scrap: 3, consumed: lots, programme: sampleId("prog", 11) };
 const sample = { size: 50, defective: 1, acceptanceNumber: 2 };
 const end = { job, made: 3, scrapped: 1 };
-const opened = { order, version, kit, machine, qty: 3, settingsDigest, dueBy };
+const opened = { order, version, kit, machine, quantity: 3, settingsDigest, dueBy };
 
 export const fabricationSamples: Samples = {
   operations: [
-    { kind: "job.open", purpose, machine, lots, qty: 3, settingsDigest, dueBy },
+    { kind: "job.open", purpose, machine, lots, quantity: 3, settingsDigest, dueBy },
     { kind: "job.start", job, content },
     { kind: "job.step", job, ...step },
     { kind: "job.produce", job, units: [made], scrap: 1, consumed: lots },

@@ -38,8 +38,8 @@ export const sampleAgreement = {
   market: "EU",
 };
 const ruling = { voidUnits: [unit], buyerBps: 3_333, feeOnBuyerBps: 0, bondBps: 10_000 };
-const terms = { qty: 3, unitPrice, dueAt: until, lateMax, inspectionFee, lines, configDigest: digest };
-const deal = { version, currency, unitPrice, qty: 3 };
+const terms = { quantity: 3, unitPrice, dueAt: until, lateMax, inspectionFee, lines, configDigest: digest };
+const deal = { version, currency, unitPrice, quantity: 3 };
 const parties = { order, buyer: cy, maker: mia };
 
 export const orderSamples: Samples = {
@@ -53,16 +53,16 @@ export const orderSamples: Samples = {
       region: "EU",
       unitPrice,
       leadTime: lateMax,
-      qty: 300,
+      quantity: 300,
       firm: true,
       until,
     },
     { kind: "offer.withdraw", offer },
-    { kind: "offer.take", offer, qty: 3, configDigest: undefined },
+    { kind: "offer.take", offer, quantity: 3, configDigest: undefined },
     {
       kind: "order.place",
       maker: mia,
-      agreement: { ...sampleAgreement, qty: 3, configDigest: undefined },
+      agreement: { ...sampleAgreement, quantity: 3, configDigest: undefined },
       kit,
       unitPrice,
       acceptBy: until,

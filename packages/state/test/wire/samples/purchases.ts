@@ -12,7 +12,7 @@ export const purchaseSamples: Samples = {
       ...{ card, process: "FDM", currency: "EUR", buildVolume: { x: 250, y: 210, z: 220 } },
       materials: [{ name: "PLA", colours: ["red"], pricePerCm3: 12 }],
       ...{ setupFee: 300, pricePerBoxLitre: 40, pricePer100Cm2: 5, minPrice: 1_000, taxBps: 1_900 },
-      ...{ discounts: [{ minQty: 10, bps: 500 }], leadTime: days(5n) },
+      ...{ discounts: [{ minQuantity: 10, bps: 500 }], leadTime: days(5n) },
       zones: [{ countries: ["GB", "IE"], price: 500, transitTime: days(3n) }],
       location: { town: "Leeds", country: "GB", latitude: 5_380, longitude: -155 },
       terms: {
@@ -29,7 +29,7 @@ export const purchaseSamples: Samples = {
     { kind: "rateCard.withdraw", card },
     {
       kind: "order.buy",
-      ...{ card, revision: 3, version, qty: 2, material: "PLA", colour: "red", country: "IE" },
+      ...{ card, revision: 3, version, quantity: 2, material: "PLA", colour: "red", country: "IE" },
       ...{ unitPrice: SAMPLE_AMOUNT, shipping: Amount.of(500), tax: Amount.of(4_786) },
       ...{ addressDigest: sampleDigest(9), maxDuesPerUnit: Amount.of(349) },
     },

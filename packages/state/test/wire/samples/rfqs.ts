@@ -22,7 +22,7 @@ export const rfqSamples: Samples = {
   operations: [
     {
       kind: "rfq.publish",
-      agreement: { ...sampleAgreement, qty: 3, configDigest: undefined },
+      agreement: { ...sampleAgreement, quantity: 3, configDigest: undefined },
       maxUnitPrice: unitPrice,
       dueAt,
       eligibility: {
@@ -61,7 +61,7 @@ export const rfqSamples: Samples = {
       buyer: cy,
       version: sampleId("vers", 13),
       currency: "EUR",
-      qty: 3,
+      quantity: 3,
       maxUnitPrice: unitPrice,
       dueAt,
       closesAt: SAMPLE_TIME,

@@ -103,7 +103,7 @@ function Ended({ view: { outcome, party, order, payouts } }: ActionProps) {
 
 /** A disputed order can only be settled, so the form leaves out amendments and cancellation. */
 const SETTLEMENT_ONLY = {
-  qty: [],
+  quantity: [],
   unitPrice: [],
   dueIn: [],
   lateMax: [],

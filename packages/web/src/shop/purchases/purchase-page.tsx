@@ -54,7 +54,7 @@ function stepsOf({ order }: PurchaseView): readonly Step[] {
   const usual = [
     step("Ordered", true),
     step("Accepted", committedAt !== undefined),
-    step("Made", units.length === terms.qty),
+    step("Made", units.length === terms.quantity),
     step("Shipped", shippedAt !== undefined),
     step("Received", deliveredAt !== undefined),
   ];
@@ -82,7 +82,7 @@ function Product({ view, part }: ViewProps & { readonly part: OrderedPart | unde
             {part?.details ? <bdi>{part.details.fileName}</bdi> : <DesignLink version={terms.version} />}
           </h2>
           <p class="muted small">
-            <bdi>{capitalize(purchase.colour)}</bdi> <bdi>{purchase.material}</bdi>, quantity {terms.qty}
+            <bdi>{capitalize(purchase.colour)}</bdi> <bdi>{purchase.material}</bdi>, quantity {terms.quantity}
           </p>
           {part?.size && <p class="muted small">{describeSize(part.size)}</p>}
           {part?.details && party === "maker" && <p class="muted small">Unit of the file: {part.unit}</p>}

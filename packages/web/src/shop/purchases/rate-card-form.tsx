@@ -172,7 +172,7 @@ function RateCardForm({ card, currency, initial }: Start) {
 
 async function readExample(client: TaskClient, entries: Entries) {
   const card = await draftRateCard(client, await readEntries(client, setRateCard.input, entries));
-  const choice = { qty: 1, country: card.zones[0]?.countries[0] ?? card.location.country };
+  const choice = { quantity: 1, country: card.zones[0]?.countries[0] ?? card.location.country };
   const price = quote(card, { size: EXAMPLE, fundBps: await client.parameter("fundBps") }, choice);
   if (price.kind === "none") throw noQuoteError(price.reason, choice, "nothing on this card");
   return { ...price, country: choice.country };

@@ -319,7 +319,7 @@ function addDeclaredJob(
     type: "stock",
     machine: undefined,
     lots: consumed.map((it) => ({ lot: it.lot, reserved: it.quantity })),
-    qty: quantity,
+    quantity,
     made: 0,
     royaltyHold: undefined,
     settingsDigest: ZERO_DIGEST,

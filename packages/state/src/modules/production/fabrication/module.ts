@@ -111,7 +111,7 @@ const open = operation({
     purpose: purposeSchema,
     machine: idSchema("mach"),
     lots: lotQuantities,
-    qty: jobQuantity,
+    quantity: jobQuantity,
     settingsDigest: digestSchema,
     dueBy: Nanos.schema,
     acknowledged: acknowledgedRecalls,
@@ -133,7 +133,7 @@ const open = operation({
   ],
   events: [opened, markAdded, lotReserved, lotOfferLapsed, ...ORDER_HOOK_EVENTS],
   objects: ({ purpose, machine, lots }) => [subjectOf(purpose), machine, ...lots.map((it) => it.lot)],
-  run(ctx, { purpose, machine, lots, qty, settingsDigest, dueBy, acknowledged, passport }) {
+  run(ctx, { purpose, machine, lots, quantity, settingsDigest, dueBy, acknowledged, passport }) {
     const maker = ctx.acting;
     const equipment = requireOwnMachine(ctx, machine);
     check(equipment.status === "ACTIVE" && equipment.kind === "fabricator", "MACHINE_UNSUITABLE");
@@ -148,14 +148,14 @@ const open = operation({
     const { order, version, kit } = plan;
     const type = purpose.kind;
     const request = { maker, version, machine, order, test: type === "test" };
-    requireJobSize(ctx, version, type, qty);
-    reserveLicence(ctx, plan, request, job, qty);
+    requireJobSize(ctx, version, type, quantity);
+    reserveLicence(ctx, plan, request, job, quantity);
     reserveLots(ctx, plan, lots);
     openObject(ctx, maker);
     adjustJobCount(ctx, machine, 1);
     recordSettingsUse(ctx, settingsDigest);
     ctx.setTimer(JOB_OVERDUE, dueBy, { job });
-    const royaltyHold = purpose.kind === "stock" ? holdRoyalties(ctx, job, plan, qty) : undefined;
+    const royaltyHold = purpose.kind === "stock" ? holdRoyalties(ctx, job, plan, quantity) : undefined;
     ctx.put(jobs, job, {
       ...NEW_JOB,
       maker,
@@ -163,7 +163,7 @@ const open = operation({
       ...plan,
       machine,
       lots: lots.map(({ lot, quantity }) => ({ lot, reserved: quantity })),
-      qty,
+      quantity,
       made: 0,
       royaltyHold,
       settingsDigest,
@@ -172,7 +172,18 @@ const open = operation({
       dueBy,
       status: "OPEN",
     });
-    emitJobEvent(ctx, opened, { job, maker, type, order, version, kit, machine, qty, settingsDigest, dueBy });
+    emitJobEvent(ctx, opened, {
+      job,
+      maker,
+      type,
+      order,
+      version,
+      kit,
+      machine,
+      quantity,
+      settingsDigest,
+      dueBy,
+    });
     linkJob(ctx, job, acknowledged);
   },
 });
@@ -200,7 +211,7 @@ const overdue = timer({
   events: END_EVENTS,
   run(ctx, { job: id }) {
     const job = ctx.require(jobs, id);
-    finishJob(ctx, id, job, job.made === job.qty ? "COMPLETED" : "ABORTED");
+    finishJob(ctx, id, job, job.made === job.quantity ? "COMPLETED" : "ABORTED");
   },
   postpone(ctx, { job: id }, by) {
     const job = ctx.require(jobs, id);
@@ -393,7 +404,7 @@ const declare = operation({
   events: [declared, unitMade, markAdded, lotReserved, lotOfferLapsed, lotConsumed, ...ORDER_HOOK_EVENTS],
   objects: ({ order, consumed = [] }) => [order, ...consumed.map((it) => it.lot)],
   run(ctx, { order, serials, passport, consumed = [], acknowledged }) {
-    const [maker, qty, id] = [ctx.acting, serials.length, ctx.newId("job")];
+    const [maker, quantity, id] = [ctx.acting, serials.length, ctx.newId("job")];
     const ordered = ctx.require(orders, order);
     // L-38: this comes first, so that only the maker learns anything about the order.
     requireActing(ctx, ordered.terms.maker);
@@ -401,13 +412,13 @@ const declare = operation({
     check(reason === undefined, "JOB_REQUIRED", { reason: reason ?? "" });
     const plan = orderPlan(ctx, order);
     const { version, licence } = plan;
-    reserveLicence(ctx, plan, { maker, version, order, test: false }, id, qty);
+    reserveLicence(ctx, plan, { maker, version, order, test: false }, id, quantity);
     if (licence !== undefined) {
       requireBindingLicence(ctx, plan, licence);
-      useQuota(ctx, licence, { made: qty, scrapped: 0, test: false });
+      useQuota(ctx, licence, { made: quantity, scrapped: 0, test: false });
     }
     reserveLots(ctx, plan, consumed);
-    checkDeclaredMass(ctx, plan, consumed, qty);
+    checkDeclaredMass(ctx, plan, consumed, quantity);
     const inputs = readReturnable(ctx, consumed);
     for (const it of consumed) consumeLot(ctx, id, it);
     const job: Job = {
@@ -417,8 +428,8 @@ const declare = operation({
       type: "order",
       machine: undefined,
       lots: consumed.map(({ lot }) => ({ lot, reserved: Quantity.of(0) })),
-      qty,
-      made: qty,
+      quantity,
+      made: quantity,
       royaltyHold: undefined,
       settingsDigest: ZERO_DIGEST,
       passport,
@@ -428,8 +439,8 @@ const declare = operation({
     };
     ctx.put(jobs, id, job);
     recordJobStart(ctx, id);
-    recordUnitInputs(ctx, id, inputs, qty);
-    emitJobEvent(ctx, declared, { job: id, maker, order, version, units: qty });
+    recordUnitInputs(ctx, id, inputs, quantity);
+    emitJobEvent(ctx, declared, { job: id, maker, order, version, units: quantity });
     linkJob(ctx, id, acknowledged);
     const ids = serials.map((serial) =>
       createUnit(ctx, id, job, { serial, fingerprints: [], bestBefore: undefined }),

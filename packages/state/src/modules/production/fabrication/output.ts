@@ -80,7 +80,7 @@ export function recordProduction(ctx: Context, id: Id<"job">, job: Job, output: 
   const { quantity, scrap, consumed } = output;
   const total = addQuantities(Quantity.of(quantity), Quantity.of(scrap));
   if (total === 0) refuse("QUANTITY_ZERO");
-  const open = job.qty - job.made;
+  const open = job.quantity - job.made;
   if (quantity > open) refuse("QUANTITY_EXCEEDED", { open, count: quantity });
   const { requiredSteps, part } = ctx.require(designVersions, job.version);
   if (part !== undefined && job.licence === undefined) requireConsent(ctx, job);

@@ -137,11 +137,11 @@ function requireNoKitFeeOwed(ctx: Context, { terms, placedAt, committedAt }: Ord
   check(kit === undefined || ctx.require(kits, kit).publishedAt >= pricedAt, "KIT_MISMATCH");
 }
 
-export function requireJobSize(ctx: Context, version: Id<"vers">, type: Job["type"], qty: number): void {
+export function requireJobSize(ctx: Context, version: Id<"vers">, type: Job["type"], quantity: number): void {
   // A part can be measured in milligrams.
   if (type === "stock" && ctx.require(designVersions, version).part !== undefined) return;
   const max = type === "stock" ? STOCK_PIECES_MAX : JOB_UNITS_MAX;
-  check(qty <= max, "QUANTITY_EXCEEDED", { max });
+  check(quantity <= max, "QUANTITY_EXCEEDED", { max });
 }
 
 export function reserveLicence(
@@ -149,14 +149,14 @@ export function reserveLicence(
   { licence, order }: Plan,
   request: QuotaRequest,
   job: Id<"job">,
-  qty: number,
+  quantity: number,
 ): void {
-  const covered = order === undefined ? 0 : jobOpened(ctx, order, job, qty);
+  const covered = order === undefined ? 0 : jobOpened(ctx, order, job, quantity);
   if (licence === undefined) return;
   const record = ctx.require(licences, licence);
   requireActing(ctx, record.grantee);
   check(licenceCovers(record, request), "LICENCE_MISMATCH");
-  if (qty > covered) reserveQuota(ctx, licence, request, qty - covered);
+  if (quantity > covered) reserveQuota(ctx, licence, request, quantity - covered);
 }
 
 /** Every new job calls this, even if it has no lots, because it also fixes the bill (BM-7). */
@@ -169,9 +169,14 @@ export function reserveLots(ctx: Context, job: BillUse, lots: LotQuantities, dev
 }
 
 /** Holds the royalties and kit fees of a stock job. They are paid as the units are made. */
-export function holdRoyalties(ctx: Context, job: Id<"job">, plan: Plan, qty: number): Id<"hold"> | undefined {
+export function holdRoyalties(
+  ctx: Context,
+  job: Id<"job">,
+  plan: Plan,
+  quantity: number,
+): Id<"hold"> | undefined {
   const { currency, table, fee } = plan;
-  const amount = multiplyAmount(addAmounts(royaltyPerUnit(table), fee), qty);
+  const amount = multiplyAmount(addAmounts(royaltyPerUnit(table), fee), quantity);
   if (amount === 0) return undefined;
   return takeHold(ctx, { payer: ctx.acting, currency, amount, owner: { kind: "object", id: job } });
 }

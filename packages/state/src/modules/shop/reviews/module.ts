@@ -41,8 +41,8 @@ function publishText(ctx: Context, file: Id<"file">): ReviewText {
 
 /** RV-2: the digests that identify the buyer. Empty if the review does not count. */
 function sourcesOf(ctx: Context, terms: Terms): readonly Digest[] {
-  const { buyer, maker, currency, qty, unitPrice, charges } = terms;
-  if (qty * unitPrice + (charges?.shipping ?? 0) < ctx.parameter("reputationMinValue")) return [];
+  const { buyer, maker, currency, quantity, unitPrice, charges } = terms;
+  if (quantity * unitPrice + (charges?.shipping ?? 0) < ctx.parameter("reputationMinValue")) return [];
   // The other digests change when the buyer is verified or changes banks.
   const author = chainDigest(ctx.chain, "review-author", buyer);
   const { status, affiliates } = ctx.require(participants, buyer);

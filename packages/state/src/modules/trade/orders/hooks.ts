@@ -36,13 +36,13 @@ export function isInDelivery(state: StateView, id: OptionalOrderId): boolean {
  * A-4: adds a job to the order. Returns how much of the order's reserved licence quota passes to the job. The
  * caller must reserve any further quota that the job needs.
  */
-export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, qty: number): number {
+export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, quantity: number): number {
   const order = requireOrder(ctx, id, "ACCEPTED", "MAKING");
   requireActing(ctx, order.terms.maker);
   const missing = unplannedUnits(ctx, order);
-  if (qty > missing) refuse("QUANTITY_EXCEEDED", { missing, qty });
+  if (quantity > missing) refuse("QUANTITY_EXCEEDED", { missing, quantity });
   check(order.jobs.length < ORDER_JOBS_MAX, "TOO_MANY_OPEN");
-  const covered = Math.min(order.quota, qty);
+  const covered = Math.min(order.quota, quantity);
   changeOrder(ctx, id, { jobs: [...order.jobs, job], quota: order.quota - covered, status: "MAKING" });
   return covered;
 }
@@ -54,10 +54,15 @@ export function jobOpened(ctx: Context, id: Id<"ordr">, job: Id<"job">, qty: num
 export function jobEnded(ctx: Context, id: OptionalOrderId, job: Id<"job">): number {
   if (id === undefined || !isOrderOpen(ctx, id)) return 0;
   const { jobs: open, licence, quota, terms } = ctx.require(orders, id);
-  const { licence: used, qty, made } = ctx.require(jobs, job);
-  const returned = isSameId(licence, used) ? Math.min(qty - made, terms.qty - quota) : 0;
+  const { licence: used, quantity, made } = ctx.require(jobs, job);
+  const returned = isSameId(licence, used) ? Math.min(quantity - made, terms.quantity - quota) : 0;
   changeOrder(ctx, id, { jobs: withoutId(open, job), quota: quota + returned });
-  if (used !== undefined && !isSameId(licence, used) && made < qty && ctx.require(licences, used).stoppedBy)
+  if (
+    used !== undefined &&
+    !isSameId(licence, used) &&
+    made < quantity &&
+    ctx.require(licences, used).stoppedBy
+  )
     changeOrder(ctx, id, { hadStoppedJob: true });
   return returned;
 }
@@ -81,7 +86,7 @@ export function unitScrapped(ctx: Context, id: OptionalOrderId, unit: Id<"unit">
 
 export function updateProductionStatus(ctx: Context, id: Id<"ordr">): void {
   const { terms, units: made } = ctx.require(orders, id);
-  changeOrder(ctx, id, { status: made.length === terms.qty ? "READY" : "MAKING" });
+  changeOrder(ctx, id, { status: made.length === terms.quantity ? "READY" : "MAKING" });
   payInspection(ctx, id);
 }
 

@@ -219,7 +219,7 @@ export function postponeOrder(
   const until = addNanos(must(order.until, "the deadline of an open order"), by);
   // The late penalty pauses too. Once every unit is tendered it is final, so the due date must stay.
   const dates =
-    tendered.length < terms.qty
+    tendered.length < terms.quantity
       ? { dueAt: addNanos(terms.dueAt, by) }
       : status === "SHIPPED" && { lateMax: Duration.of(terms.lateMax + by) };
   // Approving an earlier amendment would restore the old due date.
@@ -238,9 +238,9 @@ export function postponeOrder(
 export function unplannedUnits(ctx: Context, { terms, units: made, jobs: open }: Order): number {
   const planned = open.reduce((sum, id) => {
     const job = ctx.require(jobs, id);
-    return sum + job.qty - job.made;
+    return sum + job.quantity - job.made;
   }, 0);
-  return terms.qty - made.length - planned;
+  return terms.quantity - made.length - planned;
 }
 
 // Helpers for an order's three holds: the escrow, the buyer's reserve for the arbiter's fee, and the maker's
@@ -302,7 +302,7 @@ const deal = {
   version: versionId,
   currency: currencyCode,
   unitPrice: Amount.schema,
-  qty: countSchema,
+  quantity: countSchema,
 } as const;
 const parties = { order: orderId, buyer: acct, maker: acct } as const;
 

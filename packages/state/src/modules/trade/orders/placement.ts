@@ -159,7 +159,7 @@ export function checkTerms(ctx: Context, terms: Omit<Terms, "maker">): void {
 /** Validates the terms that depend on neither the version nor the price. */
 export function checkConditions(
   ctx: Context,
-  terms: Omit<Terms, keyof Price | "buyer" | "maker" | "version" | "qty" | "unitPrice">,
+  terms: Omit<Terms, keyof Price | "buyer" | "maker" | "version" | "quantity" | "unitPrice">,
 ): void {
   const { inspector, lotStandards, unitStandards, releaseCertificates } = terms;
   // The bond must cover the arbiter's fee in case the ruling charges it to the maker.
@@ -276,7 +276,7 @@ export function openOrder(
   { budget, offer, parent, purchase, ...makerSources }: OrderSources = {},
 ): Id<"ordr"> {
   const id = ctx.newId("ordr");
-  const { buyer, maker, currency, qty } = terms;
+  const { buyer, maker, currency, quantity } = terms;
   const escrow = escrowTotal(terms);
   // I-21: the order can settle by itself, and no limit applies when its invoice is debited.
   if (terms.paymentTerms !== undefined) {
@@ -302,7 +302,17 @@ export function openOrder(
   const { version, unitPrice, dueAt, inspector, carrier, arbiter, backupArbiter } = terms;
   shareVersion(ctx, terms, [maker]);
   const everyParty = { buyer, maker, inspector, carrier, arbiter, backupArbiter };
-  ctx.emit(placed, { order: id, ...everyParty, version, currency, unitPrice, qty, escrow, dueAt, offer });
+  ctx.emit(placed, {
+    order: id,
+    ...everyParty,
+    version,
+    currency,
+    unitPrice,
+    quantity,
+    escrow,
+    dueAt,
+    offer,
+  });
   return id;
 }
 
@@ -313,13 +323,13 @@ function commitMaker(
   { terms }: Pick<Order, "terms">,
   { deposit, licence, isAward, committedAt }: Omit<OrderSources, "budget" | "offer" | "parent" | "purchase">,
 ): Pick<Order, "bond" | "licence" | "quota" | "committedAt" | "until" | "status"> {
-  const { maker, version, currency, qty } = terms;
+  const { maker, version, currency, quantity } = terms;
   const request = { maker, version, order: id, test: false, isAward };
-  if (licence !== undefined) reserveQuota(ctx, licence, request, qty);
+  if (licence !== undefined) reserveQuota(ctx, licence, request, quantity);
   return {
     bond: holdForOrder(ctx, id, { payer: maker, currency, amount: terms.bond, from: deposit }),
     licence,
-    quota: licence === undefined ? 0 : qty,
+    quota: licence === undefined ? 0 : quantity,
     committedAt,
     until: finalDeadline(terms),
     status: "ACCEPTED",
@@ -472,7 +482,7 @@ function releaseOfferQuota(ctx: Context, { firm, licence }: Offer, units: number
 function closeOffer(ctx: Context, id: Id<"offr">, offer: Offer): void {
   ctx.put(offers, id, { ...offer, status: "CLOSED", bonds: undefined });
   refundHold(ctx, offer.bonds);
-  const left = offer.qty - (ctx.get(offerSales, id) ?? 0);
+  const left = offer.quantity - (ctx.get(offerSales, id) ?? 0);
   releaseOfferQuota(ctx, offer, left);
   closeObject(ctx, offer.maker);
   ctx.emit(offerClosed, { offer: id, maker: offer.maker, left });
@@ -494,7 +504,7 @@ export const offerEnds = timer({
 function termsOf(
   ctx: Context,
   { maker, agreement, kit, unitPrice, leadTime, firm, until }: Omit<Offer, "priceSeq" | "feeSeq">,
-  order: Pick<Terms, "buyer" | "qty" | "configDigest">,
+  order: Pick<Terms, "buyer" | "quantity" | "configDigest">,
 ): Terms {
   const dueAt = addNanos(ctx.now, leadTime);
   // A firm offer is accepted at once. Otherwise at least half of the lead time remains after the acceptance.
@@ -516,7 +526,7 @@ export const publish = operation({
     region: text(0, 32),
     unitPrice: Amount.schema,
     leadTime: Duration.schema,
-    qty: integer(1, OFFER_QTY_MAX),
+    quantity: integer(1, OFFER_QTY_MAX),
     firm: boolean,
     until: Nanos.schema,
     ...maxDuesField,
@@ -525,28 +535,31 @@ export const publish = operation({
   who: "A maker",
   rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description:
-    "Publish an offer to make units at a fixed price. It expires at `until`. If `firm` is set, orders are accepted automatically. A firm offer reserves `qty` units on `licence`, and holds one bond per unit, up to `maxOrders` bonds. It closes when they are used up. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
+    "Publish an offer to make units at a fixed price. It expires at `until`. If `firm` is set, orders are accepted automatically. A firm offer reserves `quantity` units on `licence`, and holds one bond per unit, up to `maxOrders` bonds. It closes when they are used up. Refused if the royalties and the kit fee exceed `maxDuesPerUnit`.",
   codes: [...PLACEMENT_CODES, ...PRICE_CODES, ...OPEN_ORDER_CODES],
   events: [published],
   run(ctx, fields) {
     const maker = ctx.acting;
     requireRole(ctx, maker, "maker");
-    const { agreement, kit, licence, machineModel, region, unitPrice, leadTime, qty, firm, until } = fields;
+    const { agreement, kit, licence, machineModel, region, unitPrice, leadTime, quantity, firm, until } =
+      fields;
     const submitted = { agreement, kit, licence, machineModel, region, unitPrice, leadTime, firm, until };
-    const offer = { ...submitted, maker, qty, publishedAt: ctx.now, status: "OPEN" } as const;
-    const terms = termsOf(ctx, offer, { buyer: maker, qty: 1, configDigest: undefined });
+    const offer = { ...submitted, maker, quantity, publishedAt: ctx.now, status: "OPEN" } as const;
+    const terms = termsOf(ctx, offer, { buyer: maker, quantity: 1, configDigest: undefined });
     checkDues(terms, fields.maxDuesPerUnit);
     checkTerms(ctx, terms);
     const { version, currency } = agreement;
     requireWithin(ctx, until, "deadlineMax");
     openObject(ctx, maker);
     const id = ctx.newId("offr");
-    if (firm && licence !== undefined) reserveQuota(ctx, licence, { maker, version, test: false }, qty);
-    const amount = firm ? multiplyAmount(agreement.bond, Math.min(qty, fields.maxOrders ?? qty)) : ZERO;
+    if (firm && licence !== undefined) reserveQuota(ctx, licence, { maker, version, test: false }, quantity);
+    const amount = firm
+      ? multiplyAmount(agreement.bond, Math.min(quantity, fields.maxOrders ?? quantity))
+      : ZERO;
     const bonds = holdForOrder(ctx, id, { payer: maker, currency, amount });
     ctx.put(offers, id, { ...offer, priceSeq: terms.priceSeq, feeSeq: terms.feeSeq, bonds });
     ctx.setTimer(offerEnds, until, { offer: id });
-    ctx.emit(published, { offer: id, maker, version, currency, unitPrice, qty, firm, until });
+    ctx.emit(published, { offer: id, maker, version, currency, unitPrice, quantity, firm, until });
   },
 });
 
@@ -592,7 +605,7 @@ export const take = operation({
   number: 602,
   fields: {
     offer: offerId,
-    qty: integer(1, ORDER_UNITS_MAX),
+    quantity: integer(1, ORDER_UNITS_MAX),
     configDigest: optional(digestSchema),
     ...parentField,
   },
@@ -603,16 +616,16 @@ export const take = operation({
   codes: TAKE_OFFER_CODES,
   events: [placed, offerClosed],
   objects: ({ offer, parent }) => (parent === undefined ? [offer] : [offer, parent]),
-  run(ctx, { offer: id, qty, configDigest, parent }) {
+  run(ctx, { offer: id, quantity, configDigest, parent }) {
     const offer = requireOpenOffer(ctx, id);
-    const sold = qty + (offer.firm ? (ctx.get(offerSales, id) ?? 0) : 0);
-    check(sold <= offer.qty, "QUANTITY_EXCEEDED");
-    const terms = termsOf(ctx, offer, { buyer: ctx.acting, qty, configDigest });
+    const sold = quantity + (offer.firm ? (ctx.get(offerSales, id) ?? 0) : 0);
+    check(sold <= offer.quantity, "QUANTITY_EXCEEDED");
+    const terms = termsOf(ctx, offer, { buyer: ctx.acting, quantity, configDigest });
     const isAsOffered = terms.priceSeq === offer.priceSeq && terms.feeSeq === offer.feeSeq;
     check(isAsOffered, "TERMS_CHANGED");
     checkPlacement(ctx, terms);
     // The order reserves this quota again, which also checks that the licence is still in force.
-    releaseOfferQuota(ctx, offer, qty);
+    releaseOfferQuota(ctx, offer, quantity);
     const order = openOrder(ctx, terms, {
       parent,
       deposit: offer.bonds,
@@ -625,7 +638,7 @@ export const take = operation({
     // a rival could use them to empty the offer.
     if (!offer.firm) return;
     ctx.put(offerSales, id, sold);
-    if (sold < offer.qty && (offer.bonds === undefined || holdBalance(ctx, offer.bonds) > 0)) return;
+    if (sold < offer.quantity && (offer.bonds === undefined || holdBalance(ctx, offer.bonds) > 0)) return;
     ctx.cancelTimer(offerEnds, offer.until, { offer: id });
     closeOffer(ctx, id, offer);
   },

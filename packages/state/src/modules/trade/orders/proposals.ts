@@ -97,12 +97,12 @@ function amend(ctx: Context, id: Id<"ordr">, change: Amendment): void {
   retainParties(ctx, terms);
   releaseParties(ctx, before);
   const escrow = adjustEscrow(ctx, id, order, terms);
-  if (terms.qty > before.qty) raisePartQuota(ctx, order, terms.qty - before.qty);
+  if (terms.quantity > before.quantity) raisePartQuota(ctx, order, terms.quantity - before.quantity);
   const quota = adjustQuota(ctx, id, order, terms);
   replaceOrder(ctx, id, { ...order, terms, escrow, quota, proposal: undefined, until: finalDeadline(terms) });
   dropAdvanceRequest(ctx, order);
-  const { version, currency, unitPrice, qty, dueAt } = terms;
-  ctx.emit(amended, { order: id, version, currency, unitPrice, qty, escrow: escrowTotal(terms), dueAt });
+  const { version, currency, unitPrice, quantity, dueAt } = terms;
+  ctx.emit(amended, { order: id, version, currency, unitPrice, quantity, escrow: escrowTotal(terms), dueAt });
   if (order.status === "MAKING") updateProductionStatus(ctx, id);
 }
 
@@ -131,7 +131,7 @@ function adjustEscrow(ctx: Context, id: Id<"ordr">, order: Order, after: Terms):
 
 function adjustQuota(ctx: Context, id: Id<"ordr">, { terms, licence, quota }: Order, after: Terms): number {
   if (licence === undefined) return 0;
-  const added = after.qty - terms.qty;
+  const added = after.quantity - terms.quantity;
   const { maker, version } = terms;
   if (added > 0) reserveQuota(ctx, licence, { maker, version, order: id, test: false }, added);
   const released = Math.min(quota, Math.max(0, -added));

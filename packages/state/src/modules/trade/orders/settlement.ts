@@ -157,7 +157,7 @@ export function settle(ctx: Context, id: Id<"ordr">, ruling: Ruling): void {
   recordOrderOutcome(ctx, {
     maker,
     buyer,
-    value: terms.qty * terms.unitPrice,
+    value: terms.quantity * terms.unitPrice,
     isSettled: payable.length > 0,
     // only an arbiter can excuse lateness, because a maker could buy its buyer's agreement.
     onTime: tenderedAt <= terms.dueAt || order.ruling?.ruling.waivedBps === BPS,
@@ -447,7 +447,7 @@ function hasLostConsent(ctx: Context, order: Order): boolean {
   if (order.status === "READY" || owner === undefined || !isImpartial(ctx, maker, owner, ctx.now))
     return false;
   if (order.licence !== undefined) {
-    const unfinished = order.jobs.map((it) => ctx.require(jobs, it)).filter((it) => it.made < it.qty);
+    const unfinished = order.jobs.map((it) => ctx.require(jobs, it)).filter((it) => it.made < it.quantity);
     const used = [order, ...unfinished].map((it) => it.licence && ctx.require(licences, it.licence));
     return order.hadStoppedJob === true || used.some((it) => it?.stoppedBy !== undefined);
   }
@@ -514,12 +514,12 @@ function cancelForDefault(ctx: Context, id: Id<"ordr">): void {
   const { terms, escrow, reserve, bond } = cancelOrder(ctx, id, "defaulted");
   refundHold(ctx, escrow);
   refundHold(ctx, reserve);
-  const { maker, buyer, qty, unitPrice, currency } = terms;
+  const { maker, buyer, quantity, unitPrice, currency } = terms;
   const amount = holdBalance(ctx, bond);
   payFromHold(ctx, bond, buyer, amount);
   if (amount > 0)
     ctx.emit(paid, { order: id, payee: buyer, currency, amount, what: "default", fromBond: amount });
-  const value = qty * unitPrice;
+  const value = quantity * unitPrice;
   recordOrderOutcome(ctx, { maker, buyer, value, isSettled: false, onTime: false, disputed: false });
 }
 

@@ -24,10 +24,10 @@ export const SUB_ORDER_CODES: readonly RefusalCode[] = ["NOT_IN_BILL", "PARTS_AL
 function openQuantity(ctx: Context, { rfq, order }: SubOrder): number {
   if (order !== undefined) {
     const record = ctx.require(orders, order);
-    return isOrderEnded(record) ? 0 : record.terms.qty;
+    return isOrderEnded(record) ? 0 : record.terms.quantity;
   }
   const record = rfq && ctx.require(rfqs, rfq);
-  return record?.until === undefined ? 0 : record.agreement.qty;
+  return record?.until === undefined ? 0 : record.agreement.quantity;
 }
 
 /**
@@ -46,7 +46,7 @@ export function addSubOrder(ctx: Context, parent: Id<"ordr"> | undefined, entry:
   const earlier = ctx.get(subOrders, parent) ?? [];
   check(earlier.length < SUB_ORDERS_MAX, "LIST_FULL", { max: SUB_ORDERS_MAX });
   const open = earlier.filter(isSamePart).reduce((sum, it) => sum + openQuantity(ctx, it), 0);
-  const left = Math.max(0, perUnit * terms.qty - open);
+  const left = Math.max(0, perUnit * terms.quantity - open);
   check(openQuantity(ctx, entry) <= left, "PARTS_ALREADY_ORDERED", { left });
   ctx.put(subOrders, parent, [...earlier, entry]);
 }

@@ -6,21 +6,21 @@ import type { Charges, Ruling, Terms } from "../../../records/orders.ts";
 import { royaltyPerUnit } from "../../designs/royalty-split.ts";
 import { addAmounts, multiplyAmount } from "../../payments/money.ts";
 
-type Priced = Pick<Terms, "qty" | "unitPrice" | "charges">;
+type Priced = Pick<Terms, "quantity" | "unitPrice" | "charges">;
 
 /** A-15: the shipping and tax that the buyer pays if every unit is delivered on time. */
-export function chargesOf({ qty, unitPrice, charges }: Priced): Charges {
+export function chargesOf({ quantity, unitPrice, charges }: Priced): Charges {
   if (charges === undefined) return { shipping: Amount.of(0), tax: Amount.of(0) };
   const { shipping, taxBps } = charges;
-  return { shipping, tax: bpsOf(addAmounts(multiplyAmount(unitPrice, qty), shipping), taxBps) };
+  return { shipping, tax: bpsOf(addAmounts(multiplyAmount(unitPrice, quantity), shipping), taxBps) };
 }
 
 /** What the buyer pays if every unit is delivered on time. */
 export function orderTotal(terms: Priced & Pick<Terms, "inspectionFee" | "lines">): Amount {
-  const { qty, unitPrice, inspectionFee, lines } = terms;
+  const { quantity, unitPrice, inspectionFee, lines } = terms;
   const fees = lines.reduce((sum, { amount }) => addAmounts(sum, amount), inspectionFee);
   const { shipping, tax } = chargesOf(terms);
-  return [fees, shipping, tax].reduce(addAmounts, multiplyAmount(unitPrice, qty));
+  return [fees, shipping, tax].reduce(addAmounts, multiplyAmount(unitPrice, quantity));
 }
 
 type Dues = Pick<Terms, "unitPrice" | "table" | "fee" | "fundBps">;
@@ -38,7 +38,7 @@ function duesPerUnit({ unitPrice, table, fee, fundBps }: Dues): bigint {
 
 /** A-3, FI-1: the amount held in escrow at placement. Payment terms leave out the maker's share. */
 export function escrowTotal(
-  terms: Dues & Pick<Terms, "qty" | "inspectionFee" | "lines" | "paymentTerms" | "charges">,
+  terms: Dues & Pick<Terms, "quantity" | "inspectionFee" | "lines" | "paymentTerms" | "charges">,
 ): Amount {
   if (terms.paymentTerms === undefined || !priceCoversDues(terms)) return orderTotal(terms);
   return orderTotal({ ...terms, unitPrice: Amount.of(Number(duesPerUnit(terms))) });
@@ -51,7 +51,7 @@ export function deferredTotal(terms: Terms): Amount {
 
 /** What the maker earns if every unit is delivered on time. */
 export function makerShare(terms: Terms): Amount {
-  return dividePayment(terms, { units: terms.qty, tenderedAt: terms.dueAt }, { buyerBps: 0 }).earned;
+  return dividePayment(terms, { units: terms.quantity, tenderedAt: terms.dueAt }, { buyerBps: 0 }).earned;
 }
 
 /** The deadline at which an unshipped order fails and an undelivered order goes to the arbiter. */
@@ -107,8 +107,13 @@ export function dividePayment(
 }
 
 /** The part of an amount for the whole order that falls on the `units` paid for, less the buyer's share. */
-export function shareOfDelivery(amount: Amount, { qty }: Terms, units: number, buyerBps: number): Amount {
-  const share = Amount.of(Number((BigInt(amount) * BigInt(units)) / BigInt(qty)));
+export function shareOfDelivery(
+  amount: Amount,
+  { quantity }: Terms,
+  units: number,
+  buyerBps: number,
+): Amount {
+  const share = Amount.of(Number((BigInt(amount) * BigInt(units)) / BigInt(quantity)));
   return Amount.of(share - bpsOf(share, buyerBps));
 }
 

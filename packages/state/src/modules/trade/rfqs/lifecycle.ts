@@ -56,7 +56,7 @@ export const published = event(
     buyer: acct,
     version: versionId,
     currency: currencyCode,
-    qty: integer(1, Number.MAX_SAFE_INTEGER),
+    quantity: integer(1, Number.MAX_SAFE_INTEGER),
     maxUnitPrice: Amount.schema,
     dueAt: Nanos.schema,
     closesAt: Nanos.schema,

@@ -171,14 +171,14 @@ const publish = operation({
     const submitted = { buyer, agreement, maxUnitPrice, dueAt, eligibility, bidding, chooseBy, parent };
     const initial = { decidedBy, bids: [], until: closesAt, status: "OPEN" } as const;
     addRfq(ctx, id, { ...submitted, ...price, ...money, ...initial, ...withBonus });
-    const { version, qty } = agreement;
+    const { version, quantity } = agreement;
     addSubOrder(ctx, parent, { version, rfq: id, order: undefined });
     shareVersion(
       ctx,
       { ...agreement, buyer },
       eligibility.invited.length === 0 ? "all" : eligibility.invited,
     );
-    ctx.emit(published, { rfq: id, buyer, version, currency, qty, maxUnitPrice, dueAt, closesAt });
+    ctx.emit(published, { rfq: id, buyer, version, currency, quantity, maxUnitPrice, dueAt, closesAt });
   },
 });
 

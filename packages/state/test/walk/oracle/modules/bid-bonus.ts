@@ -68,7 +68,7 @@ export function settleBonus(
 ): void {
   const { ctx, events, violations } = execution;
   const held = stakeOfOrder(execution, id, terms.buyer, terms.currency);
-  const share = (leftIn(ctx, held) * units) / BigInt(terms.qty);
+  const share = (leftIn(ctx, held) * units) / BigInt(terms.quantity);
   const expected = share - (share * buyerBps + 5_000n) / 10_000n;
   payOut(ctx, held, show(terms.maker), expected);
   release(ctx, held);

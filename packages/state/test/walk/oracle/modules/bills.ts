@@ -12,7 +12,7 @@ const CODES = ["BILL_TOO_LARGE", "NOT_IN_BILL", "PARTS_ALREADY_ORDERED", "SUBASS
 
 interface Deal {
   readonly version: string;
-  readonly qty: number;
+  readonly quantity: number;
   readonly parent: string | undefined;
   readonly isOpen: boolean;
 }
@@ -52,9 +52,9 @@ export class BillModel {
     if (op.kind === "design.register" || op.kind === "design.revise")
       return expand(op.bill).length > 16 ? "BILL_TOO_LARGE" : undefined;
     if (op.kind === "order.place" || op.kind === "rfq.publish")
-      return this.subOrderRefusal(op.parent, show(op.agreement.version), op.agreement.qty);
+      return this.subOrderRefusal(op.parent, show(op.agreement.version), op.agreement.quantity);
     if (op.kind === "offer.take")
-      return this.subOrderRefusal(op.parent, this.deals.get(show(op.offer))?.version, op.qty);
+      return this.subOrderRefusal(op.parent, this.deals.get(show(op.offer))?.version, op.quantity);
     if (op.kind === "unit.install" && this.bills.has(this.units.get(show(op.into))?.version ?? ""))
       return this.partsRefusal([show(op.unit)], "SUBASSEMBLY_INCOMPLETE");
     // It removes and installs several parts in turn. The invariants check the result.
@@ -64,15 +64,18 @@ export class BillModel {
     return this.partsRefusal(made, "RELEASE_UNMET");
   }
 
-  private subOrderRefusal(id: Uint8Array | undefined, version: string | undefined, qty: number) {
+  private subOrderRefusal(id: Uint8Array | undefined, version: string | undefined, quantity: number) {
     const parent = id && this.deals.get(show(id));
     if (parent === undefined) return undefined;
-    const needed = (this.bills.get(parent.version) ?? []).filter((it) => it === version).length * parent.qty;
+    const needed =
+      (this.bills.get(parent.version) ?? []).filter((it) => it === version).length * parent.quantity;
     if (needed === 0) return "NOT_IN_BILL";
     const open = [...this.deals.values()].filter(
       (it) => it.isOpen && it.parent === show(id) && it.version === version,
     );
-    return open.reduce((sum, it) => sum + it.qty, qty) > needed ? "PARTS_ALREADY_ORDERED" : undefined;
+    return open.reduce((sum, it) => sum + it.quantity, quantity) > needed
+      ? "PARTS_ALREADY_ORDERED"
+      : undefined;
   }
 
   private partsRefusal(ids: readonly string[], code: string): string | undefined {
@@ -100,7 +103,7 @@ export class BillModel {
     for (const event of events) {
       const deal = (parent: string | undefined) => ({
         version: show(event["version"]),
-        qty: Number(event["qty"]),
+        quantity: Number(event["quantity"]),
         parent,
         isOpen: true,
       });
@@ -127,7 +130,7 @@ export class BillModel {
     const id = show(event[event.kind.startsWith("rfq.") ? "rfq" : "order"]);
     const deal = this.deals.get(id);
     if (deal === undefined) return;
-    if (event.kind === "order.amended") this.deals.set(id, { ...deal, qty: Number(event["qty"]) });
+    if (event.kind === "order.amended") this.deals.set(id, { ...deal, quantity: Number(event["quantity"]) });
     if (event.kind.endsWith(".statusChanged"))
       this.deals.set(id, { ...deal, isOpen: event["until"] !== undefined });
   }

@@ -107,13 +107,13 @@ function open(ctx: OracleContext, op: OpOf<"job.open">): Effect {
   const { model, acting: maker = "" } = ctx;
   const { purpose } = op;
   const lots = lotQuantities(op.lots);
-  const qty = BigInt(op.qty);
+  const quantity = BigInt(op.quantity);
   checkNotClosed(ctx);
   checkReservations(ctx, lots);
   const charges = chargesFor(model, purpose);
   checkMaterials(ctx, charges?.version ?? "", lots);
   const isStock = purpose.kind === "stock";
-  const owed = isStock && charges !== undefined ? (sumOf(charges.table) + charges.fee) * qty : 0n;
+  const owed = isStock && charges !== undefined ? (sumOf(charges.table) + charges.fee) * quantity : 0n;
   if (owed > 0n && charges !== undefined) checkDebit(ctx, maker, charges.currency, owed);
   if (charges === undefined) return undefined;
   return () => {
@@ -129,7 +129,7 @@ function open(ctx: OracleContext, op: OpOf<"job.open">): Effect {
       machine: show(op.machine),
       type: purpose.kind,
       lots: reserved,
-      qty,
+      quantity,
       made: 0n,
       hold,
     });
@@ -227,7 +227,7 @@ export function checkOutput(
 ): void {
   ctx.check(job.maker === ctx.acting, "NOT_YOURS");
   ctx.check(made + scrap > 0n && consumed.every((it) => it.quantity > 0n), "QUANTITY_ZERO");
-  ctx.check(job.made + made <= job.qty, "QUANTITY_EXCEEDED");
+  ctx.check(job.made + made <= job.quantity, "QUANTITY_EXCEEDED");
   for (const left of reservedAfter(job, consumed).values()) ctx.check(left >= 0n, "QUANTITY_EXCEEDED");
   for (const { lot } of consumed)
     ctx.check(ctx.model.lots.get(lot)?.status === "OPEN" && !awaitsDecision(ctx.model, lot), "WRONG_STATUS");
@@ -293,10 +293,10 @@ function declare(ctx: OracleContext, op: OpOf<"job.declare">): Effect {
   const consumed = lotQuantities(op.consumed ?? []);
   checkMaterials(ctx, charges.version, consumed);
   return () => {
-    const [id, qty] = [ctx.newId("job"), BigInt(serials.length)];
+    const [id, quantity] = [ctx.newId("job"), BigInt(serials.length)];
     for (const it of consumed) reserve(ctx, it);
     consume(ctx, id, consumed);
-    const output = { qty, made: qty, startedAt: ctx.now, lastOutputAt: ctx.now };
+    const output = { quantity, made: quantity, startedAt: ctx.now, lastOutputAt: ctx.now };
     model.jobs.set(id, {
       ...charges,
       ...output,

@@ -25,7 +25,7 @@ function grant({ ctx, ops, violations }: Execution, event: Named): void {
   const op = ops[opIndex];
   if (op?.kind === "order.accept") {
     const quota = toBigInt(event["quota"]);
-    ctx.model.partOrders.set(show(op.order), { licence: id, qty: quota });
+    ctx.model.partOrders.set(show(op.order), { licence: id, quantity: quota });
     ctx.model.licences.set(id, { quota, used: 0n, scrapLeft: PART_SCRAP, testLeft: 0n });
     return;
   }
@@ -45,7 +45,7 @@ function used({ kind, ...event }: Named, isTest: boolean, before: ModelLicence):
   const testLeft = (change: bigint) => (isTest ? before.testLeft + change : before.testLeft);
   switch (kind) {
     case "job.opened":
-      return { ...before, testLeft: testLeft(-toBigInt(event["qty"])) };
+      return { ...before, testLeft: testLeft(-toBigInt(event["quantity"])) };
     case "job.declared":
       return { ...before, used: before.used + toBigInt(event["units"]) };
     case "job.produced": {
@@ -73,7 +73,7 @@ export function followLicence(execution: Execution, event: Named): void {
   if (job === undefined || id === undefined || before === undefined) return;
   const isTest = job.type === "test";
   const isFinished = event.kind === "job.aborted" || event.kind === "job.completed";
-  const unusedTests = isFinished && isTest ? BigInt(job.qty) - toBigInt(event["made"]) : 0n;
+  const unusedTests = isFinished && isTest ? BigInt(job.quantity) - toBigInt(event["made"]) : 0n;
   const after = used(event, isTest, before);
   execution.ctx.model.licences.set(id, { ...after, testLeft: after.testLeft + unusedTests });
 }
@@ -88,8 +88,8 @@ export function followPartLicence({ ctx: { model }, state }: Execution, event: N
   if (event["status"] === "SETTLED" || event["status"] === "CANCELLED") model.partOrders.delete(id);
   if (isScrap) model.licences.set(order.licence, { ...licence, quota: licence.quota + 1n });
   if (event.kind !== "order.amended") return;
-  const qty = toBigInt(event["qty"]);
-  model.partOrders.set(id, { ...order, qty });
-  if (qty > order.qty)
-    model.licences.set(order.licence, { ...licence, quota: licence.quota + qty - order.qty });
+  const quantity = toBigInt(event["quantity"]);
+  model.partOrders.set(id, { ...order, quantity });
+  if (quantity > order.quantity)
+    model.licences.set(order.licence, { ...licence, quota: licence.quota + quantity - order.quantity });
 }

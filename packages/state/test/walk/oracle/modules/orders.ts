@@ -70,7 +70,7 @@ export function followOffer(execution: Execution, event: Named): void {
     stake(
       ctx,
       bondsOf(id, offer),
-      BigInt(op.agreement.bond) * BigInt(Math.min(op.qty, op.maxOrders ?? op.qty)),
+      BigInt(op.agreement.bond) * BigInt(Math.min(op.quantity, op.maxOrders ?? op.quantity)),
     );
 }
 
@@ -85,7 +85,7 @@ function followProposal(execution: Execution, event: Named, id: string, order: O
   const fees = terms.lines.reduce((sum, it) => sum + BigInt(it.amount), BigInt(terms.inspectionFee));
   const perUnit = escrowPerUnit(terms) < terms.unitPrice ? escrowPerUnit(terms) : BigInt(terms.unitPrice);
   const added =
-    BigInt(terms.qty) * perUnit + chargesIn(terms) + fees - (ctx.model.escrowAmounts.get(id) ?? 0n);
+    BigInt(terms.quantity) * perUnit + chargesIn(terms) + fees - (ctx.model.escrowAmounts.get(id) ?? 0n);
   if (added > 0n) stake(ctx, held, added);
 }
 
@@ -154,7 +154,7 @@ function sharesOf({ ctx, ops, events }: Execution, id: string, order: Order, uni
     arbiterFee: BigInt(terms.arbiterFee),
     bond: BigInt(terms.bond),
     charges: terms.charges && {
-      qty: BigInt(terms.qty),
+      quantity: BigInt(terms.quantity),
       shipping: BigInt(terms.charges.shipping),
       taxBps: BigInt(terms.charges.taxBps),
     },

@@ -62,9 +62,9 @@ export function awardOf(execution: Execution, order: string): Award | undefined 
 
 /** the cost of the most expensive possible order. */
 function maxCost({ agreement, maxUnitPrice }: Rfq): bigint {
-  const { qty, inspectionFee, lines, arbiterFee } = agreement;
+  const { quantity, inspectionFee, lines, arbiterFee } = agreement;
   const fees = [inspectionFee, arbiterFee, ...lines.map((it) => it.amount)];
-  return fees.reduce((sum, it) => sum + BigInt(it), BigInt(qty) * BigInt(maxUnitPrice));
+  return fees.reduce((sum, it) => sum + BigInt(it), BigInt(quantity) * BigInt(maxUnitPrice));
 }
 
 /** bids rank by price, then time, then id. */

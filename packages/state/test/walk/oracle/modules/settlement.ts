@@ -14,7 +14,9 @@ export interface SettlementTerms {
   readonly arbiterFee: bigint;
   readonly bond: bigint;
   /** absent unless the order was placed on a rate card. */
-  readonly charges?: { readonly qty: bigint; readonly shipping: bigint; readonly taxBps: bigint } | undefined;
+  readonly charges?:
+    | { readonly quantity: bigint; readonly shipping: bigint; readonly taxBps: bigint }
+    | undefined;
 }
 
 export interface SettlementRuling {
@@ -59,8 +61,8 @@ export function settlement(
   const arbiterByBuyer = bpsOf(arbiter, ruling.feeOnBuyerBps);
   const bondLeft = terms.bond - (arbiter - arbiterByBuyer);
   const forfeited = bpsOf(bondLeft, ruling.bondBps);
-  const { qty = 1n, shipping: agreed = 0n, taxBps = 0n } = terms.charges ?? {};
-  const shipped = (agreed * units) / qty;
+  const { quantity = 1n, shipping: agreed = 0n, taxBps = 0n } = terms.charges ?? {};
+  const shipped = (agreed * units) / quantity;
   const shipping = shipped - bpsOf(shipped, ruling.buyerBps);
   const tax = bpsOf(gross - penalty - toBuyer + shipping, taxBps);
   const shares = {

@@ -139,23 +139,23 @@ type Terms = Pick<OpOf<"batch.declare">, "version" | "licence" | "maxPerUnit" | 
 /** BA-3: opens a stock job without a machine, and holds its royalties. */
 function openJob(ctx: OracleContext, terms: Terms, lots: readonly LotQuantity[]) {
   const { model, acting: maker = "" } = ctx;
-  const [version, qty] = [show(terms.version), BigInt(terms.quantity)];
+  const [version, quantity] = [show(terms.version), BigInt(terms.quantity)];
   const charges = currentCharges(model, version, undefined);
   ctx.check(charges !== undefined, "NOT_FOUND");
   if (charges === undefined) return undefined;
   const [id, price, { currency }] = [ctx.newId("job"), sumOf(charges.table), charges];
   if (model.series.partUnits.has(version))
     ctx.check(hasConsent(ctx, version) || terms.licence !== undefined, "LICENCE_MISMATCH");
-  else ctx.check(qty <= DESIGN_PIECES_MAX, "QUANTITY_EXCEEDED");
+  else ctx.check(quantity <= DESIGN_PIECES_MAX, "QUANTITY_EXCEEDED");
   ctx.check(price <= (terms.maxPerUnit ?? price), "TERMS_CHANGED");
   if (terms.deviation === undefined) checkMaterials(ctx, version, lots);
   checkReservations(ctx, lots);
   for (const it of lots) reserve(ctx, it);
-  const left = price * qty;
+  const left = price * quantity;
   if (left > 0n) checkDebit(ctx, maker, currency, left);
   const owner = { kind: "object", id } as const;
   const job: ModelJob = {
-    ...{ ...charges, maker, qty },
+    ...{ ...charges, maker, quantity },
     machine: "",
     type: "stock",
     lots: new Map(lots.map((it) => [it.lot, it.quantity])),
