@@ -90,13 +90,16 @@ export class RecallWorld {
     stock.push({ id: fixture.split(first.id, Math.floor(left / 2)), parents: [first] });
   }
 
-  private make(materials: readonly Material[], quantity: number): readonly Item[] {
+  private make(materials: readonly Material[], count: number): readonly Item[] {
     const { fixture } = this;
-    const reserved = materials.map((it) => ({ lot: it.id, quantity: quantity(quantity * 5) }));
-    const opening = { ...fixture.openOp(fixture.stock(), { quantity, lot: this.source.id }), lots: reserved };
+    const reserved = materials.map((it) => ({ lot: it.id, quantity: quantity(count * 5) }));
+    const opening = {
+      ...fixture.openOp(fixture.stock(), { quantity: count, lot: this.source.id }),
+      lots: reserved,
+    };
     const job = idIn(fixture.mustSend("Mia", opening), "job.opened", "job", "job");
     fixture.mustSend("printer", fixture.startOp(job), fixture.stepOp(job));
-    const made = fixture.produce(job, quantity).map((id) => ({ id, materials, parts: [] }));
+    const made = fixture.produce(job, count).map((id) => ({ id, materials, parts: [] }));
     fixture.mustSend("Mia", { kind: "job.close", job });
     this.items.push(...made);
     return made;

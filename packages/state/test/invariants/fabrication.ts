@@ -6,9 +6,9 @@ import { type Job, jobs } from "../../src/records/fabrication.ts";
 import { machines, openJobCounts } from "../../src/records/identity.ts";
 import { licences } from "../../src/records/licences.ts";
 import { batchDetails, lots } from "../../src/records/materials.ts";
-import { failedSplits } from "../../src/records/recalls.ts";
 import { offerSales, offers, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
+import { failedSplits } from "../../src/records/recalls.ts";
 import { units } from "../../src/records/units.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 

@@ -18,7 +18,6 @@ const LABELS: ReadonlyMap<string, string> = new Map([
 ]);
 
 const WORDS: ReadonlyMap<string, string> = new Map([
-  ["quantity", "quantity"],
   ["seq", "number"],
   ["bps", "rate"],
   ["rfq", "RFQ"],

@@ -5,14 +5,14 @@ import { equalBytes, type Id, Quantity } from "@touchmark/core";
 import {
   batches,
   countPositions,
-  listPositions,
-  type Positions,
-  toPositions,
   type Job,
   type Lot,
   type LotQuantities,
   type LotQuantity,
+  listPositions,
   lots,
+  type Positions,
+  toPositions,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { Wanted } from "../fields/production.ts";

@@ -36,13 +36,13 @@ import {
   batchNumberOf,
   batchStockField,
   coveredLots,
-  lotOrBatchField,
-  namedLot,
-  withinOneStep,
-  totalOf,
   findOwnLots,
   isSameBatch,
   lotLabel,
+  lotOrBatchField,
+  namedLot,
+  totalOf,
+  withinOneStep,
 } from "./stock-changes.ts";
 
 type OwnLot = Found<"lot", Lot>;

@@ -6,8 +6,8 @@ import {
   marksOf,
   qualitySources,
   recallCounts,
-  sharesLabels,
   type StateView,
+  sharesLabels,
 } from "@touchmark/state";
 import { textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";

@@ -6,8 +6,8 @@ import {
   lineAmount,
   purchaseOrders,
   receiptCharges,
-  shipments,
   type StateView,
+  shipments,
 } from "@touchmark/state";
 import type { Sale } from "../../indexer/statements/payment-rule.ts";
 import type { Domain } from "../domain.ts";

@@ -154,7 +154,7 @@ export class FabricationFixture extends CertificationWorld {
   }
 
   openOp(purpose: Named, opening: OpenOptions = {}): Named {
-    const { by = "Mia", quantity = 2, reserve = quantity * 6, dueBy = this.after(30n * DAY) } = opening;
+    const { by = "Mia", quantity: count = 2, reserve = count * 6, dueBy = this.after(30n * DAY) } = opening;
     const { machine = this.printer } = opening;
     const lot = opening.lot ?? this.giveLot(by, 1_000);
     const lots = [{ lot, quantity: quantity(reserve) }];
@@ -163,7 +163,7 @@ export class FabricationFixture extends CertificationWorld {
       purpose,
       machine,
       lots,
-      quantity,
+      quantity: count,
       settingsDigest: SETTINGS,
       dueBy,
       passport: opening.passport,
