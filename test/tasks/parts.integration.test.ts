@@ -15,7 +15,7 @@ taskStories("parts", {
     await story.run("part create SCREW-M4 --as mia");
     await story.run("part create PAINT-RED --unit litres --as mia");
     await story.example(parts.setBill);
-    const { version } = await story.example(parts.revisePart);
+    const { part: version } = await story.example(parts.revisePart);
     expect(await story.read(parts.showBill, { "BRK-100": "BRK-100@B" })).toMatch(/PAINT-RED +250ml +1pcs/);
     expect(await story.failure("design show BRK-100@A --as mia")).toContain("part show vers1");
     expect(await story.run("part show BRK-100@A --as mia")).toMatch(/newest.* BRK-100@B/i);
@@ -67,7 +67,7 @@ taskStories("parts", {
 
   async "only the owner reads a hidden name, also after a revision, and lists its parts in pages"(story) {
     await story.interrupted('part create X/1@2 --name "Secret valve" --hide-name --as mia');
-    const { version } = await story.interrupted("part revise X/1@2 B --as mia");
+    const { part: version } = await story.interrupted("part revise X/1@2 B --as mia");
     expect(await story.run("part show X/1@2@B --as mia")).toContain("Secret valve");
     expect(await story.run(`part show ${version} --as max`)).toContain("(hidden)");
 

@@ -28,7 +28,7 @@ public class Order {
       run(selling::purchaseConfirm, "confirm-3001", confirmation.acceptTerms(seen.getTerms()));
     }
 
-    var batch = new ProductionBatchCreateInput().version("NUT-6").quantity("500").number("B3001");
+    var batch = new ProductionBatchCreateInput().part("NUT-6").quantity("500").number("B3001");
     run(production::productionBatchCreate, "make-3001", batch);
     var shipment = new ShipmentDespatchInput().reference("DN3001").purchase("PO3001");
     run(selling::shipmentDespatch, "despatch-3001", shipment);

@@ -33,7 +33,7 @@ if selling.get_purchase("PO2001").record.status == "PLACED":
     seen = selling.purchase_confirm("check-2001", tm.PurchaseConfirmInput(purchase="PO2001"), dry_run=True)
     run(selling.purchase_confirm, "confirm-2001", tm.PurchaseConfirmInput(purchase="PO2001", accept_terms=seen.terms))
 
-batch = tm.ProductionBatchCreateInput(version="BOLT-6", quantity="500", number="B2001")
+batch = tm.ProductionBatchCreateInput(part="BOLT-6", quantity="500", number="B2001")
 run(production.production_batch_create, "make-2001", batch)
 run(selling.shipment_despatch, "despatch-2001", tm.ShipmentDespatchInput(reference="DN2001", purchase="PO2001"))
 run(buying.shipment_receive, "receive-2001", tm.ShipmentReceiveInput(shipment="DN2001"))

@@ -86,7 +86,7 @@ export async function makeBatch(
   const number = uniqueName("B");
   const serial = (at: number) => `${number}-${String(at).padStart(SERIAL_DIGITS, "0")}`;
   const { lot } = await createBatch(maker, {
-    version,
+    part: version,
     number,
     quantity: parseMeasurement(`${pieces}`),
     lots: from && [from],

@@ -54,7 +54,7 @@ const SAMPLES: Partial<Record<Control["kind"], unknown>> = {
 /** Valid values, by path and field. */
 async function knownValues() {
   await mia.task("part/create", { number: "NUT" });
-  const { lot } = await mia.task("production/lot/import", { version: "NUT", quantity: "90" });
+  const { lot } = await mia.task("production/lot/import", { part: "NUT", quantity: "90" });
   const lines = [{ part: "NUT", quantity: "5" }];
   await mia.task("purchase/create", { reference: "P1", outsideSupplier: "Acme", lines });
   await mia.task("shipment/despatch", { reference: "D1", to: "sue", lots: [{ lot, quantity: "5" }] });

@@ -84,7 +84,7 @@ test("a supplier goes from a part to a received shipment with its own references
   await max.task("part/create", { number: "PIN-8" });
   await max.task("part/bill/set", { part: "PIN-8", lines: [{ part: "WIRE", quantity: "2.5 g" }] });
   await max.task("part/share", { parts: ["PIN-8"], with: "mia" });
-  await max.task("production/lot/import", { version: "WIRE", quantity: "20 kg", number: "W1" });
+  await max.task("production/lot/import", { part: "WIRE", quantity: "20 kg", number: "W1" });
   await devnet.run('purchase create PO/7 --from max --line "max/PIN-8=500 at 0.0042" --as mia');
   const line = { partNumber: "PIN-8", quantity: "500", unit: "pcs", price: "0.0042" };
   const { record, names } = await expectRead("/v1/records/purchases/PO%2F7", { record: { lines: [line] } });
@@ -92,7 +92,7 @@ test("a supplier goes from a part to a received shipment with its own references
   expect(new Date(record.placedAt).toISOString()).toBe(record.placedAt);
   await expectRead("/v1/reads/inbox", { items: [{ action: "purchase.confirm" }] });
   await max.task("purchase/confirm", await withTerms("purchase/confirm", { purchase: "PO/7" }));
-  await max.task("production/batch/create", { version: "PIN-8", quantity: "500", number: "B200" });
+  await max.task("production/batch/create", { part: "PIN-8", quantity: "500", number: "B200" });
   await expectRead("/v1/stock?part=WIRE", {
     items: [{ number: "W1", record: { left: "18.75", unit: "kg" } }],
   });

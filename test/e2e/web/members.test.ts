@@ -97,7 +97,11 @@ test.each(sampleSize({ quick: ["cy"], full: ["cy", "ben", "mia", "operator-0"] }
 test("a certifier opens a private batch by its link, certifies it and revokes the certificate", async () => {
   const max = await devnet.actors.as("max");
   const { version } = await createPart(max, { number: "PIN-8" });
-  const { lot } = await createBatch(max, { version, quantity: parseMeasurement("4321"), number: "W52" });
+  const { lot } = await createBatch(max, {
+    part: version,
+    quantity: parseMeasurement("4321"),
+    number: "W52",
+  });
   const page = await openBrowser(devnet.url, "/certify", "certifier");
   await fill(page, { "Batch number, label or link": `${devnet.url}/records/${idToText("lot", lot)}` });
   await button(page, "Look up").click();

@@ -42,8 +42,8 @@ export const listOwnParts = read({
         name: row.text("Name", ({ part }) => (part.hiddenName ? HIDDEN_NAME : part.name)),
         unit: row.text("Unit", (it) => formatUnit(it.part.unit)),
         status: row.status(STATUSES, (it) => (it.isRetired ? "RETIRED" : "LIVE")),
-        version: row.reference(
-          "Version",
+        part: row.reference(
+          "Id",
           "vers",
           (it) => it.version,
           (it) => shortId("vers", it.version),
@@ -72,7 +72,7 @@ export const showPart = read({
   title: (it) => partLabel(it.part),
   description: (it) => it.part.name || "Part",
   output: (out) => ({
-    version: out.text("Version", (it) => idToText("vers", it.id)).only("text", "json"),
+    part: out.text("Id", (it) => idToText("vers", it.id)).only("text", "json"),
     number: out.text("Number", (it) => it.part.number).only("text", "json"),
     revision: out.text("Revision", (it) => it.part.revision).only("text", "json"),
     name: out
@@ -112,7 +112,7 @@ export const showBill = read({
       (row) => ({
         line: row.integer("Line", (it) => it.line).wide(),
         item: row.text("Item", (it) => it.item).only("text", "csv", "json"),
-        part: row
+        link: row
           .reference(
             "Part",
             "vers",
@@ -128,7 +128,7 @@ export const showBill = read({
         quantity: row.text("Quantity", (it) => it.quantity),
         per: row.text("Per", (it) => it.per),
         notes: row.text("Notes", (it) => it.notes),
-        version: row.reference("Version", "vers", (it) => it.version).only("csv", "json"),
+        part: row.reference("Part", "vers", (it) => it.version).only("csv", "json"),
       }),
       "There is no bill that you may read.",
     ),

@@ -60,7 +60,7 @@ const LICENCE_TERM = Duration.of(DAY);
 const SAMPLE_SIZE_MAX = 1_000_000;
 
 const GOODS_FIELDS = {
-  version: partField().positional(),
+  part: partField().positional(),
   quantity: measurementField("Quantity", "A number of pieces, or an amount such as 25kg").positional(),
   serials: serialsField().optional().flag("serials"),
   serialsFile: field
@@ -72,7 +72,7 @@ type Goods = Values<typeof GOODS_FIELDS>;
 const numberField = field.text("Batch number", "For example LOT-2031", { bytesMax: BATCH_NUMBER_BYTES_MAX });
 
 async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
-  const unit = unitOfVersion(await client.require(designVersions, input.version));
+  const unit = unitOfVersion(await client.require(designVersions, input.part));
   const quantity = quantityIn(input.quantity, unit);
   const isSerialised = input.serials !== undefined || input.serialsFile !== undefined;
   const serials = isSerialised
@@ -158,7 +158,7 @@ async function produceOps(
   output: BatchOutput,
 ) {
   const job = await requireJob(client, id, ["RUNNING"]);
-  if (!equalBytes(job.version, input.version))
+  if (!equalBytes(job.version, input.part))
     throw new InputError(
       `the job makes ${await versionTitle(client, job.version)}`,
       "Choose a job for this part.",
@@ -183,12 +183,12 @@ async function produceOps(
 async function declaredConsumption(client: TaskClient, input: BatchInput, total: number) {
   const exact = await exactConsumption(client, input);
   if (exact !== undefined) return exact;
-  const available = await lotsToReserve(client, input.version, total, input.lots);
-  return await lotsToConsume(client, input.version, total, available, input.used);
+  const available = await lotsToReserve(client, input.part, total, input.lots);
+  return await lotsToConsume(client, input.part, total, available, input.used);
 }
 
 async function declareOp(client: TaskClient, run: Run, input: BatchInput, output: BatchOutput) {
-  const { version, passport } = input;
+  const { part: version, passport } = input;
   const consumed = await declaredConsumption(client, input, output.quantity + output.scrap);
   const acknowledged = await acknowledgeLots(client, consumed, input.acknowledgeWarnings);
   await confirmRemoval(client, `Consume stock for batch ${input.number}`, consumed);
@@ -210,7 +210,7 @@ export const createBatch = task({
   ],
   input: BATCH_FIELDS,
   async execute(client, input, run) {
-    const { version, number, programme, job, shelfLife, deviation } = input;
+    const { part: version, number, programme, job, shelfLife, deviation } = input;
     const { unit, ...goods } = await prepareGoods(client, run, input);
     const receipt = await run.submit("batch", async () => {
       const previous = await getIfReadable(client, batchNumbers, {
@@ -241,7 +241,7 @@ export const createBatch = task({
     return { lot: receipt.event("batch.made").lot, made: formatMeasurement(goods.quantity, unit) };
   },
   report: async ({ client, input, result }) => ({
-    message: `Made batch ${input.number}: ${result.made} of ${await versionTitle(client, input.version)}.`,
+    message: `Made batch ${input.number}: ${result.made} of ${await versionTitle(client, input.part)}.`,
     fields: { lot: idToText("lot", result.lot) },
     next: [suggest("production.batch.inspect", idToText("lot", result.lot))],
   }),
@@ -269,7 +269,7 @@ export const importLot = task({
     ...LOT_DATE_FIELDS,
   },
   async execute(client, input, run) {
-    const { version, number = "", supplier, reference, shelfLife } = input;
+    const { part: version, number = "", supplier, reference, shelfLife } = input;
     const { quantity, pieces } = await prepareGoods(client, run, input);
     const key = { owner: await client.me(), reference: reference ?? "" };
     const receipt = await run.submit("import", async () => {

@@ -16,7 +16,7 @@ export const jobList = entityList(jobs, {
   statuses: { any: "Any status", "OPEN,RUNNING": "Open", COMPLETED: "Completed", ABORTED: "Aborted" },
   columns: (out) => ({
     design: out.reference("Job", "vers", (it) => it.record.version).only("web"),
-    version: out.reference("Design", "vers", (it) => it.record.version).only("text"),
+    part: out.reference("Part", "vers", (it) => it.record.version).only("text"),
     type: out.text("Type", (it) => it.record.type).only("text"),
     maker: out.participant("Maker", (it) => it.record.maker).only("text"),
     machine: out

@@ -18,7 +18,7 @@ export async function despatchPallets(actors: Actors, ssccs?: readonly string[])
   const { version } = await createPart(max, { number: name });
   await sharePart(max, { parts: [version], with: await mia.me() });
   await createBatch(max, {
-    version,
+    part: version,
     quantity: parseMeasurement("300"),
     number: name,
     serials: [`${name}-001..${name}-300`],
