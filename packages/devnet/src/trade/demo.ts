@@ -18,7 +18,7 @@ import { handOverLot } from "../equipment.ts";
 import { fund } from "../faucet.ts";
 
 const BUYER = "dave";
-const QTY = 2;
+const QUANTITY = 2;
 const RATES = {
   mia: { perUnit: "1.00", pla: "25.00" },
   max: { perUnit: "1.20", pla: "25.00" },
@@ -119,12 +119,12 @@ async function buy({ actors, out }: Demo, { version, biddingMs }: Designs, isPai
   const client = await actors.as(BUYER);
   const deadline = performance.now() + BIDDING_PERIODS_MAX * biddingMs;
   const { rfq } = await createRfq(client, {
-    ...{ version, quantity: QTY, currency: CURRENCY, maxUnitPrice: Amount.of(3_000) },
+    ...{ version, quantity: QUANTITY, currency: CURRENCY, maxUnitPrice: Amount.of(3_000) },
     dueIn: Duration.of(14n * DAY),
     closesIn: Duration.of(BigInt(biddingMs) * MILLISECOND),
   });
   out.note(
-    `  ${BUYER}  Requested quotes for ${QTY} × Rover wheel module at up to ${formatCents(3_000)} each`,
+    `  ${BUYER}  Requested quotes for ${QUANTITY} × Rover wheel module at up to ${formatCents(3_000)} each`,
   );
   const order = await waitFor(client, { deadline, goal: "win the RFQ" }, async () => {
     return (await client.require(rfqs, rfq)).status === "AWARDED" && (await awardedOrder(client, rfq));

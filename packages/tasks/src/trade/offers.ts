@@ -37,7 +37,7 @@ import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { chosenTerms } from "./term-fields.ts";
 import { termsFields } from "./terms-file.ts";
 
-const QTY_MAX = 1_000_000;
+const QUANTITY_MAX = 1_000_000;
 
 export const createOffer = task({
   name: "trade.offer.create",
@@ -57,7 +57,7 @@ export const createOffer = task({
       .flag("price"),
     currency: currencyField,
     quantity: field
-      .integer("Units on offer", "The most units that you offer, across all orders", 1, QTY_MAX)
+      .integer("Units on offer", "The most units that you offer, across all orders", 1, QUANTITY_MAX)
       .default("100"),
     leadTime: field.duration("Lead time", "The time from an order to its delivery").default("14d"),
     expiresIn: field.deadline("Open for", "How long the offer stays open").flag("expires").default("30d"),
@@ -66,7 +66,12 @@ export const createOffer = task({
       .flag("Accept orders automatically", "Accept every order automatically. Your bonds are held in advance")
       .flag("firm"),
     maxOrders: field
-      .integer("Most orders", "The number of bonds that a firm offer holds. Each order uses one", 1, QTY_MAX)
+      .integer(
+        "Most orders",
+        "The number of bonds that a firm offer holds. Each order uses one",
+        1,
+        QUANTITY_MAX,
+      )
       .default("10")
       .onlyIf("isFirm", "true"),
     ...termsFields,

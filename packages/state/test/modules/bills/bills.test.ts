@@ -278,7 +278,7 @@ describe("sub-orders", () => {
       it.subOrderOp("rfq.publish", parent, it.clip, 2),
       it.subOrderOp("order.place", parent, it.hub, 2),
     );
-    const take = (quantity: number) => it.code("Mia", it.subOrderOp("offer.take", parent, it.clip, quantity));
+    const take = (count: number) => it.code("Mia", it.subOrderOp("offer.take", parent, it.clip, count));
     expect([take(2), take(1), take(1)]).toEqual(["PARTS_ALREADY_ORDERED", "ok", "PARTS_ALREADY_ORDERED"]);
     it.send("Mia", { kind: "order.withdraw", order: idIn(placed, "order.placed", "ordr", "order") });
     it.ledger.wait(HOUR);

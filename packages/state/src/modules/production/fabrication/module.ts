@@ -162,7 +162,7 @@ const open = operation({
       type,
       ...plan,
       machine,
-      lots: lots.map(({ lot, quantity }) => ({ lot, reserved: quantity })),
+      lots: lots.map((it) => ({ lot: it.lot, reserved: it.quantity })),
       quantity,
       made: 0,
       royaltyHold,

@@ -473,7 +473,7 @@ export const acceptanceEnds = timer({
 //
 //   publish → OPEN → withdrawn, expired or sold out → CLOSED
 
-const OFFER_QTY_MAX = 1_000_000;
+const OFFER_QUANTITY_MAX = 1_000_000;
 
 function releaseOfferQuota(ctx: Context, { firm, licence }: Offer, units: number): void {
   if (firm && licence !== undefined) releaseQuota(ctx, licence, { units, test: false });
@@ -526,11 +526,11 @@ export const publish = operation({
     region: text(0, 32),
     unitPrice: Amount.schema,
     leadTime: Duration.schema,
-    quantity: integer(1, OFFER_QTY_MAX),
+    quantity: integer(1, OFFER_QUANTITY_MAX),
     firm: boolean,
     until: Nanos.schema,
     ...maxDuesField,
-    maxOrders: trailing(integer(1, OFFER_QTY_MAX)),
+    maxOrders: trailing(integer(1, OFFER_QUANTITY_MAX)),
   },
   who: "A maker",
   rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },

@@ -122,7 +122,7 @@ function open(ctx: OracleContext, op: OpOf<"job.open">): Effect {
     const holdRecord = { payer: maker, currency: charges.currency, left: owed, until: undefined };
     const hold =
       owed === 0n ? undefined : createHold(ctx, { ...holdRecord, owner: { kind: "object", id: job } });
-    const reserved = new Map(lots.map(({ lot, quantity }) => [lot, quantity]));
+    const reserved = new Map(lots.map((it) => [it.lot, it.quantity]));
     model.jobs.set(job, {
       ...charges,
       maker,
