@@ -22,7 +22,7 @@ taskStories("imports", {
       /would import 4 rows.*Transactions\W+1\n/is,
     );
     expect(await story.failure("import parts parts.csv --dry-run --as ivo")).toContain("role");
-    expect(await story.failure("import bills bills.csv --as mia")).toContain(
+    expect(await story.failure("import bills bills.csv --known-parts-only --as mia")).toContain(
       'Row 2, column part: you have no part "BRK-100"',
     );
     await story.example(imports.importParts);
@@ -45,7 +45,7 @@ taskStories("imports", {
     );
 
     const edits = [
-      ["parts", "Screw", "Bolt", 'Row 3, column name: the row has changed: the ledger has "Screw"'],
+      ["parts", "litres", "kg", "the part is already used with the unit l"],
       ["bills", "0,25", "0,3", "Row 3, column component: the bill on the ledger does not have this line"],
       ["stock", "2500", "2400", 'Row 4, column quantity: the row has changed: the ledger has "2.5l"'],
       ["stock", ",ml", ",", "expected the unit"],

@@ -1,6 +1,6 @@
 /** Imports bills of materials and their substitutes. */
 import { op } from "@touchmark/client";
-import { formatUnit, parseMeasurement, quantityIn } from "@touchmark/client/text";
+import { formatUnit, parseMeasurement, partLabel, quantityIn, quantityText } from "@touchmark/client/text";
 import { bytesToKey, encode, equalBytes, type Id, Quantity } from "@touchmark/core";
 import {
   BILL_LINES_MAX,
@@ -17,9 +17,19 @@ import { boundsOf } from "../parts/bill.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
 import type { Change } from "./changes.ts";
-import { detailsOf, FILL_DOWN, IMPORT_INPUT, importFile, importReport, type Plan } from "./import-file.ts";
-import { type FoundPart, nameIn, OwnParts, requireLive } from "./lookup.ts";
+import {
+  detailsOf,
+  FILL_DOWN,
+  IMPORT_INPUT,
+  KNOWN_PARTS_ONLY,
+  importFile,
+  importReport,
+  type Plan,
+} from "./import-file.ts";
+import { type FoundPart, follow, nameIn, OwnParts, requireLive } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
+import type { PartFields } from "./new-parts.ts";
+import { previewOf, skipEmptyRows } from "./quantities.ts";
 import { areValid, checkEach, groupsOf, type Row } from "./row.ts";
 
 const BILLS: Layout = {
@@ -27,7 +37,10 @@ const BILLS: Layout = {
   required: ["part", "component", "quantity"],
   optional: [
     "revision",
+    "partName",
     "componentRevision",
+    "componentName",
+    "bill",
     "unit",
     "max",
     "per",
@@ -36,8 +49,12 @@ const BILLS: Layout = {
     "installed",
     "substitutes",
   ],
-  shared: ["part", "revision", "per", "perUnit"],
+  shared: ["part", "revision", "bill", "per", "perUnit"],
 };
+const BILL_PARTS: readonly PartFields[] = [
+  { number: "part", name: "partName", quantity: "per", unit: "perUnit", isAssembly: true },
+  { number: "component", name: "componentName", quantity: "quantity", unit: "unit" },
+];
 const FIXED = "a job or an order has fixed this bill. Import it under a new revision.";
 const TOO_MANY_SUBSTITUTES = `a line has at most ${SUBSTITUTES_MAX} substitutes`;
 
@@ -104,6 +121,38 @@ function keyOf(line: BillLine): string {
   return bytesToKey(encode(billLines, [line]));
 }
 
+/** Adds up the lines that differ only in their quantities, such as one for each position on a board. */
+function mergeLines<T extends { readonly line: BillLine; readonly row?: Row }>(
+  items: readonly T[],
+): readonly T[] {
+  const one = Quantity.of(1);
+  return groupsOf(items, (it) => keyOf({ ...it.line, min: one, max: one })).flatMap((group) => {
+    const [min, max] = (["min", "max"] as const).map((bound) =>
+      group.reduce((sum, it) => sum + it.line[bound], 0),
+    );
+    if (!Quantity.is(min) || !Quantity.is(max)) return group;
+    for (const { row } of group.slice(1))
+      row?.note("component", "the bill repeats this component, so its quantities are added up");
+    return [{ ...group[0], line: { ...group[0].line, min, max } }];
+  });
+}
+
+/** A multi-level export repeats a subassembly's whole bill below each of its `uses`. */
+function withoutCopies<T extends { readonly line: BillLine; readonly row: Row }>(
+  items: readonly T[],
+  uses: readonly Row[],
+): readonly T[] {
+  const size = items.length / uses.length;
+  if (uses.length < 2 || !Number.isInteger(size)) return items;
+  const keys = items.map((it) => keyOf(it.line));
+  const isCopied =
+    keys.every((it, at) => it === keys[at % size]) &&
+    uses.every((use, at) => items[at * size]?.row.number === use.number + 1);
+  if (!isCopied) return items;
+  for (const { row } of items.slice(size)) row.note("part", "the file repeats this bill, so it counts once");
+  return items.slice(0, size);
+}
+
 /** The order of the lines does not matter. */
 function findDifference(lines: BillLines, known: BillLines) {
   const unmatched = known.map(keyOf);
@@ -119,7 +168,7 @@ function billChange(first: Row, rows: readonly Row[], version: Id<"vers">, lines
   if (lines.length > BILL_LINES_MAX || lines.map(keyOf).join("").length > billLines.maxBytes)
     first.fail(
       "part",
-      `the bill exceeds ${BILL_LINES_MAX} lines or ${billLines.maxBytes} bytes. Group some parts into a subassembly.`,
+      `the bill has ${lines.length} different lines, and the limit is ${BILL_LINES_MAX} lines or ${billLines.maxBytes} bytes. Group some parts into a subassembly.`,
     );
   if (lines.reduce((sum, it) => sum + (it.isInstalled ? it.max : 0), 0) > BILL_PARTS_MAX)
     first.fail("installed", `a bill has at most ${BILL_PARTS_MAX} installed pieces`);
@@ -131,9 +180,9 @@ function billChange(first: Row, rows: readonly Row[], version: Id<"vers">, lines
 async function readBills(client: TaskClient, rows: readonly Row[], parts: OwnParts) {
   await checkEach(rows, (it) => parts.named(it));
   const groups = groupsOf(rows, (it) => parts.keyOf(it));
-  const found = await checkEach(groups, (group) => ({ group, version: parts.named(group[0]).version }));
-  const versions = found.map((it) => it.version);
-  const [stored, fixed] = [await client.getMany(bills, versions), await client.getMany(fixedBills, versions)];
+  const found = await checkEach(groups, (group) => ({ group, ...parts.named(group[0]) }));
+  const versions = found.map((it) => (it.isNew ? undefined : it.version));
+  const [stored, fixed] = [await follow(client, bills, versions), await follow(client, fixedBills, versions)];
   return found.map((it, at) => ({
     ...it,
     known: stored[at]?.lines ?? [],
@@ -142,38 +191,72 @@ async function readBills(client: TaskClient, rows: readonly Row[], parts: OwnPar
   }));
 }
 
-async function planBills(client: TaskClient, rows: readonly Row[], replaces: boolean): Promise<Plan> {
+async function planBills(
+  client: TaskClient,
+  all: readonly Row[],
+  options: { readonly replace: boolean; readonly knownPartsOnly: boolean },
+): Promise<Plan> {
+  const emptyRows = await skipEmptyRows(all, (it) => [nameIn(it), nameIn(it, "component")].join("\n"));
+  const rows = all.filter((it) => !emptyRows.has(it));
   const parts = await OwnParts.read(
     client,
     rows.flatMap((it) => [nameIn(it), nameIn(it, "component"), ...substituteNames(it)]),
   );
+  const newParts = options.knownPartsOnly ? [] : await parts.addMissing(rows, BILL_PARTS);
+  const uses = Map.groupBy(rows, (it) => parts.keyOf(it, "component"));
   const found = await readBills(client, rows, parts);
   const changes = await checkEach(found, async ({ group, version, known, isFixed, isUnapproved }) => {
-    const lines = await checkEach(group, (it) => lineIn(it, parts, known));
-    const difference = findDifference(lines, known);
+    const [first] = group;
+    const listed = await checkEach(group, (row) => {
+      if (row.raw("bill") !== first.raw("bill"))
+        row.fail(
+          "bill",
+          `row ${first.number} starts another bill of this part. Keep one, or give each a revision.`,
+        );
+      return { row, line: lineIn(row, parts, known) };
+    });
     if (!areValid(group)) return undefined;
+    const merged = mergeLines(withoutCopies(listed, uses.get(parts.keyOf(first)) ?? []));
+    const lines = merged.map((it) => it.line);
+    const difference = findDifference(
+      lines,
+      mergeLines(known.map((line) => ({ line }))).map((it) => it.line),
+    );
     // CO-20: setting a bill again approves it.
     if (difference === undefined)
-      return replaces && isUnapproved ? billChange(group[0], group, version, known) : undefined;
-    const row = group[difference.at] ?? group[0];
-    if (isFixed) row.fail("component", `${difference.reason}, and ${FIXED}`);
-    if (known.length > 0 && !replaces)
-      row.fail("component", `${difference.reason}. To change it, use the option "replace".`);
-    return billChange(group[0], group, version, lines);
+      return options.replace && isUnapproved ? billChange(first, group, version, known) : undefined;
+    const changed = merged[difference.at]?.row ?? first;
+    if (isFixed) changed.fail("component", `${difference.reason}, and ${FIXED}`);
+    if (known.length > 0 && !options.replace)
+      changed.fail("component", `${difference.reason}. To change it, use the option "replace".`);
+    const part = parts.named(first);
+    const preview = merged.map(({ row, line }) =>
+      previewOf(
+        row,
+        parts.named(row, "component"),
+        line.min,
+        `For ${quantityText(line.per, part.unit)} of ${partLabel(part)}`,
+      ),
+    );
+    return { ...billChange(first, group, version, lines), preview };
   });
-  return { changes, groups: found.map((it) => it.group) };
+  return { changes, newParts, emptyRows, groups: groupsOf(all, (it) => parts.keyOf(it)) };
 }
 
 export const importBills = task({
   name: "import.bills",
-  operations: ["part.setBill"],
+  operations: ["part.setBill", "part.register"],
   audience: ["designer", "maker", "supplier"],
   title: "Import bills",
   summary: "Set the bills of your parts from a CSV file",
-  details: detailsOf(BILLS, "Each row is one line. A bill is imported completely or not at all."),
+  details: detailsOf(
+    BILLS,
+    "Each row is one line. Missing parts are created. A bill is imported completely or not at all.",
+  ),
   examples: ["bills.csv --as mia", "board.csv --default part=PCB-1 --column component=MPN --as mia"],
   input: {
     ...IMPORT_INPUT,
+    knownPartsOnly: KNOWN_PARTS_ONLY,
     replace: field.flag(
       "Replace changed bills",
       "Replace a bill that differs from the file, and approve one that staff wrote",
@@ -182,7 +265,7 @@ export const importBills = task({
   },
   hasTable: true,
   execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: BILLS }, (rows) => planBills(client, rows, input.replace)),
+    importFile(client, run, { ...input, layout: BILLS }, (rows) => planBills(client, rows, input)),
   report: ({ client, result }) => importReport(client, result),
 });
 

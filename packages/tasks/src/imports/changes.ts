@@ -6,6 +6,7 @@ import { IMPORT_ROWS_MAX, type Op, PARTS_PER_OPERATION_MAX, QUOTA_PERIOD, regist
 import { OPERATION_BYTES_MAX, STEP_OPS_MAX } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
+import type { PreviewRow } from "./quantities.ts";
 import type { Row } from "./row.ts";
 
 /** An estimate. `stateBytes` is in addition to the size of the operation. */
@@ -23,6 +24,7 @@ export interface Change {
   readonly rows: readonly Row[];
   readonly op: Op;
   readonly cost: Cost;
+  readonly preview?: readonly PreviewRow[];
   /** Returns the operation to sign, if that needs secrets or an upload. */
   readonly complete?: (run: Run) => Promise<Op>;
 }
@@ -50,7 +52,7 @@ export function packChanges(changes: readonly Change[], quota: number): readonly
   for (const change of changes) {
     const [last, bytes, units] = [transactions.at(-1), sizeOf(change), change.cost.quotaUnits];
     const fits =
-      last !== undefined &&
+      last?.changes[0]?.op.kind === change.op.kind &&
       last.changes.length < (ITEMS_MAX[change.op.kind] ?? STEP_OPS_MAX) &&
       last.bytes + bytes <= OPERATION_BYTES_MAX &&
       last.units + units <= quota * QUOTA_SHARE_MAX;
@@ -63,7 +65,7 @@ export function packChanges(changes: readonly Change[], quota: number): readonly
   return transactions.map((it) => it.changes);
 }
 
-/** All operations of an import have the same kind. Operations that take a list are merged into one. */
+/** All operations of a transaction have the same kind. Operations that take a list are merged into one. */
 function merged(ops: readonly Op[]): Op | readonly Op[] {
   const first = must(ops[0], "an operation");
   switch (first.kind) {
@@ -91,7 +93,7 @@ function waitSecondsAfter(error: unknown): number | undefined {
 async function submitChanges(run: Run, changes: readonly Change[]): Promise<void> {
   const ops: Op[] = [];
   for (const change of changes) ops.push((await change.complete?.(run)) ?? change.op);
-  const step = `rows ${changes.map((it) => it.rows[0]?.number).join(" ")}`;
+  const step = `${ops[0]?.kind} rows ${changes.map((it) => it.rows[0]?.number).join(" ")}`;
   // The rows have been checked, and a preview would read all their records again.
   await run.submit(step, () => merged(ops), { skipsPreview: true });
 }

@@ -1,6 +1,8 @@
 /** What every import does: check the whole file, compare it with the ledger, and write what is missing. */
 
 import { InputError } from "@touchmark/client";
+import { formatUnit, partLabel } from "@touchmark/client/text";
+import { defaultCurrency } from "../parts/registration.ts";
 import { field } from "../fields/field.ts";
 import { ROWS } from "../fields/rows.ts";
 import { IMPORT_COLUMN, NAMED_VALUE } from "../fields/structures.ts";
@@ -19,9 +21,15 @@ import {
   requireAvailable,
 } from "./needs.ts";
 import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
-import { type Finding, groupsOf, type Row } from "./row.ts";
+import { type NewPart, registrationOf } from "./new-parts.ts";
+import type { PreviewRow } from "./quantities.ts";
+import { describeFinding, refusedRowsCsv } from "./refused-rows.ts";
+import { readTable } from "./table.ts";
+import { areValid, type Finding, groupsOf, type Row } from "./row.ts";
 
 const LISTED_PROBLEMS_MAX = 50;
+const PREVIEW_ROWS_MAX = 1_000;
+const LISTED_PARTS_MAX = 10;
 const GROUPED_ROWS_SHOWN_MAX = 3;
 const HEADER_ROW_MAX = 1_000;
 const CSV_FILES = ".csv,.tsv,.txt";
@@ -76,14 +84,21 @@ export const FILL_DOWN = field
   .flag("Fill down", "A row that names no bill or order continues the one above")
   .under(FORMAT);
 
+export const KNOWN_PARTS_ONLY = field.flag(
+  "Known parts only",
+  "Refuse a row whose part is not registered, instead of creating the part",
+);
+
 export interface Plan {
+  /** The changes refer to these parts by placeholder ids. */
+  readonly newParts?: readonly NewPart[];
   readonly changes: readonly Change[];
   /** Has the outside suppliers that the file adds. */
   readonly partners?: PartnerList;
   /** The rows of one record, which are imported together or not at all. */
   readonly groups?: readonly (readonly Row[])[];
-  /** Rows with a quantity of zero, which are skipped without an error. */
-  readonly emptyRows?: Iterable<Row>;
+  /** Rejected rows that are not errors, such as those with a quantity of zero. */
+  readonly emptyRows?: ReadonlySet<Row>;
 }
 
 export interface ImportResult {
@@ -92,6 +107,11 @@ export interface ImportResult {
   readonly unchanged: number;
   readonly skipped: readonly Finding[];
   readonly notes: readonly Finding[];
+  readonly newParts: readonly Readonly<Record<"partNumber" | "name" | "unit", string>>[];
+  /** The first rows that have a quantity. */
+  readonly preview: readonly PreviewRow[];
+  /** The invalid rows with their reasons, and the other rows of their records. */
+  readonly refusedCsv: string | undefined;
   readonly unusedColumns: readonly string[];
   readonly needs: Needs;
   readonly available: Available;
@@ -104,14 +124,39 @@ function rowCount(count: number): string {
 function requireNoProblems(name: string, rows: readonly Row[]): void {
   const problems = rows.flatMap((it) => it.problem ?? []);
   if (problems.length === 0) return;
-  const lines = problems
-    .slice(0, LISTED_PROBLEMS_MAX)
-    .map(({ row, column, reason }) => `Row ${row}${column && `, column ${column}`}: ${reason}`);
-  if (problems.length > lines.length)
-    lines.push("To list all of them, skip invalid rows in a dry run. CSV output has one line for each row.");
+  const lines = problems.slice(0, LISTED_PROBLEMS_MAX).map(describeFinding);
+  if (problems.length > lines.length) lines.push("To list all of them, skip invalid rows in a dry run.");
   throw new InputError(
     `${rowCount(problems.length)} of ${name} cannot be imported, so nothing was written`,
     [...lines, 'Correct the file, or import the other rows with the option "skip-invalid".'].join("\n"),
+  );
+}
+
+/** Leaves out each record that has an invalid row, and the new parts that only such records need. */
+function withoutInvalid(rows: readonly Row[], { groups = [], newParts = [], emptyRows, ...plan }: Plan) {
+  const invalid = rows.filter((it) => it.problem !== undefined && !emptyRows?.has(it));
+  const refused = new Set(invalid);
+  for (const group of groups) {
+    const cause = group.find((it) => refused.has(it));
+    if (cause === undefined) continue;
+    for (const row of group) {
+      row.reject("", `it belongs to the same record as row ${cause.number}`);
+      refused.add(row);
+    }
+  }
+  const changes = plan.changes.filter((it) => areValid(it.rows));
+  const written = new Set(changes.flatMap((it) => it.rows));
+  const needed = newParts.filter((it) => it.rows.some((row) => written.has(row)));
+  return { ...plan, changes, invalid, refused: [...refused], imported: written.size, newParts: needed };
+}
+
+function describeNewParts(parts: ImportResult["newParts"]): string | undefined {
+  if (parts.length === 0) return undefined;
+  const listed = parts
+    .slice(0, LISTED_PARTS_MAX)
+    .map((it) => `${it.partNumber} (${it.name && `${it.name}, `}${it.unit})`);
+  return (
+    listed.join(", ") + (parts.length > listed.length ? ` and ${parts.length - listed.length} more` : "")
   );
 }
 
@@ -125,17 +170,20 @@ export async function importFile(
   if (await run.hasEffects()) client.reportResumed();
   client.progress({ message: `Checking ${input.file.name}` });
   const { rows, unusedColumns } = await readRows(input.layout, input);
-  const { changes, partners, groups = [], emptyRows = [] } = await plan(rows);
-  if (!input.skipInvalid) requireNoProblems(input.file.name, rows);
-  for (const row of emptyRows) row.reject("quantity", "the quantity is zero");
-  for (const group of groups) {
-    const invalid = group.find((it) => it.problem !== undefined);
-    if (invalid)
-      for (const row of group) row.reject("", `it belongs to the same record as row ${invalid.number}`);
-  }
+  const unreadable = new Set(rows.filter((it) => it.problem !== undefined));
+  const checked = withoutInvalid(rows, await plan(rows));
+  const { partners, imported } = checked;
+  if (!input.skipInvalid) requireNoProblems(input.file.name, checked.invalid);
   const skipped = rows.flatMap((it) => it.problem ?? []);
   const notes = rows.flatMap((it) => (it.problem ? [] : it.notes));
-  const imported = new Set(changes.flatMap((it) => it.rows)).size;
+  const refused = checked.refused.flatMap((it) => it.problem ?? []);
+  const currency = await defaultCurrency(client);
+  const registrations = checked.newParts.map((it) => registrationOf(it, currency));
+  const changes = [...registrations, ...checked.changes];
+  const newParts = changes
+    .flatMap(({ op }) => (op.kind === "part.register" ? op.parts : []))
+    .map((it) => ({ partNumber: partLabel(it), name: it.name, unit: formatUnit(it.unit) }));
+  const corrected = changes.filter((it) => it.op.kind === "part.correct").length;
 
   const available = await readAvailable(client);
   const transactions = packChanges(changes, available.quotaUnits);
@@ -147,17 +195,39 @@ export async function importFile(
   if (first && !client.options.dryRun) {
     await client.confirmNow({
       title: `Import ${rowCount(imported)} of ${input.file.name}`,
-      lines: Object.entries(describeNeeds(needs, available)).map(([label, value]) => ({ label, value })),
+      lines: Object.entries({
+        "New parts": describeNewParts(newParts),
+        "Corrected parts": corrected,
+        "Skipped rows": skipped.length,
+        ...describeNeeds(needs, available),
+      }).flatMap(([label, value]) => (value ? [{ label, value: `${value}` }] : [])),
       notes: unusedColumns.length === 0 ? [] : [`Unused columns: ${unusedColumns.join(", ")}.`],
     });
     await partners?.save(run);
-    await submitAll(client, run, transactions);
+    const submit = (list: readonly Change[]) =>
+      submitAll(client, run, packChanges(list, available.quotaUnits));
+    let final = checked;
+    if (registrations.length > 0) {
+      await submit(registrations);
+      // The new parts now have their real ids, so the plan is made again.
+      for (const row of rows) if (!unreadable.has(row)) row.problem = undefined;
+      final = withoutInvalid(rows, await plan(rows));
+      if (final.newParts.length > 0 || final.imported !== imported)
+        throw new InputError(
+          "the new parts were created, but the other records have changed since the check",
+          "Repeat the import.",
+        );
+    }
+    await submit(final.changes);
   }
   return {
     imported,
     unchanged: rows.length - imported - skipped.length,
     skipped,
     notes,
+    newParts,
+    preview: changes.flatMap((it) => it.preview ?? []).slice(0, PREVIEW_ROWS_MAX),
+    refusedCsv: refused[0] && refusedRowsCsv(await readTable(input.file, input.headerRow), refused),
     unusedColumns,
     needs,
     available,
@@ -179,6 +249,7 @@ export function importReport(client: TaskClient, result: ImportResult): TaskRepo
   const skipped = result.skipped.map((it) => ({ ...it, outcome: "skipped" }));
   const notes = result.notes.map((it) => ({ ...it, outcome: "note" }));
   const fields = {
+    "New parts": describeNewParts(result.newParts),
     ...(dryRun && describeNeeds(needs, available)),
     "Unused columns": unusedColumns.join(", ") || undefined,
   };
@@ -190,7 +261,17 @@ export function importReport(client: TaskClient, result: ImportResult): TaskRepo
       columns: ["row", "column", "outcome", "reason"],
       rows: [...skipped, ...notes],
       groupedRows: [...groupFindings(skipped), ...groupFindings(notes)],
-      json: { dryRun, imported, unchanged, skipped, notes, unusedColumns, needs, available },
+      json: {
+        dryRun,
+        imported,
+        unchanged,
+        skipped,
+        notes,
+        newParts: result.newParts,
+        unusedColumns,
+        needs,
+        available,
+      },
     },
   };
 }

@@ -1,15 +1,24 @@
 /** Finds the records that a file names, with one request for many rows. */
-import { type Id, must } from "@touchmark/core";
+import { ID_BYTES, type Id, must, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
 import { designVersions, type Keyspace, type Part, partNumbers } from "@touchmark/state";
 import { PARTNER_NAME_BYTES_MAX, type Partner, type PartnerList } from "../files/partner-list.ts";
 import { resolveParticipant } from "../records/names.ts";
 import { findPart, isPartNumber } from "../records/part-lookup.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Row } from "./row.ts";
+import {
+  describePart,
+  type NewPart,
+  newNumberIn,
+  type PartFields,
+  revisionFieldOf,
+  storedNumber,
+} from "./new-parts.ts";
+import { checkEach, groupsOf, type Row } from "./row.ts";
 
 export interface FoundPart extends Part {
   readonly version: Id<"vers">;
   readonly isRetired: boolean;
+  readonly isNew?: boolean;
 }
 
 type PartName = readonly [number: string, revision: string];
@@ -30,7 +39,7 @@ export async function follow<K, V>(
 }
 
 export function nameIn(row: Row, field = "part"): PartName {
-  return [row.raw(field), row.raw(field === "part" ? "revision" : `${field}Revision`)];
+  return [storedNumber(row.raw(field)), row.raw(revisionFieldOf(field))];
 }
 
 /** In order of preference: the exact revision, the newest one, and NUMBER@REVISION in one cell. */
@@ -66,9 +75,38 @@ export class OwnParts {
     return parts;
   }
 
+  /** Adds the parts that the ledger lacks. Their ids are placeholders, which are good only for checking the file. */
+  async addMissing(rows: readonly Row[], described: readonly PartFields[]): Promise<readonly NewPart[]> {
+    const all = rows
+      .filter((it) => it.problem === undefined)
+      .flatMap((row) =>
+        described.map((fields) => ({ row, fields, key: nameIn(row, fields.number).join("\n") })),
+      );
+    const missing = await checkEach(
+      all.filter((it) => !this.found.has(it.key)),
+      (it) => ({ ...it, ...newNumberIn(it.row, it.fields.number) }),
+    );
+    // A row without a revision means the newest one, which is registered last.
+    const revised = groupsOf(
+      missing.filter((it) => it.revision !== ""),
+      (it) => it.key,
+    ).map(([it]) => it);
+    const newest = new Map(revised.map((it) => [it.number, it.key]));
+    const mentions = missing.toSorted((a, b) => Number(a.revision === "") - Number(b.revision === ""));
+    const groups = groupsOf(mentions, (it) => (it.revision === "" && newest.get(it.number)) || it.key);
+    return await checkEach(groups, async (group) => {
+      const [{ number, revision, key }, details] = [group[0], await describePart(group)];
+      if (details === undefined) return undefined;
+      const part = { number, revision, ...details };
+      const version = toId("vers", portableHasher.sha256(utf8ToBytes(key)).slice(0, ID_BYTES));
+      for (const it of group) this.found.set(it.key, { ...part, version, isRetired: false, isNew: true });
+      return { part, rows: group.map((it) => it.row) };
+    });
+  }
+
   /** The key is the same for all rows that name one part, however they write it. */
-  keyOf(row: Row): string {
-    const name = nameIn(row).join("\n");
+  keyOf(row: Row, field = "part"): string {
+    const name = nameIn(row, field).join("\n");
     const part = this.found.get(name);
     return part === undefined ? name : `${part.number}\n${part.revision}`;
   }
@@ -104,7 +142,7 @@ export async function memberPartIn(client: TaskClient, row: Row, own: FoundPart)
   return version;
 }
 
-export function supplierIn(row: Row, partners: PartnerList): Partner {
-  const name = row.required("supplier", PARTNER_NAME_BYTES_MAX);
-  return row.parse("supplier", () => partners.findOrAdd(name));
+export function supplierIn(row: Row, partners: PartnerList, field = "supplier"): Partner {
+  const name = row.required(field, PARTNER_NAME_BYTES_MAX);
+  return row.parse(field, () => partners.findOrAdd(name));
 }

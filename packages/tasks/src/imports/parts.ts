@@ -1,12 +1,10 @@
 /** Imports parts, and the numbers under which suppliers sell them. */
 import { op } from "@touchmark/client";
 import { formatUnit, partLabel, partUnitOf } from "@touchmark/client/text";
-import { bytesToKey, encode, utf8Length } from "@touchmark/core";
+import { bytesToKey, encode, type Id } from "@touchmark/core";
 import {
   designVersions,
-  PART_NAME_BYTES_MAX,
   PART_NUMBER_BYTES_MAX,
-  PART_REVISION_BYTES_MAX,
   PART_SOURCES_MAX,
   type Part,
   type PartSource,
@@ -23,6 +21,7 @@ import type { Change } from "./changes.ts";
 import { detailsOf, IMPORT_INPUT, importFile, importReport, type Plan } from "./import-file.ts";
 import { type FoundPart, follow, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
+import { newNumberIn, partNameIn, registrationOf } from "./new-parts.ts";
 import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
 
 const PARTS: Layout = {
@@ -30,53 +29,93 @@ const PARTS: Layout = {
   required: ["number"],
   optional: ["revision", "name", "unit", "divisible"],
 };
-const PART_COST = { stateBytes: 700, eventBytes: 55, quotaUnits: 1.5 };
+const CORRECTION_COST = { stateBytes: 0, eventBytes: 200, quotaUnits: 1 };
 
-/** Shortens a long name, because rejecting the part would also reject every bill that lists it. */
-function nameOf(row: Row): string {
-  const name = row.text("name", Number.POSITIVE_INFINITY);
-  if (utf8Length(name) <= PART_NAME_BYTES_MAX) return name;
-  row.note("name", `the name is shortened to ${PART_NAME_BYTES_MAX} bytes`);
-  const { read } = new TextEncoder().encodeInto(name, new Uint8Array(PART_NAME_BYTES_MAX));
-  return name.slice(0, read).trim();
+/** CO-18, CO-19: an empty cell leaves the name or the unit as it is. */
+function correctionOf(
+  row: Row,
+  version: Id<"vers">,
+  known: Part,
+  part: Part,
+  isUnused: boolean,
+): Change | undefined {
+  const name = (known.hiddenName === undefined && part.name) || known.name;
+  const hasUnit =
+    row.has("unit") && (row.has("divisible") || formatUnit(known.unit) !== formatUnit(part.unit));
+  const unit = hasUnit ? part.unit : known.unit;
+  if (name === known.name && unit === known.unit) return undefined;
+  if (unit !== known.unit && !isUnused)
+    row.fail(
+      "unit",
+      `the part is already used with the unit ${formatUnit(known.unit)}. To change that, give it a new revision.`,
+    );
+  const details = [
+    name !== known.name && `the name changes from ${JSON.stringify(known.name)} to ${JSON.stringify(name)}`,
+    unit !== known.unit && `the unit changes from ${formatUnit(known.unit)} to ${formatUnit(unit)}`,
+  ]
+    .filter(Boolean)
+    .join(", and ");
+  row.note("number", details);
+  return {
+    rows: [row],
+    op: op("part.correct", {
+      version,
+      reason: "Corrected by an import",
+      name,
+      unit,
+      hiddenName: known.hiddenName,
+    }),
+    cost: CORRECTION_COST,
+  };
 }
 
 async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan> {
   const [owner, currency] = [await client.me(), await defaultCurrency(client)];
-  const requireUnique = uniqueIn("number", "Give each part its own number or revision.");
-  const wanted = await checkEach(rows, (row) => {
+  const listed = await checkEach(rows, (row) => {
     const part: Part = {
-      number: row.required("number", PART_NUMBER_BYTES_MAX),
-      revision: row.text("revision", PART_REVISION_BYTES_MAX),
-      name: nameOf(row),
+      ...newNumberIn(row, "number"),
+      name: partNameIn(row, "name"),
       unit: row.parse("unit", (it) => partUnitOf(it, row.flag("divisible"))),
     };
-    requireUnique(row, partLabel(part));
     return { row, part };
   });
-  const keys = wanted.map(({ part: { number, revision } }) => ({ owner, number, revision }));
-  const stored = await follow(client, designVersions, await client.getMany(partNumbers, keys));
-  const changes = await checkEach(wanted, ({ row, part }, at) => {
-    const known = stored[at]?.part;
-    if (known === undefined)
-      return { rows: [row], op: op("part.register", { parts: [part], currency }), cost: PART_COST };
-    row.requireUnchanged({
-      ...(row.cells.has("name") && known.hiddenName === undefined && { name: [known.name, part.name] }),
-      unit: [formatUnit(known.unit), formatUnit(part.unit)],
-      divisible: [known.unit !== "pcs", part.unit !== "pcs"],
-    });
-    return undefined;
+  const wanted = groupsOf(listed, (it) => partLabel(it.part)).map(([first, ...repeats]) => {
+    for (const { row, part } of repeats)
+      if (part.name !== first.part.name || part.unit !== first.part.unit)
+        row.reject(
+          "number",
+          `row ${first.row.number} has this number with another name or unit. Give each part its own number or revision.`,
+        );
+    return {
+      ...first,
+      same: [first, ...repeats].map((it) => it.row).filter((it) => it.problem === undefined),
+    };
   });
-  return { changes };
+  const ids = await client.getMany(
+    partNumbers,
+    wanted.map(({ part: { number, revision } }) => ({ owner, number, revision })),
+  );
+  const stored = await follow(client, designVersions, ids);
+  const changes = await checkEach(wanted, ({ row, part, same }, at) => {
+    const [id, known] = [ids[at], stored[at]];
+    return id && known?.part
+      ? correctionOf(row, id, known.part, part, known.isUnused === true)
+      : registrationOf({ part, rows: same }, currency);
+  });
+  // A transaction has one kind of operation.
+  return { changes: groupsOf(changes, (it) => it.op.kind).flat() };
 }
 
 export const importParts = task({
   name: "import.parts",
-  operations: ["part.register"],
+  operations: ["part.register", "part.correct"],
   audience: ["designer", "maker", "supplier"],
   title: "Import parts",
   summary: "Register the parts in a CSV file",
-  details: detailsOf(PARTS, "List a part's newest revision last."),
+  details: detailsOf(
+    PARTS,
+    "List a part's newest revision last. A repeated import corrects names, and the units of unused parts.",
+  ),
   examples: ["parts.csv --as mia", 'items.csv --column "number=Item Code|Item Name" --dry-run --as mia'],
   input: IMPORT_INPUT,
   hasTable: true,

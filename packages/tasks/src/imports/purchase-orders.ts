@@ -7,10 +7,13 @@ import {
   measurementIn,
   parseMeasurement,
   quantityIn,
+  quantityText,
   timeToText,
 } from "@touchmark/client/text";
 import { Amount, equalBytes, idToText, Quantity } from "@touchmark/core";
 import {
+  BPS,
+  isPurchaseOpen,
   PURCHASE_LINES_MAX,
   type PurchaseOrder,
   purchaseOrders,
@@ -24,9 +27,20 @@ import { formatUnitPrice, parseUnitPrice, purchaseCurrency } from "../purchasing
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
 import type { Change } from "./changes.ts";
-import { detailsOf, FILL_DOWN, IMPORT_INPUT, importFile, importReport, type Plan } from "./import-file.ts";
+import {
+  detailsOf,
+  FILL_DOWN,
+  IMPORT_INPUT,
+  KNOWN_PARTS_ONLY,
+  importFile,
+  importReport,
+  type Plan,
+} from "./import-file.ts";
 import { follow, memberIn, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
+import { PART_FIELDS } from "./new-parts.ts";
+import { endOf, orderStatusIn } from "./order-status.ts";
+import { previewOf, skipEmptyRows } from "./quantities.ts";
 import { areValid, checkEach, type Group, groupsOf, type Row } from "./row.ts";
 
 const SHARED = ["reference", "supplier", "member", "currency", "status"] as const;
@@ -36,6 +50,7 @@ const ORDERS: Layout = {
   optional: [
     ...SHARED.slice(1),
     "revision",
+    "name",
     "supplierPart",
     "unit",
     "packSize",
@@ -46,7 +61,6 @@ const ORDERS: Layout = {
   ],
   shared: SHARED,
 };
-const STATUSES = ["open", "draft", "completed", "cancelled"] as const;
 
 /** Multiplies by the number in a field, if it has one. */
 function times(row: Row, field: string, { digits, decimals, unit }: Measurement): Measurement {
@@ -61,27 +75,25 @@ function priceIn(row: Row, unit: string, currency: CurrencyFormat): UnitPrice {
   return Number.isSafeInteger(per) ? { ...price, per } : row.fail("price", "the price has too many digits");
 }
 
-async function lineIn(client: TaskClient, row: Row, parts: OwnParts, currency: CurrencyFormat) {
+function lineIn(row: Row, parts: OwnParts, currency: CurrencyFormat) {
   const part = parts.named(row);
   const { unit } = part;
   const amountIn = (field: string) =>
     row.parse(field, () =>
       Quantity.of(measurementIn(times(row, "packSize", parseMeasurement(row.amount(field))), unit)),
     );
-  const status = row.choice("status", STATUSES);
-  if (status === "cancelled") row.fail("status", "a cancelled order cannot be imported");
+  const status = orderStatusIn(row);
   const quantity = amountIn("quantity");
   if (quantity === 0) row.fail("quantity", "the quantity is zero");
   const received = row.has("received")
     ? amountIn("received")
-    : Quantity.of(status === "completed" ? quantity : 0);
-  if (received > quantity) row.fail("received", "more was received than ordered");
-  if (status === "completed" && received < quantity)
-    row.fail("received", "a completed order must be received in full");
-  const isMembersPart = row.has("member") && row.has("supplierPart");
-  const version = isMembersPart ? await memberPartIn(client, row, part) : part.version;
+    : Quantity.of(status === "completed" && !row.cells.has("received") ? quantity : 0);
+  if (status === "partial" && !row.cells.has("received"))
+    row.fail("received", "the order is partly received, but the file does not say how much");
+  if (status === "closed" && !row.has("received"))
+    row.note("received", "the closed line has no received quantity, so none is recorded");
   const price = row.has("price") ? row.parse("price", () => priceIn(row, unit, currency)) : undefined;
-  return { row, unit, version, quantity, received, price, dueAt: row.date("due", "end") };
+  return { row, part, unit, version: part.version, quantity, received, price, dueAt: row.date("due", "end") };
 }
 
 async function orderIn(
@@ -94,10 +106,6 @@ async function orderIn(
   const reference = first.required("reference", TRADE_REFERENCE_BYTES_MAX);
   if (rows.length > PURCHASE_LINES_MAX)
     first.fail("reference", `an order has at most ${PURCHASE_LINES_MAX} lines`);
-  const supplier = first.has("member") ? await memberIn(client, first) : undefined;
-  if (supplier && equalBytes(supplier, await client.me()))
-    first.fail("member", "you cannot order from yourself");
-  const outsideSupplier = supplier ? undefined : supplierIn(first, partners).reference;
   const code = rows.some((it) => it.has("price")) ? first.required("currency") : first.text("currency");
   const currency =
     currencies.get(code) ??
@@ -106,19 +114,38 @@ async function orderIn(
     ));
   currencies.set(code, currency);
   const lines = await checkEach(rows, (row) => {
-    const differing = SHARED.find((it) => row.raw(it) !== first.raw(it));
+    const differing = SHARED.find((it) => it !== "status" && row.raw(it) !== first.raw(it));
     if (differing) row.fail(differing, `the value differs from row ${first.number} of the same order`);
-    return lineIn(client, row, parts, currency);
+    return lineIn(row, parts, currency);
   });
-  return areValid(rows) ? { rows, reference, supplier, outsideSupplier, currency, lines } : undefined;
+  if (!areValid(rows)) return undefined;
+  const endedAs = endOf(lines);
+  // PO-6: a past order is only the buyer's record, so a member is named like an outside supplier.
+  const supplier = first.has("member") && endedAs === undefined ? await memberIn(client, first) : undefined;
+  if (supplier && equalBytes(supplier, await client.me()))
+    first.fail("member", "you cannot order from yourself");
+  const outsideSupplier = supplier
+    ? undefined
+    : supplierIn(first, partners, first.has("member") ? "member" : "supplier").reference;
+  for (const line of lines)
+    if (supplier && line.row.has("supplierPart"))
+      line.version = await memberPartIn(client, line.row, line.part);
+  return { rows, reference, supplier, outsideSupplier, currency, lines, endedAs } as const;
 }
 type Order = NonNullable<Awaited<ReturnType<typeof orderIn>>>;
 
 function requireSameOrder(
-  { rows, supplier, outsideSupplier, currency, lines }: Order,
+  { rows, supplier, outsideSupplier, currency, lines, endedAs }: Order,
   known: PurchaseOrder,
   partners: PartnerList,
 ): void {
+  if (endedAs !== undefined && isPurchaseOpen(known))
+    rows[0].fail(
+      "status",
+      "the order has ended in the file, but is open on the ledger. Receive or close it there.",
+    );
+  // The member's order was imported while it was open, and has ended since.
+  if (endedAs !== undefined && known.supplier && rows[0].has("member")) return;
   rows[0].requireUnchanged({
     supplier: [
       known.outsideSupplier && partners.get(known.outsideSupplier)?.name,
@@ -150,7 +177,7 @@ function requireSameOrder(
 
 function orderChange(client: TaskClient, { rows, currency, ...order }: Order): Change {
   const [first] = rows;
-  const isDraft = first.choice("status", STATUSES) === "draft";
+  const isDraft = orderStatusIn(first) === "draft";
   if (isDraft && order.supplier)
     first.fail("status", "importing this draft would send the order to the member");
   if (isDraft) first.note("status", "the ledger has no drafts, so the order is open");
@@ -158,12 +185,22 @@ function orderChange(client: TaskClient, { rows, currency, ...order }: Order): C
     if (order.supplier && received > 0)
       row.fail("received", "an order with a member cannot start as received. Import the open quantity.");
     if (dueAt === undefined) row.note("due", "the line has no date, so it is due on the day of the import");
-    return { version, quantity, received, price, dueAt: dueAt ?? client.now() };
+    // DV-7: an open order needs a tolerance that covers the excess.
+    const excess = order.endedAs === undefined ? received - quantity : 0;
+    if (excess > quantity)
+      row.fail("received", "an open order can have received at most twice the ordered quantity");
+    const toleranceBps =
+      excess > 0 ? Number((BigInt(excess) * BigInt(BPS) - 1n) / BigInt(quantity)) + 1 : undefined;
+    return { version, quantity, received, price, toleranceBps, dueAt: dueAt ?? client.now() };
   });
   if (!Amount.is(purchaseTotal(lines))) first.fail("price", "the order's total is too large");
-  const openObjects = lines.some((it) => it.received < it.quantity) ? 1 : 0;
+  const openObjects = order.endedAs === undefined ? 1 : 0;
+  const title = `${order.reference}, ${order.endedAs?.toLowerCase() ?? "open"}`;
   return {
     rows,
+    preview: order.lines.map((it) =>
+      previewOf(it.row, it.part, it.quantity, `${title}, ${quantityText(it.received, it.unit)} received`),
+    ),
     op: op("purchase.create", {
       ...order,
       lines,
@@ -175,12 +212,15 @@ function orderChange(client: TaskClient, { rows, currency, ...order }: Order): C
   };
 }
 
-async function planOrders(client: TaskClient, rows: readonly Row[]): Promise<Plan> {
+async function planOrders(client: TaskClient, all: readonly Row[], knownPartsOnly: boolean): Promise<Plan> {
+  const emptyRows = await skipEmptyRows(all, (it) => [it.raw("reference"), nameIn(it)].join("\n"));
+  const rows = all.filter((it) => !emptyRows.has(it));
   const buyer = await client.me();
   const parts = await OwnParts.read(
     client,
     rows.map((it) => nameIn(it)),
   );
+  const newParts = knownPartsOnly ? [] : await parts.addMissing(rows, [PART_FIELDS]);
   const groups = groupsOf(rows, (it) => it.raw("reference"));
   const currencies = new Map<string, CurrencyFormat>();
   const partners = await PartnerList.read(client);
@@ -196,12 +236,12 @@ async function planOrders(client: TaskClient, rows: readonly Row[]): Promise<Pla
     requireSameOrder(order, known, partners);
     return undefined;
   });
-  return { changes, groups, partners };
+  return { changes, newParts, emptyRows, groups, partners };
 }
 
 export const importPurchaseOrders = task({
   name: "import.purchase-orders",
-  operations: ["purchase.create"],
+  operations: ["purchase.create", "part.register"],
   audience: ["designer", "maker", "supplier"],
   title: "Import purchase orders",
   summary: "Record your purchase orders from a CSV file",
@@ -210,9 +250,11 @@ export const importPurchaseOrders = task({
     "Each row is one line, and names an outside supplier or a member. The orders are paid outside the ledger. Received quantities add no stock.",
   ),
   examples: ["purchase-orders.csv --as mia"],
-  input: { ...IMPORT_INPUT, fillDown: FILL_DOWN },
+  input: { ...IMPORT_INPUT, knownPartsOnly: KNOWN_PARTS_ONLY, fillDown: FILL_DOWN },
   hasTable: true,
   execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: ORDERS }, (rows) => planOrders(client, rows)),
+    importFile(client, run, { ...input, layout: ORDERS }, (rows) =>
+      planOrders(client, rows, input.knownPartsOnly),
+    ),
   report: ({ client, result }) => importReport(client, result),
 });

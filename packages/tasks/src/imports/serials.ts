@@ -8,6 +8,7 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import type { Change } from "./changes.ts";
+import { previewOf } from "./quantities.ts";
 import { checkEach, groupsOf, uniqueIn } from "./row.ts";
 import {
   checkNewStock,
@@ -63,6 +64,7 @@ function batchChange(
   return {
     rows: items.map((it) => it.row),
     op: importOf(first, reference, quantity),
+    preview: items.map(({ row, part }) => previewOf(row, part, 1, `Serial number ${row.raw("serial")}`)),
     cost: { ...BATCH_COST, files: patternOf(serials) ? 0 : 1 },
     async complete(run) {
       const seed = await run.remember(storageName([reference, serials]), () =>

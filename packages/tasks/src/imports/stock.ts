@@ -8,9 +8,18 @@ import type { TaskClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import type { Change } from "./changes.ts";
-import { detailsOf, IMPORT_INPUT, importFile, importReport, type Plan } from "./import-file.ts";
+import {
+  detailsOf,
+  IMPORT_INPUT,
+  KNOWN_PARTS_ONLY,
+  importFile,
+  importReport,
+  type Plan,
+} from "./import-file.ts";
 import { nameIn, OwnParts } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
+import { PART_FIELDS } from "./new-parts.ts";
+import { previewOf, skipEmptyRows } from "./quantities.ts";
 import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
 import { planPieces } from "./serials.ts";
 import {
@@ -22,7 +31,7 @@ import {
   stockIn,
 } from "./stock-lots.ts";
 
-const LOT_FIELDS = ["revision", "batch", "supplier", "madeOn", "bestBefore", "status", "installedIn"];
+const LOT_FIELDS = ["revision", "name", "batch", "supplier", "madeOn", "bestBefore", "status", "installedIn"];
 const STOCK: Layout = {
   kind: "stock",
   required: ["part", "quantity"],
@@ -31,13 +40,12 @@ const STOCK: Layout = {
 const SERIALS: Layout = { kind: "serials", required: ["part", "serial"], optional: LOT_FIELDS };
 const LOT_COST = { stateBytes: 1_070, eventBytes: 100, quotaUnits: 2.3, openObjects: 1 };
 
+function keyOf(row: Row): string {
+  return [...nameIn(row), row.raw("batch"), row.raw("location")].join("\n");
+}
+
 /** Identifies the rows that have no reference. Invalid rows count too, so that correcting one renumbers no other. */
-function derivedReferences(rows: readonly Row[]): ReadonlyMap<Row, string> {
-  const keyOf = (row: Row) => [...nameIn(row), row.raw("batch"), row.raw("location")].join("\n");
-  const groups = groupsOf(
-    rows.filter((it) => !it.has("reference") && !it.has("serial")),
-    keyOf,
-  );
+function derivedReferences(groups: readonly (readonly Row[])[]): ReadonlyMap<Row, string> {
   return new Map(
     groups.flatMap((group) =>
       group.map((row, at) => [row, `stock-${storageName(keyOf(row))}-${at}`] as const),
@@ -68,7 +76,10 @@ async function planLots(
     const [{ row, part, reference, quantity }, known] = [item, imported[at]];
     if (known === undefined) {
       checkNewStock(item, client.now());
-      return { rows: [row], op: importOf(item, reference, quantity), cost: LOT_COST };
+      const preview = [
+        previewOf(row, part, quantity, row.has("batch") ? `Batch ${row.raw("batch")}` : "No batch number"),
+      ];
+      return { rows: [row], op: importOf(item, reference, quantity), preview, cost: LOT_COST };
     }
     requireSameStock(item, known);
     row.requireUnchanged({
@@ -78,27 +89,37 @@ async function planLots(
   });
 }
 
-async function planStock(client: TaskClient, rows: readonly Row[], serialsPerPart: boolean): Promise<Plan> {
+async function planStock(
+  client: TaskClient,
+  rows: readonly Row[],
+  { serialsPerPart, knownPartsOnly }: Readonly<Record<"serialsPerPart" | "knownPartsOnly", boolean>>,
+): Promise<Plan> {
   const parts = await OwnParts.read(
     client,
     rows.map((it) => nameIn(it)),
   );
-  const isEmpty = (row: Row) => row.has("quantity") && Number.parseFloat(row.amount("quantity")) === 0;
-  const emptyRows = new Set(await checkEach(rows, (it) => (isEmpty(it) ? it : undefined)));
+  const emptyRows = await skipEmptyRows(rows, keyOf);
+  const newParts = knownPartsOnly ? [] : await parts.addMissing(rows, [PART_FIELDS]);
+  // These rows are identified by their position in the group, which the file of refused rows must preserve.
+  const groups = groupsOf(
+    rows.filter((it) => !it.has("reference") && !it.has("serial")),
+    keyOf,
+  );
   const partners = await PartnerList.read(client);
-  const stock = await checkEach(rows, (it) => (emptyRows.has(it) ? undefined : stockIn(it, parts, partners)));
+  const stock = await checkEach(rows, (it) => stockIn(it, parts, partners));
   const isPiece = ({ row }: Stock) => row.has("serial") || !row.cells.has("quantity");
   const pieces = await planPieces(client, stock.filter(isPiece), serialsPerPart);
   const lots = await planLots(
     client,
     stock.filter((it) => !isPiece(it)),
-    derivedReferences(rows),
+    derivedReferences(groups),
   );
-  return { changes: [...pieces, ...lots], emptyRows, partners };
+  return { changes: [...pieces, ...lots], newParts, groups, emptyRows, partners };
 }
 
 const STOCK_INPUT = {
   ...IMPORT_INPUT,
+  knownPartsOnly: KNOWN_PARTS_ONLY,
   serialsPerPart: field.flag(
     "Serials per part",
     "Different parts may share a serial number, although only one such piece can become a unit",
@@ -107,7 +128,7 @@ const STOCK_INPUT = {
 
 export const importOpeningStock = task({
   name: "import.stock",
-  operations: ["lot.import"],
+  operations: ["lot.import", "part.register"],
   audience: ["designer", "maker", "supplier"],
   title: "Import opening stock",
   summary: "Record your opening stock from a CSV file",
@@ -119,15 +140,13 @@ export const importOpeningStock = task({
   input: STOCK_INPUT,
   hasTable: true,
   execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: STOCK }, (rows) =>
-      planStock(client, rows, input.serialsPerPart),
-    ),
+    importFile(client, run, { ...input, layout: STOCK }, (rows) => planStock(client, rows, input)),
   report: ({ client, result }) => importReport(client, result),
 });
 
 export const importSerials = task({
   name: "import.serials",
-  operations: ["lot.import"],
+  operations: ["lot.import", "part.register"],
   audience: ["designer", "maker", "supplier"],
   title: "Import serial numbers",
   summary: "Record serialised stock from a list of serial numbers",
@@ -136,8 +155,6 @@ export const importSerials = task({
   input: STOCK_INPUT,
   hasTable: true,
   execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: SERIALS }, (rows) =>
-      planStock(client, rows, input.serialsPerPart),
-    ),
+    importFile(client, run, { ...input, layout: SERIALS }, (rows) => planStock(client, rows, input)),
   report: ({ client, result }) => importReport(client, result),
 });

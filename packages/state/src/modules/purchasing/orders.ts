@@ -1,9 +1,9 @@
 /** PO-1 to PO-6: purchase orders. See docs/spec/modules/purchasing.md. */
-import { Amount, equalBytes, type Id, list, optional, Quantity, tuple } from "@touchmark/core";
+import { Amount, equalBytes, type Id, list, optional, Quantity, trailing, tuple } from "@touchmark/core";
 import { isSameId, requireActing } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
-import { countSchema } from "../../records/fields.ts";
+import { choice, countSchema } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
@@ -123,7 +123,8 @@ function checkTerm(condition: boolean, reason: string): void {
   check(condition, "PURCHASE_TERMS", { reason });
 }
 
-function checkLines(ctx: Context, { lines, payment, hiddenPrices }: PurchaseOrder): void {
+function checkLines(ctx: Context, order: PurchaseOrder): void {
+  const { lines, payment, hiddenPrices } = order;
   const isPaidOutside = payment.kind === "outside";
   checkTerm(isPaidOutside || hiddenPrices === undefined, "hidden prices need payment outside the ledger");
   for (const line of lines) {
@@ -131,7 +132,7 @@ function checkLines(ctx: Context, { lines, payment, hiddenPrices }: PurchaseOrde
     if (line.price === undefined)
       checkTerm(isPaidOutside, "payment on the ledger needs a price on every line");
     else checkTerm(hiddenPrices === undefined, "a line shows a price although prices are hidden");
-    requireOrdered(line, line.inTransit + line.received);
+    if (isPurchaseOpen(order)) requireOrdered(line, line.inTransit + line.received);
   }
   check(Amount.is(committedTotal(lines)), "OVERFLOW");
 }
@@ -164,15 +165,16 @@ export const create = operation({
       1,
       PURCHASE_LINES_MAX,
     ),
+    endedAs: trailing(choice(["COMPLETED", "CLOSED", "CANCELLED"])),
   },
   who: "A verified participant, as the buyer",
   // PO-2: not daily work, because no session's limit bounds what the order commits the buyer to.
   rights: { staff: ["buyer", "integration"], session: "scoped", essential: false },
   description:
-    "Place a purchase order. Payment on the ledger needs your own key or a staff member within its limit, and no invoice in default. An order with an outside supplier is confirmed at once, and can start with received quantities.",
+    "Place a purchase order. Payment on the ledger needs your own key or a staff member within its limit, and no invoice in default. An order with an outside supplier is confirmed at once, and can start with received quantities. With `endedAs`, it records a past order.",
   codes: ["REFERENCE_USED", "PURCHASE_TERMS", "LINE_EXCEEDED", "QUANTITY_ZERO", "SAME_PARTY", "IN_DEFAULT"],
   events: [created, purchaseEnded],
-  run(ctx, { reference, supplier, outsideSupplier, currency, payment, hiddenPrices, lines }) {
+  run(ctx, { reference, supplier, outsideSupplier, currency, payment, hiddenPrices, lines, endedAs }) {
     const buyer = ctx.acting;
     requireVerified(ctx, buyer);
     check(ctx.get(purchaseReferences, { buyer, reference }) === undefined, "REFERENCE_USED", { reference });
@@ -183,19 +185,29 @@ export const create = operation({
       placedAt: ctx.now,
       revision: 0,
       proposal: undefined,
-      status: supplier === undefined ? "CONFIRMED" : "PLACED",
+      status: endedAs ?? (supplier === undefined ? "CONFIRMED" : "PLACED"),
     };
+    // PO-6: a buyer must not invent a member's history.
+    checkTerm(
+      endedAs === undefined || supplier === undefined,
+      "only an outside supplier's order can start as ended",
+    );
+    checkTerm(
+      endedAs !== "COMPLETED" || lines.every((it) => it.received >= it.quantity),
+      "a completed order must be received in full",
+    );
     checkSupplier(ctx, order);
     checkLines(ctx, order);
     if (payment.kind !== "outside") ctx.require(currencies, currency);
     if (payment.kind === "invoice") checkPaymentTerms(ctx, payment.terms);
     commitBuyer(ctx, order, committedTotal(lines));
     // PO-1: nothing is counted against the supplier, so unwanted orders cost it nothing.
-    openObject(ctx, buyer);
+    if (endedAs === undefined) openObject(ctx, buyer);
     const id = ctx.newId("pord");
     ctx.put(purchaseReferences, { buyer, reference }, id);
     ctx.emit(created, { ...eventOf(id, order), reference });
     putPurchase(ctx, id, order);
+    if (endedAs !== undefined) ctx.emit(purchaseEnded, { ...eventOf(id, order), status: endedAs });
   },
 });
 

@@ -1,5 +1,6 @@
 import { Amount, DAY, SECOND } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
+import { usageOf } from "../../../src/index.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { PURCHASE_LINES_MAX, purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
 import { invoices, receivables } from "../../../src/records/finance.ts";
@@ -211,6 +212,24 @@ test("PO-6 an outside delivery becomes stock, but not of another owner's part or
   expect(it.trySend("Cy", it.deliveryOp(it.placed(OUTSIDE), 1))).toBe("NOT_YOURS");
   expect(it.trySend("Mia", it.deliveryOp(it.confirmed(), 1))).toBe("WRONG_STATUS");
 });
+
+test.each(["COMPLETED", "CLOSED", "CANCELLED"] as const)(
+  "PO-6 an order that starts as %s names no member, uses no open object and takes no delivery",
+  (endedAs) => {
+    const openObjects = () => usageOf(it.ledger.view, it.ledger.id("Mia")).openObjects;
+    const before = openObjects();
+    const purchase = it.placed(
+      { ...OUTSIDE, endedAs, lines: [{ ...it.line(), received: quantity(900) }] },
+      "Mia",
+    );
+    expect(it.purchase(purchase)).toMatchObject({ status: endedAs, lines: [{ received: 900 }] });
+    expect(openObjects()).toBe(before);
+    expect(it.trySend("Mia", it.deliveryOp(purchase, 1))).toBe("WRONG_STATUS");
+    expect(it.trySend("Mia", { kind: "purchase.close", purchase })).toBe("WRONG_STATUS");
+    expect(it.trySend("Cy", it.createOp({ endedAs }))).toBe("PURCHASE_TERMS");
+    expect(it.trySend("Mia", it.createOp({ ...OUTSIDE, endedAs: "COMPLETED" }))).toBe("PURCHASE_TERMS");
+  },
+);
 
 test("SH-1 a lot in transit cannot be shipped again, sold, changed or released", () => {
   const { id: lot } = it.lotsOf(it.despatched(1_000));

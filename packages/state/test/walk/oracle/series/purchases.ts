@@ -24,10 +24,11 @@ export function readOrder(
   return order;
 }
 
-function checkLines(ctx: OracleContext, { lines, payment }: ModelPurchase): void {
+function checkLines(ctx: OracleContext, { lines, payment, supplier, status }: ModelPurchase): void {
   for (const { inTransit, received, quantity, price, toleranceBps = 0 } of lines) {
     ctx.check(
-      (inTransit + received) * 10_000n <= BigInt(quantity) * BigInt(10_000 + toleranceBps),
+      (supplier === undefined && !OPEN.includes(status)) ||
+        (inTransit + received) * 10_000n <= BigInt(quantity) * BigInt(10_000 + toleranceBps),
       "LINE_EXCEEDED",
     );
     ctx.check(price !== undefined || payment.kind === "outside", "PURCHASE_TERMS");
@@ -51,8 +52,10 @@ export function create(ctx: OracleContext, op: OpOf<"purchase.create">): void {
   for (const { quantity, received } of lines) {
     ctx.check(quantity > 0, "QUANTITY_ZERO");
     ctx.check(supplier === undefined || received === 0n, "PURCHASE_TERMS");
+    ctx.check(op.endedAs !== "COMPLETED" || received >= BigInt(quantity), "PURCHASE_TERMS");
   }
-  const status = supplier === undefined ? "CONFIRMED" : "PLACED";
+  ctx.check(supplier === undefined || op.endedAs === undefined, "PURCHASE_TERMS");
+  const status = op.endedAs ?? (supplier === undefined ? "CONFIRMED" : "PLACED");
   const terms = { buyer, supplier, currency, payment, lines };
   putOrder(ctx, ctx.newId("pord"), { ...terms, revision: 0, proposal: undefined, status });
 }
