@@ -120,7 +120,7 @@ taskStories("production", {
     await mia("batch create PEG-72 4 --number LOT-2072 --consumed HEAT-73=15");
     await mia("lot split LOT-2072 1");
     const amend =
-      "production job amend --batch LOT-2072 --add HEAT-72=15 --return HEAT-73=15 --reason Bin --as mia";
+      "production batch amend LOT-2072 --add HEAT-72=15 --return HEAT-73=15 --reason Bin --as mia";
     expect((await story.json(amend))["returnedLots"]).toHaveLength(2);
     expect(await mia("lot write-off HEAT-72 4")).toContain("leaves 1pcs");
 
@@ -149,8 +149,22 @@ taskStories("production", {
     await story.run("production lot import BAR-5 50 --number HEAT-5 --as mia");
     const { lot } = await story.json("production lot import BAR-5 50 --number HEAT-6 --as mia");
     await story.run("production batch create PEG-5 4 --number LOT-2050 --consumed HEAT-5=20 --as mia");
-    expect(await story.example(production.amendJob)).toMatchObject({ returnedLots: [expect.any(String)] });
+    expect(await story.example(production.amendBatch)).toMatchObject({ returnedLots: [expect.any(String)] });
     expect(await story.run(`production trace ${lot} --as mia`)).toMatch(/30\D+in stock\D+20\D+consumed/);
+    expect(await story.run("production trace HEAT-6 --as mia")).toContain(
+      "20pcs consumed by lot PEG-5 LOT-2050",
+    );
+    expect(await story.run("production trace LOT-2050 --backward --as mia")).toContain(
+      "20pcs consumed from lot BAR-5 HEAT-6",
+    );
+    for (const filter of ["--of mia", "--role maker"])
+      expect(await story.run(`production job list ${filter} --as mia`)).not.toContain("PEG-5");
+
+    const { job } = await story.json(
+      "production job start PEG-5 --stock --quantity 1 --machine mia-printer --as mia",
+    );
+    await story.run(`production job finish ${job} --as mia`);
+    await story.example(production.amendJob, { job1k3v9x2mq: `${job}` });
   },
 
   async "batches are declared, made on a machine, imported, inspected and recalled by their number"(story) {

@@ -234,14 +234,14 @@ taskStories("recalls", {
       /All of these goods are already recalled.*cannot prove that this list is complete/,
     );
     await expect(recalls.recallAffected(quoting, { goods: "IN-1", reason: "Soft" })).rejects.toThrow(
-      /Open 1 recall.*5 jobs for SHIM/,
+      /Open 1 recall.*5 batches of SHIM/,
     );
     const unused = `${(await story.json("production batch create STRIP 5 --number HEAT-89 --as max"))["lot"]}`;
     const deceived = await withSwappedTrace(story, quoting, unused, chain.root.key);
     const recallUnused = (unproven: boolean) =>
       recalls.recallAffected(deceived, { goods: unused, reason: "Soft", unproven });
     await expect(recallUnused(false)).rejects.toThrow("no proof shows that these records contain the goods");
-    await expect(recallUnused(true)).rejects.toThrow(/5 jobs for SHIM.*without proof/);
+    await expect(recallUnused(true)).rejects.toThrow(/5 batches of SHIM.*without proof/);
     await expect(releaseLot(quoting, { lot: (await resolve(mia, lots, "S4")).id })).rejects.toThrow(
       "Recalled: The steel is too soft",
     );

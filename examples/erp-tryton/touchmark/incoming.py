@@ -17,16 +17,16 @@ def notify(record, label, description):
                model=record.__name__, records=f"[{record.id}]")
 
 
-def product_of(version):
-    products = find("product.product", touchmark_id=version) or find("product.product", touchmark_source_id=version)
-    return only(products, f"product for the part {version}")
+def product_of(part):
+    products = find("product.product", touchmark_id=part) or find("product.product", touchmark_source_id=part)
+    return only(products, f"product for the part {part}")
 
 
 def sale_lines(order):
     has_ended = order["status"] in {"CLOSED", "CANCELLED"}
     for index, line in enumerate(order["lines"]):
         quantity = Decimal(line["received"]) + Decimal(line["inTransit"]) if has_ended else line["quantity"]
-        values = {"product": product_of(line["version"]), "unit": uom_of(line["unit"]), "quantity": float(quantity)}
+        values = {"product": product_of(line["part"]), "unit": uom_of(line["unit"]), "quantity": float(quantity)}
         if line.get("price"):
             values["unit_price"] = round_price(Decimal(line["price"]))
         yield {**values, "touchmark_id": str(index), "description": f"Due on {line['dueAt'][:10]}"}
@@ -118,7 +118,7 @@ def store_result(record, result, me):
             book(record.lot, found["record"]["registered"], found["record"]["unit"], shelf, transit)
             add_lot(found, record.product, transit, me, suffix, shelf)
     else:
-        update(record, touchmark_id=result.get("shipment") or result.get("lot") or result["version"])
+        update(record, touchmark_id=result.get("shipment") or result.get("lot") or result["part"])
 
 
 def is_return(shipment):
@@ -134,7 +134,7 @@ def reopen_line(shipment, item, quantity):
 
 def item_despatched(event, me):
     """Books a return to a supplier that was made in Touchmark."""
-    if event["sender"] != me or event["goods"]["kind"] != "lot" or not event.get("version"):
+    if event["sender"] != me or event["goods"]["kind"] != "lot" or not event.get("part"):
         return
     shipment = api.read("shipments", event["shipment"])["record"]
     if not is_return(shipment) or find("stock.move", touchmark_id=event["shipment"]):
@@ -150,10 +150,10 @@ def item_despatched(event, me):
 def item_received(event, me):
     if event["sender"] == me and event["accepted"] != event["quantity"]:
         raise api.Refused(f"The receiver did not accept all of {event['shipment']}. The rest is still yours.")
-    if event["receiver"] != me or not event.get("lot") or not event.get("version"):
+    if event["receiver"] != me or not event.get("lot") or not event.get("part"):
         return
     shipment, found = api.read("shipments", event["shipment"])["record"], api.read("lots", event["lot"])
-    product = product_of(event["version"])
+    product = product_of(event["part"])
     if not is_return(shipment):
         lot = add_lot(found, product, location("supplier"), me)
         return update(lot, touchmark_shipment=event["shipment"], touchmark_item=event["item"] + 1)
@@ -173,8 +173,8 @@ def taken_back(event, me):
         return  # These goods never left Tryton's stock.
     source = location("supplier" if is_return(shipment) else "customer")
     for item in shipment["items"]:
-        if item["goods"]["kind"] == "lot" and item.get("version"):
-            lot = add_lot(api.read("lots", item["goods"]["id"]), product_of(item["version"]), source, me, "/BACK")
+        if item["goods"]["kind"] == "lot" and item.get("part"):
+            lot = add_lot(api.read("lots", item["goods"]["id"]), product_of(item["part"]), source, me, "/BACK")
             reopen_line(shipment, item, item["quantity"])
             notify(lot, f"Shipment {shipment['reference']} was taken back", f"Its goods are in lot {lot.number}.")
     if shipment.get("order"):

@@ -57,7 +57,7 @@ export async function agreeSupply(
   customer: TaskClient,
   { name, currency, quantity, madeFrom }: SupplyTerms,
 ): Promise<Supply> {
-  const { version } = await createPart(seller, { number: uniqueName("PART"), name });
+  const { part: version } = await createPart(seller, { number: uniqueName("PART"), name });
   await Promise.all([
     sharePart(seller, { parts: [version], with: await customer.me() }),
     madeFrom && setBill(seller, { part: version, lines: [`${idToText("vers", madeFrom.version)}=1`] }),

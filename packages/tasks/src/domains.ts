@@ -81,3 +81,20 @@ export async function findTask(name: string): Promise<AnyTask | undefined> {
   const tasks = await Promise.all(domainsOf(name.split(".")[0] ?? "").map((it) => it.load()));
   return tasks.flat().find((it) => it.name === name);
 }
+
+/** The tasks whose main operation this is. Those that do the least besides it come first. */
+export async function tasksOfOperation(operation: string): Promise<readonly AnyTask[]> {
+  return (await loadAllTasks())
+    .filter((it) => it.operations[0] === operation)
+    .sort((a, b) => a.operations.length - b.operations.length);
+}
+
+/** The ledger's advice names operations in backticks. This replaces each with an interface's name for its task. */
+export async function withTaskNames(text: string, nameOf: (task: AnyTask) => string): Promise<string> {
+  let named = text;
+  for (const [quoted, operation = ""] of text.matchAll(/`([a-z]+\.[a-zA-Z]+)`/g)) {
+    const [task] = await tasksOfOperation(operation);
+    if (task !== undefined) named = named.replace(quoted, nameOf(task));
+  }
+  return named;
+}

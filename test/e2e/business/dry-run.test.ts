@@ -36,7 +36,7 @@ test("a dry run reports ok, unknown or refused, and stores and sends nothing", a
     `chain op pay transfer --to ${to} --currency EUR --amount 999999999999 --as cy --dry-run`,
   );
   expect(refused).toMatchObject({ code: EXIT.refused, err: expect.stringContaining("INSUFFICIENT_FUNDS") });
-  expect(refused.err).toMatch(/the ledger refused pay\.transfer.*was not signed/s);
+  expect(refused.err).toMatch(/this needs .*was not signed/s);
   expect(storedFiles()).toEqual(files);
   expect(await devnet.json("pay balance --as cy")).toEqual(balance);
 });

@@ -5,7 +5,8 @@ import { afterAll, expect, test } from "vitest";
 import { inProcessDevnet } from "../../support/devnet.ts";
 import { parsePage } from "../../support/guides/page.ts";
 import { readGuide, runGuide, runMarkdown } from "../../support/guides/run-page.ts";
-import { OTHER_PAGES } from "./support/guide-groups.ts";
+import { linesWithLedgerWords } from "../../support/guides/vocabulary.ts";
+import { OTHER_PAGES, PART_PAGES } from "./support/guide-groups.ts";
 
 /** The tutorial runs last, so it also shows that no other page makes its names ambiguous. */
 const PAGES = ["files.md", ...OTHER_PAGES, "tutorial.md"];
@@ -15,7 +16,8 @@ const devnet = await inProcessDevnet();
 afterAll(() => devnet.stop());
 
 test.each(PAGES)("the commands in %s succeed and print the output shown", async (page) => {
-  await runGuide(devnet, page);
+  const transcript = await runGuide(devnet, page);
+  if (PART_PAGES.includes(page)) expect(linesWithLedgerWords(transcript)).toEqual([]);
 });
 
 test.each([

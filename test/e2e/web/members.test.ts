@@ -96,7 +96,7 @@ test.each(sampleSize({ quick: ["cy"], full: ["cy", "ben", "mia", "operator-0"] }
 
 test("a certifier opens a private batch by its link, certifies it and revokes the certificate", async () => {
   const max = await devnet.actors.as("max");
-  const { version } = await createPart(max, { number: "PIN-8" });
+  const { part: version } = await createPart(max, { number: "PIN-8" });
   const { lot } = await createBatch(max, {
     part: version,
     quantity: parseMeasurement("4321"),

@@ -88,6 +88,7 @@ export const TRACE_EDGE_KINDS = [
   "restored",
   "recovered",
   "found",
+  "offeredToMember",
 ] as const;
 const TRACE_DIRECTIONS = ["forward", "backward"] as const;
 export type TraceDirection = (typeof TRACE_DIRECTIONS)[number];
@@ -145,6 +146,8 @@ const traceNode = tuple({
   next: optional(countSchema),
   /** For a lot that was delivered outside the network. `customer` is like `outsideSupplier`, and has not returned the quantity `kept`. */
   delivery: trailing(tuple({ reference: searchLine, customer: searchLine, kept: countSchema })),
+  /** Set for the job that the ledger added to a declared batch. */
+  isImplicit: trailing(boolean),
 });
 export type TraceNode = ValueOf<typeof traceNode>;
 

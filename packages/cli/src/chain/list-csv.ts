@@ -2,7 +2,7 @@
 
 import { PAGE_MAX } from "@touchmark/api";
 import { allItems } from "@touchmark/client";
-import { type CsvColumn, csvColumns, formatDecimal } from "@touchmark/client/text";
+import { type CsvColumn, csvColumns, formatDecimal, shownField, shownJson } from "@touchmark/client/text";
 import { Amount } from "@touchmark/core";
 import { currencies, type ListedEntity } from "@touchmark/state";
 import type { Session } from "../session/session.ts";
@@ -44,7 +44,16 @@ export async function printRecordsAsCsv(
   pages: AsyncIterable<readonly JsonObject[]>,
 ): Promise<void> {
   const text = { kind: "text", min: 0, max: 0 } as const;
-  const all = [...leading.flatMap((it) => csvColumns(text, [it])), ...csvColumns(entity.value.shape)];
+  const { shape } = entity.value;
+  const own = csvColumns(shape).map(
+    (it): CsvColumn => ({
+      ...it,
+      name: shape.kind === "tuple" ? shownField(shape.fields, it.name) : it.name,
+      read: (row) =>
+        it.shape.kind === "list" && it.read(row) ? shownJson(it.shape, Object(it.read(row))) : it.read(row),
+    }),
+  );
+  const all = [...leading.flatMap((it) => csvColumns(text, [it])), ...own];
   const isAmount = (it: CsvColumn) => it.shape === Amount.schema.shape;
   const decimals = all.some(isAmount) ? await readDecimals(session) : new Map<unknown, number>();
   const currencyOf = ({ name }: CsvColumn) =>

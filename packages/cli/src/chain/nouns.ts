@@ -7,6 +7,7 @@ import {
   projectionKeyOf,
   shapeOfEntry,
   shortIdText,
+  shownJson,
 } from "@touchmark/client/text";
 import { idFromText, isRejection, type Json, type Shape, toJson } from "@touchmark/core";
 import {
@@ -87,16 +88,17 @@ function showCommand(path: string, { noun: name, idKind }: Entity): AddCommands 
   });
 }
 
-/** Formats JSON of this shape for text output. Without a genesis there are no proven names, so it is unchanged. */
+/** Formats JSON of this shape for text output. Without a genesis there are no proven names, so ids remain. */
 async function readable(
   session: Session,
   shape: Shape | undefined,
   json: Json,
   currency?: string,
 ): Promise<Json> {
-  if (session.isJson || shape === undefined || (await session.trusted()) === undefined) return json;
-  return await withInvocation(session, {}, (cli) =>
-    new RecordFormatter(cli.client).format(shape, json, { currency }),
+  if (shape === undefined) return json;
+  if ((await session.trusted()) === undefined) return shownJson(shape, json);
+  return await withInvocation(session, {}, async (cli) =>
+    shownJson(shape, await new RecordFormatter(cli.client).format(shape, json, { currency })),
   );
 }
 
@@ -143,7 +145,7 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
       isPublicPart,
       ...label,
       ...counters,
-      record,
+      record: shape ? shownJson(shape, record) : record,
     });
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
   out.record({ id, ...label, ...counters, warnings });
@@ -194,7 +196,8 @@ async function readableRows(
   rows: readonly JsonObject[],
 ): Promise<readonly Row[]> {
   const { idKind, columns, value } = entity;
-  if (session.isJson || (await session.trusted()) === undefined) return rows;
+  if (session.isJson) return rows.map((it) => objectOf(shownJson(value.shape, it)));
+  if ((await session.trusted()) === undefined) return rows;
   const needed = ["currency", "unit", ...columns];
   return await withInvocation(session, {}, async ({ client }) => {
     const formatter = new RecordFormatter(client);

@@ -54,6 +54,7 @@ const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>
   received: ["received from"],
   deliveredOutside: ["delivered outside the network"],
   returnedFromOutside: ["deducted from the delivery, unconfirmed"],
+  offeredToMember: ["offered to the customer, who has joined the network"],
   despatched: ["despatched as"],
   accepted: ["accepted as"],
   notAccepted: ["not accepted, left in"],
@@ -80,7 +81,7 @@ function balanceText({ balance, unit = "" }: Pick<TraceNode, "balance" | "unit">
 
 type NamedEdge = Omit<TraceEdge, "partner"> & Readonly<Record<"partner" | "partnerName", string | undefined>>;
 type NamedNode = Omit<TraceNode, "version" | "edges" | "next"> & {
-  readonly version: string | undefined;
+  readonly part: string | undefined;
   readonly product: string | undefined;
   readonly warnings: readonly string[];
   readonly edges: readonly NamedEdge[];
@@ -91,10 +92,9 @@ type NamedNode = Omit<TraceNode, "version" | "edges" | "next"> & {
 async function nameNodes({ client }: Invocation, trace: Trace) {
   const [names, titles] = [new RecordFormatter(client), new Map<string, string>()];
   const nodes: NamedNode[] = [];
-  for (const { next, ...node } of trace.nodes.values()) {
-    const version = node.version && idToText("vers", node.version);
-    if (node.version && version && !titles.has(version))
-      titles.set(version, await versionTitle(client, node.version));
+  for (const { next, version: id, ...node } of trace.nodes.values()) {
+    const version = id && idToText("vers", id);
+    if (id && version && !titles.has(version)) titles.set(version, await versionTitle(client, id));
     const edges: NamedEdge[] = [];
     for (const { partner, ...edge } of node.edges)
       edges.push({
@@ -104,7 +104,7 @@ async function nameNodes({ client }: Invocation, trace: Trace) {
       });
     nodes.push({
       ...node,
-      version,
+      part: version,
       product: version && titles.get(version),
       edges,
       warnings: node.warnings.map(describeWarning),
@@ -118,9 +118,14 @@ function words(...parts: readonly (string | undefined)[]): string {
   return parts.filter(Boolean).join(" ");
 }
 
-function nodeText({ id, product, name, status }: NamedNode): string {
+function nodeText({ id, product, name, status, delivery }: NamedNode): string {
   const kind = id.slice(0, id.indexOf("1"));
-  return words(kind === "ship" ? "shipment" : kind, product, name, `(${words(shortIdText(id), status)})`);
+  return words(
+    kind === "ship" ? "shipment" : kind,
+    product,
+    name,
+    `(${words(shortIdText(id), delivery ? "DELIVERED" : status)})`,
+  );
 }
 
 function edgeText(

@@ -59,7 +59,9 @@ async function failureOf(session: Session, outcome: Outcome): Promise<CliError> 
   if (kind === "failed" && isSafeToSignAgain(outcome)) {
     const error = new TransactionError(outcome, await failureDetails(session.api, outcome));
     const { message, advice } = await withInvocation(session, {}, (cli) => explainRefusal(cli.client, error));
-    return new CliError(code, EXIT.refused, message, `${advice}\n${adviceAfter(outcome)}`, error);
+    // These commands take operations, so the error names the one that failed.
+    const subject = error.operation === undefined ? "" : `the ledger refused ${error.operation}: `;
+    return new CliError(code, EXIT.refused, subject + message, `${advice}\n${adviceAfter(outcome)}`, error);
   }
   const message = FAILURE_MESSAGES[kind] ?? "the transaction is invalid";
   return new CliError(code, EXIT.refused, message, adviceAfter(outcome));

@@ -4,7 +4,7 @@ import { InputError, type Suggestion, TransactionError } from "@touchmark/client
 import { ModuleError } from "@touchmark/client/native";
 import { shellQuote, shortIdText } from "@touchmark/client/text";
 import { type AnyField, suggestedEntries } from "@touchmark/tasks/internal";
-import { findTask } from "@touchmark/tasks/internal/domains";
+import { findTask, withTaskNames } from "@touchmark/tasks/internal/domains";
 import { CliError } from "../terminal/errors.ts";
 
 /** Interactive zsh has no comments by default, so the text keeps only characters that no shell interprets. */
@@ -64,8 +64,11 @@ export async function withFix(error: CliError, cause: unknown, key: string | und
     cause instanceof ModuleError
       ? cause.fix
       : [cause, error.cause].find((it) => it instanceof InputError || it instanceof TransactionError)?.fix;
-  if (fix === undefined) return error;
+  const named = await withTaskNames(error.advice, (it) => `\`touchmark ${commandOf(it.name)}\``);
+  if (fix === undefined && named === error.advice) return error;
   const advice =
-    `${error.advice}\n${fix.by === undefined ? "Run" : `${fix.by} must run`} \`touchmark ${await commandFor(fix, key)}\`.`.trim();
+    fix === undefined
+      ? named
+      : `${named}\n${fix.by === undefined ? "Run" : `${fix.by} must run`} \`touchmark ${await commandFor(fix, key)}\`.`.trim();
   return new CliError(error.code, error.exit, error.message, advice, error.cause);
 }

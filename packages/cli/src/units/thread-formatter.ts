@@ -10,15 +10,17 @@ import {
   verifyAuthenticity,
 } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
-import { formatMeasurement, formatTotals, shortId } from "@touchmark/client/text";
+import { formatMeasurement, formatTotals, shortId, shownJson } from "@touchmark/client/text";
 import { fromJson, type Id, idFromText, idToText, isRejection, type Json, toJson } from "@touchmark/core";
 import {
+  batches,
   designVersions,
   meterTotals,
   publicJobs,
   publicLots,
   publicMachines,
   publicUnits,
+  registry,
   unitDetails,
 } from "@touchmark/state";
 import { describeQuality, namedUnits, TaskClient, versionTitle } from "@touchmark/tasks/internal";
@@ -150,7 +152,10 @@ export class ThreadFormatter {
     const equipment = machine === undefined ? declaration : ` on ${machine.model} (${machine.serial})`;
     return [
       { text: `made by ${await passportName(this.client, maker)}${equipment}` },
-      { text: `design ${await this.designOf(version)}${byAuthors}`, branches: parents },
+      {
+        text: `${design?.part ? "part" : "design"} ${await this.designOf(version)}${byAuthors}`,
+        branches: parents,
+      },
       ...materials,
     ];
   }
@@ -162,14 +167,20 @@ export class ThreadFormatter {
     return { text: `material ${lot?.class ?? ""} ${shortId("lot", id)}${supplier}` };
   }
 
-  private async eventLines({ items }: ProvenThread): Promise<readonly Branch[]> {
+  private async eventLines({ items, unit }: ProvenThread): Promise<readonly Branch[]> {
+    const batch = unit.batch && (await this.client.get(batches, unit.batch));
+    const hasJob = batch === undefined || batch.origin === "machine";
     const lines: Branch[] = [];
     for (const item of items) {
       const { time, disclosed } = objectOf(toJson(threadEntry, item));
-      const { kind: _, unit: __, ...fields } = objectOf(objectOf(disclosed)["event"]);
+      const {
+        kind: _,
+        unit: __,
+        ...fields
+      } = objectOf(shownJson(registry.eventSchema.shape, objectOf(disclosed)["event"] ?? null));
       const values = item.disclosed === undefined ? ["(private)"] : [];
       for (const [name, value] of Object.entries(withUnits(fields)))
-        values.push(await this.field(name, value));
+        if (hasJob || name !== "job") values.push(await this.field(name, value));
       const text = `${formatTime(textOf(time))}  ${item.kind}  ${values.filter(Boolean).join(", ")}`;
       lines.push({ text });
     }

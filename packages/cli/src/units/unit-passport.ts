@@ -96,16 +96,17 @@ async function unitFields(
     ({ seal, record }) => `${record.slot}: ${shortId("seal", seal)} ${record.status}`,
   );
   const version = await client.get(designVersions, unit.version).catch(ignoreDenial);
+  const batch = unit.batch && (await client.get(batches, unit.batch));
   const { offer, parent, bestBefore, order, kit, job } = unit;
   const price = offer?.price && ` for ${await client.money(offer.price.amount, offer.price.currency)}`;
   const right = offer?.what === "both" ? "ownership and custody" : offer?.what;
   return {
     serial: unit.serial,
     gtin: await gtinText(client, id),
-    design: await versionTitle(client, unit.version),
+    [version?.part ? "part" : "design"]: await versionTitle(client, unit.version),
     "name at production": version && formerPartName(version, unit),
     maker: await nameOf(unit.maker),
-    ...batchFields(unit.batch && (await client.get(batches, unit.batch))),
+    ...batchFields(batch),
     ...deviationFields(unit),
     passport: unit.passport,
     status: unit.status,
@@ -119,7 +120,7 @@ async function unitFields(
     contract: unit.contract && shortId("ctrt", unit.contract),
     offer:
       offer && `${right} to ${await nameOf(offer.to)}${price ?? ""}, until ${formatTime(`${offer.until}`)}`,
-    royalty: unit.royalty,
+    royalty: version?.part ? undefined : unit.royalty,
     ...(job && (await laterLifeFields(client, id))),
     seals: seals.join(", ") || "none",
     "installed in": parent && `${await serialOf(parent)} (${unit.slot})`,
@@ -127,7 +128,7 @@ async function unitFields(
     ...(job && usageFields(await readUnitUsage(client, id))),
     "best before": bestBefore && `${bestBefore}`,
     order: order && shortId("ordr", order),
-    job: job && shortId("job", job),
+    job: batch && batch.origin !== "machine" ? undefined : job && shortId("job", job),
     kit: kit && shortId("kit", kit),
     id: idToText("unit", id),
   };

@@ -23,7 +23,7 @@ const RECALLS_SHOWN_MAX = 256;
 
 /** OP-5: for a lot with `wasOutside`. */
 export const UNCONFIRMED_RETURN =
-  "Unconfirmed return: these goods were delivered outside the network before. Only their sender states that they are the same goods.";
+  "These goods were delivered outside the network before. Only their sender states that they are the same goods.";
 
 export function deliveryUrl(base: string, token: Digest): string {
   return pageUrl(base, DELIVERY_PREFIX + bytesToHex(token));

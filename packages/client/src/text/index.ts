@@ -13,6 +13,7 @@ export { partLabel } from "./part-label.ts";
 export { looksLikeHandle, participantLabel } from "./participant-label.ts";
 export { entityOfId, entityOfKind, isAccessError, type Units, unitsOf } from "./record-fields.ts";
 export { shortId, shortIdText } from "./short-id.ts";
+export * from "./shown-names.ts";
 export * from "./state-entries.ts";
 export { printable, shellQuote } from "./terminal-text.ts";
 export { durationInWords, exactTimeText, TIME_FORMAT, timeFromText, timeToText } from "./time-text.ts";

@@ -1,7 +1,14 @@
 /** Rewrites the ledger's JSON with decimal strings, ISO 8601 times and part numbers. */
 import { type JsonSchema, jsonSchemaOf, pascalCase } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
-import { baseUnitsOf, entityOfKind, formatDecimal, formatUnit } from "@touchmark/client/text";
+import {
+  baseUnitsOf,
+  entityOfKind,
+  formatDecimal,
+  formatUnit,
+  shownField,
+  shownKind,
+} from "@touchmark/client/text";
 import {
   Amount,
   type FieldShapes,
@@ -125,7 +132,7 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
     return [name, isMoney ? MONEY : outputOf(shape, inner + pascalCase(name), hasCurrency)] as const;
   });
   const properties: Record<string, JsonSchema> = {
-    ...Object.fromEntries(outputs.map(([name, it]) => [name, it.schema])),
+    ...Object.fromEntries(outputs.map(([name, it]) => [shownField(fields, name), it.schema])),
     ...(hasQuantity && { unit: TEXT }),
     ...(hasPart && { partNumber: TEXT, partRevision: TEXT }),
   };
@@ -138,12 +145,12 @@ function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boole
     const written: Record<string, unknown> = {};
     for (const [name, output] of outputs)
       if (json[name] !== undefined)
-        written[name] = await output.write(json[name], { ...outer, currency, unit });
+        written[shownField(fields, name)] = await output.write(json[name], { ...outer, currency, unit });
     if (hasQuantity) written["unit"] = unit && formatUnit(unit);
     return { ...written, partNumber: version?.part?.number, partRevision: version?.part?.revision };
   };
   const required = outputs.flatMap(([name, it]) =>
-    fields[name]?.kind === "optional" || it === MONEY ? [] : name,
+    fields[name]?.kind === "optional" || it === MONEY ? [] : shownField(fields, name),
   );
   return { schema: objectOf(title, properties, required), properties, write };
 }
@@ -165,13 +172,15 @@ function variantOutput(
   const outputs = new Map(
     Object.entries(kinds).map(([kind, it]) => [kind, tupleOutput(it, title, hasCurrency)]),
   );
-  const properties: Record<string, JsonSchema> = { kind: choiceSchema(Object.keys(kinds)) };
+  const properties: Record<string, JsonSchema> = {
+    kind: choiceSchema(Object.entries(kinds).map(([kind, it]) => shownKind(it, kind))),
+  };
   for (const [name, schema] of [...outputs.values()].flatMap((it) => Object.entries(it.properties)))
     properties[name] = JSON.stringify(properties[name] ?? schema) === JSON.stringify(schema) ? schema : {};
   return {
     schema: objectOf(title, properties, ["kind"]),
     write: async ({ kind, ...json }: Untyped, context) => ({
-      kind,
+      kind: shownKind(kinds[`${kind}`] ?? {}, `${kind}`),
       ...(await outputs.get(`${kind}`)?.write(json, context)),
     }),
   };

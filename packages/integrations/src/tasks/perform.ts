@@ -17,6 +17,8 @@ import {
 import { HttpError } from "../server/http-error.ts";
 import { ACCEPT_TERMS, inputOf } from "./input.ts";
 import { requireUploadSize, type Uploads } from "./uploads.ts";
+import { TransactionError } from "@touchmark/client";
+import { withTaskNames } from "@touchmark/tasks/internal/domains";
 
 /** The only provided field for which the server has a value. It receives a file. */
 const DESTINATION = "destination";
@@ -168,6 +170,12 @@ export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall
     );
     return { message: report.message, result, summary, warnings };
   } catch (error) {
+    const refusal = error instanceof DryRunStop ? error.refusal : error;
+    if (refusal instanceof TransactionError)
+      refusal.advice = await withTaskNames(
+        refusal.advice,
+        (it) => `the task ${it.name.replaceAll(".", "/")}`,
+      );
     // A dry run is not in the audit log, so it must not return the operations, which can hold keys of files.
     if (error instanceof DryRunStop)
       return { ...describeStop(error), ...(terms && { terms }), summary, warnings };

@@ -3,6 +3,7 @@ import { createHash, createHmac, randomBytes } from "node:crypto";
 import type { FeedEvent } from "@touchmark/api";
 import { MILLISECOND, toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
+import { shownJson } from "@touchmark/client/text";
 
 export interface Message {
   /** The same for every attempt, and on every server of the chain. */
@@ -22,7 +23,7 @@ export function messageOf(chainId: string, { cursor, height, time, txid, event }
   const body = {
     type: event.kind,
     timestamp: new Date(Number(time / MILLISECOND)).toISOString(),
-    data: toJson(registry.eventSchema, event),
+    data: shownJson(registry.eventSchema.shape, toJson(registry.eventSchema, event)),
     ledger: { chainId, cursor, height, time: String(time), txid: txid && Buffer.from(txid).toString("hex") },
   };
   // An id must not contain a full stop, which separates the signed fields.

@@ -22,6 +22,7 @@ import { LINK_AUDIENCES, type LinkAudience } from "@touchmark/node/execution/tab
 import {
   ENTITIES,
   fileRequestCounts,
+  isImplicitJob,
   isLinked,
   type Keyspace,
   type LinkedEntity,
@@ -121,7 +122,7 @@ export async function entityPage(
   const cipher = isRestricted ? cursorCipher(chain, salts) : undefined;
   const query = {
     after: after && (cipher?.decrypt(after) ?? after),
-    limit: status === undefined && !isRestricted ? limit : PAGE_MAX,
+    limit: status === undefined && !isRestricted && entity.idKind !== "job" ? limit : PAGE_MAX,
   };
   const examined = await candidatePage(service, entity, links, query);
   const matches = (id: EntityId, record: unknown) =>
@@ -130,6 +131,7 @@ export async function entityPage(
     statusOf(record) !== "UNLISTED" &&
     // PT-1: a part's design record only names its owner.
     statusOf(record) !== "PART" &&
+    !(entity.idKind === "job" && isImplicitJob(Object(record))) &&
     (status === undefined || statusOf(record) === status) &&
     viewer.canList(entity, id, record) &&
     (mentions === undefined || idsIn(entity.value.shape, record).some((it) => equalBytes(it.id, mentions)));

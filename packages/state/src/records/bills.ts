@@ -157,8 +157,8 @@ export const billsManifest = {
     ],
     NOT_IN_BILL: [
       1801,
-      "Design is not in the parent order's bill of materials",
-      "Order a version that the bill lists, or leave out the parent order.",
+      "Part is not in the parent order's bill of materials",
+      "Order a part that the bill lists, or leave out the parent order.",
     ],
     PARTS_ALREADY_ORDERED: [
       1802,

@@ -532,7 +532,11 @@ export const designsManifest = {
       "Give each parent at least its `remixBps`, and leave enough of the price for earlier ancestors' shares and minimums.",
     ],
     LINEAGE_TOO_LARGE: [405, "Version has too many ancestors", "Use parents that have fewer ancestors."],
-    CURRENCY_MISMATCH: [406, "Currency differs from the design version's", "Use the version's currency."],
+    CURRENCY_MISMATCH: [
+      406,
+      "Currency differs from the product's",
+      "Use the currency of the part or design.",
+    ],
   },
   staffAreas: {
     goods: {

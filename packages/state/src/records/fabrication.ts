@@ -84,6 +84,11 @@ const job = tuple({
 });
 export type Job = ValueOf<typeof job>;
 
+/** BA-3, BA-4: the ledger adds such a job to a declared or imported batch. No user created it, so none sees it. */
+export function isImplicitJob({ type, machine }: Pick<Job, "type" | "machine">): boolean {
+  return type === "stock" && machine === undefined;
+}
+
 /** U-21: the part of a job that an open passport shows. */
 const publicJob = tuple({
   maker: acct,
@@ -178,7 +183,7 @@ export const fabricationManifest = {
       "Use lots of the listed materials or parts.",
     ],
     CONTENT_MISMATCH: [702, "Content digest differs from the design's", "Use the registered design file."],
-    STEPS_MISSING: [703, "Required steps have not been recorded", "Record them with `job.step` first."],
+    STEPS_MISSING: [703, "Required steps have not been recorded", "The machine must record them first."],
     MASS_OUT_OF_BOUNDS: [
       704,
       "Material consumed is outside the bill's range",
@@ -195,11 +200,7 @@ export const fabricationManifest = {
       "The counts do not fit the sample",
       "The defective pieces cannot exceed the sample size, and the acceptance number must be below it.",
     ],
-    JOB_REQUIRED: [
-      2400,
-      "This needs a job on a registered machine",
-      "See `reason` in the error details, and open a job with `job.open`.",
-    ],
+    JOB_REQUIRED: [2400, "This needs a job on a registered machine", "Create one with `job.open`."],
   },
   staffAreas: { goods: { reads: ["jobs", "publicJobs", "jobInputs", "jobCorrections"], events: ["job"] } },
 } as const satisfies Manifest;

@@ -546,7 +546,7 @@ export const filesManifest = {
     NOT_A_CUSTODIAN: [
       1102,
       "Custodian has no encryption key",
-      "Choose custodians that have registered a key with `custodian.setKey`.",
+      "Choose custodians that have registered an encryption key.",
     ],
     FILE_IN_USE: [
       1103,
@@ -555,7 +555,7 @@ export const filesManifest = {
     ],
     ATTACHMENT_MISMATCH: [
       1104,
-      "File is not the one that the version or kit names for this role",
+      "File is not the one that the product or kit names for this role",
       "Attach the file with the digest on record. Metadata and images must not be encrypted.",
     ],
     REPLACEMENT_MISMATCH: [

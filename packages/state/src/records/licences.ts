@@ -105,10 +105,14 @@ export const licencesManifest = {
     LICENCE_MISMATCH: [
       440,
       "Licence does not cover this use",
-      "Use a licence for this version, machine and order.",
+      "Use a licence for this design, machine and order.",
     ],
     LICENCE_EXHAUSTED: [441, "Licence has too little quota left", "Make fewer units or get another licence."],
-    LICENCE_GRANT_REQUIRED: [442, "Version needs a licence from its owner", "Ask the owner to grant one."],
+    LICENCE_GRANT_REQUIRED: [
+      442,
+      "Making this needs its owner's consent",
+      "Ask the owner to let you make the part, or to grant a licence for the design.",
+    ],
   },
   staffAreas: { goods: { reads: ["licences"], events: ["licence"] } },
 } as const satisfies Manifest;

@@ -8,6 +8,7 @@ export const designsDomain: Domain = {
   load: async () => tasksIn(await import("./index.ts")),
   reads: () => import("./reads.ts"),
   entities: ["designs", "kits", "licences"],
+  events: { "design.retired": "Retired" },
   inbox: {
     "design.accept": { summary: "Accept or decline a design" },
     "contest.answer": { summary: "Answer a contest of your design", commands: ["design.show"] },

@@ -10,7 +10,7 @@ export function versionField(options: Omit<RecordOptions<"vers", Version>, "find
   const base = record(designVersions, {
     label: "Design",
     prefersDesigns: true,
-    hint: "The design's title, a part number, or the id of a design or version",
+    hint: "The design's title, a part number, or an id",
     ...options,
     find: (text, { client }, where) => resolveVersion(client, text, { where }),
   });

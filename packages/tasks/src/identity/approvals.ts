@@ -27,6 +27,7 @@ import { isAccessDenied } from "../runtime/ledger-reads.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { task } from "../runtime/task.ts";
 import { describeProposal } from "../trade/order-disputes.ts";
+import { shownJson } from "@touchmark/client/text";
 
 /** Undefined if the requester has stored something else than a list of operations. */
 export function operationsOf({ operations }: ApprovalRequest): readonly Op[] | undefined {
@@ -43,11 +44,6 @@ export function pendingApprovals(
   const isPending = (it: ApprovalRequest) =>
     it.status === "PENDING" && equalBytes(it.company, company) && client.now() <= it.until;
   return findRelated(client, approvalRequests, idToText("acct", company), isPending);
-}
-
-/** For example "order: confirm". */
-export function operationInWords(kind: string): string {
-  return kind.replace(".", ": ").replace(/[A-Z]/g, (it) => ` ${it.toLowerCase()}`);
 }
 
 /** The words come from the operation and from proven records, never from the requester. */
@@ -114,10 +110,15 @@ function purposeOf({ kind }: Op): string {
 
 /** A purpose alone would hide who gets a royalty or an accreditation. JSON quotes the requester's text. */
 function fieldLines(it: Op): Summary["lines"] {
-  const fields: Readonly<Record<string, unknown>> = Object(toJson(registry.operationSchema, it));
+  const fields: Readonly<Record<string, unknown>> = Object(
+    shownJson(registry.operationSchema.shape, toJson(registry.operationSchema, it)),
+  );
   return Object.entries(fields)
     .filter(([name, value]) => name !== "kind" && value !== undefined && value !== null)
-    .map(([name, value]) => ({ label: operationInWords(name), value: JSON.stringify(value) }));
+    .map(([name, value]) => ({
+      label: name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`),
+      value: JSON.stringify(value),
+    }));
 }
 
 /** A change to an order costs nothing now, but decides who gets its escrow, so the approver must see the outcome. */
@@ -135,9 +136,7 @@ export async function describeApproval(client: TaskClient, request: ApprovalRequ
       error instanceof InputError || isAccessDenied(error) ? fallback : Promise.reject(error),
     );
   const ops = operationsOf(request) ?? [];
-  const steps = await Promise.all(
-    ops.map((it) => orElse(describeOperation(client, it), operationInWords(it.kind))),
-  );
+  const steps = await Promise.all(ops.map((it) => orElse(describeOperation(client, it), purposeOf(it))));
   const unknown = [{ label: "Outcome", value: "Cannot be shown" }];
   const outcomes = await Promise.all(ops.map((it) => orElse(outcomeLines(client, it), unknown)));
   const unexplained = ops.filter((it, at) => steps[at] === purposeOf(it) && outcomes[at]?.length === 0);

@@ -84,12 +84,12 @@ export const setBill = task({
   title: "Set the bill",
   summary: "Replace the list of what goes into your part",
   details:
-    "A line is PART=QUANTITY. It can have substitutes and a range, as in RED|PINK=0.2l..0.3l. The bill can change until a job or an escrow order uses the part.",
+    "A line is PART=QUANTITY. It can have substitutes and a range, as in RED|PINK=0.2l..0.3l. The bill can change until the part is made, or ordered with escrow.",
   examples: ["BRK-100 SCREW-M4=4 PAINT-RED=0.25l --material steel=90g..110g --as mia"],
   input: {
     part: OWN_PART,
     lines: linesField("Parts", "Parts that are taken from stock, such as SCREW-M4=4").positional(),
-    optional: linesField("Optional parts", "Parts that a job may leave out"),
+    optional: linesField("Optional parts", "Parts that a batch may leave out"),
     installed: linesField("Installed parts", "Parts that are installed as units with serial numbers"),
     materials: linesField("Materials", "Classes of material, such as steel=90g..110g", NAMED_VALUE)
       .inForm(ROWS.materialRange)

@@ -28,6 +28,6 @@ export function partTextField(label: string, hint: string, bytesMax: number) {
 }
 
 export function partReport(id: Id<"vers">, message: string): TaskReport {
-  const version = idToText("vers", id);
-  return { message, fields: { version }, next: [suggest("part.show", version)] };
+  const part = idToText("vers", id);
+  return { message, fields: { part }, next: [suggest("part.show", part)] };
 }

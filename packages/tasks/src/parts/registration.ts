@@ -98,9 +98,9 @@ export const createPart = task({
       currency,
       hidesNames: input.hidesName && name !== "",
     });
-    return { version: must(version, "the new part") };
+    return { part: must(version, "the new part") };
   },
-  report: async ({ client, result: { version } }) =>
+  report: async ({ client, result: { part: version } }) =>
     partReport(version, `Registered the part ${await quotedTitle(client, version)}.`),
 });
 
@@ -186,9 +186,9 @@ export const revisePart = task({
     const version = must((await registerParts(client, run, [revised], options))[0], "the new revision");
     if (bill !== undefined)
       await run.submit("copy bill", () => op("part.setBill", { version, lines: bill.lines }));
-    return { version };
+    return { part: version };
   },
-  report: async ({ client, result: { version } }) =>
+  report: async ({ client, result: { part: version } }) =>
     partReport(version, `Registered the revision ${await quotedTitle(client, version)}.`),
 });
 

@@ -61,10 +61,7 @@ const MAPPING = {
 function sourceOf({ to }: Values<typeof MAPPING>, outside: Digest | undefined): PartSource {
   if (typeof to !== "string") return { kind: "version", version: to };
   if (outside !== undefined) return { kind: "outside", supplier: outside, number: to };
-  throw new InputError(
-    "an outside number needs its supplier",
-    "Give the supplier's name, or a version's id.",
-  );
+  throw new InputError("an outside number needs its supplier", "Give the supplier's name, or a part's id.");
 }
 
 export const mapPart = task({

@@ -1,4 +1,4 @@
-/** Correcting the inputs that a job recorded. */
+/** Correcting the inputs of a batch or a job. */
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
 import { type Id, idToText, Quantity } from "@touchmark/core";
@@ -8,6 +8,7 @@ import {
   batchInputs,
   deliveredLots,
   failedSplits,
+  isImplicitJob,
   jobInputs,
   jobPeriods,
   jobs,
@@ -24,6 +25,7 @@ import type { Found } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import type { Run } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import {
   allocate,
@@ -41,26 +43,16 @@ function lotsField(label: string, flag: string) {
 }
 
 const FIELDS = {
-  batch: recordedLotField("The batch whose inputs are wrong").optional().flag("batch"),
-  job: field.record(jobs, { hint: "The job, if it made units or only scrap" }).optional(),
   reason: correctionReasonField,
   added: lotsField("Used, but not recorded", "add"),
   returned: lotsField("Recorded, but not used", "return"),
 };
 type Input = Values<typeof FIELDS>;
 
-async function outputOf(
-  client: TaskClient,
-  input: Input,
-): Promise<{ job: Id<"job">; batch: Id<"lot"> | undefined }> {
-  const batch = input.batch && (await client.require(lots, input.batch)).batch;
-  const job = input.job ?? (batch && (await getIfReadable(client, batchDetails, batch))?.job);
-  if (job === undefined)
-    throw new InputError("there is no job to amend", "Name a job, or a batch that you made.");
-  return { job, batch };
+interface Output {
+  readonly job: Id<"job">;
+  readonly batch: Id<"lot"> | undefined;
 }
-
-type Output = Awaited<ReturnType<typeof outputOf>>;
 
 /** The lots that a name covers, in the order of their use, and the most that the ledger accepts for them. */
 interface Sources {
@@ -168,39 +160,77 @@ async function planChanges(
   return { portions, lines };
 }
 
+async function amend(client: TaskClient, run: Run, input: Input, findOutput: () => Promise<Output>) {
+  const receipt = await run.submit("amend", async () => {
+    const output = await findOutput();
+    const added = await planChanges(client, output, input.added, "Consume");
+    const returned = await planChanges(client, output, input.returned, "Return");
+    const lines = [...added.lines, ...returned.lines];
+    if (lines.length === 0) throw new InputError("nothing would change", "Name a lot to add or to return.");
+    const batch = output.batch && (await client.get(batches, output.batch));
+    await client.confirm({
+      title: `Correct the inputs of ${batch ? `batch ${batch.number}` : `job ${shortId("job", output.job)}`}`,
+      lines,
+      notes: ["Recalls of all these lots will reach the products. You cannot undo that."],
+    });
+    return op("job.amend", {
+      ...output,
+      reason: input.reason,
+      added: added.portions,
+      returned: returned.portions,
+    });
+  });
+  return { lots: receipt.eventsOf("lot.restored").map((it) => it.into) };
+}
+
+const APPROVAL =
+  "Staff need an approval, unless they exchange equal quantities of the same kind and add no warning.";
+
+function amendmentReport({ result }: { readonly result: Awaited<ReturnType<typeof amend>> }) {
+  return {
+    message: `Corrected the inputs.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
+    fields: { returnedLots: result.lots.map((it) => idToText("lot", it)) },
+  };
+}
+
+export const amendBatch = task({
+  name: "production.batch.amend",
+  operations: ["job.amend"],
+  title: "Correct a batch's inputs",
+  summary: "Correct a wrong, forgotten or excessive input of a batch",
+  details: APPROVAL,
+  examples: ['LOT-2050 --add HEAT-6=20 --return HEAT-5=20 --reason "Wrong bin" --as mia'],
+  input: { batch: recordedLotField("The batch whose inputs are wrong").positional(), ...FIELDS },
+  corrects: ["batch.made"],
+  execute: (client, input, run) =>
+    amend(client, run, input, async () => {
+      const { batch } = await client.require(lots, input.batch);
+      const job = batch && (await getIfReadable(client, batchDetails, batch))?.job;
+      if (job === undefined)
+        throw new InputError(
+          "you did not make this batch, so it has no inputs",
+          "Name a batch that you made.",
+        );
+      return { job, batch };
+    }),
+  report: amendmentReport,
+});
+
 export const amendJob = task({
   name: "production.job.amend",
   operations: ["job.amend"],
   title: "Correct a job's inputs",
-  summary: "Correct a wrong, forgotten or excessive input of a job",
-  details:
-    "The job must have ended. Staff need an approval, unless they exchange equal quantities of the same kind and add no warning.",
-  examples: ['--batch LOT-2050 --add HEAT-6=20 --return HEAT-5=20 --reason "Wrong bin" --as mia'],
-  input: FIELDS,
-  corrects: ["batch.made", "job.produced"],
-  async execute(client, input, run) {
-    const receipt = await run.submit("amend", async () => {
-      const output = await outputOf(client, input);
-      const added = await planChanges(client, output, input.added, "Consume");
-      const returned = await planChanges(client, output, input.returned, "Return");
-      const lines = [...added.lines, ...returned.lines];
-      if (lines.length === 0) throw new InputError("nothing would change", "Name a lot to add or to return.");
-      await client.confirm({
-        title: `Amend job ${shortId("job", output.job)}`,
-        lines,
-        notes: ["Recalls of all these lots will reach the job's products. You cannot undo that."],
-      });
-      return op("job.amend", {
-        ...output,
-        reason: input.reason,
-        added: added.portions,
-        returned: returned.portions,
-      });
-    });
-    return { lots: receipt.eventsOf("lot.restored").map((it) => it.into) };
+  summary: "Correct an input of a job that made units or only scrap",
+  details: `The job must have ended. ${APPROVAL}`,
+  examples: ['job1k3v9x2mq --add HEAT-6=1 --reason "Not scanned" --as mia'],
+  input: {
+    job: field
+      .record(jobs, { where: (it) => ["COMPLETED", "ABORTED"].includes(it.status) && !isImplicitJob(it) })
+      .positional(),
+    ...FIELDS,
   },
-  report: ({ result }) => ({
-    message: `Amended the job.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
-    fields: { returnedLots: result.lots.map((it) => idToText("lot", it)) },
-  }),
+  corrects: ["job.produced"],
+  execute: (client, input, run) =>
+    amend(client, run, input, async () => ({ job: input.job, batch: undefined })),
+  report: amendmentReport,
 });

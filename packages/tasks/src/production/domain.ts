@@ -1,7 +1,7 @@
 import { ignoreDenial } from "@touchmark/client";
 import { formatMeasurement } from "@touchmark/client/text";
 import { type Id, toId } from "@touchmark/core";
-import { batches, lots, publicLots } from "@touchmark/state";
+import { batches, deliveredLots, lots, publicLots } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 import { tasksIn } from "../runtime/task.ts";
@@ -11,6 +11,10 @@ async function lotTitle(client: TaskClient, id: Id<"lot">): Promise<string | und
   const batch = await client.get(batches, stock?.batch ?? id);
   const size = stock && formatMeasurement(stock.registered, stock.unit);
   const number = batch && (batch.number || "without a number");
+  const isDelivered =
+    stock?.status === "EXHAUSTED" &&
+    (await client.get(deliveredLots, { company: stock.owner, lot: id }).catch(ignoreDenial));
+  if (isDelivered) return `Outside delivery of ${size} of ${number ? `batch ${number}` : stock.class}`;
   if (number)
     return stock?.parents.length ? `Lot of batch ${number} (originally ${size})` : `Batch ${number}`;
   const lot = stock ?? (await client.get(publicLots, id));
@@ -45,7 +49,7 @@ export const productionDomain: Domain = {
     "lot.quarantineEnded": "Released from quarantine",
     "lot.released": "Reservation ended",
     "lot.rescinded": "Transfer cancelled",
-    "lot.reserved": "Reserved for a job",
+    "lot.reserved": "Reserved for production",
     "job.amended": "Inputs corrected",
     "lot.restored": "Returned to stock",
     "machine.rescinded": "Transfer cancelled",

@@ -67,7 +67,7 @@ export const LOT_STATUSES: Badges<Lot["status"] | "REVERSED"> = {
   IN_TRANSIT: ["In transit", "info"],
   QUARANTINED: ["In quarantine", "warning"],
   BLOCKED: ["Blocked", "danger"],
-  EXHAUSTED: ["Used up", "neutral"],
+  EXHAUSTED: ["None left", "neutral"],
   REVERSED: ["Reversed", "neutral"],
   WITHDRAWN: ["Cancelled", "neutral"],
 };
@@ -87,7 +87,7 @@ export const lotList = entityList(lots, {
     IN_TRANSIT: "In transit",
     QUARANTINED: "In quarantine",
     BLOCKED: "Blocked",
-    EXHAUSTED: "Used up",
+    EXHAUSTED: "None left",
     any: "Any status",
   },
   columns: (out) => ({
@@ -96,7 +96,8 @@ export const lotList = entityList(lots, {
     status: out.status(LOT_STATUSES, (it) => shownLotStatus(it.record)),
     owner: out.participant("Owner", (it) => it.record.owner).only("text"),
     origin: out
-      .text("Origin", (it) => (it.record.programme === undefined ? "No programme" : "Certified programme"))
+      .text("Origin", (it) => it.record.programme && "Certified programme")
+      .optional()
       .wide(),
     registered: out.time("Registered", (it) => it.record.registeredAt).wide(),
   }),

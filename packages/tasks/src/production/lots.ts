@@ -145,7 +145,7 @@ export const createLot = task({
     return { lot, programme, file };
   },
   report: async ({ client, result: { lot, programme, ...stored } }) => ({
-    message: `Registered ${await describeLot(client, lot)}${programme === undefined ? ", without a programme" : ""}.`,
+    message: `Registered ${await describeLot(client, lot)}${programme === undefined ? ", uncertified" : ""}.`,
     fields: {
       lot: idToText("lot", lot),
       programme: programme && idToText("prog", programme),

@@ -8,6 +8,7 @@ import {
   batchInputs,
   batchReversals,
   countPositions,
+  designVersions,
   jobs,
   type Lot,
   type LotQuantity,
@@ -141,11 +142,14 @@ export const reverseBatch = task({
       const positions = serials && (await positionsOf(client, lot, serials));
       const quantity = reversedQuantity(input, record, positions);
       const { returned, lines } = await planReturns(client, input, batch, quantity);
+      const product = record.version && (await client.get(designVersions, record.version));
       await client.confirm({
         title: `Reverse batch ${(await client.get(batches, batch))?.number || "without a number"}`,
         lines: [{ label: "Leaves your stock", value: formatMeasurement(quantity, unit) }, ...lines],
         notes: [
-          "Labels of reversed pieces become invalid. Royalties, licence quota and programme capacity do not return.",
+          "Labels of reversed pieces become invalid.",
+          ...(product?.part ? [] : ["Royalties and licence quota do not return."]),
+          ...(record.programme ? ["The programme's capacity does not return."] : []),
         ],
       });
       return op("batch.reverse", { lot, reason, returned, quantity, positions });

@@ -6,7 +6,7 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { findLots, type Trace, traceGoods } from "./trace.ts";
+import { findLots, type Trace, traceRecords, withoutImplicitJobs } from "./trace.ts";
 
 /** The movements that are read in each direction. */
 export const CHAIN_MOVEMENTS = { default: 2_000, max: 20_000 } as const;
@@ -158,28 +158,29 @@ async function readNames(client: TaskClient, records: readonly TraceNode[]) {
   return names;
 }
 
-/** `goods` must name one record, as for `traceGoods`. */
+/** `goods` must name one record, as for `traceRecords`. */
 export async function readSupplyChain(
   client: TaskClient,
   goods: string,
   limit: number = CHAIN_MOVEMENTS.default,
 ): Promise<SupplyChain> {
-  const forward = await traceGoods(client, goods, { direction: "forward", limit });
+  const forward = await traceRecords(client, goods, { direction: "forward", limit });
   const [start, ...others] = forward.roots;
   if (start === undefined || others.length > 0)
     throw new InputError(
       `${forward.roots.length} records match ${JSON.stringify(goods)}`,
       ["Give one of these ids:", ...forward.roots].join("\n"),
     );
-  const backward = await traceGoods(client, start, { direction: "backward", limit });
+  const backward = await traceRecords(client, start, { direction: "backward", limit });
   const builder = new ChainBuilder(
     await readNames(client, [...forward.nodes.values(), ...backward.nodes.values()]),
   );
   // A record in both traces keeps its forward edges.
   builder.addRecords(backward);
   builder.addRecords(forward);
-  builder.addMovements(backward, "backward");
-  builder.addMovements(forward, "forward");
+  // A recall names the jobs of declared batches, so they remain as records, but are not drawn.
+  builder.addMovements(withoutImplicitJobs(backward), "backward");
+  builder.addMovements(withoutImplicitJobs(forward), "forward");
   const { nodes, deliveries, movements } = builder;
   const root = must(nodes.get(start), "the traced record");
   if (root.kind === "shipment") builder.addContents(root);

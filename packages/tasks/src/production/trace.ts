@@ -231,7 +231,11 @@ async function namePartners(client: TaskClient, nodes: Map<string, TraceNode>): 
 }
 
 /** `subject` is an id, a label, a batch number, a material, a unit's serial number or a shipment's reference. */
-export async function traceGoods(client: TaskClient, subject: string, options: TraceOptions): Promise<Trace> {
+export async function traceRecords(
+  client: TaskClient,
+  subject: string,
+  options: TraceOptions,
+): Promise<Trace> {
   const start = await findStart(client, subject, options.direction);
   const position =
     options.piece === undefined ? start.position : await findPosition(client, start, options.piece);
@@ -249,4 +253,26 @@ export async function traceGoods(client: TaskClient, subject: string, options: T
   );
   for (const it of warnings) traced.get(it.record)?.warnings.push(it);
   return { roots: start.roots.filter((it) => nodes.has(it)), nodes: traced, isComplete };
+}
+
+/** Links a declared batch directly to its inputs. */
+export function withoutImplicitJobs(trace: Trace): Trace {
+  const implicit = new Map([...trace.nodes].filter(([id, it]) => it.isImplicit && !trace.roots.includes(id)));
+  const shown = [...trace.nodes].filter(([id]) => !implicit.has(id));
+  const nodes = shown.map(([id, node]) => {
+    const edges = node.edges.flatMap((edge) => {
+      const job = implicit.get(edge.record ?? "");
+      if (job === undefined) return [edge];
+      // Backwards, the job's edges lead to the inputs. Forwards, its only edge leads to the batch.
+      return edge.kind === "made" ? job.edges : job.edges.map(({ record }) => ({ ...edge, record }));
+    });
+    const isCut = node.edges.some((it) => implicit.get(it.record ?? "")?.next !== undefined);
+    return [id, { ...node, edges, next: node.next ?? (isCut ? edges.length : undefined) }] as const;
+  });
+  return { ...trace, nodes: new Map(nodes) };
+}
+
+/** The trace as a user sees it. */
+export async function traceGoods(client: TaskClient, subject: string, options: TraceOptions): Promise<Trace> {
+  return withoutImplicitJobs(await traceRecords(client, subject, options));
 }

@@ -1,5 +1,22 @@
+import { ignoreDenial } from "@touchmark/client";
+import { type Id, idToText } from "@touchmark/core";
+import { deliveredLots, isEvent, type Named } from "@touchmark/state";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 import { tasksIn } from "../runtime/task.ts";
+
+const DELIVERED = "Delivered outside the network";
+
+/** OP-3, OP-5: the ledger splits a lot for each outside delivery, and again for what it deducts from one. */
+async function deliveryTitle(client: TaskClient, event: Named, of: string) {
+  if (isEvent(event, "delivery.reduced") && event.isOffered)
+    return "Offered to the customer, who has joined the network";
+  if (!isEvent(event, "lot.split")) return undefined;
+  const deliveryOf = (lot: Id<"lot">) =>
+    client.get(deliveredLots, { company: event.owner, lot }).catch(ignoreDenial);
+  if (await deliveryOf(event.part)) return of === idToText("lot", event.lot) && DELIVERED;
+  return (await deliveryOf(event.lot)) ? false : undefined;
+}
 
 export const purchasingDomain: Domain = {
   name: "purchasing",
@@ -9,10 +26,11 @@ export const purchasingDomain: Domain = {
   reads: async () => ({ ...(await import("./reads.ts")), ...(await import("./delivery-reads.ts")) }),
   entities: ["purchases", "shipments", "credits"],
   records: { pord: { isSearched: true }, ship: { isSearched: true }, crdn: { isSearched: true } },
+  eventTitle: deliveryTitle,
   events: {
     "credit.issued": "Credit note issued",
     "shipment.adjusted": "Return or correction accepted",
-    "delivery.sent": "Delivered outside the network",
+    "delivery.sent": DELIVERED,
     "delivery.reduced": "Unconfirmed return from outside",
     "purchase.created": "Purchase order placed",
     "purchase.proposed": "Change proposed",

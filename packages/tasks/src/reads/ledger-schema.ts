@@ -1,5 +1,6 @@
 import { type JsonSchema, jsonSchemaOf, pascalCase } from "@touchmark/api";
 import type { Shape } from "@touchmark/core";
+import { shownField } from "@touchmark/client/text";
 
 export const TEXT = { type: "string" };
 
@@ -12,7 +13,7 @@ export function ledgerSchema(shape: Shape, title: string): JsonSchema {
   if (shape.kind === "integer" || shape.kind === "boolean") return jsonSchemaOf(shape);
   if (shape.kind !== "tuple") return TEXT;
   const fields = Object.entries(shape.fields).map(([name, it]) => [
-    name,
+    shownField(shape.fields, name),
     ledgerSchema(it, title + pascalCase(name)),
   ]);
   return { title, type: "object", properties: Object.fromEntries(fields) };

@@ -10,6 +10,7 @@ import {
   formatMoney,
   quantityText,
   shortIdText,
+  shownJson,
   timeToText,
 } from "@touchmark/client/text";
 import { type Id, type IdKind, idToText, type Nanos, type Schema, toId, toJson } from "@touchmark/core";
@@ -331,7 +332,7 @@ export class OutputKinds<T> {
   raw<V>(schema: Schema<V>, select: Select<T, NoInfer<V>>) {
     return output<T, V, Value>("", select, {
       schema: (title) => ledgerSchema(schema.shape, title),
-      json: (it) => toJson(schema, it),
+      json: (it) => shownJson(schema.shape, toJson(schema, it)),
       part: () => undefined,
     }).only("json");
   }

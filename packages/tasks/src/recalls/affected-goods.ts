@@ -12,12 +12,13 @@ import {
 } from "@touchmark/core";
 import {
   batches,
+  isImplicitJob,
   jobs,
   lots,
   RECALL_JOBS_MAX,
   RECALL_UNITS_MAX,
-  type RecallSource,
   recallCounts,
+  type RecallSource,
   subjectsOfSource,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -225,13 +226,15 @@ async function requireProof(client: TaskClient, chain: SupplyChain, { ids }: Pla
 /** Jobs have no names, so they are counted by their proven product. */
 async function describeSources(client: TaskClient, sources: readonly RecallSource[]): Promise<string> {
   const ids = sources.flatMap((it) => (it.kind === "jobs" ? it.ids : []));
-  const versions = (await client.getMany(jobs, ids)).map((it) => must(it, "a traced job").version);
-  const byProduct = [...Map.groupBy(versions, (it) => idToText("vers", it)).values()];
-  return await listOf([...byProduct, ...sources.filter((it) => it.kind !== "jobs")], async (it) =>
-    Array.isArray(it)
-      ? `${counted(it.length, "job")} for ${await versionTitle(client, must(it[0], "a version"))}`
-      : await describeRecallSource(client, it),
-  );
+  const records = (await client.getMany(jobs, ids)).map((it) => must(it, "a traced job"));
+  const groups = Map.groupBy(records, (it) => `${idToText("vers", it.version)} ${isImplicitJob(it)}`);
+  return await listOf([...groups.values(), ...sources.filter((it) => it.kind !== "jobs")], async (it) => {
+    if (!Array.isArray(it)) return await describeRecallSource(client, it);
+    const first = must(it[0], "a job");
+    const title = await versionTitle(client, first.version);
+    if (!isImplicitJob(first)) return `${counted(it.length, "job")} for ${title}`;
+    return `${it.length} ${it.length === 1 ? "batch" : "batches"} of ${title}`;
+  });
 }
 
 async function duplicateNotes(
@@ -254,7 +257,7 @@ export const recallAffected = task({
   title: "Recall affected goods",
   summary: "Recall all your products that are defective or contain defective goods",
   details:
-    "Only its producer can recall a lot. For a lot that you bought, this opens one recall for all your jobs that used it.",
+    "Only its producer can recall a lot. For a lot that you bought, this opens one recall for everything that you made from it.",
   examples: ['HEAT-88 --reason "The steel is too soft" --as mia'],
   input: {
     ...TRACE_FIELDS,

@@ -7,23 +7,24 @@ import { type Id, idToText, Nanos, utf8Length } from "@touchmark/core";
 import {
   batches,
   certificates,
+  isImplicitJob,
   jobs,
   lots,
   publicLots,
   publicMachines,
   publicUnits,
+  type Recall,
   RECALL_REASON_BYTES_MAX,
   RECALL_UNITS_MAX,
-  type Recall,
-  type RecallSource,
   recallFunds,
-  recallSources,
   recalls,
+  type RecallSource,
+  recallSources,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField } from "../fields/production.ts";
 import { makerField, unitField } from "../fields/units.ts";
-import { versionField } from "../fields/version.ts";
+import { partField, versionField } from "../fields/version.ts";
 import { documentDigest } from "../files/documents.ts";
 import { batchNumbersOf, isProducerOf } from "../production/trace.ts";
 import { versionTitle } from "../records/design-metadata.ts";
@@ -46,7 +47,7 @@ async function describeJob(client: TaskClient, id: Id<"job">): Promise<string> {
   if (!job || !made?.numbers.length) return await describeRecallSource(client, { kind: "job", id });
   const product = await versionTitle(client, job.version);
   const named = `${made.numbers.length > 1 ? "batches" : "batch"} ${made.numbers.join(", ")} of ${product}`;
-  return made.hasMore ? `${named} and the rest of job ${shortId("job", id)}` : named;
+  return made.hasMore && !isImplicitJob(job) ? `${named} and the rest of job ${shortId("job", id)}` : named;
 }
 
 /** For example "lot lot1k3v9x2mq (PLA)". */
@@ -56,10 +57,11 @@ export async function describeRecallSource(client: TaskClient, source: RecallSou
       return `every unit of ${await versionTitle(client, source.id)}`;
     case "job": {
       const job = await unlessUnreadable(client.get(jobs, source.id));
+      if (job && isImplicitJob(job)) return `a batch of ${await versionTitle(client, job.version)}`;
       return `job ${shortId("job", source.id)}${job ? ` (${await versionTitle(client, job.version)})` : ""}`;
     }
     case "jobs":
-      return `${source.ids.length} listed jobs`;
+      return `${source.ids.length} production runs`;
     case "lot": {
       const batch = await client.get(batches, source.id);
       if (batch?.number) return `batch ${batch.number} of ${await versionTitle(client, batch.version)}`;
@@ -119,6 +121,7 @@ const SOURCE_FIELDS = {
       find: (text, { client }) => resolveAnyLot(client, text),
     })
     .optional(),
+  part: partField({ hint: "One revision of your part, as NUMBER or NUMBER@REVISION" }).optional(),
   design: versionField({ hint: "A version of your design, by its title or id" }).optional(),
   job: field.record(jobs, { hint: "A job that you ran, or that made your design" }).optional(),
   machine: machineField({ hint: "Your machine. The jobs that it ran in a period are recalled" }).optional(),
@@ -136,6 +139,7 @@ const SOURCE_FIELDS = {
 
 function sourceOf({
   lot,
+  part,
   design,
   job,
   machine,
@@ -143,9 +147,13 @@ function sourceOf({
   to,
   units,
 }: Values<typeof SOURCE_FIELDS>): RecallSource {
-  if ([lot, design, job, machine, units].filter((it) => it !== undefined).length !== 1)
-    throw new InputError("name one source to recall", "Give a lot, a design, a job, a machine or units.");
+  if ([lot, part, design, job, machine, units].filter((it) => it !== undefined).length !== 1)
+    throw new InputError(
+      "name one source to recall",
+      "Give a lot, a part, a design, a job, a machine or units.",
+    );
   if (lot !== undefined) return { kind: "lot", id: lot };
+  if (part !== undefined) return { kind: "version", id: part };
   if (design !== undefined) return { kind: "version", id: design };
   if (job !== undefined) return { kind: "job", id: job };
   if (machine !== undefined) {

@@ -26,6 +26,7 @@ import {
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { isNamed, isNamedKind } from "./record-names.ts";
+import { nounOf } from "../runtime/ids.ts";
 
 export interface Found<Kind extends IdKind, V> {
   readonly id: Id<Kind>;
@@ -57,7 +58,7 @@ export async function resolve<Kind extends IdKind, V>(
   if (!isRejection(exact)) return { id: exact, record: await client.require(entity, exact) };
   if (!isRejection(fromBech32m(text)))
     throw new InputError(
-      `${text} is not the id of a ${entity.noun}`,
+      `${text} is not the id of a ${nounOf(entity)}`,
       `Expected an id that starts with ${kind}1.`,
     );
   const labelled = await findByGtin(client, kind, text);
@@ -80,7 +81,7 @@ export async function resolve<Kind extends IdKind, V>(
     );
   const isDesign = kind === "vers" || kind === "dsgn";
   throw new InputError(
-    `no ${kind === "vers" ? "part or design" : entity.noun} ${matches.length > 0 && that !== undefined ? `${that} ` : ""}matches ${name}`,
+    `no ${nounOf(entity)} ${matches.length > 0 && that !== undefined ? `${that} ` : ""}matches ${name}`,
     matches.length === 0
       ? `Check the spelling, or ${isDesign ? "search the catalogue. A part of another company must be shared with you, and is written COMPANY/NUMBER@REVISION" : `list the ${entity.path}`}.`
       : `These match the name, but do not fit this task:\n${await listChoices(client, entity, matches)}`,

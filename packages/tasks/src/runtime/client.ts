@@ -71,7 +71,7 @@ import { costIn, submitForCompany } from "./approvals.ts";
 import { batchesOf } from "./batches.ts";
 import { Confirmations } from "./confirmations.ts";
 import { ALREADY_SIGNED, DryRunStop, dryRunStore } from "./dry-run.ts";
-import { keyText } from "./ids.ts";
+import { keyText, nounOf } from "./ids.ts";
 import { preview } from "./preview.ts";
 import { StepReceipt } from "./receipt.ts";
 import { explainRefusal } from "./refusals.ts";
@@ -374,7 +374,7 @@ export class TaskClient {
   async require<K, V>(entity: Entity<K, V>, key: K): Promise<V> {
     const record = await this.get(entity, key);
     if (record !== undefined) return record;
-    const message = `${entity.noun} ${keyText(entity, key)} does not exist`;
+    const message = `${nounOf(entity)} ${keyText(entity, key)} does not exist`;
     throw new InputError(message, "Check the id, and that you are using the right network.", "NOT_FOUND");
   }
 

@@ -1,6 +1,6 @@
 import type { InboxAction } from "@touchmark/api";
 import type { IdKind } from "@touchmark/core";
-import type { StaffRole } from "@touchmark/state";
+import type { Named, StaffRole } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import type { AnyTask } from "./task.ts";
 
@@ -40,5 +40,7 @@ export interface Domain {
   readonly currencyLinks?: Readonly<Record<string, IdKind>>;
   /** The titles of the events whose names are unclear as they are. */
   readonly events?: Readonly<Record<string, string>>;
+  /** A title that depends on the event. False leaves it out of the history of the record `of`. */
+  eventTitle?(client: TaskClient, event: Named, of: string): Promise<string | false | undefined>;
   readonly inbox?: Partial<InboxTexts<string>>;
 }

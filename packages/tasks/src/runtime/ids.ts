@@ -8,3 +8,8 @@ export function keyText<K>(space: Pick<Keyspace<K, unknown>, "key">, key: K): st
   const json = toJson(space.key, key);
   return typeof json === "string" ? json : JSON.stringify(json);
 }
+
+/** What a message calls a record of this kind. */
+export function nounOf({ noun }: { readonly noun: string }): string {
+  return noun === "version" ? "part or design" : noun;
+}

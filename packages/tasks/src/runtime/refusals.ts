@@ -23,6 +23,7 @@ import {
 } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import { formatDeadline } from "./summary.ts";
+import { nounOf } from "./ids.ts";
 
 type Details = TransactionError["details"];
 
@@ -54,10 +55,8 @@ const FIXES: ReadonlyMap<string, string> = new Map([
 export async function explainRefusal(client: TaskClient, error: TransactionError): Promise<TransactionError> {
   const details = (await unlessUnreadable(readableDetails(client, error.details))) ?? error.details;
   const { reason, advice, fix } = (await unlessUnreadable(explanationOf(client, error, details))) ?? {};
-  const values = Object.entries(details).map(([name, value]) => `${name}: ${value}`);
-  const subject = error.operation === undefined ? "" : `the ledger refused ${error.operation}: `;
-  error.message =
-    subject + (reason ?? error.message + (values.length === 0 ? "" : ` (${values.join(", ")})`));
+  const values = Object.entries(details).map(([name, value]) => `${nounOf({ noun: name })}: ${value}`);
+  error.message = reason ?? error.message + (values.length === 0 ? "" : ` (${values.join(", ")})`);
   error.advice = advice ?? error.advice;
   error.fix = fix;
   return error;
@@ -101,7 +100,9 @@ async function explanationOf(
       return { advice: who === undefined ? acting : `Who may do this: ${who}. ${acting}` };
     }
     case "NOT_FOUND":
-      return record === undefined ? {} : { advice: `There is no such ${record}. Check what you entered.` };
+      return record === undefined
+        ? {}
+        : { advice: `There is no such ${nounOf({ noun: record })}. Check what you entered.` };
     case "ROLE_MISSING":
       return participant === undefined || role === undefined ? {} : missingRole(participant, role);
     case "INSUFFICIENT_FUNDS":

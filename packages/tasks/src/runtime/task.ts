@@ -9,7 +9,7 @@ import type { Op, Role } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import { DryRunStop } from "./dry-run.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
-import { keyText, shortIdText } from "./ids.ts";
+import { keyText, nounOf, shortIdText } from "./ids.ts";
 import { type Entries, TaskInput } from "./input.ts";
 import { unlessUnreadable } from "./refusals.ts";
 import type { Run } from "./run.ts";
@@ -162,7 +162,7 @@ async function statusAdvice(
   const { entity } = field.control;
   const { status }: Readonly<Record<string, unknown>> = Object(await client.get(entity, id));
   return typeof status === "string"
-    ? `The ${entity.noun} ${shortIdText(keyText(entity, id))} is ${status}.`
+    ? `The ${nounOf(entity)} ${shortIdText(keyText(entity, id))} is ${status}.`
     : undefined;
 }
 

@@ -32,7 +32,7 @@ const unitSubject = field
 
 export const showServicePlan = read({
   name: "service.show-plan",
-  summary: "Show a design version's verified service plan",
+  summary: "Show the verified service plan of a part or design",
   examples: ["Pump"],
   input: { design: subjectField(designVersions, "The design's title or id", resolveVersion) },
   async load(client, { design }) {
@@ -46,7 +46,7 @@ export const showServicePlan = read({
       "Terms",
       (it) => it.terms,
       (row) => ({ term: row.text("Term", (it) => it.label), value: row.text("Value", (it) => it.value) }),
-      "This version has no service plan.",
+      "There is no service plan.",
     ),
   }),
 });

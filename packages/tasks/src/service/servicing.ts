@@ -132,7 +132,7 @@ export const declareServicePlan = task({
   operations: ["service.plan"],
   audience: ["designer"],
   title: "Declare a service plan",
-  summary: "Declare a design version's meters, service intervals, life limits and warranty",
+  summary: "Declare a product's meters, service intervals, life limits and warranty",
   details: `The meters are ${METERS.join(", ")}. A plan cannot be changed.`,
   examples: [
     "Pump --max-rate hours=1/1h --service-every hours=500 --warranty 730d --as ada",
@@ -172,7 +172,7 @@ export const declareServicePlan = task({
       const { version, unmeteredMax, conditions = [], standard, warranty } = input;
       if ((await client.get(servicePlans, version)) !== undefined)
         throw new InputError(
-          "this version already has a service plan",
+          "this product already has a service plan",
           "A plan cannot change. Publish a new version.",
           "DUPLICATE",
           { fix: suggest("design.revise", idToText("vers", version)) },

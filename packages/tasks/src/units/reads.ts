@@ -66,7 +66,7 @@ export const unitList = entityList(units, {
   roles: { any: "All", maker: "Made by you", owner: "Owned by you", offer: "Offered to you" },
   columns: (out) => ({
     serial: out.text("Serial", (it) => it.record.serial),
-    design: out.reference("Design", "vers", (it) => it.record.version).only("web"),
+    design: out.reference("Product", "vers", (it) => it.record.version).only("web"),
     maker: out.participant("Maker", (it) => it.record.maker).wide(),
     owner: out.participant("Owner", (it) => it.record.owner).wide(),
     status: out.status(STATUSES, (it) => it.record.status),

@@ -3,8 +3,8 @@
 import { ignoreDenial } from "@touchmark/client";
 import { entityOfId, formatMeasurement } from "@touchmark/client/text";
 import { toDigest, toId, toJson } from "@touchmark/core";
-import { isCurrencyCode, publicLots, registry } from "@touchmark/state";
-import { declared } from "../domains.ts";
+import { isCurrencyCode, type Named, publicLots, registry } from "@touchmark/state";
+import { declared, DOMAINS } from "../domains.ts";
 import { participantName } from "../records/names.ts";
 import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -76,8 +76,20 @@ async function movementOf(client: TaskClient, { lot, into }: Readonly<Record<str
   return `from ${(await recordTitle(client, lot)) ?? shortIdText(lot)} into ${shortIdText(`${into}`)}`;
 }
 
-/** For example "Lot offered" and "to mia (5kg)". */
-export async function describeEvent(client: TaskClient, event: { readonly kind: string }) {
+async function eventTitle(client: TaskClient, event: Named, of: string): Promise<string | false> {
+  for (const domain of Object.values(DOMAINS)) {
+    const title = await domain.eventTitle?.(client, event, of);
+    if (title !== undefined) return title;
+  }
+  return (
+    declared((it) => it.events?.[event.kind]) ?? wordsOf(event.kind).replace(/^./, (it) => it.toUpperCase())
+  );
+}
+
+/** For example "Lot offered" and "to mia (5kg)". Undefined if the history of `of` has another event that says the same. */
+export async function describeEvent(client: TaskClient, event: Named, of: string) {
+  const title = await eventTitle(client, event, of);
+  if (title === false) return undefined;
   const fields: Readonly<Record<string, unknown>> = Object(toJson(registry.eventSchema, event));
   const parties: string[] = [];
   for (const [name, word] of Object.entries(PARTY_WORDS)) {
@@ -95,9 +107,7 @@ export async function describeEvent(client: TaskClient, event: { readonly kind: 
     await reasonOf(client, event),
   ].filter(Boolean);
   return {
-    title:
-      declared((it) => it.events?.[event.kind]) ??
-      wordsOf(event.kind).replace(/^./, (it) => it.toUpperCase()),
+    title,
     details: [...parties, ...(details.length > 0 ? [`(${details.join(", ")})`] : [])].join(" "),
   };
 }

@@ -18,6 +18,7 @@ import { ownerOn } from "./database.ts";
 import { databaseSpool } from "./spool.ts";
 import { sessionSigner, storedKey, unlockMethodsOf, unlockStoredKey } from "./stored-keys.ts";
 import { type Review, type StepChain, type TaskKeys, TaskSigner } from "./task-signer.ts";
+import { withTaskNames } from "@touchmark/tasks/internal/domains";
 
 export interface Action<T> {
   /** For example "Accept the order". */
@@ -244,6 +245,12 @@ class Task {
   }
 }
 
+async function addNames({ client }: Connection, error: InputError | TransactionError): Promise<void> {
+  error.message = await withRecordNames(client, error.message);
+  // The error must appear even if the tasks cannot be downloaded.
+  error.advice = await withTaskNames(error.advice, (it) => `"${it.title}"`).catch(() => error.advice);
+}
+
 /** Runs an action for a participant, who need not be the tab's current one. It never throws. */
 export async function runAction<T>(
   connection: Connection | undefined,
@@ -274,7 +281,7 @@ export async function runAction<T>(
     else if (!task.hasSigned && onError?.(error)) closeAction();
     else {
       if (connection && (error instanceof InputError || error instanceof TransactionError))
-        error.message = await withRecordNames(connection.client, error.message);
+        await addNames(connection, error);
       task.show({ kind: "failed", error });
     }
   }

@@ -8,7 +8,7 @@ import {
 } from "@touchmark/tasks/internal/identity";
 import { Read } from "../account/reads.tsx";
 import { ParticipantName } from "../records/links.tsx";
-import { OperationView } from "../records/operation-view.tsx";
+import { SignedOperation } from "../records/operation-view.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
@@ -36,7 +36,7 @@ function RequestItem({ request: { id, record, summary, isOwn } }: { readonly req
       <Disclosure summary="Details">
         <div class="stack">
           {operationsOf(record)?.map((op) => (
-            <OperationView op={op} />
+            <SignedOperation op={op} />
           ))}
         </div>
       </Disclosure>

@@ -39,7 +39,7 @@ import { type Me, useMe, useWorkplace, workFor } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { ParticipantName } from "../records/links.tsx";
 import { Money } from "../records/money.tsx";
-import { Actors, actionTitle } from "../records/staff-actions.tsx";
+import { ActionTitle, Actors } from "../records/staff-actions.tsx";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { Button } from "../ui/button.tsx";
@@ -310,7 +310,9 @@ function Activity({ me }: { readonly me: Me }) {
                 {
                   header: "What",
                   cell: (it) => (
-                    <a href={`/explorer/transactions/${bytesToHex(it.txid)}`}>{actionTitle(it)}</a>
+                    <a href={`/explorer/transactions/${bytesToHex(it.txid)}`}>
+                      <ActionTitle action={it} />
+                    </a>
                   ),
                 },
                 { header: "Amount", number: true, cell: (it) => it.cost && <Money {...it.cost} /> },

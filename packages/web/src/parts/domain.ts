@@ -20,7 +20,7 @@ export const partsDomain: Domain = {
       path: "/designs",
       list: ["/parts", "Parts"],
       tasksOf: ["parts"],
-      noun: "design version",
+      noun: "part or design",
       view: () => import("./part.tsx"),
     }),
   ],

@@ -141,7 +141,7 @@ export function Origin({ product }: { readonly product: Product }) {
   const { metadata, record } = design;
   const isDesign = record.status !== "UNLISTED" && record.part === undefined;
   return (
-    <Card title="Design and production">
+    <Card title={record.part ? "Production" : "Design and production"}>
       {metadata?.description && <p class="prose small">{metadata.description}</p>}
       <Details
         items={[
@@ -200,7 +200,7 @@ export function Origin({ product }: { readonly product: Product }) {
         <Details
           items={[
             ["Unit id", !batchItem && <Copyable text={idToText("unit", id)} shown={shortId("unit", id)} />],
-            ["Design id", <code>{shortId("vers", design.id)}</code>],
+            [record.part ? "Part id" : "Design id", <code>{shortId("vers", design.id)}</code>],
             ["Seal id", lines(product.seals.map((it) => <code>{shortId("seal", it.id)}</code>))],
           ]}
         />

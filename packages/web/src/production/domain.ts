@@ -55,7 +55,7 @@ export const productionDomain: Domain = {
       tasksOf: ["production", "units", "recalls"],
       related: [lots, jobs, shipments, units],
       noun: "material lot",
-      statusNames: { OPEN: "IN_STOCK", EXHAUSTED: "USED_UP" },
+      statusNames: { OPEN: "IN_STOCK", EXHAUSTED: "NONE_LEFT" },
       view: () => import("./lot.tsx"),
     }),
     kind("mach", { list: ["/workshop", "Machines"], tasksOf: ["production"], related: [certificates, jobs] }),

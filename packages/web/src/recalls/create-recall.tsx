@@ -9,6 +9,7 @@ import { capitalize } from "../ui/text.ts";
 /** The fields that name each kind of source. */
 const SOURCES: Readonly<Record<string, readonly string[]>> = {
   lot: ["lot"],
+  part: ["part"],
   design: ["design"],
   job: ["job"],
   machine: ["machine", "from", "to"],

@@ -1,7 +1,7 @@
 /** Shows any record, operation or event from its shape and its JSON form, with names, money and times. */
 
 import { formatShare } from "@touchmark/client/files";
-import { entityOfId, quantityText, type Units, unitsOf } from "@touchmark/client/text";
+import { entityOfId, quantityText, shownField, shownKind, type Units, unitsOf } from "@touchmark/client/text";
 import { Amount, type FieldShapes, type Json, Nanos, Quantity, type Shape } from "@touchmark/core";
 import { operationName } from "@touchmark/tasks/internal";
 import { fieldLabel, isCryptographic, readUnitsOf, spellDurations } from "@touchmark/tasks/internal/forms";
@@ -95,6 +95,10 @@ function TimeValue({ text }: { readonly text: string }) {
   return Nanos.is(time) && time > 0n && time < Nanos.max ? <Time value={time} /> : <>Not set</>;
 }
 
+function kindLabel(kinds: Readonly<Record<string, FieldShapes>>, { kind }: JsonObject): string {
+  return humanize(shownKind(kinds[`${kind}`] ?? {}, `${kind}`));
+}
+
 export function Value({ shape, json, context = {} }: ValueProps) {
   if (shape.kind === "optional") return <Value shape={shape.of} json={json} context={context} />;
   if (shape.kind === "list" && Array.isArray(json))
@@ -102,14 +106,14 @@ export function Value({ shape, json, context = {} }: ValueProps) {
   if (shape.kind === "variant" && isObject(json) && Object.keys(json).join() === "kind,id")
     return (
       <>
-        {humanize(`${json["kind"]}`)} <RecordLink id={`${json["id"]}`} />
+        {kindLabel(shape.kinds, json)} <RecordLink id={`${json["id"]}`} />
       </>
     );
   if (isObject(json))
     return (
       crossChainValue(shape, json) ?? (
         <>
-          {shape.kind === "variant" && humanize(`${json["kind"]}`)}
+          {shape.kind === "variant" && kindLabel(shape.kinds, json)}
           <FieldList shape={shape} json={json} context={context} />
         </>
       )
@@ -187,14 +191,15 @@ export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
     const value = json[name];
     const isUnit =
       name === "unit" && fieldShape.kind === "text" && ("quantity" in json || "capacity" in json);
-    if (value === undefined || (context.isPlain && (isUnit || isCryptographic(name)))) return [];
+    const isFree = name === "maxPerUnit" && value === 0;
+    if (value === undefined || (context.isPlain && (isUnit || isFree || isCryptographic(name)))) return [];
     const isShare = typeof value === "number" && BASIS_POINTS_FIELD.test(name);
     const shown = isShare ? (
       formatShare(value)
     ) : (
       <FieldValue name={name} shape={fieldShape} json={value} context={context} />
     );
-    return [[capitalize(fieldLabel(name)), shown] as const];
+    return [[capitalize(fieldLabel(shownField(shapes, name))), shown] as const];
   });
   items.sort(([a], [b]) => Number(b === "Status") - Number(a === "Status"));
   return items.length === 0 ? null : (

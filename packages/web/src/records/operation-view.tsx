@@ -32,7 +32,7 @@ function Entry({ kind, description, shape, json }: EntryProps) {
 }
 
 /** The remaining sentences state preconditions, with the names of fields and parameters. */
-function firstSentenceOf(kind: string): string | undefined {
+export function purposeOf(kind: string): string | undefined {
   const text = operationTexts().find((it) => it.name === kind);
   return text?.description.split(/(?<=\.) /)[0]?.replaceAll("`", "");
 }
@@ -40,12 +40,18 @@ function firstSentenceOf(kind: string): string | undefined {
 export function OperationView({ op }: { readonly op: { readonly kind: string } }) {
   const schema = registry.operationSchema;
   return (
-    <Entry
-      kind={op.kind}
-      description={firstSentenceOf(op.kind)}
-      shape={schema.shape}
-      json={toJson(schema, op)}
-    />
+    <Entry kind={op.kind} description={purposeOf(op.kind)} shape={schema.shape} json={toJson(schema, op)} />
+  );
+}
+
+/** Every field of an operation that a user signs or approves. */
+export function SignedOperation({ op }: { readonly op: { readonly kind: string } }) {
+  const schema = registry.operationSchema;
+  return (
+    <div class="stack-tight">
+      <strong>{purposeOf(op.kind)}</strong>
+      <FieldList shape={schema.shape} json={toJson(schema, op)} />
+    </div>
   );
 }
 
@@ -61,7 +67,7 @@ export function PlainOperation({ op, notes }: { readonly op: Op } & Pick<Context
     );
   return (
     <div class="stack-tight">
-      <p>{firstSentenceOf(op.kind)}</p>
+      <p>{purposeOf(op.kind)}</p>
       <FieldList shape={schema.shape} json={toJson(schema, op)} context={{ isPlain: true, notes }} />
     </div>
   );

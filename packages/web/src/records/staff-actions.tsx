@@ -8,10 +8,16 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
 import { Time } from "../ui/time.tsx";
 import { ParticipantName } from "./links.tsx";
-import { kindTitle } from "./operation-view.tsx";
+import { purposeOf } from "./operation-view.tsx";
+import { tasksOfOperation } from "@touchmark/tasks/internal/domains";
+import { useCached } from "./cache.ts";
 
-export function actionTitle({ operation }: StaffAction): string {
-  return kindTitle(operationName(operation));
+/** If several tasks share the operation, the log cannot tell which one ran. */
+export function ActionTitle({ action }: { readonly action: StaffAction }) {
+  const name = operationName(action.operation);
+  const load = useCached(`tasks of ${name}`, () => tasksOfOperation(name));
+  const [task, other] = valueOfLoad(load) ?? [];
+  return <>{task && other === undefined ? task.summary : purposeOf(name)}</>;
 }
 
 export function Actors({ action: { by, approvedBy } }: { readonly action: StaffAction }) {
@@ -41,7 +47,9 @@ export function StaffActions({ record }: { readonly record: Uint8Array }) {
       <ul class="items">
         {actions.map((it) => (
           <li>
-            <strong>{actionTitle(it)}</strong>
+            <strong>
+              <ActionTitle action={it} />
+            </strong>
             <p class="muted small">
               <Actors action={it} /> · <Time value={it.at} />
             </p>

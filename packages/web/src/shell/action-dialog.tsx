@@ -11,7 +11,7 @@ import { type ActionStep, closeAction, reportInterruptedAction, shownAction } fr
 import type { PassphraseReason, Review } from "../account/task-signer.ts";
 import { useUnlockFields } from "../account/unlock-fields.tsx";
 import { chainText, savedChannels } from "../network/chains.ts";
-import { OperationView, PlainOperation } from "../records/operation-view.tsx";
+import { SignedOperation, PlainOperation } from "../records/operation-view.tsx";
 import { FixButton } from "../tasks/suggestions.tsx";
 import { Button } from "../ui/button.tsx";
 import { CodeText } from "../ui/code-text.tsx";
@@ -65,7 +65,7 @@ function SignedDetails({ label, ops, children }: SignedDetailsProps) {
           {label}: {countOf(ops.length, "operation")}. {children}
         </p>
         {ops.map((op) => (
-          <OperationView op={op} />
+          <SignedOperation op={op} />
         ))}
       </section>
     </Disclosure>

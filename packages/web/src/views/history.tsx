@@ -29,13 +29,11 @@ export function History({ id }: { readonly id: string }) {
   const [after, setAfter] = useState<string>();
   const read = async (client: TaskClient) => {
     const page = await client.api.call(listHistory, { id, after, limit: PAGE_EVENTS });
-    const entries = page.items.map(async ({ cursor, event, time }) => ({
-      time,
-      cursor,
-      kind: event.kind,
-      ...(await cached(client, `event ${cursor}`, () => describeEvent(client, event))),
-    }));
-    return { ...page, entries: await Promise.all(entries) };
+    const entries = page.items.map(async ({ cursor, event, time }) => {
+      const text = await cached(client, `event ${cursor} of ${id}`, () => describeEvent(client, event, id));
+      return text ? [{ time, cursor, kind: event.kind, ...text }] : [];
+    });
+    return { ...page, entries: (await Promise.all(entries)).flat() };
   };
   const load = useLiveRead(read, [after]);
   // A node need not have an index, and the rest of the page works without one.

@@ -66,7 +66,7 @@ test.each([
 
 test("the list of parts leads to a part's page, with its bill and its tasks", async () => {
   const mia = await devnet.actors.as("mia");
-  const { version } = await createPart(mia, { number: "BRK-7" });
+  const { part: version } = await createPart(mia, { number: "BRK-7" });
   await setBill(mia, { part: version, materials: ["steel=90g"] });
   const screen = await openPage("mia", "/parts?q=brk");
   const menu = h(Navigation, { isOpen: true, traits: ["maker"] });

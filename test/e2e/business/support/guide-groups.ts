@@ -20,5 +20,16 @@ export const LIFE_CYCLE_PAGES = howTo(
   "rewards",
 );
 
+/** These pages publish no design, and create no job or programme. */
+export const PART_PAGES = howTo(
+  "batches",
+  "corrections",
+  "import-data",
+  "labels",
+  "parts",
+  "pieces",
+  "purchasing",
+);
+
 /** All other pages, so that a new page runs without being listed. */
 export const OTHER_PAGES = HOW_TO.filter((it) => it !== GOVERNANCE_PAGE && !LIFE_CYCLE_PAGES.includes(it));

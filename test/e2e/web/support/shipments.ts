@@ -15,7 +15,7 @@ export async function despatchPallets(actors: Actors, ssccs?: readonly string[])
   ]);
   const [name, prefix, supplier] = [`P${crypto.randomUUID().slice(0, 5)}`, "9527777", await max.me()];
   await confirmCompanyPrefix(registrar, { prefix, holder: supplier });
-  const { version } = await createPart(max, { number: name });
+  const { part: version } = await createPart(max, { number: name });
   await sharePart(max, { parts: [version], with: await mia.me() });
   await createBatch(max, {
     part: version,

@@ -40,7 +40,7 @@ function tradeFlows(event: Named, { shipped }: Relations): readonly Flow[] {
     return [
       event.kind === "delivery.sent"
         ? { ...goods, kind: "deliveredOutside", source: lot }
-        : { ...goods, kind: "returnedFromOutside", target: lot },
+        : { ...goods, kind: event.isOffered ? "offeredToMember" : "returnedFromOutside", target: lot },
     ];
   }
   if (isEvent(event, "lot.accepted")) return sale(lotText(event.lot), event.quantity, event.from, event.to);

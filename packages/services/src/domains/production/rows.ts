@@ -2,6 +2,7 @@ import { type Id, idToText } from "@touchmark/core";
 import {
   batches,
   isEvent,
+  isImplicitJob,
   jobs,
   type Lot,
   lotProducers,
@@ -73,8 +74,9 @@ export const PRODUCTION_ROWS: readonly RowRule[] = [
       stock: stockRows(state, text, lot),
     },
   })),
-  rowRule("job", jobs, ({ version, order, lots: used, royaltyHold }, { state, text }) => ({
+  rowRule("job", jobs, ({ version, order, lots: used, royaltyHold, ...job }, { state, text }) => ({
     version,
+    listing: { isHidden: isImplicitJob(job) },
     held: { jobRoyalties: royaltyHold },
     parties: orderParties(state, order),
     details: { job_lots: used.map(({ lot }) => ({ job: text, lot: idToText("lot", lot) })) },

@@ -20,11 +20,12 @@ import {
 import {
   batchDetails,
   batches,
-  certificateStatus,
   certificates,
+  certificateStatus,
   deliveredLots,
   designs,
   designVersions,
+  isImplicitJob,
   jobs,
   type Keyspace,
   type Lot,
@@ -133,7 +134,20 @@ export class Tracer {
       hasDeviation: found.hasDeviation === true,
     };
     const outside = { outsideSupplier, delivery: found.delivery };
-    return { id, name, version, status, unit, balance, ...outside, owner, ...quality, edges, next };
+    return {
+      id,
+      name,
+      version,
+      status,
+      unit,
+      balance,
+      ...outside,
+      owner,
+      ...quality,
+      edges,
+      next,
+      isImplicit: found.isImplicit,
+    };
   }
 
   /** Companies outside the scope are left out, because a buyer must not learn the seller's suppliers. */
@@ -235,7 +249,8 @@ export class Tracer {
     if (job === undefined) return undefined;
     await this.totals(text, this.query.direction);
     const producers = this.producersOf([job.maker], job.version);
-    return { version: job.version, status: job.status, producers, edges: await this.edges(text) };
+    const isImplicit = isImplicitJob(job) || undefined;
+    return { version: job.version, status: job.status, isImplicit, producers, edges: await this.edges(text) };
   }
 
   private async unit(text: string): Promise<Description | undefined> {

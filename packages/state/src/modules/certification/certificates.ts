@@ -77,7 +77,7 @@ export const issue = operation({
   who: "An accredited certifier or laboratory that the subject's owner or producer has appointed",
   rights: { staff: ["quality"], session: "scoped", essential: false },
   description:
-    "Certify that a design version, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn. The failure of a lot or unit marks everything that came from it. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
+    "Certify that a part, design, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn. The failure of a lot or unit marks everything that came from it. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
   codes: [
     "NOT_ACCREDITED",
     "NOT_APPOINTED",

@@ -255,7 +255,7 @@ export const contest = operation({
     requireVerified(ctx, contester);
     const version = ctx.require(designVersions, id);
     check(version.status !== "CONTESTED", "WRONG_STATUS", { reason: "the version is already contested" });
-    check(version.status !== "UNLISTED", "WRONG_STATUS", { reason: "the version is an unlisted part" });
+    check(version.status !== "UNLISTED", "WRONG_STATUS", { reason: "this is an unlisted part" });
     requireNotPart(version);
     const { owner } = ctx.require(designs, version.design);
     requireImpartial(ctx, contester, owner);

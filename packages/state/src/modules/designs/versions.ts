@@ -385,7 +385,7 @@ export const retire = operation({
   who: "The design's owner",
   rights: { staff: [], withApproval: ["production", "integration"], session: "scoped", essential: false },
   description:
-    "Retire a LIVE version so that it can no longer be ordered, made or derived from. Existing orders are still fulfilled.",
+    "Retire a part's revision or a design's version, so that it can no longer be ordered, made or derived from. Existing orders are still fulfilled.",
   events: [retired, offerLapsed],
   objects: (fields) => [fields.version],
   run(ctx, { version: id }) {
@@ -516,7 +516,7 @@ export function requireNotOffered(ctx: Context, id: Id<"dsgn">): void {
 
 /** PT-2: a part has no authorship or price, and its number belongs to its owner. */
 export function requireNotPart({ part }: Version): void {
-  check(part === undefined, "WRONG_STATUS", { reason: "the version is a part, not a design" });
+  check(part === undefined, "WRONG_STATUS", { reason: "this is a part, not a design" });
 }
 
 function requireOwnVersion(ctx: Context, id: Id<"vers">): Version {
@@ -565,7 +565,7 @@ export function isAvailable(state: StateView, id: Id<"vers">, { status }: Versio
 
 export function requireAvailableVersion(ctx: Context, id: Id<"vers">): Version {
   const version = ctx.require(designVersions, id);
-  check(version.status !== "UNLISTED", "WRONG_STATUS", { reason: "the version is an unlisted part" });
-  check(isAvailable(ctx, id, version), "WRONG_STATUS", { reason: "the version is retired" });
+  check(version.status !== "UNLISTED", "WRONG_STATUS", { reason: "this is an unlisted part" });
+  check(isAvailable(ctx, id, version), "WRONG_STATUS", { reason: "the part or design is retired" });
   return version;
 }

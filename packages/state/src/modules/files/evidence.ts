@@ -22,7 +22,7 @@ export const registerEvidence = operation({
   who: "The buyer or maker of a disputed order",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Like `file.register`, but also while suspended. The file becomes a document of the order, which the other party and the arbiters can read. Each party can store 16 encrypted files of 16 MiB per order.",
+    "Register a file, even while suspended. The file becomes a document of the order, which the other party and the arbiters can read. Each party can store 16 encrypted files of 16 MiB per order.",
   codes: ["STORAGE_QUOTA", "CUSTOMER_STORAGE_FULL", "NOT_ENCRYPTED", "LIST_FULL", ...CUSTODY_CODES],
   events: [registered, granted],
   alwaysAllowed: true,

@@ -286,7 +286,7 @@ export const release = operation({
   rights: { staff: ["integration"], session: "scoped", essential: false },
   carriesFileKey: true,
   description:
-    "Answer a request that you have accepted with `file.accept`, within the `challengeTerm` parameter. `encrypted` is the file's key, encrypted to the request's recipient. The challenge period of a first request starts now.",
+    "Answer a request that you have accepted, within the `challengeTerm` parameter. `encrypted` is the file's key, encrypted to the request's recipient. The challenge period of a first request starts now.",
   events: [keyReleased],
   objects: (fields) => [fields.request],
   run(ctx, { request: id, encrypted }) {

@@ -150,7 +150,7 @@ export const registerTelemetry = operation({
   who: "A machine of a verified participant",
   rights: { staff: [], session: "never", essential: false },
   description:
-    "Like `file.register`, for the machine's owner, which owns the file. One machine's files are limited by the `machineStorageMiB` parameter, and cannot use the last tenth of the owner's quota.",
+    "Register a file for the machine's owner, which owns the file. One machine's files are limited by the `machineStorageMiB` parameter, and cannot use the last tenth of the owner's quota.",
   codes: ["MACHINE_STORAGE_QUOTA", ...CUSTODY_CODES],
   events: [registered],
   by: ["machine"],
@@ -260,10 +260,10 @@ export const attach = operation({
   name: "file.attach",
   number: 1102,
   fields: { file: fileId, subject: fileSubject, role: attachmentRole },
-  who: "The owner of both the file and the version or kit",
+  who: "The owner of both the file and the product or kit",
   rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description:
-    "Attach a file to a design version or kit, whose owner then controls it. The digest of the file's plaintext must be the one on record for `role`. The file replaces any other with the same role and digest. The version must not be contested or on offer.",
+    "Attach a file to a part, design or kit, whose owner then controls it. The digest of the file's plaintext must be the one on record for `role`. The file replaces any other with the same role and digest. The version must not be contested or on offer.",
   codes: ["ATTACHMENT_MISMATCH", "LIST_FULL"],
   events: [attached],
   objects: ({ file, subject }) => [file, subject.id],

@@ -124,7 +124,7 @@ export const appoint = operation({
   who: "A verified company with its own key, or an administrator within its bounds",
   rights: { staff: ["administrator"], session: "scoped", essential: false },
   description:
-    "Create a managed account on the company's staff, with the terms of `delegation.invite`. Its first device has a new key with a proof of possession, and expires at `keyUntil`. The account cannot be an approver.",
+    "Create a managed account on the company's staff, with the terms of an invitation. Its first device has a new key with a proof of possession, and expires at `keyUntil`. The account cannot be an approver.",
   codes: ["ADMINISTRATOR_LIMIT"],
   events: [appointed],
   run(ctx, { key, proof, keyUntil, ...terms }) {

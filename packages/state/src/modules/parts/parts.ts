@@ -111,7 +111,7 @@ function addPart(ctx: Context, part: Part, currency: string): void {
 function requireOwnedPart(ctx: Context, id: Id<"vers">): Part {
   const { part } = ctx.require(designVersions, id);
   requireActing(ctx, ownerOfVersion(ctx, id));
-  check(part !== undefined, "WRONG_STATUS", { reason: "the version is a design, not a part" });
+  check(part !== undefined, "WRONG_STATUS", { reason: "this is a design, not a part" });
   return part;
 }
 
@@ -160,7 +160,7 @@ export const mapParts = operation({
   who: "The owner of the parts",
   rights: { staff: ["buyer", "production", "integration"], session: "daily", essential: false },
   description:
-    "Record where parts are bought: as another company's version with the same unit, or under an outside supplier's number. Lots of that version then count as the part in the sender's bills. Repeating a mapping changes nothing.",
+    "Record where parts are bought: as another company's part with the same unit, or under an outside supplier's number. Lots of that version then count as the part in the sender's bills. Repeating a mapping changes nothing.",
   codes: ["SAME_PARTY", "LIST_FULL", "PART_UNIT_MISMATCH", "ALREADY_MAPPED"],
   events: [mapped],
   objects: (fields) => fields.mappings.map((it) => it.version),

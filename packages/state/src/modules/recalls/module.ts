@@ -55,7 +55,7 @@ const open = operation({
   who: "The designer, maker or supplier of the source, or an accredited certifier whose certificate that producer has accepted",
   rights: { staff: ["quality", "integration"], session: "scoped", essential: true },
   description:
-    "Recall a design version, up to 1,024 jobs, a lot, a machine's output over a past period, or up to 64 units. The ledger then marks everything that was made from it, and charges your storage budget for each step. Your name and the reason are public.",
+    "Recall a part or design, up to 1,024 production runs, a lot, a machine's output over a past period, or up to 64 units. The ledger then marks everything that was made from it, and charges your storage budget for each step. Your name and the reason are public.",
   codes: ["NOT_ACCREDITED", "RECALL_LIMIT"],
   events: [recallOpened, markAdded, unitRecalled],
   objects: ({ source }) => subjectsOfSource(source).map((it) => it.id),

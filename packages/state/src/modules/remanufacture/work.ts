@@ -190,7 +190,7 @@ export const remanufacture = operation({
     digest: digestSchema,
     warranty: warrantyTerms,
   },
-  who: "A maker that owns and holds the unit, and has a remanufacturing licence for its version",
+  who: "A maker that owns and holds the unit, and has a remanufacturing licence for it",
   rights: { staff: ["integration"], session: "scoped", essential: false },
   description:
     "Record that a LIVE unit was restored to its original specification. Every characteristic must be within tolerance, measured with your own calibrated instrument. The licence's royalty is paid, and you owe a new warranty of at least the full term. History and meter totals are unchanged.",

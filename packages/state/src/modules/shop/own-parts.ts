@@ -40,7 +40,7 @@ export const registerPart = operation({
   who: "A verified participant or an admitted customer that owns the file",
   rights: { staff: ["buyer", "integration"], session: "daily", essential: false },
   description:
-    "Register an encrypted file as an unlisted part, which only you can order with `order.buy`. It earns no royalty, claims no authorship and is in no list. The file loses its access fee and restriction. Remove the file to end the part.",
+    "Register an encrypted file as an unlisted part, which only you can order. It earns no royalty, claims no authorship and is in no list. The file loses its access fee and restriction. Remove the file to end the part.",
   codes: ["NOT_ENCRYPTED", "CUSTODIANS_FIXED"],
   events: [registered],
   objects: (fields) => [fields.file],

@@ -250,10 +250,10 @@ export const amendJob = operation({
   name: "job.amend",
   number: 3147,
   fields: { ...outputFields, reason: correctionFields.reason, added: lotQuantities, returned: lotQuantities },
-  who: "The job's maker",
+  who: "The maker",
   rights: { staff: ["production", "integration"], session: "scoped", essential: false },
   description:
-    "Correct the inputs of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange of lots that are not marked, failed, expired or in quarantine.",
+    "Correct the recorded inputs. They are those of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange of lots that are not marked, failed, expired or in quarantine.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "LOTS_MISMATCH", "MATERIAL_MISMATCH", "MASS_OUT_OF_BOUNDS"],
   events: [jobAmended, deviated, lotConsumed, lotRestored, markAdded, offerLapsed],
   objects: ({ job, added, returned }) => [job, ...[...added, ...returned].map((it) => it.lot)],

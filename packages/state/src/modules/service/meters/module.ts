@@ -49,7 +49,7 @@ const plan = operation({
   who: "The design's owner",
   rights: { staff: [], session: "scoped", essential: false },
   description:
-    "Declare a design version's meters, service intervals, life limits, condition bounds and warranty period. A version has one plan, which never changes. It also applies to units that already exist, except that the warranty period binds only makers that commit later.",
+    "Declare a product's meters, service intervals, life limits, condition bounds and warranty period. A version has one plan, which never changes. It also applies to units that already exist, except that the warranty period binds only makers that commit later.",
   codes: ["INVALID_BOUNDS"],
   events: [planned],
   objects: (fields) => [fields.version],
