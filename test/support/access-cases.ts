@@ -332,6 +332,8 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       caseOf(PARTY_KEY, `/v1/participants/${cy}/staff`, { evidence: "items" }),
     ],
     ["GET /v1/stock", caseOf(PARTY_KEY, `/v1/stock?owner=${cy}`, { evidence: "items" })],
+    ["GET /v1/stock/receipts", caseOf(PARTY_KEY, `/v1/stock/receipts?owner=${cy}&lot=${idsOf(world, "lots")[0]}`, { evidence: "items" })],
+    ["GET /v1/participants/{id}/part-usage", caseOf(PARTY_KEY, `/v1/participants/${cy}/part-usage?part=${idsOf(world, "versions")[0]}`, { evidence: "usedIn" })],
     ["GET /v1/diversions", caseOf(PARTY_KEY, `/v1/diversions?participant=${cy}`, { evidence: "items" })],
     [
       "GET /v1/trace",

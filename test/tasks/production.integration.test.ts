@@ -74,7 +74,7 @@ taskStories("production", {
       "already been reversed",
     );
     await story.run(create);
-    await story.run("production lot show LOT-2040 --as mia");
+    await story.read(production.showLot);
     await story.run(
       `production batch reverse LOT-2040 --serial PG-2 --return ${lot}=3 --reason Miscounted --as mia`,
     );

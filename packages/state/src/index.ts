@@ -60,7 +60,7 @@ export {
   StateStore,
   savedTreeWrite,
 } from "./engine/state-store.ts";
-export { type BusinessTime, pausedUpTo, pauses } from "./engine/timers/outages.ts";
+export { type BusinessTime, businessTime, pausedUpTo, pauses } from "./engine/timers/outages.ts";
 export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/timers/parked-timers.ts";
 export { deadlinesToMove } from "./engine/timers/timer-queue.ts";
 export * from "./engine/transaction.ts";
@@ -287,3 +287,4 @@ export {
 } from "./store/staff-roles.ts";
 export * from "./store/store.ts";
 export { allows, allowsListing, audienceOf, listAudienceOf } from "./store/visibility.ts";
+export { isOrderOpen } from "./modules/trade/orders/hooks.ts";

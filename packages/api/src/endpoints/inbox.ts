@@ -1,7 +1,7 @@
 /** What waits for a participant. The inbox has no proof, so every command checks its own records. */
 
-import { boolean, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
-import { choice, notifiers, orders } from "@touchmark/state";
+import { Amount, boolean, idSchema, list, Nanos, optional, text, trailing, tuple, type ValueOf } from "@touchmark/core";
+import { choice, currencyCode, notifiers, orders } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import { INDEX_PROBLEMS, idText } from "../declaration/pages.ts";
 import { idParameter } from "../declaration/parameters.ts";
@@ -18,6 +18,10 @@ const inboxItem = tuple({
   deadline: optional(Nanos.schema),
   /** What happens at the deadline or, without one, until the participant acts. */
   otherwise: text(1, 256),
+  /** The other party, and its role in the record, such as "creditor". */
+  party: trailing(tuple({ role: text(1, 32), id: idSchema("acct") })),
+  /** What is due, or the price. */
+  price: trailing(tuple({ currency: currencyCode, amount: Amount.schema })),
 });
 export type InboxItem = ValueOf<typeof inboxItem>;
 

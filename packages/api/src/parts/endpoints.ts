@@ -1,15 +1,8 @@
 /** A company's own parts. */
-import { boolean, tuple, type ValueOf } from "@touchmark/core";
-import { partSchema, partSources, versionId } from "@touchmark/state";
-import { get, visibilityOf } from "../declaration/endpoint.ts";
-import {
-  afterId,
-  INDEX_PROBLEMS,
-  pageLimit,
-  pageOf,
-  pageResponse,
-  SEARCH_TEXT,
-} from "../declaration/pages.ts";
+import { boolean, digestSchema, idSchema, list, Nanos, optional, Quantity, text, tuple, type ValueOf } from "@touchmark/core";
+import { choice, countSchema, partSchema, partSources, unitName, versionId } from "@touchmark/state";
+import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
+import { afterId, idText, INDEX_PROBLEMS, pageLimit, pageOf, pageResponse, SEARCH_TEXT } from "../declaration/pages.ts";
 import { idParameter, textParameter, writtenAs } from "../declaration/parameters.ts";
 
 const listedPart = tuple({ version: versionId, part: partSchema, isRetired: boolean });
@@ -32,5 +25,69 @@ export const listParts = get("/v1/participants/{id}/parts", {
     limit: pageLimit,
   },
   response: pageResponse(pageOf(listedPart)),
+  problems: INDEX_PROBLEMS,
+});
+
+export const PART_USAGE_ROWS_MAX = 200;
+
+const nameText = optional(text(1, 256));
+/** `label` is the number and revision. A published design has none. */
+const usedPart = { part: versionId, label: nameText, unit: unitName } as const;
+
+const partStock = tuple({
+  ...usedPart,
+  available: Quantity.schema,
+  /** For a job, an offer or an escrow order. */
+  reserved: Quantity.schema,
+  quarantined: Quantity.schema,
+  /** Not in quarantine, but failed, recalled, blocked or expired. */
+  unusable: Quantity.schema,
+  inTransit: Quantity.schema,
+});
+
+const openOrderLine = tuple({
+  ...usedPart,
+  order: idText(),
+  reference: nameText,
+  side: choice(["buying", "selling"]),
+  partner: optional(idSchema("acct")),
+  outsidePartner: optional(digestSchema),
+  isConfirmed: boolean,
+  /** Ordered and not yet received. */
+  open: Quantity.schema,
+  dueAt: Nanos.schema,
+});
+
+const billUse = tuple({
+  ...usedPart,
+  assembly: versionId,
+  assemblyLabel: nameText,
+  assemblyName: nameText,
+  assemblyUnit: unitName,
+  min: Quantity.schema,
+  max: Quantity.schema,
+  per: countSchema,
+  isSubstitute: boolean,
+  isOptional: boolean,
+  isRetired: boolean,
+});
+
+const partUsage = tuple({
+  /** Absent if the caller's staff roles do not cover it, as are the other lists. */
+  stock: optional(list(partStock, 0, PART_USAGE_ROWS_MAX)),
+  orders: optional(list(openOrderLine, 0, PART_USAGE_ROWS_MAX)),
+  usedIn: optional(list(billUse, 0, PART_USAGE_ROWS_MAX)),
+  /** False if a limit left out some records. */
+  isComplete: boolean,
+});
+export type PartUsage = ValueOf<typeof partUsage>;
+
+export const getPartUsage = get("/v1/participants/{id}/part-usage", {
+  visibility: visibilityOf(partSources),
+  description:
+    "Returns a company's stock of a part, its open orders for the part, and its bills that list the part. This covers all revisions, and the suppliers' parts that the company buys as them.",
+  parameters: { id: idParameter("acct") },
+  query: { part: idParameter("vers") },
+  response: jsonResponse("Only the company's own records.", partUsage),
   problems: INDEX_PROBLEMS,
 });

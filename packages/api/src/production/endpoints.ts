@@ -1,25 +1,5 @@
-import {
-  boolean,
-  idSchema,
-  list,
-  optional,
-  Quantity,
-  text,
-  trailing,
-  tuple,
-  type ValueOf,
-} from "@touchmark/core";
-import {
-  batchNumber,
-  CERTIFICATES_MAX,
-  choice,
-  className,
-  countSchema,
-  lots,
-  PIECES_MAX,
-  PRODUCERS_MAX,
-  unitName,
-} from "@touchmark/state";
+import { boolean, digestSchema, idSchema, list, optional, Quantity, text, trailing, tuple, type ValueOf } from "@touchmark/core";
+import { batchNumber, CERTIFICATES_MAX, choice, className, countSchema, lots, PIECES_MAX, PRODUCERS_MAX, tradeReference, unitName } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,
@@ -203,5 +183,28 @@ export const listStock = get("/v1/stock", {
     limit: searchLimit,
   },
   response: pageResponse(searchPageOf(stockLot)),
+  problems: INDEX_PROBLEMS,
+});
+
+export const LOT_RECEIPTS_MAX = 32;
+
+const lotReceipt = tuple({
+  supplier: optional(idSchema("acct")),
+  outsideSupplier: optional(digestSchema),
+  order: optional(tuple({ id: idSchema("pord"), reference: tradeReference })),
+  shipment: optional(idSchema("ship")),
+  deliveryNote: optional(tradeReference),
+});
+export type LotReceipt = ValueOf<typeof lotReceipt>;
+
+export const listLotReceipts = get("/v1/stock/receipts", {
+  visibility: visibilityOf(lots),
+  description:
+    "Lists the deliveries by which a company got the goods in one of its lots, also before splits and merges. The list is empty for another company's lot.",
+  query: { owner: idParameter("acct"), lot: idParameter("lot") },
+  response: jsonResponse(
+    "The company's direct suppliers.",
+    tuple({ items: list(lotReceipt, 0, LOT_RECEIPTS_MAX), isComplete: boolean }),
+  ),
   problems: INDEX_PROBLEMS,
 });

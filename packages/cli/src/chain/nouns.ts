@@ -1,34 +1,11 @@
 import { recordOf } from "@touchmark/api";
 import { eachPage } from "@touchmark/client";
-import { type LightClient, lotGtin, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
-import {
-  describeEntry,
-  parseEntryKey,
-  projectionKeyOf,
-  shapeOfEntry,
-  shortIdText,
-  shownJson,
-} from "@touchmark/client/text";
-import { idFromText, isRejection, type Json, type Shape, toJson } from "@touchmark/core";
-import {
-  ENTITIES,
-  type Entity,
-  hasColumns,
-  isCurrencyCode,
-  type ListedEntity,
-  optionalDomainOf,
-  publicSeals,
-  publicUnits,
-} from "@touchmark/state";
+import { type LightClient, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
+import { describeEntry, parseEntryKey, projectionKeyOf, shapeOfEntry, shortIdText, shownJson } from "@touchmark/client/text";
+import { type Json, type Shape, toJson } from "@touchmark/core";
+import { ENTITIES, type Entity, hasColumns, isCurrencyCode, type ListedEntity, optionalDomainOf, publicSeals, publicUnits } from "@touchmark/state";
 import { warningLines } from "@touchmark/tasks/internal";
-import {
-  type Columns,
-  type EntityList,
-  listByRole,
-  rolesOf,
-  statusesOf,
-  tableText,
-} from "@touchmark/tasks/internal/reads";
+import { type Columns, type EntityList, listByRole, rolesOf, statusesOf, tableText } from "@touchmark/tasks/internal/reads";
 import { type Command, Option } from "commander";
 import { type AddCommands, command } from "../session/command.ts";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
@@ -102,15 +79,6 @@ async function readable(
   );
 }
 
-/** The GTIN and batch number, if the id is that of a lot that has them. */
-async function lotLabel(session: Session, id: string) {
-  const lot = idFromText("lot", id);
-  const found = isRejection(lot)
-    ? undefined
-    : await withInvocation(session, {}, (cli) => lotGtin(cli.client, lot));
-  return found && { gtin: found.gtin, batch: found.batch };
-}
-
 async function showEntry(session: Session, id: string, key: Uint8Array): Promise<void> {
   const { api, out, isJson } = session;
   const light = await session.light();
@@ -132,7 +100,6 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
   const isProven = light !== undefined;
   const subject = parseSubject(id);
   const authenticity = subject && (await verifyAuthenticity(light, subject));
-  const label = isProven ? await lotLabel(session, id) : undefined;
   const warnings = (await warningLines(api, [id])).join("; ") || undefined;
   const counters = await readCounters(session, id, objectOf(record));
   if (isJson)
@@ -143,12 +110,11 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
       height,
       isProven,
       isPublicPart,
-      ...label,
       ...counters,
       record: shape ? shownJson(shape, record) : record,
     });
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
-  out.record({ id, ...label, ...counters, warnings });
+  out.record({ id, ...counters, warnings });
   out.details(await readable(session, shape, record, isCurrencyCode(id) ? id : undefined));
   if (isPublicPart)
     out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");

@@ -17,10 +17,10 @@ export const addInboxCommands = command("inbox", {
   const { showInbox } = await loadSharedReads();
   const inbox = await showInbox(client, { hasApplications: true });
   if (session.isJson || session.isCsv) return await printRead(cli, showInbox, inbox);
-  for (const { summary, name, deadline, otherwise, steps } of inbox.items) {
+  for (const { summary, name, deal, deadline, otherwise, steps } of inbox.items) {
     const commands = await Promise.all(steps.map((it) => commandFor(it, flags.as)));
     const lines = [
-      paint(session.io, "bold", printable(name === undefined ? summary : `${summary}: ${name}`)),
+      paint(session.io, "bold", printable(name === undefined ? summary : `${summary}: ${name}`)) + (deal && ` (${printable(deal)})`),
       `  ${printable(deadline === undefined ? otherwise : `By ${cli.out.time(deadline)}. Then: ${otherwise}`)}`,
       ...commands.map((it) => `    ${printable(session.commandLine(it))}`),
     ];

@@ -205,6 +205,8 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
       ),
     ),
     get("/v1/stock", `/v1/stock?owner=${ada}`),
+    get("/v1/stock/receipts", `/v1/stock/receipts?owner=${ada}&lot=${idToText("lot", toId("lot", new Uint8Array(20)))}`),
+    get("/v1/participants/{id}/part-usage", `/v1/participants/${ada}/part-usage?part=${idToText("vers", toId("vers", new Uint8Array(20)))}`),
     get("/v1/diversions", `/v1/diversions?participant=${ada}`),
     get("/v1/custody", `/v1/custody?without=${idToText("acct", toId("acct", new Uint8Array(20)))}`),
     get("/v1/search/makers", "/v1/search/makers?process=fdm&region=EU"),

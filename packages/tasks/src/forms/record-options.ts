@@ -1,21 +1,8 @@
 /** What pickers offer. The node only suggests records: the form proves the name of the one that is chosen. */
 
-import {
-  type FoundRecord,
-  NAME_CHARACTERS_MAX,
-  type RecordSearch,
-  searchDesigns,
-  searchRecords,
-} from "@touchmark/api";
+import { dealOf, type FoundRecord, NAME_CHARACTERS_MAX, type RecordSearch, searchDesigns, searchRecords } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
-import {
-  entityOfId,
-  entityOfKind,
-  partLabel,
-  quantityText,
-  shortId,
-  shortIdText,
-} from "@touchmark/client/text";
+import { entityOfId, entityOfKind, partLabel, quantityText, shortIdText } from "@touchmark/client/text";
 import { type IdKind, idToText, MILLISECOND, toId } from "@touchmark/core";
 import { designs, designVersions, hasRole, participants, type Role } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
@@ -28,6 +15,8 @@ import type { ControlOption, RecordControl } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
 import { recordTitle } from "../views/record-text.ts";
 import { bestMatches } from "./matching.ts";
+import { dealFacts } from "../views/inbox-text.ts";
+import { readWarnings, WARNING_LABELS, warningsOf } from "../records/warnings.ts";
 
 export interface PickerOption extends ControlOption {
   /** Tells apart options that have the same label. */
@@ -40,22 +29,6 @@ const OPTIONS_MAX = 8;
 /** Each candidate costs a proof. The user types more to find a record beyond these. */
 const CANDIDATES_MAX = 40;
 const PARTICIPANTS_MAX = 200;
-const PARTY_FIELDS = [
-  "buyer",
-  "maker",
-  "supplier",
-  "producer",
-  "sender",
-  "receiver",
-  "holder",
-  "payee",
-  "grantee",
-  "owner",
-  "issuer",
-  "certifier",
-  "author",
-  "funder",
-];
 const DAY_FORMAT = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium" });
 
 type Row = Pick<FoundRecord, "id"> & Partial<FoundRecord>;
@@ -71,8 +44,8 @@ function optionOf({ id, name, title, status, createdAt }: Row, facts: readonly s
   return { value: id, label, facts, detail: details.filter(Boolean).join(" · ") };
 }
 
-/** What is left of a lot, and the other party of a record. A rival can copy a title, but not its owner's name. */
-async function factsOf(client: TaskClient, record: unknown): Promise<readonly string[]> {
+/** What is left of a lot, and the money and other party of a record. A rival can copy a title, but not its owner's name. */
+async function factsOf(client: TaskClient, kind: string, record: unknown): Promise<readonly string[]> {
   const { terms, design: designId } = Object(record);
   const design =
     designId instanceof Uint8Array
@@ -80,12 +53,10 @@ async function factsOf(client: TaskClient, record: unknown): Promise<readonly st
       : undefined;
   const fields: Readonly<Record<string, unknown>> = { owner: design?.owner, ...terms, ...Object(record) };
   const [{ left, unit }, { isMe }] = [fields, await viewerOf(client)];
-  const other = PARTY_FIELDS.map((it) => fields[it])
-    .flatMap((it) => (it instanceof Uint8Array ? [toId("acct", it)] : []))
-    .find((it) => !isMe(it));
+  const deal = dealOf(kind, fields, isMe, await client.businessTime());
   return [
     typeof left === "number" && typeof unit === "string" ? quantityText(left, unit) : undefined,
-    other && (await participantName(client, other).catch(() => shortId("acct", other))),
+    ...(await dealFacts(client, deal)),
   ].filter((it) => it !== undefined);
 }
 
@@ -134,7 +105,7 @@ export async function recordOptions(
     const record = id && (await client.get(entity, id));
     if (!id || !record || !(await fits(record, viewer, id))) return undefined;
     const name = row.name ?? row.title ?? (await recordTitle(client, row.id));
-    return optionOf({ ...row, name }, await factsOf(client, record));
+    return optionOf({ ...row, name }, await factsOf(client, entity.idKind ?? "", record));
   };
   const options: PickerOption[] = [];
   for (const batch of batchesOf(rows, OPTIONS_MAX)) {
@@ -142,7 +113,19 @@ export async function recordOptions(
     options.push(...offered.filter((it) => it !== undefined));
     if (options.length >= OPTIONS_MAX) break;
   }
-  return options;
+  const warnings = await readWarnings(client.api, options.map((it) => it.value));
+  return options.map((it) => {
+    const labels = new Set(warningsOf(warnings, [it.value]).map(({ kind }) => WARNING_LABELS[kind]));
+    return { ...it, detail: [...labels, it.detail].filter(Boolean).join(" · ") };
+  });
+}
+
+/** Proven. For example "Invoice for Wheel hub · 12.50 EUR · creditor mia". */
+export async function recordCaption(client: TaskClient, text: string): Promise<string | undefined> {
+  const named = entityOfId(text);
+  const record = named && (await client.get(named.entity, named.id).catch(ignoreDenial));
+  if (!named || !record) return undefined;
+  return [await recordTitle(client, text), ...(await factsOf(client, named.kind, record))].filter(Boolean).join(" · ");
 }
 
 /** The values are names and not ids, so that the ledger proves who is meant. */

@@ -5,6 +5,7 @@ import { field } from "../fields/field.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { participantName } from "../records/names.ts";
 
 export function isOwed({ status }: Invoice): boolean {
   return status === "OPEN" || status === "DEFAULTED";
@@ -34,6 +35,7 @@ export const payInvoice = task({
       await client.confirm({
         title: `Pay your invoice for ${await versionTitle(client, invoice.version)}`,
         lines: [
+{ label: "Creditor", value: await participantName(client, invoice.creditor) },
           await moneyLine(client, "You pay", amount, currency),
           await moneyLine(client, "Left to pay", due - amount, currency),
         ],

@@ -17,6 +17,8 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
+import { readerOf, unlessUnindexed } from "../reads/read-fields.ts";
+import { readPartUsage } from "./usage.ts";
 
 export async function requirePart(client: TaskClient, id: Id<"vers">): Promise<Part> {
   const { part } = await client.require(designVersions, id);
@@ -36,7 +38,7 @@ export async function describeSource(client: TaskClient, source: PartSource): Pr
   return `${await versionTitle(client, source.version)} from ${supplier}`;
 }
 
-/** Everything is proven. Details that the caller may not read are left out. */
+/** Everything but `usage` is proven. Details that the caller may not read are left out. */
 export async function readPartPage(client: TaskClient, id: Id<"vers">) {
   const [part, version] = await Promise.all([requirePart(client, id), client.require(designVersions, id)]);
   const { owner } = await client.require(designs, version.design);
@@ -54,5 +56,6 @@ export async function readPartPage(client: TaskClient, id: Id<"vers">) {
     ),
   );
   const newestTitle = newest && (await versionTitle(client, newest));
-  return { id, part, version, owner, newest, newestTitle, nameFile, boughtAs, madeBy };
+  const usage = (await readerOf(client)) && (await readPartUsage(client, id).catch(unlessUnindexed));
+  return { id, usage, part, version, owner, newest, newestTitle, nameFile, boughtAs, madeBy };
 }

@@ -10,6 +10,7 @@ import { searchParts } from "../records/part-lookup.ts";
 import { warningLines } from "../records/warnings.ts";
 import { describeBill } from "./bill.ts";
 import { readPartPage } from "./part-page.ts";
+import { readPartUsage, usageOutputs } from "./usage.ts";
 
 const ROWS = { default: 100, max: 1_000_000 };
 const HIDDEN_NAME = "(hidden)";
@@ -57,7 +58,7 @@ export const listOwnParts = read({
 
 export const showPart = read({
   name: "part.show",
-  summary: "Show a part and its suppliers",
+  summary: "Show a part with its suppliers, your stock, open orders and where it is used",
   examples: ["BRK-100 --as mia"],
   input: { part: PART },
   async load(client, { part: id }) {
@@ -66,7 +67,7 @@ export const showPart = read({
     return { ...page, names, warnings: await warningLines(client.api, [idToText("vers", id)]) };
   },
   isProven: true,
-  proofNote: "Warnings come from the node's index.",
+  proofNote: "Stock, orders, uses and warnings come from the node's index.",
   // It decrypts a hidden name.
   isLocal: true,
   title: (it) => partLabel(it.part),
@@ -94,8 +95,20 @@ export const showPart = read({
     ),
     boughtAs: out.texts("Bought as", (it) => it.boughtAs),
     madeBy: out.texts("Made by", (it) => it.madeBy),
+    ...usageOutputs(out, (it) => it.usage),
     warnings: out.warnings((it) => it.warnings),
   }),
+});
+
+export const showPartUsage = read({
+  name: "part.usage",
+  summary: "Show your stock of a part, its open orders and where it is used",
+  details: "This covers all revisions, and the suppliers' parts that you buy as them.",
+  examples: ["SCREW-M4 --as mia"],
+  input: { part: PART },
+  load: (client, { part }) => readPartUsage(client, part),
+  isProven: false,
+  output: (out) => usageOutputs(out, (it) => it),
 });
 
 export const showBill = read({

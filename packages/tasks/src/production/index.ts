@@ -38,6 +38,6 @@ export {
 } from "./machines.ts";
 export { convertPieces } from "./pieces.ts";
 export * from "./qif-import.ts";
-export { listMachineConditions, showDeviation, showStock } from "./reads.ts";
+export { listMachineConditions, showDeviation, showLot, showStock } from "./reads.ts";
 export * from "./reversal.ts";
 export * from "./stock-count.ts";

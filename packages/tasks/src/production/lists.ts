@@ -1,6 +1,9 @@
 import { type Job, jobs, type Lot, lots, type Machine, machines } from "@touchmark/state";
 import { entityList } from "../reads/entity-list.ts";
 import type { Badges } from "../reads/output.ts";
+import type { Warning } from "@touchmark/api";
+import type { Nanos } from "@touchmark/core";
+import { WARNING_LABELS } from "../records/warnings.ts";
 
 export const JOB_STATUSES: Badges<Job["status"]> = {
   OPEN: ["Not started", "warning"],
@@ -74,6 +77,13 @@ export const LOT_STATUSES: Badges<Lot["status"] | "REVERSED"> = {
 
 export function shownLotStatus({ status, reversed, consumed }: Lot): Lot["status"] | "REVERSED" {
   return status === "EXHAUSTED" && reversed !== undefined && consumed === 0 ? "REVERSED" : status;
+}
+
+/** Why a lot may be unfit for use whatever its status, such as "Recalled". */
+export function lotCaution({ bestBefore }: Pick<Lot, "bestBefore">, warnings: readonly Warning[], now: Nanos): string | undefined {
+  const labels = new Set(warnings.map((it) => WARNING_LABELS[it.kind]));
+  if (bestBefore !== undefined && bestBefore <= now) labels.add("Expired");
+  return [...labels].join(", ") || undefined;
 }
 
 export const lotList = entityList(lots, {

@@ -2,20 +2,7 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
-import {
-  BATCH_NUMBER_BYTES_MAX,
-  batchNumbers,
-  designVersions,
-  isPurchaseOpen,
-  type LineTerms,
-  maxDelivery,
-  type Op,
-  type PurchaseChange,
-  type PurchaseOrder,
-  purchaseOrders,
-  TRADE_REFERENCE_BYTES_MAX,
-  unitOfVersion,
-} from "@touchmark/state";
+import { BATCH_NUMBER_BYTES_MAX, batchNumbers, designVersions, isPurchaseOpen, type LineTerms, maxDelivery, type Op, type PurchaseChange, type PurchaseOrder, purchaseOrders, TRADE_REFERENCE_BYTES_MAX, unitOfVersion } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { PARTNER_NAME_BYTES_MAX, partnerNamed } from "../files/partner-list.ts";
 import { versionTitle } from "../records/design-metadata.ts";
@@ -430,8 +417,9 @@ export const receivePurchase = task({
       .text("Batch number", "The supplier's batch number", { bytesMax: BATCH_NUMBER_BYTES_MAX })
       .optional(),
     bestBefore: field.deadline("Best before").optional(),
+    deliveryNote: field.text("Delivery note", "The supplier's number for the delivery", { bytesMax: TRADE_REFERENCE_BYTES_MAX }).optional(),
   },
-  async execute(client, { purchase, lines, batch = "", bestBefore }, run) {
+  async execute(client, { purchase, lines, batch = "", bestBefore, deliveryNote }, run) {
     const receipt = await run.submitOnly(async () => {
       const order = await client.require(purchaseOrders, purchase);
       const goods = {
@@ -442,7 +430,7 @@ export const receivePurchase = task({
       if (deliveries.length === 0)
         throw new InputError(`all of ${order.reference} has been received`, "", "WRONG_STATUS");
       await checkDeliveries(client, order, deliveries, batch);
-      return op("purchase.receive", { purchase, deliveries });
+      return op("purchase.receive", { purchase, deliveries, deliveryNote });
     });
     const events = receipt.eventsOf("purchase.received");
     const rows = await deliveredLines(client, await client.require(purchaseOrders, purchase), events);

@@ -85,6 +85,11 @@ export class Output<T, Part = Value | Section> {
     return new Output({ ...this.definition, isOptional: true });
   }
 
+  /** Hides the output from people unless the condition holds. */
+  when(isShown: (data: T) => boolean): Output<T, Part> {
+    return new Output({ ...this.definition, part: (it) => (isShown(it) ? this.definition.part(it) : undefined) });
+  }
+
   /** Where a record's page shows the section. The default is `main`. */
   at(place: Place): Output<T, Part> {
     return new Output({ ...this.definition, place });

@@ -4,6 +4,7 @@ import { field } from "../fields/field.ts";
 import { resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Field } from "../runtime/field.ts";
+import { ApiError, ignoreDenial } from "@touchmark/client";
 
 /** The argument that names a record. Unlike `field.record`, it works for a reader that has no key. */
 export function subjectField<Kind extends IdKind, V>(
@@ -39,4 +40,9 @@ export function pageFields(rows: string, byDefault: number, max: number) {
 export async function readerOf(client: TaskClient): Promise<Id<"acct"> | undefined> {
   const key = await client.publicKey().catch(() => undefined);
   return client.options.for ?? (key && (await client.holderOf(key)));
+}
+
+/** For an addition to a proven record, which must also be readable on a node whose index does not answer. */
+export function unlessUnindexed(error: unknown): undefined {
+  return error instanceof ApiError && error.code.startsWith("INDEX_") ? undefined : ignoreDenial(error);
 }

@@ -1,9 +1,14 @@
 /** Each inbox action in words, and what the user can do about it. */
 
-import type { InboxAction, InboxItem } from "@touchmark/api";
+import type { Deal, InboxAction, InboxItem } from "@touchmark/api";
 import type { Suggestion } from "@touchmark/client";
 import { inboxText, loadAllTasks } from "../domains.ts";
 import { type AnyTask, recordFieldOf, suggest } from "../runtime/task.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { participantName } from "../records/names.ts";
+import { shortId } from "../runtime/ids.ts";
+import { batchesOf } from "../runtime/batches.ts";
+import { bytesToKey } from "@touchmark/core";
 
 function takesRecord(task: AnyTask, record: string): boolean {
   if (recordFieldOf(task, record) !== undefined) return true;
@@ -35,4 +40,23 @@ export async function inboxSuggestions({
 /** For example "Accept or reject an order". */
 export function inboxSummary(action: InboxAction): string {
   return inboxText(action).summary;
+}
+
+/** For example "12.50 EUR" and "creditor mia". */
+export async function dealFacts(client: TaskClient, { party, price }: Deal, names = new Map<string, Promise<string>>()): Promise<readonly string[]> {
+  const money = price ? [await client.money(price.amount, price.currency)] : [];
+  if (party === undefined) return money;
+  const key = bytesToKey(party.id);
+  const name = names.get(key) ?? participantName(client, party.id).catch(() => shortId("acct", party.id));
+  names.set(key, name);
+  return [...money, `${party.role} ${await name}`];
+}
+
+export async function withDealTexts(client: TaskClient, items: readonly InboxItem[]) {
+  // Many items have the same party, whose name is then proven once.
+  const names = new Map<string, Promise<string>>();
+  const describe = async (it: InboxItem) => ({ ...it, deal: (await dealFacts(client, it, names)).join(", ") });
+  const described: Awaited<ReturnType<typeof describe>>[] = [];
+  for (const batch of batchesOf(items)) described.push(...(await Promise.all(batch.map(describe))));
+  return described;
 }

@@ -9,7 +9,7 @@ import { resolveParticipant } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
 import { describeWarning, readWarnings, warningsOf } from "../records/warnings.ts";
 import { suggest } from "../runtime/task.ts";
-import { inboxSuggestions, inboxSummary } from "./inbox-text.ts";
+import { inboxSuggestions, inboxSummary, withDealTexts } from "./inbox-text.ts";
 
 const ROWS = { default: 20, max: 100_000 };
 
@@ -24,7 +24,7 @@ export const showInbox = read({
       client,
       hasApplications ? {} : { readApplications: () => Promise.resolve([]) },
     );
-    const rows = items.map(async (it) => ({
+    const rows = (await withDealTexts(client, items)).map(async (it) => ({
       ...it,
       summary: inboxSummary(it.action),
       steps: await inboxSuggestions(it),
@@ -51,6 +51,9 @@ export const showInbox = read({
           (item) => item.step("Commands", (it) => [it]),
           "; ",
         ),
+        party: row.participant("Other party", (it) => it.party?.id),
+        amount: row.moneyIn((it) => it.price?.currency ?? "")("Amount", (it) => it.price?.amount),
+        currency: row.currency((it) => it.price?.currency),
       }),
     ),
     isComplete: out.flag("Complete", (it) => it.isComplete).only("json"),

@@ -7,7 +7,7 @@ import { catalogueName } from "./catalogue-name.ts";
 export const designsDomain: Domain = {
   name: "designs",
   routes: {
-    "/": async () => (await import("./catalogue-page.tsx")).CataloguePage,
+    "/": async () => (await import("./start-page.tsx")).StartPage,
     "/designs/:version": async () => (await import("./design-page.tsx")).DesignPage,
     "/publish": async () => (await import("./publish-page.tsx")).PublishPage,
     "/my/designs": async () => (await import("./my-designs-page.tsx")).MyDesignsPage,

@@ -25,6 +25,7 @@ import { type ChartSeries, TimeChart } from "../ui/chart.tsx";
 import { Select } from "../ui/forms/fields.tsx";
 import { countOf, formatCount } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 
 export type Panel = (figures: Figures) => ComponentChildren;
 
@@ -169,6 +170,7 @@ function Row({ row, when, urgency, action }: ListOptions & { readonly row: Dashb
         <div class="row">
           <a href={recordPath(record)}>{name ? <bdi>{name}</bdi> : (product ?? "Details")}</a>
           {status && status !== "OPEN" && <RecordStatus status={status} />}
+          <WarningBadges of={record} />
           {isUrgent && <Badge tone="warning">{urgency}</Badge>}
         </div>
         <p class="muted small">{facts.filter(Boolean).flatMap((it, at) => [at > 0 && " · ", it])}</p>

@@ -28,6 +28,7 @@ export const describe: Describe<"vers"> = async (client, id) => {
       ],
       ...(view.facts ?? []),
     ],
-    main: outputView(partTasks.showBill, rows, "items"),
+    frequentTasks: [partTasks.setBill, partTasks.revisePart, partTasks.mapPart, partTasks.sharePart],
+    main: (<>{view.main}{rows.length > 0 && outputView(partTasks.showBill, rows, "items")}</>),
   };
 };

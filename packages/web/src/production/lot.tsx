@@ -1,42 +1,35 @@
-import { ignoreDenial } from "@touchmark/client";
-import { formatShare } from "@touchmark/client/files";
-import { quantityText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import { batches, type Lot, lots } from "@touchmark/state";
-import { namedLots } from "@touchmark/tasks/internal";
 import * as tasks from "@touchmark/tasks/production";
 import { Certificates, Certify } from "../certification/certificate.tsx";
 import type { Describe } from "../declarations/record-view.ts";
-import { DesignLink, DesignTitle, ParticipantLink } from "../records/links.tsx";
-import { NamedLink } from "../records/record-link.tsx";
+import { DesignTitle } from "../records/links.tsx";
 import { ButtonLink } from "../ui/button.tsx";
-import { type DetailItems, lines } from "../ui/details.tsx";
 import { Time } from "../ui/time.tsx";
-import { OfferPrice, QualityBadge } from "../units/labels.tsx";
+import { QualityBadge } from "../units/labels.tsx";
 import { LotStatus } from "./lot-status.tsx";
+import { useState } from "preact/hooks";
+import { useRead } from "../account/reads.tsx";
+import { valueOfLoad } from "../network/use-load.ts";
+import { factsOf, outputView } from "../reads/read-view.tsx";
+import { LockedPartnerNames } from "../records/partner-names.tsx";
 
-function stockFacts({ unit, offer, programme, ...lot }: Lot): DetailItems {
-  const quantity = (value: number) => value > 0 && quantityText(value, unit);
-  return [
-    ["In stock", `${quantity(lot.left) || "None"} of ${quantityText(lot.registered, unit)}`],
-    ["Reserved for jobs", quantity(lot.reserved)],
-    ["Used", quantity(lot.consumed)],
-    ["Moved to other lots", quantity(lot.moved)],
-    ["Written off", quantity(lot.lost)],
-    ["Reversed", quantity(lot.reversed ?? 0)],
-    ["Owner", <ParticipantLink id={lot.owner} />],
-    ["Offered to", offer && <ParticipantLink id={offer.to} />],
-    ["Price", offer && <OfferPrice price={offer.price} />],
-    ["Programme", programme && <NamedLink id={idToText("prog", programme)} />],
-  ];
+/** Reads the lot again once the user has unlocked the name of its outside supplier. */
+function BoughtFrom({ page }: { readonly page: Awaited<ReturnType<typeof tasks.showLot>> }) {
+  const [isUnlocked, setUnlocked] = useState(false);
+  const load = useRead(async (client) => (isUnlocked ? await tasks.showLot(client, { lot: page.id }) : undefined), [isUnlocked]);
+  const shown = valueOfLoad(load) ?? page;
+  return (
+    <>
+      {outputView(tasks.showLot, shown, "boughtFrom")}
+      {shown.receipts?.isLocked && <LockedPartnerNames onUnlock={() => setUnlocked(true)} />}
+    </>
+  );
 }
 
-/** Anyone with the label reads the public part. Only the owner and the recipient of an offer read the stock. */
 export const describe: Describe<"lot"> = async (client, id, me) => {
-  const stock = await client.get(lots, id).catch(ignoreDenial);
-  const lot = stock ?? (await client.require(namedLots, id));
+  const page = await tasks.showLot(client, { lot: id });
+  const { stock, lot, batch } = page;
   const firstLot = stock?.batch ?? id;
-  const batch = await client.get(batches, firstLot);
   return {
     status: stock ? (
       <LotStatus id={id} record={stock} />
@@ -53,21 +46,13 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     ),
     primaryTasks: [tasks.acceptLot, tasks.decideLot, tasks.releaseLot],
     frequentTasks: [tasks.rejectLot, tasks.transferLot, tasks.cancelLotTransfer, tasks.quarantineLot],
-    // The public part has no programme, so these two tasks fit anyone who has the label.
-    hiddenTasks: me?.roles.some((it) => it === "certifier" || it === "standards")
-      ? []
-      : [tasks.blockLot, tasks.unblockLot],
     hasFactsFirst: true,
     facts: [
-      batch ? ["Part or design", <DesignLink version={batch.version} />] : ["Material", lot.class],
-      ...(stock ? stockFacts(stock) : []),
-      [batch?.origin === "imported" ? "Imported by" : "Maker", batch && <ParticipantLink id={batch.maker} />],
-      ["Suppliers", !batch && lines(lot.suppliers.map((it) => <ParticipantLink id={it} />))],
-      ["Inspection", batch && <QualityBadge status={batch.verdict} />],
+...factsOf(tasks.showLot.outputs, page, ["status"]),
+["Inspection", batch && <QualityBadge status={batch.verdict} />],
       ["Produced", <Time value={lot.producedAt} isDate />],
       ["Best before", lot.bestBefore !== undefined && <Time value={lot.bestBefore} isDate />],
-      ["Recycled content", lot.recycledBps && formatShare(lot.recycledBps)],
     ],
-    main: <Certificates ids={[...lot.certificates, ...lot.findings]} />,
+    main: (<><BoughtFrom page={page} /><Certificates ids={[...lot.certificates, ...lot.findings]} /></>),
   };
 };

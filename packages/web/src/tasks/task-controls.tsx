@@ -12,7 +12,7 @@ import {
   type TaskReport,
   viewerOf,
 } from "@touchmark/tasks/internal";
-import { isTaskForStaff } from "@touchmark/tasks/internal/forms";
+import { isTaskForStaff, recordCaption } from "@touchmark/tasks/internal/forms";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useClient, useMe, useWorkplace } from "../account/account.ts";
@@ -52,18 +52,27 @@ interface TaskProps extends TaskFieldsOptions, StartOptions {
   readonly task: AnyTask;
 }
 
+/** A form has no control for the record that its button has chosen, so this names the record. */
+function FixedRecord({ id }: { readonly id: string }) {
+  const client = useClient();
+  const caption = valueOfLoad(useLoad(() => recordCaption(client, id), [client, id]));
+  return caption ? <p><strong><bdi>{caption}</bdi></strong></p> : null;
+}
+
 /** The default form of a task. With `onCancel`, it has the buttons of a dialog. */
 export function TaskForm(
   props: TaskProps & { readonly onCancel?: () => void; readonly children?: ComponentChildren },
 ) {
   const { task, onCancel, children } = props;
   const [fields, start] = [useTaskFields(task, props), useStartTask()];
+  const record = props.fixed?.[recordFieldOf(task)?.name ?? ""];
   return (
     <Form
       submitLabel={onCancel ? "Continue" : task.title}
       onCancel={onCancel}
       onSubmit={() => start(task, fields.entries, { ...props, onError: fields.showError })}
     >
+{onCancel && typeof record === "string" && <FixedRecord id={record} />}
       {children}
       {fields.renderRest()}
     </Form>

@@ -19,6 +19,7 @@ import { Loading } from "../ui/states.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
 import { Corrections } from "./record-actions.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 
 const PAGE_EVENTS = 10;
 const RELATED_MAX = 50;
@@ -69,6 +70,13 @@ export function History({ id }: { readonly id: string }) {
   );
 }
 
+/** Goods with a warning must not look usable. */
+function RelatedStatus({ id, status }: { readonly id: string; readonly status: string }) {
+  const badge = <RecordStatus status={declaredKind(id)?.statusNames?.[status] ?? status} />;
+  const isUsable = status === "OPEN" || status === "LIVE";
+  return (<span>{!isUsable && badge}<WarningBadges of={id}>{isUsable && badge}</WarningBadges></span>);
+}
+
 export function Related({ of, entity }: { readonly of: string; readonly entity: ListedEntity<Id<IdKind>> }) {
   const load = useLiveRead(({ api }) => api.list(entity, { of, limit: RELATED_MAX }).catch(ignoreDenial));
   const { items = [], next } = valueOfLoad(load) ?? {};
@@ -82,7 +90,7 @@ export function Related({ of, entity }: { readonly of: string; readonly entity: 
         {({ id, status }) => (
           <p key={id} class="row-between small">
             <NamedLink id={id} />
-            {status && <RecordStatus status={declaredKind(id)?.statusNames?.[status] ?? status} />}
+            {status && <RelatedStatus id={id} status={status} />}
           </p>
         )}
       </ShowMore>

@@ -1,12 +1,11 @@
 import { type Inbox, type InboxItem, isUrgentAction } from "@touchmark/api";
 import { type AnyTask, type Entries, suggestedEntries, type TaskClient } from "@touchmark/tasks/internal";
 import { findTask } from "@touchmark/tasks/internal/domains";
-import { inboxSuggestions, inboxSummary } from "@touchmark/tasks/internal/views";
+import { inboxSuggestions, inboxSummary, withDealTexts } from "@touchmark/tasks/internal/views";
 import { Bell, CircleCheck } from "lucide-preact";
 import { signedInPage } from "../account/signed-in.tsx";
 import { allDeclared, findDeclared } from "../declarations/registry.ts";
 import { recordHref } from "../records/ids.ts";
-import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
@@ -15,16 +14,19 @@ import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { ownPageOf } from "./task-pages.ts";
 import { useInbox } from "./use-inbox.ts";
+import { StaffTaskButton } from "../lists/staff-task-button.tsx";
+import { capitalize } from "../ui/text.ts";
 import "../records/trade.css";
 
-type LinkedItem = InboxItem & {
+type DescribedItem = InboxItem & { readonly deal: string };
+type LinkedItem = DescribedItem & {
   readonly href: string;
   readonly tasks: readonly { readonly task: AnyTask; readonly fixed: Entries }[];
 };
 
 const SUMMARY_ITEMS = 4;
 
-async function withLinks(client: TaskClient, item: InboxItem): Promise<LinkedItem> {
+async function withLinks(client: TaskClient, item: DescribedItem): Promise<LinkedItem> {
   const isDecidedOnPage = allDeclared((it) => it.decidedOnPage).includes(item.action);
   const suggestions = isDecidedOnPage ? [] : await inboxSuggestions(item);
   const tasks = suggestions.map(async (it) => {
@@ -37,11 +39,11 @@ async function withLinks(client: TaskClient, item: InboxItem): Promise<LinkedIte
 }
 
 async function readLinkedInbox({ items, isComplete }: Inbox, client: TaskClient) {
-  return { items: await Promise.all(items.map((it) => withLinks(client, it))), isComplete };
+  return { items: await Promise.all((await withDealTexts(client, items)).map((it) => withLinks(client, it))), isComplete };
 }
 
 function Item({ item }: { readonly item: LinkedItem }) {
-  const { action, name, deadline, otherwise, href, tasks } = item;
+  const { action, name, deal, deadline, otherwise, href, tasks } = item;
   const Icon = findDeclared((it) => it.inboxIcons, action.split(".")[0] ?? "") ?? Bell;
   const title = (
     <>
@@ -60,6 +62,7 @@ function Item({ item }: { readonly item: LinkedItem }) {
         <strong>
           <a href={href}>{title}</a>
         </strong>
+{deal && <p><bdi>{capitalize(deal)}</bdi></p>}
         <p class="muted small">
           {deadline === undefined ? (
             "If you do nothing, "
@@ -72,7 +75,7 @@ function Item({ item }: { readonly item: LinkedItem }) {
         </p>
         <div class={tasks.length > 0 ? "row disclosed" : undefined}>
           {tasks.map(({ task, fixed }) => (
-            <TaskButton small key={task.name} task={task} fixed={fixed} />
+            <StaffTaskButton small key={task.name} task={task} fixed={fixed} />
           ))}
         </div>
       </div>
@@ -80,12 +83,13 @@ function Item({ item }: { readonly item: LinkedItem }) {
   );
 }
 
-const CSV_COLUMNS: readonly Column<InboxItem>[] = [
+const CSV_COLUMNS: readonly Column<DescribedItem>[] = [
   { header: "Action", cell: (it) => inboxSummary(it.action) },
   { header: "Name", cell: (it) => it.name },
   { header: "Deadline", cell: (it) => it.deadline !== undefined && <Time value={it.deadline} /> },
   { header: "Otherwise", cell: (it) => it.otherwise },
   { header: "Id", cell: (it) => it.record },
+  { header: "Details", cell: (it) => it.deal },
 ];
 
 function InboxList() {

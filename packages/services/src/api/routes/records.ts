@@ -1,13 +1,6 @@
-import {
-  getInbox,
-  getInboxNotices,
-  type InboxItem,
-  Problem,
-  recordEndpoints,
-  searchNames,
-} from "@touchmark/api";
-import { must } from "@touchmark/core";
-import type { LinkedEntity } from "@touchmark/state";
+import { dealOf, getInbox, getInboxNotices, type InboxItem, Problem, recordEndpoints, searchNames } from "@touchmark/api";
+import { equalBytes, type Id, must } from "@touchmark/core";
+import { businessTime, type LinkedEntity } from "@touchmark/state";
 import { indexedEntities } from "../../indexer/ids.ts";
 import { collectInbox } from "../../indexer/inbox.ts";
 import { findNames } from "../../indexer/names.ts";
@@ -15,6 +8,22 @@ import { entityPage, lotUnitsPage } from "../entity-lists.ts";
 import { currentIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 import { recordAt } from "../state-queries.ts";
+import type { Viewer } from "../../access/viewer.ts";
+import type { Present } from "../../indexer/records.ts";
+import { entityOfId } from "@touchmark/client/text";
+import { ReadBudget, REPORT_BYTES } from "@touchmark/node/execution/read-budget";
+
+/** An item can name a record that its reader may not read, such as the lot that a laboratory has failed. */
+function withDeals({ state, now }: Present, viewer: Viewer, participant: Id<"acct">, items: readonly InboxItem[]) {
+  const time = businessTime(state, now);
+  const deals = Array.from(new ReadBudget(REPORT_BYTES).take(items), (item) => {
+    const named = entityOfId(item.record);
+    const record = named && state.get(named.entity, named.id);
+    if (!named || !record || !viewer.canSeeEntry(named.entity, named.id, record)) return undefined;
+    return dealOf(named.kind, record, (it) => equalBytes(it, participant), time);
+  });
+  return items.map((it, at) => ({ ...it, ...deals[at] }));
+}
 
 /** N-48: the list route and the single-record route of one entity kind. */
 export function entityRoutes(entity: LinkedEntity): readonly Route[] {
@@ -45,7 +54,8 @@ export const RECORD_ROUTES: readonly Route[] = [
   }),
   route(getInbox, async (service, { query: { participant }, viewer }) => {
     viewer.requireSelf(participant, () => true);
-    const inbox = await collectInbox(await currentIndex(service), presentOf(service), participant);
+    const found = await collectInbox(await currentIndex(service), presentOf(service), participant);
+    const inbox = { ...found, items: withDeals(presentOf(service), viewer, participant, found.items) };
     // N-167: approval requests are for staff.
     if (viewer.isSuspended())
       return { ...inbox, items: inbox.items.filter((it) => !it.record.startsWith("aprq1")) };

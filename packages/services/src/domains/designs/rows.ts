@@ -1,24 +1,13 @@
 import { partLabel } from "@touchmark/client/text";
-import { bytesToHex, idToText } from "@touchmark/core";
-import {
-  type Bill,
-  bills,
-  contests,
-  designOffers,
-  designs,
-  designVersions,
-  isListed,
-  kits,
-  licences,
-  subjectOwner,
-  versionsOfLine,
-} from "@touchmark/state";
+import { bytesToHex, type Id, idToText } from "@touchmark/core";
+import { type Bill, bills, contests, designOffers, designs, designVersions, isListed, kits, licences, ownerOfVersion, subjectOwner, versionsOfLine } from "@touchmark/state";
 import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 import { partRow, supplierNumbers } from "../parts/search.ts";
+import { accountText } from "../../indexer/ids.ts";
 
-function billRows(assembly: string, bill: Bill | undefined) {
+function billRows(assembly: string, owner: Id<"acct"> | undefined, bill: Bill | undefined) {
   const parts = new Set(bill?.lines.flatMap(versionsOfLine).map((it) => idToText("vers", it)));
-  return [...parts].map((part) => ({ assembly, part }));
+  return [...parts].map((part) => ({ assembly, part, owner: owner && accountText(owner) }));
 }
 
 export const DESIGN_ROWS: readonly RowRule[] = [
@@ -64,7 +53,7 @@ export const DESIGN_ROWS: readonly RowRule[] = [
               ],
             }
           : { parts: [partRow(state, id, part)] }),
-        bill_lines: billRows(text, state.get(bills, id)),
+        bill_lines: billRows(text, ownerOfVersion(state, id), state.get(bills, id)),
       },
       related,
     };

@@ -1,4 +1,5 @@
 import type { Domain } from "../domain.ts";
+import { PART_ROWS } from "./rows.ts";
 
 export const partsDomain: Domain = {
   name: "parts",
@@ -16,10 +17,17 @@ export const partsDomain: Domain = {
     },
     {
       name: "bill_lines",
-      columns: "assembly TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (assembly, part)",
-      indexes: { bills_by_part: "(part, assembly)" },
+      columns: "assembly TEXT NOT NULL, part TEXT NOT NULL, owner TEXT, PRIMARY KEY (assembly, part)",
+      indexes: { bills_by_part: "(part, assembly)", bills_by_owner: "(owner, part)" },
       recordColumn: "assembly",
     },
+    {
+      name: "ordered_parts",
+      columns: "record TEXT NOT NULL, company TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (record, company, part)",
+      indexes: { ordered_parts_by_company: "(company, part)" },
+      recordColumn: "record",
+    },
   ],
+  rows: PART_ROWS,
   routes: async () => (await import("./routes.ts")).PART_ROUTES,
 };

@@ -1,4 +1,4 @@
-import { getTrace, listStock, type TraceNode } from "@touchmark/api";
+import { getTrace, listLotReceipts, listStock, type TraceNode } from "@touchmark/api";
 import { type Id, MILLISECOND, Nanos } from "@touchmark/core";
 import { batches, lots, partSources, type StateView } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
@@ -6,9 +6,10 @@ import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
 import { findRevisions, findStock } from "./stock.ts";
 import { Tracer } from "./trace.ts";
+import { findReceipts } from "./receipts.ts";
 
 /** Another company's mappings are left out, because they would reveal its suppliers. */
-function withSupplierParts(state: StateView, viewer: Viewer, part: Id<"vers">): readonly Id<"vers">[] {
+export function withSupplierParts(state: StateView, viewer: Viewer, part: Id<"vers">): readonly Id<"vers">[] {
   const sources = state.get(partSources, part);
   if (sources === undefined || !viewer.canSeeEntry(partSources, part, sources)) return [part];
   return [part, ...sources.flatMap((it) => (it.kind === "version" ? [it.version] : []))];
@@ -29,6 +30,10 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
       return [{ id, record, number: record.batch && state.get(batches, record.batch)?.number }];
     });
     return { items, next: page.next };
+  }),
+  route(listLotReceipts, async (service, { query: { owner, lot }, viewer }) => {
+    viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
+    return await findReceipts({ sql: await currentIndex(service), state: service.chain.view, viewer, owner }, lot);
   }),
   route(getTrace, async (service, { query, viewer }) => {
     const now = Nanos.of(BigInt(Date.now()) * MILLISECOND);

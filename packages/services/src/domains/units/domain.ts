@@ -18,8 +18,8 @@ export const unitsDomain: Domain = {
     {
       name: "units",
       columns: `id TEXT PRIMARY KEY, job TEXT NOT NULL, maker TEXT NOT NULL, serial TEXT NOT NULL,
-      version TEXT NOT NULL, parent TEXT, market TEXT`,
-      indexes: { units_by_job: "(job, id)" },
+      version TEXT NOT NULL, parent TEXT, market TEXT, stock_owner TEXT`,
+      indexes: { units_by_job: "(job, id)", units_in_stock: "(stock_owner, version)" },
       recordColumn: "id",
     },
   ],

@@ -1,5 +1,5 @@
 /** SH-3, PO-6: receiving goods. Ownership and payment change in one step, once for each shipment. */
-import { type Id, list, Nanos, optional, Quantity, tuple, type ValueOf } from "@touchmark/core";
+import { type Id, list, Nanos, optional, Quantity, trailing, tuple, type ValueOf } from "@touchmark/core";
 import { requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
@@ -30,24 +30,7 @@ import { requireAcknowledged } from "../unit-lifecycle/recalls.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { chargeReceipt } from "./credits.ts";
 import { purchaseEnded, putLoweredPurchase, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
-import {
-  isGoingBack,
-  isSuspectShipment,
-  itemIndex,
-  itemReceiptFields,
-  lineIndex,
-  outsideReceipts,
-  PURCHASE_LINES_MAX,
-  purchaseOrderId,
-  purchaseOrders,
-  SHIPMENT_ITEMS_MAX,
-  type Shipment,
-  type ShipmentItem,
-  shipmentId,
-  shipmentItemFields,
-  shipments,
-  shortfallFields,
-} from "./records.ts";
+import { isGoingBack, isSuspectShipment, itemIndex, itemReceiptFields, lineIndex, outsideReceipts, PURCHASE_LINES_MAX, purchaseOrderId, purchaseOrders, type Shipment, SHIPMENT_ITEMS_MAX, shipmentId, type ShipmentItem, shipmentItemFields, shipments, shortfallFields, tradeReference } from "./records.ts";
 import { ADJUSTMENT_EVENTS, acceptAdjustment } from "./returns.ts";
 import {
   eventOf,
@@ -218,6 +201,7 @@ export const receiveOutside = operation({
       1,
       PURCHASE_LINES_MAX,
     ),
+    deliveryNote: trailing(tradeReference),
   },
   who: "The buyer",
   rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "daily", essential: false },
@@ -226,7 +210,7 @@ export const receiveOutside = operation({
   codes: ["LINE_MISMATCH", "LINE_EXCEEDED", "QUANTITY_ZERO", "JOB_REQUIRED"],
   events: [lineReceived, ...IMPORT_EVENTS, purchaseEnded],
   objects: (fields) => [fields.purchase],
-  run(ctx, { purchase: id, deliveries }) {
+  run(ctx, { purchase: id, deliveries, deliveryNote }) {
     let order = requirePurchase(ctx, id, "CONFIRMED");
     const { buyer, outsideSupplier: supplier } = order;
     check(supplier !== undefined, "WRONG_STATUS", { reason: "a member delivers by shipment" });
@@ -235,7 +219,7 @@ export const receiveOutside = operation({
       check(mayMakePart(ctx, version, buyer), "NOT_YOURS", { reason: "you may not import this part" });
       order = withDelivery(order, line, { inTransit: 0, received: quantity });
       const lot = importLot(ctx, { ...PLAIN_IMPORT, version, quantity, number, supplier, bestBefore });
-      ctx.put(outsideReceipts, lot, { purchase: id, line });
+      ctx.put(outsideReceipts, lot, { purchase: id, line, deliveryNote });
       ctx.emit(lineReceived, { purchase: id, buyer, line, quantity, lot });
     }
     putPurchase(ctx, id, order);

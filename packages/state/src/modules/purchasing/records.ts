@@ -179,7 +179,7 @@ export const outsideReceipts = keyspace(
   "outsideReceipts",
   861,
   lotId,
-  tuple({ purchase: purchaseOrderId, line: lineIndex }),
+  tuple({ purchase: purchaseOrderId, line: lineIndex, deliveryNote: trailing(tradeReference) }),
   "operator",
   "blinded",
 );

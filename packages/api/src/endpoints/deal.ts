@@ -1,0 +1,34 @@
+/** The other party and the money of any record. The inbox, forms and pickers show them beside its name. */
+import { Amount, type Id, toId } from "@touchmark/core";
+import { amountDue, type BusinessTime, purchaseTotal } from "@touchmark/state";
+import type { InboxItem } from "./inbox.ts";
+
+export type Deal = Pick<InboxItem, "party" | "price">;
+type Fields = Readonly<Record<string, unknown>>;
+
+/** The first of these that is not the reader is the other party. */
+const PARTY_FIELDS = [
+  "creditor", "debtor", "owner", "buyer", "seller", "maker", "supplier", "provider", "customer", "producer", "sender", "receiver",
+  "holder", "payer", "payee", "financier", "claimant", "warrantor", "grantee", "issuer", "certifier", "author", "funder",
+];
+
+function amountOf(kind: string, fields: Fields, time: BusinessTime): unknown {
+  const { amount, deposit, unitPrice, quantity, offer, lines, payment } = fields;
+  if (kind === "inv") return amountDue(Object(fields), time);
+  // An order that is paid outside the ledger can be in a currency that the ledger does not have.
+  if (kind === "pord") return Object(payment).kind === "outside" ? undefined : purchaseTotal(Object(lines));
+  if (kind === "ordr") return Number(unitPrice) * Number(quantity);
+  return Object(offer).price?.amount ?? amount ?? deposit;
+}
+
+export function dealOf(kind: string, record: unknown, isMe: (id: Id<"acct">) => boolean, time: BusinessTime): Deal {
+  const fields: Fields = { ...Object(record).terms, ...Object(record) };
+  const party = PARTY_FIELDS.flatMap((role) => {
+    const id = fields[role];
+    return id instanceof Uint8Array ? [{ role, id: toId("acct", id) }] : [];
+  }).find((it) => !isMe(it.id));
+  const currency: unknown = fields["currency"] ?? Object(fields["offer"]).price?.currency;
+  const amount = amountOf(kind, fields, time);
+  const isPriced = typeof currency === "string" && typeof amount === "number" && Amount.is(amount) && amount > 0;
+  return { party, price: isPriced ? { currency, amount } : undefined };
+}
