@@ -331,6 +331,11 @@ export async function casesOf(world: World): Promise<ReadonlyMap<string, Case>> 
       "GET /v1/participants/{id}/staff",
       caseOf(PARTY_KEY, `/v1/participants/${cy}/staff`, { evidence: "items" }),
     ],
+    ["GET /v1/serials", caseOf(PARTY_KEY, `/v1/serials?owner=${cy}`, { evidence: "items" })],
+    [
+      "GET /v1/search/serials",
+      caseOf(PARTY_KEY, `/v1/search/serials?owner=${cy}&serial=SN-1`, { evidence: "items" }),
+    ],
     ["GET /v1/stock", caseOf(PARTY_KEY, `/v1/stock?owner=${cy}`, { evidence: "items" })],
     ["GET /v1/diversions", caseOf(PARTY_KEY, `/v1/diversions?participant=${cy}`, { evidence: "items" })],
     [

@@ -62,6 +62,7 @@ export * from "./messages/endpoints.ts";
 export * from "./parts/endpoints.ts";
 export * from "./payments/endpoints.ts";
 export * from "./production/endpoints.ts";
+export * from "./production/serials.ts";
 export * from "./recalls/endpoints.ts";
 export * from "./service/endpoints.ts";
 export * from "./trade/endpoints.ts";

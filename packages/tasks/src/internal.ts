@@ -14,6 +14,7 @@ export * from "./records/part-lookup.ts";
 export * from "./records/production-names.ts";
 export * from "./records/quality.ts";
 export * from "./records/record-names.ts";
+export * from "./records/serial-lookup.ts";
 export * from "./records/related.ts";
 export * from "./records/servers.ts";
 export * from "./records/unit-usage.ts";

@@ -31,7 +31,7 @@ test("a unit is remanufactured under a licence, its passport shows the warranty,
   await page.getByLabel("Units per period").fill("5");
   await press(page, "Continue");
 
-  await goTo(page, "/units", "max");
+  await goTo(page, "/units/manage", "max");
   const unitCard = page.locator(".unit-card", { hasText: serial });
   const form = page.getByRole("dialog");
   await button(unitCard, "Remanufacture").click();
@@ -43,7 +43,7 @@ test("a unit is remanufactured under a licence, its passport shows the warranty,
   const sale = { unit, to: actors.account("sue"), expires: Duration.of(DAY) } as const;
   await transferUnit(await clientOf("max"), sale);
   await acceptUnit(await clientOf("sue"), { unit });
-  await goTo(page, "/units", "sue");
+  await goTo(page, "/units/manage", "sue");
   await submitForm(unitCard, "Claim under warranty", { Note: "It wobbles" });
   await goTo(page, "/warranties", "max");
   await button(card(page, serial), "Answer the claim").waitFor();

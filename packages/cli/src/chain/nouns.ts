@@ -324,6 +324,8 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         "Only the authenticity and the public fields are verified. `touchmark unit verify ID` gives the reasons.",
       );
     else out.unproven(`\`touchmark ${parent} show ID\` verifies a record.`);
+    if (name === "unit")
+      out.note("`touchmark production serial list` also has the serial numbers of your batches.");
     const next = page?.next;
     if (next === undefined) return;
     if (isJson) out.record({ next });

@@ -2,7 +2,13 @@ import type { TraceDirection, TraceEdge, TraceNode } from "@touchmark/api";
 import { formatMeasurement, shortIdText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { describeWarning, versionTitle } from "@touchmark/tasks/internal";
-import { TRACE_EDGES_DEFAULT, type Trace, traceGoods } from "@touchmark/tasks/internal/production";
+import {
+  TRACE_EDGES_DEFAULT,
+  type Trace,
+  traceGoods,
+  describeSerialStatus,
+  nameSerials,
+} from "@touchmark/tasks/internal/production";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { RecordFormatter } from "../session/record-formatter.ts";
@@ -19,7 +25,7 @@ interface TraceFlags {
 export const addTraceCommand = command("production trace <goods>", {
   summary: "Show where goods went, or what they were made from",
   details:
-    "Name a lot, batch, unit or shipment, or scan a label. In members mode, the tree shows your own records, and ends at your direct suppliers and customers.",
+    "Give a batch, serial, order or delivery-note number, or scan a label. In members mode, the tree shows your own records, and ends at your direct suppliers and customers.",
   examples: ["production trace PLA --as mia", "production trace PLA --backward --as mia"],
   flags: [
     ["--backward", "Trace to the materials and suppliers, instead of the products and customers"],
@@ -191,7 +197,10 @@ async function showTrace(cli: Invocation, goods: string, flags: TraceFlags): Pro
   });
   const { roots, isComplete } = trace;
   const nodes = await nameNodes(cli, trace);
-  if (session.isJson) out.record({ direction, roots, nodes, isComplete });
+  const [item] = trace.item ? await nameSerials(client, [trace.item]) : [];
+  const summary = item && `${item.serial} (${item.item}): ${describeSerialStatus(item)}`;
+  if (summary !== undefined) out.note(summary);
+  if (session.isJson) out.record({ summary, direction, roots, nodes, isComplete });
   else if (session.isCsv) {
     const rows = nodes.flatMap(({ id, product, name, edges }) =>
       edges.map((edge) => ({ id, product, name, ...edge })),

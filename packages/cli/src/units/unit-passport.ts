@@ -31,6 +31,7 @@ import {
   resolveSeal,
   sealsOnUnits,
   versionTitle,
+  findPiece,
 } from "@touchmark/tasks/internal";
 import { confidentialValues } from "@touchmark/tasks/internal/files";
 import { describeFailure, findConfidentialResults } from "@touchmark/tasks/internal/production";
@@ -64,12 +65,16 @@ async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Pro
   return { unit: (await findUnit(cli, text, flags)).id };
 }
 
-/** Prints the passport and returns its result, if the text is the label of a batch or of a piece that is not a unit. */
+/** Prints the passport and returns its result, if the text is a batch's label, or names a piece that is not a unit. */
 async function showBatchItem(
   { client, session }: Invocation,
   text: string,
+  { maker }: UnitFlags,
 ): Promise<Authenticity | undefined> {
-  const subject = await resolveBatchLabel(client, text);
+  const label = await resolveBatchLabel(client, text);
+  const isSerial = label === undefined && maker === undefined && parseSubject(text) === undefined;
+  const piece = isSerial ? await findPiece(client, text) : undefined;
+  const subject = piece ? { piece: piece.token } : label;
   const passport = subject && (await readPassport(new NodePassportSource(client.api, client.light), subject));
   if (passport === undefined || passport.authenticity.unit !== undefined) return undefined;
   printBatchItem(session, passport);
@@ -139,7 +144,7 @@ const showCommand = command("unit show <unit>", {
   examples: ["unit show WHEEL-HUB-1"],
   flags: [makerOption()],
 }).onRead(async (cli, text: string, flags: UnitFlags) => {
-  const item = await showBatchItem(cli, text);
+  const item = await showBatchItem(cli, text, flags);
   if (item !== undefined) return item.checked.length === 0 ? requireGenuine(item) : undefined;
   const { id, record } = await findUnit(cli, text, flags);
   const full = await cli.client.get(units, id).catch(ignoreDenial);
@@ -181,7 +186,7 @@ const verifyCommand = command("unit verify <unit>", {
   if (exact !== undefined && (await session.trusted()) === undefined)
     return await printAuthenticity(session, undefined, await verifyAuthenticity(undefined, exact));
   await withInvocation(session, {}, async (cli) => {
-    const item = await showBatchItem(cli, text);
+    const item = await showBatchItem(cli, text, flags);
     if (item !== undefined) return requireGenuine(item);
     const subject = exact ?? (await findSubject(cli, text, flags));
     await printAuthenticity(session, cli.client, await verifyAuthenticity(cli.client.light, subject));

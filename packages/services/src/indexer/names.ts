@@ -14,11 +14,12 @@ import {
   unitDetails,
 } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
-import { type Condition, numberIn, type Row, type Sql, textIn, unionOf } from "./database.ts";
+import { type Condition, numberIn, type Row, type Sql, textIn, unionOf, marks } from "./database.ts";
 import { accountText, type IndexedEntity, storedId } from "./ids.ts";
 import { hasParty, NEWEST_FIRST, reachesLimit, recordRanges } from "./records.ts";
 import { nameKey } from "./terms.ts";
-import { scopeOf } from "./trading-partners.ts";
+import { scopeOf, type Reader } from "./trading-partners.ts";
+import { findSupplierParts } from "./mapped-parts.ts";
 
 export interface NameQuery {
   readonly entity: IndexedEntity;
@@ -82,6 +83,23 @@ function matching(kind: string, text: string, isPrefix: boolean): Matching {
   };
 }
 
+/** Adds the owner's stock of the suppliers' parts that it buys under this part number. */
+async function withMappedStock(
+  reader: Reader,
+  owner: Id<"acct">,
+  text: string,
+  named: Matching,
+): Promise<Matching> {
+  const parts = await findSupplierParts(reader, owner, text);
+  if (parts.length === 0) return named;
+  const [test, ...values] = named.test;
+  const stock = `SELECT id FROM stock WHERE owner = ? AND version IN (${marks(parts)}) LIMIT ${RANGE_ROWS_MAX}`;
+  return {
+    ranges: [...named.ranges, [stock, accountText(owner), ...parts]],
+    test: [`(${test} OR r.version IN (${marks(parts)}))`, ...values, ...parts],
+  };
+}
+
 /** N-174: a lot's supplier and certifier must find it to recall or block it. */
 function isResponsibleFor(state: StateView, participant: Id<"acct"> | undefined, id: Id<"lot">): boolean {
   const lot = state.get(lots, id);
@@ -130,7 +148,9 @@ export async function findNames(
     !viewer.isMachineOn(routeOf(entity))
   )
     throw viewer.denial();
-  const { ranges, test } = matching(kind, text, isPrefix);
+  const named = matching(kind, text, isPrefix);
+  const { ranges, test } =
+    kind === "lot" && party ? await withMappedStock({ sql, state, viewer }, party, text, named) : named;
   // The records of other participants must not hide the party's own.
   const isCrowded = party !== undefined && (await reachesLimit(sql, ranges, RANGE_ROWS_MAX));
   const own = isCrowded ? await recordRanges(sql, kind, { party, limit: RANGE_ROWS_MAX }) : [];

@@ -204,6 +204,8 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
         404,
       ),
     ),
+    get("/v1/serials", `/v1/serials?owner=${ada}`),
+    get("/v1/search/serials", `/v1/search/serials?owner=${ada}&serial=SN-1`),
     get("/v1/stock", `/v1/stock?owner=${ada}`),
     get("/v1/diversions", `/v1/diversions?participant=${ada}`),
     get("/v1/custody", `/v1/custody?without=${idToText("acct", toId("acct", new Uint8Array(20)))}`),

@@ -6,7 +6,7 @@ import { lotGtin, unitGtin } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText, must } from "@touchmark/core";
 import { labelUrl } from "@touchmark/standards/digital-link";
-import { batches, isGs1Text, lots, type Shipment } from "@touchmark/state";
+import { batches, isGs1Text, lots, type Shipment, tokenToText } from "@touchmark/state";
 import { piecesOfLot } from "../production/pieces.ts";
 import { describeContent } from "../purchasing/packing.ts";
 import type { Content } from "../purchasing/packing-list.ts";
@@ -17,6 +17,7 @@ import { collectPages } from "../records/pages.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Item, LogisticUnit } from "./layout.ts";
+import { findPiece } from "../records/serial-lookup.ts";
 
 /** The lot with this id, or all of the caller's lots with this batch number or material. */
 export async function findLots(client: TaskClient, text: string): Promise<readonly Id<"lot">[]> {
@@ -55,6 +56,17 @@ export async function lotItems(client: TaskClient, id: Id<"lot">, base: string):
     const link = gtin && isGs1Text(serial) ? { ...gtin, serial } : undefined;
     return { ...texts, serial, gtin: link, token: piece.token, url: labelUrl(base, piece.token, link) };
   });
+}
+
+export async function pieceItem(client: TaskClient, text: string, base: string): Promise<Item> {
+  const piece = await findPiece(client, text);
+  if (piece?.status !== "IN_STOCK") throw new InputError(`${text} is not in your stock`, "", "NOT_FOUND");
+  const [{ serial }, { batch }, token] = [piece, piece.token, tokenToText(piece.token)];
+  const { version, maker, number } = must(await client.get(batches, batch), "the piece's batch");
+  const ofBatch = await lotGtin(client, batch).catch(ignoreDenial);
+  const gtin = ofBatch && isGs1Text(serial) ? { ...ofBatch, serial } : undefined;
+  const names = { title: await versionTitle(client, version), maker: await participantName(client, maker) };
+  return { ...names, batch: number, serial, gtin, token, url: labelUrl(base, token, gtin) };
 }
 
 export async function unitItem(client: TaskClient, text: string, base: string): Promise<Item> {

@@ -4,9 +4,9 @@ import { utf8ToBytes } from "@touchmark/core";
 import { PIECES_MAX, shipments } from "@touchmark/state";
 import { expandSerials } from "../production/serials.ts";
 import { findShipment } from "../purchasing/shipment-page.ts";
-import { candidates } from "../records/names.ts";
+import { candidates, preferring } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { findLots, logisticUnits, lotItems, unitItem } from "./goods.ts";
+import { findLots, logisticUnits, lotItems, unitItem, pieceItem } from "./goods.ts";
 import { type Item, itemLabel, type LogisticUnit, logisticLabel } from "./layout.ts";
 import { labelsToZpl } from "./zpl.ts";
 
@@ -43,7 +43,11 @@ async function readGoods(client: TaskClient, goods: readonly string[], base: str
       add(await logisticUnits(client, (await findShipment(client, text)).record));
     else
       for (const unit of expandSerials([text]))
-        add([await unitItem(client, unit, base).catch(notFound(unit))]);
+        add([
+          await preferring(unitItem(client, unit, base), () => pieceItem(client, unit, base)).catch(
+            notFound(unit),
+          ),
+        ]);
   }
   return found;
 }
@@ -53,7 +57,7 @@ function notFound(text: string) {
     if (!(error instanceof InputError && error.code === "NOT_FOUND")) throw error;
     throw new InputError(
       `no stock, unit or shipment of yours matches ${JSON.stringify(text)}`,
-      "Check the spelling. To label pieces, name their batch.",
+      "Check the spelling.",
       "NOT_FOUND",
     );
   };

@@ -40,4 +40,5 @@ export { convertPieces } from "./pieces.ts";
 export * from "./qif-import.ts";
 export { listMachineConditions, showDeviation, showStock } from "./reads.ts";
 export * from "./reversal.ts";
+export { listSerials, showSerial } from "./serial-reads.ts";
 export * from "./stock-count.ts";

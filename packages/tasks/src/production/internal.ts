@@ -13,4 +13,4 @@ export * from "./reads.ts";
 export * from "./serials.ts";
 export * from "./supply-chain.ts";
 export * from "./supply-chain-groups.ts";
-export { TRACE_EDGES_DEFAULT, type Trace, type TraceOptions, traceGoods } from "./trace.ts";
+export { findTraceStart, TRACE_EDGES_DEFAULT, type Trace, type TraceOptions, traceGoods } from "./trace.ts";

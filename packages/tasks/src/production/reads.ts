@@ -21,6 +21,7 @@ import { LOT_STATUSES } from "./lists.ts";
 import { withItemNames } from "./lot-items.ts";
 
 export * from "./lists.ts";
+export * from "./serial-reads.ts";
 
 const STOCK_ROWS = { default: 100, max: 100_000 };
 

@@ -164,7 +164,7 @@ export async function readSupplyChain(
   goods: string,
   limit: number = CHAIN_MOVEMENTS.default,
 ): Promise<SupplyChain> {
-  const forward = await traceRecords(client, goods, { direction: "forward", limit });
+  const forward = await traceRecords(client, goods, { direction: "forward", limit, isStartProven: true });
   const [start, ...others] = forward.roots;
   if (start === undefined || others.length > 0)
     throw new InputError(

@@ -7,6 +7,7 @@ import {
   type TraceEdge,
   type TraceNode,
   type Warning,
+  type SerialItem,
 } from "@touchmark/api";
 import { InputError, ignoreDenial, withinRateLimit } from "@touchmark/client";
 import { equalBytes, fromBech32m, type Id, idFromText, idToText, isRejection, must } from "@touchmark/core";
@@ -21,13 +22,16 @@ import {
   pieceSeeds,
   shipments,
   unitOfPiece,
+  purchaseOrders,
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
 import { candidates } from "../records/names.ts";
-import { resolveBatchLabel, resolveUnit } from "../records/production-names.ts";
+import { resolveBatchLabel, resolveUnit, findOutsideDelivery } from "../records/production-names.ts";
 import { readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { positionsOf } from "./pieces.ts";
+import { findSerial, findSerials } from "../records/serial-lookup.ts";
+import { findRelated } from "../records/related.ts";
 
 export const TRACE_EDGES_DEFAULT = 1_000;
 
@@ -37,9 +41,13 @@ export interface TraceOptions {
   readonly piece?: string | undefined;
   /** The maximum number of edges to read. A node that has more has a `next`. */
   readonly limit?: number;
+  /** A recall must not start from a serial number, because the node chooses the lot for it. */
+  readonly isStartProven?: boolean;
 }
 
 export interface Trace {
+  /** Present if the subject is a serial number. */
+  readonly item?: SerialItem | undefined;
   readonly roots: readonly string[];
   /** By id. An edge can lead to a record that the caller may not see, which is absent here. */
   readonly nodes: ReadonlyMap<string, TraceNode & { readonly warnings: readonly Warning[] }>;
@@ -48,6 +56,7 @@ export interface Trace {
 }
 
 interface Start {
+  readonly item?: SerialItem;
   readonly roots: readonly string[];
   readonly position?: number | undefined;
 }
@@ -129,7 +138,41 @@ async function startOfPiece(
   };
 }
 
-async function findStart(client: TaskClient, text: string, direction: TraceDirection): Promise<Start> {
+async function startOfItem(client: TaskClient, item: SerialItem, direction: TraceDirection): Promise<Start> {
+  const { batch, record, position } = item;
+  const isFromBatch = direction === "forward" && position !== undefined && batch !== undefined;
+  const first = isFromBatch
+    ? (await readNodes(client, [idToText("lot", batch)], { limit: 1 })).items[0]
+    : undefined;
+  return { item, roots: [first?.id ?? record], position };
+}
+
+async function deliveredLotsOf(client: TaskClient, reference: string): Promise<readonly string[]> {
+  return (
+    (await findOutsideDelivery(client, reference))?.note.items.map((it) => idToText("lot", it.lot)) ?? []
+  );
+}
+
+async function shipmentsOfPurchase(client: TaskClient, reference: string): Promise<readonly string[]> {
+  const found: string[] = [];
+  for (const { id } of await candidates(client, purchaseOrders, reference)) {
+    const related = await findRelated(
+      client,
+      shipments,
+      idToText("pord", id),
+      ({ order }) => order !== undefined && equalBytes(order, id),
+    );
+    found.push(...related.map((it) => idToText("ship", it.id)));
+  }
+  return found;
+}
+
+/** The records that a subject of `traceGoods` names. There may be none. */
+export async function findTraceStart(
+  client: TaskClient,
+  text: string,
+  { direction, isStartProven }: TraceOptions,
+): Promise<Start> {
   // A full id need not be readable, because sold goods can still be traced.
   if (/^(?:lot|job|unit|ship)1/.test(text) && !isRejection(fromBech32m(text))) return { roots: [text] };
   const label = await resolveBatchLabel(client, text);
@@ -144,7 +187,11 @@ async function findStart(client: TaskClient, text: string, direction: TraceDirec
       idToText("job", it.id),
     ),
   ];
+  if (named.length === 0)
+    named.push(...(await deliveredLotsOf(client, text)), ...(await shipmentsOfPurchase(client, text)));
   if (named.length > 0) return { roots: [...new Set(named)] };
+  const item = isStartProven ? undefined : await findSerial(client, text);
+  if (item !== undefined) return await startOfItem(client, item, direction);
   try {
     return { roots: [idToText("unit", (await resolveUnit(client, text)).id)] };
   } catch (error) {
@@ -157,7 +204,11 @@ async function findPosition(client: TaskClient, { roots }: Start, piece: string)
   const lot = idFromText("lot", roots[0] ?? "");
   if (isRejection(lot) || roots.length > 1)
     throw new InputError("a piece is traced from one lot", "Give the id of the lot that held it.");
-  // The maker knows the pattern, and so also the pieces that have left the lot.
+  const batch = (await client.get(lots, lot).catch(ignoreDenial))?.batch ?? lot;
+  const { items } = await findSerials(client, piece);
+  const known = items.find((it) => it.batch !== undefined && equalBytes(it.batch, batch))?.position;
+  if (known !== undefined) return known;
+  // The maker knows the pattern, and so also the pieces that have become units.
   const seed = await client.get(pieceSeeds, lot).catch(ignoreDenial);
   if (seed?.serials.kind === "pattern")
     for (let position = 0; position < seed.count; position++)
@@ -230,20 +281,20 @@ async function namePartners(client: TaskClient, nodes: Map<string, TraceNode>): 
   }
 }
 
-/** `subject` is an id, a label, a batch number, a material, a unit's serial number or a shipment's reference. */
+/** `subject` is an id, a label, a material, or a part, batch, serial, order or delivery-note number. */
 export async function traceRecords(
   client: TaskClient,
   subject: string,
   options: TraceOptions,
 ): Promise<Trace> {
-  const start = await findStart(client, subject, options.direction);
+  const start = await findTraceStart(client, subject, options);
   const position =
     options.piece === undefined ? start.position : await findPosition(client, start, options.piece);
   const { nodes, isComplete } = await readGraph(client, { ...start, position }, options);
   if (nodes.size === 0)
     throw new InputError(
       `no lot, piece, unit or shipment of yours matches ${JSON.stringify(subject)}`,
-      'Check the spelling. Goods that you have sold need their full id. For a piece, give its label, or its batch with the option "piece".',
+      "Give a batch, serial, order or delivery-note number, or a label. A lot that you have sold needs its full id.",
       "NOT_FOUND",
     );
   await namePartners(client, nodes);
@@ -252,7 +303,7 @@ export async function traceRecords(
     [...nodes].map(([id, node]) => [id, { ...node, warnings: [] }]),
   );
   for (const it of warnings) traced.get(it.record)?.warnings.push(it);
-  return { roots: start.roots.filter((it) => nodes.has(it)), nodes: traced, isComplete };
+  return { item: start.item, roots: start.roots.filter((it) => nodes.has(it)), nodes: traced, isComplete };
 }
 
 /** Links a declared batch directly to its inputs. */

@@ -6,7 +6,6 @@ import {
   batches,
   type DeliveryItem,
   deliveryCounts,
-  deliveryIndexes,
   ISSUER_MARKS_MAX,
   type OutsideDelivery,
   outsideDeliveries,
@@ -19,6 +18,7 @@ import {
 import { PartnerList } from "../files/partner-list.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { findOutsideDelivery } from "../records/production-names.ts";
 
 export const DELIVERIES_READ_MAX = 100_000;
 const MARKS_PENDING = "The ledger is still copying warnings to some deliveries. Check again shortly.";
@@ -26,9 +26,7 @@ const RECALL_MAY_WAIT =
   "This list may be incomplete: some other deliveries have so many warnings that this recall may be waiting behind them. Trace the recalled goods to find those customers.";
 
 export async function findDelivery(client: TaskClient, reference: string): Promise<OutsideDelivery> {
-  const company = await client.me();
-  const index = await client.get(deliveryIndexes, { company, reference });
-  const found = index === undefined ? undefined : await client.get(outsideDeliveries, { company, index });
+  const found = await findOutsideDelivery(client, reference);
   if (found !== undefined) return found;
   throw new InputError(
     `you have no outside delivery ${JSON.stringify(reference)}`,

@@ -27,9 +27,14 @@ import {
   unitDetails,
   unitOfPiece,
   unitSerials,
+  DELIVERY_REFERENCE_BYTES_MAX,
+  deliveryIndexes,
+  outsideDeliveries,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
+import { findSerials } from "./serial-lookup.ts";
+import { suggest } from "../runtime/task.ts";
 
 const CODE_BYTES_MAX = 32;
 
@@ -96,6 +101,25 @@ async function replaceLabel(client: TaskClient, text: string): Promise<string> {
   return idToText("unit", unit);
 }
 
+/** Says what to do if the serial number is that of a piece. */
+async function refusePiece(client: TaskClient, text: string): Promise<void> {
+  const piece = (await findSerials(client, text)).items.find((it) => it.position !== undefined);
+  if (piece === undefined) return;
+  if (piece.status !== "IN_STOCK")
+    throw new InputError(
+      `${text} is not in your available stock`,
+      "Look it up to see where it is.",
+      "NOT_FOUND",
+      { fix: suggest("production.serial.show", text) },
+    );
+  throw new InputError(
+    `${text} is recorded only with its batch`,
+    "Give it a record of its own first. Its label stays valid.",
+    "NOT_FOUND",
+    { fix: suggest("production.lot.convert", piece.record, { serials: piece.serial }) },
+  );
+}
+
 /** Finds a unit by id, id prefix, serial number or GTIN. In members mode, only a party can do without the full id. */
 export async function resolveUnit(
   client: TaskClient,
@@ -104,7 +128,10 @@ export async function resolveUnit(
 ): Promise<Found<"unit", PublicUnit>> {
   if (maker === undefined)
     return await resolve(client, namedUnits, await replaceLabel(client, text), preference).catch(
-      needsFullId("unit"),
+      async (error: unknown) => {
+        if (error instanceof InputError && error.code === "NOT_FOUND") await refusePiece(client, text);
+        return needsFullId("unit")(error);
+      },
     );
   const label = idFromText("unit", text);
   if (!isRejection(label)) {
@@ -151,4 +178,13 @@ export const namedSeals: Entity<Id<"seal">, PublicSeal> = {
 /** Finds a seal by id or id prefix, without a key. */
 export function resolveSeal(client: TaskClient, text: string): Promise<Found<"seal", PublicSeal>> {
   return resolve(client, namedSeals, text);
+}
+
+/** The caller's delivery to an outside customer, by the number of its delivery note. */
+export async function findOutsideDelivery(client: TaskClient, reference: string) {
+  const company = await client.me().catch(() => undefined);
+  if (company === undefined || reference === "" || utf8Length(reference) > DELIVERY_REFERENCE_BYTES_MAX)
+    return undefined;
+  const index = await client.get(deliveryIndexes, { company, reference }).catch(ignoreDenial);
+  return index === undefined ? undefined : await client.get(outsideDeliveries, { company, index });
 }

@@ -2,9 +2,18 @@
 
 import { entityOfKind, partLabel } from "@touchmark/client/text";
 import { type Id, type Shape, toId } from "@touchmark/core";
-import { batches, channels, designVersions, disclosures, publicUnits, registry } from "@touchmark/state";
+import {
+  batches,
+  channels,
+  designVersions,
+  disclosures,
+  publicUnits,
+  registry,
+  partMappings,
+} from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { findVersionTitle } from "./design-metadata.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 /** The shape and the value of the field that names the record. A field of a variant needs the record. */
 function namingField(kind: string, record?: unknown) {
@@ -67,8 +76,14 @@ export async function isNamed(
   if (matches(await recordName(client, kind, id, record))) return true;
   const version = await versionOf(client, kind, id, record);
   if (!(version instanceof Uint8Array)) return false;
-  const { part } = await client.require(designVersions, toId("vers", version));
-  return part !== undefined && [part.number, partLabel(part)].some(matches);
+  const hasNumber = async (it: Id<"vers">) => {
+    const { part } = await client.require(designVersions, it);
+    return part !== undefined && [part.number, partLabel(part)].some(matches);
+  };
+  if (await hasNumber(toId("vers", version))) return true;
+  const owner = kind === "lot" ? await client.me().catch(() => undefined) : undefined;
+  const own = owner && (await getIfReadable(client, partMappings, { owner, version: toId("vers", version) }));
+  return own !== undefined && (await hasNumber(own));
 }
 
 /** A lot's public record names no batch, so only a first lot has one. */

@@ -8,3 +8,4 @@ export * from "./record-tasks.ts";
 export * from "./record-text.ts";
 export * from "./shared-reads.ts";
 export * from "./transaction-details.ts";
+export * from "./references.ts";

@@ -14,11 +14,13 @@ import { currencies, isCurrencyCode } from "@touchmark/state";
 import { findPart } from "../records/part-lookup.ts";
 import { resolveBatchLabel } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { findSerials } from "../records/serial-lookup.ts";
 
 export type LookupResult =
   | { readonly kind: "block"; readonly height: Height }
   | { readonly kind: "transaction"; readonly txid: Txid }
   | { readonly kind: "validator"; readonly key: Uint8Array }
+  | { readonly kind: "serial"; readonly serial: string }
   /** The id of a record, or a currency code. */
   | { readonly kind: "record"; readonly id: string };
 
@@ -78,6 +80,12 @@ export async function findVersions(client: TaskClient, q: string, limit: number)
   return [...new Set(ids)].filter((it) => entityOfId(it)?.kind === "vers").slice(0, limit);
 }
 
+/** Units are found by their names. */
+async function bySerial(client: TaskClient, serial: string): Promise<readonly LookupResult[]> {
+  const { items } = await findSerials(client, serial);
+  return items.some((it) => it.position !== undefined) ? [{ kind: "serial", serial }] : [];
+}
+
 async function byCurrency(client: TaskClient, code: string) {
   return isCurrencyCode(code) && (await client.get(currencies, code)) !== undefined ? [record(code)] : [];
 }
@@ -97,6 +105,7 @@ export async function lookUp(client: TaskClient, input: string): Promise<readonl
   const searches = [
     ...(Height.is(height) ? [byHeight(client, height)] : []),
     ...(prefixKind === undefined ? [] : [byName(client, prefixKind, lowercase)]),
+    bySerial(client, text),
     byCurrency(client, text.toUpperCase()),
     ...NAMED_KINDS.filter((it) => it !== prefixKind).map((kind) => byName(client, kind, text)),
     ...(prefixKind === "vers"

@@ -8,7 +8,7 @@ import { useLocation } from "preact-iso";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { recordKindOf } from "../records/record-kind.ts";
-import { RecordLink } from "../records/record-link.tsx";
+import { RecordLink, serialPath } from "../records/record-link.tsx";
 import { Card } from "../ui/card.tsx";
 import { shortHex } from "../ui/hex.tsx";
 import { Redirect } from "../ui/redirect.ts";
@@ -26,6 +26,8 @@ function targetOf(result: LookupResult): { readonly path: string; readonly label
       return { path: transactionPath(result.txid), label: shortHex(bytesToHex(result.txid)) };
     case "validator":
       return { path: "/explorer/validators", label: shortHex(bytesToHex(result.key)) };
+    case "serial":
+      return { path: serialPath(result.serial), label: result.serial };
     case "record":
       return { path: `/explorer/records/${encodeURIComponent(result.id)}`, label: result.id };
   }

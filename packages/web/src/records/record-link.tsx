@@ -94,3 +94,7 @@ export function NamedLink({ id }: { readonly id: string }) {
     </a>
   );
 }
+
+export function serialPath(serial: string): string {
+  return `/serials?q=${encodeURIComponent(serial)}`;
+}

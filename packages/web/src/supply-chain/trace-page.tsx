@@ -22,6 +22,7 @@ import { ChainGraph } from "./chain-graph.tsx";
 import { Flags, NodeLink } from "./chain-labels.tsx";
 import { DeliveryTable, MovementTable } from "./chain-tables.tsx";
 import { Customers, OwnStock, Recall } from "./recall-steps.tsx";
+import { preferring, resolveSerial } from "@touchmark/tasks/internal";
 import "./supply-chain.css";
 
 const TITLE = "Supply chain";
@@ -32,7 +33,9 @@ const VIEWS = [
 ] as const;
 
 async function readPage(client: TaskClient, goods: string, limit: number) {
-  const chain = await readSupplyChain(client, goods, limit);
+  const chain = await preferring(readSupplyChain(client, goods, limit), async () =>
+    readSupplyChain(client, (await resolveSerial(client, goods)).record, limit),
+  );
   return { chain, impact: impactOf(chain, await client.me()), related: await findRelatedLots(client, chain) };
 }
 

@@ -14,7 +14,9 @@ export const unitsDomain: Domain = {
     "/units/passport/:unit": async () => (await import("./member-passport.tsx")).MemberPassport,
     "/units/check/:seal": async () => (await import("./check-chip-page.tsx")).CheckChipPage,
     "/labels": async () => (await import("./codes-page.tsx")).CodesPage,
-    "/units": async () => (await import("./units-page.tsx")).UnitsPage,
+    "/units": async () => (await import("./units-page.tsx")).ProductsPage,
+    "/units/manage": async () => (await import("./units-page.tsx")).UnitCardsPage,
+    "/serials": async () => (await import("./serials-page.tsx")).SerialPage,
   },
   lists: { units: async () => (await import("./units-page.tsx")).UnitTablePage },
   destinations: [
@@ -47,7 +49,7 @@ export const unitsDomain: Domain = {
     "unit.seal.create": "/workshop/seals",
   },
   inboxLinks: {
-    "unit.accept": () => "/units",
+    "unit.accept": () => "/units/manage",
     "unit.replace": parentPage("unit", units, (it) => it.order && idToText("ordr", it.order)),
   },
   inboxIcons: { unit: Package },

@@ -11,6 +11,8 @@ import { WarningBadges } from "../records/warnings.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { PrintLabels } from "./print-labels.tsx";
 import { UnitCard } from "./unit-card.tsx";
+import { useMe } from "../account/account.ts";
+import { SerialStockPage } from "./serials-page.tsx";
 import "./units.css";
 
 const UNITS: List<"unit", Unit> = {
@@ -37,7 +39,7 @@ export const UnitTablePage = listPage({
   selectionActions: (ids) => <PrintLabels selected={ids} />,
 });
 
-export const UnitsPage = listPage({
+export const UnitCardsPage = listPage({
   ...UNITS,
   title: "Products",
   description: "The products that you own or hold. Each one has a passport with its history.",
@@ -54,3 +56,8 @@ export const UnitsPage = listPage({
     text: "The products that you order appear here when they are shipped.",
   },
 });
+
+/** A business can have millions of items, and a customer has a few. */
+export function ProductsPage() {
+  return useMe()?.roles.length ? <SerialStockPage /> : <UnitCardsPage />;
+}

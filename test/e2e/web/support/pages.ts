@@ -65,6 +65,8 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/tasks/finance.receivable.sell",
     "/balances",
     "/units",
+    "/units/manage",
+    "/serials",
     "/units/check/:seal",
     "/units/passport/:unit",
     "/maintenance",

@@ -7,10 +7,12 @@ import { PRODUCTION_INBOX } from "./inbox.ts";
 import { PRODUCTION_PAYMENTS } from "./payments.ts";
 import { RESOLUTION_ROWS } from "./resolutions.ts";
 import { PRODUCTION_ROWS, transferRows } from "./rows.ts";
+import { SERIAL_ROWS, SERIAL_TABLES } from "./serial-rows.ts";
 
 export const productionDomain: Domain = {
   name: "production",
   tables: [
+    ...SERIAL_TABLES,
     {
       name: "machines",
       columns: `id TEXT PRIMARY KEY, owner TEXT NOT NULL, kind TEXT NOT NULL, model TEXT NOT NULL,
@@ -90,7 +92,7 @@ export const productionDomain: Domain = {
       rowsOf: inspectionRows,
     },
   ],
-  rows: [...PRODUCTION_ROWS, RESOLUTION_ROWS],
+  rows: [...PRODUCTION_ROWS, ...SERIAL_ROWS, RESOLUTION_ROWS],
   inbox: PRODUCTION_INBOX,
   payments: PRODUCTION_PAYMENTS,
   sales: {

@@ -1,25 +1,20 @@
 import { getTrace, listStock, type TraceNode } from "@touchmark/api";
-import { type Id, MILLISECOND, Nanos } from "@touchmark/core";
-import { batches, lots, partSources, type StateView } from "@touchmark/state";
-import type { Viewer } from "../../access/viewer.ts";
+import { MILLISECOND, Nanos } from "@touchmark/core";
+import { batches, lots } from "@touchmark/state";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
 import { findRevisions, findStock } from "./stock.ts";
 import { Tracer } from "./trace.ts";
-
-/** Another company's mappings are left out, because they would reveal its suppliers. */
-function withSupplierParts(state: StateView, viewer: Viewer, part: Id<"vers">): readonly Id<"vers">[] {
-  const sources = state.get(partSources, part);
-  if (sources === undefined || !viewer.canSeeEntry(partSources, part, sources)) return [part];
-  return [part, ...sources.flatMap((it) => (it.kind === "version" ? [it.version] : []))];
-}
+import { SERIAL_ROUTES } from "./serial-routes.ts";
+import { supplierParts } from "../../indexer/mapped-parts.ts";
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
+  ...SERIAL_ROUTES,
   route(listStock, async (service, { query: { owner, part, revisions, ...query }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
     const sql = await currentIndex(service);
     const parts = part && (revisions === "all" ? await findRevisions(sql, service.chain.view, part) : [part]);
-    const versions = parts?.flatMap((it) => withSupplierParts(service.chain.view, viewer, it));
+    const versions = parts?.flatMap((it) => [it, ...supplierParts(service.chain.view, viewer, it)]);
     const page = await findStock(sql, owner, { ...query, versions });
     const state = service.chain.view;
     const items = page.items.flatMap((id) => {

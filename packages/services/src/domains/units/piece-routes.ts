@@ -32,7 +32,7 @@ const CACHED_TREES_MAX = 256;
 type TreeCache = Map<string, { readonly count: number; readonly tree: Promise<PieceTree> }>;
 const caches = new WeakMap<Service, TreeCache>();
 
-async function serialsOf(
+export async function serialsOf(
   service: Service,
   { serials, seed, count }: SerialisedBatch,
 ): Promise<readonly string[]> {

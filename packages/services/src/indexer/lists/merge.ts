@@ -22,6 +22,8 @@ export type EntryKey = ValueOf<typeof entryKey>;
 
 export interface StoredList extends List {
   readonly number: number;
+  /** The entries of these versions match whatever the patterns are. */
+  readonly matchingVersions?: readonly string[];
 }
 
 export interface Merge {
@@ -130,13 +132,28 @@ export async function mergeLists(sql: Sql, merge: Merge, limit: number): Promise
   const { lists, patterns, namePrefix } = merge;
   const order = ORDERS[merge.sort];
   const end = patterns.length > 0 ? await endOfSearch(sql, merge) : undefined;
-  const filters = patterns.map((it) => matches(sql.dialect, WORDS, it));
+  const [hasWords, ...words] = allOf(patterns.map((it) => matches(sql.dialect, WORDS, it)));
+  const textFilter = ({ matchingVersions: ids = [] }: StoredList): Condition =>
+    ids.length === 0
+      ? [hasWords, ...words]
+      : [
+          `(${hasWords} OR e.version IN (SELECT number FROM strings WHERE value IN (${marks(ids)})))`,
+          ...words,
+          ...ids,
+        ];
+  const filters: Condition[] = [];
   if (namePrefix !== undefined) filters.push(["name < ?", namePrefix + LAST_CHARACTER]);
   // With two lower bounds, SQLite may start every page at the first.
   if (namePrefix !== undefined && merge.after === undefined) filters.push(["name >= ?", namePrefix]);
   const [entries, ...parameters] = unionOf(
     lists.map((it) =>
-      selectFrom(merge, it, [bound(order, it, "until", end), ...filters], "version", `LIMIT ${limit}`),
+      selectFrom(
+        merge,
+        it,
+        [bound(order, it, "until", end), textFilter(it), ...filters],
+        "version",
+        `LIMIT ${limit}`,
+      ),
     ),
   );
   const rows = await sql.query(

@@ -11,6 +11,7 @@ import type { Present } from "../records.ts";
 import { rowsOf } from "../rows.ts";
 import { listPrefix, parseList, sortKey } from "./entries.ts";
 import { entryKey, keyOfEntry, type Merge, mergeLists, type StoredList } from "./merge.ts";
+import { findSupplierParts } from "../mapped-parts.ts";
 
 /** SQLite allows 500 statements in a union. */
 const LISTS_MAX = 480;
@@ -101,7 +102,11 @@ async function findLists(context: Context, query: SearchQuery): Promise<readonly
     .filter((list) => statuses?.includes(list.status) ?? true)
     .filter((list) => query.include === "summary" || list.access === "record");
   if (lists.length > LISTS_MAX) throw new Problem("QUERY_TOO_LARGE", "Search fewer kinds of record.");
-  return lists;
+  const party = query.party ?? context.viewer.participant;
+  const isGoods = (it: StoredList) => it.kind === "lot" || it.kind === "unit";
+  if (party === undefined || query.q === undefined || !lists.some(isGoods)) return lists;
+  const matchingVersions = await findSupplierParts(context, party, query.q);
+  return lists.map((it) => (isGoods(it) ? { ...it, matchingVersions } : it));
 }
 
 /** Access can end without a change to the record, so it is checked against the latest state. */

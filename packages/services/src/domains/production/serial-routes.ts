@@ -1,0 +1,205 @@
+/** PC-10: lists and finds serialised items. The search reads only the company's rows, so rivals cannot crowd it. */
+import { listSerialStock, SEARCH_PAGE_MAX, type SerialItem, searchSerials } from "@touchmark/api";
+import { equalBytes, type Id, must, idToText } from "@touchmark/core";
+import { lots, PIECES_MAX, patternSerial, pieceSeeds } from "@touchmark/state";
+import type { Viewer } from "../../access/viewer.ts";
+import { currentIndex } from "../../api/index-access.ts";
+import { type Route, route } from "../../api/router.ts";
+import type { Service } from "../../api/service.ts";
+import { type Condition, marks, type Row, textIn, unionOf } from "../../indexer/database.ts";
+import { accountText, storedId, versionText } from "../../indexer/ids.ts";
+import { supplierParts } from "../../indexer/mapped-parts.ts";
+import { nameKey } from "../../indexer/terms.ts";
+import { serialsOf } from "../units/piece-routes.ts";
+import { SerialItems } from "./serial-items.ts";
+import { LISTED_SERIES, SERIAL_TABLES, splitSerial } from "./serial-rows.ts";
+import { findRevisions } from "./stock.ts";
+
+/** The lots and units that one search examines. */
+const CANDIDATES_MAX = 1_000;
+/** A page ends once it has decrypted this many lists of serial numbers, or this many pieces. */
+const LISTS_MAX = 128;
+const LISTED_PIECES_MAX = 4 * PIECES_MAX;
+const IS_LISTED = `series = '${LISTED_SERIES}'`;
+
+async function contextOf(service: Service, viewer: Viewer, owner: Id<"acct">) {
+  viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
+  const reader = { sql: await currentIndex(service), state: service.chain.view, viewer };
+  return { ...reader, service, owner, describe: new SerialItems(reader, service.hasher, owner) };
+}
+type Context = Awaited<ReturnType<typeof contextOf>>;
+
+function piecesOf({ state }: Context, row: Row) {
+  return must(state.get(pieceSeeds, storedId("lot", textIn(row, "batch"))), "an indexed batch");
+}
+
+class SerialSearch {
+  /** By record, because a converted piece is also found as a unit. */
+  readonly found = new Map<string, SerialItem>();
+  isComplete = true;
+  private candidatesLeft = CANDIDATES_MAX;
+  private readonly context: Context;
+  private readonly serial: string;
+  private readonly key: string;
+
+  constructor(context: Context, serial: string) {
+    this.context = context;
+    this.serial = serial;
+    this.key = nameKey(serial);
+  }
+
+  async searchNumbered(): Promise<void> {
+    const { series, number } = splitSerial(this.serial);
+    const rows = await this.candidates([
+      "series = ? AND low BETWEEN ? AND ? AND high >= ?",
+      series,
+      number - PIECES_MAX,
+      number,
+      number,
+    ]);
+    const [unitRows, lotRows] = [
+      rows.filter((it) => it["batch"] === ""),
+      rows.filter((it) => it["batch"] !== ""),
+    ];
+    for (const row of unitRows)
+      this.add(await this.context.describe.unit(storedId("unit", textIn(row, "record"))));
+    for (const ofBatch of Map.groupBy(lotRows, (it) => it["batch"]).values()) {
+      const { serials } = piecesOf(this.context, must(ofBatch[0], "a lot"));
+      if (serials.kind !== "pattern") continue;
+      const position = number - serials.start;
+      await this.addPiece(ofBatch, position, patternSerial(serials, position));
+    }
+  }
+
+  /** Returns the cursor of the next page. */
+  async searchLists(after: string): Promise<string | undefined> {
+    const rows = await this.select("batch", [`${IS_LISTED} AND batch > ?`, after], "batch", LISTS_MAX);
+    let decrypted = 0;
+    for (const [at, row] of rows.entries()) {
+      const [batch, pieces] = [textIn(row, "batch"), piecesOf(this.context, row)];
+      // A supplier's invalid list must not stop the search of the other batches.
+      const serials = await serialsOf(this.context.service, pieces).catch(() => undefined);
+      this.isComplete &&= serials !== undefined;
+      const serial = serials?.includes(this.serial)
+        ? this.serial
+        : serials?.find((it) => nameKey(it) === this.key);
+      if (serials !== undefined && serial !== undefined) {
+        const position = serials.indexOf(serial);
+        await this.addPiece(
+          await this.candidates([`${IS_LISTED} AND batch = ? AND ? BETWEEN low AND high`, batch, position]),
+          position,
+          serial,
+        );
+      }
+      decrypted += pieces.count;
+      if (decrypted >= LISTED_PIECES_MAX || at === LISTS_MAX - 1) return batch;
+    }
+    return undefined;
+  }
+
+  /** Each move puts a piece in a deeper lot, so the first lot that had it is the company's last. */
+  private async addPiece(rows: readonly Row[], position: number, serial: string): Promise<void> {
+    for (const row of rows) {
+      const item = await this.context.describe.piece(
+        storedId("lot", textIn(row, "record")),
+        position,
+        serial,
+      );
+      if (item !== undefined) return this.add(item);
+    }
+  }
+
+  private add(item: SerialItem | undefined): void {
+    if (item === undefined || nameKey(item.serial) !== this.key) return;
+    const { batch, record } = item;
+    // A piece that was sold can come back as a unit.
+    const isKnown =
+      batch &&
+      [...this.found.values()].some(
+        (it) => it.batch && equalBytes(it.batch, batch) && it.serial === item.serial,
+      );
+    if (this.found.size === SEARCH_PAGE_MAX) this.isComplete = false;
+    else if (!isKnown) this.found.set(record, item);
+  }
+
+  private async candidates(condition: Condition): Promise<readonly Row[]> {
+    const rows = await this.select(
+      "record, batch, depth",
+      condition,
+      "depth DESC, record",
+      this.candidatesLeft,
+    );
+    this.candidatesLeft -= rows.length;
+    this.isComplete &&= this.candidatesLeft > 0;
+    return rows;
+  }
+
+  private select(columns: string, [test, ...values]: Condition, order: string, limit: number) {
+    const [{ sql, owner }, end] = [this.context, `ORDER BY ${order} LIMIT ${limit}`];
+    const [union, ...parameters] = unionOf(
+      SERIAL_TABLES.map(({ name }) => [
+        `SELECT DISTINCT ${columns} FROM ${name} WHERE company = ? AND ${test} ${end}`,
+        accountText(owner),
+        ...values,
+      ]),
+    );
+    return sql.query(`${union} ${end}`, parameters);
+  }
+}
+
+/** The items of one row of stock, from a position on. */
+async function* stockItems(context: Context, row: Row, from: number) {
+  const [{ state, service, describe, owner }, record] = [context, textIn(row, "record")];
+  if (row["batch"] === "") return yield await describe.unit(storedId("unit", record));
+  const [id, pieces] = [storedId("lot", record), piecesOf(context, row)];
+  const [lot, { serials }] = [state.get(lots, id), pieces];
+  // The lot may have been sold since it was indexed.
+  if (lot === undefined || !equalBytes(lot.owner, owner)) return;
+  const listed =
+    serials.kind === "list" ? await serialsOf(service, pieces).catch(() => undefined) : undefined;
+  for (const { first, last } of lot.positions ?? [])
+    for (let at = Math.max(first, from); at <= last; at++)
+      yield await describe.piece(
+        id,
+        at,
+        serials.kind === "pattern" ? patternSerial(serials, at) : (listed?.[at] ?? ""),
+      );
+}
+
+export const SERIAL_ROUTES: readonly Route[] = [
+  route(searchSerials, async (service, { query: { owner, serial, after }, viewer }) => {
+    const search = new SerialSearch(await contextOf(service, viewer, owner), serial);
+    if (after === undefined) await search.searchNumbered();
+    const next = await search.searchLists(after ? idToText("lot", after) : "");
+    return { items: [...search.found.values()], next, isComplete: search.isComplete };
+  }),
+  route(listSerialStock, async (service, { query: { owner, part, after = "", limit }, viewer }) => {
+    const context = await contextOf(service, viewer, owner);
+    const { sql, state } = context;
+    const revisions = part ? await findRevisions(sql, state, part) : [];
+    const versions = revisions.flatMap((it) => [it, ...supplierParts(state, viewer, it)]).map(versionText);
+    const [hex = "", from = "0"] = after.split(".");
+    const start = Buffer.from(hex, "hex").toString();
+    const rows = await sql.query(
+      `SELECT record, batch, series, stock_key FROM serials WHERE company = ? AND stock_key >= ?
+        ${part ? `AND version IN (${marks(versions)})` : ""} ORDER BY stock_key LIMIT ?`,
+      [accountText(owner), start, ...versions, limit + 1],
+    );
+    const items: SerialItem[] = [];
+    let decrypted = 0;
+    for (const [at, row] of rows.entries()) {
+      const key = textIn(row, "stock_key");
+      const pageUntil = (position = 0) => ({
+        items,
+        next: `${Buffer.from(key).toString("hex")}.${position}`,
+      });
+      if (at === limit || decrypted >= LISTED_PIECES_MAX) return pageUntil();
+      for await (const item of stockItems(context, row, key === start ? Number(from) : 0)) {
+        if (items.length === limit) return pageUntil(item?.position);
+        if (item !== undefined) items.push(item);
+      }
+      if (row["series"] === LISTED_SERIES) decrypted += piecesOf(context, row).count;
+    }
+    return { items, next: undefined };
+  }),
+];
