@@ -8,8 +8,29 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** The first of these that is not the reader is the other party. */
 const PARTY_FIELDS = [
-  "creditor", "debtor", "owner", "buyer", "seller", "maker", "supplier", "provider", "customer", "producer", "sender", "receiver",
-  "holder", "payer", "payee", "financier", "claimant", "warrantor", "grantee", "issuer", "certifier", "author", "funder",
+  "creditor",
+  "debtor",
+  "owner",
+  "buyer",
+  "seller",
+  "maker",
+  "supplier",
+  "provider",
+  "customer",
+  "producer",
+  "sender",
+  "receiver",
+  "holder",
+  "payer",
+  "payee",
+  "financier",
+  "claimant",
+  "warrantor",
+  "grantee",
+  "issuer",
+  "certifier",
+  "author",
+  "funder",
 ];
 
 function amountOf(kind: string, fields: Fields, time: BusinessTime): unknown {
@@ -21,7 +42,12 @@ function amountOf(kind: string, fields: Fields, time: BusinessTime): unknown {
   return Object(offer).price?.amount ?? amount ?? deposit;
 }
 
-export function dealOf(kind: string, record: unknown, isMe: (id: Id<"acct">) => boolean, time: BusinessTime): Deal {
+export function dealOf(
+  kind: string,
+  record: unknown,
+  isMe: (id: Id<"acct">) => boolean,
+  time: BusinessTime,
+): Deal {
   const fields: Fields = { ...Object(record).terms, ...Object(record) };
   const party = PARTY_FIELDS.flatMap((role) => {
     const id = fields[role];
@@ -29,6 +55,7 @@ export function dealOf(kind: string, record: unknown, isMe: (id: Id<"acct">) => 
   }).find((it) => !isMe(it.id));
   const currency: unknown = fields["currency"] ?? Object(fields["offer"]).price?.currency;
   const amount = amountOf(kind, fields, time);
-  const isPriced = typeof currency === "string" && typeof amount === "number" && Amount.is(amount) && amount > 0;
+  const isPriced =
+    typeof currency === "string" && typeof amount === "number" && Amount.is(amount) && amount > 0;
   return { party, price: isPriced ? { currency, amount } : undefined };
 }

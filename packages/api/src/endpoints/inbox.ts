@@ -1,6 +1,17 @@
 /** What waits for a participant. The inbox has no proof, so every command checks its own records. */
 
-import { Amount, boolean, idSchema, list, Nanos, optional, text, trailing, tuple, type ValueOf } from "@touchmark/core";
+import {
+  Amount,
+  boolean,
+  idSchema,
+  list,
+  Nanos,
+  optional,
+  text,
+  trailing,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { choice, currencyCode, notifiers, orders } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import { INDEX_PROBLEMS, idText } from "../declaration/pages.ts";

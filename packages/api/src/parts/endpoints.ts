@@ -1,8 +1,27 @@
 /** A company's own parts. */
-import { boolean, digestSchema, idSchema, list, Nanos, optional, Quantity, text, tuple, type ValueOf } from "@touchmark/core";
+import {
+  boolean,
+  digestSchema,
+  idSchema,
+  list,
+  Nanos,
+  optional,
+  Quantity,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { choice, countSchema, partSchema, partSources, unitName, versionId } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
-import { afterId, idText, INDEX_PROBLEMS, pageLimit, pageOf, pageResponse, SEARCH_TEXT } from "../declaration/pages.ts";
+import {
+  afterId,
+  idText,
+  INDEX_PROBLEMS,
+  pageLimit,
+  pageOf,
+  pageResponse,
+  SEARCH_TEXT,
+} from "../declaration/pages.ts";
 import { idParameter, textParameter, writtenAs } from "../declaration/parameters.ts";
 
 const listedPart = tuple({ version: versionId, part: partSchema, isRetired: boolean });

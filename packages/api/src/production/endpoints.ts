@@ -1,5 +1,27 @@
-import { boolean, digestSchema, idSchema, list, optional, Quantity, text, trailing, tuple, type ValueOf } from "@touchmark/core";
-import { batchNumber, CERTIFICATES_MAX, choice, className, countSchema, lots, PIECES_MAX, PRODUCERS_MAX, tradeReference, unitName } from "@touchmark/state";
+import {
+  boolean,
+  digestSchema,
+  idSchema,
+  list,
+  optional,
+  Quantity,
+  text,
+  trailing,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
+import {
+  batchNumber,
+  CERTIFICATES_MAX,
+  choice,
+  className,
+  countSchema,
+  lots,
+  PIECES_MAX,
+  PRODUCERS_MAX,
+  tradeReference,
+  unitName,
+} from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,

@@ -1,11 +1,34 @@
 import { recordOf } from "@touchmark/api";
 import { eachPage } from "@touchmark/client";
 import { type LightClient, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
-import { describeEntry, parseEntryKey, projectionKeyOf, shapeOfEntry, shortIdText, shownJson } from "@touchmark/client/text";
+import {
+  describeEntry,
+  parseEntryKey,
+  projectionKeyOf,
+  shapeOfEntry,
+  shortIdText,
+  shownJson,
+} from "@touchmark/client/text";
 import { type Json, type Shape, toJson } from "@touchmark/core";
-import { ENTITIES, type Entity, hasColumns, isCurrencyCode, type ListedEntity, optionalDomainOf, publicSeals, publicUnits } from "@touchmark/state";
+import {
+  ENTITIES,
+  type Entity,
+  hasColumns,
+  isCurrencyCode,
+  type ListedEntity,
+  optionalDomainOf,
+  publicSeals,
+  publicUnits,
+} from "@touchmark/state";
 import { warningLines } from "@touchmark/tasks/internal";
-import { type Columns, type EntityList, listByRole, rolesOf, statusesOf, tableText } from "@touchmark/tasks/internal/reads";
+import {
+  type Columns,
+  type EntityList,
+  listByRole,
+  rolesOf,
+  statusesOf,
+  tableText,
+} from "@touchmark/tasks/internal/reads";
 import { type Command, Option } from "commander";
 import { type AddCommands, command } from "../session/command.ts";
 import { fullId, fullIdOfAnyKind } from "../session/ids.ts";
@@ -290,6 +313,8 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         "Only the authenticity and the public fields are verified. `touchmark unit verify ID` gives the reasons.",
       );
     else out.unproven(`\`touchmark ${parent} show ID\` verifies a record.`);
+    if (name === "unit")
+      out.note("`touchmark production serial list` also has the serial numbers of your batches.");
     const next = page?.next;
     if (next === undefined) return;
     if (isJson) out.record({ next });

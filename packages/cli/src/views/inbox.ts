@@ -20,7 +20,8 @@ export const addInboxCommands = command("inbox", {
   for (const { summary, name, deal, deadline, otherwise, steps } of inbox.items) {
     const commands = await Promise.all(steps.map((it) => commandFor(it, flags.as)));
     const lines = [
-      paint(session.io, "bold", printable(name === undefined ? summary : `${summary}: ${name}`)) + (deal && ` (${printable(deal)})`),
+      paint(session.io, "bold", printable(name === undefined ? summary : `${summary}: ${name}`)) +
+        (deal && ` (${printable(deal)})`),
       `  ${printable(deadline === undefined ? otherwise : `By ${cli.out.time(deadline)}. Then: ${otherwise}`)}`,
       ...commands.map((it) => `    ${printable(session.commandLine(it))}`),
     ];

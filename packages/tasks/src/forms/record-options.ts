@@ -1,6 +1,13 @@
 /** What pickers offer. The node only suggests records: the form proves the name of the one that is chosen. */
 
-import { dealOf, type FoundRecord, NAME_CHARACTERS_MAX, type RecordSearch, searchDesigns, searchRecords } from "@touchmark/api";
+import {
+  dealOf,
+  type FoundRecord,
+  NAME_CHARACTERS_MAX,
+  type RecordSearch,
+  searchDesigns,
+  searchRecords,
+} from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { entityOfId, entityOfKind, partLabel, quantityText, shortIdText } from "@touchmark/client/text";
 import { type IdKind, idToText, MILLISECOND, toId } from "@touchmark/core";
@@ -113,7 +120,10 @@ export async function recordOptions(
     options.push(...offered.filter((it) => it !== undefined));
     if (options.length >= OPTIONS_MAX) break;
   }
-  const warnings = await readWarnings(client.api, options.map((it) => it.value));
+  const warnings = await readWarnings(
+    client.api,
+    options.map((it) => it.value),
+  );
   return options.map((it) => {
     const labels = new Set(warningsOf(warnings, [it.value]).map(({ kind }) => WARNING_LABELS[kind]));
     return { ...it, detail: [...labels, it.detail].filter(Boolean).join(" · ") };
@@ -125,7 +135,9 @@ export async function recordCaption(client: TaskClient, text: string): Promise<s
   const named = entityOfId(text);
   const record = named && (await client.get(named.entity, named.id).catch(ignoreDenial));
   if (!named || !record) return undefined;
-  return [await recordTitle(client, text), ...(await factsOf(client, named.kind, record))].filter(Boolean).join(" · ");
+  return [await recordTitle(client, text), ...(await factsOf(client, named.kind, record))]
+    .filter(Boolean)
+    .join(" · ");
 }
 
 /** The values are names and not ids, so that the ledger proves who is meant. */

@@ -35,7 +35,7 @@ export const payInvoice = task({
       await client.confirm({
         title: `Pay your invoice for ${await versionTitle(client, invoice.version)}`,
         lines: [
-{ label: "Creditor", value: await participantName(client, invoice.creditor) },
+          { label: "Creditor", value: await participantName(client, invoice.creditor) },
           await moneyLine(client, "You pay", amount, currency),
           await moneyLine(client, "Left to pay", due - amount, currency),
         ],

@@ -80,7 +80,11 @@ export function shownLotStatus({ status, reversed, consumed }: Lot): Lot["status
 }
 
 /** Why a lot may be unfit for use whatever its status, such as "Recalled". */
-export function lotCaution({ bestBefore }: Pick<Lot, "bestBefore">, warnings: readonly Warning[], now: Nanos): string | undefined {
+export function lotCaution(
+  { bestBefore }: Pick<Lot, "bestBefore">,
+  warnings: readonly Warning[],
+  now: Nanos,
+): string | undefined {
   const labels = new Set(warnings.map((it) => WARNING_LABELS[it.kind]));
   if (bestBefore !== undefined && bestBefore <= now) labels.add("Expired");
   return [...labels].join(", ") || undefined;

@@ -19,7 +19,9 @@ async function readReceipts(client: TaskClient, lot: Id<"lot">, owner: Id<"acct"
   const partners = reader && equalBytes(reader, owner) ? await PartnerList.read(client) : undefined;
   const rows = items.map((it) => ({
     ...it,
-    supplier: it.outsideSupplier ? (partners?.describe(it.outsideSupplier) ?? "Outside the network") : it.supplier,
+    supplier: it.outsideSupplier
+      ? (partners?.describe(it.outsideSupplier) ?? "Outside the network")
+      : it.supplier,
   }));
   return { rows, isComplete, isLocked: partners?.isLocked === true };
 }
@@ -34,16 +36,46 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
     readWarnings(client.api, [idToText("lot", id)]),
     stock && readReceipts(client, id, stock.owner).catch(unlessUnindexed),
   ]);
-  return { id, stock, lot, batch, label, warnings, receipts, caution: lotCaution(lot, warnings, client.now()) };
+  return {
+    id,
+    stock,
+    lot,
+    batch,
+    label,
+    warnings,
+    receipts,
+    caution: lotCaution(lot, warnings, client.now()),
+  };
 }
 
 const RECEIPT_COLUMNS = tableColumns<Awaited<ReturnType<typeof readReceipts>>["rows"][number]>((row) => ({
   supplier: row.participant("Supplier", (it) => it.supplier),
-  purchase: row.reference("Order", "pord", (it) => it.order?.id, (it) => it.order?.reference).optional(),
+  purchase: row
+    .reference(
+      "Order",
+      "pord",
+      (it) => it.order?.id,
+      (it) => it.order?.reference,
+    )
+    .optional(),
   reference: row.text("Order", (it) => it.order?.reference).only("json"),
-  deliveryNote: row.text("Delivery note", (it) => it.deliveryNote).only("text", "json").optional(),
-  shipment: row.reference("Delivery note", "ship", (it) => it.shipment, (it) => it.deliveryNote).only("web", "json").optional(),
-  outsideNote: row.text("Delivery note", (it) => (it.shipment ? undefined : it.deliveryNote)).only("web").optional(),
+  deliveryNote: row
+    .text("Delivery note", (it) => it.deliveryNote)
+    .only("text", "json")
+    .optional(),
+  shipment: row
+    .reference(
+      "Delivery note",
+      "ship",
+      (it) => it.shipment,
+      (it) => it.deliveryNote,
+    )
+    .only("web", "json")
+    .optional(),
+  outsideNote: row
+    .text("Delivery note", (it) => (it.shipment ? undefined : it.deliveryNote))
+    .only("web")
+    .optional(),
 }));
 
 export const showLot = read({
@@ -56,10 +88,12 @@ export const showLot = read({
   proofNote: "Deliveries and warnings come from the node.",
   output(out) {
     const ifAny = (label: string, select: (lot: Lot) => number | undefined) =>
-      out.quantity(label, ({ stock }) => {
-        const value = stock && select(stock);
-        return stock && value ? [value, stock.unit] : undefined;
-      }).only("text", "web");
+      out
+        .quantity(label, ({ stock }) => {
+          const value = stock && select(stock);
+          return stock && value ? [value, stock.unit] : undefined;
+        })
+        .only("text", "web");
     return {
       id: out.text("Lot", (it) => idToText("lot", it.id)).only("text", "json"),
       record: out.raw(lots.value, (it) => it.stock),
@@ -79,15 +113,37 @@ export const showLot = read({
       offeredTo: out.participant("Offered to", (it) => it.stock?.offer?.to),
       price: out.price("Price", (it) => it.stock?.offer?.price).only("text", "web"),
       programme: out.reference("Programme", "prog", (it) => it.stock?.programme),
-      maker: out.participant("Maker", ({ batch }) => (batch?.origin === "imported" ? undefined : batch?.maker)),
-      recordedBy: out.participant("Recorded by", ({ batch }) => (batch?.origin === "imported" ? batch.maker : undefined)),
-      producers: out.list((it) => (it.batch ? [] : it.lot.suppliers), (item) => item.participant("Produced by", (it) => it)),
+      maker: out.participant("Maker", ({ batch }) =>
+        batch?.origin === "imported" ? undefined : batch?.maker,
+      ),
+      recordedBy: out.participant("Recorded by", ({ batch }) =>
+        batch?.origin === "imported" ? batch.maker : undefined,
+      ),
+      producers: out.list(
+        (it) => (it.batch ? [] : it.lot.suppliers),
+        (item) => item.participant("Produced by", (it) => it),
+      ),
       verdict: out.text("Inspection", (it) => it.batch?.verdict).only("text", "json"),
       producedAt: out.time("Produced", (it) => it.lot.producedAt).only("text", "json"),
       bestBefore: out.time("Best before", (it) => it.lot.bestBefore).only("text", "json"),
-      recycledContent: out.text("Recycled content", ({ lot }) => (lot.recycledBps ? formatShare(lot.recycledBps) : undefined)),
-      certificates: out.list(({ lot }) => [...lot.certificates, ...lot.findings], (item) => item.reference("Certificates", "cert", (it) => it)).only("text", "json"),
-      boughtFrom: out.table("Bought from", (it) => it.receipts?.rows, () => RECEIPT_COLUMNS).note((it) => (it.receipts?.isComplete === false ? "The lot's trace has further deliveries." : undefined)),
+      recycledContent: out.text("Recycled content", ({ lot }) =>
+        lot.recycledBps ? formatShare(lot.recycledBps) : undefined,
+      ),
+      certificates: out
+        .list(
+          ({ lot }) => [...lot.certificates, ...lot.findings],
+          (item) => item.reference("Certificates", "cert", (it) => it),
+        )
+        .only("text", "json"),
+      boughtFrom: out
+        .table(
+          "Bought from",
+          (it) => it.receipts?.rows,
+          () => RECEIPT_COLUMNS,
+        )
+        .note((it) =>
+          it.receipts?.isComplete === false ? "The lot's trace has further deliveries." : undefined,
+        ),
       warnings: out.warnings((it) => it.warnings.map(describeWarning)).only("text", "json"),
     };
   },

@@ -22,6 +22,7 @@ import { withItemNames } from "./lot-items.ts";
 
 export * from "./lists.ts";
 export * from "./lot-page.ts";
+export * from "./serial-reads.ts";
 
 const STOCK_ROWS = { default: 100, max: 100_000 };
 

@@ -2,7 +2,20 @@
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
-import { BATCH_NUMBER_BYTES_MAX, batchNumbers, designVersions, isPurchaseOpen, type LineTerms, maxDelivery, type Op, type PurchaseChange, type PurchaseOrder, purchaseOrders, TRADE_REFERENCE_BYTES_MAX, unitOfVersion } from "@touchmark/state";
+import {
+  BATCH_NUMBER_BYTES_MAX,
+  batchNumbers,
+  designVersions,
+  isPurchaseOpen,
+  type LineTerms,
+  maxDelivery,
+  type Op,
+  type PurchaseChange,
+  type PurchaseOrder,
+  purchaseOrders,
+  TRADE_REFERENCE_BYTES_MAX,
+  unitOfVersion,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { PARTNER_NAME_BYTES_MAX, partnerNamed } from "../files/partner-list.ts";
 import { versionTitle } from "../records/design-metadata.ts";
@@ -417,7 +430,11 @@ export const receivePurchase = task({
       .text("Batch number", "The supplier's batch number", { bytesMax: BATCH_NUMBER_BYTES_MAX })
       .optional(),
     bestBefore: field.deadline("Best before").optional(),
-    deliveryNote: field.text("Delivery note", "The supplier's number for the delivery", { bytesMax: TRADE_REFERENCE_BYTES_MAX }).optional(),
+    deliveryNote: field
+      .text("Delivery note", "The supplier's number for the delivery", {
+        bytesMax: TRADE_REFERENCE_BYTES_MAX,
+      })
+      .optional(),
   },
   async execute(client, { purchase, lines, batch = "", bestBefore, deliveryNote }, run) {
     const receipt = await run.submitOnly(async () => {

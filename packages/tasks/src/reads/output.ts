@@ -87,7 +87,10 @@ export class Output<T, Part = Value | Section> {
 
   /** Hides the output from people unless the condition holds. */
   when(isShown: (data: T) => boolean): Output<T, Part> {
-    return new Output({ ...this.definition, part: (it) => (isShown(it) ? this.definition.part(it) : undefined) });
+    return new Output({
+      ...this.definition,
+      part: (it) => (isShown(it) ? this.definition.part(it) : undefined),
+    });
   }
 
   /** Where a record's page shows the section. The default is `main`. */

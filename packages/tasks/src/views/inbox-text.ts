@@ -43,7 +43,11 @@ export function inboxSummary(action: InboxAction): string {
 }
 
 /** For example "12.50 EUR" and "creditor mia". */
-export async function dealFacts(client: TaskClient, { party, price }: Deal, names = new Map<string, Promise<string>>()): Promise<readonly string[]> {
+export async function dealFacts(
+  client: TaskClient,
+  { party, price }: Deal,
+  names = new Map<string, Promise<string>>(),
+): Promise<readonly string[]> {
   const money = price ? [await client.money(price.amount, price.currency)] : [];
   if (party === undefined) return money;
   const key = bytesToKey(party.id);
@@ -55,7 +59,10 @@ export async function dealFacts(client: TaskClient, { party, price }: Deal, name
 export async function withDealTexts(client: TaskClient, items: readonly InboxItem[]) {
   // Many items have the same party, whose name is then proven once.
   const names = new Map<string, Promise<string>>();
-  const describe = async (it: InboxItem) => ({ ...it, deal: (await dealFacts(client, it, names)).join(", ") });
+  const describe = async (it: InboxItem) => ({
+    ...it,
+    deal: (await dealFacts(client, it, names)).join(", "),
+  });
   const described: Awaited<ReturnType<typeof describe>>[] = [];
   for (const batch of batchesOf(items)) described.push(...(await Promise.all(batch.map(describe))));
   return described;

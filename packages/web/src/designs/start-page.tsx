@@ -11,15 +11,33 @@ import { CataloguePage } from "./catalogue-page.tsx";
 
 type Start = readonly [title: string, text: string, button: string, href: string];
 
-const CHECK: Start = ["Check a product", "See who made it, and whether it is recalled.", "Check a label", "/p/"];
+const CHECK: Start = [
+  "Check a product",
+  "See who made it, and whether it is recalled.",
+  "Check a label",
+  "/p/",
+];
 const FOR_VISITORS: readonly Start[] = [
   ["Work for your company", "Manage parts, stock, orders and deliveries.", "Open your workspace", "/home"],
   ["Join the network", "Trade with your suppliers and customers here.", "Create an account", "/join"],
   CHECK,
 ];
-const FOR_MEMBERS: readonly Start[] = [["Today's work", "See the orders, deliveries and invoices that wait for you.", "Open your home page", "/home"], CHECK];
+const FOR_MEMBERS: readonly Start[] = [
+  [
+    "Today's work",
+    "See the orders, deliveries and invoices that wait for you.",
+    "Open your home page",
+    "/home",
+  ],
+  CHECK,
+];
 const FOR_FACTORIES: readonly Start[] = [
-  ["Bring your data", "Load parts, bills, stock and orders from a spreadsheet or an ERP export.", "Import a file", "/import"],
+  [
+    "Bring your data",
+    "Load parts, bills, stock and orders from a spreadsheet or an ERP export.",
+    "Import a file",
+    "/import",
+  ],
   ["Parts", "See a part's stock, its open orders and where it is used.", "Find a part", "/parts"],
   ["Stock", "See where a batch came from, and who received it.", "Find a batch", "/lists/lots"],
   ["Purchase orders", "Follow what you buy and sell.", "See the orders", "/lists/purchases"],
@@ -38,7 +56,9 @@ function Starts() {
       <div class="columns">
         {starts.map(([title, text, button, href]) => (
           <Card key={href} title={title} description={text}>
-            <div class="row"><ButtonLink href={href}>{button}</ButtonLink></div>
+            <div class="row">
+              <ButtonLink href={href}>{button}</ButtonLink>
+            </div>
           </Card>
         ))}
       </div>
@@ -49,7 +69,10 @@ function Starts() {
 /** A network without a shop may never publish a design, and its first page would be an empty catalogue. */
 export function StartPage() {
   const hasShop = isEnabled("shop");
-  const isEmpty = useRead(async ({ api }) => !hasShop && (await api.call(searchDesigns, { limit: 1 })).items.length === 0, [hasShop]);
+  const isEmpty = useRead(
+    async ({ api }) => !hasShop && (await api.call(searchDesigns, { limit: 1 })).items.length === 0,
+    [hasShop],
+  );
   if (!hasShop && isEmpty.status === "loading") return <Loading />;
   return valueOfLoad(isEmpty) ? <Starts /> : <CataloguePage />;
 }

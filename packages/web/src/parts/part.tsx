@@ -29,6 +29,11 @@ export const describe: Describe<"vers"> = async (client, id) => {
       ...(view.facts ?? []),
     ],
     frequentTasks: [partTasks.setBill, partTasks.revisePart, partTasks.mapPart, partTasks.sharePart],
-    main: (<>{view.main}{rows.length > 0 && outputView(partTasks.showBill, rows, "items")}</>),
+    main: (
+      <>
+        {view.main}
+        {rows.length > 0 && outputView(partTasks.showBill, rows, "items")}
+      </>
+    ),
   };
 };

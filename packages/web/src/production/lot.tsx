@@ -16,7 +16,10 @@ import { LockedPartnerNames } from "../records/partner-names.tsx";
 /** Reads the lot again once the user has unlocked the name of its outside supplier. */
 function BoughtFrom({ page }: { readonly page: Awaited<ReturnType<typeof tasks.showLot>> }) {
   const [isUnlocked, setUnlocked] = useState(false);
-  const load = useRead(async (client) => (isUnlocked ? await tasks.showLot(client, { lot: page.id }) : undefined), [isUnlocked]);
+  const load = useRead(
+    async (client) => (isUnlocked ? await tasks.showLot(client, { lot: page.id }) : undefined),
+    [isUnlocked],
+  );
   const shown = valueOfLoad(load) ?? page;
   return (
     <>
@@ -48,11 +51,16 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     frequentTasks: [tasks.rejectLot, tasks.transferLot, tasks.cancelLotTransfer, tasks.quarantineLot],
     hasFactsFirst: true,
     facts: [
-...factsOf(tasks.showLot.outputs, page, ["status"]),
-["Inspection", batch && <QualityBadge status={batch.verdict} />],
+      ...factsOf(tasks.showLot.outputs, page, ["status"]),
+      ["Inspection", batch && <QualityBadge status={batch.verdict} />],
       ["Produced", <Time value={lot.producedAt} isDate />],
       ["Best before", lot.bestBefore !== undefined && <Time value={lot.bestBefore} isDate />],
     ],
-    main: (<><BoughtFrom page={page} /><Certificates ids={[...lot.certificates, ...lot.findings]} /></>),
+    main: (
+      <>
+        <BoughtFrom page={page} />
+        <Certificates ids={[...lot.certificates, ...lot.findings]} />
+      </>
+    ),
   };
 };

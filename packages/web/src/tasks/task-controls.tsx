@@ -56,7 +56,13 @@ interface TaskProps extends TaskFieldsOptions, StartOptions {
 function FixedRecord({ id }: { readonly id: string }) {
   const client = useClient();
   const caption = valueOfLoad(useLoad(() => recordCaption(client, id), [client, id]));
-  return caption ? <p><strong><bdi>{caption}</bdi></strong></p> : null;
+  return caption ? (
+    <p>
+      <strong>
+        <bdi>{caption}</bdi>
+      </strong>
+    </p>
+  ) : null;
 }
 
 /** The default form of a task. With `onCancel`, it has the buttons of a dialog. */
@@ -72,7 +78,7 @@ export function TaskForm(
       onCancel={onCancel}
       onSubmit={() => start(task, fields.entries, { ...props, onError: fields.showError })}
     >
-{onCancel && typeof record === "string" && <FixedRecord id={record} />}
+      {onCancel && typeof record === "string" && <FixedRecord id={record} />}
       {children}
       {fields.renderRest()}
     </Form>

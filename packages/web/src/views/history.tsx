@@ -74,7 +74,12 @@ export function History({ id }: { readonly id: string }) {
 function RelatedStatus({ id, status }: { readonly id: string; readonly status: string }) {
   const badge = <RecordStatus status={declaredKind(id)?.statusNames?.[status] ?? status} />;
   const isUsable = status === "OPEN" || status === "LIVE";
-  return (<span>{!isUsable && badge}<WarningBadges of={id}>{isUsable && badge}</WarningBadges></span>);
+  return (
+    <span>
+      {!isUsable && badge}
+      <WarningBadges of={id}>{isUsable && badge}</WarningBadges>
+    </span>
+  );
 }
 
 export function Related({ of, entity }: { readonly of: string; readonly entity: ListedEntity<Id<IdKind>> }) {

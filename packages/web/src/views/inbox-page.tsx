@@ -39,7 +39,10 @@ async function withLinks(client: TaskClient, item: DescribedItem): Promise<Linke
 }
 
 async function readLinkedInbox({ items, isComplete }: Inbox, client: TaskClient) {
-  return { items: await Promise.all((await withDealTexts(client, items)).map((it) => withLinks(client, it))), isComplete };
+  return {
+    items: await Promise.all((await withDealTexts(client, items)).map((it) => withLinks(client, it))),
+    isComplete,
+  };
 }
 
 function Item({ item }: { readonly item: LinkedItem }) {
@@ -62,7 +65,11 @@ function Item({ item }: { readonly item: LinkedItem }) {
         <strong>
           <a href={href}>{title}</a>
         </strong>
-{deal && <p><bdi>{capitalize(deal)}</bdi></p>}
+        {deal && (
+          <p>
+            <bdi>{capitalize(deal)}</bdi>
+          </p>
+        )}
         <p class="muted small">
           {deadline === undefined ? (
             "If you do nothing, "

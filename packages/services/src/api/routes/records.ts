@@ -1,4 +1,12 @@
-import { dealOf, getInbox, getInboxNotices, type InboxItem, Problem, recordEndpoints, searchNames } from "@touchmark/api";
+import {
+  dealOf,
+  getInbox,
+  getInboxNotices,
+  type InboxItem,
+  Problem,
+  recordEndpoints,
+  searchNames,
+} from "@touchmark/api";
 import { equalBytes, type Id, must } from "@touchmark/core";
 import { businessTime, type LinkedEntity } from "@touchmark/state";
 import { indexedEntities } from "../../indexer/ids.ts";
@@ -14,7 +22,12 @@ import { entityOfId } from "@touchmark/client/text";
 import { ReadBudget, REPORT_BYTES } from "@touchmark/node/execution/read-budget";
 
 /** An item can name a record that its reader may not read, such as the lot that a laboratory has failed. */
-function withDeals({ state, now }: Present, viewer: Viewer, participant: Id<"acct">, items: readonly InboxItem[]) {
+function withDeals(
+  { state, now }: Present,
+  viewer: Viewer,
+  participant: Id<"acct">,
+  items: readonly InboxItem[],
+) {
   const time = businessTime(state, now);
   const deals = Array.from(new ReadBudget(REPORT_BYTES).take(items), (item) => {
     const named = entityOfId(item.record);

@@ -1,6 +1,19 @@
 import { partLabel } from "@touchmark/client/text";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
-import { type Bill, bills, contests, designOffers, designs, designVersions, isListed, kits, licences, ownerOfVersion, subjectOwner, versionsOfLine } from "@touchmark/state";
+import {
+  type Bill,
+  bills,
+  contests,
+  designOffers,
+  designs,
+  designVersions,
+  isListed,
+  kits,
+  licences,
+  ownerOfVersion,
+  subjectOwner,
+  versionsOfLine,
+} from "@touchmark/state";
 import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 import { partRow, supplierNumbers } from "../parts/search.ts";
 import { accountText } from "../../indexer/ids.ts";

@@ -23,7 +23,8 @@ export const partsDomain: Domain = {
     },
     {
       name: "ordered_parts",
-      columns: "record TEXT NOT NULL, company TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (record, company, part)",
+      columns:
+        "record TEXT NOT NULL, company TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (record, company, part)",
       indexes: { ordered_parts_by_company: "(company, part)" },
       recordColumn: "record",
     },

@@ -4,8 +4,8 @@ import { currentIndex, presentOf } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
 import { findParts } from "./search.ts";
 import { findRevisions } from "../production/stock.ts";
-import { withSupplierParts } from "../production/routes.ts";
 import { UsageReport } from "./usage.ts";
+import { supplierParts } from "../../indexer/mapped-parts.ts";
 
 export const PART_ROUTES: readonly Route[] = [
   route(listParts, async (service, { path: { id }, query, viewer }) => {
@@ -20,7 +20,7 @@ export const PART_ROUTES: readonly Route[] = [
     const mapped = service.chain.view.get(partMappings, key);
     const own = mapped && viewer.canSeeEntry(partMappings, key, mapped) ? mapped : part;
     const revisions = await findRevisions(sql, service.chain.view, own);
-    const parts = revisions.flatMap((it) => withSupplierParts(service.chain.view, viewer, it));
+    const parts = revisions.flatMap((it) => [it, ...supplierParts(service.chain.view, viewer, it)]);
     return await new UsageReport({ ...presentOf(service), sql, viewer, company, parts }).read();
   }),
 ];

@@ -7,15 +7,27 @@ export function awaitsDelivery({ status }: Order): boolean {
   return ["PLACED", "ACCEPTED", "MAKING", "READY", "SHIPPED"].includes(status);
 }
 
-function orderedParts(record: string, parties: readonly (Id<"acct"> | undefined)[], versions: readonly Id<"vers">[]) {
+function orderedParts(
+  record: string,
+  parties: readonly (Id<"acct"> | undefined)[],
+  versions: readonly Id<"vers">[],
+) {
   const companies = new Set(parties.flatMap((it) => (it ? [accountText(it)] : [])));
   const parts = [...new Set(versions.map((it) => idToText("vers", it)))];
-  return { details: { ordered_parts: [...companies].flatMap((company) => parts.map((part) => ({ record, company, part }))) } };
+  return {
+    details: {
+      ordered_parts: [...companies].flatMap((company) => parts.map((part) => ({ record, company, part }))),
+    },
+  };
 }
 
 export const PART_ROWS: readonly RowRule[] = [
   rowRule("pord", purchaseOrders, (it, { text }) =>
-    orderedParts(text, [it.buyer, it.supplier], isPurchaseOpen(it) ? it.lines.map((line) => line.version) : []),
+    orderedParts(
+      text,
+      [it.buyer, it.supplier],
+      isPurchaseOpen(it) ? it.lines.map((line) => line.version) : [],
+    ),
   ),
   rowRule("ordr", orders, (it, { text }) =>
     orderedParts(text, [it.terms.buyer, it.terms.maker], awaitsDelivery(it) ? [it.terms.version] : []),

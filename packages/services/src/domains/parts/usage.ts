@@ -3,7 +3,20 @@ import { PART_USAGE_ROWS_MAX, type PartUsage } from "@touchmark/api";
 import { partLabel } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, must, Quantity } from "@touchmark/core";
 import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
-import { bills, designVersions, isOrderOpen, isPurchaseOpen, type Lot, lots, orders, purchaseOrders, type Unit, unitOfVersion, units, versionsOfLine } from "@touchmark/state";
+import {
+  bills,
+  designVersions,
+  isOrderOpen,
+  isPurchaseOpen,
+  type Lot,
+  lots,
+  orders,
+  purchaseOrders,
+  type Unit,
+  unitOfVersion,
+  units,
+  versionsOfLine,
+} from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
@@ -55,7 +68,9 @@ export class UsageReport {
   private async collect<Row>(select: string, rowsOf: (id: string) => readonly Row[]): Promise<Row[]> {
     const parts = [...this.parts];
     const found = await this.request.sql.query(`${select} IN (${parts.map(() => "?").join(", ")}) LIMIT ?`, [
-      accountText(this.request.company), ...parts, EXAMINED_MAX,
+      accountText(this.request.company),
+      ...parts,
+      EXAMINED_MAX,
     ]);
     const budget = new ReadBudget(REPORT_BYTES);
     const rows = Array.from(budget.take(new Set(found.map((it) => textIn(it, "id")))), rowsOf).flat();
@@ -69,7 +84,9 @@ export class UsageReport {
   }
 
   private hasWarning(id: string): boolean {
-    return findWarnings(this.request.state, [id]).some((it) => it.kind !== "failureResolved" && it.kind !== "certificateRevoked");
+    return findWarnings(this.request.state, [id]).some(
+      (it) => it.kind !== "failureResolved" && it.kind !== "certificateRevoked",
+    );
   }
 
   private lotCondition(id: string, { status, bestBefore }: Lot): Condition {
@@ -84,7 +101,9 @@ export class UsageReport {
     if (unit.isInTransit) return "inTransit";
     if (unit.flag !== "none" || this.hasWarning(id)) return "unusable";
     const isAway = !equalBytes(unit.custodian, unit.owner);
-    return isAway || unit.offer || unit.lien || isOrderOpen(this.request.state, unit.order) ? "reserved" : "available";
+    return isAway || unit.offer || unit.lien || isOrderOpen(this.request.state, unit.order)
+      ? "reserved"
+      : "available";
   }
 
   private async stock(): Promise<Rows<"stock">> {
@@ -95,16 +114,27 @@ export class UsageReport {
       if (lot?.version === undefined || !equalBytes(lot.owner, company)) return [];
       const condition = this.lotCondition(id, lot);
       const reserved = condition === "available" ? lot.reserved : 0;
-      return [[lot.version, condition, lot.left - reserved], [lot.version, "reserved", reserved]];
+      return [
+        [lot.version, condition, lot.left - reserved],
+        [lot.version, "reserved", reserved],
+      ];
     });
-    const asUnits = await this.collect<Holding>("SELECT id FROM units WHERE stock_owner = ? AND version", (id) => {
-      const unit = state.get(units, storedId("unit", id));
-      return unit && equalBytes(unit.owner, company) ? [[unit.version, this.unitCondition(id, unit), 1]] : [];
-    });
+    const asUnits = await this.collect<Holding>(
+      "SELECT id FROM units WHERE stock_owner = ? AND version",
+      (id) => {
+        const unit = state.get(units, storedId("unit", id));
+        return unit && equalBytes(unit.owner, company)
+          ? [[unit.version, this.unitCondition(id, unit), 1]]
+          : [];
+      },
+    );
     const byPart = Map.groupBy([...inLots, ...asUnits], ([part]) => idToText("vers", part));
     return Array.from(byPart, ([part, held]) => {
       const total = (wanted: Condition) => {
-        const sum = held.reduce((before, [, condition, quantity]) => before + (condition === wanted ? quantity : 0), 0);
+        const sum = held.reduce(
+          (before, [, condition, quantity]) => before + (condition === wanted ? quantity : 0),
+          0,
+        );
         return Quantity.of(Math.min(sum, Quantity.max));
       };
       return {
@@ -146,21 +176,24 @@ export class UsageReport {
     const record = state.get(orders, id);
     if (record === undefined || !awaitsDelivery(record) || !viewer.canSeeEntry(orders, id, record)) return [];
     const { version, buyer, maker, quantity, dueAt } = record.terms;
-    return [{
-      ...this.describe(version),
-      ...this.sides(buyer, maker),
-      order,
-      reference: undefined,
-      outsidePartner: undefined,
-      isConfirmed: record.status !== "PLACED",
-      open: Quantity.of(Math.max(quantity - record.received.length, 0)),
-      dueAt,
-    }];
+    return [
+      {
+        ...this.describe(version),
+        ...this.sides(buyer, maker),
+        order,
+        reference: undefined,
+        outsidePartner: undefined,
+        isConfirmed: record.status !== "PLACED",
+        open: Quantity.of(Math.max(quantity - record.received.length, 0)),
+        dueAt,
+      },
+    ];
   }
 
   private async openOrders(): Promise<Rows<"orders">> {
-    const rows = await this.collect("SELECT record AS id FROM ordered_parts WHERE company = ? AND part", (id) =>
-      id.startsWith("pord1") ? this.purchaseLines(id) : this.escrowLines(id),
+    const rows = await this.collect(
+      "SELECT record AS id FROM ordered_parts WHERE company = ? AND part",
+      (id) => (id.startsWith("pord1") ? this.purchaseLines(id) : this.escrowLines(id)),
     );
     // Any business can place an order, so the unconfirmed ones come last.
     return rows.sort((a, b) => Number(b.isConfirmed) - Number(a.isConfirmed) || Number(a.dueAt - b.dueAt));
@@ -171,17 +204,29 @@ export class UsageReport {
     const [bill, record] = [state.get(bills, assembly), state.get(designVersions, assembly)];
     if (!bill || !record || !viewer.canSeeEntry(bills, assembly, bill)) return [];
     const { label: assemblyLabel, unit: assemblyUnit } = this.describe(assembly);
-    const output = { assembly, assemblyLabel, assemblyUnit, assemblyName: record.part?.name || undefined, isRetired: record.status === "RETIRED" };
+    const output = {
+      assembly,
+      assemblyLabel,
+      assemblyUnit,
+      assemblyName: record.part?.name || undefined,
+      isRetired: record.status === "RETIRED",
+    };
     return bill.lines.flatMap((line) => {
       const [{ min, max, per, isOptional }, listed] = [line, versionsOfLine(line)];
       const part = listed.find((it) => this.parts.has(idToText("vers", it)));
-      return part ? [{ ...this.describe(part), ...output, min, max, per, isOptional, isSubstitute: part !== listed[0] }] : [];
+      return part
+        ? [{ ...this.describe(part), ...output, min, max, per, isOptional, isSubstitute: part !== listed[0] }]
+        : [];
     });
   }
 
   private async uses(): Promise<Rows<"usedIn">> {
-    const rows = await this.collect("SELECT assembly AS id FROM bill_lines WHERE owner = ? AND part", (id) => this.usesIn(storedId("vers", id)));
-    return rows.sort((a, b) => Number(a.isRetired) - Number(b.isRetired) || byLabel(a.assemblyLabel, b.assemblyLabel));
+    const rows = await this.collect("SELECT assembly AS id FROM bill_lines WHERE owner = ? AND part", (id) =>
+      this.usesIn(storedId("vers", id)),
+    );
+    return rows.sort(
+      (a, b) => Number(a.isRetired) - Number(b.isRetired) || byLabel(a.assemblyLabel, b.assemblyLabel),
+    );
   }
 }
 

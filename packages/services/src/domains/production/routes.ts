@@ -1,26 +1,21 @@
 import { getTrace, listLotReceipts, listStock, type TraceNode } from "@touchmark/api";
-import { type Id, MILLISECOND, Nanos } from "@touchmark/core";
-import { batches, lots, partSources, type StateView } from "@touchmark/state";
-import type { Viewer } from "../../access/viewer.ts";
+import { MILLISECOND, Nanos } from "@touchmark/core";
+import { batches, lots } from "@touchmark/state";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
 import { findRevisions, findStock } from "./stock.ts";
 import { Tracer } from "./trace.ts";
+import { SERIAL_ROUTES } from "./serial-routes.ts";
+import { supplierParts } from "../../indexer/mapped-parts.ts";
 import { findReceipts } from "./receipts.ts";
 
-/** Another company's mappings are left out, because they would reveal its suppliers. */
-export function withSupplierParts(state: StateView, viewer: Viewer, part: Id<"vers">): readonly Id<"vers">[] {
-  const sources = state.get(partSources, part);
-  if (sources === undefined || !viewer.canSeeEntry(partSources, part, sources)) return [part];
-  return [part, ...sources.flatMap((it) => (it.kind === "version" ? [it.version] : []))];
-}
-
 export const PRODUCTION_ROUTES: readonly Route[] = [
+  ...SERIAL_ROUTES,
   route(listStock, async (service, { query: { owner, part, revisions, ...query }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
     const sql = await currentIndex(service);
     const parts = part && (revisions === "all" ? await findRevisions(sql, service.chain.view, part) : [part]);
-    const versions = parts?.flatMap((it) => withSupplierParts(service.chain.view, viewer, it));
+    const versions = parts?.flatMap((it) => [it, ...supplierParts(service.chain.view, viewer, it)]);
     const page = await findStock(sql, owner, { ...query, versions });
     const state = service.chain.view;
     const items = page.items.flatMap((id) => {
@@ -33,7 +28,10 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
   }),
   route(listLotReceipts, async (service, { query: { owner, lot }, viewer }) => {
     viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
-    return await findReceipts({ sql: await currentIndex(service), state: service.chain.view, viewer, owner }, lot);
+    return await findReceipts(
+      { sql: await currentIndex(service), state: service.chain.view, viewer, owner },
+      lot,
+    );
   }),
   route(getTrace, async (service, { query, viewer }) => {
     const now = Nanos.of(BigInt(Date.now()) * MILLISECOND);

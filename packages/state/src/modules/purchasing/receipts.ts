@@ -30,7 +30,25 @@ import { requireAcknowledged } from "../unit-lifecycle/recalls.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { chargeReceipt } from "./credits.ts";
 import { purchaseEnded, putLoweredPurchase, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
-import { isGoingBack, isSuspectShipment, itemIndex, itemReceiptFields, lineIndex, outsideReceipts, PURCHASE_LINES_MAX, purchaseOrderId, purchaseOrders, type Shipment, SHIPMENT_ITEMS_MAX, shipmentId, type ShipmentItem, shipmentItemFields, shipments, shortfallFields, tradeReference } from "./records.ts";
+import {
+  isGoingBack,
+  isSuspectShipment,
+  itemIndex,
+  itemReceiptFields,
+  lineIndex,
+  outsideReceipts,
+  PURCHASE_LINES_MAX,
+  purchaseOrderId,
+  purchaseOrders,
+  type Shipment,
+  SHIPMENT_ITEMS_MAX,
+  shipmentId,
+  type ShipmentItem,
+  shipmentItemFields,
+  shipments,
+  shortfallFields,
+  tradeReference,
+} from "./records.ts";
 import { ADJUSTMENT_EVENTS, acceptAdjustment } from "./returns.ts";
 import {
   eventOf,
