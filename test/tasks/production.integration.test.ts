@@ -7,6 +7,7 @@ import { resolve } from "@touchmark/tasks";
 import * as production from "@touchmark/tasks/internal/production";
 import { expect } from "vitest";
 import { taskStories } from "./support/story.ts";
+import { resolveVersion } from "@touchmark/tasks/internal";
 
 const FLANGE_RESULTS = join(import.meta.dirname, "../../examples/integrations/qif/flange.qif");
 const PLAIN = { "--as": "--insecure-plain-keys --as" };
@@ -308,7 +309,15 @@ taskStories("production", {
     );
     expect((await readPassport(file, file.subject)).product?.unit.serial).toBe("PIN-002");
 
+    expect(await story.run("unit show PIN-002 --as mia")).toContain("RUN-200");
+    expect(await story.failure("unit flag PIN-002 stolen --as mia")).toMatch(
+      /lot convert.* --serial PIN-002/,
+    );
+    const asPiece = await story.read(production.showSerial);
     await story.example(production.convertPieces);
+    const withoutIds = (text: string) => text.replaceAll(/(?:lot|unit)1\w+/g, "");
+    expect(withoutIds(await story.read(production.showSerial))).toBe(withoutIds(asPiece));
+    expect((await story.read(production.listSerials)).match(/^(?:Q7|PIN-\d+)/gm)).toHaveLength(4);
     await story.run(`unit flag ${token} stolen --as mia`);
     expect(await story.failure(`unit verify ${url}`)).toMatch(/stolen/i);
 
@@ -318,6 +327,60 @@ taskStories("production", {
     await expect(production.piecesOfLot(max, offered.id)).rejects.toMatchObject({ code: "RECORD_NOT_FOUND" });
     await production.acceptLot(max, { lot: offered.id });
     expect(await production.piecesOfLot(max, offered.id)).toMatchObject([{ serial: "PIN-100" }]);
+  },
+
+  async "PC-10 a company's own numbers find its goods and its direct customers, and nothing of others"(
+    story,
+  ) {
+    const [max, mia] = [
+      (line: string) => story.run(`${line} --as max`),
+      (line: string) => story.run(`${line} --as mia`),
+    ];
+    const where = (serial: string, as: string) => story.run(`production serial show ${serial} --as ${as}`);
+    await max("part create B6204");
+    await max("part share B6204 --with mia");
+    await max("production batch create B6204 30 --number K-1 --serials K-001..K-030");
+    for (const note of ["KN-1", "KN-2"]) {
+      await max(`shipment despatch ${note} --to mia --lot K-1=10`);
+      await mia(`shipment receive ${note}`);
+    }
+    const known = await where("k-011", "max");
+    expect(known).toMatch(/DELIVERED.*mia.*KN-2.*received/is);
+    for (const asked of ["K-021 --as mia", "K-011 --as sue", "K-11 --as max"])
+      expect(await story.failure(`production serial show ${asked}`)).toContain("NOT_FOUND");
+
+    await mia("part create BEARING");
+    await mia("part map BEARING --to max/B6204");
+    const client = await story.as("mia");
+    const found = await client.api.search(lotRecords, { party: await client.me(), q: "bearing" });
+    expect(found.items).toHaveLength(2);
+    expect(await mia("production trace BEARING")).toContain("K-1");
+    await mia("shipment despatch KN-3 --to sue --part BEARING=1");
+    expect(await where("K-001", "mia")).toMatch(/IN_TRANSIT.*sue.*KN-3/s);
+    await mia("shipment delivery create KN-4 --to Weser --serial K-010..K-011");
+    expect(await mia("production trace K-011")).toMatch(/Delivered to Weser.*delivery note KN-4, \d{4}-/);
+    expect(await mia("production trace KN-4")).toContain("Weser");
+    expect(await where("K-011", "max")).toBe(known);
+
+    await mia("part create GEARBOX");
+    await mia("production batch create GEARBOX 1 --number G-1 --serials K-002 --consumed K-1=1");
+    expect(await story.failure("production trace K-002 --as mia")).toMatch(/2 items.*made by max/s);
+    expect(await where("B6204/K-002", "mia")).toContain("USED");
+
+    await mia("part revise BEARING --revision B");
+    expect(await mia("production stock --part BEARING")).toContain("K-1");
+    const { id: part } = await resolveVersion(client, "BEARING");
+    const first = await production.listSerials(client, { part, limit: 9 });
+    const rest = await production.listSerials(client, { part, cursor: first.next });
+    expect(new Set([...first.items, ...rest.items].map((it) => it.serial)).size).toBe(17);
+    expect(rest.items).toHaveLength(8);
+
+    expect(await mia("production lot quarantine K-1 --quantity 8")).toMatch(/8pcs.*2 lots/);
+    await mia("production lot release K-1");
+    await story.interrupted("production lot inspect K-1 --verdict fail --quantity 9 --as mia");
+    await story.interrupted("production lot decide K-1 --decision scrap --reason Rust --as mia");
+    expect(await where("K-003", "mia")).toContain("WRITTEN_OFF");
+    await mia("shipment despatch KN-5 --to sue --lot K-1=7");
   },
 
   async "a QIF file is recorded once for each unit that it names"(story) {

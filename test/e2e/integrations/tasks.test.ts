@@ -92,7 +92,12 @@ test("a supplier goes from a part to a received shipment with its own references
   expect(new Date(record.placedAt).toISOString()).toBe(record.placedAt);
   await expectRead("/v1/reads/inbox", { items: [{ action: "purchase.confirm" }] });
   await max.task("purchase/confirm", await withTerms("purchase/confirm", { purchase: "PO/7" }));
-  await max.task("production/batch/create", { part: "PIN-8", quantity: "500", number: "B200" });
+  await max.task("production/batch/create", {
+    part: "PIN-8",
+    quantity: "500",
+    number: "B200",
+    serials: ["SN-001..SN-500"],
+  });
   await expectRead("/v1/stock?part=WIRE", {
     items: [{ number: "W1", record: { left: "18.75", unit: "kg" } }],
   });
@@ -105,6 +110,15 @@ test("a supplier goes from a part to a received shipment with its own references
   const { shipment } = await max.task("shipment/despatch", { reference: "DN-1", purchase: "PO/7", lots });
   await devnet.run(`shipment receive ${shipment} --as mia`);
   await expectRead("/v1/records/shipments/DN-1", { record: { items: [{ receipt: { accepted: "400" } }] } });
+  await expectRead("/v1/records/parts/PIN-8", { record: { part: { number: "PIN-8" } } });
+  await expectRead("/v1/records/shipments?of=PO/7", { items: [{ record: { reference: "DN-1" } }] });
+  await expectRead("/v1/trace?records=B200", { items: [{ name: "B200" }] });
+  await expectRead("/v1/trace?records=SN-007", { items: [{ edges: [{ kind: "shipped" }] }] });
+  await expectRead("/v1/reads/production/serial/show?serial=SN-007", {
+    customerName: "mia",
+    deliveryNote: "DN-1",
+  });
+  await expectRead("/v1/reads/production/serial/list?limit=1", { items: [{ serial: "SN-401" }] });
   await expectRead("/v1/reads/part/bill/show?part=PIN-8", { items: [{ quantity: "2.5g" }] });
   const { next } = await expectRead("/v1/reads/part/list?limit=1", { items: [{ number: "PIN-8" }] });
   await expectRead(`/v1/reads/part/list?limit=1&cursor=${next}`, { items: [{ number: "WIRE" }] });

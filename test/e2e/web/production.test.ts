@@ -229,4 +229,17 @@ test("pallets that are scanned by camera and keyboard survive a reload, and make
   await page.getByRole("cell", { name: "199 pcs" }).waitFor();
   await page.getByRole("cell", { name: "Differences found" }).waitFor();
   await checkLayout(page, "purchase order");
+
+  await goTo(page, "/units", "max");
+  await page
+    .getByRole("cell", { name: "In stock" })
+    .or(page.getByRole("cell", { name: "In quarantine" }))
+    .first()
+    .waitFor();
+  await checkLayout(page, "serialised stock");
+  await page.keyboard.press("Control+k");
+  await page.getByLabel("Tasks, records and pages").fill(`${name}-007`);
+  await page.getByRole("option", { name: "Delivered to mia" }).click();
+  await page.getByRole("heading", { name: `Delivered to mia, delivery note ${name}` }).waitFor();
+  await checkLayout(page, "serial number");
 });

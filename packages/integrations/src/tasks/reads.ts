@@ -16,16 +16,9 @@ import { ignoreDenial } from "@touchmark/client";
 import { entityOfKind } from "@touchmark/client/text";
 import { fromJson, type Id, type IdKind, idToText, isRejection, toId, toJson } from "@touchmark/core";
 import { ENTITIES, type Entity, hasColumns, isLinked, type Keyspace, purchaseOrders } from "@touchmark/state";
-import {
-  participantName,
-  recordName,
-  resolve,
-  resolveParticipant,
-  resolveVersion,
-  TaskClient,
-} from "@touchmark/tasks/internal";
+import { participantName, recordName, resolveVersion, TaskClient } from "@touchmark/tasks/internal";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
-import { findShipment, revealPrices } from "@touchmark/tasks/internal/purchasing";
+import { revealPrices } from "@touchmark/tasks/internal/purchasing";
 import {
   type EntityList,
   listByRole,
@@ -36,6 +29,7 @@ import {
 import { printLabels } from "@touchmark/tasks/labels";
 import { arrayOf, BYTES, LINE, type Operation, operation, scopesOf, TEXT } from "./operation.ts";
 import { outputOf } from "./output.ts";
+import { resolveAnyReference, resolveReference } from "@touchmark/tasks/internal/views";
 
 /** A domain needs a declaration only for reads other than those of its entities. */
 export interface Domain {
@@ -72,12 +66,8 @@ function hasIds(entity: Entity): entity is Entity<Id<IdKind>> {
 }
 
 async function keyOf(client: TaskClient, entity: Entity, reference: string): Promise<unknown> {
-  if (entity.idKind === "acct") return await resolveParticipant(client, reference);
-  if (entity.idKind === "vers") return (await resolveVersion(client, reference)).id;
-  if (entity.idKind === "ship") return (await findShipment(client, reference)).id;
-  return hasIds(entity)
-    ? (await resolve(client, entity, reference)).id
-    : (await client.currency(reference)).code;
+  const kind = entity.idKind;
+  return kind ? await resolveReference(client, kind, reference) : (await client.currency(reference)).code;
 }
 
 async function nameOf(client: TaskClient, text: string): Promise<string | undefined> {
@@ -135,6 +125,8 @@ interface List<T> {
   readonly stricter?: Parameters;
   /** The parameter that receives the company's id. */
   readonly company?: string;
+  /** Returns the parameters in which it has replaced the company's own numbers. */
+  resolve?(client: TaskClient, query: URLSearchParams): Promise<Readonly<Record<string, unknown>>>;
   /** Reads a page if the caller sets the parameter `role`. */
   byRole?(client: TaskClient, role: string, query: RoleQuery): Promise<{ readonly items: readonly T[] }>;
   /** Replaces the node's items with proven ones. */
@@ -145,7 +137,7 @@ export function listOperation<T>(
   route: ReturnType<typeof reading>,
   title: string,
   endpoint: ListEndpoint<T>,
-  { omit = [], stricter, company, byRole, prove }: List<T> = {},
+  { omit = [], stricter, company, byRole, prove, resolve }: List<T> = {},
 ): Operation {
   const { schema, write } = outputOf(endpoint.response.schema.shape, `${title}Page`);
   const { after, limit, part, ...filters } = endpoint.query ?? {};
@@ -174,6 +166,7 @@ export function listOperation<T>(
               ...(company && { [company]: await client.me() }),
               after: cursor,
               part: number && (await resolveVersion(client, `${number}`)).id,
+              ...(await resolve?.(client, call.query)),
             });
       const items = (await prove?.(client, page.items)) ?? page.items;
       return await write(toJson(endpoint.response.schema, { ...page, items }), { client, reads: new Map() });
@@ -212,14 +205,25 @@ function entityOperations(entity: Entity, declared: readonly EntityList[]): read
   );
   const options = {
     omit: isLinked(entity) ? [] : ["of", "status"],
-    stricter: { ...statusFilter(entity), ...(roles.length > 0 && { role }) },
+    async resolve(client: TaskClient, query: URLSearchParams) {
+      const of = query.get("of");
+      return of ? { of: await resolveAnyReference(client, of) } : {};
+    },
+    stricter: {
+      of: textParameter("Only records related to this one: a name, one of your numbers, or an id.", LINE),
+      ...statusFilter(entity),
+      ...(roles.length > 0 && { role }),
+    },
     byRole: (client: TaskClient, name: string, query: RoleQuery) => listByRole(client, entity, name, query),
     prove: provenIn(entity),
   };
   const lists = hasColumns(entity)
     ? [listOperation(route, pascalCase(noun), listRecords(entity), options)]
     : [];
-  return [recordOperation(domain, entity), ...lists];
+  // The ledger stores a part as a version.
+  const parts =
+    entity.idKind === "vers" ? [recordOperation(domain, { ...entity, noun: "part", path: "parts" })] : [];
+  return [recordOperation(domain, entity), ...parts, ...lists];
 }
 
 export function companyList<T>(

@@ -2,11 +2,9 @@
 
 import { InputError, op } from "@touchmark/client";
 import { type OpenRecall, openRecallsOn } from "@touchmark/client/light";
-import { quantityIn } from "@touchmark/client/text";
-import { equalBytes, type Id, idToText, Quantity } from "@touchmark/core";
+import { type Id, idToText, Quantity, must } from "@touchmark/core";
 import {
   CORRECTION_REASON_BYTES_MAX,
-  countPositions,
   INHERITED_MARKS_MAX,
   isResolved,
   type Lot,
@@ -21,24 +19,24 @@ import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { Values } from "../runtime/field.ts";
-import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { isLotMarked } from "./lot-recalls.ts";
-import { describeLot, namedPositions, ownLotField, piecesField } from "./lots.ts";
+import { describeLot, piecesField } from "./lots.ts";
+import { coveredLots, type LotOrBatch, lotOrBatchField, separateShare } from "./stock-changes.ts";
 
 type Reader = Pick<TaskClient, "get">;
 
-const HELD: readonly Lot["status"][] = ["OPEN", "QUARANTINED"];
+function isHeld({ status }: Lot): boolean {
+  return status === "OPEN" || status === "QUARANTINED";
+}
 
 const PART_FIELDS = {
   quantity: measurementField(
     "Quantity",
-    "The part to split off first, such as 20. Leave it out for all",
+    "For example 20, taken from the oldest lots. Leave it out for all",
   ).optional(),
   serials: piecesField,
 };
-type Part = Values<typeof PART_FIELDS> & { readonly lot: Id<"lot"> };
 
 const reportField = field
   .file("Report", "It is stored encrypted. Only you can read it until you share it")
@@ -57,25 +55,23 @@ async function reworkedFailures(client: Reader, lot: Id<"lot">): Promise<readonl
   return failures.filter((it) => it.decision === "rework" && !it.record.isByLaboratory).map((it) => it.id);
 }
 
-/** Returns a lot that has only the named goods and, for a decision, shares its labels with no others (QU-3). */
-async function separate(client: TaskClient, run: Run, part: Part, isDecision: boolean): Promise<Id<"lot">> {
-  const { lot, quantity, serials } = part;
-  const [isSplit] = await run.remember("is split", async () => {
-    const isPart = quantity !== undefined || serials !== undefined;
-    return Uint8Array.of(Number(isPart || (isDecision && sharesLabels(await client.require(lots, lot)))));
-  });
-  if (!isSplit) return lot;
-  const receipt = await run.submit("split", async () => {
-    const { left, reserved, unit } = await client.require(lots, lot);
-    const positions = await namedPositions(client, lot, serials);
-    const size = quantity
-      ? quantityIn(quantity, unit)
-      : Quantity.of(positions ? countPositions(positions) : left - reserved);
-    if (reserved === left)
-      throw new InputError("jobs have reserved all of the lot", "Cancel them first.", "LOT_RESERVED");
-    return op("lot.split", { lot, quantities: [size], positions });
-  });
-  return receipt.event("lot.split").part;
+/** The covered lots that have such failures, or all of them if none has. */
+async function preferFailed(
+  client: TaskClient,
+  named: LotOrBatch,
+  failuresOf: (client: Reader, lot: Id<"lot">) => Promise<readonly unknown[]>,
+) {
+  const held = await coveredLots(client, named, isHeld);
+  const failures = await Promise.all(held.map((it) => failuresOf(client, it.id)));
+  const failed = held.filter((_, at) => failures[at]?.length);
+  return failed.length > 0 ? failed : held;
+}
+
+/** A further failure is for goods that have not failed yet. */
+async function unmarkedFirst(client: TaskClient, named: LotOrBatch) {
+  const held = await coveredLots(client, named, isHeld);
+  const isMarked = await Promise.all(held.map((it) => isLotMarked(client, it.id)));
+  return [...held.filter((_, at) => !isMarked[at]), ...held.filter((_, at) => isMarked[at])];
 }
 
 /** A lot can be in quarantine for other reasons too, so its release stays a separate step. */
@@ -91,10 +87,10 @@ export const inspectLot = task({
   title: "Record an inspection",
   summary: "Record the inspection of a lot that you have received or reworked",
   details:
-    "A failure puts the goods in quarantine, and marks them and what you made from their lot. It never reaches your supplier's other customers. A pass resolves a failure only after rework.",
+    "A failure puts the goods in quarantine, and marks them and what you made from their lot. It never reaches your supplier's other customers. A pass resolves a failure only after rework. A batch number covers all your lots of it, but a pass covers only the reworked ones if there are any.",
   examples: ["BRG-77 --verdict fail --as mia"],
   input: {
-    lot: ownLotField(HELD).positional(),
+    lot: lotOrBatchField(isHeld).positional(),
     verdict: field.choice("Verdict", "The result of the inspection", ["pass", "fail"]),
     ...PART_FIELDS,
     document: reportField,
@@ -102,23 +98,36 @@ export const inspectLot = task({
   inbox: ["lot.inspect"],
   async execute(client, input, run) {
     const verdict = VERDICTS[input.verdict];
-    const reworked = verdict === "PASS" ? await reworkedFailures(client, input.lot) : [];
-    const lot = await separate(client, run, input, reworked.length > 0);
+    const reworkedOf = async (lot: Id<"lot">) =>
+      verdict === "PASS" ? await reworkedFailures(client, lot) : [];
+    const ids = await separateShare(
+      client,
+      run,
+      input,
+      () =>
+        verdict === "PASS" && input.serials === undefined
+          ? preferFailed(client, input.lot, reworkedFailures)
+          : unmarkedFirst(client, input.lot),
+      // QU-3: goods with a decision share their labels with no others.
+      async (it) => sharesLabels(it.record) && (await reworkedOf(it.id)).length > 0,
+    );
     const { receipt, file } = await submitWithDocument(client, run, input.document, async (digest) => {
       const notes = ["The failure stays visible on these goods, and on what you made from this lot."];
-      if ((await client.require(lots, lot)).reserved > 0)
+      if ((await client.getMany(lots, ids)).some((it) => it?.reserved))
         notes.push("Jobs have reserved some of the lot. You may have to end them, and open new ones.");
       if (verdict === "FAIL")
-        await client.confirm({ title: `Fail ${await describeLot(client, lot)}`, lines: [], notes });
-      return { readers: [], ops: op("lot.inspect", { lot, verdict, reworked, digest }) };
+        await client.confirm({ title: `Fail ${await describeLot(client, ...ids)}`, lines: [], notes });
+      const inspect = async (lot: Id<"lot">) =>
+        op("lot.inspect", { lot, verdict, reworked: await reworkedOf(lot), digest });
+      return { readers: [], ops: await Promise.all(ids.map(inspect)) };
     });
-    return { lot: receipt.event("lot.inspected").lot, verdict, file };
+    const inspected = receipt.eventsOf("lot.inspected").map((it) => it.lot);
+    return { lot: must(inspected[0], "a lot"), lots: inspected, verdict, file };
   },
-  async report({ client, input, result: { lot, verdict, ...stored } }) {
-    const [goods, id] = [await describeLot(client, lot), idToText("lot", lot)];
-    const moved = equalBytes(lot, input.lot) ? "" : " The goods are now a new lot.";
+  async report({ client, result: { lot, lots: ids, verdict, ...stored } }) {
+    const [goods, id] = [await describeLot(client, ...ids), idToText("lot", lot)];
     return {
-      message: `${goods} ${verdict === "PASS" ? "passed" : "failed, and went into quarantine"}.${moved}`,
+      message: `${goods} ${verdict === "PASS" ? "passed" : "failed, and went into quarantine"}.`,
       fields: { lot: id, verdict, ...fileOutput(stored) },
       next:
         verdict === "PASS" ? await releaseSuggestions(client, lot) : [suggest("production.lot.decide", id)],
@@ -140,13 +149,12 @@ export const decideLot = task({
   title: "Decide about the failure",
   summary: "Use a failed lot as it is, or rework, return or scrap it",
   details:
-    "Receivers and passports see the failure and the decision. Rework keeps the serial numbers, and needs a new inspection. Scrap also writes the goods off. Only a laboratory, or its standards body, resolves that laboratory's failure.",
+    "A batch number covers all your failed lots of it. Receivers and passports see the failure and the decision. Rework keeps the serial numbers, and needs a new inspection. Scrap also writes the goods off. Only a laboratory, or its standards body, resolves that laboratory's failure.",
   examples: ['BRG-77 --decision rework --reason "Remove the burrs" --as mia'],
   input: {
-    lot: ownLotField(HELD, {
-      where: async (it, { client, isMe }, id) =>
-        isMe(it.owner) && HELD.includes(it.status) && (await unresolvedFailures(client, id)).length > 0,
-    }).positional(),
+    lot: lotOrBatchField(
+      async (it, id, client) => isHeld(it) && (await unresolvedFailures(client, id)).length > 0,
+    ).positional(),
     decision: field.choice("Decision", "What happens to the goods", [
       "use-as-is",
       "rework",
@@ -158,26 +166,33 @@ export const decideLot = task({
   },
   inbox: ["lot.decide"],
   async execute(client, input, run) {
-    if (!(await run.isSigned("decide"))) await requireFailures(client, input.lot);
-    const lot = await separate(client, run, input, true);
+    const findFailed = async () => {
+      const failed = await preferFailed(client, input.lot, unresolvedFailures);
+      await requireFailures(client, must(failed[0], "a lot").id);
+      return failed;
+    };
+    const ids = await separateShare(client, run, input, findFailed, (it) => sharesLabels(it.record));
     const decision = input.decision === "use-as-is" ? "useAsIs" : input.decision;
     const decide = async () => {
-      const title = `${DECISION_TITLES[input.decision]} ${await describeLot(client, lot)}`;
+      const title = `${DECISION_TITLES[input.decision]} ${await describeLot(client, ...ids)}`;
       await client.confirm({ title, lines: [], notes: ["The failure stays visible, with this decision."] });
-      return op("lot.decide", {
-        lot,
-        failures: await requireFailures(client, lot),
-        decision,
-        reason: input.reason,
-      });
+      const decideOne = async (lot: Id<"lot">) =>
+        op("lot.decide", {
+          lot,
+          failures: await requireFailures(client, lot),
+          decision,
+          reason: input.reason,
+        });
+      return await Promise.all(ids.map(decideOne));
     };
-    const writeOff = async () => {
+    const writeOff = async (lot: Id<"lot">) => {
       const { left, positions } = await client.require(lots, lot);
       return op("lot.lose", { lot, quantity: left, positions });
     };
     await run.submit("decide", decide, { isLast: decision !== "scrap" });
-    if (decision === "scrap") await run.submit("write off", writeOff, { isLast: true });
-    return { lot };
+    if (decision === "scrap")
+      await run.submit("write off", () => Promise.all(ids.map(writeOff)), { isLast: true });
+    return { lot: must(ids[0], "a lot"), lots: ids };
   },
   async report({ client, input: { decision }, result: { lot } }) {
     const id = idToText("lot", lot);

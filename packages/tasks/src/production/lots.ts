@@ -33,15 +33,15 @@ import { suggest, task } from "../runtime/task.ts";
 import { acknowledgeReceivedLots, isLotMarked } from "./lot-recalls.ts";
 import { positionsOf, serialsField } from "./pieces.ts";
 import {
-  allocate,
-  allocatePieces,
   confirmRemoval,
   coveredLots,
   isOpenLot,
   lotLabel,
   lotOrBatchField,
-  namedLot,
   withinOneStep,
+  requireFree,
+  separateShare,
+  takeShare,
 } from "./stock-changes.ts";
 
 export const LOT_DATE_FIELDS = {
@@ -171,31 +171,9 @@ const offeredLotField = field
   .record(lots, { hint, where: (it, { isMe }) => isMe(it.offer?.to) })
   .positional();
 
-function requireFree(stock: readonly Lot[], quantity: number): void {
-  const { unit } = must(stock[0], "a lot");
-  const left = stock.reduce((sum, it) => sum + it.left, 0);
-  const reserved = stock.reduce((sum, it) => sum + it.reserved, 0);
-  if (quantity <= left - reserved) return;
-  throw new InputError(
-    `the ${stock.length > 1 ? "batch" : "lot"} has ${formatMeasurement(left - reserved, unit)} available, not ${formatMeasurement(quantity, unit)}`,
-    reserved === 0
-      ? "Use a smaller quantity."
-      : `Jobs have reserved ${formatMeasurement(reserved, unit)} more.`,
-    "QUANTITY_EXCEEDED",
-  );
-}
-
 export const piecesField = serialsField(
   "The pieces, such as SN-001..SN-005. Leave it out for the first ones",
 ).optional();
-
-export async function namedPositions(
-  client: TaskClient,
-  lot: Id<"lot">,
-  serials: readonly string[] | undefined,
-) {
-  return serials && (await positionsOf(client, lot, serials));
-}
 
 export const splitLot = task({
   name: "production.lot.split",
@@ -219,7 +197,7 @@ export const splitLot = task({
       return op("lot.split", {
         lot: input.lot,
         quantities,
-        positions: await namedPositions(client, input.lot, input.serials),
+        positions: input.serials && (await positionsOf(client, input.lot, input.serials)),
       });
     });
     return { lots: receipt.eventsOf("lot.split").map((it) => it.part) };
@@ -297,22 +275,8 @@ export const writeOffLot = task({
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const stock = await coveredLots(client, input.lot, isInStock);
-      const quantity = quantityIn(input.quantity, must(stock[0], "a lot").record.unit);
-      requireFree(
-        stock.map((it) => it.record),
-        quantity,
-      );
-      const available = stock
-        .toSorted((a, b) => Number(isOpenLot(a.record)) - Number(isOpenLot(b.record)))
-        .map(({ id, record: { left, reserved, positions } }) => ({
-          lot: id,
-          quantity: Quantity.of(left - reserved),
-          positions,
-        }));
-      const ids = stock.map((it) => it.id);
-      const portions = input.serials
-        ? allocatePieces(available, quantity, await positionsOf(client, ids, input.serials))
-        : allocate(available, quantity);
+      const heldFirst = stock.toSorted((a, b) => Number(isOpenLot(a.record)) - Number(isOpenLot(b.record)));
+      const portions = await takeShare(client, heldFirst, input);
       await confirmRemoval(client, "Write off stock", portions);
       return withinOneStep(portions).map((it) => op("lot.lose", { ...it, reason: input.reason }));
     }),
@@ -423,10 +387,7 @@ export const quarantineLot = task({
   examples: ["LOT-2031 --as mia"],
   input: {
     lot: lotOrBatchField(isOpenLot).positional(),
-    quantity: measurementField(
-      "Quantity",
-      "The part of one lot to split off. Leave it out for all",
-    ).optional(),
+    quantity: measurementField("Quantity", "Taken from the oldest lots. Leave it out for all").optional(),
     reason: correctionReasonField.optional(),
   },
   async execute(
@@ -434,28 +395,17 @@ export const quarantineLot = task({
     { lot: named, quantity, reason },
     run,
   ): Promise<{ readonly lots: readonly Id<"lot">[] }> {
-    const id = namedLot(named);
-    const covered = async () => (await coveredLots(client, named, isOpenLot)).map((it) => it.id);
-    const split =
-      quantity &&
-      (await run.submit("split", async () => {
-        const choices = (await covered()).map((it) => shortId("lot", it));
-        if (choices.length > 1)
-          throw new InputError(
-            "you have several lots of this batch",
-            `With a quantity, name one: ${choices.join(", ")}.`,
-          );
-        const record = await client.require(lots, id);
-        if (record.status !== "OPEN") throw new InputError("the lot is not open", "", "WRONG_STATUS");
-        const part = quantityIn(quantity, record.unit);
-        requireFree([record], part);
-        return op("lot.split", { lot: id, quantities: [part] });
-      }));
+    const findStock = async () => {
+      const stock = await coveredLots(client, named, isOpenLot);
+      if (stock.every((it) => isOpenLot(it.record))) return stock;
+      throw new InputError("the lot is not available", "Check its status.", "WRONG_STATUS");
+    };
+    const share = quantity && (await separateShare(client, run, { quantity }, findStock));
     const build = async () => {
-      const ids = split ? [split.event("lot.split").part] : await covered();
+      const ids = share ?? (await findStock()).map((it) => it.id);
       return withinOneStep(ids).map((lot) => op("lot.quarantine", { lot, reason }));
     };
-    const receipt = await (split ? run.submit("quarantine", build) : run.submitOnly(build));
+    const receipt = await (share ? run.submit("quarantine", build) : run.submitOnly(build));
     return { lots: receipt.eventsOf("lot.quarantined").map((it) => it.lot) };
   },
   report: async ({ client, result }) => ({

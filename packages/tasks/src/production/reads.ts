@@ -19,6 +19,7 @@ import { describeWarning, readWarnings, warningsOf } from "../records/warnings.t
 import type { TaskClient } from "../runtime/client.ts";
 import { LOT_STATUSES } from "./lists.ts";
 import { withItemNames } from "./lot-items.ts";
+import { revisionsOf } from "../records/part-lookup.ts";
 
 export * from "./lists.ts";
 export * from "./lot-page.ts";
@@ -43,8 +44,7 @@ export const showStock = read({
   },
   async load(client, { part, batch, status, limit, cursor }) {
     const version = part === undefined ? undefined : await resolveVersion(client, part);
-    const isNumberOnly = part !== undefined && !part.includes("@") && !part.startsWith("vers1");
-    const revisions = isNumberOnly ? "all" : "one";
+    const revisions = revisionsOf(part ?? "");
     const query = { owner: await client.me(), part: version?.id, revisions, batch, status } as const;
     const found = await collectPages((page) => client.api.call(listStock, { ...query, ...page }), {
       limit,

@@ -1,7 +1,19 @@
 /** Finds the lots that a task takes stock from, and shows them to the user. */
-import { InputError } from "@touchmark/client";
-import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
-import { equalBytes, type Id, Quantity } from "@touchmark/core";
+import { InputError, op } from "@touchmark/client";
+import { formatMeasurement, quantityIn, shortId, type Measurement } from "@touchmark/client/text";
+import {
+  equalBytes,
+  type Id,
+  Quantity,
+  assert,
+  decode,
+  encode,
+  isRejection,
+  list,
+  must,
+  trailing,
+  tuple,
+} from "@touchmark/core";
 import {
   batches,
   countPositions,
@@ -13,6 +25,7 @@ import {
   lots,
   type Positions,
   toPositions,
+  positionsSchema,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { Wanted } from "../fields/production.ts";
@@ -23,16 +36,20 @@ import { STEP_OPS_MAX } from "../runtime/batches.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import type { Run } from "../runtime/run.ts";
+import { positionsOf } from "./pieces.ts";
 
 export function isSameBatch(a: Lot, b: Lot): boolean {
   return a.batch !== undefined && b.batch !== undefined && equalBytes(a.batch, b.batch);
 }
 
+type LotTest = (lot: Lot, id: Id<"lot">, client: TaskClient) => boolean | Promise<boolean>;
+
 /** A batch number is not ambiguous here, because the task looks up the batch's other lots. */
-export function batchStockField(applies: (lot: Lot) => boolean) {
+export function batchStockField(applies: LotTest) {
   return field.record(lots, {
     hint: "The batch number, the material or the lot's id",
-    where: (it, { isMe }) => isMe(it.owner) && applies(it),
+    where: (it, { isMe, client }, id) => isMe(it.owner) && applies(it, id, client),
     find: (text, { client }, where) => resolve(client, lots, text, { where, areAlike: isSameBatch }),
   });
 }
@@ -54,10 +71,10 @@ export function recordedLotField(hint = "The batch number or the lot's id") {
   });
 }
 
-type LotOrBatch = Id<"lot"> | Omit<Wanted<"lot">, "quantity">;
+export type LotOrBatch = Id<"lot"> | Omit<Wanted<"lot">, "quantity">;
 
 /** Pass its value to `coveredLots`, with the same condition. */
-export function lotOrBatchField(applies: (lot: Lot) => boolean) {
+export function lotOrBatchField(applies: LotTest) {
   const { kind, options } = batchStockField(applies);
   return new Field<LotOrBatch>(
     {
@@ -150,6 +167,97 @@ export function allocatePieces(available: LotQuantities, wanted: number, pieces:
     "Check the quantity and the serial numbers.",
     "PIECES_MISMATCH",
   );
+}
+
+export function requireFree(stock: readonly Lot[], quantity: number): void {
+  const { unit } = must(stock[0], "a lot");
+  const left = stock.reduce((sum, it) => sum + it.left, 0);
+  const reserved = stock.reduce((sum, it) => sum + it.reserved, 0);
+  if (quantity <= left - reserved) return;
+  throw new InputError(
+    `the ${stock.length > 1 ? "batch" : "lot"} has ${formatMeasurement(left - reserved, unit)} available, not ${formatMeasurement(quantity, unit)}`,
+    reserved === 0
+      ? "Use a smaller quantity."
+      : `Jobs have reserved ${formatMeasurement(reserved, unit)} more.`,
+    "QUANTITY_EXCEEDED",
+  );
+}
+
+export interface Share {
+  readonly quantity?: Measurement | undefined;
+  readonly serials?: readonly string[] | undefined;
+}
+
+/** Takes the named pieces, or a quantity from the lots in their order. The default is all that is free. */
+export async function takeShare(
+  client: TaskClient,
+  stock: readonly Found<"lot", Lot>[],
+  { quantity, serials }: Share,
+): Promise<LotQuantities> {
+  const available = stock.map(({ id, record: { left, reserved, positions } }) => ({
+    lot: id,
+    quantity: Quantity.of(left - reserved),
+    positions,
+  }));
+  const pieces =
+    serials &&
+    (await positionsOf(
+      client,
+      stock.map((it) => it.id),
+      serials,
+    ));
+  const stated = quantity && quantityIn(quantity, must(stock[0], "a lot").record.unit);
+  const wanted = stated ?? (pieces ? countPositions(pieces) : totalOf(available));
+  requireFree(
+    stock.map((it) => it.record),
+    wanted,
+  );
+  return pieces ? allocatePieces(available, wanted, pieces) : allocate(available, wanted);
+}
+
+const sharePlan = tuple({
+  whole: list(lots.key, 0, STEP_OPS_MAX),
+  split: list(
+    tuple({ lot: lots.key, quantity: Quantity.schema, positions: trailing(positionsSchema) }),
+    0,
+    STEP_OPS_MAX,
+  ),
+});
+
+/** Returns lots that hold exactly the share. It splits a lot of which the share takes only some, or that passes `mustSplit`. */
+export async function separateShare(
+  client: TaskClient,
+  run: Run,
+  share: Share,
+  findStock: () => Promise<readonly Found<"lot", Lot>[]>,
+  mustSplit: (lot: Found<"lot", Lot>) => boolean | Promise<boolean> = () => false,
+): Promise<readonly Id<"lot">[]> {
+  const saved = await run.remember("share", async () => {
+    const stock = await findStock();
+    const isAll = share.quantity === undefined && share.serials === undefined;
+    const portions = await takeShare(client, stock, share);
+    const portionOf = ({ id }: Found<"lot", Lot>) => portions.find((it) => equalBytes(it.lot, id));
+    const whole: Id<"lot">[] = [];
+    const split: LotQuantity[] = [];
+    for (const lot of withinOneStep(isAll ? stock : stock.filter(portionOf))) {
+      const portion = portionOf(lot);
+      if ((isAll || portion?.quantity === lot.record.left) && !(await mustSplit(lot))) whole.push(lot.id);
+      else if (portion !== undefined) split.push(portion);
+      else throw new InputError("jobs have reserved all of the lot", "Cancel them first.", "LOT_RESERVED");
+    }
+    if (whole.length + split.length === 0)
+      throw new InputError("the quantity is zero", "Use a positive quantity.", "QUANTITY_ZERO");
+    return encode(sharePlan, { whole, split });
+  });
+  const plan = decode(sharePlan, saved);
+  assert(!isRejection(plan), "a saved share is valid");
+  if (plan.split.length === 0) return plan.whole;
+  const receipt = await run.submit("split", () =>
+    plan.split.map(({ lot, quantity, positions }) =>
+      op("lot.split", { lot, quantities: [quantity], positions }),
+    ),
+  );
+  return [...plan.whole, ...receipt.eventsOf("lot.split").map((it) => it.part)];
 }
 
 /** What a job has reserved or, without a job, what is free. */

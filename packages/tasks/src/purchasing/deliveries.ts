@@ -11,7 +11,6 @@ import {
   type DeliveryItem,
   deliveredLots,
   listPositions,
-  lots,
   type Positions,
   patternSerial,
   pieceSeeds,
@@ -35,6 +34,7 @@ import { findDelivery, nameItem } from "./delivery-lookup.ts";
 import { describeContent } from "./packing.ts";
 import { contentsOf } from "./packing-list.ts";
 import { pickGoods } from "./picking.ts";
+import { batchStockField, isOpenLot } from "../production/stock-changes.ts";
 
 const REFERENCE = { bytesMax: DELIVERY_REFERENCE_BYTES_MAX };
 const DELIVERY = field.text("Delivery note", "Your number for the delivery", REFERENCE).positional();
@@ -64,11 +64,11 @@ export const createDelivery = task({
     lots: wantedField(
       "Lots",
       "A batch number or lot id, with or without a quantity, as in B200=500",
-      field.record(lots, { where: (it, { isMe }) => isMe(it.owner) && it.status === "OPEN" }),
+      batchStockField(isOpenLot),
     )
       .structured(LOT_QUANTITY)
       .under("Specific goods"),
-    serials: serialsField("Pieces of one lot, such as SN-001..SN-500").optional().under("Specific goods"),
+    serials: serialsField("Items of one batch, such as SN-001..SN-500").optional().under("Specific goods"),
   },
   async execute(client, input, run) {
     const { delivery: reference, to, customerOrder } = input;
@@ -77,6 +77,11 @@ export const createDelivery = task({
       const items = picked.flatMap((it) =>
         it.kind === "lot" ? [{ lot: it.lot, quantity: it.quantity, positions: it.positions }] : [],
       );
+      if (items.length < picked.length)
+        throw new InputError(
+          "an item that has its own record cannot be delivered outside the network",
+          "Transfer it to a participant instead.",
+        );
       if (items.length > DELIVERY_ITEMS_MAX)
         throw new InputError(
           `the goods are in ${items.length} lots`,

@@ -19,7 +19,6 @@ import {
 import {
   despatchItem,
   LOGGER_DECIMALS,
-  lots,
   type PurchaseOrder,
   purchaseOrders,
   SHIPMENT_ITEMS_MAX,
@@ -52,6 +51,7 @@ import {
 import { pickGoods } from "./picking.ts";
 import { purchaseField } from "./purchase-fields.ts";
 import { newSsccs, parseSscc } from "./sscc.ts";
+import { batchStockField, isOpenLot } from "../production/stock-changes.ts";
 
 function parseLimit(text: string) {
   const [, measure, from, to] =
@@ -85,11 +85,11 @@ const FIELDS = {
   lots: wantedField(
     "Lots",
     "A batch number or lot id, with or without a quantity, as in B200=500",
-    field.record(lots, { where: (it, { isMe }) => isMe(it.owner) && it.status === "OPEN" }),
+    batchStockField(isOpenLot),
   )
     .structured(LOT_QUANTITY)
     .under("Specific goods"),
-  serials: serialsField("Pieces of one lot, such as SN-001..SN-500").optional().under("Specific goods"),
+  serials: serialsField("Items of one batch, such as SN-001..SN-500").optional().under("Specific goods"),
   units: unitField({ label: "Units" }).list().optional().flag("unit").under("Specific goods"),
   until: field.deadline("Deadline", "If nobody has received it by then, you can take it back").default("30d"),
   perPallet: measurementField("Quantity per pallet", "For example 1000 or 500kg").optional().under("Packing"),

@@ -1,11 +1,10 @@
 /** Chooses the lots and pieces for a shipment, and the order line that each fills. */
 
 import { InputError } from "@touchmark/client";
-import { formatMeasurement, quantityIn, shortId } from "@touchmark/client/text";
-import { bytesToKey, equalBytes, type Id, Quantity } from "@touchmark/core";
+import { formatMeasurement, quantityIn } from "@touchmark/client/text";
+import { bytesToKey, equalBytes, type Id, Quantity, idFromText, isRejection, must } from "@touchmark/core";
 import {
   batches,
-  countPositions,
   type DespatchItem,
   designVersions,
   hasPosition,
@@ -20,18 +19,24 @@ import {
   subtractPositions,
   unitOfVersion,
   units,
+  partSources,
 } from "@touchmark/state";
 import type { Wanted } from "../fields/production.ts";
 import { findOpenLots } from "../production/job-lots.ts";
 import { byExpiryThenAge } from "../production/job-materials.ts";
 import { isLotMarked } from "../production/lot-recalls.ts";
-import { piecesOfLot, positionsOf } from "../production/pieces.ts";
+import { piecesOfLot } from "../production/pieces.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Goods } from "./packing.ts";
 import { describeItem } from "./shipment-page.ts";
+import { batchNumberOf, coveredLots, isOpenLot, takeShare } from "../production/stock-changes.ts";
+import { expandSerials } from "../production/serials.ts";
+import { resolveUnit } from "../records/production-names.ts";
+import { findSerials } from "../records/serial-lookup.ts";
+import { suggest } from "../runtime/task.ts";
 
 interface Selection {
   readonly parts: readonly Wanted<"vers">[] | undefined;
@@ -94,35 +99,95 @@ class Picker {
     );
   }
 
-  async addLot({ id, quantity }: Wanted<"lot">, named: Positions | undefined): Promise<void> {
-    const stock = this.stockOf({ id, record: await this.client.require(lots, id) });
-    const { unit, version } = stock.record;
-    const stated = named ? countPositions(named) : quantity && quantityIn(quantity, unit);
-    const wanted = stated ?? (Math.min(stock.free, this.openQuantity(version)) || stock.free);
-    if (wanted === 0 || wanted > stock.free)
+  /** A batch number covers the batch's lots, oldest first. It skips those with a warning, unless all have one. */
+  async addLot(named: Wanted<"lot">): Promise<void> {
+    const { client } = this;
+    const covered = await coveredLots(client, named, isOpenLot);
+    const isMarked = await Promise.all(covered.map((it) => isLotMarked(client, it.id)));
+    const stock = covered
+      .filter((_, at) => !(isMarked[at] && isMarked.includes(false)))
+      .map((it) => this.stockOf(it));
+    const { record } = must(stock[0], "a lot");
+    const free = stock.reduce((sum, it) => sum + it.free, 0);
+    let missing = named.quantity
+      ? quantityIn(named.quantity, record.unit)
+      : Math.min(free, this.openQuantity(record.version)) || free;
+    if (missing === 0 || missing > free)
       throw new InputError(
-        `${shortId("lot", id)} has only ${formatMeasurement(stock.free, unit)} available`,
+        `${(await batchNumberOf(client, record)) || record.class} has only ${formatMeasurement(free, record.unit)} available`,
         "Despatch less, or choose another lot.",
         "QUANTITY_EXCEEDED",
       );
-    stock.positions = named ?? stock.positions;
-    await this.take(stock, wanted);
+    for (const it of stock) {
+      const taken = Math.min(it.free, missing);
+      await this.take(it, taken);
+      missing -= taken;
+    }
+  }
+
+  /** Without a lot, the first serial number decides the batch, or that all are units. */
+  async addSerials(serials: readonly string[], lot: Wanted<"lot"> | undefined): Promise<void> {
+    const { client } = this;
+    const all = expandSerials(serials);
+    const id = lot?.id ?? idFromText("lot", (await this.requireInStock(all[0] ?? "")).record);
+    if (isRejection(id)) {
+      for (const it of all) await this.addUnit((await resolveUnit(client, it)).id);
+      return;
+    }
+    const covered = await coveredLots(client, lot ?? { id, isByName: true }, isOpenLot);
+    for (const portion of await takeShare(client, covered, { serials })) {
+      const stock = this.stockOf({ id: portion.lot, record: await client.require(lots, portion.lot) });
+      stock.positions = portion.positions;
+      await this.take(stock, portion.quantity);
+    }
+  }
+
+  private async requireInStock(serial: string) {
+    const { items } = await findSerials(this.client, serial);
+    const [item, other] = items.filter((it) => it.status === "IN_STOCK");
+    if (item === undefined)
+      throw new InputError(
+        `${serial} is not in your available stock`,
+        "Check the serial number.",
+        "NOT_FOUND",
+        { fix: suggest("production.serial.show", serial) },
+      );
+    if (other === undefined) return item;
+    const numbers = items.flatMap((it) => it.batchNumber || []).join(", ");
+    throw new InputError(
+      `several items have the serial number ${serial}`,
+      `Name the batch too: ${numbers}.`,
+      "AMBIGUOUS",
+    );
+  }
+
+  /** The part, and the suppliers' parts that the caller buys as it. PO-4: a line takes only the part that it names. */
+  private async versionsOf(part: Id<"vers">): Promise<readonly Id<"vers">[]> {
+    const sources = (await getIfReadable(this.client, partSources, part)) ?? [];
+    const all = [part, ...sources.flatMap((it) => (it.kind === "version" ? [it.version] : []))];
+    const ordered = all.filter((id) => this.lines?.some((it) => equalBytes(it.version, id)));
+    return ordered.length > 0 ? ordered : all;
   }
 
   async addParts(parts: readonly Wanted<"vers">[]): Promise<void> {
     const { client } = this;
-    const isOf = ({ version }: Lot, id: Id<"vers">) => version !== undefined && equalBytes(version, id);
+    const versions = new Map<Id<"vers">, readonly Id<"vers">[]>();
+    for (const { id } of parts) versions.set(id, await this.versionsOf(id));
+    const isOf = ({ version }: Lot, id: Id<"vers">) =>
+      version !== undefined && versions.get(id)?.some((it) => equalBytes(it, version)) === true;
     const found = await findOpenLots(client, (it) => parts.some(({ id }) => isOf(it, id)));
     const usable = found.toSorted(
       (a, b) => byExpiryThenAge(a.record, b.record) || Number(a.record.registeredAt - b.record.registeredAt),
     );
     for (const { id, quantity } of parts) {
       const unit = unitOfVersion(await client.require(designVersions, id));
-      let missing = quantity ? quantityIn(quantity, unit) : this.openQuantity(id);
+      let missing = quantity ? quantityIn(quantity, unit) : Number.POSITIVE_INFINITY;
       for (const lot of usable) {
-        if (missing === 0 || !isOf(lot.record, id) || (await isLotMarked(client, lot.id))) continue;
+        if (missing === 0 || !isOf(lot.record, id) || lot.record.unit !== unit) continue;
+        const wanted = quantity ? missing : this.openQuantity(lot.record.version);
+        if (wanted === 0 || (await isLotMarked(client, lot.id))) continue;
         const stock = this.stockOf(lot);
-        const taken = Math.min(stock.free, missing);
+        const taken = Math.min(stock.free, wanted);
         await this.take(stock, taken);
         missing -= taken;
       }
@@ -211,7 +276,7 @@ class Picker {
 }
 
 const USABLE_STOCK =
-  "Lots that are reserved, expired, recalled, in quarantine or from a failed batch do not count.";
+  "Lots that are reserved, expired, recalled, in quarantine or from a failed batch do not count. Other revisions do not count either, and an order takes only the parts that it names.";
 
 /** With an order and no selection, picks everything that the order still needs and that is in stock. */
 export async function pickGoods(
@@ -220,14 +285,15 @@ export async function pickGoods(
   order: PurchaseOrder | undefined,
 ): Promise<Pick<Picker, "items" | "goods">> {
   const { parts = [], lots: named = [], units: unitIds = [], serials } = selection;
-  if (serials !== undefined && (named.length !== 1 || named[0]?.quantity !== undefined || parts.length > 0))
+  if (serials !== undefined && (named.length > 1 || named[0]?.quantity !== undefined || parts.length > 0))
     throw new InputError(
-      "serial numbers need exactly one lot",
-      "Name the lot without a quantity, and no parts.",
+      "serial numbers must be of one batch",
+      "Name at most one batch, without a quantity, and no parts.",
     );
   const picker = new Picker(client, order);
   for (const id of unitIds) await picker.addUnit(id);
-  for (const lot of named) await picker.addLot(lot, serials && (await positionsOf(client, lot.id, serials)));
+  if (serials !== undefined) await picker.addSerials(serials, named[0]);
+  else for (const lot of named) await picker.addLot(lot);
   if (parts.length > 0) await picker.addParts(parts);
   else if (order !== undefined && picker.items.length === 0)
     await picker.addParts(order.lines.map((it) => ({ id: it.version })));

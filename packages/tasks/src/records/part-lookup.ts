@@ -34,6 +34,11 @@ async function readNumber(client: TaskClient, owner: Id<"acct">, number: string,
   return await client.get(partNumbers, { owner, number, revision }).catch(ignoreDenial);
 }
 
+/** A part number without a revision stands for all of its revisions. */
+export function revisionsOf(text: string): "one" | "all" {
+  return text.includes("@") || text.startsWith("vers1") ? "one" : "all";
+}
+
 /** A number can contain "@" itself, so the whole text is tried first. */
 async function findPartOf(client: TaskClient, owner: Id<"acct">, text: string) {
   const newest = await readNumber(client, owner, text);

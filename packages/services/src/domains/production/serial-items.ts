@@ -89,17 +89,20 @@ export class SerialItems {
   }
 
   private async placeOfUnit(record: string, unit: Unit): Promise<Place> {
-    const { owner, status, parent, offer, order, maker } = unit;
+    const { owner, status, parent, offer, order, maker, custodian } = unit;
+    const customer = this.isCompany(maker)
+      ? order && this.reader.state.get(orders, order)?.terms.buyer
+      : undefined;
     if (this.isCompany(owner)) {
       if (parent !== undefined) return { status: "USED", usedIn: idToText("unit", parent) };
       if (status === "RETIRED" || status === "SCRAPPED") return { status: "WRITTEN_OFF" };
+      // Until its order settles, a unit belongs to its maker.
+      if (status === "MADE" && customer && custodian && !this.isCompany(custodian))
+        return { status: equalBytes(custodian, customer) ? "DELIVERED" : "IN_TRANSIT", customer };
       return (await this.transit(record)) ?? { status: offer ? "OFFERED" : "IN_STOCK" };
     }
     const exit = await this.lastExit(record);
     if (exit !== undefined) return this.placeOfExit(exit);
-    const customer = this.isCompany(maker)
-      ? order && this.reader.state.get(orders, order)?.terms.buyer
-      : undefined;
     return { status: customer ? "DELIVERED" : "UNKNOWN", customer };
   }
 
