@@ -367,7 +367,7 @@ taskStories("production", {
     expect(await story.failure("production trace K-002 --as mia")).toMatch(/2 items.*made by max/s);
     expect(await where("B6204/K-002", "mia")).toContain("USED");
 
-    await mia("part revise BEARING --revision B");
+    await mia("part revise BEARING B");
     expect(await mia("production stock --part BEARING")).toContain("K-1");
     const { id: part } = await resolveVersion(client, "BEARING");
     const first = await production.listSerials(client, { part, limit: 9 });

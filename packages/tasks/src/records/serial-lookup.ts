@@ -1,7 +1,7 @@
 /** Finds the items that the caller has or had by their serial numbers. The results are not proven. */
 import { type SerialItem, searchSerials } from "@touchmark/api";
 import { InputError, ignoreDenial, withinRateLimit } from "@touchmark/client";
-import { shortIdText } from "@touchmark/client/text";
+import { shortIdText, digitalLinkIn, parseGtinReference } from "@touchmark/client/text";
 import { utf8Length } from "@touchmark/core";
 import { batches, designVersions, parseToken, SERIAL_BYTES_MAX, verifyPieces } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
@@ -34,7 +34,15 @@ export function serialReference({ record, serial }: SerialItem): string {
 }
 
 /** Accepts `SERIAL`, `PART/SERIAL`, `BATCH/SERIAL` or a `serialReference`. */
-export async function findSerials(client: TaskClient, text: string, pagesMax = PAGES_MAX) {
+export async function findSerials(
+  client: TaskClient,
+  text: string,
+  pagesMax = PAGES_MAX,
+): Promise<{ readonly items: readonly SerialItem[]; readonly isComplete: boolean }> {
+  // Any maker can choose a serial number that looks like another item's label.
+  const isLabel =
+    /^(?:(?:unit|seal)1\w{4,}$|https?:)/.test(text) || digitalLinkIn(text) || parseGtinReference(text);
+  if (isLabel) return { items: [], isComplete: true };
   const [whole, slash] = [await search(client, text, pagesMax), text.indexOf("/")];
   if (whole.items.length > 0 || slash < 1) return whole;
   const found = await search(client, text.slice(slash + 1), pagesMax);
