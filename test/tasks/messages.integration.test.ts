@@ -1,7 +1,16 @@
 /** The stories of the messages domain. finance.integration.test.ts explains how to write one. */
+import { decryptBytes, encryptionKeyPairOf } from "@touchmark/client/files";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Envelope, mailboxPage, messageId, queryMailbox, storeMessage } from "@touchmark/api";
+import {
+  type Envelope,
+  mailboxPage,
+  type MailboxQuery,
+  mailboxQueryDigest,
+  messageId,
+  queryMailbox,
+  storeMessage,
+} from "@touchmark/api";
 import { Api, op } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
 import {
@@ -58,6 +67,45 @@ async function place(story: Story, addressDigest: Digest = messages.addressDiges
   );
   const id = receipt.event("order.placed").order;
   return { id, text: idToText("ordr", id) };
+}
+
+const DENIED = { code: "MESSAGE_DENIED" };
+
+/** Queries a company's mailbox with the key of a managed account, without the client's checks. */
+async function queryAs(story: Story, name: string, company: string, filter: Partial<MailboxQuery>) {
+  const [client, signer] = [await story.as(company), await story.actors.signer(name)];
+  const query: MailboxQuery = {
+    mailbox: await client.me(),
+    reader: must(await client.holderOf(signer.publicKey), "a managed account"),
+    kinds: ["address"],
+    ...{ id: undefined, peer: undefined, before: undefined, signedAt: client.now(), withBoxes: true },
+    ...filter,
+  };
+  const signature = await signer.sign(mailboxQueryDigest(client, query));
+  return (await client.api.call(queryMailbox, { body: { query, signature } })).items;
+}
+
+/** Attacks with the stolen key of Mia's server, also with the help of a validator that has every box. */
+async function expectOnlyAddresses(story: Story, id: Id<"ordr">): Promise<void> {
+  const [cy, mia] = [await story.as("cy"), await story.as("mia")];
+  const filters: Partial<MailboxQuery>[] = [
+    {},
+    { id, kinds: ["address", "order"] },
+    { kinds: ["secret"] },
+    { kinds: ["orderKeys"] },
+    { id, mailbox: await cy.me() },
+  ];
+  for (const it of filters) await expect(queryAs(story, "server", "mia", it)).rejects.toMatchObject(DENIED);
+  await expect(queryAs(story, "clerk", "cy", { id })).rejects.toMatchObject(DENIED);
+  const [shared] = await readMessages(mia, { kinds: ["orderKeys"] });
+  const secrets = shared?.body.kind === "orderKeys" ? shared.body.secrets : [];
+  expect(secrets).toHaveLength(1);
+  const { box } = await sealMessage(cy, {
+    topic: { kind: "order", id },
+    to: await mia.me(),
+    body: { kind: "text", text: "Private" },
+  });
+  for (const it of secrets) expect(await decryptBytes(box, encryptionKeyPairOf(it))).toBeUndefined();
 }
 
 /** The participant's client on a new device, whose node can change each response. */
@@ -302,7 +350,7 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     });
   },
 
-  async "MS-9 managed accounts buy and accept, and are refused early where they need messages"(story) {
+  async "MS-9, MS-14 managed accounts buy and accept, and are refused early where they need messages"(story) {
     await openShop(story);
     await story.run(
       "participant staff appoint admin --role administrator --may-grant buyer --people 1 --cap 500 --as cy",
@@ -317,7 +365,12 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     const { id } = await resolve(cy, orders, "Wheel hub");
     const byServer = `${idToText("ordr", id)} --as server --for mia`;
     expect(await messages.readAddress(mia, id)).toMatchObject({ status: "withheld", town: "Berlin" });
+    await story.run("message share --as mia");
+    expect(await story.run(`order address ${byServer}`)).not.toContain(HOME.street);
     await story.run(`shop accept ${byServer}`);
+    expect(await story.json(`order address ${byServer}`)).toMatchObject(HOME);
+    expect(await story.read(messages.showAddress)).toContain(HOME.street);
+    await expectOnlyAddresses(story, id);
     for (const party of [cy, mia])
       expect(await messages.readAddress(party, id)).toMatchObject({ status: "complete", address: HOME });
     await story.run(`shop made ${byServer}`);
@@ -343,6 +396,14 @@ const STORIES: Parameters<typeof taskStories>[1] = {
 
     const own = await story.json(`${buy} --file hub.stl --as cy`);
     expect(await story.failure(`shop accept ${own["order"]} --as server --for mia`)).toContain(advice);
+
+    await story.run(`shop receive ${idToText("ordr", id)} --as cy`);
+    await expect(queryAs(story, "server", "mia", { id })).rejects.toMatchObject(DENIED);
+    expect(await story.failure(`order address ${byServer}`)).toContain("has ended");
+    const open = { id: (await resolve(cy, orders, `${own["order"]}`)).id };
+    expect(await queryAs(story, "server", "mia", open)).toHaveLength(2);
+    await story.run("participant staff remove-all --as mia");
+    await expect(queryAs(story, "server", "mia", open)).rejects.toMatchObject(DENIED);
   },
 
   async "MS-12 staff read and write the company's order messages, and nothing else, while they are on its staff"(

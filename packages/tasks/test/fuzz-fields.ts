@@ -8,7 +8,7 @@ import { requestFile as channelRequestFile, verifyChannelRequest } from "../src/
 import { loadAllTasks } from "../src/domains.ts";
 import { networkSchema, parseNetworkFile } from "../src/governance/network-file.ts";
 import { founderFile, parseFounderRequest, requestFile } from "../src/governance/operator-request.ts";
-import { keyRequestSchema, parseKeyRequest } from "../src/identity/key-requests.ts";
+import { keyRequestSchema, parseKeyRequest } from "../src/fields/key-requests.ts";
 import type { FieldContext } from "../src/runtime/field.ts";
 import { parseReadings, signedReadingSchema } from "../src/service/meters.ts";
 import { offlineClient } from "./offline-client.ts";

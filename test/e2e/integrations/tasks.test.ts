@@ -5,7 +5,7 @@ import { ENTITIES, hasColumns, orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { readAddress } from "@touchmark/tasks/internal/messages";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { violationsOf } from "../../../packages/standards/test/json-schema.ts";
 import { inProcessDevnet, scratchFile } from "../../support/devnet.ts";
 import { stl } from "../../support/guides/sample-files.ts";
@@ -37,42 +37,14 @@ function expectRead(path: string, expected: object) {
 
 test("the document has every task except those that need the user's computer, which are refused", async () => {
   const { body } = await max.get("/v1/openapi.json", { authorization: "" });
-  const paths = (await loadAllTasks()).map((it) => it.name.replaceAll(".", "/"));
-  const missing = paths.filter((it) => !(`/v1/tasks/${it}` in body.paths));
-  expect(missing).toMatchInlineSnapshot(`
-    [
-      "participant/application/approve",
-      "participant/application/reject",
-      "participant/erase",
-      "participant/rotate",
-      "participant/session/create",
-      "participant/set-recovery-code",
-      "participant/set-recovery-key",
-      "participant/staff/appoint",
-      "participant/staff/appoint-server",
-      "pay/withdraw",
-      "design/create",
-      "design/revise",
-      "message/block",
-      "message/disclose",
-      "message/send",
-      "message/set-up",
-      "message/share",
-      "message/unblock",
-      "production/machine/accept",
-      "production/machine/create",
-      "production/machine/rotate",
-      "unit/code/check",
-      "unit/code/create",
-      "unit/ntag/activate",
-      "unit/ntag/receive",
-      "unit/seal/create",
-      "channel/create",
-      "channel/disclose",
-      "channel/join",
-    ]
-  `);
-  for (const it of missing) expect((await post(it, {})).body.code).toBe("TASK_NOT_SERVED");
+  for (const { name, localReason } of await loadAllTasks()) {
+    const path = name.replaceAll(".", "/");
+    expect(`/v1/tasks/${path}` in body.paths, name).toBe(localReason === undefined);
+    if (localReason)
+      expect(await post(path, {})).toMatchObject({ status: 404, body: { code: "TASK_NOT_SERVED" } });
+  }
+  for (const path of ["part/make", "constructor", ""])
+    expect((await post(path, {})).body.code).toBe("NOT_FOUND");
   const text = JSON.stringify(body);
   expect(text.match(/.{0,40}(oneOf|anyOf| --[a-z]|`touchmark ).{0,40}/g)).toBeNull();
   const ids = text.match(/"operationId":"\w+"/g) ?? [];
@@ -191,6 +163,10 @@ test("a design is found in the catalogue and ordered", async () => {
   const mia = await devnet.actors.as("mia");
   const { id } = await eventually(() => resolve(mia, orders, bought.order));
   expect(await readAddress(mia, id)).toMatchObject({ status: "withheld", town: "Berlin" });
+  const path = `/v1/reads/order/address?order=${bought.order}`;
+  await expectRead(path, { status: "COMPLETE", ...address });
+  const sales = await max.server.apiKey("sales", "trade:read", "shop:read");
+  expect((await max.get(path, sales)).body.code).toBe("SCOPE_MISSING");
 });
 
 test("the server reads its own hidden prices, and the other party's once that releases the key", async () => {
@@ -220,17 +196,45 @@ test("attack: a key with a limit shares its own upload, but cannot grant or down
   expect((await send("file/create", upload)).status).toBe("succeeded");
 });
 
-test("a step is not returned unsigned if its document would never be stored", async () => {
-  const freeze = { account: "sue", currency: "EUR", legalOrder: { name: "order.txt", text: "Freeze it" } };
-  const bank = await Company.start(devnet, "bank");
-  onTestFinished(() => bank.server.close());
-  for (const query of ["dryRun=true", "wait=60"]) {
-    const { body } = await bank.post(`/v1/tasks/pay/currency/freeze?${query}`, freeze);
-    expect(body).toMatchObject({
-      code: "TASK_NOT_SERVED",
-      detail: expect.stringContaining("could not finish"),
-    });
+/** Approves each step that waits. Returns the result, and what the approver saw. */
+async function withApprovals(task: string, input: object) {
+  const seen = new Map<string, string>();
+  let { body } = await post(task, input);
+  while (body.status === "awaiting_approval" || body.status === "running") {
+    if (body.approval !== undefined && !seen.has(body.approval)) {
+      const { code, out, err } = await devnet.attempt(
+        `participant approval approve ${body.approval} --yes --as max`,
+      );
+      expect(code, err).toBe(0);
+      seen.set(body.approval, out + err);
+    }
+    ({ body } = await max.get(`${body.url}?wait=1`));
   }
+  expect(body.status, JSON.stringify(body)).toBe("succeeded");
+  return { ...body.result, seen: [...seen.values()] };
+}
+
+test("a design is published after an approver has seen its authors, and the company can open its file", async () => {
+  await devnet.run("participant grant-role max designer --as registrar");
+  const file = { name: "lever.stl", text: `${stl("lever")}` };
+  const { version, seen } = await withApprovals("design/create", { file, title: "Lever", price: "2" });
+  expect(seen).toHaveLength(2);
+  expect(seen[0]).toContain((await max.get("/v1/me")).body.id);
+  await expectRead("/v1/catalogue?q=lever", { items: [{ version }] });
+  await devnet.run(`file download ${version} --out ${scratchFile("lever", "")}.stl --as max`);
+});
+
+test("a machine is registered with a key that the approver sees and the server never has", async () => {
+  const text = await devnet.run("production machine request SLS-9 max --insecure-plain-keys --json");
+  const input = { serial: "SLS-9", model: "P400" };
+  expect((await post("production/machine/create", input)).body.detail).toContain("keyRequest");
+  const { machine, seen } = await withApprovals("production/machine/create", {
+    ...input,
+    keyRequest: { name: "machine.json", text },
+  });
+  const { key } = JSON.parse(text);
+  expect(seen).toEqual([expect.stringContaining(key)]);
+  await expectRead(`/v1/records/machines/${machine}`, { record: { key } });
 });
 
 test("every kind of record can be listed", async () => {
@@ -286,8 +290,6 @@ test("a file is uploaded, stored and downloaded, and other keys stay within thei
   const { file } = await max.task("file/create", { file: { upload: upload.id } });
   const { download } = await max.task("file/download", { file });
   expect((await max.get(download.url)).body).toBe("secret");
-  // The unsigned operation would hold the file's key.
-  expect((await post("file/rekey", { file })).body.code).toBe("TASK_NOT_SERVED");
   const other = await max.server.apiKey("cad", "imports:write", "parts:read");
   expect((await max.get(download.url, other)).status).toBe(404);
   expect((await post("import/parts", { file: { upload: upload.id } }, other)).body.field).toBe("file");

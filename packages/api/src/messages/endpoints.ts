@@ -53,7 +53,7 @@ const topic = variant({
   secret: [6, { id: digestSchema }],
   /** MS-7: whether the sender accepts messages from this participant. */
   block: [7, { id: acct, isBlocked: boolean }],
-  /** MS-12: the secrets of a company's order keys, for a member of its staff. */
+  /** MS-12: the secrets of a company's order keys, for a member of its staff. A server gets those of the address keys. */
   orderKeys: [8, {}],
 });
 export type Topic = ValueOf<typeof topic>;
@@ -111,6 +111,11 @@ export function staffHandlesOrders(role: StaffRole | "auditor"): boolean {
 export function coversOrderMessages({ ops, objects, staff }: Delegation): boolean {
   if (staff !== undefined) return staff.roles.some(staffHandlesOrders);
   return objects === undefined && ops.includes(registry.operation("order.note").number);
+}
+
+/** MS-14: whether a managed account with this delegation may read delivery addresses. */
+export function coversAddresses({ staff }: Delegation): boolean {
+  return staff?.roles.includes("integration") === true;
 }
 
 export const storedCopies = tuple({

@@ -1,5 +1,7 @@
 /** The commands for machines that use the key store. */
 
+import { printKeyRequest } from "../identity/key-request-output.ts";
+import { resolveParticipant } from "@touchmark/tasks/internal";
 import { recipientToText } from "@touchmark/client/files";
 import { newKey } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
@@ -60,6 +62,19 @@ const recipientCommand = command("production machine recipient <machine>", {
   examples: ["production machine recipient mia-printer --as mia-printer"],
 }).onRead(async (cli, name: string) => cli.out.value("recipient", await localRecipient(cli, name)));
 
+const requestCommand = command("production machine request <serial> <company>", {
+  summary: "Create a machine's key, and print the request with which its company registers it",
+  details: "Run this on the machine or its gateway. The request holds no secret.",
+  examples: ["production machine request SLS-7 mia"],
+  flags: [PLAIN_KEYS_FLAG],
+}).onRead(async (cli, serial: string, company: string, flags: NewKeyFlags) => {
+  const { chainId, proofs } = cli.client;
+  const participant = await resolveParticipant(cli.client, company);
+  const signer = await newMachineKey(cli, serial, flags.insecurePlainKeys === true);
+  const proof = await proofs.machineKey(signer, participant);
+  printKeyRequest(cli, { kind: "machine", participant, chainId, key: signer.publicKey, proof });
+});
+
 const certifyMachineCommand = taskCommand(certifyMachine, {
   flags: [
     [
@@ -76,6 +91,7 @@ const certifyMachineCommand = taskCommand(certifyMachine, {
 
 export const addMachineCommands = commands(
   ...[createMachine, rotateMachineKey, acceptMachine].map(newKeyCommand),
+  requestCommand,
   recipientCommand,
   certifyMachineCommand,
 );

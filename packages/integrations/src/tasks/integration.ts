@@ -1,4 +1,5 @@
 /** Every task and record as a JSON endpoint (ADR 151). */
+import { LOCAL_REASONS } from "./local-tasks.ts";
 import { JSON_TYPE } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
@@ -8,18 +9,18 @@ import { listsOf, readsIn, readsOf } from "@touchmark/tasks/internal/reads";
 import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { Requests } from "../journal/requests.ts";
 import { HttpError, problemOf } from "../server/http-error.ts";
-import type { Integration, Route, ServerContext } from "../server/integration.ts";
+import type { Call, Integration, Route, ServerContext } from "../server/integration.ts";
 import { ConcurrencyLimit } from "../server/rate-limit.ts";
 import { readOperation } from "./declared-reads.ts";
 import { DisabledDomains } from "./disabled-domains.ts";
 import { DOMAINS_WITH_READS } from "./domains.ts";
 import { openApiDocument } from "./openapi.ts";
 import { BYTES, type Operation, PATH_PARAMETERS, readParameters } from "./operation.ts";
-import { isServed, notServed, perform } from "./perform.ts";
+import { perform } from "./perform.ts";
 import { taskProblem } from "./problems.ts";
 import { readOperations } from "./reads.ts";
 import { Uploads, uploadOperations } from "./uploads.ts";
-import { requestOperation, taskOperation, taskPath, taskRoute } from "./writes.ts";
+import { requestOperation, taskOperation, taskRoute } from "./writes.ts";
 
 const ANY_WRITE_SCOPE = ["tasks:write", ...Object.keys(DOMAINS).map((it) => `${it}:write`)] as const;
 
@@ -60,7 +61,7 @@ async function servedReads(passportUrl: string): Promise<readonly Operation[]> {
 /** The routes of all domains, for a caller that has no server. */
 export async function taskAndReadRoutes(): Promise<readonly Omit<Operation, "handle">[]> {
   const writes = Object.values(DOMAINS).map(async ({ name, load }) =>
-    (await load()).filter(isServed).map((it) => taskRoute(name, it)),
+    (await load()).filter((it) => it.localReason === undefined).map((it) => taskRoute(name, it)),
   );
   return [...(await Promise.all(writes)).flat(), ...(await servedReads(""))];
 }
@@ -69,6 +70,14 @@ function refuseRead(): Promise<never> {
   const detail =
     "This server has no such read. It serves none that shows a secret, needs the participant's own key or has no bound. For records and their lists, use /v1/records/{kind}. /v1/openapi.json has all routes.";
   return Promise.reject(new HttpError(404, "NOT_FOUND", detail));
+}
+
+async function refuseTask({ param }: Call): Promise<never> {
+  const reason = (await findTask(param("*").replaceAll("/", ".")))?.localReason;
+  if (reason === undefined)
+    throw new HttpError(404, "NOT_FOUND", "This server has no such task. /v1/openapi.json has all routes.");
+  const detail = `This task has no route. ${LOCAL_REASONS[reason]}. Run it in the web app or the CLI.`;
+  throw new HttpError(404, "TASK_NOT_SERVED", detail);
 }
 
 async function start(server: ServerContext): Promise<void> {
@@ -98,14 +107,13 @@ async function start(server: ServerContext): Promise<void> {
     ...(await servedReads(server.settings.nodeUrl)),
   ];
   const dryRuns = new ConcurrencyLimit("dry runs");
-  const refuse = () => Promise.reject(notServed());
   for (const [domain, { load }] of Object.entries(DOMAINS))
     for (const task of await load())
-      if (isServed(task))
+      if (task.localReason === undefined)
         operations.push(taskOperation({ server, requests, uploads, dryRuns }, domain, task));
-      else server.route({ method: "POST", path: taskPath(task), access: "public", handle: refuse });
   const domains = new DisabledDomains(server.client);
   for (const it of operations) server.route(routeOf(it, domains));
+  server.route({ method: "POST", path: "/v1/tasks/*", access: "public", handle: refuseTask });
   server.route({ method: "GET", path: "/v1/reads/*", access: "public", handle: refuseRead });
   let document: { readonly key: string; readonly text: string } | undefined;
   server.route({

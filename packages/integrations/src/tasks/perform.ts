@@ -27,17 +27,9 @@ interface TaskCall {
   readonly body: Json;
 }
 
-/** False if the task needs the user's own computer, for example to keep a new key. */
-export function isServed({ isLocal, input }: AnyTask): boolean {
-  const needsValue = Object.entries(input).some(
-    ([name, { kind, options }]) =>
-      kind.control.kind === "provided" && options.isRequired && name !== DESTINATION,
-  );
-  return !isLocal && !needsValue;
-}
-
-export function notServed(): HttpError {
-  const detail = "This task needs a key, a secret or a device of the user. Run it in the web app or the CLI.";
+function notServed(): HttpError {
+  const detail =
+    "With this input, the task needs a key, a secret or a device of the user. Run it in the web app or the CLI.";
   return new HttpError(403, "TASK_NOT_SERVED", detail);
 }
 

@@ -95,7 +95,7 @@ function respond({ reply }: Call, request: TaskRequest): unknown {
   return described;
 }
 
-export function taskPath({ name }: AnyTask): string {
+function taskPath({ name }: AnyTask): string {
   return `/v1/tasks/${name.replaceAll(".", "/")}`;
 }
 

@@ -1,15 +1,26 @@
 /** Who may write to and read a mailbox, and for how long a message is kept. These rules read only the ledger. */
 import {
+  coversAddresses,
   coversOrderMessages,
   type Envelope,
   isOrderTopic,
+  type MailboxQuery,
+  mailboxQueryDigest,
   MESSAGE_CLOCK_SKEW_MAX,
   type MessageHeader,
-  mailboxQueryDigest,
   messageId,
   type SignedQuery,
 } from "@touchmark/api";
-import { addNanos, DAY, type Duration, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import {
+  addNanos,
+  DAY,
+  type Duration,
+  equalBytes,
+  type Id,
+  ID_BYTES,
+  type Nanos,
+  toId,
+} from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import {
   allows,
@@ -95,12 +106,20 @@ function isSignedByAuthor(
   arrival: Arrival,
 ): boolean {
   const id = messageId(context, header);
-  const managed =
-    header.topic.kind === "address" ? context.state.get(managedAccounts, header.author) : undefined;
-  if (managed === undefined) return isSignedBy(signingKeyOf(context, header, arrival), id, signature);
-  return managed.devices.some(
-    (it) => context.now <= it.until && isSignedBy({ signingKey: it.key }, id, signature),
+  return (
+    isSignedBy(signingKeyOf(context, header, arrival), id, signature) ||
+    (header.topic.kind === "address" && isSignedByDevice(context, header.author, id, signature))
   );
+}
+
+function isSignedByDevice(
+  { state, now }: RuleContext,
+  account: Id<"acct">,
+  message: Uint8Array,
+  signature: Uint8Array,
+): boolean {
+  const devices = state.get(managedAccounts, account)?.devices ?? [];
+  return devices.some((it) => now <= it.until && isSignedBy({ signingKey: it.key }, message, signature));
 }
 
 /** The parties of an order and the owner of a secret never change, so these rules also hold for copies. */
@@ -108,6 +127,8 @@ function fitsTopic({ state }: RuleContext, { topic, from, to, author }: MessageH
   const isToSelf = equalBytes(from, to);
   if (!equalBytes(author, from) && !isOrderTopic(topic.kind)) return false;
   if (topic.kind === "secret" || topic.kind === "block") return isToSelf;
+  const employer = state.get(managedAccounts, to)?.company;
+  if (employer !== undefined) return topic.kind === "orderKeys" && equalBytes(employer, from);
   if (isToSelf || state.get(participants, to) === undefined) return false;
   if (topic.kind === "rfq") {
     const buyer = state.get(rfqs, topic.id)?.buyer;
@@ -200,12 +221,35 @@ export function checkMessage(
   return isAllowed ? undefined : "MESSAGE_DENIED";
 }
 
+/** MS-14: a stolen server key must not open conversations, or the addresses of past customers. */
+function mayServerRead(
+  { state, now }: RuleContext,
+  company: Id<"acct">,
+  { mailbox, reader, kinds, id }: MailboxQuery,
+): boolean {
+  const scope = currentDelegation(state, company, reader);
+  if (scope === undefined || now > scope.until || !coversAddresses(scope)) return false;
+  if (equalBytes(mailbox, reader)) return kinds.every((it) => it === "orderKeys");
+  if (!equalBytes(mailbox, company) || id?.length !== ID_BYTES) return false;
+  const order = toId("ordr", id);
+  const terms = state.get(orders, order)?.terms;
+  // Otherwise the answer would show whether another company's order has ended.
+  const isParty = terms !== undefined && [terms.buyer, terms.maker].some((it) => equalBytes(it, company));
+  return isParty && kinds.every((it) => it === "address") && state.get(orderOutcomes, order) === undefined;
+}
+
 /** MS-8 */
 export function checkQuery(context: RuleContext, { query, signature }: SignedQuery): Refusal | undefined {
   const { mailbox, reader, kinds, signedAt } = query;
-  if (!isSignedBy(activeKey(context, reader), mailboxQueryDigest(context, query), signature))
+  const digest = mailboxQueryDigest(context, query);
+  if (
+    !isSignedBy(activeKey(context, reader), digest, signature) &&
+    !isSignedByDevice(context, reader, digest, signature)
+  )
     return "MESSAGE_SIGNATURE";
   if (!isCurrentTime(context, signedAt)) return "MESSAGE_TIME";
+  const company = context.state.get(managedAccounts, reader)?.company;
+  if (company !== undefined) return mayServerRead(context, company, query) ? undefined : "MESSAGE_DENIED";
   const mayRead =
     equalBytes(reader, mailbox) || (kinds.every(isOrderTopic) && handlesOrders(context, mailbox, reader));
   return mayRead ? undefined : "MESSAGE_DENIED";

@@ -669,6 +669,8 @@ export const messageKeyFields = {
   encryptionKey: encryptionKeySchema,
   /** Encrypts the conversations of orders. A company shares its secret with its staff. */
   orderKey: encryptionKeySchema,
+  /** For delivery addresses. An integration server gets only this secret. */
+  addressKey: encryptionKeySchema,
   /** The secret of the keys that these replace, encrypted to `encryptionKey`. Absent if it was lost. */
   previousSecret: optional(binary(1, PREVIOUS_SECRET_BYTES_MAX)),
 } as const;

@@ -98,6 +98,7 @@ async function describeVote(client: TaskClient, record: Channel, approves: boole
 
 export const closeChannel = task({
   name: "channel.close",
+  localReason: "channel",
   operations: ["channel.close", "channel.requestClose"],
   title: "Close the channel",
   summary: "Vote to close a channel, or request the closure of one that has stopped",

@@ -41,6 +41,7 @@ async function findRecovery({ main, channel }: ChannelClients, id: Id<"chan">, f
 
 export const confirmRecovery = task({
   name: "channel.confirm-recovery",
+  localReason: "channel",
   operations: ["channel.anchor"],
   title: "Confirm a recovery",
   summary: "Let a channel follow a recovery of the main chain",

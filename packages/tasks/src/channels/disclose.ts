@@ -168,6 +168,7 @@ const makerOfUnit = memberField(
 
 export const disclose = task({
   name: "channel.disclose",
+  localReason: "channel",
   operations: ["channel.disclose"],
   title: "Disclose",
   summary: "Prove one unit, lot or certificate of a channel to outsiders",
@@ -177,7 +178,6 @@ export const disclose = task({
     'supply WINCH-1 --title "Winch" --as mia',
     "supply WINCH-1 --include inspections --include materials --out winch.json --as mia",
   ],
-  isLocal: true,
   input: {
     channel: disclosingChannel,
     subject: field

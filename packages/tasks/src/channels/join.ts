@@ -58,6 +58,7 @@ const validatorField = field.provided<AsyncSigner>("Key of your node", (it) => i
 
 export const createChannel = task({
   name: "channel.create",
+  localReason: "channel",
   operations: ["channel.register", "channel.join"],
   title: "Create a channel",
   summary: "Create a channel from the other organisations' requests",
@@ -74,6 +75,7 @@ export const createChannel = task({
 
 export const joinChannel = task({
   name: "channel.join",
+  localReason: "channel",
   operations: ["channel.join", "channel.register"],
   title: "Join a channel",
   summary: "Ask to join a channel, or accept an invitation",

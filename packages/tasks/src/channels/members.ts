@@ -136,6 +136,7 @@ const openChannel = channelField(["OPEN"]);
 
 export const addChannelMember = task({
   name: "channel.add",
+  localReason: "channel",
   operations: ["proposal.open"],
   title: "Add a member",
   summary: "Vote to add a member, and write its invitation once it is added",
@@ -167,6 +168,7 @@ export const addChannelMember = task({
 
 export const removeChannelMember = task({
   name: "channel.remove",
+  localReason: "channel",
   operations: ["proposal.open"],
   title: "Remove a member",
   summary: "Vote to remove a member",

@@ -150,6 +150,7 @@ export const settleChannel = task({
 
 export const claimChannelPool = task({
   name: "channel.claim",
+  localReason: "channel",
   operations: ["channel.claim"],
   title: "Claim your balance",
   summary: "Prove the members' balances in a closed channel",

@@ -59,6 +59,7 @@ type TransferInput = Values<typeof TRANSFER_FIELDS> & { readonly channel: Id<"ch
 
 export const depositToChannel = task({
   name: "channel.deposit",
+  localReason: "channel",
   operations: ["channel.deposit"],
   title: "Deposit",
   summary: "Move your money from the main chain into a channel",
@@ -73,6 +74,7 @@ export const depositToChannel = task({
 
 export const withdrawFromChannel = task({
   name: "channel.withdraw",
+  localReason: "channel",
   operations: ["channel.withdraw"],
   title: "Withdraw",
   summary: "Move your money from a channel to your main-chain account",

@@ -125,6 +125,7 @@ function disputant({ status }: Contract): ContractParty {
 
 export const disputeContract = task({
   name: "trade.contract.dispute",
+  localReason: "severalSteps",
   operations: ["contract.dispute"],
   title: "Open a dispute",
   summary: "Ask the arbiter to decide on the deposit",
@@ -159,6 +160,7 @@ export const disputeContract = task({
 
 export const ruleOnContract = task({
   name: "trade.contract.rule",
+  localReason: "severalSteps",
   operations: ["contract.rule"],
   audience: ["arbiter"],
   title: "Rule on the dispute",

@@ -66,12 +66,11 @@ export const createDesign = task({
   title: "Publish a design",
   summary: "Publish a design file in the catalogue",
   details:
-    "The file is encrypted on this computer unless the policy is open. If publishing is interrupted, repeat it unchanged to resume.",
+    "The file is encrypted before it reaches a node, unless the policy is open. If publishing is interrupted, repeat it unchanged to resume.",
   examples: [
     'hub.stl --title "Wheel hub" --price 2.50 --material PLA=10g..60g --as ada',
     'hub2.stl --title "Light hub" --remix-of "Wheel hub" --price 3 --as ben',
   ],
-  isLocal: true,
   input: {
     file: DESIGN_FILE,
     ...DESIGN_OPTIONS,
@@ -122,7 +121,6 @@ export const reviseDesign = task({
   summary: "Publish a new version of your design",
   details: "Values that you leave out are those of the newest version. Licences are for one version only.",
   examples: ['"Wheel hub" hub-v2.stl --retire-previous --as ada'],
-  isLocal: true,
   input: {
     version: designField((it, viewer) => it.status !== "CONTESTED" && isOwner(it, viewer)),
     file: DESIGN_FILE,

@@ -22,6 +22,7 @@ async function withDigest(file: FileInput): Promise<HashedFile> {
 
 export const createKit = task({
   name: "design.kit.create",
+  localReason: "severalSteps",
   operations: ["kit.publish", "file.attach"],
   audience: ["maker"],
   title: "Publish a kit",

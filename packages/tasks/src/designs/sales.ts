@@ -98,6 +98,7 @@ async function requireOffer(client: TaskClient, id: Id<"dsgn">) {
 
 export const acceptDesignSale = task({
   name: "design.sale.accept",
+  localReason: "severalSteps",
   operations: ["design.accept", "file.rekey"],
   audience: ["designer"],
   title: "Buy the design",

@@ -93,6 +93,7 @@ async function challengeableRequest(client: TaskClient, file: Id<"file">): Promi
 
 export const ruleOnFile = task({
   name: "file.rule",
+  localReason: "severalSteps",
   operations: ["file.rule"],
   audience: ["arbiter"],
   title: "Rule on the challenge",

@@ -322,6 +322,7 @@ function requireFileOrAll(file: Id<"file"> | undefined, all: boolean): void {
 
 export const rekeyFile = task({
   name: "file.rekey",
+  localReason: "fileKey",
   operations: ["file.rekey"],
   audience: ["verified"],
   title: "Renew key shares",
@@ -343,6 +344,7 @@ export const rekeyFile = task({
 
 export const reencryptFile = task({
   name: "file.reencrypt",
+  localReason: "fileKey",
   operations: ["file.replace"],
   audience: ["verified"],
   title: "Encrypt again",

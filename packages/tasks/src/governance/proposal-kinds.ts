@@ -19,7 +19,7 @@ import {
 import { field } from "../fields/field.ts";
 import { roleField } from "../fields/roles.ts";
 import { storeFile } from "../files/store-file.ts";
-import { keyRequestField, verifyKeyRequest } from "../identity/key-requests.ts";
+import { keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { disableableOperations, operationNamed } from "../identity/scopes.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
@@ -114,6 +114,7 @@ export const proposeLimits = proposalTask({
 
 export const proposeSpending = task({
   name: "governance.proposal.create.spend",
+  localReason: "severalSteps",
   operations: ["proposal.open"],
   audience: ["operator"],
   title: "Pay from the community fund",

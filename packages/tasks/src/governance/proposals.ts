@@ -17,7 +17,7 @@ import {
   validatorSet,
   validators,
 } from "@touchmark/state";
-import type { KeyRequestOf } from "../identity/key-requests.ts";
+import type { KeyRequestOf } from "../fields/key-requests.ts";
 import { type Found, participantName, resolve } from "../records/names.ts";
 import type { Deadline, TaskClient } from "../runtime/client.ts";
 import type { Run, StepOptions } from "../runtime/run.ts";

@@ -7,7 +7,7 @@ import { type ListedServer, serverOf } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireRegistrar } from "./checks.ts";
-import { type KeyRequestOf, keyRequestToJson, parseKeyRequest } from "./key-requests.ts";
+import { type KeyRequestOf, keyRequestToJson, parseKeyRequest } from "../fields/key-requests.ts";
 import { callRegistrarAs, type QueuedApplication, REASON_BYTES_MAX, SIGNED_ROUTES } from "./registrar-api.ts";
 import { APPROVAL_FIELDS, legalDigestOf, registerApplicant } from "./registration.ts";
 import { setServer } from "./servers.ts";
@@ -76,13 +76,13 @@ const applicationField = field.text("Application", "Its id in the list of applic
 
 export const approveApplication = task({
   name: "participant.application.approve",
+  localReason: "outsideLedger",
   operations: ["participant.register", "participant.grant"],
   audience: ["registrar"],
   title: "Approve the application",
   summary: "Register and verify an applicant from your server's queue, as a registrar",
   details: "Only the roles that you name are granted. The server tells the applicant by email.",
   examples: ["3f9c… --role maker --as registrar"],
-  isLocal: true,
   inbox: ["application.decide"],
   input: { application: applicationField, ...APPROVAL_FIELDS },
   async execute(client, input, run) {
@@ -107,12 +107,12 @@ export const approveApplication = task({
 
 export const rejectApplication = task({
   name: "participant.application.reject",
+  localReason: "outsideLedger",
   operations: [],
   audience: ["registrar"],
   title: "Reject the application",
   summary: "Reject an application and erase it from your server, as a registrar",
   examples: ['3f9c… --reason "The register number is unknown." --as registrar'],
-  isLocal: true,
   inbox: ["application.decide"],
   input: {
     application: applicationField,

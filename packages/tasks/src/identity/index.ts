@@ -9,7 +9,7 @@ export {
 } from "./auditors.ts";
 export * from "./credentials.ts";
 export { acceptDelegation, createDelegation, revokeDelegations } from "./delegations.ts";
-export type { KeyRequestOf } from "./key-requests.ts";
+export type { KeyRequestOf } from "../fields/key-requests.ts";
 export * from "./ledger-limits.ts";
 export * from "./notifications.ts";
 export { objectToKeyChange, recoverAccount, rotateKey, setRecoveryKey } from "./participant-keys.ts";

@@ -6,7 +6,7 @@ export * from "./auditors.ts";
 export * from "./daily-session.ts";
 export * from "./delegations.ts";
 export * from "./index.ts";
-export * from "./key-requests.ts";
+export * from "../fields/key-requests.ts";
 export * from "./participant-keys.ts";
 export * from "./personal-data.ts";
 export * from "./profiles.ts";

@@ -11,7 +11,7 @@ import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireUnusedKey } from "./checks.ts";
-import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
+import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { checkRecoveryCode, signerOfCode } from "./recovery-code.ts";
 
 /** The caller has stored this key durably. Only its public part identifies the request. */
@@ -40,6 +40,7 @@ async function activeMachineIds(client: TaskClient, owner: Id<"acct">): Promise<
 /** Signed with the current key or the recovery key. Does nothing if the new key is already the current one. */
 export const rotateKey = task({
   name: "participant.rotate",
+  localReason: "newKey",
   operations: ["participant.rotate", "delegation.revokeAll"],
   audience: ["participant"],
   title: "Replace your key",
@@ -109,6 +110,7 @@ export const rotateKey = task({
 
 export const setRecoveryKey = task({
   name: "participant.set-recovery-key",
+  localReason: "newKey",
   operations: ["participant.setRecoveryKey"],
   audience: ["verified"],
   title: "Create a recovery key",

@@ -70,13 +70,13 @@ const ERASURE_NOTES = [
 
 export const erasePersonalData = task({
   name: "participant.erase",
+  localReason: "outsideLedger",
   operations: [],
   audience: ["participant"],
   title: "Erase my personal data",
   summary: "Erase your name, email address and passkeys from the registrars' servers",
   details: ERASURE_NOTES.join(" "),
   examples: ["--as dana"],
-  isLocal: true,
   input: {},
   async execute(client) {
     const lines = [{ label: "Erased", value: "your name, email address and passkeys" }];

@@ -32,13 +32,13 @@ export async function checkRecoveryCode(client: TaskClient, id: Id<"acct">, code
 
 export const setRecoveryCode = task({
   name: "participant.set-recovery-code",
+  localReason: "secret",
   operations: ["participant.setRecoveryCode"],
   audience: ["participant"],
   title: "Replace your recovery code",
   summary:
     "Replace your recovery code as a private customer, and choose whether your bank account can recover",
   examples: ["--as dana", "--by-bank --as dana"],
-  isLocal: true,
   input: {
     byBank: field.flag(
       "Allow recovery by bank transfer",

@@ -14,7 +14,7 @@ import {
 import { publicKey } from "@touchmark/state";
 import { type ListedServer, serverOf } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { KeyRequestOf } from "./key-requests.ts";
+import type { KeyRequestOf } from "../fields/key-requests.ts";
 import { type RecoveryKeys, requestRecovery } from "./participant-keys.ts";
 import {
   callRegistrar,

@@ -12,7 +12,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireRegistrar, requireTradingRoles, requireUnusedKey } from "./checks.ts";
-import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
+import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 
 const NAME_BYTES_MAX = 64;
 const LEGAL_ID_BYTES_MAX = 128;
@@ -156,6 +156,7 @@ export async function registerApplicant(client: TaskClient, run: Run, input: App
 
 export const approveRegistration = task({
   name: "participant.approve",
+  localReason: "severalSteps",
   operations: ["participant.register", "participant.grant"],
   audience: ["registrar"],
   title: "Approve a request file",

@@ -1,5 +1,6 @@
 /** The managed account of a company's integration server. The server's key never leaves its host. */
 
+import { shareOrderKeys } from "../messages/staff.ts";
 import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { endorse } from "@touchmark/client/light";
@@ -10,7 +11,7 @@ import { sharePartnersWith } from "../files/partner-list.ts";
 import { type StaffMember, staffMember } from "../records/staff.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
-import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "./key-requests.ts";
+import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { confirmStaffTerms, DEFAULT_PERIOD, periodField, STAFF_FIELDS } from "./staff.ts";
 
 const { roles: _, ...TERM_FIELDS } = STAFF_FIELDS;
@@ -41,6 +42,7 @@ function unusableKey(): InputError {
 
 export const appointServer = task({
   name: "participant.staff.appoint-server",
+  localReason: "outsideLedger",
   operations: ["delegation.appoint", "delegation.update", "delegation.renewDevices"],
   offeredWith: "delegation.invite",
   audience: ["verified"],
@@ -49,7 +51,6 @@ export const appointServer = task({
   details:
     "The default period is 30 days. For single sign-on, also give it an administrator's bounds. Repeat this to renew the appointment. Limits and bounds that you leave out then stay as they are.",
   examples: ["server.json --limit 1000 --as mia"],
-  isLocal: true,
   input: {
     request: keyRequestField("device", "Server request", "The request that was created on the server"),
     ...TERM_FIELDS,
@@ -66,7 +67,10 @@ export const appointServer = task({
       const bounds = input.mayGrant ?? input.people ?? input.cap ?? old?.staff.administers;
       const roles: StaffRole[] = bounds === undefined ? ["integration"] : ["integration", "administrator"];
       const title = `${old === undefined ? "Appoint" : "Renew"} your integration server`;
-      const notes = [`Its key is ${bytesToHex(key)}.`, "It can also issue product passports in your name."];
+      const notes = [
+        `Its key is ${bytesToHex(key)}.`,
+        "It can also issue product passports in your name, and read the delivery addresses of open orders.",
+      ];
       const { period = old?.staff.period ?? DEFAULT_PERIOD } = input;
       const terms = await confirmStaffTerms(client, title, { ...input, roles, period }, notes, old?.staff);
       if (old === undefined) return op("delegation.appoint", { ...terms, key, proof, keyUntil: terms.until });
@@ -79,6 +83,7 @@ export const appointServer = task({
     if (server === undefined) throw unusableKey();
     const { member, until } = server;
     await sharePartnersWith(client, run, member);
+    await shareOrderKeys(client, [member]);
     const endorsement = await endorse(client.light.chain, await client.participantSigner(), key, until);
     return { member, until, endorsement };
   },

@@ -14,6 +14,7 @@ const SCOPE_FIELDS = scopeFields("1d");
 
 export const createSession = task({
   name: "participant.session.create",
+  localReason: "newKey",
   operations: ["session.grant"],
   audience: ["participant"],
   title: "Create a session",

@@ -260,6 +260,7 @@ export const acceptStaffInvitation = task({
 
 export const appointStaff = task({
   name: "participant.staff.appoint",
+  localReason: "newKey",
   operations: ["delegation.appoint"],
   audience: ["verified"],
   title: "Create a managed account",

@@ -33,7 +33,7 @@ async function setBlocked(client: TaskClient, run: Run, id: Id<"acct">, isBlocke
 
 export const blockSender = task({
   name: "message.block",
-  isLocal: true,
+  localReason: "messages",
   operations: [],
   audience: ["participant"],
   title: "Block a sender",
@@ -47,7 +47,7 @@ export const blockSender = task({
 
 export const unblockSender = task({
   name: "message.unblock",
-  isLocal: true,
+  localReason: "messages",
   operations: [],
   audience: ["participant"],
   title: "Unblock a sender",

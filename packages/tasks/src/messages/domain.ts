@@ -4,7 +4,7 @@ import { tasksIn } from "../runtime/task.ts";
 export const messagesDomain: Domain = {
   name: "messages",
   title: "Messages",
-  prefixes: ["message"],
+  prefixes: ["message", "order"],
   load: async () => tasksIn(await import("./index.ts")),
   reads: () => import("./reads.ts"),
 };

@@ -1,7 +1,6 @@
 /** MS-3, MS-4: signs and encrypts messages, and verifies and decrypts them. */
 import {
   type Envelope,
-  isOrderTopic,
   MESSAGE_CLOCK_SKEW_MAX,
   type MessageHeader,
   messageId,
@@ -29,13 +28,15 @@ import {
   SALT_BYTES,
   type SignedPlaintext,
 } from "./content.ts";
-import { managedAccountOf, requireKeyring, requireMessageKey } from "./keys.ts";
+import { keyPairFor, managedAccountOf, requireKeyring, requireMessageKey } from "./keys.ts";
 
 export interface Draft {
   readonly topic: Topic;
   /** The default is the acting participant. */
   readonly from?: Id<"acct">;
   readonly to: Id<"acct">;
+  /** The encryption keys of a recipient that has no message key. */
+  readonly deviceKeys?: readonly Uint8Array[];
   readonly body: MessageBody;
   /** The default is now. */
   readonly sentAt?: Nanos;
@@ -60,26 +61,27 @@ async function authorOf(client: TaskClient, { kind }: Topic) {
   const managed = kind === "address" ? await managedAccountOf(client) : undefined;
   if (managed !== undefined) return { author: managed, keyNumber: 0, signer: await client.signer() };
   const { owner, number, current } = await requireKeyring(client);
-  const ownKey = (isOrderTopic(kind) ? current.orders : current.own).publicKey;
+  const ownKey = keyPairFor(current, kind).publicKey;
   return { author: owner, keyNumber: number, signer: current.signer, ownKey };
 }
 
 export async function sealMessage(client: TaskClient, draft: Draft): Promise<Envelope> {
-  const { topic, from = await client.me(), to, body, sentAt = client.now() } = draft;
+  const { topic, from = await client.me(), to, deviceKeys = [], body, sentAt = client.now() } = draft;
   requireValidBody(body);
   const { author, keyNumber, signer, ownKey } = await authorOf(client, topic);
   const readers = await Promise.all(
-    (equalBytes(from, to) ? [to] : [from, to]).map(async (it) => {
+    (equalBytes(from, to) || deviceKeys.length > 0 ? [from] : [from, to]).map(async (it) => {
       if (ownKey !== undefined && equalBytes(it, author)) return ownKey;
       const key = await requireMessageKey(client, it);
-      return isOrderTopic(topic.kind) ? key.orderKey : key.encryptionKey;
+      if (topic.kind === "address") return key.addressKey;
+      return topic.kind === "order" ? key.orderKey : key.encryptionKey;
     }),
   );
   const plaintext = encode(messageContent, {
     salt: crypto.getRandomValues(new Uint8Array(SALT_BYTES)),
     body,
   });
-  const box = await encryptBytes(plaintext, ...readers);
+  const box = await encryptBytes(plaintext, ...readers, ...deviceKeys);
   const digests = { contentDigest: client.hasher.sha256(plaintext), boxDigest: client.hasher.sha256(box) };
   const header = { topic, from, to, author, keyNumber, sentAt, ...digests };
   return { header, signature: await signer.sign(messageId(client, header)), box };

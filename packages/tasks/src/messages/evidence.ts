@@ -39,7 +39,7 @@ export function inParts(items: readonly SignedPlaintext[]): readonly (readonly S
 
 export const showToArbiter = task({
   name: "message.disclose",
-  isLocal: true,
+  localReason: "messages",
   operations: [],
   audience: ["participant"],
   title: "Show the messages to the arbiter",

@@ -1,4 +1,6 @@
 /** MS-1, MS-2: message keys. One secret, derived from the participant's key, yields all of them. */
+import { withProvenState } from "../runtime/proven-state.ts";
+import { coversAddresses, type Topic } from "@touchmark/api";
 import { InputError, op } from "@touchmark/client";
 import {
   decryptBytes,
@@ -10,6 +12,7 @@ import { type AsyncSigner, keyFromSeed, signerOf } from "@touchmark/client/keys"
 import { equalBytes, type Id } from "@touchmark/core";
 import {
   chainDigest,
+  currentDelegation,
   isMessageKeyActive,
   type MessageKey,
   messageKeys,
@@ -31,6 +34,7 @@ export interface MessageKeyPairs {
   readonly signer: AsyncSigner<Uint8Array>;
   readonly own: EncryptionKeyPair;
   readonly orders: EncryptionKeyPair;
+  readonly addresses: EncryptionKeyPair;
 }
 
 /** The keys of the participant whose key the client has. Under a delegation, that is the delegate. */
@@ -42,13 +46,25 @@ export interface Keyring {
   readonly all: readonly MessageKeyPairs[];
 }
 
+/** Staff derive the address key from the order key. A server that has the address key cannot do the reverse. */
+export function addressKeyOf(client: TaskClient, orders: EncryptionKeyPair): EncryptionKeyPair {
+  return encryptionKeyPairOf(chainDigest(client, "message-addresses", orders.secret));
+}
+
+export function keyPairFor(pairs: MessageKeyPairs, kind: Topic["kind"]): EncryptionKeyPair {
+  if (kind === "address") return pairs.addresses;
+  return kind === "order" ? pairs.orders : pairs.own;
+}
+
 function keyPairsOf(client: TaskClient, secret: Uint8Array): MessageKeyPairs {
   const derive = (purpose: string) => chainDigest(client, `message-${purpose}`, secret);
+  const orders = encryptionKeyPairOf(derive("orders"));
   return {
     secret,
     signer: signerOf(keyFromSeed(derive("signing"))),
     own: encryptionKeyPairOf(derive("encryption")),
-    orders: encryptionKeyPairOf(derive("orders")),
+    orders,
+    addresses: addressKeyOf(client, orders),
   };
 }
 
@@ -79,11 +95,19 @@ async function keyHolder(client: TaskClient): Promise<Id<"acct">> {
   return delegate ?? (await client.me());
 }
 
-/** The managed account whose key the client has, if any. It has no message keys and no mailbox. */
+/** The managed account whose key the client has, if any. It has no message keys. */
 export async function managedAccountOf(client: TaskClient): Promise<Id<"acct"> | undefined> {
   if (client.options.for === undefined) return undefined;
   const holder = await keyHolder(client);
   return (await client.get(participants, holder)) === undefined ? holder : undefined;
+}
+
+/** MS-14: the managed account whose key the client has, if it is an integration server. */
+export async function serverAccountOf(client: TaskClient): Promise<Id<"acct"> | undefined> {
+  const [account, company] = [await managedAccountOf(client), await client.me()];
+  const scope =
+    account && (await withProvenState(client, (state) => currentDelegation(state, company, account)));
+  return scope && coversAddresses(scope) ? account : undefined;
 }
 
 export async function refuseManagedAccount(client: TaskClient, action: string): Promise<void> {
@@ -168,7 +192,7 @@ async function registration(
   secret: Uint8Array,
   previous: Uint8Array | undefined,
 ): Promise<Op> {
-  const { signer, own, orders } = keyPairsOf(client, secret);
+  const { signer, own, orders, addresses } = keyPairsOf(client, secret);
   const isOnRecord =
     previous && latest && equalBytes(keyPairsOf(client, previous).signer.publicKey, latest.signingKey);
   if (latest !== undefined && !isOnRecord)
@@ -179,6 +203,7 @@ async function registration(
     signingKey: signer.publicKey,
     encryptionKey: own.publicKey,
     orderKey: orders.publicKey,
+    addressKey: addresses.publicKey,
     previousSecret: isOnRecord ? await encryptBytes(previous, own.publicKey) : undefined,
   });
 }

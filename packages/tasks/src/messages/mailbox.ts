@@ -1,12 +1,13 @@
 /** Stores messages on the nodes, and reads them back. */
+import { suggest } from "../runtime/task.ts";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import {
   type Envelope,
   envelope,
-  isOrderTopic,
   MAILBOX_PAGE_MAX,
   type MailboxQuery,
-  type MessageHeader,
   mailboxQueryDigest,
+  type MessageHeader,
   messageId,
   queryMailbox,
   storeMessage,
@@ -19,7 +20,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { type MessageBody, messageContent } from "./content.ts";
 import { type Draft, decryptBox, type Message, MessageVerifier, sealMessage } from "./envelopes.ts";
-import { requireKeyring } from "./keys.ts";
+import { addressKeyOf, keyPairFor, requireKeyring, serverAccountOf } from "./keys.ts";
 
 const STORE_ATTEMPTS_MAX = 6;
 const STORE_RETRY_MS = 200;
@@ -91,11 +92,47 @@ function isSelected({ topic, from, to }: MessageHeader, { mailbox, kinds, id, pe
   return peer === undefined || equalBytes(other, peer);
 }
 
-async function queryNode(client: TaskClient, api: Api, first: MailboxQuery, pagesMax: number) {
-  const { signer } = (await requireKeyring(client)).current;
+interface Reader {
+  readonly account: Id<"acct">;
+  readonly signer: AsyncSigner;
+  readonly isServer: boolean;
+  /** The keys of its own mailbox. */
+  readonly keys: (kind: Topic["kind"]) => readonly EncryptionKeyPair[];
+}
+
+/** MS-14: a server signs and decrypts with its device's key. */
+async function readerOf(client: TaskClient, kinds: readonly Topic["kind"][]): Promise<Reader> {
+  const isOpenToServer = kinds.every((it) => it === "address" || it === "orderKeys");
+  const server = isOpenToServer ? await serverAccountOf(client) : undefined;
+  if (server !== undefined) {
+    const signer = await client.signer();
+    const secret = signer.decryptionKey?.();
+    return {
+      account: server,
+      signer,
+      isServer: true,
+      keys: () => (secret ? [encryptionKeyPairOf(secret)] : []),
+    };
+  }
+  const { owner, current, all } = await requireKeyring(client);
+  return {
+    account: owner,
+    signer: current.signer,
+    isServer: false,
+    keys: (kind) => all.map((it) => keyPairFor(it, kind)),
+  };
+}
+
+async function queryNode(
+  client: TaskClient,
+  api: Api,
+  signer: AsyncSigner,
+  first: MailboxQuery,
+  pagesMax: number,
+) {
   const found: Envelope[] = [];
   for (let page = 0, query = first; page < pagesMax; page++) {
-    const body = { query, signature: signer.sign(mailboxQueryDigest(client, query)) };
+    const body = { query, signature: await signer.sign(mailboxQueryDigest(client, query)) };
     const { items } = await api.call(queryMailbox, { body, signal: client.signal });
     found.push(...items.filter((it) => isSelected(it.header, query)));
     const last = items[MAILBOX_PAGE_MAX - 1]?.header;
@@ -111,11 +148,11 @@ export async function listEnvelopes(
   { mailbox, kinds, id, peer, pagesMax = PAGES_MAX }: Selection,
   withBoxes: boolean,
 ): Promise<readonly Envelope[]> {
-  const { owner: reader } = await requireKeyring(client);
+  const { account: reader, signer } = await readerOf(client, kinds);
   const filter = { mailbox: mailbox ?? (await client.me()), kinds, id, peer, before: undefined };
   const query = { ...filter, reader, signedAt: client.now(), withBoxes };
   const results = await Promise.allSettled(
-    client.options.apis.map((it) => queryNode(client, it, query, pagesMax)),
+    client.options.apis.map((it) => queryNode(client, it, signer, query, pagesMax)),
   );
   const [first] = results;
   if (first?.status === "rejected" && results.every((it) => it.status === "rejected")) throw first.reason;
@@ -123,30 +160,34 @@ export async function listEnvelopes(
   return found.sort((a, b) => Number(a.header.sentAt - b.header.sentAt));
 }
 
-/** MS-12: the order keys that a company has shared with the client's key holder. */
-async function sharedOrderKeys(
+/** MS-12: the reader's own keys, or those that the mailbox's company has shared with it. */
+async function keysOf(
   client: TaskClient,
-  company: Id<"acct">,
+  mailbox: Id<"acct">,
+  kind: Topic["kind"],
 ): Promise<readonly EncryptionKeyPair[]> {
-  const { owner } = await requireKeyring(client);
-  const shared = await readMessages(client, { mailbox: owner, kinds: ["orderKeys"], peer: company });
-  const { body } = shared.findLast((it) => equalBytes(it.header.author, company)) ?? {};
-  if (body?.kind === "orderKeys") return body.secrets.map((it) => encryptionKeyPairOf(it));
-  throw new InputError(
-    "the company has not shared its order messages with you yet",
-    "Ask the holder of the company's key to sign in to the web app, or to share them on the command line.",
-    "NO_MESSAGE_KEY",
-  );
+  const { account, isServer, keys } = await readerOf(client, [kind]);
+  if (equalBytes(mailbox, account)) return keys(kind);
+  const shared = await readMessages(client, { mailbox: account, kinds: ["orderKeys"], peer: mailbox });
+  const { body } = shared.findLast((it) => equalBytes(it.header.author, mailbox)) ?? {};
+  if (body?.kind !== "orderKeys")
+    throw new InputError(
+      "the company has not shared its order messages with you yet",
+      "Ask the holder of the company's key to sign in to the web app, or to share them on the command line.",
+      "NO_MESSAGE_KEY",
+      { fix: { ...suggest("message.share"), by: "The company" } },
+    );
+  const pairs = body.secrets.map((it) => encryptionKeyPairOf(it));
+  return kind === "address" && !isServer ? pairs.map((it) => addressKeyOf(client, it)) : pairs;
 }
 
-/** Decrypts the messages of an order without checking who wrote them. The caller must authenticate each body. */
+/** Decrypts address messages without checking who wrote them. The caller must authenticate each body. */
 export async function unverifiedBodies(
   client: TaskClient,
   envelopes: readonly Envelope[],
 ): Promise<readonly MessageBody[]> {
   if (envelopes.length === 0) return [];
-  const [{ owner, all }, me] = [await requireKeyring(client), await client.me()];
-  const keys = equalBytes(me, owner) ? all.map((it) => it.orders) : await sharedOrderKeys(client, me);
+  const keys = await keysOf(client, await client.me(), "address");
   const bodies: MessageBody[] = [];
   for (const it of envelopes) {
     const plaintext = await decryptBox(it, keys);
@@ -164,16 +205,15 @@ export async function openEnvelopes(
   envelopes: readonly Envelope[],
   mailbox: Id<"acct">,
 ): Promise<readonly Message[]> {
-  const { owner, all } = await requireKeyring(client);
   const opened = openedByClient.get(client) ?? new Map<string, Message>();
   openedByClient.set(client, opened);
   if (opened.size > OPENED_MAX) opened.clear();
   const [verifier, found] = [new MessageVerifier(client), new Map<string, Message>()];
-  let shared: readonly EncryptionKeyPair[] | undefined;
+  const keysByKind = new Map<Topic["kind"], readonly EncryptionKeyPair[]>();
   const keysFor = async ({ kind }: Topic) => {
-    if (equalBytes(mailbox, owner)) return all.map((it) => (isOrderTopic(kind) ? it.orders : it.own));
-    shared ??= await sharedOrderKeys(client, mailbox);
-    return shared;
+    const keys = keysByKind.get(kind) ?? (await keysOf(client, mailbox, kind));
+    keysByKind.set(kind, keys);
+    return keys;
   };
   for (const it of envelopes) {
     const id = bytesToHex(messageId(client, it.header));

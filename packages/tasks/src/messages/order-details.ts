@@ -1,4 +1,5 @@
 /** The typed messages of an order: the delivery address (MS-9), the buyer's own part and the shipment. */
+import { serverAccountOf } from "./keys.ts";
 import { ApiError, InputError } from "@touchmark/client";
 import {
   type Digest,
@@ -11,7 +12,7 @@ import {
   tuple,
   validate,
 } from "@touchmark/core";
-import { type Order, orders } from "@touchmark/state";
+import { type Order, orderOutcomes, orders } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { addressFields, destinationFields, type MessageBody, SALT_BYTES, trackingLink } from "./content.ts";
@@ -162,6 +163,12 @@ async function bodiesFrom(client: TaskClient, messages: readonly Message[], send
 /** The delivery address, for the order's buyer or maker. Only what the order's digest commits to is returned. */
 export async function readAddress(client: TaskClient, order: Id<"ordr">): Promise<AddressReading> {
   const record = await client.require(orders, order);
+  if ((await serverAccountOf(client)) !== undefined && (await client.get(orderOutcomes, order)) !== undefined)
+    throw new InputError(
+      "the order has ended, so a server can no longer read its address",
+      "Read it in the web app, or with the company's key.",
+      "WRONG_STATUS",
+    );
   const envelopes = await listEnvelopes(client, { kinds: ["address"], id: order }, true);
   // The digest authenticates a match from any sender. Only the buyer's own messages can be a mismatch.
   const matching = (await unverifiedBodies(client, envelopes)).flatMap((body) =>

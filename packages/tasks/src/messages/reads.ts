@@ -1,3 +1,6 @@
+import type { Badges } from "../reads/output.ts";
+import { subjectField } from "../reads/read-fields.ts";
+import { type AddressReading, type DeliveryAddress, readAddress } from "./order-details.ts";
 import { timeToText } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { orders, rfqs } from "@touchmark/state";
@@ -120,5 +123,41 @@ export const showConversation = read({
         }),
       )
       .only("json"),
+  }),
+});
+
+const ADDRESS_STATUSES: Badges<"COMPLETE" | "WITHHELD" | "MISSING" | "MISMATCH"> = {
+  COMPLETE: ["Complete", "success"],
+  WITHHELD: ["Withheld until the order is accepted", "neutral"],
+  MISSING: ["Not sent", "warning"],
+  MISMATCH: ["Does not match the order", "danger"],
+};
+const STATUS_NAMES = {
+  complete: "COMPLETE",
+  withheld: "WITHHELD",
+  missing: "MISSING",
+  mismatch: "MISMATCH",
+} as const;
+
+export const showAddress = read({
+  name: "order.address",
+  summary: "Show the delivery address of an order from the shop",
+  details: "Until the maker accepts the order, it sees only the town and the country.",
+  examples: ['"Wheel hub" --as mia'],
+  input: { order: subjectField(orders, "The order's id or id prefix, or the title of its design") },
+  async load(client, { order }): Promise<Pick<AddressReading, "status"> & Partial<DeliveryAddress>> {
+    const reading = await readAddress(client, order);
+    return reading.status === "complete" ? { status: reading.status, ...reading.address } : reading;
+  },
+  isProven: true,
+  proofNote: "The node could leave out the address.",
+  output: (out) => ({
+    status: out.status(ADDRESS_STATUSES, (it) => STATUS_NAMES[it.status]),
+    name: out.text("Name", (it) => it.name),
+    street: out.text("Street", (it) => it.street),
+    postcode: out.text("Postcode", (it) => it.postcode),
+    town: out.text("Town", (it) => it.town),
+    country: out.text("Country", (it) => it.country),
+    phone: out.text("Phone", (it) => it.phone),
   }),
 });

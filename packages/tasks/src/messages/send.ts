@@ -12,7 +12,7 @@ const SUBJECT = "Subject";
 
 export const sendMessage = task({
   name: "message.send",
-  isLocal: true,
+  localReason: "messages",
   operations: [],
   offeredWith: "order.note",
   audience: ["participant"],

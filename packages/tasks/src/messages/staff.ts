@@ -1,7 +1,9 @@
 /** MS-12: a company shares the keys of its order conversations with the delegates that handle orders. */
-import { coversOrderMessages } from "@touchmark/api";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { recipientOfSigningKey } from "@touchmark/client/files";
+import { coversAddresses, coversOrderMessages } from "@touchmark/api";
 import type { Id } from "@touchmark/core";
-import { currentDelegation, participants } from "@touchmark/state";
+import { currentDelegation, managedAccounts, participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import { listStaff } from "../records/staff.ts";
@@ -30,14 +32,20 @@ export async function shareOrderKeys(
   const [from, recipients] = [await client.me(), people ?? (await defaultRecipients(client))];
   const keyring = recipients.length === 0 ? undefined : await findKeyring(client);
   if (keyring === undefined) return [];
-  const body = { kind: "orderKeys", secrets: keyring.all.map((it) => it.orders.secret) } as const;
   const shared: Id<"acct">[] = [];
   for (const to of recipients) {
-    if ((await activeMessageKey(client, to)) === undefined) continue;
     const scope = await withProvenState(client, (state) => currentDelegation(state, from, to));
     if (scope === undefined || client.now() > scope.until || !coversOrderMessages(scope)) continue;
+    // MS-14: a server gets only the address keys.
+    const server = coversAddresses(scope) ? await getIfReadable(client, managedAccounts, to) : undefined;
+    const deviceKeys = (server?.devices ?? [])
+      .filter((it) => client.now() <= it.until)
+      .map((it) => recipientOfSigningKey(it.key));
+    if (deviceKeys.length === 0 && (await activeMessageKey(client, to)) === undefined) continue;
+    const secrets = keyring.all.map((it) => (server ? it.addresses : it.orders).secret);
+    const body = { kind: "orderKeys", secrets } as const;
     const sentAt = timeAfter(client, (await readHeaders(client, { kinds: ["orderKeys"], peer: to })).at(-1));
-    await postMessage(client, { topic: { kind: "orderKeys" }, to, body, sentAt });
+    await postMessage(client, { topic: { kind: "orderKeys" }, to, deviceKeys, body, sentAt });
     shared.push(to);
   }
   return shared;
@@ -45,14 +53,14 @@ export async function shareOrderKeys(
 
 export const shareOrderMessages = task({
   name: "message.share",
+  localReason: "messages",
   operations: [],
   audience: ["verified"],
   title: "Share order messages with staff",
   summary: "Let the staff who handle your orders read and write their messages",
   details:
-    "It applies to staff and delegates that may send order.note and have set up messages. An invitation and a sign-in to the web app do the same.",
+    "It applies to staff and delegates that may send order.note and have set up messages. An integration server can read only delivery addresses. An invitation and a sign-in to the web app do the same.",
   examples: ["--as mia"],
-  isLocal: true,
   input: {
     people: field
       .participant("People", "Needed only if you have more than 100 staff")

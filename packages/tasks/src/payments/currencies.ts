@@ -22,6 +22,7 @@ import { MONEY_FIELDS } from "./payments.ts";
 
 export const attestReserves = task({
   name: "pay.currency.attest",
+  localReason: "severalSteps",
   operations: ["currency.attest"],
   audience: ["attestor"],
   title: "Attest the reserves",
@@ -163,6 +164,7 @@ const BALANCE_FIELDS = {
 
 export const freezeBalance = task({
   name: "pay.currency.freeze",
+  localReason: "severalSteps",
   operations: ["pay.freeze"],
   audience: ["issuer"],
   title: "Freeze a balance",

@@ -38,6 +38,7 @@ async function requireAvailable(client: TaskClient, amount: number, currency: st
 
 export const withdrawMoney = task({
   name: "pay.withdraw",
+  localReason: "outsideLedger",
   operations: ["pay.redeem"],
   audience: ["participant"],
   title: "Withdraw",
@@ -45,7 +46,6 @@ export const withdrawMoney = task({
   details:
     "Only the currency's issuer receives the IBAN and the name. The ledger stores a salted digest of them.",
   examples: ['100.00 EUR --iban "DE02 1203 0000 0000 2020 51" --holder "Mia Huber" --as mia'],
-  isLocal: true,
   input: {
     ...MONEY_FIELDS,
     iban: field.parsed<string>("IBAN", "The account that receives the money", { parse: requireIban }),

@@ -65,6 +65,7 @@ export async function recordMissingSteps(client: TaskClient, run: Run, job: Id<"
 
 export const recordStep = task({
   name: "production.job.step",
+  localReason: "deviceKey",
   operations: ["job.step"],
   offeredWith: "job.open",
   audience: ["maker"],

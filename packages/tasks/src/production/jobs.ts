@@ -116,6 +116,7 @@ async function start(client: TaskClient, run: Run, job: Id<"job">, content: Dige
 
 export const startJob = task({
   name: "production.job.start",
+  localReason: "deviceKey",
   operations: ["job.open", "job.start", "licence.take", "order.useLicence"],
   audience: ["maker"],
   title: "Start a job",

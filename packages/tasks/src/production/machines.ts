@@ -1,5 +1,6 @@
 /** Factory machines and their keys. */
 
+import { type KeyRequestOf, keyRequestFile, verifyKeyRequest } from "../fields/key-requests.ts";
 import { InputError, op, requireValidOps } from "@touchmark/client";
 import { recipientFromText, recipientToText } from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
@@ -64,13 +65,27 @@ async function keyFields(client: TaskClient, makeKey: NewMachineKey, serial: str
   return { key: signer.publicKey, proof: await client.proofs.machineKey(signer, await client.me()) };
 }
 
+async function requestedKey(client: TaskClient, request: KeyRequestOf<"machine"> | undefined) {
+  if (request === undefined)
+    throw new InputError(
+      "keyRequest is required, because only the machine may have its key",
+      "Create the key and its request on the machine or its gateway.",
+      "USAGE",
+      { fix: suggest("production.machine.request") },
+    );
+  verifyKeyRequest(client, request);
+  if (!equalBytes(request.participant, await client.me()))
+    throw new InputError("the key request is for another company", "Create one that names your company.");
+  return { key: request.key, proof: request.proof };
+}
+
 export const createMachine = task({
   name: "production.machine.create",
   operations: ["machine.register"],
   audience: ["verified"],
   title: "Register a machine",
   summary: "Register a machine and create its key",
-  details: "The key is stored on this computer. The region defaults to your country.",
+  details: "Without a key request, the key is stored on this computer. The region defaults to your country.",
   examples: ["SLS-7 --model P400 --process sls --material PA12 --as mia"],
   input: {
     serial: field.text("Serial number").positional(),
@@ -86,10 +101,17 @@ export const createMachine = task({
     parent: machineField({ label: "Part of", hint: "The machine that this one is a part of" })
       .optional()
       .under("Details"),
-    newKey: newKeyField,
+    keyRequest: keyRequestFile(
+      "machine",
+      "Key request",
+      "For a key that was created on the machine. Required over HTTP",
+    )
+      .optional()
+      .under("Details"),
+    newKey: newKeyField.optional(),
   },
   async execute(client, input, run) {
-    const { type, model, serial, parent } = input;
+    const { type, model, serial, parent, keyRequest, newKey } = input;
     const receipt = await run.submitOnly(async () => {
       const registrant = await client.me();
       const existing = await client.get(machineSerials, { registrant, model, serial });
@@ -110,7 +132,9 @@ export const createMachine = task({
       // Invalid text must not leave a key behind.
       const unsigned = { key: await client.publicKey(), proof: new Uint8Array(SIGNATURE_BYTES) };
       requireValidOps([op("machine.register", { ...fields, ...unsigned })]);
-      return op("machine.register", { ...fields, ...(await keyFields(client, input.newKey, serial)) });
+      const key =
+        newKey && !keyRequest ? keyFields(client, newKey, serial) : requestedKey(client, keyRequest);
+      return op("machine.register", { ...fields, ...(await key) });
     });
     return { machine: receipt.event("machine.registered").machine };
   },
@@ -177,6 +201,7 @@ export const updateMachine = task({
 
 export const rotateMachineKey = task({
   name: "production.machine.rotate",
+  localReason: "newKey",
   operations: ["machine.rotate"],
   audience: ["verified"],
   title: "Replace the key",
@@ -255,6 +280,7 @@ export const transferMachine = task({
 /** Replaces the key in the same transaction, because the previous owner knows the old one. */
 export const acceptMachine = task({
   name: "production.machine.accept",
+  localReason: "newKey",
   operations: ["machine.accept", "machine.rotate"],
   audience: ["verified"],
   title: "Accept the machine",

@@ -79,11 +79,17 @@ export interface AnyTask {
   readonly input: Fields;
   /** The task reads `client.chips()`, so its command has a flag for chip files. */
   readonly usesChips?: boolean;
-  /**
-   * A server must not run the task for a caller: it shows a secret, calls a given URL, signs outside the ledger,
-   * or always needs the company's key for several steps.
-   */
-  readonly isLocal?: boolean;
+  /** Why a company's server cannot finish the task, which then has no HTTP route. */
+  readonly localReason?:
+    | "newKey"
+    | "secret"
+    | "fileKey"
+    | "deviceKey"
+    | "chip"
+    | "outsideLedger"
+    | "severalSteps"
+    | "messages"
+    | "channel";
   /** The report has a table, so the command can print CSV. */
   readonly hasTable?: boolean;
   /** The inbox items that the task deals with. */

@@ -210,6 +210,7 @@ export async function checkedReading(client: TaskClient, reading: SignedReading)
 
 export const submitReading = task({
   name: "service.meter.submit",
+  localReason: "deviceKey",
   operations: ["meter.submit"],
   title: "Sign a reading",
   summary: "Sign a reading with the unit's device key, and submit it",

@@ -101,7 +101,11 @@ async function confirmAcceptance(client: TaskClient, id: Id<"ordr">, order: Purc
   const isManaged = (await managedAccountOf(client)) !== undefined;
   const [{ size }, address, jobReason] = await Promise.all([
     readOrderedPart(client, id, order),
-    isManaged ? undefined : readAddress(client, id),
+    readAddress(client, id).catch((error: unknown) =>
+      isManaged && error instanceof InputError && error.code === "NO_MESSAGE_KEY"
+        ? undefined
+        : Promise.reject(error),
+    ),
     whyJobIsRequired(client, order),
   ]);
   const { ordered, expected, warning } = await checkPurchasePrice(client, order, size);

@@ -266,6 +266,7 @@ const disputedOrder = orderField(ORDER_ACTIONS.rule, {
 
 export const ruleOnOrder = task({
   name: "order.rule",
+  localReason: "severalSteps",
   operations: ["order.rule", "order.note"],
   audience: ["arbiter"],
   title: "Rule on the dispute",

@@ -11,6 +11,7 @@ const NOT_GENUINE_ADVICE = "Do not accept the item as genuine.";
 
 export const scanSeal = task({
   name: "unit.seal.scan",
+  localReason: "chip",
   operations: ["seal.prove"],
   audience: ["participant"],
   title: "Scan a seal",

@@ -63,13 +63,13 @@ const UNSOLD_UNITS = unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it
 /** The client's store keeps the codes until the task has reported them. */
 export const createCodes = task({
   name: "unit.code.create",
+  localReason: "secret",
   operations: ["code.register"],
   audience: ["maker"],
   title: "Issue codes",
   summary: "Create a scratch-off code for each of your unsold units",
   details: "The codes are shown once. Print each one under a scratch-off layer, and then delete them.",
   examples: ["WHEEL-HUB-1 --as mia"],
-  isLocal: true,
   input: UNSOLD_UNITS,
   async execute(client, input, run) {
     const ids = await selectedUnits(client, input, run);
@@ -134,6 +134,7 @@ export function signCodeUse(chain: ChainHasher, input: CodeInput, nonce: Uint8Ar
 
 export const checkCode = task({
   name: "unit.code.check",
+  localReason: "secret",
   operations: ["code.use"],
   audience: ["participant"],
   title: "Check a scratch-off code",
@@ -141,7 +142,6 @@ export const checkCode = task({
   details:
     "Your key relays the use. The item is genuine only if this is the first use, and the unit has no warning.",
   examples: ["WHEEL-HUB-1 7K2MQ-9XW4T-B0HZC-5RD8N --as cy"],
-  isLocal: true,
   input: {
     ...unitFields(),
     code: field

@@ -157,11 +157,11 @@ async function submitSignedTap(client: TaskClient, { seal, url }: SealTap, purpo
 
 export const activateByTap = task({
   name: "unit.ntag.activate",
+  localReason: "chip",
   operations: ["seal.attest"],
   title: "Activate the seal",
   summary: "Confirm with a tap that a new tag is on the right unit",
   examples: ["tap.txt --as ivo"],
-  isLocal: true,
   input: TAP_FIELDS,
   async execute(client, input) {
     const tap = await tapOf(input);
@@ -176,12 +176,12 @@ export const activateByTap = task({
 
 export const receiveByTap = task({
   name: "unit.ntag.receive",
+  localReason: "chip",
   operations: ["seal.attest"],
   title: "Confirm receipt",
   summary: "Confirm the receipt of a unit with a tap, as its buyer",
   details: "Take custody first. The order settles once you have tapped every seal of its units.",
   examples: ["tap.txt --as cy"],
-  isLocal: true,
   input: TAP_FIELDS,
   async execute(client, input) {
     const tap = await tapOf(input);

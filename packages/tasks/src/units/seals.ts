@@ -37,6 +37,7 @@ type ChipSource = readonly SealChip[] | ((name: string) => Promise<SealChip>);
 
 export const createSeals = task({
   name: "unit.seal.create",
+  localReason: "chip",
   operations: ["seal.provision"],
   audience: ["sealIssuer"],
   title: "Issue seals",
@@ -111,6 +112,7 @@ const CHIPS_FIELD = field.provided<readonly SealChip[]>("Chips", () => "given").
 
 export const attachSeals = task({
   name: "unit.seal.attach",
+  localReason: "chip",
   operations: ["seal.bind", "seal.prove"],
   title: "Attach seals",
   summary: "Attach a blank seal to each unit",
@@ -185,6 +187,7 @@ export const attachSeals = task({
 
 export const activateSeals = task({
   name: "unit.seal.activate",
+  localReason: "chip",
   operations: ["seal.prove"],
   title: "Scan and activate",
   summary: "Confirm that new seals are on the right units, by scanning their chips",

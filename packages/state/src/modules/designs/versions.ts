@@ -171,7 +171,7 @@ export const register = operation({
   fields: versionFields,
   who: "The designer that claimed the content",
   // A staff member could name itself as an author, and take the royalties.
-  rights: { staff: [], withApproval: ["production"], session: "daily", essential: false },
+  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description: `Register a new design with its first version. ${VERSION_PRECONDITIONS}`,
   codes: VERSION_CODES,
   events: [registered],
@@ -190,7 +190,7 @@ export const revise = operation({
   number: 402,
   fields: { design: designId, ...versionFields },
   who: "The design's owner",
-  rights: { staff: [], withApproval: ["production"], session: "daily", essential: false },
+  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description: `Add a version to a design that is not on offer. A listed design cannot get a private version. ${VERSION_PRECONDITIONS}`,
   codes: VERSION_CODES,
   events: [registered, offerLapsed],
@@ -330,7 +330,7 @@ export const addRepresentation = operation({
   number: 404,
   fields: { version: versionId, digest: digestSchema, salt: digestSchema },
   who: "The design's owner",
-  rights: { staff: [], withApproval: ["production"], session: "daily", essential: false },
+  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description:
     "Add another file format of a LIVE version's content, up to 8 in total. Requires a `design.claim` for `digest` that is more than one second old.",
   codes: ["CLAIM_TOO_RECENT", "LIST_FULL"],
@@ -431,7 +431,7 @@ export const claim = operation({
   number: 400,
   fields: { claim: digestSchema },
   who: "A designer",
-  rights: { staff: ["production"], session: "daily", essential: false },
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Publish a salted digest of content before registering it, so that nobody can copy the registration and submit it first. The claim cannot be submitted twice. The `claimTerm` parameter sets how long it is valid.",
   events: [claimed],

@@ -99,7 +99,7 @@ export const restrict = operation({
   number: 1106,
   fields: restrictionFields,
   who: "The file's owner",
-  rights: { staff: [], withApproval: ["production"], session: "daily", essential: false },
+  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description:
     "Require licence holders to have a machine that is certified to a standard. With `machine`, the key is released only to the encryption key in that certificate. Omit `restriction` to lift it.",
   codes: ["NOT_ENCRYPTED"],
@@ -118,7 +118,7 @@ export const setFee = operation({
   number: 1107,
   fields: feeFields,
   who: "The file's owner",
-  rights: { staff: [], withApproval: ["production"], session: "daily", essential: false },
+  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description:
     "Set the fee that a licence holder pays at its first request for the file. Omit `fee` to charge nothing.",
   codes: ["NOT_ENCRYPTED", "AMOUNT_ZERO"],

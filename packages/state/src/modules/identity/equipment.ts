@@ -3,6 +3,7 @@
  * unfinished job cannot be rekeyed, transferred or retired.
  */
 
+import { staffOf } from "../../records/staff.ts";
 import { digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
 import { requireActing, requireWithin } from "../../engine/checks.ts";
 import { event, operation } from "../../engine/module.ts";
@@ -69,14 +70,20 @@ export const register = operation({
     parent: optional(mach),
   },
   who: "A verified participant, who becomes the owner",
-  rights: { staff: [], session: "never", essential: false },
+  // A machine's key signs production records, and outlives the appointment of a stolen server.
+  rights: { staff: [], withApproval: ["integration"], session: "never", essential: false },
   description:
     "Register a machine with a new key and a proof of possession. You can register each model and serial number only once. The optional `parent` must be a machine that you own and have not retired.",
   events: [machineRegistered],
-  by: ["key"],
+  by: ["key", "delegation"],
   run(ctx, { type, proof, ...fields }) {
     const owner = ctx.acting;
     const { model, serial, key, parent, site, region, tags } = fields;
+    // A delegation without a role can list this operation, but no approver would see it.
+    check(
+      ctx.delegate === undefined || staffOf(ctx, owner, ctx.delegate, ctx.now) !== undefined,
+      "NOT_PERMITTED",
+    );
     requireVerified(ctx, owner);
     // I-10: serials are unique per registrant, so nobody can block a machine by registering its serial first.
     const serialKey = { registrant: owner, model, serial };

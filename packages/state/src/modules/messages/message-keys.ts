@@ -23,11 +23,11 @@ export const setMessageKey = operation({
   codes: ["KEY_INVALID"],
   events: [messageKeySet],
   by: ["key", "recovery"],
-  run(ctx, { signingKey, encryptionKey, orderKey, previousSecret }) {
+  run(ctx, { signingKey, encryptionKey, orderKey, addressKey, previousSecret }) {
     const participant = ctx.acting;
     const { key: participantKey } = requireNotClosed(ctx, participant);
     check(ctx.chain.isRegistrableKey("ed25519", signingKey), "KEY_INVALID");
-    check([encryptionKey, orderKey].every(isUsableEncryptionKey), "KEY_INVALID");
+    check([encryptionKey, orderKey, addressKey].every(isUsableEncryptionKey), "KEY_INVALID");
     const latest = ctx.get(messageKeys, participant);
     if (latest !== undefined)
       ctx.put(
@@ -36,7 +36,7 @@ export const setMessageKey = operation({
         { ...latest, replacedAt: ctx.now },
       );
     const number = latest === undefined ? 0 : latest.number + 1;
-    const keys = { signingKey, encryptionKey, orderKey, previousSecret };
+    const keys = { signingKey, encryptionKey, orderKey, addressKey, previousSecret };
     ctx.put(messageKeys, participant, { number, participantKey, ...keys, replacedAt: undefined });
     ctx.emit(messageKeySet, { participant, number });
   },

@@ -1,3 +1,5 @@
+import { idIn } from "../certification/world.ts";
+import { DAY } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { reserveShareOf } from "../../../src/engine/limits/essential-operations.ts";
 import { DEFAULT_VIA } from "../../../src/engine/module.ts";
@@ -8,7 +10,7 @@ import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
 import { FileFixture } from "../files/file-fixture.ts";
 import { Company } from "./staff-world.ts";
-import { proofOf, sendOk } from "./world.ts";
+import { later, machineRegistration, proofOf, sendOk } from "./world.ts";
 
 /** These manage staff, exercise an office, change rights to designs, or make lasting commitments. */
 const DENIED = {
@@ -23,10 +25,9 @@ const DENIED = {
   contract: "accept acceptReturn cancel dispute offer reportOutage restore return rule terminate",
   core: "dispute rule",
   delegation: "addDevice appoint dismiss removeDevice renewDevices update",
-  design:
-    "accept addRepresentation appeal approveRemix assign claim confirm contest offer register reprice rescind resolve revise",
+  design: "accept appeal approveRemix assign confirm contest offer reprice rescind resolve",
   evidence: "deposit submit",
-  file: "registerEvidence rekey replace restrict rule setFee",
+  file: "registerEvidence rekey replace rule",
   gtin: "deauthorize",
   kit: "publish reprice retire",
   licence: "grantRemanufacture",
@@ -66,6 +67,11 @@ test("I-21 an integration needs an approval to release money or claims that no l
     "recall.fund",
     "recall.offerRemedy",
     "core.refund",
+    "design.register",
+    "design.revise",
+    "design.addRepresentation",
+    "file.setFee",
+    "file.restrict",
   ];
   for (const name of unmeasured)
     expect(staffAccess(["integration"], registry.operation(name).rights), name).toBe("withApproval");
@@ -83,6 +89,27 @@ test("I-20 attack: a stolen server key cannot give away or replace the file of a
     { kind: "file.grant", file: it.store("Ada", digestOf("packing list")), grantee },
   ].map((op) => codeOf(ledger.sendAny({ by: "server", for: ada, ops: [op] })));
   expect(codes).toEqual(["APPROVAL_NEEDED", "APPROVAL_NEEDED", "ok"]);
+});
+
+test("I-22 attack: a stolen server key registers no machine key that an approver has not seen", () => {
+  const { ledger } = new FileFixture();
+  const company = new Company(ledger, "Ada").appoint("Ada", "server", "integration");
+  const registration = (key: string) => machineRegistration(ledger, "Ada", key, "CMM-1");
+  expect(company.code("server", registration("thief"))).toBe("APPROVAL_NEEDED");
+  const approval = company.request("server", undefined, registration("new gauge"));
+  expect(company.code("server", approval, registration("new gauge"))).not.toBe("ok");
+  expect(company.code("Ada", approval, registration("thief"))).toBe("APPROVAL_MISMATCH");
+  expect(company.hire("Max", "approver").code("Max", approval, registration("new gauge"))).toBe("ok");
+});
+
+test("I-22 attack: a delegate without a role cannot register a machine", () => {
+  const { ledger } = new FileFixture();
+  const company = new Company(ledger, "Ada");
+  const scope = { ops: [registry.operation("machine.register").number], until: later(ledger, DAY) };
+  const offer = { kind: "delegation.offer", to: ledger.id("Max"), ...scope };
+  const delegation = idIn(company.send("Ada", [offer]), "delegation.offered", "dlgt", "delegation");
+  sendOk(ledger, "Max", { kind: "delegation.accept", from: company.id, delegation });
+  expect(company.code("Max", machineRegistration(ledger, "Ada", "thief"))).toBe("NOT_PERMITTED");
 });
 
 test("I-20 no staff member alone can restore the key of a suspended machine", () => {

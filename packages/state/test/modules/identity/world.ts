@@ -54,7 +54,12 @@ export function rotation(ledger: Ledger, account: Id<"acct">, key: string) {
 
 export function messageKey(signer: string) {
   const encryptionKey = new Uint8Array(32).fill(9);
-  const keys = { signingKey: keyOf(signer), encryptionKey, orderKey: encryptionKey };
+  const keys = {
+    signingKey: keyOf(signer),
+    encryptionKey,
+    orderKey: encryptionKey,
+    addressKey: encryptionKey,
+  };
   return { kind: "participant.setMessageKey", ...keys, previousSecret: undefined } as const;
 }
 

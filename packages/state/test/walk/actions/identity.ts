@@ -332,7 +332,13 @@ function setMessageKey(world: World): WalkAction {
     new Uint8Array(32).fill(9),
     new Uint8Array(32).fill(world.chance(0.9) ? 7 : 0),
   ];
-  const keys = { signingKey: world.keyOf(sender), encryptionKey, orderKey, previousSecret: undefined };
+  const keys = {
+    signingKey: world.keyOf(sender),
+    encryptionKey,
+    orderKey,
+    addressKey: orderKey,
+    previousSecret: undefined,
+  };
   return world.by(sender, { kind: "participant.setMessageKey", ...keys });
 }
 

@@ -71,6 +71,7 @@ export const identitySamples: Samples = {
       signingKey: key,
       encryptionKey: key,
       orderKey: key,
+      addressKey: key,
       previousSecret: proof,
     },
     { kind: "participant.setRecoveryCode", recoveryCode: key, byBank: true },

@@ -21,7 +21,7 @@ import {
   variant,
 } from "@touchmark/core";
 import { firstKeyBinding, possessionDigest } from "@touchmark/state";
-import { field } from "../fields/field.ts";
+import { field } from "./field.ts";
 import type { TaskClient } from "../runtime/client.ts";
 
 const KEY_BYTES = 32;
@@ -39,6 +39,7 @@ export function keyRequestSchema() {
     recovery: [2, { participant: idSchema("acct"), ...common, codeProof: trailing(common.proof) }],
     validator: [3, { participant: idSchema("acct"), ...common }],
     device: [4, { participant: idSchema("acct"), ...common }],
+    machine: [5, { participant: idSchema("acct"), ...common }],
   });
 }
 
@@ -62,8 +63,8 @@ export function parseKeyRequest<Kind extends KeyRequest["kind"]>(
   );
 }
 
-/** The argument that takes a request file. The task must still call `verifyKeyRequest`. */
-export function keyRequestField<Kind extends KeyRequest["kind"]>(kind: Kind, label: string, hint: string) {
+/** The task must still call `verifyKeyRequest`. */
+export function keyRequestFile<Kind extends KeyRequest["kind"]>(kind: Kind, label: string, hint: string) {
   const parse = (content: string, name: string) => {
     try {
       return parseKeyRequest(kind, JSON.parse(content));
@@ -72,7 +73,12 @@ export function keyRequestField<Kind extends KeyRequest["kind"]>(kind: Kind, lab
       throw inputErrorFrom(cause, `${name} is not valid JSON`, "Check that it is the right file.");
     }
   };
-  return field.textFile(label, hint, parse).flag("request-file").positional();
+  return field.textFile(label, hint, parse);
+}
+
+/** The argument that takes a request file. */
+export function keyRequestField<Kind extends KeyRequest["kind"]>(kind: Kind, label: string, hint: string) {
+  return keyRequestFile(kind, label, hint).flag("request-file").positional();
 }
 
 /** Checks the chain and the signature, so that nobody confirms altered fields. */
@@ -88,7 +94,7 @@ export function verifyKeyRequest(client: TaskClient, request: KeyRequest): void 
     request.kind === "registration" ? firstKeyBinding(request, request.registrar) : request.participant;
   const message = possessionDigest(
     client.light.chain,
-    kind === "validator" || kind === "device" ? kind : "participant",
+    kind === "registration" || kind === "recovery" ? "participant" : kind,
     key,
     binding,
   );
