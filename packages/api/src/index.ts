@@ -45,6 +45,7 @@ export {
 } from "./domains.ts";
 export * from "./endpoints/blocks.ts";
 export * from "./endpoints/dashboards.ts";
+export * from "./endpoints/deal.ts";
 export { withoutDomains } from "./endpoints/disabled-domains.ts";
 export * from "./endpoints/inbox.ts";
 export * from "./endpoints/light.ts";
@@ -62,6 +63,7 @@ export * from "./messages/endpoints.ts";
 export * from "./parts/endpoints.ts";
 export * from "./payments/endpoints.ts";
 export * from "./production/endpoints.ts";
+export * from "./production/serials.ts";
 export * from "./recalls/endpoints.ts";
 export * from "./service/endpoints.ts";
 export * from "./trade/endpoints.ts";

@@ -1,14 +1,15 @@
 import { recordOf } from "@touchmark/api";
 import { eachPage } from "@touchmark/client";
-import { type LightClient, lotGtin, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
+import { type LightClient, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
 import {
   describeEntry,
   parseEntryKey,
   projectionKeyOf,
   shapeOfEntry,
   shortIdText,
+  shownJson,
 } from "@touchmark/client/text";
-import { idFromText, isRejection, type Json, type Shape, toJson } from "@touchmark/core";
+import { type Json, type Shape, toJson } from "@touchmark/core";
 import {
   ENTITIES,
   type Entity,
@@ -87,26 +88,18 @@ function showCommand(path: string, { noun: name, idKind }: Entity): AddCommands 
   });
 }
 
-/** Formats JSON of this shape for text output. Without a genesis there are no proven names, so it is unchanged. */
+/** Formats JSON of this shape for text output. Without a genesis there are no proven names, so ids remain. */
 async function readable(
   session: Session,
   shape: Shape | undefined,
   json: Json,
   currency?: string,
 ): Promise<Json> {
-  if (session.isJson || shape === undefined || (await session.trusted()) === undefined) return json;
-  return await withInvocation(session, {}, (cli) =>
-    new RecordFormatter(cli.client).format(shape, json, { currency }),
+  if (shape === undefined) return json;
+  if ((await session.trusted()) === undefined) return shownJson(shape, json);
+  return await withInvocation(session, {}, async (cli) =>
+    shownJson(shape, await new RecordFormatter(cli.client).format(shape, json, { currency })),
   );
-}
-
-/** The GTIN and batch number, if the id is that of a lot that has them. */
-async function lotLabel(session: Session, id: string) {
-  const lot = idFromText("lot", id);
-  const found = isRejection(lot)
-    ? undefined
-    : await withInvocation(session, {}, (cli) => lotGtin(cli.client, lot));
-  return found && { gtin: found.gtin, batch: found.batch };
 }
 
 async function showEntry(session: Session, id: string, key: Uint8Array): Promise<void> {
@@ -130,7 +123,6 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
   const isProven = light !== undefined;
   const subject = parseSubject(id);
   const authenticity = subject && (await verifyAuthenticity(light, subject));
-  const label = isProven ? await lotLabel(session, id) : undefined;
   const warnings = (await warningLines(api, [id])).join("; ") || undefined;
   const counters = await readCounters(session, id, objectOf(record));
   if (isJson)
@@ -141,12 +133,11 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
       height,
       isProven,
       isPublicPart,
-      ...label,
       ...counters,
-      record,
+      record: shape ? shownJson(shape, record) : record,
     });
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
-  out.record({ id, ...label, ...counters, warnings });
+  out.record({ id, ...counters, warnings });
   out.details(await readable(session, shape, record, isCurrencyCode(id) ? id : undefined));
   if (isPublicPart)
     out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
@@ -194,7 +185,8 @@ async function readableRows(
   rows: readonly JsonObject[],
 ): Promise<readonly Row[]> {
   const { idKind, columns, value } = entity;
-  if (session.isJson || (await session.trusted()) === undefined) return rows;
+  if (session.isJson) return rows.map((it) => objectOf(shownJson(value.shape, it)));
+  if ((await session.trusted()) === undefined) return rows;
   const needed = ["currency", "unit", ...columns];
   return await withInvocation(session, {}, async ({ client }) => {
     const formatter = new RecordFormatter(client);
@@ -321,6 +313,8 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         "Only the authenticity and the public fields are verified. `touchmark unit verify ID` gives the reasons.",
       );
     else out.unproven(`\`touchmark ${parent} show ID\` verifies a record.`);
+    if (name === "unit")
+      out.note("`touchmark production serial list` also has the serial numbers of your batches.");
     const next = page?.next;
     if (next === undefined) return;
     if (isJson) out.record({ next });
