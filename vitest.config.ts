@@ -77,7 +77,7 @@ export default defineConfig({
     maxConcurrency: 4,
     sequence: { sequencer: SlowFilesFirst },
     server: { deps: { external: [NATIVE_SOURCES] } },
-    setupFiles: ["bundled-workers.ts", "byte-equality.ts"].map((it) =>
+    setupFiles: ["bundled-workers.ts", "byte-equality.ts", "check-responses.ts"].map((it) =>
       join(import.meta.dirname, "test/support", it),
     ),
     // The default of one second is too short for a busy host.

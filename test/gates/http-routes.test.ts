@@ -1,4 +1,6 @@
 /** Which tasks and filters the integration server has. The stories check the order of each task's steps. */
+import { checkedText, takeResponseErrors } from "../support/http-responses.ts";
+import { taskAndReadRoutes } from "@touchmark/integrations";
 import { readFileSync } from "node:fs";
 import { registry, roleCovers } from "@touchmark/state";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
@@ -32,4 +34,40 @@ test("no task with a route needs a local value, or a chip or a key that the comp
     return carriesFileKey || by?.includes("key") === false;
   });
   expect(blocked.map((it) => it.name)).toEqual([]);
+});
+
+/** The lists whose items have no time of creation that a caller could filter by. */
+const UNDATED = {
+  "the present state":
+    "balances warnings records/currencies reads/inbox reads/service/due reads/purchase/partner/list reads/participant/auditor/list reads/governance/follower/list reads/governance/parameter/list reads/governance/timer/list reads/production/machine/conditions",
+  "a search": "catalogue reads/search reads/trade/makers reads/trade/rfq/match",
+  "the reach of a trace or a recall":
+    "trace reads/service/recall/lots reads/service/recall/units reads/shipment/delivery/recalled",
+};
+
+test("every list filters by since and until, and by status if its items have one", async () => {
+  const lists = (await taskAndReadRoutes()).flatMap(({ method, path, query, response }) => {
+    const item = Object(response).properties?.items?.items?.properties;
+    if (method !== "GET" || item === undefined || path.endsWith("/show")) return [];
+    return [
+      { name: path.replace("/v1/", ""), query, hasStatus: "status" in (item.record?.properties ?? item) },
+    ];
+  });
+  const undated = lists.filter(({ query }) => !("since" in query && "until" in query));
+  expect
+    .soft(new Set(undated.map((it) => it.name)))
+    .toEqual(new Set(Object.values(UNDATED).flatMap((it) => it.split(" "))));
+  const unfiltered = lists.filter((it) => it.hasStatus && !("status" in it.query));
+  expect(unfiltered.map((it) => it.name)).toEqual([]);
+});
+
+test.each([
+  [200, { id: "a", name: "b", chainId: "c", more: 1 }, ".more is unknown"],
+  [200, { id: "a", name: null, chainId: "c" }, ".name: not a string"],
+  [201, {}, "is not declared"],
+  [404, { status: 404, detail: "a" }, ".code is missing"],
+])("the check of responses refuses %i %j", async (status, body, error) => {
+  const headers = { "content-type": status < 400 ? "application/json" : "application/problem+json" };
+  await checkedText("GET", Response.json(body, { status, headers }), "http://localhost/v1/me");
+  expect(await takeResponseErrors()).toEqual([expect.stringContaining(error)]);
 });

@@ -23,6 +23,7 @@ export {
   SEARCH_PAGE_MAX,
   searchLimit,
 } from "./declaration/pages.ts";
+export * from "./declaration/period.ts";
 export {
   choiceParameter,
   integerParameter,

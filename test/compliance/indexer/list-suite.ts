@@ -1,6 +1,6 @@
 /** Tests of record search and histories. They run on both databases. */
 import { allItems } from "@touchmark/client";
-import { DAY, idToText } from "@touchmark/core";
+import { DAY, idToText, MILLISECOND } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { ANONYMOUS } from "../../../packages/services/test/api/handlers.ts";
 import { plantedBlock } from "../../../packages/services/test/indexer/fake-chain-reader.ts";
@@ -10,7 +10,12 @@ import { caughtUp, type NewDatabase } from "./indexing-suite.ts";
 import { PlayedStory } from "./stories.ts";
 
 type Query = Readonly<Record<string, string>>;
-type Found = { readonly id: string; readonly name?: string; readonly event?: { readonly kind: string } };
+type Found = {
+  readonly id: string;
+  readonly name?: string;
+  readonly createdAt?: string;
+  readonly event?: { readonly kind: string };
+};
 
 /** Sue sells all of `sold` and ships a part of `kept` to Mia. Otto is a rival, and Cy works for Mia. */
 const TRADE = [
@@ -103,7 +108,63 @@ function accessTests(database: NewDatabase): void {
   });
 }
 
+function periodTests(database: NewDatabase): void {
+  test("the pages of a period have exactly the records that were created in it", async () => {
+    const { it, node, all } = await open(database);
+    const timeOf = ({ createdAt = "0" }: Found) =>
+      new Date(Number(BigInt(createdAt) / MILLISECOND)).toISOString();
+    const own = { party: it.id("acct", "Mia"), kinds: "lot,ship", include: "record" };
+    const records = await all("Mia", own);
+    const times = [
+      "1970-01-01T00:00:00.000Z",
+      ...new Set(records.map(timeOf).toReversed()),
+      "2999-01-01T00:00:00.000Z",
+    ];
+    expect(times.length).toBeGreaterThan(4);
+    for (const [at, since] of times.entries())
+      for (const until of times.slice(at, at + 2)) {
+        const expected = records.filter((found) => timeOf(found) >= since && timeOf(found) <= until);
+        const query = { ...own, since, until, limit: "1" };
+        expect(await all("Mia", query)).toEqual(expected);
+        expect(await all("Mia", { ...query, sort: "oldest" })).toEqual(expected.toReversed());
+        const stock = await node.get<Found>("/v1/stock", {
+          query: { owner: own.party, since, until },
+          as: it.member("Mia"),
+        });
+        expect(new Set(stock.items.map(({ id }) => id))).toEqual(
+          new Set(expected.map(({ id }) => id).filter((id) => id.startsWith("lot1"))),
+        );
+      }
+    const parts = async (query: Query) =>
+      (
+        await node.get("/v1/participants/{id}/parts", {
+          id: it.id("acct", "Sue"),
+          query,
+          as: it.member("Sue"),
+        })
+      ).items;
+    expect(await parts({ status: "LIVE", until: "2999-01-01" })).toHaveLength(1);
+    for (const query of [{ status: "RETIRED" }, { since: "2999-01-01" }])
+      expect(await parts(query)).toEqual([]);
+  });
+
+  test("N-174 a period reveals no time that a label hides, and an invalid or unbounded one is refused", async () => {
+    const { page, names } = await open(database);
+    expect(await names("Cert", { kinds: "lot" })).not.toEqual([]);
+    expect(await names("Cert", { kinds: "lot", since: "1970-01-01" })).toEqual([]);
+    for (const more of [
+      { until: "2027-02-30" },
+      { until: "soon" },
+      { until: "2026-12-31" },
+      { sort: "name" },
+      { q: "a" },
+    ])
+      expect((await page("Mia", { since: "2027-01-01", ...more })).code).toBe("PARAMETER_INVALID");
+  });
+}
+
 export function listSuite(database: NewDatabase): void {
+  periodTests(database);
   accessTests(database);
 
   test("a certifier finds its programmes' lots and its certificates, and a supplier the lots that it shipped", async () => {

@@ -15,6 +15,8 @@ export const INDEX_PROBLEMS = [
   "QUERY_TOO_LARGE",
 ] as const;
 
+export const PERIOD_PROBLEMS = [...INDEX_PROBLEMS, "BLOCK_PRUNED"] as const;
+
 /** N-115: the `height` parameter of endpoints that return a single record. */
 export const AS_OF_QUERY = {
   height: optionalHeight("Return the state after this height. Defaults to the latest state."),

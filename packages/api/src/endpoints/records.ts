@@ -1,5 +1,6 @@
 /** N-48: the endpoints that every kind of record has. */
 
+import { PERIOD_QUERY } from "../declaration/period.ts";
 import { list, text, tuple, type ValueOf } from "@touchmark/core";
 import { ENTITIES, type Entity, type LinkedEntity, routeOf } from "@touchmark/state";
 import { get, jsonResponse, listVisibilityOf, visibilityOf } from "../declaration/endpoint.ts";
@@ -10,6 +11,7 @@ import {
   PAGE_QUERY,
   pageOf,
   pageResponse,
+  PERIOD_PROBLEMS,
   recordOf,
   SEARCH_TEXT,
 } from "../declaration/pages.ts";
@@ -21,16 +23,17 @@ const LIST_QUERY = {
     /^[a-z]{3,5}1[02-9ac-hj-np-z]{6,80}$/,
   ),
   status: textParameter("Only return entities with this status, in upper case.", /^[A-Z_]{1,16}$/),
+  ...PERIOD_QUERY,
   ...PAGE_QUERY,
 };
 
 export function listRecords<K, V>(entity: Entity<K, V>, item = recordOf(entity)) {
   return get(routeOf(entity), {
     visibility: listVisibilityOf(entity),
-    description: `List ${entity.path}, ordered by id, optionally filtered by a linked id or a status.`,
+    description: `List ${entity.path}, ordered by id, optionally filtered by a linked id, a status or dates. More pages may follow a short one.`,
     query: LIST_QUERY,
     response: pageResponse(pageOf(item)),
-    problems: ["unit", "dsgn", "vers"].includes(entity.idKind ?? "") ? INDEX_PROBLEMS : [],
+    problems: PERIOD_PROBLEMS,
   });
 }
 

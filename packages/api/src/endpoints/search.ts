@@ -1,15 +1,17 @@
 /** Lists, searches and histories of any kind of record, from the index. */
 
+import { PERIOD_QUERY } from "../declaration/period.ts";
 import { binary, boolean, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
 import { ENTRY_VALUE_BYTES_MAX } from "@touchmark/state";
 import { get } from "../declaration/endpoint.ts";
 import {
   afterText,
-  INDEX_PROBLEMS,
   idText,
+  INDEX_PROBLEMS,
   limitParameter,
   nextCursor,
   pageResponse,
+  PERIOD_PROBLEMS,
   SEARCH_PAGE_MAX,
   SEARCH_TEXT,
   searchLimit,
@@ -52,6 +54,7 @@ const RECORD_SEARCH = {
     (it: string) => it.trim() || undefined,
   ),
   sort: choiceParameter("The order of the results.", RECORD_SORTS, "newest"),
+  ...PERIOD_QUERY,
   after: afterEncrypted,
   limit: limitParameter(RECORDS_PAGE_MAX, 20),
 };
@@ -83,7 +86,7 @@ export const searchRecords = get("/v1/search/records", {
     ...RECORD_SEARCH,
   },
   response: pageResponse(tuple({ items: list(foundRecord, 0, RECORDS_PAGE_MAX), next: nextCursor })),
-  problems: INDEX_PROBLEMS,
+  problems: PERIOD_PROBLEMS,
 });
 
 export const listHistory = get("/v1/history/{id}", {

@@ -1,4 +1,5 @@
 /** A company's own parts. */
+import { PERIOD_QUERY } from "../declaration/period.ts";
 import {
   boolean,
   digestSchema,
@@ -20,6 +21,7 @@ import {
   pageLimit,
   pageOf,
   pageResponse,
+  PERIOD_PROBLEMS,
   SEARCH_TEXT,
 } from "../declaration/pages.ts";
 import { idParameter, textParameter, writtenAs } from "../declaration/parameters.ts";
@@ -30,7 +32,7 @@ export type ListedPart = ValueOf<typeof listedPart>;
 export const listParts = get("/v1/participants/{id}/parts", {
   visibility: visibilityOf(partSources),
   description:
-    "Lists a company's parts by number and revision. With `q`, more pages may follow a short or empty one.",
+    "Lists a company's parts by number and revision. With a filter, more pages may follow a short or empty one.",
   parameters: { id: idParameter("acct") },
   query: {
     q: writtenAs(
@@ -40,11 +42,13 @@ export const listParts = get("/v1/participants/{id}/parts", {
       ),
       (words: string) => words.toWellFormed() || undefined,
     ),
+    status: textParameter("LIVE or RETIRED.", /^(?:LIVE|RETIRED)$/),
+    ...PERIOD_QUERY,
     after: afterId("vers"),
     limit: pageLimit,
   },
   response: pageResponse(pageOf(listedPart)),
-  problems: INDEX_PROBLEMS,
+  problems: PERIOD_PROBLEMS,
 });
 
 export const PART_USAGE_ROWS_MAX = 200;

@@ -1,5 +1,6 @@
 /** Currencies, balances, and the holds, movements and earnings that explain a balance. */
 
+import { PERIOD_QUERY } from "../declaration/period.ts";
 import {
   Amount,
   boolean,
@@ -17,17 +18,18 @@ import {
 import { balances, choice, countSchema, currencies, currencyCode } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
+  afterText,
   AS_OF_PROBLEMS,
   AS_OF_QUERY,
-  afterText,
-  INDEX_PROBLEMS,
   idText,
+  INDEX_PROBLEMS,
   limitParameter,
   nextCursor,
   PAGE_MAX,
   PAGE_QUERY,
   pageOf,
   pageResponse,
+  PERIOD_PROBLEMS,
   recordOf,
 } from "../declaration/pages.ts";
 import { idParameter, requiredText } from "../declaration/parameters.ts";
@@ -127,11 +129,12 @@ export const listMovements = get("/v1/balances/{id}/movements", {
     "Lists the payments that a participant has made and received, newest first. Money on hold counts as paid when it reaches its payee. More pages may follow a short one.",
   parameters: { id: idParameter("acct") },
   query: {
+    ...PERIOD_QUERY,
     after: afterText(MOVEMENT_CURSOR),
     limit: limitParameter(MOVEMENTS_PAGE_MAX, 20),
   },
   response: pageResponse(movementsResponse),
-  problems: INDEX_PROBLEMS,
+  problems: PERIOD_PROBLEMS,
 });
 
 /** Keeps a day within the range of `Date`. */

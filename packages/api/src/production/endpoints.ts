@@ -1,3 +1,4 @@
+import { PERIOD_QUERY } from "../declaration/period.ts";
 import {
   boolean,
   digestSchema,
@@ -25,9 +26,10 @@ import {
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,
-  INDEX_PROBLEMS,
   idText,
+  INDEX_PROBLEMS,
   pageResponse,
+  PERIOD_PROBLEMS,
   SEARCH_PAGE_MAX,
   SEARCH_TEXT,
   searchLimit,
@@ -201,11 +203,12 @@ export const listStock = get("/v1/stock", {
     ),
     batch: textParameter("Only this batch number, or this class of raw material, in any case.", SEARCH_TEXT),
     status: choiceParameter("Only lots with this status.", STOCK_STATUSES, "ANY"),
+    ...PERIOD_QUERY,
     after: afterId("lot"),
     limit: searchLimit,
   },
   response: pageResponse(searchPageOf(stockLot)),
-  problems: INDEX_PROBLEMS,
+  problems: PERIOD_PROBLEMS,
 });
 
 export const LOT_RECEIPTS_MAX = 32;

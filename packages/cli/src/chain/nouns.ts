@@ -24,8 +24,11 @@ import { warningLines } from "@touchmark/tasks/internal";
 import {
   type Columns,
   type EntityList,
-  listByRole,
+  needsSearch,
+  parsePeriodEnd,
+  PERIOD_FIELDS,
   rolesOf,
+  searchPage,
   statusesOf,
   tableText,
 } from "@touchmark/tasks/internal/reads";
@@ -172,6 +175,8 @@ interface ListOptions {
   readonly role?: string;
   readonly of?: string;
   readonly status?: string;
+  readonly since?: string;
+  readonly until?: string;
   readonly after?: string;
   readonly limit: string;
 }
@@ -211,15 +216,18 @@ const PAGE_FLAGS: readonly Flag[] = [
 
 function filterFlags(entity: Entity): readonly Flag[] {
   const choices = statusesOf(entity).join(", ");
-  return [
-    ["--of <record>", "Only records related to this participant, design or other record"],
-    ["--status <status>", `Only records with this status${choices && `: ${choices}`}`],
-  ];
+  const flags: Flag[] = [];
+  if (entity.linkIndex !== undefined)
+    flags.push(["--of <record>", "Only records related to this participant, design or other record"]);
+  if (choices !== "") flags.push(["--status <status>", `Only records with this status: ${choices}`]);
+  if (entity.idKind !== undefined)
+    for (const [name, { options }] of Object.entries(PERIOD_FIELDS))
+      flags.push([`--${name} <date>`, options.hint ?? ""]);
+  return flags;
 }
 
 function parseStatus(entity: Entity, text: string): string {
   const statuses = statusesOf(entity);
-  if (statuses.length === 0) throw usageError(`${entity.path} have no status`, "Omit --status.");
   const status = statuses.find((it) => it.toUpperCase() === text.toUpperCase());
   if (status !== undefined) return status;
   throw usageError(`invalid --status ${text}`, `Choose one of: ${statuses.join(", ")}.`);
@@ -254,11 +262,7 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
   return command(`${parent} list`, {
     summary: `List ${path}`,
     examples: [`${parent} list${hasFilters ? " --of mia" : ""} --as mia`],
-    flags: [
-      ...PAGE_FLAGS,
-      ...(hasFilters ? filterFlags(entity) : []),
-      ...(roles.length > 0 ? [roleFlag] : []),
-    ],
+    flags: [...PAGE_FLAGS, ...filterFlags(entity), ...(roles.length > 0 ? [roleFlag] : [])],
     csv: true,
   }).onSession(async (session, { limit, as, role, ...query }: ListOptions) => {
     const { api, out, isJson } = session;
@@ -274,15 +278,16 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         ...query,
         ...status,
         ...of,
+        since: query.since === undefined ? undefined : parsePeriodEnd("since", query.since),
+        until: query.until === undefined ? undefined : parsePeriodEnd("until", query.until),
         ...(after && { after }),
         limit: Math.min(count, LIMIT_MAX),
       };
-      const page =
-        role === undefined
-          ? await api.list(entity, filters)
-          : await withInvocation(session, as ? { as } : {}, (cli) =>
-              listByRole(cli.client, entity, role, filters),
-            );
+      const page = needsSearch(entity, { ...filters, role })
+        ? await withInvocation(session, as ? { as } : {}, (cli) =>
+            searchPage(cli.client, entity, { ...filters, role }),
+          )
+        : await api.list(entity, filters);
       const items: JsonObject[] = [];
       const records: unknown[] = [];
       for (const item of page.items) {

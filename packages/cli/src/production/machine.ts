@@ -1,7 +1,6 @@
 /** The commands for machines that use the key store. */
 
 import { printKeyRequest } from "../identity/key-request-output.ts";
-import { resolveParticipant } from "@touchmark/tasks/internal";
 import { recipientToText } from "@touchmark/client/files";
 import { newKey } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
@@ -69,7 +68,7 @@ const requestCommand = command("production machine request <serial> <company>", 
   flags: [PLAIN_KEYS_FLAG],
 }).onRead(async (cli, serial: string, company: string, flags: NewKeyFlags) => {
   const { chainId, proofs } = cli.client;
-  const participant = await resolveParticipant(cli.client, company);
+  const participant = await cli.participant(company);
   const signer = await newMachineKey(cli, serial, flags.insecurePlainKeys === true);
   const proof = await proofs.machineKey(signer, participant);
   printKeyRequest(cli, { kind: "machine", participant, chainId, key: signer.publicKey, proof });

@@ -8,8 +8,8 @@ import {
   type BatchResponse,
   type BlockResponse,
   type CombinedResult,
-  type CopiesResponse,
   combinedResult,
+  type CopiesResponse,
   createToken,
   type EventsProofResponse,
   type FoundRecord,
@@ -29,27 +29,28 @@ import {
   listShares,
   type Page,
   type ParticipantResponse,
+  type Period,
   type ProofResponse,
   type ReceiptProofResponse,
   type RecordSearch,
   type ReputationResponse,
-  type SharesResponse,
-  STREAM_TYPE,
-  type StatusResponse,
-  type SubmitResponse,
   searchRecords,
+  type SharesResponse,
   signInDigest,
+  type StatusResponse,
+  STREAM_TYPE,
   streamEvents,
   submitBatch,
   submitCombined,
+  type SubmitResponse,
   submitTransaction,
   type TokenResponse,
   type TransactionResponse,
-  type TxidsProofResponse,
   transactionResponse,
+  type TxidsProofResponse,
   type UploadChunk,
-  type UploadResponse,
   uploadChunk,
+  type UploadResponse,
 } from "@touchmark/api";
 import {
   bytesToHex,
@@ -119,13 +120,13 @@ const WAIT_TIMEOUT_MS = 40_000;
 /** Enough for the longest problem document for every transaction. */
 const COMBINED_RESPONSE_BYTES_MAX = 256 * 1_024;
 
-export interface ListingOptions {
+export interface ListingOptions extends Period {
   /** Only entities related to this id. Not supported for participants, currencies and proposals. */
-  readonly of?: string;
+  readonly of?: string | undefined;
   /** Only entities with this status. Not supported for participants, currencies and proposals. */
-  readonly status?: string;
+  readonly status?: string | undefined;
   /** The `next` value of the previous page. */
-  readonly after?: string;
+  readonly after?: string | undefined;
   readonly limit?: number;
 }
 

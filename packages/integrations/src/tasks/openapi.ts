@@ -26,7 +26,7 @@ function contentOf(schema: JsonSchema): JsonSchema {
   return { [schema === BYTES ? BYTES_TYPE : JSON_TYPE]: { schema } };
 }
 
-function describe(operation: Operation, disabled: readonly string[]): JsonSchema {
+function describe(operation: Omit<Operation, "handle">, disabled: readonly string[]): JsonSchema {
   const { id, path, tag, summary, description = "", scopes, headers, query, body, response } = operation;
   const content = contentOf(response);
   const problem = { "application/problem+json": { schema: PROBLEM } };
@@ -73,7 +73,7 @@ function withReferences(value: unknown, schemas: Map<string, unknown>): unknown 
 }
 
 export function openApiDocument(
-  all: readonly Operation[],
+  all: readonly Omit<Operation, "handle">[],
   url: string,
   disabled: readonly string[],
 ): JsonSchema {

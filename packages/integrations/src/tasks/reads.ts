@@ -21,9 +21,10 @@ import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
 import { revealPrices } from "@touchmark/tasks/internal/purchasing";
 import {
   type EntityList,
-  listByRole,
-  type RoleQuery,
+  needsSearch,
+  type RecordFilter,
   rolesOf,
+  searchPage,
   statusesOf,
 } from "@touchmark/tasks/internal/reads";
 import { printLabels } from "@touchmark/tasks/labels";
@@ -127,8 +128,8 @@ interface List<T> {
   readonly company?: string;
   /** Returns the parameters in which it has replaced the company's own numbers. */
   resolve?(client: TaskClient, query: URLSearchParams): Promise<Readonly<Record<string, unknown>>>;
-  /** Reads a page if the caller sets the parameter `role`. */
-  byRole?(client: TaskClient, role: string, query: RoleQuery): Promise<{ readonly items: readonly T[] }>;
+  /** Reads a page from another endpoint, if the filter needs that. */
+  search?(client: TaskClient, filter: RecordFilter): Promise<{ readonly items: readonly T[] }> | undefined;
   /** Replaces the node's items with proven ones. */
   prove?(client: TaskClient, items: readonly T[]): Promise<readonly T[]>;
 }
@@ -137,7 +138,7 @@ export function listOperation<T>(
   route: ReturnType<typeof reading>,
   title: string,
   endpoint: ListEndpoint<T>,
-  { omit = [], stricter, company, byRole, prove, resolve }: List<T> = {},
+  { omit = [], stricter, company, search, prove, resolve }: List<T> = {},
 ): Operation {
   const { schema, write } = outputOf(endpoint.response.schema.shape, `${title}Page`);
   const { after, limit, part, ...filters } = endpoint.query ?? {};
@@ -157,17 +158,16 @@ export function listOperation<T>(
     response: schema,
     async handle(call, { cursor: _, part: number, ...query }) {
       const { client } = call;
-      const [role, cursor] = [call.query.get("role"), call.query.get("cursor") ?? undefined];
+      const cursor = call.query.get("cursor") ?? undefined;
       const page =
-        role && byRole
-          ? await byRole(client, role, { ...query, after: cursor, limit: Number(query["limit"]) })
-          : await client.api.call(endpoint, {
-              ...query,
-              ...(company && { [company]: await client.me() }),
-              after: cursor,
-              part: number && (await resolveVersion(client, `${number}`)).id,
-              ...(await resolve?.(client, call.query)),
-            });
+        (await search?.(client, { ...query, after: cursor, limit: Number(query["limit"]) })) ??
+        (await client.api.call(endpoint, {
+          ...query,
+          ...(company && { [company]: await client.me() }),
+          after: cursor,
+          part: number && (await resolveVersion(client, `${number}`)).id,
+          ...(await resolve?.(client, call.query)),
+        }));
       const items = (await prove?.(client, page.items)) ?? page.items;
       return await write(toJson(endpoint.response.schema, { ...page, items }), { client, reads: new Map() });
     },
@@ -204,7 +204,11 @@ function entityOperations(entity: Entity, declared: readonly EntityList[]): read
     new RegExp(`^(?:${roles.join("|")})$`),
   );
   const options = {
-    omit: isLinked(entity) ? [] : ["of", "status"],
+    omit: [
+      ...(isLinked(entity) ? [] : ["of"]),
+      ...(statusesOf(entity).length > 0 ? [] : ["status"]),
+      ...(entity.idKind === undefined ? ["since", "until"] : []),
+    ],
     async resolve(client: TaskClient, query: URLSearchParams) {
       const of = query.get("of");
       return of ? { of: await resolveAnyReference(client, of) } : {};
@@ -214,7 +218,8 @@ function entityOperations(entity: Entity, declared: readonly EntityList[]): read
       ...statusFilter(entity),
       ...(roles.length > 0 && { role }),
     },
-    byRole: (client: TaskClient, name: string, query: RoleQuery) => listByRole(client, entity, name, query),
+    search: (client: TaskClient, filter: RecordFilter) =>
+      needsSearch(entity, filter) ? searchPage(client, entity, filter) : undefined,
     prove: provenIn(entity),
   };
   const lists = hasColumns(entity)

@@ -1,6 +1,6 @@
 /**
- * A JSON Schema validator for the keywords that the OpenAPI document uses. It shares no code with the
- * generator.
+ * A JSON Schema validator for the keywords that the OpenAPI documents use. It shares no code with the
+ * generators, and compiles nothing. An object that lists properties may have no others, unless it says so.
  */
 export type Doc = Readonly<Record<string, unknown>>;
 
@@ -15,6 +15,7 @@ const KEYWORDS = new Set([
   "default",
   "description",
   "enum",
+  "format",
   "items",
   "maxItems",
   "maxLength",
@@ -29,6 +30,11 @@ const KEYWORDS = new Set([
   "type",
 ]);
 
+const FORMATS = new Map<unknown, RegExp>([
+  ["date", /^\d{4}-\d\d-\d\d$/],
+  ["date-time", /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z$/],
+]);
+
 export function schemaErrors(root: Doc, schema: unknown, value: unknown, at = ""): readonly string[] {
   if (!isDoc(schema)) return [`${at}: the schema is not an object`];
   for (const name of Object.keys(schema))
@@ -37,7 +43,11 @@ export function schemaErrors(root: Doc, schema: unknown, value: unknown, at = ""
   if (typeof ref === "string") return schemaErrors(root, resolveRef(root, ref), value, at);
   const { oneOf } = schema;
   if (Array.isArray(oneOf)) {
-    const all = oneOf.map((it) => schemaErrors(root, it, value, at));
+    // Most variants have hundreds of kinds.
+    const kind = isDoc(value) ? value["kind"] : undefined;
+    const all = oneOf
+      .filter((it) => (it.properties?.kind?.const ?? kind) === kind)
+      .map((it) => schemaErrors(root, it, value, at));
     const matches = all.filter((it) => it.length === 0).length;
     return matches === 1 ? [] : [`${at}: matches ${matches} of ${oneOf.length} alternatives`];
   }
@@ -47,6 +57,8 @@ export function schemaErrors(root: Doc, schema: unknown, value: unknown, at = ""
   switch (schema["type"]) {
     case "integer":
       return rangeErrors(Number.isInteger(value) ? Number(value) : Number.NaN, schema, "imum", at);
+    case "number":
+      return rangeErrors(typeof value === "number" ? value : Number.NaN, schema, "imum", at);
     case "boolean":
       return typeof value === "boolean" ? [] : [`${at}: not a boolean`];
     case "string":
@@ -80,7 +92,9 @@ function rangeErrors(size: number, schema: Doc, unit: string, at: string): reado
 
 function stringErrors(schema: Doc, value: unknown, at: string): readonly string[] {
   if (typeof value !== "string") return [`${at}: not a string`];
-  const { pattern } = schema;
+  const { pattern, format } = schema;
+  if (format !== undefined && !FORMATS.get(format)?.test(value))
+    return [`${at}: ${value} is not a ${format}`];
   if (typeof pattern === "string" && !new RegExp(pattern, "u").test(value))
     return [`${at}: ${value} does not match ${pattern}`];
   return rangeErrors(value.length, schema, "Length", at);
@@ -88,15 +102,16 @@ function stringErrors(schema: Doc, value: unknown, at: string): readonly string[
 
 function objectErrors(root: Doc, schema: Doc, value: unknown, at: string): readonly string[] {
   if (!isDoc(value)) return [`${at}: not an object`];
-  const { properties = {}, required = [], additionalProperties } = schema;
+  const { properties, required = [], additionalProperties = properties === undefined } = schema;
   const known = isDoc(properties) ? properties : {};
   const missing = (required as readonly string[]).filter((name) => !(name in value));
   const unknown = additionalProperties === false ? Object.keys(value).filter((name) => !(name in known)) : [];
   return [
     ...missing.map((name) => `${at}.${name} is missing`),
     ...unknown.map((name) => `${at}.${name} is unknown`),
-    ...Object.keys(value).flatMap((name) =>
-      name in known ? schemaErrors(root, known[name], value[name], `${at}.${name}`) : [],
-    ),
+    ...Object.keys(value).flatMap((name) => {
+      const declared = known[name] ?? additionalProperties;
+      return isDoc(declared) ? schemaErrors(root, declared, value[name], `${at}.${name}`) : [];
+    }),
   ];
 }

@@ -335,9 +335,7 @@ test("N-74 the schema validator detects responses that do not match", () => {
   const schema = declared("GET", "/v1/currencies/{code}", 200, "application/json");
   expect(schemaErrors(DOCUMENT, schema, { id: EUR })).toContain(".record is missing");
   expect(schemaErrors(DOCUMENT, schema, { id: 7, record: {}, more: 1 })).toContain(".more is unknown");
-  expect(schemaErrors(DOCUMENT, { type: "string", format: "date" }, "")).toEqual([
-    ": unsupported keyword format",
-  ]);
+  expect(schemaErrors(DOCUMENT, { type: "string", not: {} }, "")).toEqual([": unsupported keyword not"]);
 });
 
 test("N-74 every problem that a route declares appears in the OpenAPI document", () => {

@@ -1,6 +1,8 @@
 /** N-73: tests that count the rows that a query reads from large tables. They run on both databases. */
+import { keyOfEntry, mergeLists } from "../../src/indexer/lists/merge.ts";
+import { eventRange } from "../../src/indexer/event-range.ts";
 import { allItems } from "@touchmark/client";
-import { type IdKind, idToText } from "@touchmark/core";
+import { type IdKind, idToText, must } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { type DesignQuery, findDesigns } from "../../src/domains/designs/search.ts";
@@ -52,7 +54,30 @@ async function openWith(settings: IndexSettings, rowsMax: number, tables: Record
   return { writer, sql: { ...writer, query } };
 }
 
+function periodTest(database: NewDatabase): void {
+  test("each page of a period reads a few rows, also within a block, and a pruned date is refused", async () => {
+    const positions = times(3_000, (at) => ({ height: 5 + 3 * Math.floor(at / 500), position: at % 500 }));
+    const { sql } = await openWith(await database(), 40, {
+      event_rows: positions.map((it, time) => ({ ...it, time, kind: 0, template: 0, rest: "" })),
+      list_rows: positions.map((it, record) => ({ ...it, record, list: 1, name: "", words: "" })),
+    });
+    const range = await eventRange(sql, { first: 5 }, { since: 1_498, until: 1_502 });
+    const lists = [{ number: 1, reader: "", kind: "", access: "", status: "", roles: [] }];
+    const merge = { lists, range, sort: "newest", patterns: [], after: undefined } as const;
+    const { rows } = await mergeLists(sql, merge, 3);
+    const rest = await mergeLists(sql, { ...merge, after: keyOfEntry(must(rows.at(-1), "a row")) }, 3);
+    expect([...rows, ...rest.rows].map((it) => keyOfEntry(it).record)).toEqual([
+      1_502, 1_501, 1_500, 1_499, 1_498,
+    ]);
+    await expect(eventRange(sql, { first: 5 }, { since: -1 })).rejects.toMatchObject({
+      code: "BLOCK_PRUNED",
+    });
+  });
+}
+
 export function largeListSuite(database: NewDatabase): void {
+  periodTest(database);
+
   test("the custody count reads one row for each set of custodians", async () => {
     const files = times(600, (at) => `file1${at}`);
     const { sql, writer } = await openWith(await database(), 2, {

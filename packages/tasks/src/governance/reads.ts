@@ -1,3 +1,4 @@
+import { isInPeriod } from "@touchmark/api";
 import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, type Id, idToText, toJson } from "@touchmark/core";
 import { followerRoster, type Proposal, proposals, SINGLETON_KEY } from "@touchmark/state";
@@ -5,7 +6,7 @@ import { field } from "../fields/field.ts";
 import { describeCustodyImpact } from "../files/custodians.ts";
 import { type Badges, partsIn } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { subjectField } from "../reads/read-fields.ts";
+import { PERIOD_FIELDS, statusField, subjectField } from "../reads/read-fields.ts";
 import type { Found } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
@@ -148,11 +149,12 @@ export const showProposals = read({
   name: "governance.proposal.list",
   summary: "List proposals, newest first",
   examples: ["--as operator-0"],
-  input: {},
-  async load(client) {
+  input: { status: statusField(Object.keys(PROPOSAL_STATUSES)), ...PERIOD_FIELDS },
+  async load(client, { status, ...period }) {
     const rows: (Found<"prop", Proposal> & { readonly action: string })[] = [];
     for (const it of await listProposals(client))
-      rows.push({ ...it, action: await describeAction(client, it.record.action) });
+      if (isInPeriod(period, it.record.openedAt) && (status === undefined || it.record.status === status))
+        rows.push({ ...it, action: await describeAction(client, it.record.action) });
     return rows;
   },
   isProven: false,

@@ -4,7 +4,7 @@ import { field } from "../fields/field.ts";
 import { confidentialValues } from "../files/confidential.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { pageFields } from "../reads/read-fields.ts";
+import { pageFields, PERIOD_FIELDS, statusField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { searchParts } from "../records/part-lookup.ts";
 import { warningLines } from "../records/warnings.ts";
@@ -29,9 +29,12 @@ export const listOwnParts = read({
   examples: ["--as mia", "bracket --as mia"],
   input: {
     words: field.text("Words", "The words to search for").list().optional().positional(),
+    status: statusField(Object.keys(STATUSES)),
+    ...PERIOD_FIELDS,
     ...pageFields("parts", ROWS.default, ROWS.max),
   },
-  load: (client, { words, limit, cursor }) => searchParts(client, words?.join(" ") ?? "", limit, cursor),
+  load: (client, { words, limit, cursor, ...filter }) =>
+    searchParts(client, words?.join(" ") ?? "", limit, cursor, filter),
   isProven: false,
   output: (out) => ({
     items: out.table(

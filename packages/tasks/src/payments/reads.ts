@@ -1,9 +1,10 @@
+import { isInPeriod } from "@touchmark/api";
 import { idToText } from "@touchmark/core";
 import { holds } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { subjectField } from "../reads/read-fields.ts";
+import { PERIOD_FIELDS, statusField, subjectField } from "../reads/read-fields.ts";
 import type { WithdrawalStatus } from "./bank-protocol.ts";
 import { readBankActivity, readPayInInstructions } from "./bank-server.ts";
 
@@ -75,10 +76,16 @@ export const listWithdrawals = read({
   summary: "List your latest withdrawals, as the currency's issuer reports them",
   examples: ["--as mia"],
   isLocal: true,
-  input: { currency: field.currency() },
-  async load(client, { currency }) {
+  input: {
+    currency: field.currency(),
+    status: statusField(Object.keys(WITHDRAWAL_BADGES)),
+    ...PERIOD_FIELDS,
+  },
+  async load(client, { currency, status, ...period }) {
     const { withdrawals } = await readBankActivity(client, currency, await client.signer());
-    return withdrawals.map((it) => ({ ...it, currency }));
+    return withdrawals
+      .filter((it) => isInPeriod(period, it.requestedAt) && (status === undefined || it.status === status))
+      .map((it) => ({ ...it, currency }));
   },
   isProven: false,
   reporter: "the issuer",

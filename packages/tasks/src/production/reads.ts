@@ -11,7 +11,7 @@ import {
 import { field } from "../fields/field.ts";
 import { batchField } from "../fields/production.ts";
 import { read } from "../reads/read.ts";
-import { pageFields, subjectField } from "../reads/read-fields.ts";
+import { pageFields, PERIOD_FIELDS, subjectField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { resolvePreferred } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
@@ -40,16 +40,20 @@ export const showStock = read({
       .optional(),
     batch: field.text("Batch", "Only this batch number, or this raw material").optional(),
     status: field.choice("Status", "Only lots with this status", STOCK_STATUSES).optional(),
+    ...PERIOD_FIELDS,
     ...pageFields("lots", STOCK_ROWS.default, STOCK_ROWS.max),
   },
-  async load(client, { part, batch, status, limit, cursor }) {
+  async load(client, { part, batch, status, since, until, limit, cursor }) {
     const version = part === undefined ? undefined : await resolveVersion(client, part);
     const revisions = revisionsOf(part ?? "");
     const query = { owner: await client.me(), part: version?.id, revisions, batch, status } as const;
-    const found = await collectPages((page) => client.api.call(listStock, { ...query, ...page }), {
-      limit,
-      after: cursor,
-    });
+    const found = await collectPages(
+      (page) => client.api.call(listStock, { ...query, since, until, ...page }),
+      {
+        limit,
+        after: cursor,
+      },
+    );
     const ids = found.items.map((it) => idToText("lot", it.id));
     const warnings = await readWarnings(client.api, ids);
     const rows = found.items.map(({ id, number, record }) => ({

@@ -1,4 +1,6 @@
 /** Proven reads of the caller's deliveries to outside customers. */
+import { indexesInPeriod } from "../records/pages.ts";
+import { type Period } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { deliveryUrl } from "@touchmark/client/light";
 import { bytesToKey, type Id } from "@touchmark/core";
@@ -36,12 +38,16 @@ export async function findDelivery(client: TaskClient, reference: string): Promi
 }
 
 /** Newest first. */
-export async function latestDeliveries(client: TaskClient, limit: number) {
+export async function latestDeliveries(client: TaskClient, limit: number, period: Period = {}) {
   const company = await client.me();
-  const count = (await client.get(deliveryCounts, { company })) ?? 0;
+  const total = (await client.get(deliveryCounts, { company })) ?? 0;
+  const sentAt = async (index: number) =>
+    (await client.require(outsideDeliveries, { company, index })).note.sentAt;
+  const { start, end } = await indexesInPeriod(total, sentAt, period);
+  const count = end - start;
   const keys = Array.from({ length: Math.min(count, limit) }, (_, at) => ({
     company,
-    index: count - 1 - at,
+    index: end - 1 - at,
   }));
   return {
     deliveries: (await client.getMany(outsideDeliveries, keys)).filter((it) => it !== undefined),

@@ -5,7 +5,7 @@ import { field } from "../fields/field.ts";
 import { PartnerList } from "../files/partner-list.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { limitField, subjectField } from "../reads/read-fields.ts";
+import { limitField, PERIOD_FIELDS, subjectField } from "../reads/read-fields.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
 import { checkedWarningLines } from "../records/warnings.ts";
 import {
@@ -68,9 +68,9 @@ export const listDeliveries = read({
   name: "shipment.delivery.list",
   summary: "List your deliveries to outside customers, newest first",
   examples: ["--as mia"],
-  input: { limit: limitField("deliveries", DELIVERIES_SHOWN, DELIVERIES_READ_MAX) },
-  async load(client, { limit }) {
-    const { deliveries, gap } = await latestDeliveries(client, limit);
+  input: { ...PERIOD_FIELDS, limit: limitField("deliveries", DELIVERIES_SHOWN, DELIVERIES_READ_MAX) },
+  async load(client, { limit, ...period }) {
+    const { deliveries, gap } = await latestDeliveries(client, limit, period);
     return { gap, rows: await deliveryRows(client, deliveries) };
   },
   isProven: true,

@@ -1,5 +1,6 @@
 /** The columns and filters of an entity's list, for its command, its route and its page. */
-import { RECORDS_PAGE_MAX } from "@touchmark/api";
+import { readerOf } from "./read-fields.ts";
+import { hasPeriod, type Page, type Period, RECORDS_PAGE_MAX } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import type { Id, IdKind } from "@touchmark/core";
 import type { Entity, ListedEntity } from "@touchmark/state";
@@ -52,26 +53,39 @@ export function statusesOf({ value: { shape } }: Pick<Entity, "value">): readonl
   return status?.kind === "choice" ? status.names : [];
 }
 
-export interface RoleQuery {
+export interface RecordFilter extends Period {
+  readonly role?: string | undefined;
   readonly of?: string | undefined;
   readonly status?: string | undefined;
   readonly after?: string | undefined;
   readonly limit: number;
 }
 
-/** One unproven page of the records in which the caller has this role, newest first. */
-export async function listByRole<K, V>(
+/** Whether the filter needs `searchPage`. The node's plain list is ordered by id, and works without an index. */
+export function needsSearch(entity: Pick<Entity, "linkIndex">, filter: RecordFilter): boolean {
+  const { role, of, status } = filter;
+  return (
+    role !== undefined ||
+    (hasPeriod(filter) && of === undefined) ||
+    (status !== undefined && entity.linkIndex === undefined)
+  );
+}
+
+/** One unproven page of the caller's records, newest first. Without a role, it also has the shared records. */
+export async function searchPage<K, V>(
   client: TaskClient,
   entity: Entity<K, V>,
-  role: string,
-  { of, status, after, limit }: RoleQuery,
-) {
+  { role, of, status, since, until, after, limit }: RecordFilter,
+): Promise<Page<{ readonly id: K; readonly record: V }>> {
   if (of !== undefined)
     throw new InputError('the filters "role" and "of" cannot be combined', "Remove one of them.");
   const { items, next } = await client.api.search(entity, {
-    party: await client.me(),
-    roles: role === "any" ? [] : [role],
+    party: await (role === undefined ? readerOf(client) : client.me()),
+    scope: role === undefined ? "all" : "party",
+    roles: role === undefined || role === "any" ? [] : [role],
     statuses: status === undefined ? [] : [status],
+    since,
+    until,
     after,
     limit: Math.min(limit, RECORDS_PAGE_MAX),
   });

@@ -1,10 +1,11 @@
+import { PERIOD_QUERY } from "@touchmark/api";
 import type { Id, IdKind } from "@touchmark/core";
 import type { Entity } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Field } from "../runtime/field.ts";
-import { ApiError, ignoreDenial } from "@touchmark/client";
+import { ApiError, ignoreDenial, InputError } from "@touchmark/client";
 
 /** The argument that names a record. Unlike `field.record`, it works for a reader that has no key. */
 export function subjectField<Kind extends IdKind, V>(
@@ -34,6 +35,30 @@ export function limitField(rows: string, byDefault: number, max: number): Field<
 export function pageFields(rows: string, byDefault: number, max: number) {
   const cursor = field.text("Cursor", "Start at the next page, using `next` of the previous page");
   return { limit: limitField(rows, byDefault, max), cursor: cursor.optional().flag("after") };
+}
+
+export function parsePeriodEnd(name: keyof typeof PERIOD_QUERY, text: string): number {
+  const time = PERIOD_QUERY[name].read(text);
+  if (time !== undefined) return time;
+  throw new InputError(
+    `invalid date ${JSON.stringify(text)}`,
+    "Write it as 2027-02-01 or 2027-02-01T08:00:00Z.",
+  );
+}
+
+function periodField(name: keyof typeof PERIOD_QUERY, label: string) {
+  const hint = PERIOD_QUERY[name].description.replace(/\.$/, "");
+  return field
+    .parsed<number>(label, hint, { argument: "date", parse: (text) => parsePeriodEnd(name, text) })
+    .optional();
+}
+
+/** The date filter of a list. */
+export const PERIOD_FIELDS = { since: periodField("since", "Since"), until: periodField("until", "Until") };
+
+/** Name the input `status`. */
+export function statusField(statuses: readonly string[]) {
+  return field.choice("Status", "Only items with this status", statuses).optional();
 }
 
 /** The participant that reads. Undefined if no key is selected, or if the key is not registered. */

@@ -8,13 +8,13 @@ import {
 } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { type Recall, recallFunds, recalls } from "@touchmark/state";
+import { type Recall, recallFunds, recalls, units } from "@touchmark/state";
 import { withItemNames } from "../production/lot-items.ts";
-import { entityList } from "../reads/entity-list.ts";
+import { entityList, statusesOf } from "../reads/entity-list.ts";
 import type { Badge, Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { pageFields, subjectField } from "../reads/read-fields.ts";
+import { pageFields, statusField, subjectField } from "../reads/read-fields.ts";
 import { collectPages } from "../records/pages.ts";
 import { STILL_SPREADING } from "../records/recall-spread.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -88,9 +88,18 @@ export const showRecalledUnits = read({
   summary: "List the recalled units with their assemblies, holders and remedies",
   details: "If the node restricts reading, it lists the units that you made or hold.",
   examples: EXAMPLES,
-  input: { recall: RECALL, ...pageFields("units", ROWS.default, ROWS.max) },
-  load: (client, { recall: id, limit, cursor }) =>
-    collectPages((page) => client.api.call(listRecalledUnits, { id, ...page }), { limit, after: cursor }),
+  input: {
+    recall: RECALL,
+    status: statusField(statusesOf(units)),
+    ...pageFields("units", ROWS.default, ROWS.max),
+  },
+  async load(client, { recall: id, status, limit, cursor }) {
+    const { items, next } = await collectPages(
+      (page) => client.api.call(listRecalledUnits, { id, ...page }),
+      { limit, after: cursor },
+    );
+    return { items: items.filter((it) => status === undefined || it.status === status), next };
+  },
   isProven: false,
   proofNote: "A unit's passport proves whether it is recalled.",
   hints: ({ items }) => (items.length === 0 ? [] : [suggest("service.recall.accept")]),

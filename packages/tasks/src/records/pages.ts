@@ -1,4 +1,5 @@
-import { type Page, SEARCH_PAGE_MAX } from "@touchmark/api";
+import type { Nanos } from "@touchmark/core";
+import { bisect, isInPeriod, type Page, type Period, SEARCH_PAGE_MAX } from "@touchmark/api";
 
 export type PageReader<T> = (page: {
   readonly after: string | undefined;
@@ -24,4 +25,19 @@ export async function collectPages<T>(
     next = page.next;
   } while (next !== undefined && items.length < limit);
   return { items, next };
+}
+
+/** For entries that are numbered in the order of their times. `end` is the first index after the period. */
+export async function indexesInPeriod(
+  count: number,
+  timeOf: (index: number) => Promise<Nanos>,
+  { since, until }: Period,
+) {
+  const start =
+    since === undefined ? 0 : await bisect(0, count, async (it) => isInPeriod({ since }, await timeOf(it)));
+  const end =
+    until === undefined
+      ? count
+      : await bisect(start, count, async (it) => !isInPeriod({ until }, await timeOf(it)));
+  return { start, end };
 }

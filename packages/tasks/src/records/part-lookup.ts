@@ -1,6 +1,6 @@
 /** Finds parts by their numbers. */
 
-import { type ListedPart, listParts, PAGE_MAX, type Page } from "@touchmark/api";
+import { type ListedPart, listParts, type Page, PAGE_MAX, type Period } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id, utf8Length } from "@touchmark/core";
 import {
@@ -67,8 +67,9 @@ export async function searchParts(
   q: string,
   limit: number,
   after?: string,
+  filter: Period & { readonly status?: string | undefined } = {},
 ): Promise<Page<ListedPart>> {
-  const query = { id: await client.me(), q, signal: client.signal };
+  const query = { ...filter, id: await client.me(), q, signal: client.signal };
   const range = { after, limit, pageSize: PAGE_MAX };
   return await collectPages((page) => client.api.call(listParts, { ...query, ...page }), range);
 }

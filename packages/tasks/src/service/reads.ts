@@ -7,7 +7,7 @@ import { makerField } from "../fields/units.ts";
 import { entityList } from "../reads/entity-list.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { limitField, subjectField } from "../reads/read-fields.ts";
+import { limitField, PERIOD_FIELDS, subjectField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import type { Found } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
@@ -160,8 +160,13 @@ export const showServiceHistory = read({
   name: "service.history",
   summary: "Show a unit's verified service records, newest first",
   examples: ["PUMP-1 --as mia"],
-  input: { unit: unitSubject, maker: makerField, limit: limitField("records", HISTORY_DEFAULT, HISTORY_MAX) },
-  load: (client, { unit, limit }) => readServiceHistory(client, unit, limit),
+  input: {
+    unit: unitSubject,
+    maker: makerField,
+    ...PERIOD_FIELDS,
+    limit: limitField("records", HISTORY_DEFAULT, HISTORY_MAX),
+  },
+  load: (client, { unit, limit, since, until }) => readServiceHistory(client, unit, limit, { since, until }),
   isProven: true,
   output: (out) => ({
     items: out.table(

@@ -1,5 +1,6 @@
 /** Service plans, authorisations, service records and damage reports. */
 
+import { isInPeriod, type Period } from "@touchmark/api";
 import { InputError, ignoreDenial, op } from "@touchmark/client";
 import { parseTolerances } from "@touchmark/client/files";
 import { NodePassportSource, threadEvents } from "@touchmark/client/light";
@@ -369,13 +370,19 @@ export const reportDamage = task({
 });
 
 /** The newest service records, newest first. They follow the verified digital thread, so a node cannot omit any unnoticed. */
-export async function readServiceHistory(client: TaskClient, unit: Id<"unit">, limit: number) {
+export async function readServiceHistory(
+  client: TaskClient,
+  unit: Id<"unit">,
+  limit: number,
+  period: Period = {},
+) {
   const thread = await new NodePassportSource(client.api, client.light).thread(unit);
-  const events = threadEvents(thread.items, "service.recorded").toReversed();
+  const known = threadEvents(thread.items, "service.recorded");
+  const events = known.filter((it) => isInPeriod(period, it.time)).toReversed();
   const items: Found<"srvc", Omit<Service, "previous">>[] = [];
   // U-25: only the record, which is for the parties, lists the hidden parts.
   for (const { service: id, time: at, ...event } of events.slice(0, limit))
     items.push({ id, record: (await client.get(services, id).catch(ignoreDenial)) ?? { ...event, at } });
   const all = thread.items.filter((it) => isEventName(it.kind, "service.recorded"));
-  return { items, isComplete: items.length === all.length };
+  return { items, isComplete: items.length === events.length && known.length === all.length };
 }

@@ -1,4 +1,4 @@
-import { listDiversions } from "@touchmark/api";
+import { isInPeriod, listDiversions } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { findCompanyPrefix } from "@touchmark/client/light";
 import { parseGtin } from "@touchmark/client/text";
@@ -7,7 +7,7 @@ import { field } from "../fields/field.ts";
 import { entityList } from "../reads/entity-list.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { pageFields } from "../reads/read-fields.ts";
+import { pageFields, PERIOD_FIELDS } from "../reads/read-fields.ts";
 import { collectPages } from "../records/pages.ts";
 import { describeQuality } from "../records/quality.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -81,13 +81,17 @@ export const showDiversions = read({
   summary: "List sales and scans of your units outside their intended market",
   details: "Covers the units that you made or designed.",
   examples: ["--as mia"],
-  input: pageFields("sales and scans", DIVERSION_ROWS.default, DIVERSION_ROWS.max),
-  async load(client, { limit, cursor }) {
+  input: { ...PERIOD_FIELDS, ...pageFields("sales and scans", DIVERSION_ROWS.default, DIVERSION_ROWS.max) },
+  async load(client, { limit, cursor, ...period }) {
     const participant = await client.me();
-    return await collectPages((page) => client.api.call(listDiversions, { participant, ...page }), {
-      limit,
-      after: cursor,
-    });
+    const { items, next } = await collectPages(
+      (page) => client.api.call(listDiversions, { participant, ...page }),
+      {
+        limit,
+        after: cursor,
+      },
+    );
+    return { items: items.filter((it) => isInPeriod(period, it.time)), next };
   },
   isProven: false,
   proofNote: "Locations can be faked, so treat the report as advice.",

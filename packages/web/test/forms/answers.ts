@@ -33,6 +33,18 @@ const BY_ARGUMENT: Samples = {
 const BY_LABEL: Samples = {
   "Design file": MODEL,
   "Device key": bytesToHex(signerOf(newKey()).publicKey),
+  "Key request": new File(
+    [
+      JSON.stringify({
+        kind: "machine",
+        participant: idToText("acct", toId("acct", new Uint8Array(20))),
+        chainId: "test",
+        key: "3f".repeat(32),
+        proof: "3f".repeat(64),
+      }),
+    ],
+    "machine.json",
+  ),
   "Node key": bytesToHex(signerOf(newKey()).publicKey),
   "Encryption key": "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p",
   "Company prefix": "9521234",

@@ -1,4 +1,5 @@
 /** A devnet participant with a running integration server and an API key. */
+import { checkedText } from "../../../support/http-responses.ts";
 import { randomUUID } from "node:crypto";
 import { INTEGRATIONS } from "@touchmark/integrations";
 import { expect } from "vitest";
@@ -64,7 +65,7 @@ export class Company {
       ...request,
       headers: { authorization: `Bearer ${this.apiKey}`, ...headers },
     });
-    const body = JSON.parse((await response.text()) || "{}");
+    const body = JSON.parse((await checkedText(`${request.method}`, response)) || "{}");
     return { status: response.status, headers: response.headers, body };
   }
 }

@@ -1,4 +1,5 @@
 /** Two replica processes on PostgreSQL, which are killed while clients send and repeat payments. */
+import { checkedText } from "../../../support/http-responses.ts";
 import { readVerifiedEvents } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
 import { fund } from "@touchmark/devnet";
@@ -76,7 +77,7 @@ export async function expectEachWriteOnce(
         },
         body: JSON.stringify({ to: "ben", amount: euros(cents) }),
       });
-      const { id, status, code, result, transactions } = JSON.parse(await response.text());
+      const { id, status, code, result, transactions } = JSON.parse(await checkedText("POST", response));
       expect(["running", 503]).not.toContain(status);
       return { id, status, code, result, transactions };
     }, WAIT);

@@ -1,13 +1,15 @@
+import { createdIn, eventRange } from "../../indexer/event-range.ts";
 import {
   dealOf,
   getInbox,
   getInboxNotices,
+  hasPeriod,
   type InboxItem,
   Problem,
   recordEndpoints,
   searchNames,
 } from "@touchmark/api";
-import { equalBytes, type Id, must } from "@touchmark/core";
+import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { businessTime, type LinkedEntity } from "@touchmark/state";
 import { indexedEntities } from "../../indexer/ids.ts";
 import { collectInbox } from "../../indexer/inbox.ts";
@@ -43,9 +45,15 @@ export function entityRoutes(entity: LinkedEntity): readonly Route[] {
   const endpoints = recordEndpoints(entity);
   return [
     route(endpoints.listRecords, async (service, { query, viewer }) => {
-      if (entity.idKind === "unit" && query.of?.startsWith("lot1") === true)
-        return await lotUnitsPage(await currentIndex(service), service.chain, viewer, query);
-      return await entityPage(service, viewer, entity, query);
+      const { items, next } =
+        entity.idKind === "unit" && query.of?.startsWith("lot1") === true
+          ? await lotUnitsPage(await currentIndex(service), service.chain, viewer, query)
+          : await entityPage(service, viewer, entity, query);
+      if (!hasPeriod(query)) return { items, next };
+      const sql = await currentIndex(service);
+      const ids = items.map((it) => idToText(entity.idKind, it.id));
+      const kept = await createdIn(sql, await eventRange(sql, service.chain, query), ids);
+      return { items: items.filter((it) => kept.has(idToText(entity.idKind, it.id))), next };
     }),
     route(endpoints.getRecord, async ({ chain }, { path: { id }, query, viewer }) => {
       const record = await recordAt(chain, entity, id, query);

@@ -1,3 +1,4 @@
+import { eventRange } from "../../indexer/event-range.ts";
 import { listHistory, Problem, searchRecords } from "@touchmark/api";
 import { bytesToHex, decode, encode, idFromText, isRejection, type Schema } from "@touchmark/core";
 import { isCustomNumber } from "@touchmark/state";
@@ -31,7 +32,8 @@ export const SEARCH_ROUTES: readonly Route[] = [
   route(searchRecords, async (service, { query, viewer }) => {
     const cursors = encryptedCursors(service, searchCursor);
     const context = { sql: await currentIndex(service), ...presentOf(service), viewer };
-    const { items, next } = await searchLists(context, { ...query, after: cursors.read(query.after) });
+    const range = await eventRange(context.sql, service.chain, query);
+    const { items, next } = await searchLists(context, { ...query, range, after: cursors.read(query.after) });
     return { items, next: cursors.write(next) };
   }),
   route(listHistory, async (service, { path, query: { after, limit }, viewer }) => {

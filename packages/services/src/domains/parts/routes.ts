@@ -1,3 +1,4 @@
+import { eventRange } from "../../indexer/event-range.ts";
 import { getPartUsage, listParts } from "@touchmark/api";
 import { partMappings, partSources } from "@touchmark/state";
 import { currentIndex, presentOf } from "../../api/index-access.ts";
@@ -10,7 +11,9 @@ import { supplierParts } from "../../indexer/mapped-parts.ts";
 export const PART_ROUTES: readonly Route[] = [
   route(listParts, async (service, { path: { id }, query, viewer }) => {
     viewer.requireSelf(id, (it) => it.reads.includes(partSources.name));
-    return await findParts(await currentIndex(service), service.chain.view, id, query);
+    const sql = await currentIndex(service);
+    const range = await eventRange(sql, service.chain, query);
+    return await findParts(sql, service.chain.view, id, { ...query, range });
   }),
   route(getPartUsage, async (service, { path: { id: company }, query: { part }, viewer }) => {
     viewer.requireSelf(company, () => true);

@@ -1,4 +1,5 @@
 /** Lists and searches one company's parts. */
+import { type EventRange, recordFilter } from "../../indexer/event-range.ts";
 import type { ListedPart, Page } from "@touchmark/api";
 import { partLabel } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
@@ -34,6 +35,8 @@ export function partRow(state: StateView, id: Id<"vers">, part: Part): NewRow {
 }
 
 interface PartQuery {
+  readonly status?: string | undefined;
+  readonly range?: EventRange;
   readonly q: string | undefined;
   readonly after: Id<"vers"> | undefined;
   readonly limit: number;
@@ -43,7 +46,7 @@ export async function findParts(
   sql: Sql,
   state: StateView,
   company: Id<"acct">,
-  { q = "", after, limit }: PartQuery,
+  { q = "", status, range, after, limit }: PartQuery,
 ): Promise<Page<ListedPart>> {
   const owner = accountText(company);
   const remaining = `FROM parts WHERE owner = ?
@@ -59,15 +62,17 @@ export async function findParts(
     const pattern = tolerated.includes(word) ? typoPattern(word) : undefined;
     return pattern === undefined ? contains(word) : matches(sql.dialect, "words", `(?:^|[^a-z])${pattern}`);
   };
+  const byStatus: Condition[] = status ? [[`r.status ${status === "RETIRED" ? "=" : "<>"} 'RETIRED'`]] : [];
+  const filters = recordFilter("parts.id", range, ...byStatus);
   const [end] =
-    words.size === 0
+    words.size + filters.length === 0
       ? []
       : await sql.query(
           `SELECT id, sort_key ${remaining} ORDER BY sort_key LIMIT 1 OFFSET ${EXAMINED_MAX - 1}`,
           start,
         );
   const find = (test: (word: string) => Condition) => {
-    const [where, ...patterns] = allOf(Array.from(words, test));
+    const [where, ...patterns] = allOf([...Array.from(words, test), ...filters]);
     return sql.query(
       `SELECT id ${remaining} ${end ? "AND sort_key <= ?" : ""} AND ${where} ORDER BY sort_key LIMIT ?`,
       [...start, ...(end ? [textIn(end, "sort_key")] : []), ...patterns, limit + 1],

@@ -1,3 +1,4 @@
+import { eventRange } from "../../indexer/event-range.ts";
 import { getTrace, listLotReceipts, listStock, type TraceNode } from "@touchmark/api";
 import { MILLISECOND, Nanos } from "@touchmark/core";
 import { batches, lots } from "@touchmark/state";
@@ -16,7 +17,8 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     const sql = await currentIndex(service);
     const parts = part && (revisions === "all" ? await findRevisions(sql, service.chain.view, part) : [part]);
     const versions = parts?.flatMap((it) => [it, ...supplierParts(service.chain.view, viewer, it)]);
-    const page = await findStock(sql, owner, { ...query, versions });
+    const range = await eventRange(sql, service.chain, query);
+    const page = await findStock(sql, owner, { ...query, range, versions });
     const state = service.chain.view;
     const items = page.items.flatMap((id) => {
       const record = state.get(lots, id);

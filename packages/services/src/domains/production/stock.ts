@@ -1,8 +1,9 @@
 /** The lots that a company has in stock. */
+import { type EventRange, recordFilter } from "../../indexer/event-range.ts";
 import type { Page } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions, ownerOfVersion, type StateView } from "@touchmark/state";
-import { type Sql, textIn } from "../../indexer/database.ts";
+import { allOf, type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { nameKey } from "../../indexer/terms.ts";
 
@@ -10,6 +11,7 @@ interface StockQuery {
   readonly versions: readonly Id<"vers">[] | undefined;
   readonly batch: string | undefined;
   readonly status: string;
+  readonly range: EventRange;
   readonly after: Id<"lot"> | undefined;
   readonly limit: number;
 }
@@ -18,7 +20,7 @@ interface StockQuery {
 export async function findStock(
   sql: Sql,
   owner: Id<"acct">,
-  { versions, batch, status, after, limit }: StockQuery,
+  { versions, batch, status, range, after, limit }: StockQuery,
 ): Promise<Page<Id<"lot">>> {
   const filters = Object.entries({
     "owner = ?": accountText(owner),
@@ -31,9 +33,10 @@ export async function findStock(
       test: `version IN (${versions.map(() => "?").join(", ")})`,
       values: versions.map((it) => idToText("vers", it)),
     });
+  const [created, ...bounds] = allOf(recordFilter("stock.id", range));
   const rows = await sql.query(
-    `SELECT id FROM stock WHERE ${filters.map((it) => it.test).join(" AND ")} ORDER BY id LIMIT ?`,
-    [...filters.flatMap((it) => it.values), limit + 1],
+    `SELECT id FROM stock WHERE ${filters.map((it) => it.test).join(" AND ")} AND ${created} ORDER BY id LIMIT ?`,
+    [...filters.flatMap((it) => it.values), ...bounds, limit + 1],
   );
   const ids = rows.slice(0, limit).map((it) => textIn(it, "id"));
   return { items: ids.map((it) => storedId("lot", it)), next: rows.length > limit ? ids.at(-1) : undefined };

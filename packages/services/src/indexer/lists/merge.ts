@@ -1,4 +1,5 @@
 /** Reads several lists in one order. Each list is a range of an index, so no page sorts a whole list. */
+import { type EventRange, inRange } from "../event-range.ts";
 import type { RecordSort } from "@touchmark/api";
 import { integer, text, tuple, type ValueOf } from "@touchmark/core";
 import { allOf, type Condition, marks, numberIn, type Row, type Sql, textIn, unionOf } from "../database.ts";
@@ -32,6 +33,8 @@ export interface Merge {
   readonly after: EntryKey | undefined;
   readonly patterns: readonly string[];
   readonly namePrefix?: string;
+  /** Only for an order by age, without patterns. */
+  readonly range?: EventRange;
 }
 
 interface Order {
@@ -145,6 +148,9 @@ export async function mergeLists(sql: Sql, merge: Merge, limit: number): Promise
   if (namePrefix !== undefined) filters.push(["name < ?", namePrefix + LAST_CHARACTER]);
   // With two lower bounds, SQLite may start every page at the first.
   if (namePrefix !== undefined && merge.after === undefined) filters.push(["name >= ?", namePrefix]);
+  // For the same reason, the cursor replaces the bound at which the first page starts.
+  const passed = merge.after && (order.direction === "ASC" ? { start: undefined } : { end: undefined });
+  filters.push(...inRange("height, position", { ...merge.range, ...passed }));
   const [entries, ...parameters] = unionOf(
     lists.map((it) =>
       selectFrom(

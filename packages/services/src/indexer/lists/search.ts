@@ -1,5 +1,6 @@
 /** N-174: lists and searches the records that a viewer may know. */
-import { type FoundRecord, Problem, type RecordSort } from "@touchmark/api";
+import type { EventRange } from "../event-range.ts";
+import { type FoundRecord, hasPeriod, type Period, Problem, type RecordSort } from "@touchmark/api";
 import { DAY, encode, type Id, MILLISECOND, must, Nanos, tuple, type ValueOf } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { choice, hasRole, participants, ROLES, rfqs } from "@touchmark/state";
@@ -20,7 +21,8 @@ const LISTS_MAX = 480;
 export const searchCursor = tuple({ matching: choice(["prefixes", "name", "typos"]), key: entryKey });
 type SearchCursor = ValueOf<typeof searchCursor>;
 
-export interface SearchQuery {
+export interface SearchQuery extends Period {
+  readonly range: EventRange;
   /** These three are separated by commas. */
   readonly kinds: string | undefined;
   readonly roles: string | undefined;
@@ -100,7 +102,8 @@ async function findLists(context: Context, query: SearchQuery): Promise<readonly
     .filter((list) => readers.get(list.reader)?.some((it) => it.idKind === list.kind))
     .filter((list) => roles?.some((it) => list.roles.includes(it)) ?? true)
     .filter((list) => statuses?.includes(list.status) ?? true)
-    .filter((list) => query.include === "summary" || list.access === "record");
+    // A label shows only the day of production, and a filter would reveal the time.
+    .filter((list) => (query.include === "summary" && !hasPeriod(query)) || list.access === "record");
   if (lists.length > LISTS_MAX) throw new Problem("QUERY_TOO_LARGE", "Search fewer kinds of record.");
   const party = query.party ?? context.viewer.participant;
   const isGoods = (it: StoredList) => it.kind === "lot" || it.kind === "unit";
@@ -139,7 +142,7 @@ async function readPage(
   const merge: Merge =
     matching === "name"
       ? { lists, after: after?.key, sort: "name", patterns: [], namePrefix: sortKey(q) }
-      : { lists, after: after?.key, sort, patterns: patternsOf(q, matching) };
+      : { lists, after: after?.key, sort, range: query.range, patterns: patternsOf(q, matching) };
   const { rows, end } = await mergeLists(context.sql, merge, limit + 1);
   const items = Array.from(new ReadBudget().take(rows.slice(0, limit)), (it) => toItem(context, query, it));
   const last = items.length < rows.length ? rows[items.length - 1] : undefined;
@@ -148,6 +151,11 @@ async function readPage(
 }
 
 export async function searchLists(context: Context, query: SearchQuery): Promise<SearchPage> {
+  if (hasPeriod(query) && (query.q !== undefined || !["newest", "oldest"].includes(query.sort)))
+    throw new Problem(
+      "PARAMETER_INVALID",
+      "With `since` or `until`, omit `q`, and sort by newest or oldest.",
+    );
   const lists = await findLists(context, query);
   if (lists.length === 0) return { items: [], next: undefined };
   const read = (matching: SearchCursor["matching"]) => readPage(context, query, lists, matching);

@@ -1,13 +1,16 @@
 /** The queries behind a participant's holds, movements and earnings. */
 
+import { eventRange } from "../event-range.ts";
 import {
   EARNING_SOURCES,
-  EARNINGS_ROWS_MAX,
   type Earnings,
+  EARNINGS_ROWS_MAX,
   HOLD_PURPOSES,
   HOLDS_LISTED_MAX,
+  isInPeriod,
   type Movement,
   type MovementsPage,
+  type Period,
 } from "@touchmark/api";
 import { Amount, equalBytes, Height, type Id, must } from "@touchmark/core";
 import { CHUNK_EVENTS, type IndexedEvent } from "@touchmark/node/execution/block-history";
@@ -92,18 +95,22 @@ export async function findMovements(
   sql: Sql,
   chain: IndexedChain,
   account: Id<"acct">,
-  { after, limit }: { readonly after: string | undefined; readonly limit: number },
+  { after, limit, ...period }: Period & { readonly after: string | undefined; readonly limit: number },
 ): Promise<MovementsPage> {
-  const [newest = chain.height, index = ALL, returned = 0] = after?.split(".").map(Number) ?? [];
+  const range = await eventRange(sql, chain, period);
+  const oldest = Math.max(chain.first, range.start?.[0] ?? 0);
+  const [newest = chain.height, index = ALL, returned = 0] = after?.split(".").map(Number) ?? range.end ?? [];
   // The block of the cursor may have no movements left, and one more block shows that there is a next page.
-  const heights = await heightsWithMovements(sql, account, { oldest: chain.first, newest, limit: limit + 2 });
+  const heights = await heightsWithMovements(sql, account, { oldest, newest, limit: limit + 2 });
   const isComplete = chain.first <= 1;
   const items: Movement[] = [];
   const budget = new ReadBudget();
   let next: string | undefined;
   for (const height of heights) {
     for (const it of budget.take(eventsBefore(chain, height, height === newest ? index + 1 : ALL))) {
-      const all = movementsIn(it, chain.view, account).toReversed();
+      const all = movementsIn(it, chain.view, account)
+        .filter(({ time }) => isInPeriod(period, time))
+        .toReversed();
       const start = height === newest && it.index === index ? returned : 0;
       const end = Math.min(all.length, start + limit - items.length);
       items.push(...all.slice(start, end));

@@ -105,7 +105,11 @@ test("I-22 attack: a stolen server key registers no machine key that an approver
 test("I-22 attack: a delegate without a role cannot register a machine", () => {
   const { ledger } = new FileFixture();
   const company = new Company(ledger, "Ada");
-  const scope = { ops: [registry.operation("machine.register").number], until: later(ledger, DAY) };
+  const scope = {
+    ops: [registry.operation("machine.register").number],
+    limits: [],
+    until: later(ledger, DAY),
+  };
   const offer = { kind: "delegation.offer", to: ledger.id("Max"), ...scope };
   const delegation = idIn(company.send("Ada", [offer]), "delegation.offered", "dlgt", "delegation");
   sendOk(ledger, "Max", { kind: "delegation.accept", from: company.id, delegation });
