@@ -2,7 +2,8 @@
 import { expect, onTestFinished, test } from "vitest";
 import { scratchFile, storyHome, TestDevnet } from "../../support/devnet.ts";
 import { Company } from "../integrations/support/company.ts";
-import { openBrowser } from "./support/browser.ts";
+import { goTo, openBrowser } from "./support/browser.ts";
+import { checkLayout } from "./support/accessibility.ts";
 
 const DISABLED = /the domain shop is not enabled on this network/i;
 
@@ -50,9 +51,12 @@ test("a factory network offers the shop only after a vote, which needs no restar
   expect(await fromNode("rate-cards")).toMatch(DISABLED);
   expect(await fromServer("records/rate-cards")).toMatch(DISABLED);
 
+  const page = await openBrowser(devnet.url, "/", "mia");
+  await page.getByRole("link", { name: "Find a part" }).waitFor();
+  await checkLayout(page, "factory start");
   const file = scratchFile("spacer.step", "spacer");
   await devnet.run(`design create ${file} --title Spacer --price 1 --policy open --as ada`);
-  const page = await openBrowser(devnet.url, "/upload", "mia");
+  await goTo(page, "/upload");
   const menu = page.getByRole("navigation", { name: "Main" });
   await page.getByText(DISABLED).waitFor();
   await menu.getByRole("link", { name: "All tasks" }).click();

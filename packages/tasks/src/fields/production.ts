@@ -9,6 +9,7 @@ import {
 } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import {
+  type Batch,
   batches,
   CORRECTION_REASON_BYTES_MAX,
   lots,
@@ -46,11 +47,15 @@ export function standardField(options: RecordOptions<"stnd", Standard> = {}) {
 }
 
 /** The value is the id of the batch's first lot. Any lot of the batch that the caller holds leads to it. */
-export function batchField() {
+export function batchField(fits: (batch: Batch) => boolean = () => true) {
   return field.record(lots, {
     label: "Batch",
     hint: "The batch's number or id",
-    where: (it, { isMe }, id) => isMe(it.owner) && it.batch !== undefined && equalBytes(it.batch, id),
+    where: async (it, { client, isMe }, id) =>
+      isMe(it.owner) &&
+      it.batch !== undefined &&
+      equalBytes(it.batch, id) &&
+      fits(await client.require(batches, id)),
     async find(text, { client }) {
       const { id } = await resolveAnyLot(client, text);
       const batch = (await getIfReadable(client, lots, id))?.batch ?? id;

@@ -41,6 +41,30 @@ export function wherePrivate(
   };
 }
 
+/** A unit cannot be changed while it is in a shipment, or while its order is being delivered or disputed. */
+export async function isAtRest(client: TaskClient, { isInTransit, order }: Unit): Promise<boolean> {
+  const status = order && (await getIfReadable(client, orders, order))?.status;
+  return !isInTransit && !["SHIPPED", "DELIVERED", "DISPUTED", "RULED"].includes(status ?? "");
+}
+
+/** Neither installed, scrapped nor retired. */
+export function isLoose({ status }: Unit): boolean {
+  return status === "MADE" || status === "LIVE";
+}
+
+export function isInService({ status }: Pick<Unit, "status">): boolean {
+  return status !== "RETIRED" && status !== "SCRAPPED";
+}
+
+export function isSellable({ status, flag, lien, contract, isInTransit }: Unit): boolean {
+  return status === "LIVE" && flag === "none" && !lien && !contract && !isInTransit;
+}
+
+/** The top-level unit, which has the owner and the custodian of its installed parts. */
+export async function topUnitOf(client: TaskClient, unit: Unit | undefined): Promise<Unit | undefined> {
+  return unit?.parent ? await topUnitOf(client, await getIfReadable(client, units, unit.parent)) : unit;
+}
+
 /** A unit, shown as its serial number. With `maker`, the task must also have that field. */
 export function unitField({ mustBeUnique, ...options }: UnitOptions = {}, maker?: typeof makerField) {
   return record(namedUnits, {

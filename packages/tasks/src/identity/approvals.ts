@@ -155,7 +155,10 @@ export async function describeApproval(client: TaskClient, request: ApprovalRequ
 
 const APPROVAL_INPUT = {
   approval: field
-    .record(approvalRequests, { label: "Request", where: (it) => it.status === "PENDING" })
+    .record(approvalRequests, {
+      label: "Request",
+      where: (it, { now }) => it.status === "PENDING" && now <= it.until,
+    })
     .positional(),
 };
 

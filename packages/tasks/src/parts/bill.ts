@@ -15,6 +15,7 @@ import {
   type BillLine,
   bills,
   designVersions,
+  fixedBills,
   materialLine,
   SUBSTITUTES_MAX,
   unitOfVersion,
@@ -29,8 +30,9 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { OWN_PART } from "./part-fields.ts";
+import { ownPartField } from "./part-fields.ts";
 import { requirePart } from "./part-page.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 function invalidLine(text: string): InputError {
   return new InputError(
@@ -87,7 +89,7 @@ export const setBill = task({
     "A line is PART=QUANTITY. It can have substitutes and a range, as in RED|PINK=0.2l..0.3l. The bill can change until the part is made, or ordered with escrow.",
   examples: ["BRK-100 SCREW-M4=4 PAINT-RED=0.25l --material steel=90g..110g --as mia"],
   input: {
-    part: OWN_PART,
+    part: ownPartField(async (_, { client }, id) => !(await getIfReadable(client, fixedBills, id))),
     lines: linesField("Parts", "Parts that are taken from stock, such as SCREW-M4=4").positional(),
     optional: linesField("Optional parts", "Parts that a batch may leave out"),
     installed: linesField("Installed parts", "Parts that are installed as units with serial numbers"),

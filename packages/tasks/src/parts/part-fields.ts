@@ -7,11 +7,18 @@ import { field } from "../fields/field.ts";
 import { partField } from "../fields/version.ts";
 import { fitsPartText } from "../records/part-lookup.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
+import type { Version } from "@touchmark/state";
+import type { RecordOptions } from "../fields/records.ts";
 
-export const OWN_PART = partField({
-  hint: "The part's NUMBER, NUMBER@REVISION or id",
-  where: (it, viewer) => it.part !== undefined && isOwner(it, viewer),
-}).positional();
+export function ownPartField(fits: NonNullable<RecordOptions<"vers", Version>["where"]>) {
+  return partField({
+    hint: "The part's NUMBER, NUMBER@REVISION or id",
+    where: async (it, viewer, id) =>
+      it.part !== undefined && (await isOwner(it, viewer)) && (await fits(it, viewer, id)),
+  }).positional();
+}
+
+export const OWN_PART = ownPartField(() => true);
 
 export function partTextField(label: string, hint: string, bytesMax: number) {
   return field.parsed<string>(label, hint, {

@@ -22,7 +22,7 @@ import { batchesOf, OPERATION_BYTES_MAX } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Run, storageName } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
-import { OWN_PART, partReport, partTextField } from "./part-fields.ts";
+import { OWN_PART, ownPartField, partReport, partTextField } from "./part-fields.ts";
 import { readPartPage, requirePart } from "./part-page.ts";
 
 interface RegistrationOptions {
@@ -199,7 +199,7 @@ export const retirePart = task({
   title: "Retire",
   summary: "Stop new production of a revision of your part",
   examples: ["BRK-100@A --as mia"],
-  input: { part: OWN_PART },
+  input: { part: ownPartField((it) => it.status !== "RETIRED") },
   execute: (client, { part: version }, run) =>
     run.submitOnly(async () => {
       const notes = ["This cannot be undone. Existing stock and orders are not affected."];

@@ -1,15 +1,21 @@
 /** PT-3, PT-4: connects a company's parts with its customers and suppliers. */
 import { InputError, op } from "@touchmark/client";
 import type { Digest, Id } from "@touchmark/core";
-import { PART_NUMBER_BYTES_MAX, PARTS_PER_OPERATION_MAX, type PartSource } from "@touchmark/state";
+import {
+  PART_NUMBER_BYTES_MAX,
+  PARTS_PER_OPERATION_MAX,
+  type PartSource,
+  partSources,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { partField } from "../fields/version.ts";
 import { partnerNamed } from "../files/partner-list.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { Values } from "../runtime/field.ts";
 import { task } from "../runtime/task.ts";
-import { OWN_PART, partReport, partTextField } from "./part-fields.ts";
+import { OWN_PART, ownPartField, partReport, partTextField } from "./part-fields.ts";
 import { describeSource } from "./part-page.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 export const sharePart = task({
   name: "part.share",
@@ -94,7 +100,12 @@ export const unmapPart = task({
   title: "Remove a supplier",
   summary: "Remove a mapping from your part to a supplier's part",
   examples: ["SCREW-M4 --to sue/SK4012 --as mia"],
-  input: MAPPING,
+  input: {
+    ...MAPPING,
+    part: ownPartField(
+      async (_, { client }, id) => (await getIfReadable(client, partSources, id)) !== undefined,
+    ),
+  },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const { reference } = await partnerNamed(client, input.outside);

@@ -9,6 +9,7 @@ import {
   deliveredLots,
   failedSplits,
   isImplicitJob,
+  type Job,
   jobInputs,
   jobPeriods,
   jobs,
@@ -23,7 +24,7 @@ import { correctionReasonField, type Wanted, wantedField } from "../fields/produ
 import { LOT_QUANTITY } from "../fields/structures.ts";
 import type { Found } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
-import type { Values } from "../runtime/field.ts";
+import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
@@ -193,6 +194,18 @@ function amendmentReport({ result }: { readonly result: Awaited<ReturnType<typeo
   };
 }
 
+function isAmendable({ maker, status, made, scrapped }: Job, { isMe }: Viewer): boolean {
+  return isMe(maker) && (status === "COMPLETED" || status === "ABORTED") && made + scrapped > 0;
+}
+
+async function isAmendableBatch({ batch }: Lot, viewer: Viewer): Promise<boolean> {
+  const { client } = viewer;
+  if (batch === undefined || (await client.require(batches, batch)).origin === "imported") return false;
+  const id = (await getIfReadable(client, batchDetails, batch))?.job;
+  const job = id && (await getIfReadable(client, jobs, id));
+  return job !== undefined && isAmendable(job, viewer);
+}
+
 export const amendBatch = task({
   name: "production.batch.amend",
   operations: ["job.amend"],
@@ -200,7 +213,10 @@ export const amendBatch = task({
   summary: "Correct a wrong, forgotten or excessive input of a batch",
   details: APPROVAL,
   examples: ['LOT-2050 --add HEAT-6=20 --return HEAT-5=20 --reason "Wrong bin" --as mia'],
-  input: { batch: recordedLotField("The batch whose inputs are wrong").positional(), ...FIELDS },
+  input: {
+    batch: recordedLotField("The batch whose inputs are wrong", isAmendableBatch).positional(),
+    ...FIELDS,
+  },
   corrects: ["batch.made"],
   execute: (client, input, run) =>
     amend(client, run, input, async () => {
@@ -225,7 +241,7 @@ export const amendJob = task({
   examples: ['job1k3v9x2mq --add HEAT-6=1 --reason "Not scanned" --as mia'],
   input: {
     job: field
-      .record(jobs, { where: (it) => ["COMPLETED", "ABORTED"].includes(it.status) && !isImplicitJob(it) })
+      .record(jobs, { where: (it, viewer) => isAmendable(it, viewer) && !isImplicitJob(it) })
       .positional(),
     ...FIELDS,
   },

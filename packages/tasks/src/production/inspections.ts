@@ -18,7 +18,7 @@ import {
 import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
 import { field } from "../fields/field.ts";
 import { machineField, measurementsField } from "../fields/production.ts";
-import { selectedUnits, unitsFields } from "../fields/units.ts";
+import { isAtRest, selectedUnits, unitsFields } from "../fields/units.ts";
 import { findConfidential, storeConfidential } from "../files/confidential.ts";
 import { type DocumentResult, documentDigest, storeDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
@@ -30,6 +30,7 @@ import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { type Run, storageName } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 export const INSPECTOR_FIELDS = {
   instrument: machineField({
@@ -136,10 +137,12 @@ async function termsOf(client: TaskClient, unit: Id<"unit">) {
 
 /** Whether the viewer is the unit's inspector or, if it has none, its maker. A laboratory names the unit itself. */
 async function mayInspect(
-  { quality, maker }: PublicUnit,
+  { quality, maker, status }: PublicUnit,
   { client, isMe }: Viewer,
   id: Id<"unit">,
 ): Promise<boolean> {
+  const unit = status === "MADE" || status === "LIVE" ? await getIfReadable(client, units, id) : undefined;
+  if (!unit?.owner || !equalBytes(unit.owner, maker) || !(await isAtRest(client, unit))) return false;
   return (
     quality !== "FAIL" && quality !== "CONCESSION" && isMe((await termsOf(client, id))?.inspector ?? maker)
   );

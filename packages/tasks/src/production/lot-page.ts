@@ -12,6 +12,7 @@ import { describeWarning, readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { LOT_STATUSES, lotCaution, shownLotStatus } from "./lists.ts";
+import { ignoreDenial } from "@touchmark/client";
 
 async function readReceipts(client: TaskClient, lot: Id<"lot">, owner: Id<"acct">) {
   const { items, isComplete } = await client.api.call(listLotReceipts, { owner, lot, signal: client.signal });
@@ -32,7 +33,7 @@ async function readLot(client: TaskClient, id: Id<"lot">) {
   const [lot, batch, label, warnings, receipts] = await Promise.all([
     stock ?? client.require(namedLots, id),
     client.get(batches, stock?.batch ?? id),
-    lotGtin(client, id),
+    lotGtin(client, id).catch(ignoreDenial),
     readWarnings(client.api, [idToText("lot", id)]),
     stock && readReceipts(client, id, stock.owner).catch(unlessUnindexed),
   ]);

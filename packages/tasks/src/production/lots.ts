@@ -7,8 +7,9 @@ import {
   batches,
   type Lot,
   lots,
-  type PublicLot,
   programmes,
+  type PublicLot,
+  recallCounts,
   standards,
   usedCapacity,
 } from "@touchmark/state";
@@ -43,6 +44,7 @@ import {
   separateShare,
   takeShare,
 } from "./stock-changes.ts";
+import { viewerHasRole } from "../records/checks.ts";
 
 export const LOT_DATE_FIELDS = {
   // The time stays as text, so that a relative time is the same request in a retry.
@@ -166,6 +168,14 @@ export function ownLotField(statuses: readonly Lot["status"][], options: RecordO
   });
 }
 
+/** A lot from which goods can be split off. */
+function freeLotField(statuses: readonly Lot["status"][]) {
+  return ownLotField(statuses, {
+    where: (it, { isMe }) =>
+      isMe(it.owner) && statuses.includes(it.status) && !it.isBlocked && it.left > it.reserved,
+  }).positional();
+}
+
 const openLotField = ownLotField(["OPEN"]).positional();
 const offeredLotField = field
   .record(lots, { hint, where: (it, { isMe }) => isMe(it.offer?.to) })
@@ -182,7 +192,7 @@ export const splitLot = task({
   summary: "Split new lots off a lot",
   examples: ["ABS 5kg 2.5kg --as sue"],
   input: {
-    lot: ownLotField(["OPEN", "QUARANTINED"]).positional(),
+    lot: freeLotField(["OPEN", "QUARANTINED"]),
     quantities: measurementField("Quantities", "The size of each new lot, such as 5kg").list().positional(),
     serials: piecesField,
   },
@@ -267,7 +277,7 @@ export const writeOffLot = task({
     "A batch number covers all your lots of it: first blocked and quarantined ones, and then the oldest. If you name serial numbers, their labels warn against use, and your supplier can read that too. A quantity alone changes no label.",
   examples: ["ABS 250g --as sue"],
   input: {
-    lot: lotOrBatchField(isInStock).positional(),
+    lot: lotOrBatchField((it) => isInStock(it) && it.left > it.reserved).positional(),
     quantity: measurementField("Quantity", "A number and its unit, such as 250g").positional(),
     serials: piecesField,
     reason: correctionReasonField.optional(),
@@ -295,7 +305,7 @@ export const transferLot = task({
   summary: "Offer a lot, or a part of it, to another participant",
   examples: ["ABS --quantity 5kg --to max --price 9.00 --as sue"],
   input: {
-    lot: openLotField,
+    lot: freeLotField(["OPEN"]),
     ...TRANSFER_FIELDS,
     quantity: measurementField(
       "Quantity",
@@ -477,7 +487,13 @@ export const cancelLot = task({
     lot: field
       .record(lots, {
         hint,
-        where: (it, { isMe }) => isMe(it.owner) && it.batch === undefined && isUnused(it),
+        where: async (it, { client, isMe, now }, id) =>
+          isMe(it.owner) &&
+          it.batch === undefined &&
+          isUnused(it) &&
+          it.findings.length === 0 &&
+          now - it.registeredAt <= (await client.parameter("lotWithdrawal")) &&
+          !(await client.get(recallCounts, { kind: "lot", id }))?.open,
       })
       .positional(),
   },
@@ -487,10 +503,16 @@ export const cancelLot = task({
 
 /** A certifier may read only the summary of a lot, which has no programme. The ledger then checks the sender. */
 function certifiedLotField(isBlocked: boolean) {
-  const where = async (summary: Pick<PublicLot, "isBlocked">, { client, isMe }: Viewer, id: Id<"lot">) => {
+  const where = async (summary: Pick<PublicLot, "isBlocked">, viewer: Viewer, id: Id<"lot">) => {
+    const { client, isMe } = viewer;
     if (summary.isBlocked !== isBlocked) return false;
     const lot = await getIfReadable(client, lots, id);
-    if (lot?.programme === undefined) return lot === undefined;
+    if (lot === undefined)
+      return (
+        (await viewerHasRole(viewer, "certifier")) ||
+        (isBlocked && (await viewerHasRole(viewer, "standards")))
+      );
+    if (lot.programme === undefined) return false;
     const { certifier, standard } = await client.require(programmes, lot.programme);
     return isMe(certifier) || (isBlocked && isMe((await client.require(standards, standard)).body));
   };

@@ -210,7 +210,8 @@ export const convertPieces = task({
     lot: field
       .record(lots, {
         hint: "The lot that holds the pieces, by its batch number or id",
-        where: (it, { isMe }) => isMe(it.owner) && it.status === "OPEN" && it.positions !== undefined,
+        where: (it, { isMe }) =>
+          isMe(it.owner) && it.status === "OPEN" && it.reserved === 0 && it.positions !== undefined,
       })
       .positional(),
     serials: serialsField("A serial number, a range such as SN-001..SN-005, or a scanned label"),

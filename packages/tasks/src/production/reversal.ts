@@ -30,7 +30,14 @@ const FIELDS = {
   lot: field
     .record(lots, {
       hint: "The batch's number, or the id of one of its lots",
-      where: (it, { isMe }) => isMe(it.owner) && it.batch !== undefined && !it.transferred && it.left > 0,
+      async where({ owner, batch, transferred, status }, { client, isMe }) {
+        if (!isMe(owner) || !batch || transferred || !["OPEN", "BLOCKED", "QUARANTINED"].includes(status))
+          return false;
+        return (
+          isMe((await client.require(batches, batch)).maker) &&
+          !(await getIfReadable(client, batchDetails, batch))?.isMachineSigned
+        );
+      },
     })
     .positional(),
   reason: correctionReasonField,

@@ -38,12 +38,15 @@ import { Field } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { positionsOf } from "./pieces.ts";
+import type { RecordOptions } from "../fields/records.ts";
 
 export function isSameBatch(a: Lot, b: Lot): boolean {
   return a.batch !== undefined && b.batch !== undefined && equalBytes(a.batch, b.batch);
 }
 
 type LotTest = (lot: Lot, id: Id<"lot">, client: TaskClient) => boolean | Promise<boolean>;
+
+type LotCondition = NonNullable<RecordOptions<"lot", Lot>["where"]>;
 
 /** A batch number is not ambiguous here, because the task looks up the batch's other lots. */
 export function batchStockField(applies: LotTest) {
@@ -55,9 +58,13 @@ export function batchStockField(applies: LotTest) {
 }
 
 /** Like `batchStockField`, for a job's input or output, which the caller may have sold since. */
-export function recordedLotField(hint = "The batch number or the lot's id") {
+export function recordedLotField(
+  hint = "The batch number or the lot's id",
+  where: LotCondition = () => true,
+) {
   return field.record(lots, {
     hint,
+    where,
     async find(text, { client }) {
       const findAny = () => resolveAnyLot(client, text);
       if (isIdPrefix("lot", text)) return await findAny();

@@ -6,6 +6,7 @@ import { equalBytes, type Id, idToText, Quantity, utf8Length } from "@touchmark/
 import {
   BATCH_NUMBER_BYTES_MAX,
   countPositions,
+  deliveredLots,
   designVersions,
   foundStock,
   type Lot,
@@ -83,7 +84,10 @@ export const restoreLot = task({
   summary: "Return goods to stock that you wrote off by mistake",
   examples: ['HEAT-71 --reason "Wrong bin" --as mia'],
   input: {
-    lot: lotOrBatchField(hasWriteOffs).positional(),
+    lot: lotOrBatchField(
+      async (it, { client }, lot) =>
+        hasWriteOffs(it) && !!(await getIfReadable(client, writeOffs, { owner: it.owner, lot }))?.quantity,
+    ).positional(),
     reason: correctionReasonField,
     quantity: measurementField("Quantity", "Leave it out for all that you wrote off").optional(),
     serials: serialsField(
@@ -133,7 +137,11 @@ export const restoreLot = task({
 const COUNTABLE: readonly Lot["status"][] = ["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"];
 
 const COUNT_FIELDS = {
-  lot: batchStockField((it) => COUNTABLE.includes(it.status)).positional(),
+  lot: batchStockField(
+    async (it, { client }, lot) =>
+      COUNTABLE.includes(it.status) &&
+      (it.left > 0 || !(await getIfReadable(client, deliveredLots, { company: it.owner, lot }))),
+  ).positional(),
   quantity: measurementField(
     "Quantity",
     "What is on the shelf of the whole batch, such as 12kg",

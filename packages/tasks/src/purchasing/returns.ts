@@ -4,10 +4,12 @@ import { formatMoney } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Adjustment,
+  chargedTotal,
   CORRECTION_REASON_BYTES_MAX,
   isGoingBack,
   lots,
   purchaseOrders,
+  receiptCharges,
   type Shipment,
   shipments,
 } from "@touchmark/state";
@@ -21,12 +23,15 @@ import { adjustmentSummary, creditSummary } from "./credit-page.ts";
 import { parseUnitPrice, purchaseCurrency } from "./prices.ts";
 import { namedGoods, pickAdjustedGoods } from "./returned-goods.ts";
 import { hasDifferences } from "./shipment-page.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
-function deliveryField(where: (shipment: Shipment, viewer: Viewer) => boolean) {
+function deliveryField(
+  where: (shipment: Shipment, viewer: Viewer, id: Id<"ship">) => boolean | Promise<boolean>,
+) {
   return field
     .record(shipments, {
       hint: "The reference or id of the shipment that delivered the goods",
-      where: (it, viewer) => it.status === "RECEIVED" && !isGoingBack(it) && where(it, viewer),
+      where: (it, viewer, id) => it.status === "RECEIVED" && !isGoingBack(it) && where(it, viewer, id),
       display: async (id, { client }) => (await client.require(shipments, id)).reference,
     })
     .positional();
@@ -42,7 +47,9 @@ const GOODS = field
   .list();
 
 const RETURN_FIELDS = {
-  shipment: deliveryField((it, { isMe }) => isMe(it.receiver)),
+  shipment: deliveryField(
+    (it, { isMe }) => isMe(it.receiver) && it.items.some(({ receipt }) => receipt?.accepted),
+  ),
   goods: GOODS,
   ...DOCUMENT_FIELDS,
   replace: field.flag("Ask for a replacement", "The order line reopens. Otherwise it is reduced"),
@@ -129,7 +136,14 @@ export const correctReceipt = task({
 });
 
 const CREDIT_FIELDS = {
-  shipment: deliveryField((it, { isMe }) => isMe(it.sender) && it.order !== undefined),
+  shipment: deliveryField(async (it, { client, isMe }, id) => {
+    const charge = isMe(it.sender) ? await getIfReadable(client, receiptCharges, id) : undefined;
+    return (
+      charge !== undefined &&
+      (charge.credited < chargedTotal(charge.lines) ||
+        charge.lines.some((line) => line.credited < line.quantity))
+    );
+  }),
   ...DOCUMENT_FIELDS,
   goods: GOODS.optional(),
   // The order's currency need not be one of the ledger's, so this is not a money field.

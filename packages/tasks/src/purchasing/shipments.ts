@@ -100,7 +100,10 @@ export const reverseShipment = task({
   summary: "Reverse a wrong despatch before it is received",
   details: "After a handover to a carrier, the receiver must allow it, or the deadline must have passed.",
   examples: ['DN-71 --reason "Wrong customer" --as max'],
-  input: { shipment: shipmentField((it, { isMe }) => isMe(it.sender)), reason: correctionReasonField },
+  input: {
+    shipment: shipmentField((it, { isMe, now }) => isMe(it.sender) && isDespatchReversible(it, now)),
+    reason: correctionReasonField,
+  },
   corrects: ["shipment.despatched"],
   execute: (_, input, run) => run.submitOnly(() => op("shipment.takeBack", input)),
   report: ({ shown }) => `Reversed ${shown.shipment}. Its goods are in your stock again.`,

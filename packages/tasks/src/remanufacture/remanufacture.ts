@@ -22,7 +22,7 @@ import { field } from "../fields/field.ts";
 import { machineField, measurementsField } from "../fields/production.ts";
 import { ROWS } from "../fields/rows.ts";
 import { priceField } from "../fields/transfer.ts";
-import { unitFields, wherePrivate } from "../fields/units.ts";
+import { isSellable, unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { isUsableLicence } from "../files/file-access.ts";
 import { fileOutput } from "../files/notes.ts";
@@ -41,11 +41,7 @@ import { chooseArbiters } from "../trade/arbiters.ts";
 /** The fields for a unit that the viewer owns and holds, and on which its role lets it work. */
 function unitInHandFields(role: Role) {
   const isInHand = (it: Unit, { isMe }: Viewer) =>
-    it.status === "LIVE" &&
-    isMe(it.owner) &&
-    isMe(it.custodian) &&
-    it.offer === undefined &&
-    it.flag === "none";
+    isSellable(it) && isMe(it.owner) && isMe(it.custodian) && it.offer === undefined;
   return unitFields({
     where: wherePrivate((it, viewer) => isInHand(it, viewer) && viewerHasRole(viewer, role)),
   });

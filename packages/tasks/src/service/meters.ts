@@ -6,21 +6,23 @@ import { FAULT_TEXT, type Usage, unlessRestricted } from "@touchmark/client/ligh
 import { formatTotals, timeToText } from "@touchmark/client/text";
 import { fromJson, hexToBytes, type Id, idToText, isRejection, portableHasher, tuple } from "@touchmark/core";
 import {
-  METER_TOTAL_MAX,
-  METERS,
   type Meter,
-  type MeterValues,
+  METER_TOTAL_MAX,
   meterReadingDigest,
+  METERS,
   meterStateOf,
+  type MeterValues,
   type Op,
   type PublicUnit,
+  serviceAuthorisations,
   servicePlans,
   signedReadingFields,
+  units,
   unitUsage,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { NAMED_VALUE } from "../fields/structures.ts";
-import { unitFields } from "../fields/units.ts";
+import { isInService, unitFields } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
 import { requireOwnRole, viewerHasRole } from "../records/checks.ts";
@@ -28,6 +30,8 @@ import { namedUnits } from "../records/production-names.ts";
 import { readUnitUsage, unitSerial } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
+import type { Viewer } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 /** N-303: a reading with its device's signature. Anyone can carry it to a node. */
 export type SignedReading = FieldsOf<"meter.submit">;
@@ -79,8 +83,21 @@ export function meterValuesField(label: string, hint: string) {
     .list();
 }
 
-export function isInService({ status }: PublicUnit): boolean {
-  return status !== "RETIRED" && status !== "SCRAPPED";
+/** MT-9: whether the viewer owns the unit, or is authorised for it or for an assembly that contains it. */
+async function isOwnerOrAuthorised(viewer: Viewer, id: Id<"unit">): Promise<boolean> {
+  const { client, isMe, now } = viewer;
+  const [unit, grants] = await Promise.all([
+    getIfReadable(client, units, id),
+    getIfReadable(client, serviceAuthorisations, id),
+  ]);
+  if (isMe(unit?.owner) || grants?.some((it) => isMe(it.organisation) && now <= it.until)) return true;
+  return unit?.parent !== undefined && (await isOwnerOrAuthorised(viewer, unit.parent));
+}
+
+/** A workshop may be unable to read which assembly a part is in. The ledger then decides. */
+export async function mayService(it: PublicUnit, viewer: Viewer, id: Id<"unit">): Promise<boolean> {
+  if (it.status === "INSTALLED" && !(await getIfReadable(viewer.client, units, id))) return true;
+  return isInService(it) && (await isOwnerOrAuthorised(viewer, id));
 }
 
 /** The lines that describe a unit's totals and faults. */
@@ -110,8 +127,8 @@ export const bindMeter = task({
   examples: ["PUMP-1 --device pump-counter --as certifier"],
   input: {
     ...unitFields({
-      async where(it, viewer) {
-        if (!isInService(it) || !(await viewerHasRole(viewer, "certifier"))) return false;
+      async where(it, viewer, id) {
+        if (!(await viewerHasRole(viewer, "certifier")) || !(await mayService(it, viewer, id))) return false;
         const plan = await viewer.client.get(servicePlans, it.version);
         return plan?.meters.some((meter) => meter.maxRate !== undefined) ?? false;
       },
@@ -217,7 +234,7 @@ export const submitReading = task({
   details: "The device key must be in your key store. Any participant or session can send the transaction.",
   examples: ["PUMP-1 hours=120 --as mia"],
   input: {
-    ...unitFields(),
+    ...unitFields({ where: isInService }),
     values: meterValuesField("Values", "What the device shows, such as hours=120").positional(),
   },
   execute: (client, { unit, values }, run) =>
@@ -272,7 +289,10 @@ export const certifyTotals = task({
   details: "The unit's owner must authorise you first. The evidence is public.",
   examples: ['IMPELLER-1 hours=950 --note "From the logbook" --as certifier'],
   input: {
-    ...unitFields({ where: (it, viewer) => isInService(it) && viewerHasRole(viewer, "certifier") }),
+    ...unitFields({
+      where: async (it, viewer, id) =>
+        (await viewerHasRole(viewer, "certifier")) && (await mayService(it, viewer, id)),
+    }),
     totals: meterValuesField("Totals", "Such as hours=950").positional(),
     ...noteFields("The public evidence"),
   },

@@ -10,22 +10,31 @@ import {
   certificates,
   designs,
   isEventName,
+  machines,
   METER_TOTAL_MAX,
   METERS,
-  machines,
   type PlannedMeter,
-  SERVICE_WORK,
   type Service,
+  SERVICE_WORK,
   type ServicePlan,
-  type ServiceWork,
   servicePlans,
   services,
+  type ServiceWork,
   standards,
+  units,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { standardField } from "../fields/production.ts";
 import { NAMED_VALUE } from "../fields/structures.ts";
-import { selectedUnits, unitField, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
+import {
+  isInService,
+  selectedUnits,
+  topUnitOf,
+  unitField,
+  unitFields,
+  unitsFields,
+  wherePrivate,
+} from "../fields/units.ts";
 import { versionField } from "../fields/version.ts";
 import { documentDigest, storeDocument, submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
@@ -37,12 +46,13 @@ import type { FieldContext, Values } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 import {
   checkedReading,
-  isInService,
+  mayService,
   meterValuesField,
   parseMeter,
   type SignedReading,
   signReadingNow,
 } from "./meters.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 /** Parses `temperature=2C..8C`. */
 function parseCondition(text: string): ServicePlan["conditions"][number] {
@@ -189,7 +199,7 @@ export const declareServicePlan = task({
   report: () => ({ message: "Declared the service plan.", next: [suggest("service.authorise")] }),
 });
 
-const OWN_UNITS = unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner)) });
+const OWN_UNITS = unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner) && isInService(it)) });
 
 export const authoriseService = task({
   name: "service.authorise",
@@ -286,7 +296,7 @@ export const recordService = task({
     "PUMP-1 --work repair --remove IMPELLER-1 --install rotor=IMPELLER-2 --reading hours=950 --as max",
   ],
   input: {
-    ...unitFields({ where: isInService }),
+    ...unitFields({ where: mayService }),
     work: field.choice("Work", "The kind of work", SERVICE_WORK),
     summary: field.text("Summary", "What was done, in a sentence that the passport shows").optional(),
     removed: unitField({ label: "Parts to remove", hint: "A part to take out" })
@@ -346,7 +356,14 @@ export const reportDamage = task({
     "Until the inspection, the unit cannot be installed or certified, and its passport shows the reason.",
   examples: ['PUMP-1 --reason "Ran dry" --as mia'],
   input: {
-    ...unitFields({ where: isInService }),
+    ...unitFields({
+      where: async (it, viewer, id) =>
+        (await mayService(it, viewer, id)) ||
+        (isInService(it) &&
+          viewer.isMe(
+            (await topUnitOf(viewer.client, await getIfReadable(viewer.client, units, id)))?.custodian,
+          )),
+    }),
     reason: field.text("What happened", "A few words, which are public if an inspection is required"),
     recordOnly: field.flag(
       "Only record it",

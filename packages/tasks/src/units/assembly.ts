@@ -5,7 +5,7 @@ import { readUnitLinks } from "@touchmark/client/light";
 import { type Id, idToText } from "@touchmark/core";
 import { type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { unitField, unitFields, wherePrivate } from "../fields/units.ts";
+import { isAtRest, isLoose, isSellable, unitField, unitFields, wherePrivate } from "../fields/units.ts";
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { requireLive } from "../records/live-units.ts";
 import { confirmRemoval } from "../records/unit-usage.ts";
@@ -13,7 +13,17 @@ import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 
-const liveAndOwned = wherePrivate((it, { isMe }) => it.status === "LIVE" && isMe(it.owner));
+const isRemovable = wherePrivate(async ({ parent }, { client, isMe }) => {
+  const assembly = parent && (await getIfReadable(client, units, parent));
+  return (
+    !!assembly &&
+    isMe(assembly.owner) &&
+    isLoose(assembly) &&
+    !assembly.offer &&
+    !assembly.lien &&
+    (await isAtRest(client, assembly))
+  );
+});
 
 export const installUnit = task({
   name: "unit.install",
@@ -22,7 +32,7 @@ export const installUnit = task({
   summary: "Install a unit as a part of another",
   examples: ["WHEEL-HUB-1 --into WHEEL-HUB-2 --slot front --as cy"],
   input: {
-    ...unitFields({ where: liveAndOwned }),
+    ...unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner) && isSellable(it) && !it.offer) }),
     into: unitField({ label: "Assembly", hint: "The assembly's serial number or id" }),
     slot: field.text("Slot", "The position in the assembly"),
     acknowledgeWarnings: acknowledgeWarningsField,
@@ -46,7 +56,7 @@ export const removeUnit = task({
   title: "Remove a part",
   summary: "Take a part out of its assembly",
   examples: ["WHEEL-HUB-1 --as cy"],
-  input: unitFields({ label: "Part", where: wherePrivate((it) => it.parent !== undefined) }),
+  input: unitFields({ label: "Part", where: isRemovable }),
   execute: (client, { unit }, run) =>
     run.submitOnly(async () => {
       const assembly = (await getIfReadable(client, units, unit))?.parent;
@@ -83,7 +93,10 @@ export const scrapUnit = task({
   examples: ["WHEEL-HUB-1 --how recycled --as mia"],
   input: {
     ...unitFields({
-      where: wherePrivate((it, { isMe }) => (it.status === "MADE" || it.status === "LIVE") && isMe(it.owner)),
+      where: wherePrivate(
+        (it, { client, isMe }) =>
+          isLoose(it) && isMe(it.owner) && !it.lien && !it.contract && isAtRest(client, it),
+      ),
     }),
     how: DISPOSAL,
   },
@@ -102,7 +115,10 @@ export const retireUnit = task({
   title: "Retire",
   summary: "Retire a unit at the end of its life",
   examples: ["WHEEL-HUB-1 --how recycled --as cy"],
-  input: { ...unitFields({ where: liveAndOwned }), how: DISPOSAL },
+  input: {
+    ...unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner) && isSellable(it)) }),
+    how: DISPOSAL,
+  },
   execute: (client, { unit, how }, run) =>
     run.submitOnly(async () => {
       await confirmDisposal(client, unit, await requireLive(client, unit), "Retire");

@@ -9,18 +9,22 @@ import {
   hasRole,
   orders,
   participants,
+  type PublicUnit,
   publicUnits,
   type Unit,
   units,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { unitFields, wherePrivate } from "../fields/units.ts";
+import { isAtRest, isInService, topUnitOf, unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { readOutermost } from "../records/live-units.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
+import type { Viewer } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { ownerOf } from "../records/design-lookup.ts";
 
 /** The design's owner, the maker and the buyer, who decide about a unit that failed inspection. */
 async function partiesToUnit(
@@ -47,7 +51,13 @@ export const reworkUnit = task({
   examples: ['WHEEL-HUB-1 --note "Reamed the bore" --as mia'],
   input: {
     ...unitFields({
-      where: wherePrivate((it, { isMe }) => it.quality === "FAIL" && [it.owner, it.maker].some(isMe)),
+      where: wherePrivate(
+        (it, { client, isMe }) =>
+          it.quality === "FAIL" &&
+          isInService(it) &&
+          (isMe(it.owner) || (isMe(it.maker) && isMe(it.custodian))) &&
+          isAtRest(client, it),
+      ),
     }),
     ...noteFields("What was done"),
   },
@@ -66,6 +76,15 @@ export const reworkUnit = task({
 
 const BOTH_MUST_CONCEDE = "The design's owner and the buyer must both accept, with the same note or file.";
 
+async function mayConcede(it: PublicUnit, { client, isMe }: Viewer, id: Id<"unit">): Promise<boolean> {
+  if (it.quality !== "FAIL" || !isInService(it)) return false;
+  if (isMe(await ownerOf(client, it.version))) return true;
+  const unit = await getIfReadable(client, units, id);
+  const order = unit?.order && (await getIfReadable(client, orders, unit.order));
+  const isOrdered = order && order.status !== "SETTLED" && order.status !== "CANCELLED";
+  return isMe(isOrdered ? order.terms.buyer : (await topUnitOf(client, unit))?.owner);
+}
+
 export const concedeUnit = task({
   name: "unit.concede",
   operations: ["unit.concede"],
@@ -73,7 +92,7 @@ export const concedeUnit = task({
   summary: "Accept a unit although it failed inspection",
   details: BOTH_MUST_CONCEDE,
   examples: ['WHEEL-HUB-1 --note "0.1mm too wide" --as ada'],
-  input: { ...unitFields({ where: (it) => it.quality === "FAIL" }), ...noteFields("The deviation") },
+  input: { ...unitFields({ where: mayConcede }), ...noteFields("The deviation") },
   execute: (client, input, run) =>
     submitWithDocument(client, run, noteDocument(input), async (digest) => {
       // The design's owner may not read the unit's private record, so only the public one is used.
@@ -148,7 +167,9 @@ export const fingerprintUnit = task({
   summary: "Record a scan that identifies the physical unit",
   examples: ["WHEEL-HUB-1 --scan surface.png --as mia"],
   input: {
-    ...WITNESSED_UNIT,
+    ...unitFields({
+      where: wherePrivate((it, { isMe }) => isInService(it) && [it.maker, it.custodian].some(isMe)),
+    }),
     scan: field.file("Scan", "For example an image of its surface. It is stored encrypted"),
   },
   execute: (client, { unit, scan }, run) =>

@@ -4,9 +4,9 @@ import { InputError, op, type Suggestion } from "@touchmark/client";
 import { findCompanyPrefix, lotGtin, unitGtin } from "@touchmark/client/light";
 import { parseGtin, requireGs1Text, serialAfter, shortId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
-import { gtinAuthorizations, JOB_UNITS_MAX, jobs, lots, units } from "@touchmark/state";
+import { gtinAuthorizations, JOB_UNITS_MAX, jobs, type Lot, lots, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
+import { isInService, selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
 import { participantName, resolve } from "../records/names.ts";
 import { namedUnits, resolveAnyLot } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
@@ -14,6 +14,7 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
+import type { RecordOptions } from "../fields/records.ts";
 
 const gtinText = field.text("GTIN", "8, 12, 13 or 14 digits").positional();
 /** The value has 14 digits, also if the caller passes fewer. */
@@ -131,7 +132,12 @@ export const assignUnitGtins = task({
   ],
   input: {
     gtin: GTIN_FIELD,
-    ...unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it.maker) || isMe(it.owner)) }),
+    ...unitsFields({
+      where: wherePrivate(
+        async (it, { client, isMe }, id) =>
+          (isMe(it.maker) || isMe(it.owner)) && isInService(it) && !(await unitGtin(client, id)),
+      ),
+    }),
     job: field
       .record(jobs, {
         hint: "Use all units of this job, by its design's title or id",
@@ -170,18 +176,23 @@ export const assignUnitGtins = task({
   }),
 });
 
-const LOT_FIELD = field
-  .record(lots, {
-    hint: "The lot's material, id or GTIN/BATCH",
-    where: (it, { isMe }) => isMe(it.owner),
-    // A supplier can no longer read a lot that it has sold, but can still name it by its id.
-    async find(text, { client }) {
-      if (text.startsWith("lot1") || text.includes("/")) return await resolveAnyLot(client, text);
-      const me = await client.me();
-      return await resolve(client, lots, text, { where: (it) => equalBytes(it.owner, me), that: "of yours" });
-    },
-  })
-  .positional();
+function lotField(where: NonNullable<RecordOptions<"lot", Lot>["where"]>) {
+  return field
+    .record(lots, {
+      hint: "The lot's material, id or GTIN/BATCH",
+      where,
+      // A supplier can no longer read a lot that it has sold, but can still name it by its id.
+      async find(text, { client }) {
+        if (text.startsWith("lot1") || text.includes("/")) return await resolveAnyLot(client, text);
+        const me = await client.me();
+        return await resolve(client, lots, text, {
+          where: (it) => equalBytes(it.owner, me),
+          that: "of yours",
+        });
+      },
+    })
+    .positional();
+}
 
 export const assignLotGtin = task({
   name: "unit.gtin.assign-lot",
@@ -191,7 +202,10 @@ export const assignLotGtin = task({
   examples: ["9525678000028 PETG --batch 2027-03 --as sue"],
   input: {
     gtin: GTIN_FIELD,
-    lot: LOT_FIELD,
+    lot: lotField(
+      async (it, { client, isMe }, id) =>
+        isMe(it.owner) && it.status !== "WITHDRAWN" && !(await lotGtin(client, id)),
+    ),
     batch: field.text("Batch number", "The batch number, up to 20 characters"),
   },
   execute: (client, input, run) =>
@@ -238,7 +252,12 @@ export const unassignLotGtin = task({
   title: "Remove the GTIN of a lot",
   summary: "Remove your GTIN from a lot",
   examples: ["9525678000028/2027-03 --as sue"],
-  input: { lot: LOT_FIELD },
+  input: {
+    lot: lotField(async (_, { client, isMe }, id) => {
+      const label = await lotGtin(client, id);
+      return isMe(label && (await findCompanyPrefix(client, label.gtin))?.holder);
+    }),
+  },
   execute: (_, input, run) => run.submitOnly(() => op("gtin.unassignLot", input)),
   report: "Removed the lot's GTIN.",
 });

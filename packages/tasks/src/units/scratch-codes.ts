@@ -22,6 +22,7 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { isSealable } from "./seal-fields.ts";
 
 /** Crockford's base 32, which has no letters that look like digits. */
 const ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -58,7 +59,9 @@ export interface IssuedCode {
   readonly code: string;
 }
 
-const UNSOLD_UNITS = unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it.maker) && isMe(it.owner)) });
+const UNSOLD_UNITS = unitsFields({
+  where: wherePrivate((it, viewer) => viewer.isMe(it.maker) && isSealable(it, viewer)),
+});
 
 /** The client's store keeps the codes until the task has reported them. */
 export const createCodes = task({

@@ -3,15 +3,16 @@
 import { InputError } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import type { PublicSeal } from "@touchmark/state";
+import type { PublicSeal, Unit } from "@touchmark/state";
 import { sealsOnUnits, type UnitSeal } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import type { RecordOptions } from "../fields/records.ts";
-import { makerField } from "../fields/units.ts";
+import { isAtRest, isLoose, makerField } from "../fields/units.ts";
 import { namedSeals, resolveSeal, resolveUnit } from "../records/production-names.ts";
 import { onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
+import type { Viewer } from "../runtime/field.ts";
 
 export interface SealQuery {
   /** The serial number or id of a unit, or the id of a seal. */
@@ -65,3 +66,7 @@ export function sealFields(where: NonNullable<RecordOptions<"seal", PublicSeal>[
 }
 
 export const SLOT_FIELD = field.text("Slot", "Where the seal is on the unit").default("body");
+
+export async function isSealable(it: Unit, { client, isMe }: Viewer): Promise<boolean> {
+  return isMe(it.owner) && isMe(it.custodian) && isLoose(it) && (await isAtRest(client, it));
+}

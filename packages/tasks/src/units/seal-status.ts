@@ -3,7 +3,7 @@
 import { op } from "@touchmark/client";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { arbiterRoster, type Seal, SINGLETON_KEY, units } from "@touchmark/state";
+import { arbiterRoster, orders, type Seal, SINGLETON_KEY, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
@@ -13,6 +13,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { sealFields } from "./seal-fields.ts";
+import { isAtRest, topUnitOf } from "../fields/units.ts";
 
 async function requireSeal(client: TaskClient, id: Id<"seal">, status: Seal["status"]) {
   const seal = await client.require(namedSeals, id);
@@ -29,7 +30,14 @@ export const reportSeal = task({
   summary: "Report a unit's seal as suspect, against a bond",
   examples: ['WHEEL-HUB-1 --reason "The chip was glued on" --as cy'],
   input: {
-    ...sealFields((it) => it.status === "ACTIVE"),
+    ...sealFields(async ({ status, issuer, unit: id }, { client, isMe }) => {
+      if (status !== "ACTIVE" || id === undefined) return false;
+      const unit = await topUnitOf(client, await getIfReadable(client, units, id));
+      const order = unit?.order && (await getIfReadable(client, orders, unit.order));
+      const buyer =
+        order?.status === "SHIPPED" || order?.status === "DELIVERED" ? order.terms.buyer : undefined;
+      return [issuer, unit?.owner, unit?.custodian, buyer].some(isMe);
+    }),
     reason: field.text("Reason", "The arbiters and the seal's issuer can read it", { isLong: true }),
     currency: field.currency("The currency of the bond, if the network has several"),
   },
@@ -95,11 +103,11 @@ export const ruleOnSeal = task({
 
 /** A seal in one of these states, for its issuer or the owner of its unit. */
 function ownSealFields(...statuses: readonly Seal["status"][]) {
-  return sealFields(
-    async ({ status, issuer, unit }, { client, isMe }) =>
-      statuses.includes(status) &&
-      (isMe(issuer) || isMe(unit && (await getIfReadable(client, units, unit))?.owner)),
-  );
+  return sealFields(async ({ status, issuer, unit: id }, { client, isMe }) => {
+    if (!statuses.includes(status)) return false;
+    const unit = id && (await getIfReadable(client, units, id));
+    return (isMe(issuer) || isMe(unit?.owner)) && (!unit || (await isAtRest(client, unit)));
+  });
 }
 
 export const suspendSeal = task({

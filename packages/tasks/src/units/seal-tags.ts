@@ -14,7 +14,7 @@ import type { Values } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { ORDER_ACTIONS, requireOrderFor } from "../trade/order-checks.ts";
 import { confirmRelease } from "../trade/order-delivery.ts";
-import { SLOT_FIELD } from "./seal-fields.ts";
+import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
 
 const UID_BYTES = 7;
 
@@ -77,7 +77,7 @@ export const attachTag = task({
   examples: ["04DE5F1EACC040 WHEEL-HUB-1 --as mia"],
   input: {
     uid: UID_FIELD,
-    ...unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner) && isMe(it.maker)) }),
+    ...unitFields({ where: wherePrivate((it, viewer) => viewer.isMe(it.maker) && isSealable(it, viewer)) }),
     slot: SLOT_FIELD,
   },
   async execute(client, { uid, unit, slot }, run) {

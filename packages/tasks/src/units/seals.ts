@@ -17,7 +17,7 @@ import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { SLOT_FIELD } from "./seal-fields.ts";
+import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
 
 const BATCH_NAME_BYTES = 4;
 const CREATE_COUNT_MAX = 1_000;
@@ -119,7 +119,7 @@ export const attachSeals = task({
   details: "The seals are also activated if the order leaves that to the maker.",
   examples: ['--order "Wheel hub" --as mia', "WHEEL-HUB-1 --slot lid --as mia"],
   input: {
-    ...unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner)) }),
+    ...unitsFields({ where: wherePrivate(isSealable) }),
     slot: SLOT_FIELD,
     chips: CHIPS_FIELD,
   },

@@ -2,14 +2,15 @@
 
 import { InputError, op } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
-import { jobs, type Unit, units } from "@touchmark/state";
+import { jobs, orders, type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { priceField, TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
-import { unitFields, wherePrivate } from "../fields/units.ts";
+import { isLoose, isSellable, unitFields, wherePrivate } from "../fields/units.ts";
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { confirmPurchase, dueLines } from "../payments/sales.ts";
 import { requireLive } from "../records/live-units.ts";
 import { suggest, task } from "../runtime/task.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 const whereOwned = (fits: (unit: Unit) => boolean) =>
   wherePrivate((it, { isMe }) => isMe(it.owner) && fits(it));
@@ -23,7 +24,12 @@ export const transferUnit = task({
   input: {
     ...unitFields({
       where: wherePrivate(
-        (it, { isMe }) => it.offer === undefined && it.flag === "none" && [it.owner, it.custodian].some(isMe),
+        (it, { isMe }) =>
+          isLoose(it) &&
+          !it.isInTransit &&
+          it.offer === undefined &&
+          it.flag === "none" &&
+          [it.owner, it.custodian].some(isMe),
       ),
     }),
     ...TRANSFER_FIELDS,
@@ -135,7 +141,7 @@ export const pledgeUnit = task({
   summary: "Pledge a unit to a financier as collateral",
   examples: ["WHEEL-HUB-1 --to financier --as cy"],
   input: {
-    ...unitFields({ where: whereOwned((it) => it.status === "LIVE" && !it.lien && !it.offer) }),
+    ...unitFields({ where: whereOwned((it) => isSellable(it) && !it.offer) }),
     to: field.participant("Financier", "Only this participant can release the unit", "financier"),
   },
   execute: (client, { unit, to }, run) =>
@@ -164,7 +170,13 @@ export const regulariseUnit = task({
   title: "Pay the royalties",
   summary: "Pay the royalties of a unit whose order failed, so that you can sell it",
   examples: ["WHEEL-HUB-1 --as mia"],
-  input: unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.maker) && it.royalty === "DUE") }),
+  input: unitFields({
+    where: wherePrivate(async (it, { client, isMe }) => {
+      if (!isMe(it.maker) || it.royalty !== "DUE" || it.status !== "MADE") return false;
+      const status = it.order && (await getIfReadable(client, orders, it.order))?.status;
+      return status === undefined || status === "SETTLED" || status === "CANCELLED";
+    }),
+  }),
   execute: (client, { unit }, run) =>
     run.submitOnly(async () => {
       const { serial, job } = await client.require(units, unit);

@@ -15,10 +15,11 @@ import * as tasks from "@touchmark/tasks/units";
 import type { Me } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { isMe } from "../records/own-records.tsx";
-import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
+import { RecordTasks } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Loaded } from "../ui/states.tsx";
+import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 
 interface UnitActionsProps {
   readonly unit: Found<"unit", Unit>;
@@ -56,6 +57,12 @@ export function UnitActions({ unit, seals, me, hasWarnings }: UnitActionsProps) 
     [unit.record.seq],
   );
   const fixed = { unit: idToText("unit", unit.id) };
+  const isMovable =
+    (status === "MADE" || status === "LIVE") &&
+    !unit.record.isInTransit &&
+    !offer &&
+    flag === "none" &&
+    (isMe(me, owner) || isMe(me, custodian));
   const only = !isMe(me, owner) ? "custody" : isMe(me, custodian) ? "" : "ownership";
   return (
     <Loaded load={isHandledByOrder} inline>
@@ -71,17 +78,17 @@ export function UnitActions({ unit, seals, me, hasWarnings }: UnitActionsProps) 
           <>
             <div class="row">
               {isMe(me, offer?.to) && (
-                <TaskButton
+                <StaffTaskButton
                   small
                   variant="primary"
                   task={tasks.acceptUnit}
                   fixed={{ ...fixed, acknowledgeWarnings: `${hasWarnings}` }}
                 >
                   {hasWarnings ? "Accept despite the warning" : "Accept"}
-                </TaskButton>
+                </StaffTaskButton>
               )}
-              {offer === undefined && flag === "none" && (
-                <TaskButton small task={tasks.transferUnit} fixed={fixed} initial={{ only }} />
+              {isMovable && (
+                <StaffTaskButton small task={tasks.transferUnit} fixed={fixed} initial={{ only }} />
               )}
               <RecordTasks small tasks={MAIN_TASKS} entity={namedUnits} {...unit} />
             </div>
