@@ -91,10 +91,10 @@ taskStories("parts", {
     await story.run("production job finish V8 --as max");
     await story.run("unit gtin confirm-prefix 9526666 max --as registrar");
     await story.run("unit gtin assign 9526666000013 V8-1 --as max");
-    await story.run("service recall create --design V8 --reason Leaks --as mia");
+    await story.run("service recall create --part V8 --reason Leaks --as mia");
     story.advance("1m");
     const { out } = await story.attempt("unit show V8-1 --as max");
-    expect(out).toMatch(/Leaks.*design +V8\n/s);
+    expect(out).toMatch(/Leaks.*part +V8\n/s);
     expect(await errorOf(story, "design reprice V8 --price 5 --as mia")).toContain("a part, not a design");
   },
 

@@ -8,6 +8,8 @@ import * as production from "@touchmark/tasks/internal/production";
 import { expect } from "vitest";
 import { taskStories } from "./support/story.ts";
 import { resolveVersion } from "@touchmark/tasks/internal";
+import { listHistory } from "@touchmark/api";
+import { describeEvent, recordTitle } from "@touchmark/tasks/internal/views";
 
 const FLANGE_RESULTS = join(import.meta.dirname, "../../examples/integrations/qif/flange.qif");
 const PLAIN = { "--as": "--insecure-plain-keys --as" };
@@ -131,6 +133,29 @@ taskStories("production", {
     expect(await mia("lot release HEAT-74")).toContain("Released 15pcs");
     await mia("lot write-off HEAT-74 6");
     expect(await mia("stock --batch HEAT-74")).toMatch(/14pcs +OPEN/);
+  },
+
+  async "a history shows an outside delivery and its return, but not their splits"(story) {
+    await story.run("part create CAP-9 --as mia");
+    const { lot } = await story.json("production lot import CAP-9 9 --number HEAT-9 --as mia");
+    await story.run(`shipment delivery create DN-9 --to Ems --lot ${lot}=4 --as mia`);
+    await story.run("shipment delivery take-back DN-9 --reason Unwanted --as mia");
+    const mia = await story.as("mia");
+    const titlesOf = async (id: string) => {
+      const { items } = await mia.api.call(listHistory, { id });
+      return (await Promise.all(items.map((it) => describeEvent(mia, it.event, id)))).flatMap(
+        (it) => it?.title ?? [],
+      );
+    };
+    const [, delivered = ""] = (
+      await production.traceGoods(mia, `${lot}`, { direction: "forward" })
+    ).nodes.keys();
+    expect(await titlesOf(`${lot}`)).toEqual(["Delivered outside the network", "Batch recorded"]);
+    expect(await titlesOf(delivered)).toEqual([
+      "Unconfirmed return from outside",
+      "Delivered outside the network",
+    ]);
+    expect(await recordTitle(mia, delivered)).toBe("Outside delivery of 4pcs of batch HEAT-9");
   },
 
   async "a contractor records a deviation that the part's owner has approved"(story) {

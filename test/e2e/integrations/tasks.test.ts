@@ -85,6 +85,9 @@ test("a supplier goes from a part to a received shipment with its own references
   await expectRead("/v1/records/parts/PIN-8", { record: { part: { number: "PIN-8" } } });
   await expectRead("/v1/records/shipments?of=PO/7", { items: [{ record: { reference: "DN-1" } }] });
   await expectRead("/v1/trace?records=B200", { items: [{ name: "B200" }] });
+  await expectRead("/v1/trace?records=B200&direction=backward", {
+    items: [{ part: expect.any(String), edges: [{ kind: "consumed" }] }],
+  });
   await expectRead("/v1/trace?records=SN-007", { items: [{ edges: [{ kind: "shipped" }] }] });
   await expectRead("/v1/reads/production/serial/show?serial=SN-007", {
     customerName: "mia",
@@ -315,7 +318,7 @@ test("a file is uploaded, stored and downloaded, and other keys stay within thei
     file: { name: "parts.csv", text: "number,Wording\nZ1,Washer\n" },
     columns: [{ field: "name", column: "Wording" }],
   });
-  await expectRead("/v1/records/versions/Z1", { record: { part: { name: "Washer" } } });
+  await expectRead("/v1/records/parts/Z1", { record: { part: { name: "Washer" } } });
 });
 
 test("one API key cannot fill the server's memory with unfinished uploads", async () => {

@@ -329,7 +329,7 @@ class AuthenticityCheck {
       ...(isPresent ? [presence] : []),
       "The unit's status, and whether it is flagged as stolen or lost",
       `Seals: ${this.seals.size}, and the history of retired seals`,
-      "Recalls and blocks of the unit, its parts, and their designs, jobs, machines and lots",
+      "Recalls and blocks of the unit, its parts, and everything that they were made from or with",
       "The seals and flags of its parts, and the flags of the assemblies that contain it",
     ];
   }

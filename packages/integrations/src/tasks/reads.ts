@@ -14,8 +14,28 @@ import {
 } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { entityOfKind } from "@touchmark/client/text";
-import { fromJson, type Id, type IdKind, idToText, isRejection, toId, toJson } from "@touchmark/core";
-import { ENTITIES, type Entity, hasColumns, isLinked, type Keyspace, purchaseOrders } from "@touchmark/state";
+import {
+  fromJson,
+  type Id,
+  type IdKind,
+  idToText,
+  isRejection,
+  optional,
+  toId,
+  toJson,
+  tuple,
+} from "@touchmark/core";
+import {
+  choice,
+  designVersions,
+  ENTITIES,
+  type Entity,
+  hasColumns,
+  isLinked,
+  type Keyspace,
+  partSchema,
+  purchaseOrders,
+} from "@touchmark/state";
 import { participantName, recordName, resolveVersion, TaskClient } from "@touchmark/tasks/internal";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
 import { revealPrices } from "@touchmark/tasks/internal/purchasing";
@@ -90,9 +110,19 @@ async function readRecord(client: TaskClient, entity: Entity, id: unknown) {
   return { record, lockedFiles: lockedFiles.map((it) => idToText("file", it)) };
 }
 
+/** The other fields of a version, such as its royalties, apply only to designs. */
+const PART = tuple({
+  id: designVersions.key,
+  record: tuple({
+    part: optional(partSchema),
+    previous: optional(designVersions.key),
+    status: choice(statusesOf(designVersions)),
+  }),
+});
+
 function recordOperation(domain: string, entity: Entity): Operation {
   const [name, item] = [pascalCase(entity.noun), recordOf(entity)];
-  const { schema, write } = outputOf(item.shape, `${name}Response`);
+  const { schema, write } = outputOf(entity.noun === "part" ? PART.shape : item.shape, `${name}Response`);
   const added = { names: NAMES, ...(entity.idKind === "pord" && { lockedFiles: LOCKED_FILES }) };
   return operation({
     ...reading(domain, `records/${entity.path}/{reference}`, `get${name}`, `Get one ${entity.noun}`),
@@ -131,13 +161,15 @@ interface List<T> {
   byRole?(client: TaskClient, role: string, query: RoleQuery): Promise<{ readonly items: readonly T[] }>;
   /** Replaces the node's items with proven ones. */
   prove?(client: TaskClient, items: readonly T[]): Promise<readonly T[]>;
+  /** For a list without proofs: replaces the node's items with what the caller should see. */
+  present?(client: TaskClient, items: readonly T[], query: URLSearchParams): Promise<readonly T[]>;
 }
 
 export function listOperation<T>(
   route: ReturnType<typeof reading>,
   title: string,
   endpoint: ListEndpoint<T>,
-  { omit = [], stricter, company, byRole, prove, resolve }: List<T> = {},
+  { omit = [], stricter, company, byRole, prove, present, resolve }: List<T> = {},
 ): Operation {
   const { schema, write } = outputOf(endpoint.response.schema.shape, `${title}Page`);
   const { after, limit, part, ...filters } = endpoint.query ?? {};
@@ -168,7 +200,10 @@ export function listOperation<T>(
               part: number && (await resolveVersion(client, `${number}`)).id,
               ...(await resolve?.(client, call.query)),
             });
-      const items = (await prove?.(client, page.items)) ?? page.items;
+      const items =
+        (await prove?.(client, page.items)) ??
+        (await present?.(client, page.items, call.query)) ??
+        page.items;
       return await write(toJson(endpoint.response.schema, { ...page, items }), { client, reads: new Map() });
     },
   });

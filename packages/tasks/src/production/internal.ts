@@ -13,4 +13,11 @@ export * from "./reads.ts";
 export * from "./serials.ts";
 export * from "./supply-chain.ts";
 export * from "./supply-chain-groups.ts";
-export { findTraceStart, TRACE_EDGES_DEFAULT, type Trace, type TraceOptions, traceGoods } from "./trace.ts";
+export {
+  findTraceStart,
+  skipImplicitJobs,
+  TRACE_EDGES_DEFAULT,
+  type Trace,
+  type TraceOptions,
+  traceGoods,
+} from "./trace.ts";

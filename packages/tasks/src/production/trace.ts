@@ -32,6 +32,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { positionsOf } from "./pieces.ts";
 import { findSerial, findSerials } from "../records/serial-lookup.ts";
 import { findRelated } from "../records/related.ts";
+import { batchesOf } from "../runtime/batches.ts";
 
 export const TRACE_EDGES_DEFAULT = 1_000;
 
@@ -306,17 +307,40 @@ export async function traceRecords(
   return { item: start.item, roots: start.roots.filter((it) => nodes.has(it)), nodes: traced, isComplete };
 }
 
+function edgesPast(skipped: ReadonlyMap<string, TraceNode>, node: TraceNode): readonly TraceEdge[] {
+  return node.edges.flatMap((edge) => {
+    const job = skipped.get(edge.record ?? "");
+    if (job === undefined) return [edge];
+    // Backwards, the job's edges lead to the inputs. Forwards, its only edge leads to the batch.
+    return edge.kind === "made" ? job.edges : job.edges.map(({ record }) => ({ ...edge, record }));
+  });
+}
+
+/** Like `withoutImplicitJobs`, for one level of the graph. A job remains if its inputs do not fit the page. */
+export async function skipImplicitJobs(
+  client: TaskClient,
+  nodes: readonly TraceNode[],
+  direction: TraceDirection,
+): Promise<readonly TraceNode[]> {
+  const ids = nodes
+    .flatMap((it) => it.edges)
+    .flatMap(({ record }) => (record?.startsWith("job1") ? record : []));
+  const implicit = new Map<string, TraceNode>();
+  for (const some of batchesOf([...new Set(ids)], TRACE_RECORDS_MAX))
+    for (const it of (await readNodes(client, some, { direction, limit: SEARCH_PAGE_MAX })).items)
+      if (it.isImplicit && it.next === undefined) implicit.set(it.id, it);
+  return nodes.map((node) => {
+    const edges = edgesPast(implicit, node);
+    return edges.length > SEARCH_PAGE_MAX ? node : { ...node, edges };
+  });
+}
+
 /** Links a declared batch directly to its inputs. */
 export function withoutImplicitJobs(trace: Trace): Trace {
   const implicit = new Map([...trace.nodes].filter(([id, it]) => it.isImplicit && !trace.roots.includes(id)));
   const shown = [...trace.nodes].filter(([id]) => !implicit.has(id));
   const nodes = shown.map(([id, node]) => {
-    const edges = node.edges.flatMap((edge) => {
-      const job = implicit.get(edge.record ?? "");
-      if (job === undefined) return [edge];
-      // Backwards, the job's edges lead to the inputs. Forwards, its only edge leads to the batch.
-      return edge.kind === "made" ? job.edges : job.edges.map(({ record }) => ({ ...edge, record }));
-    });
+    const edges = edgesPast(implicit, node);
     const isCut = node.edges.some((it) => implicit.get(it.record ?? "")?.next !== undefined);
     return [id, { ...node, edges, next: node.next ?? (isCut ? edges.length : undefined) }] as const;
   });

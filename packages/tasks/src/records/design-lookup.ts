@@ -93,6 +93,12 @@ export async function requireOwnVersion(client: TaskClient, id: Id<"vers">): Pro
   const version = await client.require(designVersions, id);
   await requireOwnDesign(client, version.design);
   if (version.status === "LIVE") return version;
+  if (version.part !== undefined)
+    throw new InputError(
+      `${await quotedTitle(client, id)} is retired`,
+      "Use another revision.",
+      "WRONG_STATUS",
+    );
   throw new InputError(
     `${await quotedTitle(client, id)} is ${version.status}`,
     version.status === "RETIRED"

@@ -88,7 +88,7 @@ export function ControlCharts({ figures }: { readonly figures: Figures }) {
       return <p class="muted">A chart appears once you record measurements or count a sample.</p>;
     const products = results.versions.map((it) => ({
       value: idToText("vers", it.id),
-      label: it.name || "Confidential design",
+      label: it.name || "Confidential product",
     }));
     const codes = charts.map(({ label, points }) => ({
       value: label,

@@ -3,7 +3,7 @@ import { lots } from "@touchmark/state";
 import { companyList, type Domain, provenIn } from "../reads.ts";
 import { InputError } from "@touchmark/client";
 import { revisionsOf, type TaskClient } from "@touchmark/tasks/internal";
-import { findTraceStart } from "@touchmark/tasks/internal/production";
+import { findTraceStart, skipImplicitJobs } from "@touchmark/tasks/internal/production";
 
 const RECORDS = new RegExp(
   `^[^,]{1,${NAME_CHARACTERS_MAX}}(?:,[^,]{1,${NAME_CHARACTERS_MAX}}){0,${TRACE_RECORDS_MAX - 1}}$`,
@@ -49,6 +49,8 @@ export const productionDomain: Domain = {
         ),
       },
       resolve: resolveTraced,
+      present: (client, items, query) =>
+        skipImplicitJobs(client, items, query.get("direction") === "backward" ? "backward" : "forward"),
     }),
   ],
 };
