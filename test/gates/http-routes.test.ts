@@ -58,7 +58,8 @@ test("every list filters by since and until, and by status if its items have one
     .soft(new Set(undated.map((it) => it.name)))
     .toEqual(new Set(Object.values(UNDATED).flatMap((it) => it.split(" "))));
   const unfiltered = lists.filter((it) => it.hasStatus && !("status" in it.query));
-  expect(unfiltered.map((it) => it.name)).toEqual([]);
+  // A design with a status is never listed, and a trace is a graph.
+  expect(unfiltered.map((it) => it.name)).toEqual(["records/designs", "trace"]);
 });
 
 test.each([

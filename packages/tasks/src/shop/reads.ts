@@ -3,7 +3,7 @@ import { idToText, must } from "@touchmark/core";
 import { ORDER_UNITS_MAX, ratings } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { read } from "../reads/read.ts";
-import { limitField } from "../reads/read-fields.ts";
+import { limitField, PERIOD_FIELDS } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
@@ -29,14 +29,9 @@ export const listReviews = read({
       .integer("Page", `The page of ${REVIEWS_PER_PAGE} reviews at which to start`, 1, PAGE_MAX)
       .default("1"),
     limit: limitField("reviews", REVIEWS_PER_PAGE, LIMIT_MAX),
+    ...PERIOD_FIELDS,
   },
-  async load(client, { maker, page, limit }) {
-    const { rating, reviews } = await readReviews(client, maker, page - 1);
-    const end = Math.min(rating.reviews, (page - 1) * REVIEWS_PER_PAGE + limit);
-    for (let next = page; next * REVIEWS_PER_PAGE < end; next++)
-      reviews.push(...(await readReviews(client, maker, next)).reviews);
-    return { rating, reviews: reviews.slice(0, limit) };
-  },
+  load: (client, { maker, page, ...range }) => readReviews(client, maker, page - 1, range),
   isProven: true,
   output: (out) => ({
     rating: out.text("Rating", (it) => ratingText(it.rating)),

@@ -1,4 +1,7 @@
 /** Writing and reading the reviews of makers (RV-1 to RV-3). */
+import { batchesOf } from "../runtime/batches.ts";
+import { indexesInPeriod } from "../records/pages.ts";
+import type { Period } from "@touchmark/api";
 import { ApiError, InputError, op } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
 import { readAttachment } from "@touchmark/client/light";
@@ -97,11 +100,21 @@ async function readReview(
 }
 
 /** A maker's rating and one page of its reviews, newest first. The first page is 0. */
-export async function readReviews(client: TaskClient, maker: Id<"acct">, page = 0) {
+export async function readReviews(
+  client: TaskClient,
+  maker: Id<"acct">,
+  page = 0,
+  { limit = REVIEWS_PER_PAGE, ...period }: Period & { readonly limit?: number } = {},
+) {
   const rating = (await client.get(ratings, maker)) ?? NO_RATING;
-  const newest = rating.reviews - 1 - page * REVIEWS_PER_PAGE;
-  const numbers = Array.from({ length: Math.min(REVIEWS_PER_PAGE, newest + 1) }, (_, at) => newest - at);
-  return { rating, reviews: (await Promise.all(numbers.map((it) => readReview(client, maker, it)))).flat() };
+  const timeOf = async (number: number) => (await client.require(reviews, { maker, number })).at;
+  const { start, end } = await indexesInPeriod(rating.reviews, timeOf, period);
+  const newest = end - 1 - page * REVIEWS_PER_PAGE;
+  const numbers = Array.from({ length: Math.min(limit, newest + 1 - start) }, (_, at) => newest - at);
+  const found: ShownReview[] = [];
+  for (const batch of batchesOf(numbers, REVIEWS_PER_PAGE))
+    found.push(...(await Promise.all(batch.map((it) => readReview(client, maker, it)))).flat());
+  return { rating, reviews: found };
 }
 
 const LATEST_REVIEWS_MAX = 6;
