@@ -1,7 +1,7 @@
 import { homedir } from "node:os";
 import { isatty } from "node:tty";
 import { run } from "./run.ts";
-import { confirm, promptHidden, watchOutput } from "./terminal/io.ts";
+import { confirm, prompt, promptHidden, watchOutput } from "./terminal/io.ts";
 import { openScreen } from "./terminal/screen.ts";
 
 async function readInput(): Promise<Uint8Array> {
@@ -25,7 +25,8 @@ export async function runCliMain(nodeBinary: string): Promise<void> {
     isTerminal: process.stdout.isTTY === true,
     readInput,
     promptHidden: (question) => promptHidden(question, process.stdin, process.stderr),
-    confirm: (question) => confirm(question, process.stdin, process.stderr),
+    prompt: (question) => prompt(question, process.stdin, process.stderr),
+confirm: (question) => confirm(question, process.stdin, process.stderr),
     openScreen: hasScreen ? (listener) => openScreen(process.stdin, process.stdout, listener) : undefined,
     isRoot: process.geteuid?.() === 0,
     nodeBinary,

@@ -76,7 +76,7 @@ test("a corrupt file or invalid terms are rejected before anything is signed", a
   const good = save("good.stl");
   const cases: readonly (readonly [error: string, ...words: string[]])[] = [
     ["cut.stl: the file is truncated", save("cut.stl", newStl().subarray(0, 500)), "--price", "1"],
-    ["3MF forbids <!DOCTYPE>", save("xxe.3mf", threeMf(`<!DOCTYPE a>${modelXml()}`)), "--price", "1"],
+    ["the format forbids <!DOCTYPE>", save("xxe.3mf", threeMf(`<!DOCTYPE a>${modelXml()}`)), "--price", "1"],
     ["the design has no price", good],
     ["is not a PNG, JPEG, WebP or GIF image", good, "--price", "1", "--image", good],
     ["is the design file itself", good, "--price", "1", "--licence-file", good],

@@ -108,7 +108,11 @@ export class Invocation {
       readModel: readModelInNode,
       dryRun: session.isDryRun,
       confirm: (summary) => this.confirm(summary),
-      onProgress: (progress) => this.progress.show(progress),
+      ask: (prompts) => {
+this.progress.clear();
+return askPrompts(io, prompts, !session.isJson);
+},
+onProgress: (progress) => this.progress.show(progress),
       onWarning: (message) => this.warn(message),
       alias: async (name) =>
         keys.names().includes(name) ? await this.client.holderOf(await this.publicKey(name)) : undefined,

@@ -22,7 +22,9 @@ export interface Io extends NodeHost {
   promptHidden(question: string): Promise<string | undefined>;
   /** Asks a yes-or-no question. Resolves to undefined if there is no terminal. */
   confirm(question: string): Promise<boolean | undefined>;
-  /** Whether the process was started as root. A command may then change the user of the whole process. */
+  /** Reads one line, which is empty if the user cancels. Resolves to undefined if there is no terminal. */
+prompt?(question: string): Promise<string | undefined>;
+/** Whether the process was started as root. A command may then change the user of the whole process. */
   readonly isRoot?: boolean;
   /** Takes over the terminal. Absent unless standard input and output are one. */
   readonly openScreen?: ((listener: ScreenListener) => Screen) | undefined;
@@ -83,20 +85,21 @@ export function promptHidden(
   });
 }
 
-/** Asks on a terminal. Anything but "y" or "yes" means no. */
-export function confirm(
-  question: string,
-  input: HiddenInput,
-  output: NodeJS.WritableStream,
-): Promise<boolean | undefined> {
+export function prompt(question: string, input: HiddenInput, output: NodeJS.WritableStream): Promise<string | undefined> {
   if (input.isTTY !== true) return Promise.resolve(undefined);
   const lines = createInterface({ input, output });
   return new Promise((resolve) => {
-    lines.question(`${question} [y/N] `, (answer) => {
-      resolve(/^y(?:es)?$/i.test(answer.trim()));
+    lines.question(question, (answer) => {
+      resolve(answer.trim());
       lines.close();
     });
     lines.once("SIGINT", () => lines.close());
-    lines.once("close", () => resolve(false));
+    lines.once("close", () => resolve(""));
   });
+}
+
+/** Asks on a terminal. Anything but "y" or "yes" means no. */
+export async function confirm(question: string, input: HiddenInput, output: NodeJS.WritableStream): Promise<boolean | undefined> {
+  const answer = await prompt(`${question} [y/N] `, input, output);
+  return answer === undefined ? undefined : /^y(?:es)?$/i.test(answer);
 }

@@ -30,6 +30,11 @@ const UNIT_FAMILIES: readonly Readonly<Record<string, number>>[] = [
   { mN: 0, N: 3, kN: 6 },
   { Pa: 0, kPa: 3, bar: 5, MPa: 6, GPa: 9 },
 ];
+/** Exact by definition. A record keeps such a unit, because a pound is not a whole number of milligrams. */
+const UNIT_SIZES: ReadonlyMap<string, string> = new Map(Object.entries({
+  dozen: "12pcs", dm: "0.1m", km: "1000m", in: "25.4mm", ft: "304.8mm", yd: "914.4mm", oz: "28.349523125g", lb: "453.59237g",
+  cl: "10ml", m3: "1000l", ft3: "28.316846592l", flozUS: "29.5735295625ml", galUS: "3.785411784l", galUK: "4.54609l", cm2: "0.0001m2", ft2: "0.09290304m2",
+}));
 /** The units that output prefers, from the largest of each family to the smallest. */
 const DISPLAY_UNITS = ["m", "mm", "kg", "g", "l", "ml", "C", "deg", "kN", "N", "MPa", "kPa"];
 
@@ -64,6 +69,13 @@ function exponentBetween(from: string, to: string): number | undefined {
   const family = familyOf(from);
   if (family === undefined || family !== familyOf(to)) return undefined;
   return (family[from] ?? 0) - (family[to] ?? 0);
+}
+
+function sizeOf(unit: string): Measurement {
+  const size = UNIT_SIZES.get(wholeUnitOf(unit));
+  if (size === undefined) return { digits: 1n, decimals: 0, unit };
+  const whole = parseMeasurement(size);
+  return { ...whole, decimals: whole.decimals + (unit.endsWith(MILLIONTHS) ? MILLIONTH_DECIMALS : 0) };
 }
 
 function canonicalUnit(unit: string): string {
@@ -133,16 +145,17 @@ export function formatUnit(unit: string): string {
 export function measurementIn(measurement: Measurement, unit: string): number {
   const family = familyOf(unit);
   const isCount = measurement.unit === "" && family === undefined;
-  const exponent = exponentBetween(isCount ? wholeUnitOf(unit) : measurement.unit, unit);
+  const [from, to] = [sizeOf(isCount ? wholeUnitOf(unit) : measurement.unit), sizeOf(unit)];
+const exponent = exponentBetween(from.unit, to.unit);
   if (exponent === undefined) {
     const units = family === undefined ? wholeUnitOf(unit) : Object.keys(family).join(", ");
     throw invalid(measurement, units === "" ? "expected no unit" : `expected the unit ${units}`);
   }
-  const shift = exponent - measurement.decimals;
-  const factor = 10n ** BigInt(Math.abs(shift));
-  if (shift < 0 && measurement.digits % factor !== 0n)
-    throw invalid(measurement, `the smallest step is 1${unit}`);
-  const value = Number(shift < 0 ? measurement.digits / factor : measurement.digits * factor);
+const shift = exponent - measurement.decimals - from.decimals + to.decimals;
+const dividend = measurement.digits * from.digits * 10n ** BigInt(Math.max(shift, 0));
+const divisor = to.digits * 10n ** BigInt(Math.max(-shift, 0));
+if (dividend % divisor !== 0n) throw invalid(measurement, `the smallest step is 1${unit}`);
+const value = Number(dividend / divisor);
   if (!Number.isSafeInteger(value)) throw invalid(measurement, "the value is too large");
   return value;
 }

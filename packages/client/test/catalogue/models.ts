@@ -76,7 +76,7 @@ export interface ZipEntry {
   readonly declaredCrc?: number;
 }
 
-function zip(entries: readonly ZipEntry[]): Buffer {
+export function zip(entries: readonly ZipEntry[]): Buffer {
   const u16 = (...values: number[]) => Buffer.from(Uint16Array.from(values).buffer);
   const u32 = (...values: number[]) => Buffer.from(Uint32Array.from(values).buffer);
   const body: Buffer[] = [];

@@ -93,8 +93,8 @@ const MANY_TRIANGLES = BOX_OBJECT.replace(
 const MANY_ATTRIBUTES = Array.from({ length: 100 }, (_, i) => `a${i}=""`).join(" ");
 
 test.each([
-  ["entity expansion", LAUGHS + WITH_ENTITY, "3MF forbids <!DOCTYPE>"],
-  ["an external entity", EXTERNAL + WITH_ENTITY, "3MF forbids <!DOCTYPE>"],
+  ["entity expansion", LAUGHS + WITH_ENTITY, "the format forbids <!DOCTYPE>"],
+  ["an external entity", EXTERNAL + WITH_ENTITY, "the format forbids <!DOCTYPE>"],
   ["an undeclared entity", WITH_ENTITY, "the XML is malformed"],
   ["truncated XML", modelXml().slice(0, -8), "the XML is malformed"],
   ["deeply nested XML", modelXml("<p:a>".repeat(100) + "</p:a>".repeat(100)), "the XML is malformed"],

@@ -1,19 +1,23 @@
 /** Turns a file's columns into the fields of an import. See docs/guide/how-to/import-data.md. */
 import { ConfigSection, InputError } from "@touchmark/client";
-import type { FileInput } from "@touchmark/client/files";
-import { DATE_ORDERS, DECIMAL_MARKS, type Notation } from "./notation.ts";
-import { type Cell, checkEach, Row } from "./row.ts";
-import { readTable, type Table, type TableRow } from "./table.ts";
+import type { FileInput, SheetRow } from "@touchmark/client/files";
+import { EMPTY } from "./detection.ts";
+import { parseConditions } from "./filters.ts";
+import { type Table, tableOf, widthProblem } from "./header.ts";
+import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
+import type { Answers } from "./questions.ts";
+import type { Cell, Row } from "./row.ts";
+import { KINDS, type Kind } from "./synonyms.ts";
+import { readSheets } from "./table.ts";
 
-const KINDS = [
-  "parts",
-  "supplier-parts",
-  "bills",
-  "substitutes",
-  "stock",
-  "serials",
-  "purchase-orders",
-] as const;
+/** Two different parts with such a part number must not add up, so the next column is used. */
+const PLACEHOLDER = /^(n\.?a\.?|none|tb[acd]|\?+|[x*/0]|any|generic|various|custom|unknown|false|dn[pf])$/i;
+const BOARD_FIELDS = ["designators", "value", "footprint"];
+/** Fields that only determine other fields, or whether a row is imported. */
+const READER_FIELDS: Partial<Record<Kind, readonly string[]>> = {
+  parts: BOARD_FIELDS,
+  bills: [...BOARD_FIELDS, "level", "basis", "validFrom", "validUntil", "omit", "include", "isCurrent", "variants"],
+};
 
 /** Every row repeats the work for each join, fallback column and joined value. */
 const JOINS_MAX = 16;
@@ -21,21 +25,17 @@ const ALTERNATIVES_MAX = 16;
 const JOINED_CHARACTERS_MAX = 2_048;
 
 export interface Layout {
-  readonly kind: (typeof KINDS)[number];
+  readonly kind: Kind;
   readonly required: readonly string[];
   readonly optional: readonly string[];
   /** The fields that the rows of one bill or order have in common. */
   readonly shared?: readonly [key: string, ...others: string[]];
 }
 
-export interface Source extends Notation {
+export interface Source extends Answers {
   readonly file: FileInput;
   readonly mapping?: { readonly name: string; readonly text: string } | undefined;
   readonly related?: readonly FileInput[] | undefined;
-  readonly columns?: readonly string[] | undefined;
-  readonly defaults?: readonly string[] | undefined;
-  readonly headerRow?: number | undefined;
-  readonly fillDown?: boolean | undefined;
 }
 
 interface Rule {
@@ -46,7 +46,7 @@ interface Rule {
   readonly default?: string | undefined;
 }
 
-type ReadColumn = (source: TableRow, row: Row) => string;
+type ReadColumn = (source: SheetRow, row: Row) => Omit<Cell, "column">;
 
 function simplified(name: string): string {
   return name.toLowerCase().replaceAll(/[\s_-]/g, "");
@@ -57,21 +57,16 @@ function indexOf({ name, header }: Table, column: string): number {
   const matches = (it: string) => (isExact ? it === column : simplified(it) === wanted);
   const count = header.filter(matches).length;
   if (count === 1) return header.findIndex(matches);
+const position = Number(/^(?:column)?(\d+)$/.exec(wanted)?.[1]);
+if (position >= 1 && position <= header.length) return position - 1;
   throw new InputError(
     `${name} has ${count === 0 ? "no" : "more than one"} column ${JSON.stringify(column)}`,
     `Its columns are: ${header.join(", ")}.\nName the right one as FIELD=COLUMN in the option "column", or in a mapping file.`,
   );
 }
 
-/** An unquoted separator in a value would otherwise move the later values into the wrong columns. */
-function widthProblem({ header }: Table, { cells }: TableRow): string | undefined {
-  return cells.length === header.length
-    ? undefined
-    : `${cells.length} cells, but the header has ${header.length}`;
-}
-
 /** The columns of the imported file and, as JOIN.COLUMN, those of the related files. */
-class Columns {
+export class Columns {
   readonly used = new Set<number>();
   private readonly table: Table;
   private readonly joins = new Map<string, (column: string) => ReadColumn>();
@@ -86,15 +81,15 @@ class Columns {
     if (joined !== undefined) return joined(column);
     const at = indexOf(this.table, name);
     this.used.add(at);
-    return ({ cells }) => cells[at] ?? "";
+    return ({ cells, isNumber }) => ({ text: cells[at] ?? "", isNumber: isNumber?.[at] });
   }
 
   join(name: string, related: Table, from: string, to: string): void {
     const [readKey, keyAt] = [this.reader(from), indexOf(related, to)];
-    const byKey = Map.groupBy(related.rows, (it) => it.cells[keyAt]);
-    const find = (source: TableRow, row: Row) => {
-      const key = readKey(source, row);
-      if (key === "") return undefined;
+    const byKey = Map.groupBy(related.rows, (it) => it.cells[keyAt]?.trim());
+    const find = (source: SheetRow, row: Row) => {
+      const key = readKey(source, row).text.trim();
+      if (EMPTY.test(key)) return undefined;
       const matches = byKey.get(key) ?? [];
       if (matches.length !== 1)
         row.reject(from, `${related.name} has ${matches.length} rows whose ${to} is ${JSON.stringify(key)}`);
@@ -106,19 +101,19 @@ class Columns {
     this.joins.set(name, (column) => {
       const at = indexOf(related, column);
       return (source, row) => {
-        const value = find(source, row)?.cells[at] ?? "";
-        if (value.length <= JOINED_CHARACTERS_MAX) return value;
+const match = find(source, row);
+const text = match?.cells[at] ?? "";
+if (text.length <= JOINED_CHARACTERS_MAX) return { text, isNumber: match?.isNumber?.[at] };
         row.reject(
           from,
           `its ${column} in ${related.name} has more than ${JOINED_CHARACTERS_MAX} characters`,
         );
-        return "";
-      };
+        return { text: "" }; };
     });
   }
 }
 
-async function addJoins(
+export async function addJoins(
   columns: Columns,
   joins: ConfigSection,
   { file, related = [] }: Source,
@@ -131,9 +126,10 @@ async function addJoins(
     const found =
       [...related, file].find((it) => it.name.split(/[/\\]/).at(-1) === fileName) ??
       join.fail("file", `${fileName} was not given`, 'Add it with the option "related".');
-    const table = tables.get(found) ?? (await readTable(found));
+    const to = join.text("to") ?? "id";
+const table = tables.get(found) ?? tableOf(found.name, (await readSheets(found))[0], undefined, [to]);
     tables.set(found, table);
-    columns.join(name, table, join.text("from") ?? join.missing("from"), join.text("to") ?? "id");
+    columns.join(name, table, join.text("from") ?? join.missing("from"), to);
   }
 }
 
@@ -179,71 +175,59 @@ function assignmentsIn(texts: readonly string[], fields: readonly string[]): Rea
   return new Map(pairs);
 }
 
-function cellReader(columns: Columns, field: string, { from = [], ...rule }: Rule) {
+export function cellReader(columns: Columns, field: string, { from = [], ...rule }: Rule) {
   const readers = from.map((column) => ({ column, read: columns.reader(column) }));
-  return (source: TableRow, row: Row): Cell => {
-    for (const { column, read } of readers) {
+  return (row: Row): Cell => {
+    for (const [at, { column, read }] of readers.entries()) {
+      const cell = read(row.source, row);
       // The ledger stores single lines.
-      const written = read(source, row).replaceAll(/[\t\r\n]+/g, " ");
+      const written = cell.text.trim().replaceAll(/[\t\r\n]+/g, " ");
       const extracted = rule.extract?.(written) ?? written;
       const text = (rule.values?.get(extracted) ?? extracted).trim();
-      if (text !== "") return { column, text };
+      if (EMPTY.test(text) || (at < from.length - 1 && PLACEHOLDER.test(text))) continue;
+      return { column, text, isNumber: cell.isNumber, indent: cell.text.search(/\S|$/) };
     }
-    return { column: from[0] ?? field, text: rule.default ?? "" };
+    return { column: from[0] ?? field, text: rule.default ?? "", isDefault: true };
   };
 }
 
-/** Some systems export the shared fields only in the first row of a bill or an order. */
-function fillDown(rows: readonly Row[], shared: NonNullable<Layout["shared"]>): void {
-  for (const [at, row] of rows.entries()) {
-    if (row.has(shared[0])) continue;
-    for (const [field, cell] of rows[at - 1]?.cells ?? [])
-      if (shared.includes(field)) row.cells.set(field, cell);
-  }
+export function fieldsOf({ kind, required, optional }: Layout): readonly string[] {
+  return [...required, ...optional, ...(READER_FIELDS[kind] ?? [])];
 }
 
-export async function readRows(layout: Layout, source: Source) {
+function unitMeaning(text: string): readonly [string, string] {
+  const [, spelling, unit] = /^(.+)=(\p{L}{1,12}[23]?)$/u.exec(text) ?? [];
+  if (spelling !== undefined && unit !== undefined) return [spelling.trim(), unit];
+  throw new InputError(`${JSON.stringify(text)} names no unit`, "Write SPELLING=UNIT, such as MT=m.");
+}
+
+/** Combines the mapping file with the options, which take precedence. */
+export function readMapping(layout: Layout, source: Source) {
   const { name = "", text = "" } = source.mapping ?? {};
   const root = ConfigSection.parse(name, text, "See docs/guide/how-to/import-data.md for the format.");
   const kinds = KINDS.filter((it) => root.has(it));
   if (kinds.length > 0 && !kinds.includes(layout.kind)) root.missing(layout.kind);
   const section = root.section(layout.kind);
   const [decimal, dates] = [root.choice("decimal", DECIMAL_MARKS), root.choice("dates", DATE_ORDERS)];
-  const notation = { decimal: source.decimal ?? decimal, dates: source.dates ?? dates };
-  const table = await readTable(source.file, source.headerRow);
-  const columns = new Columns(table);
-  await addJoins(columns, section.section("joins"), source);
-
-  const fields = [...layout.required, ...layout.optional];
-  const rules = fields.map((field) => ({ field, rule: ruleOf(section.section("fields"), field) }));
-  root.rejectUnknownKeys();
+  const fields = fieldsOf(layout);
   const named = assignmentsIn(source.columns ?? [], fields);
   const defaults = assignmentsIn(source.defaults ?? [], fields);
-  const readers = rules.flatMap(({ field, rule }) => {
-    const fallback = defaults.get(field) ?? rule.default;
-    const isNeeded = layout.required.includes(field) && fallback === undefined;
-    const isInFile = table.header.some((it) => simplified(it) === simplified(field));
-    const from =
-      alternativesIn(named.get(field)) ?? rule.from ?? (isNeeded || isInFile ? [field] : undefined);
-    if (from === undefined && fallback === undefined) return [];
-    // "-" turns off a column that has a field's name but another meaning.
-    const read = cellReader(columns, field, {
-      ...rule,
-      from: from?.filter((it) => it !== "-"),
-      default: fallback,
-    });
-    return [{ field, read }];
-  });
-
-  const rows = await checkEach(table.rows, (tableRow) => {
-    const row = new Row(tableRow.number, notation);
-    const problem = widthProblem(table, tableRow);
-    if (problem !== undefined) row.reject("", `the row has ${problem}`);
-    // A join reports its problem by column, so the cells are added afterwards.
-    const cells = readers.map(({ field, read }) => ({ field, cell: read(tableRow, row) }));
-    for (const { field, cell } of cells) row.cells.set(field, cell);
-    return row;
-  });
-  if (source.fillDown && layout.shared) fillDown(rows, layout.shared);
-  return { rows, unusedColumns: table.header.filter((it, at) => it !== "" && !columns.used.has(at)) };
+  const rules = new Map(
+    fields.map((field): [string, Rule] => {
+      const rule = ruleOf(section.section("fields"), field);
+      // "-" turns off a column that has a field's name but another meaning.
+      const from = (alternativesIn(named.get(field)) ?? rule.from)?.filter((it) => it !== "-");
+      return [field, { ...rule, from, default: defaults.get(field) ?? rule.default }];
+    }),
+  );
+  return {
+    root,
+    rules,
+    given: new Map([...rules].flatMap(([field, { from }]) => (from ? [[field, from] as const] : []))),
+    joins: section.section("joins"),
+    notation: { decimal: source.decimal ?? decimal, dates: source.dates ?? dates },
+    conditions: parseConditions([...(section.texts("where") ?? []), ...(source.where ?? [])]),
+    units: new Map(source.units?.map(unitMeaning)),
+  };
 }
+export type Mapping = ReturnType<typeof readMapping>;

@@ -1,7 +1,8 @@
 /** Shows how a file would be read, without the ledger. */
-import { type Layout, readRows, type Source } from "./mapping.ts";
-import type { Answers, Question } from "./questions.ts";
-import { readTable, type Table } from "./table.ts";
+import type { Table } from "./header.ts";
+import { fieldsOf, type Layout, type Source } from "./mapping.ts";
+import type { Question } from "./questions.ts";
+import { readRows } from "./read-rows.ts";
 
 const SAMPLE_ROWS = 5;
 
@@ -22,19 +23,19 @@ export interface Proposal {
   readonly questions: readonly Question[];
 }
 
-export async function proposeImport(layout: Layout, source: Source & Answers): Promise<Proposal> {
-  const { rows } = await readRows(layout, source);
+export async function proposeImport(layout: Layout, source: Source): Promise<Proposal> {
+  const { rows, table, detection, questions } = await readRows(layout, source);
   return {
-    system: undefined,
-    table: await readTable(source.file, source.headerRow),
-    fields: [...layout.required, ...layout.optional].map((field) => ({
+    system: detection.system,
+    table,
+    fields: fieldsOf(layout).map((field) => ({
       field,
       isRequired: layout.required.includes(field),
-      columns: rows.slice(0, 1).flatMap((it) => it.cells.get(field)?.column ?? []),
+      columns: detection.columnsFor(field),
     })),
     sample: rows
       .slice(0, SAMPLE_ROWS)
       .map((row) => Object.fromEntries([...row.cells].map(([field, { text }]) => [field, text]))),
-    questions: [],
+    questions,
   };
 }

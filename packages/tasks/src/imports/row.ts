@@ -1,14 +1,22 @@
 /** One row of an import: its values by field, and what the checks have found. */
 import { ClientError, InputError } from "@touchmark/client";
+import type { SheetRow } from "@touchmark/client/files";
 import { timeFromText } from "@touchmark/client/text";
 import { type Nanos, utf8Length } from "@touchmark/core";
 import { yieldToEventLoop } from "../runtime/csv.ts";
 import { type Notation, plainDate, plainNumber } from "./notation.ts";
+import { splitAmount } from "./units.ts";
 
 export interface Cell {
   /** The column's name in the file. */
   readonly column: string;
   readonly text: string;
+/** A workbook stores the value as a number, so it has a decimal point. */
+readonly isNumber?: boolean | undefined;
+/** The value is not from the file. */
+readonly isDefault?: boolean;
+/** The number of spaces before the text. */
+readonly indent?: number;
 }
 
 export interface Finding {
@@ -30,12 +38,23 @@ export class Row {
   /** How the ledger differs from a row that can be imported. */
   readonly notes: Finding[] = [];
   readonly cells = new Map<string, Cell>();
-  private readonly notation: Notation;
+/** Why the row is left out, although it is not an error. */
+exclusion: Finding | undefined;
+notation: Notation = {};
+readonly source: SheetRow;
 
-  constructor(number: number, notation: Notation) {
-    this.number = number;
-    this.notation = notation;
-  }
+constructor(source: SheetRow) {
+this.number = source.number;
+this.source = source;
+}
+
+exclude(field: string, reason: string): void {
+this.exclusion ??= this.finding(field, reason);
+}
+
+set(field: string, text: string): void {
+this.cells.set(field, { column: field, ...this.cells.get(field), text });
+}
 
   reject(field: string, reason: string): void {
     this.problem ??= this.finding(field, reason);
@@ -104,29 +123,37 @@ export class Row {
   }
 
   flag(field: string): boolean {
-    const yes = ["yes", "y", "true", "1", "x"];
-    return yes.includes(this.choice(field, ["no", "n", "false", "0", ...yes]));
+    const yes = ["yes", "y", "true", "1", "x", "ja", "wahr"];
+    return yes.includes(this.choice(field, ["no", "n", "false", "0", "nein", "falsch", ...yes]));
   }
 
   decimal(field: string): string {
-    return this.parse(field, (it) => plainNumber(it, this.notation));
+    return this.parse(field, (it) => plainNumber(it, this.notationOf(field)));
   }
 
   /** Returns a string such as "2.5 m". A part that was registered in grams is stored like one in kg, so no unit is assumed. */
   amount(field: string, unitField = "unit"): string {
-    const text = this.required(field);
-    const [, digits = text, unit] = /^([^\p{L}]*\d)\s*(\p{L}+[23²³]?)$/u.exec(text) ?? [];
-    const number = this.parse(field, () => plainNumber(digits, this.notation));
-    return `${number} ${unit ?? this.text(unitField)}`;
-  }
+const [digits, unit] = splitAmount(this.required(field));
+const number = this.parse(field, () => plainNumber(digits, this.notationOf(field)));
+return `${number} ${unit || this.text(unitField)}`;
+}
+
+/** Returns YYYY-MM-DD. */
+day(field: string): string {
+return this.parse(field, (it) => plainDate(it, this.notation));
+}
 
   date(field: string, ofDay: "start" | "end"): Nanos | undefined {
     if (!this.has(field)) return undefined;
-    const date = this.parse(field, (it) => plainDate(it, this.notation));
+    const date = this.day(field);
     return timeFromText(date, 0, ofDay) ?? this.fail(field, `the date ${date} is out of range`);
   }
 
-  private finding(field: string, reason: string): Finding {
+  private notationOf(field: string): Notation {
+return this.cells.get(field)?.isNumber ? { decimal: "point" } : this.notation;
+}
+
+private finding(field: string, reason: string): Finding {
     return { row: this.number, column: this.cells.get(field)?.column ?? field, reason };
   }
 }

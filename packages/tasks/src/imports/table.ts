@@ -1,8 +1,10 @@
-/** Reads a CSV file in the encodings and with the separators that spreadsheets and ERP systems export. */
+/** Reads a workbook, or a CSV file in the encodings and with the separators that spreadsheets and ERP systems export. */
 import { InputError, inputErrorFrom } from "@touchmark/client";
-import { type FileInput, readAllBytes } from "@touchmark/client/files";
+import { type FileInput, readAllBytes, readWorkbook, type Sheet } from "@touchmark/client/files";
 import { formatSize } from "@touchmark/client/text";
 import { parseCsv } from "../runtime/csv.ts";
+import { COLUMNS_MAX, PREAMBLE_ROWS_MAX } from "./header.ts";
+import { isColumnName } from "./synonyms.ts";
 
 const FILE_BYTES_MAX = 64 * 1024 * 1024;
 /** An empty line or cell takes one byte of a file, but far more memory. */
@@ -10,19 +12,7 @@ const LINES_MAX = 250_000;
 const CELLS_MAX = 10_000_000;
 const SEPARATORS = ["\t", ";", ",", "|"];
 const SPLIT = "Split it into several files.";
-const SAVE_AS_CSV = "Save the sheet as CSV in UTF-8.";
-
-export interface TableRow {
-  /** As a spreadsheet counts rows, from 1. */
-  readonly number: number;
-  readonly cells: readonly string[];
-}
-
-export interface Table {
-  readonly name: string;
-  readonly header: readonly string[];
-  readonly rows: readonly TableRow[];
-}
+const SAVE_AS_CSV = "Save the sheet as XLSX, or as CSV in UTF-8.";
 
 function decodeText(bytes: Uint8Array): string {
   const [first, second] = bytes;
@@ -43,27 +33,37 @@ function countOf(part: string, text: string): number {
   return count;
 }
 
-/** The most frequent separator in the header. A list with one column can contain commas. */
-function separatorOf(text: string, headerRow: number): string {
-  const header =
-    text
-      .replaceAll(/"[^"]*"/g, "")
-      .split(/\r\n|\n|\r/, headerRow)
-      .at(-1) ?? "";
-  return SEPARATORS.reduce((best, it) => (countOf(it, header) > countOf(best, header) ? it : best));
+/** The separator that yields the most column names, or else occurs in the most lines. */
+function separatorOf(text: string): string {
+  const lines = text
+    .replaceAll(/"[^"]*"/g, (it) => it.replaceAll(/[\t;,|\r\n]/g, " "))
+    .split(/\r\n|\n|\r/, PREAMBLE_ROWS_MAX);
+  const ranked = SEPARATORS.map((separator) => {
+    const rows = lines.map((it) => it.split(separator, COLUMNS_MAX)).filter((it) => it.length > 1);
+    const names = Math.max(1, ...rows.map((it) => [...new Set(it)].filter(isColumnName).length));
+    return { separator, names, rows: rows.length };
+  });
+  const [best] = ranked.sort((a, b) => b.names - a.names || b.rows - a.rows);
+  const [first = ""] = lines;
+  // A list with one column can contain commas.
+  const isList = best?.names === 1 && !first.includes(best.separator) && isColumnName(first);
+  return best === undefined || isList ? "\t" : best.separator;
 }
 
-async function parseRecords(name: string, content: string, headerRow: number) {
+async function parseRecords(name: string, content: string) {
   // Excel hides a first line that names the separator.
   const [directive = "", named] = /^sep=(.)\r?\n/.exec(content) ?? [];
   const text = content.slice(directive.length);
-  const delimiter = named ?? separatorOf(text, headerRow);
+  const delimiter = named ?? separatorOf(text);
   if (Math.max(countOf("\n", text), countOf("\r", text)) > LINES_MAX)
     throw new InputError(`${name} has more than ${LINES_MAX} lines`, SPLIT);
   if (countOf(delimiter, text) > CELLS_MAX)
     throw new InputError(`${name} has more than ${CELLS_MAX} cells`, SPLIT);
   try {
-    return await parseCsv(text, {
+    // Some of KiCad's generators put a space between a comma and a quote.
+const isSpaced = delimiter === "," && /^[^"\n]{1,200}, "/m.test(text);
+return await parseCsv(text, {
+ltrim: isSpaced,
       delimiter,
       record_delimiter: ["\r\n", "\n", "\r"],
       relax_column_count: true,
@@ -77,14 +77,27 @@ async function parseRecords(name: string, content: string, headerRow: number) {
   }
 }
 
-export async function readTable({ name, source }: FileInput, headerRow = 1): Promise<Table> {
+async function parseSheets(file: FileInput): Promise<readonly Sheet[]> {
+  const { name, source } = file;
   if (source.size > FILE_BYTES_MAX)
     throw new InputError(`${name} is larger than ${formatSize(FILE_BYTES_MAX)}`, SPLIT);
-  const text = decodeText(await readAllBytes(source.stream(0)));
+  const bytes = await readAllBytes(source.stream(0));
+  const signature = String.fromCharCode(...bytes.subarray(0, 4));
+  if (signature === "PK\x03\x04") return await readWorkbook(file);
+  if (signature === "\xd0\xcf\x11\xe0")
+    throw new InputError(`${name} is in the old XLS format, or has a password`, SAVE_AS_CSV);
+  const text = decodeText(bytes);
   if (text.includes("\0")) throw new InputError(`${name} is not a text file`, SAVE_AS_CSV);
-  const [header, ...rows] = (await parseRecords(name, text, headerRow))
-    .map(({ cells }, at) => ({ number: at + 1, cells: cells.map((it) => it.trim()) }))
-    .filter(({ number, cells }) => number >= headerRow && cells.some((it) => it !== ""));
-  if (header === undefined) throw new InputError(`${name} is empty`, "Its first row must name the columns.");
-  return { name, header: header.cells, rows };
+  if (/^\s*<(\?xml|!doctype|html|table)/i.test(text)) throw new InputError(`${name} contains XML or HTML`, SAVE_AS_CSV);
+  const records = await parseRecords(name, text);
+  return [{ name, rows: records.map(({ cells }, at) => ({ number: at + 1, cells })) }];
+}
+
+/** Leaves out the empty rows and sheets. A CSV file has one sheet. */
+export async function readSheets(file: FileInput): Promise<readonly [Sheet, ...Sheet[]]> {
+  const [first, ...others] = (await parseSheets(file))
+    .map(({ name, rows }) => ({ name, rows: rows.filter(({ cells }) => cells.some((it) => it.trim() !== "")) }))
+    .filter((it) => it.rows.length > 0);
+  if (first === undefined) throw new InputError(`${file.name} is empty`, "Export it again.");
+  return [first, ...others];
 }

@@ -126,6 +126,16 @@ export interface StepToSign {
 /** A length of time from now, or a fixed time. Neither changes when a request is repeated. */
 export type Deadline = Duration | { readonly at: Nanos };
 
+/** A question that the option `flag` also answers, with `prefix` before the value. */
+export interface Prompt {
+readonly text: string;
+readonly flag: string;
+readonly prefix: string;
+/** The most likely choice is first. */
+readonly choices: readonly { readonly value: string; readonly label: string }[];
+readonly allowsOtherValues?: boolean;
+}
+
 export interface Progress {
   /** The current activity, for example "Uploading hub.stl". */
   readonly message: string;
@@ -160,7 +170,9 @@ export interface TaskClientOptions {
   readonly readModel?: ModelReader | undefined;
   /** Resolves to false to cancel. The default refuses another party's terms, except those in `acceptTerms`. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
-  /** Without `confirm`, the `terms` of a summary that the caller has checked. */
+  /** Resolves to one value for each prompt. By default, the task fails and names the options to set. */
+readonly ask?: ((prompts: readonly Prompt[]) => Promise<readonly string[]>) | undefined;
+/** Without `confirm`, the `terms` of a summary that the caller has checked. */
   readonly acceptTerms?: string | undefined;
   /**
    * Shows a step before it is signed, and throws to cancel it. It may return another key of the same

@@ -1,5 +1,5 @@
 /**
- * Parses an XML part of a 3MF file as a stream. The parser is not hardened against malicious input, so
+ * Parses an XML part of a 3MF or XLSX file as a stream. The parser is not hardened against malicious input, so
  * this file bounds everything that it keeps in memory and rejects document type declarations.
  */
 import { parser as createParser, type QualifiedTag } from "sax";
@@ -15,7 +15,8 @@ export type XmlElement = QualifiedTag;
 
 export interface XmlHandler {
   open(element: XmlElement): void;
-  close?(): void;
+  text?(text: string): void;
+close?(): void;
 }
 
 export function attributeOf(element: XmlElement, name: string): string | undefined {
@@ -52,7 +53,9 @@ export async function parseXmlPart(archive: ZipArchive, key: string, handler: Xm
     handler.open(element);
   };
   parser.onclosetag = () => handler.close?.();
-  const locating = (parse: () => void) => {
+  parser.ontext = (text) => handler.text?.(text);
+parser.oncdata = parser.ontext;
+const locating = (parse: () => void) => {
     try {
       parse();
     } catch (cause) {
@@ -65,7 +68,7 @@ export async function parseXmlPart(archive: ZipArchive, key: string, handler: Xm
     try {
       return decoder.decode(chunk, { stream: chunk !== undefined });
     } catch (cause) {
-      throw new ModelDefect("the part is not UTF-8, which 3MF requires", { cause });
+      throw new ModelDefect("the part is not UTF-8", { cause });
     }
   };
   await archive.read(key, (chunk) =>
@@ -81,6 +84,6 @@ export async function parseXmlPart(archive: ZipArchive, key: string, handler: Xm
 
 function rejectDeclaration(): never {
   throw new ModelDefect(
-    "3MF forbids <!DOCTYPE> and <!ENTITY>, because entities can exhaust memory or read files",
+    "the format forbids <!DOCTYPE> and <!ENTITY>, because entities can exhaust memory or read files",
   );
 }

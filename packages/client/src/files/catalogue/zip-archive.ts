@@ -1,4 +1,4 @@
-/** Reads the ZIP archive of a 3MF file, with limits on what it may expand to. */
+/** Reads the ZIP archive of a 3MF or XLSX file, with limits on what it may expand to. */
 // The library's other entry points use `import.meta`, which a bundle for a plain script tag cannot contain.
 import { type FileEntry, type Reader, ZipReader } from "@zip.js/zip.js/lib/zip-core-reader.js";
 import type { FileSource } from "../file-source.ts";
@@ -64,10 +64,9 @@ export class ZipArchive {
     this.unread = new Set(entries.keys());
   }
 
-  static async open(source: FileSource): Promise<ZipArchive> {
+  static async open(source: FileSource, bytesMax = EXPANDED_BYTES_MAX): Promise<ZipArchive> {
     const reader = new ZipReader(readerOf(source), { useWebWorkers: false, checkCrc32: true });
-    const limit = Math.min(
-      EXPANDED_BYTES_MAX,
+    const limit = Math.min(bytesMax,
       Math.max(EXPANDED_BYTES_ALLOWANCE, source.size * EXPANSION_RATIO_MAX),
     );
     const entries = new Map<string, FileEntry>();
@@ -83,7 +82,7 @@ export class ZipArchive {
         expanded += entry.uncompressedSize;
       }
     } catch (cause) {
-      throw asDefect(cause, "the file is truncated or is not a ZIP archive, which a 3MF file must be");
+      throw asDefect(cause, "the file is truncated or is not a ZIP archive");
     }
     if (expanded > limit)
       throw new ModelDefect(

@@ -1,0 +1,249 @@
+/** Proposes the columns of each field, from their names and their values. */
+import type { Table } from "./header.ts";
+import type { Question } from "./questions.ts";
+import { COMPONENTS, DETAILS, type Kind, keyOf, NAMES, NUMBERS, POSSIBLE_PARENTS, RATINGS, rankIn, SYNONYMS, SYSTEMS } from "./synonyms.ts";
+import { knownUnit, splitAmount, splitHeader } from "./units.ts";
+
+const SAMPLE_VALUES = 200;
+const SAMPLE_LENGTH_MAX = 60;
+const FALLBACKS_MAX = 8;
+/** How databases and people write an empty cell. */
+export const EMPTY = /^(null|\\N|n\/a|~|:?[-–—]+:?)?$/i;
+export const CODE_AND_NAME = /^\[([^\]]+)\] (.+)$/;
+const IDENTIFIERS = ["number", "part", "component"];
+
+interface Column {
+  readonly name: string;
+  readonly at: number;
+  readonly key: string;
+  /** The first values that are not empty. */
+  readonly values: readonly string[];
+}
+
+/** The field that names the part of each row. */
+export function subjectOf(kind: Kind): string {
+  if (kind === "parts") return "number";
+  return kind === "bills" || kind === "substitutes" ? "component" : "part";
+}
+
+function mostly({ values }: Column, test: (value: string) => unknown): boolean {
+  return values.filter(test).length > values.length / 2;
+}
+
+function isNumeric(column: Column): boolean {
+  return mostly(column, (it) => /^-?[\d.,' ]+$/.test(splitAmount(it)[0]));
+}
+
+function isBoolean({ values }: Column): boolean {
+  return values.every((it) => /^(true|false|yes|no|y|n)$/i.test(it));
+}
+
+/** Whether the column numbers the rows, as in 1, 2, 2.1 or 10, 20, 30. */
+function isPosition(column: Column): boolean {
+  const isNamed = /^((item|line|serial)?(no)?|pos(ition)?(no)?|sn)$/.test(column.key);
+  return isNamed && Number.parseFloat(column.values[0] ?? "") <= 10 && mostly(column, (it) => /^\d{1,4}(\.\d+)*$/.test(it));
+}
+
+function suits(field: string, column: Column): boolean {
+  if (field === "designators") return mostly(column, (it) => /^[A-Z_$]{1,6}\d{1,4}[A-Z]?($|[\s,;-])/i.test(it));
+  if (field === "unit") return !mostly(column, (it) => /^[$€£]?[\d.,]+$/.test(it)) || column.key.includes("uom");
+  if (field === "quantity") return /qty|menge/.test(column.key) || isNumeric(column);
+  if (field === "level") return mostly(column, (it) => /\d/.test(it));
+  if (field === "bill") return !isBoolean(column);
+  if (!IDENTIFIERS.includes(field)) return true;
+  return !isPosition(column) && !isBoolean(column) && !mostly(column, (it) => it.startsWith("http"));
+}
+
+function columnsOf({ header, rows }: Table): readonly Column[] {
+  const values = header.map((): string[] => []);
+  for (const { cells } of rows)
+    for (const [at, cell] of cells.entries()) {
+      const list = values[at];
+      if (list && list.length < SAMPLE_VALUES && !EMPTY.test(cell.trim()))
+        list.push(cell.trim().slice(0, SAMPLE_LENGTH_MAX));
+    }
+  return header.map((name, at) => {
+    return { name, at, key: keyOf(name.replace(/ \(column \d+\)$/, "")), values: values[at] ?? [] };
+  });
+}
+
+export class Detection {
+  system: string | undefined;
+  /** Whether the file lists the components of a circuit board, which are counted in pieces. */
+  isBoard = false;
+  readonly questions: Question[] = [];
+  private readonly proposed = new Map<string, readonly Column[]>();
+  private readonly columns: readonly Column[];
+  private readonly table: Table;
+  private readonly kind: Kind;
+  private readonly given: ReadonlyMap<string, readonly string[]>;
+
+  /** `given` has the columns that the user has chosen, by field. */
+  constructor(table: Table, kind: Kind, fields: readonly string[], given: ReadonlyMap<string, readonly string[]>) {
+    this.table = table;
+    this.kind = kind;
+    this.given = given;
+    this.columns = columnsOf(table);
+    const system = SYSTEMS.find(({ signature }) => this.columns.some((it) => rankIn(signature, it.key) >= 0));
+    const hasCodes = this.columns.some((column) => mostly(column, (it) => CODE_AND_NAME.test(it)));
+    this.system = system?.name ?? (hasCodes ? "Odoo" : undefined);
+    const own = system?.fields[kind] ?? {};
+    for (const field of fields) {
+      const exact = kind === "bills" && /^(part|partName|revision|variants|basis)$/.test(field) ? "" : keyOf(field);
+      const found = this.find(field, own[field] ?? `${exact} ${SYNONYMS[kind][field] ?? ""}`);
+      this.proposed.set(field, IDENTIFIERS.includes(field) ? found : found.slice(0, 1));
+      if (field === "quantity" || field === "unit") this.askIfRivals(field, found);
+    }
+    this.detectBoard();
+    if (own[subjectOf(kind)] === undefined) this.detectSubject();
+    if (fields.includes("quantity")) this.detectQuantity();
+    if (fields.includes("unit")) this.detectUnit();
+    if (kind === "bills") this.detectBillColumns();
+  }
+
+  columnsFor(field: string): readonly string[] {
+    return this.given.get(field) ?? this.proposed.get(field)?.map((it) => it.name) ?? [];
+  }
+
+  has(field: string): boolean {
+    return this.columnsFor(field).length > 0;
+  }
+
+  hasColumn(list: string): boolean {
+    return this.columns.some((it) => rankIn(list, it.key) >= 0);
+  }
+
+  /** The positions of the columns that distinguish parts with the same name. */
+  details(): readonly number[] {
+    return this.find("", this.isBoard ? RATINGS : DETAILS).map((it) => it.at);
+  }
+
+  askForColumn(field: string): void {
+    const score = (it: Column) => Number(isNumeric(it) === (field === "quantity") && !isPosition(it));
+    const filled = this.columns.filter((it) => it.values.length > 0);
+    this.ask(field, `Which column has the ${field === "number" ? "part number" : field}?`, filled.sort((a, b) => score(b) - score(a)));
+  }
+
+  private ask(field: string, text: string, columns: readonly Column[], isOptional = false): void {
+    const choices = columns.map(({ name, values }) => ({ value: name, label: `${name}, such as ${JSON.stringify(values[0])}` }));
+    if (isOptional) choices.push({ value: "-", label: "None" });
+    this.questions.push({ text, option: "columns", subject: field, choices });
+  }
+
+  private find(field: string, list: string): readonly Column[] {
+    const taken = [...this.given].flatMap(([other, names]) =>
+      // A part's name can also serve as its number.
+      /name$/i.test(other) || /name$/i.test(field) ? [] : names.map(keyOf),
+    );
+    const keyFor = ({ key, name }: Column) => {
+      if (field === "price") return key.replace(/(in)?(usd|eur|gbp|chf)$/, "");
+      return /^(quantity|received|max)$/.test(field) && rankIn(list, key) < 0 ? keyOf(splitHeader(name)[0]) : key;
+    };
+    return this.columns
+      .map((column) => ({ column, rank: rankIn(list, keyFor(column)) }))
+      .filter(({ column, rank }) => rank >= 0 && !taken.includes(column.key))
+      .filter(({ column }) => column.name === field || (column.values.length > 0 && suits(field, column)))
+      .sort((a, b) => a.rank - b.rank)
+      .slice(0, FALLBACKS_MAX)
+      .map((it) => it.column);
+  }
+
+  private askIfRivals(field: string, [best, ...others]: readonly Column[]): void {
+    if (best === undefined || this.given.has(field)) return;
+    const isOpen = field === "quantity" && this.kind === "bills";
+    const rivals = others.filter(
+      ({ key, name, at }) =>
+        (key === best.key || splitHeader(name)[1] !== undefined || (isOpen && key !== "totalqty")) &&
+        this.table.rows.some(({ cells }) => cells[at] !== cells[best.at]),
+    );
+    if (rivals.length > 0) this.ask(field, `Several columns could be the ${field}. Which one is it?`, [best, ...rivals]);
+  }
+
+  private detectBoard(): void {
+    const isExplicit = this.columnsFor("designators").some((it) => /designator|refdes|identifier/.test(keyOf(it)));
+    const hasValue = this.columnsFor("value").some((it) => /^(val|wert)/.test(keyOf(it)));
+    const isPartColumn = this.columnsFor("designators").some((it) => keyOf(it) === "part");
+    const hasFootprint = this.has("footprint");
+    const isDescribed = isPartColumn ? hasValue && hasFootprint : hasValue || hasFootprint;
+    this.isBoard = this.has("designators") ? isExplicit || isDescribed : hasValue && hasFootprint;
+    if (!this.isBoard) for (const field of ["designators", "value", "footprint"]) this.proposed.delete(field);
+    else this.system ??= this.hasColumn("ref(erence)?s? designation") ? "KiCad" : undefined;
+  }
+
+  private detectParent(component: Column): void {
+    const isParent = ({ at, key, values }: Column) =>
+      (key === "part" && component.key === "component") ||
+      (at < component.at && (key.startsWith("product") || new Set(values).size <= Math.min(this.table.rows.length, SAMPLE_VALUES) / 2));
+    this.proposed.set("part", this.find("part", POSSIBLE_PARENTS).filter(isParent).slice(0, 1));
+  }
+
+  private detectSubject(): void {
+    const field = subjectOf(this.kind);
+    const components = field === "component" ? this.find(field, COMPONENTS) : [];
+    const component = components[0] ?? this.columns.find((it) => this.given.get("component")?.includes(it.name));
+    const isExact = this.table.header.includes("part");
+    if (component && !this.has("part") && !this.isBoard) this.detectParent(component);
+    if (component && isExact) this.proposed.set("part", this.columns.filter((it) => it.name === "part"));
+    const used = ["designators", "value", "supplierPart", "reference", "serial", ...(field === "part" ? [] : ["part"])];
+    const isFree = ({ name }: Column) => !used.some((it) => this.columnsFor(it).includes(name));
+    const numbers = this.find(field, NUMBERS).filter(isFree);
+    const names = this.find(field, NAMES).filter(isFree).slice(0, 2);
+    const exact = this.columns.filter((it) => isFree(it) && (it.name === field || (field === "number" && it.name === "Number")));
+    const preferred = this.has("part") ? components : components.filter((it) => rankIn(NAMES, it.key) < 0);
+    const ids = numbers.length === 0 && this.system === "ERPNext" ? this.find(field, "id") : [];
+    const found = [exact, preferred, [...numbers, ...ids, ...names]].find((it) => it.length > 0) ?? [];
+    this.proposed.set(field, found);
+    const [first] = found;
+    const nameField = field === "component" ? "componentName" : "name";
+    if (!this.has(nameField)) this.proposed.set(nameField, names.filter((it) => it !== first).slice(0, 1));
+    if (first === undefined || this.given.has(field)) return;
+    const id = found.find((it) => it.key === "productid");
+    if (field === "number" && id && id !== first)
+      this.ask(field, "Which column do your bills and stock lists use to name a part?", [id, first]);
+    else this.askIfRivals(field, found.filter((it) => it.key === first.key));
+  }
+
+  private detectQuantity(): void {
+    if (this.proposed.get("serial")?.some((it) => it.key !== "serial" && isPosition(it)) && this.proposed.get("quantity")?.some((column) => mostly(column, (it) => Number(it) !== 1)))
+      this.proposed.delete("serial");
+    // Beside a price, an amount can be money.
+    if (!this.has("quantity") && !this.hasColumn(".*(price|cost|rate|qty).*"))
+      this.proposed.set("quantity", this.find("quantity", "amount").slice(0, 1));
+  }
+
+  /** An overlooked column of units would turn boxes or metres into pieces. */
+  private detectUnit(): void {
+    if (this.has("unit") || this.given.has("unit")) return;
+    const used = [...this.proposed.keys()].flatMap((it) => this.columnsFor(it));
+    const isUnit = (text: string) => !/^(no|x|u|item)$/i.test(text) && knownUnit(text);
+    const found = this.columns.filter(
+      (column) =>
+        !used.includes(column.name) &&
+        !/size|weight|gewicht|packag|shelf/.test(column.key) &&
+        mostly(column, isUnit) &&
+        (!this.table.hasHeader || column.values.some((it) => it.length > 1 || it === it.toLowerCase())),
+    );
+    if (found.length === 1 && !this.table.hasHeader) this.proposed.set("unit", found);
+    else if (found.length > 0) this.ask("unit", "Which column has the unit?", found, true);
+  }
+
+  private detectBillColumns(): void {
+    const isOutline = (column: Column) =>
+      isPosition(column) && column.values.some((it, at) => it === `${column.values[at - 1]}.1`);
+    if (!this.has("level")) this.proposed.set("level", this.columns.filter(isOutline).slice(0, 1));
+    // A plain "Revision" belongs to the part whose column has a plain name too.
+    const isParentPlain = this.columnsFor("part").some((it) => rankIn(POSSIBLE_PARENTS, keyOf(it)) >= 0);
+    if (isParentPlain && !this.has("partName")) this.proposed.set("partName", this.find("partName", "(part|product)name").slice(0, 1));
+if (this.columnsFor("partName")[0] === this.columnsFor("componentName")[0]) this.proposed.delete("componentName");
+const owner = isParentPlain ? "revision" : "componentRevision";
+    if (!this.has(owner)) this.proposed.set(owner, this.find(owner, "rev(ision)?").slice(0, 1));
+    if (this.has("validUntil") || this.given.has("validUntil")) return;
+    const dates = this.columns.filter(
+      (column) =>
+        /^column|end|until|expir|obsol|bis$|^to|to$|out$/.test(column.key) &&
+        mostly(column, (it) => /^(\d{4}-\d\d-\d\d|\d\d?[./]\d\d?[./]\d{4})/.test(it)) &&
+        !this.hasColumn("enddate"),
+    );
+    if (dates.length > 0) this.ask("validUntil", "Which column has the date on which a line expires?", dates, true);
+  }
+}

@@ -1,0 +1,98 @@
+/** Rewrites the units, prices and statuses of a file in the spellings that the importers expect. */
+import type { Detection } from "./detection.ts";
+import type { Table } from "./header.ts";
+import { detectDateOrder, detectDecimalMark, type Notation } from "./notation.ts";
+import { type Question, UNIT_CHOICES } from "./questions.ts";
+import type { Row } from "./row.ts";
+import { keyOf, rankIn, STOCK_STATUSES } from "./synonyms.ts";
+import { knownUnit, splitAmount, splitHeader } from "./units.ts";
+
+const AMOUNTS = { quantity: "unit", max: "unit", received: "unit", per: "perUnit" };
+const NUMBER_FIELDS = [...Object.keys(AMOUNTS), "price", "pricePer", "packSize"];
+const DATE_FIELDS = ["madeOn", "bestBefore", "due", "validFrom", "validUntil"];
+const UNIT_QUESTIONS_MAX = 10;
+const HINT_ROWS_MAX = 1_000;
+const CURRENCY = /^([$€£]|[A-Z]{3})\s?|\s?([$€£]|[A-Z]{3})$/;
+/** Many currencies use "$". */
+const CURRENCY_SIGNS: Readonly<Record<string, string>> = { "€": "EUR", "£": "GBP", $: "" };
+
+type UnitOf = (spelling: string) => string;
+
+function normalizeAmount(row: Row, field: string, unitField: string, unitOf: UnitOf, inHeader = ""): void {
+  const [number, spelling] = splitAmount(row.raw(field));
+  const stated = row.cells.get(unitField)?.isDefault ? "" : row.raw(unitField);
+  // "4x" counts whatever the unit column names.
+  const unit = /^[x×]$/i.test(spelling) && stated ? stated : unitOf(spelling) || inHeader;
+  if (spelling === "" && unit && stated && unit !== stated)
+    row.reject(unitField, `the unit is ${stated}, but the header of the ${field} says ${unit}`);
+  if (unit) row.set(field, `${number} ${unit}`);
+}
+
+/** Returns a question for each unknown spelling. */
+export function normalizeUnits(rows: readonly Row[], detection: Detection, meanings: ReadonlyMap<string, string>): readonly Question[] {
+  const unknown = new Set<string>();
+  const unitOf: UnitOf = (spelling) => {
+    const meaning = meanings.get(spelling);
+    // Odoo also exports a unit by its external id.
+    const unit = knownUnit(meaning ?? spelling.replace(/^(uom|product)\.product_uom_/, "")) ?? meaning;
+    if (unit === undefined && spelling !== "") unknown.add(spelling);
+    return unit ?? spelling;
+  };
+  // InvenTree leaves the unit of a counted part empty.
+  const isInvenTreeCount = detection.system === "InvenTree" && detection.hasColumn(".*units");
+  for (const row of rows) {
+    const isPlaced = detection.isBoard && (row.has("designators") || row.has("footprint"));
+    if (!row.has("unit") && (isPlaced || isInvenTreeCount)) row.cells.set("unit", { column: "unit", text: "pcs", isDefault: true });
+    for (const field of ["unit", "perUnit"]) if (row.has(field)) row.set(field, unitOf(row.raw(field)));
+    for (const [field, unitField] of Object.entries(AMOUNTS))
+      if (row.has(field)) normalizeAmount(row, field, unitField, unitOf, headerUnit(row, field));
+  }
+  return [...unknown].slice(0, UNIT_QUESTIONS_MAX).map((subject) => ({
+    text: `Which unit is ${JSON.stringify(subject)}?`,
+    option: "units",
+    subject,
+    choices: [...(/^\p{L}{1,12}$/u.test(subject) ? [{ value: subject, label: "A unit of its own" }] : []), ...UNIT_CHOICES],
+    allowsOtherValues: true,
+  }));
+}
+
+function headerUnit(row: Row, field: string): string | undefined {
+  const column = row.cells.get(field)?.column ?? "";
+  return /^(pcs|pieces|stk|stück(zahl)?)\.?$/i.test(column) && !row.has("unit") ? "pcs" : splitHeader(column)[1];
+}
+
+export function normalizePrice(row: Row): void {
+  const sign = CURRENCY.exec(row.raw("price")) ?? /[€£]|USD|EUR|GBP|CHF/.exec(row.cells.get("price")?.column ?? "");
+  if (sign === null) return;
+  row.set("price", row.raw("price").replace(CURRENCY, ""));
+  const code = CURRENCY_SIGNS[sign[0].trim()] ?? sign[0].trim();
+  if (!row.has("currency")) row.set("currency", code);
+  else if (code && code !== row.raw("currency").toUpperCase()) row.reject("price", `the price is in ${code}, but the order is not`);
+}
+
+export function normalizeStockStatus(row: Row): void {
+  const key = keyOf(row.raw("status"));
+  for (const [status, words] of Object.entries(STOCK_STATUSES)) if (rankIn(words, key) >= 0) row.set("status", status);
+}
+
+/** Sets the notation of every row, or asks for it. */
+export function detectNotation(rows: readonly Row[], { header }: Table, given: Notation): readonly Question[] {
+  const textsOf = (fields: readonly string[]) =>
+    rows.flatMap((row) => fields.filter((it) => row.has(it) && !row.cells.get(it)?.isNumber).map((it) => row.raw(it)));
+  // Other columns could mislead: revision 1.2 says nothing about the decimal mark.
+  const hintsIn = (name: RegExp) => {
+    const isHint = header.map((it) => name.test(it));
+    return rows.slice(0, HINT_ROWS_MAX).flatMap(({ source }) => source.cells.filter((_, at) => isHint[at] && !source.isNumber?.[at]).map((it) => it.trim()));
+  };
+  const decimal = detectDecimalMark(
+    textsOf(NUMBER_FIELDS).map((it) => splitAmount(it)[0]),
+    hintsIn(/price|cost|preis/i).map((it) => it.replace(CURRENCY, "")),
+  );
+  const dates = detectDateOrder(textsOf(DATE_FIELDS), hintsIn(/date|datum/i));
+  const notation = { decimal: given.decimal ?? decimal.found, dates: given.dates ?? dates.found };
+  for (const row of rows) row.notation = notation;
+  return (["decimal", "dates"] as const).flatMap((option) => {
+    const { question } = { decimal, dates }[option];
+    return question && given[option] === undefined ? [{ ...question, option }] : [];
+  });
+}
