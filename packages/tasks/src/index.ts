@@ -28,11 +28,10 @@ export { memoryStore } from "./runtime/store.ts";
 export { moneyLine } from "./runtime/summary.ts";
 export {
   type AnyTask,
-  type Performed,
-  performTask,
   suggest,
   type Task,
   type TaskReport,
   task,
 } from "./runtime/task.ts";
 export { acceptAnyTerms, termsDigest } from "./runtime/terms.ts";
+export { type Performed, performTask, type TaskResult } from "./reads/task-result.ts";

@@ -7,7 +7,14 @@ import { durationFromText, MILLISECOND, must } from "@touchmark/core";
 import { balances, CLAIM_AGE_MIN, type Transaction } from "@touchmark/state";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
-import { type AnyRead, readsIn, readsOf, schemaOf } from "@touchmark/tasks/internal/reads";
+import {
+  type AnyRead,
+  readsIn,
+  readsOf,
+  schemaOf,
+  outputsOf,
+  type Outputs,
+} from "@touchmark/tasks/internal/reads";
 import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { RunOptions, RunResult } from "../../../packages/cli/test/support/test-io.ts";
@@ -43,6 +50,12 @@ function exampleLine(task: AnyTask | AnyRead, replacements: Readonly<Fields>): s
     args = args.replaceAll(placeholder, () => value);
   }
   return `${task.name.replaceAll(".", " ")} ${args}`;
+}
+
+/** The command line writes amounts and records as the ledger does. */
+function expectSchema(outputs: Outputs, json: unknown): void {
+  const schema = schemaOf(outputs, "Result", { money: { type: "integer" }, ledger: () => ({}) });
+  expect(violationsOf(schema, json)).toBe("");
 }
 
 /** A devnet whose clock the test controls. `Date.now()` is the chain's time, and it does not pass by itself. */
@@ -126,10 +139,11 @@ export class Story extends TestDevnet {
     this.advanceMs(Number(must(durationFromText(duration), `the duration ${duration}`) / MILLISECOND));
   }
 
-  /** Runs the task's first help example with `interrupted`. `replacements` maps its placeholders to real values. */
+  /** Runs the task's first help example with `interrupted`, and checks its result's schema. `replacements` fills its placeholders. */
   async example<T = Fields>(task: AnyTask, replacements: Readonly<Fields> = {}): Promise<T> {
     const result = await this.interrupted<T>(exampleLine(task, replacements));
     expectDeclaredOperations(task, this.executed);
+    expectSchema(outputsOf(task), result);
     this.covered.add(task.name);
     return result;
   }
@@ -143,9 +157,9 @@ export class Story extends TestDevnet {
       .split("\n")
       .filter(Boolean)
       .map((it) => JSON.parse(it));
-    expect(
-      violationsOf(schemaOf(read.outputs, "Result"), "items" in read.outputs ? { items } : items[0]),
-    ).toBe("");
+    const { items: rows } = read.outputs;
+    if (rows === undefined) expectSchema(read.outputs, items[0]);
+    else expectSchema({ items: rows }, { items });
     this.covered.add(read.name);
     return await this.run(line);
   }

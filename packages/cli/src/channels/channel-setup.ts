@@ -7,7 +7,7 @@ import { readPublicKey } from "@touchmark/client/native";
 import { shellQuote } from "@touchmark/client/text";
 import { equalBytes, type Json } from "@touchmark/core";
 import type { Channel } from "@touchmark/state";
-import { performTask, storageName, type TaskReport } from "@touchmark/tasks/internal";
+import { performTask, storageName, type TaskResult } from "@touchmark/tasks/internal";
 import {
   type ChannelGenesis,
   type ChannelInvitation,
@@ -133,7 +133,7 @@ async function joinAsMember(
   { client, session }: Invocation,
   invitation: ChannelInvitation,
   registers: boolean,
-): Promise<TaskReport & { readonly record: Channel }> {
+): Promise<TaskResult & { readonly record: Channel }> {
   const { genesis } = invitation;
   const { name } = genesis.body;
   const node = new ChannelNode(session, name);
@@ -153,7 +153,7 @@ async function joinAsGuest(
   { client, session }: Invocation,
   genesis: ChannelGenesis,
   url: string,
-): Promise<TaskReport> {
+): Promise<TaskResult> {
   const nodes = [new Api({ url }).url];
   const { report } = await performTask(client, joinChannel, {}, { genesis });
   client.stopDryRunBefore("save the channel");
@@ -184,7 +184,7 @@ async function acceptInvitation(
     );
   const modules = modulesForJoin(session, name, genesis.terms.modules, flags.module ?? []);
   if (flags.api !== undefined) {
-    const { message, fields = {} } = await joinAsGuest(cli, genesis, flags.api);
+    const { message, fields } = await joinAsGuest(cli, genesis, flags.api);
     await saveChannelModules(session, name, modules);
     return cli.done({ message, fields, next: [`inbox --channel ${name}`] });
   }

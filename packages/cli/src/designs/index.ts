@@ -36,7 +36,7 @@ async function publish(cli: Invocation, task: AnyTask, entries: Entries, flags: 
     description: flags.description,
     tolerances: await qifTolerancesOf(cli, entries, flags),
   });
-  const page = await readDesignPage(client, parseId("vers", `${report.fields?.["version"]}`));
+  const page = await readDesignPage(client, parseId("vers", `${report.fields["version"]}`));
   const geometry = page.metadata?.geometry;
   const facts = cli.session.isJson
     ? { geometry: geometry && { ...geometry, dimensions: { ...geometry.dimensions } } }
@@ -44,7 +44,7 @@ async function publish(cli: Invocation, task: AnyTask, entries: Entries, flags: 
         size: page.metadata && formatGeometry(page.metadata),
         royalties: (await royaltyLines(client, page)).join(", ") || "none",
       };
-  await cli.report({ ...report, fields: { ...report.fields, ...facts } });
+  await cli.report(report, facts);
 }
 
 function publishCommand(task: AnyTask): AddCommands {

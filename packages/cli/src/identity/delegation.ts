@@ -6,7 +6,7 @@ import { taskCommand } from "../session/task-command.ts";
 export const addDelegationCommands = taskCommand(acceptDelegation, {
   async run(cli, entries) {
     const { report } = await performTask(cli.client, acceptDelegation, entries);
-    const grantor = shortIdText(`${report.fields?.["for"]}`);
+    const grantor = shortIdText(`${report.fields["for"]}`);
     await cli.report({ ...report, message: `${report.message} Add --for ${grantor} to a command.` });
   },
 });

@@ -74,7 +74,7 @@ const setRecoveryKeyCommand = taskCommand(setRecoveryKey, {
     const { key = `${cli.session.keyName(flags.as)}-recovery` } = flags;
     const signer = await openOrCreateKey(cli, key, flags);
     const { report } = await performTask(cli.client, setRecoveryKey, entries, { signer });
-    await cli.report({ ...report, fields: { key, file: cli.session.keys.path(key), ...report.fields } });
+    await cli.report(report, { key, file: cli.session.keys.path(key) });
   },
 });
 

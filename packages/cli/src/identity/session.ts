@@ -26,11 +26,14 @@ const createSessionCommand = taskCommand(createSession, {
     await client.me();
     const signer = await openOrCreateKey(cli, key, flags);
     const { report } = await performTask(client, createSession, entries, { signer });
-    await cli.report({
-      message: `${report.message} Use it with --as ${key}.`,
-      fields: { ...report.fields, file: cli.session.keys.path(key) },
-      next: [suggest(revokeSession.name, key)],
-    });
+    await cli.report(
+      {
+        ...report,
+        message: `${report.message} Use it with --as ${key}.`,
+        next: [suggest(revokeSession.name, key)],
+      },
+      { file: cli.session.keys.path(key) },
+    );
   },
 });
 

@@ -15,9 +15,9 @@ export const addStaffCommands = taskCommand(appointStaff, {
     const company = idToText("acct", await client.me());
     const signer = await openOrCreateKey(cli, key, flags);
     const { report } = await performTask(client, appointStaff, entries, { signer });
-    await cli.report({
-      message: `${report.message} Use it with --as ${key} --for ${company}.`,
-      fields: { ...report.fields, file: cli.session.keys.path(key) },
-    });
+    await cli.report(
+      { ...report, message: `${report.message} Use it with --as ${key} --for ${company}.` },
+      { file: cli.session.keys.path(key) },
+    );
   },
 });

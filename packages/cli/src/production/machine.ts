@@ -38,8 +38,8 @@ function newKeyCommand(task: AnyTask): AddCommands {
         newKey: (serial: string) => newMachineKey(cli, serial, flags.insecurePlainKeys === true),
       };
       const { report } = await performTask(cli.client, task, entries, given);
-      const { record } = await resolve(cli.client, machines, `${report.fields?.["machine"]}`);
-      await cli.report({ ...report, fields: { ...report.fields, key: await cli.keyNameOf(record.key) } });
+      const { record } = await resolve(cli.client, machines, `${report.fields["machine"]}`);
+      await cli.report(report, { key: await cli.keyNameOf(record.key) });
     },
   });
 }

@@ -1,5 +1,6 @@
 /** The shared behaviour of the commands that use a task client. */
 
+import { type Table, tableText } from "@touchmark/tasks/internal/reads";
 import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -21,7 +22,7 @@ import {
   type Summary,
   TaskClient,
   type TaskClientOptions,
-  type TaskReport,
+  type TaskResult,
 } from "@touchmark/tasks/internal";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, parseDuration } from "../terminal/flags.ts";
@@ -210,17 +211,22 @@ export class Invocation {
     this.hint(...next);
   }
 
-  /** Prints the report of a task. */
-  async report({ next = [], table, json, ...report }: TaskReport): Promise<void> {
+  /** Prints the result of a task. `added` has the results of the command's own steps. */
+  async report(
+    { message, fields, details, next = [] }: TaskResult,
+    added: Row = {},
+    tables: readonly Table[] = [],
+  ): Promise<void> {
     const commands = (this.session.io.isTerminal ? next : []).map(
       async (it) =>
         `${await commandFor(it, this.flags.as)}${it.by === undefined ? "" : `  ${shellComment(`by ${it.by}`)}`}`,
     );
     const { isJson, isCsv } = this.session;
-    this.done({ ...report, fields: { ...report.fields, ...(isJson && { ...json, ...table?.json }) } });
-    if (table !== undefined && !isJson && (isCsv || table.rows.length > 0 || table.empty !== undefined)) {
-      const { columns, rows, groupedRows = rows, empty = "", csvColumns = [] } = table;
-      this.out.list(columns, isCsv ? rows : groupedRows, empty, { csvColumns });
+    this.done({ message, fields: { ...(isJson ? fields : details), ...added } });
+    for (const table of isJson ? [] : tables) {
+      if (!isCsv && table.rows.length === 0 && table.empty === undefined) continue;
+      const { headers, rows } = await tableText(table, { client: this.client, isCsv });
+      this.out.list(headers, rows, table.empty ?? "");
     }
     this.hint(...(await Promise.all(commands)));
   }

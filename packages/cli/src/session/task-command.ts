@@ -10,6 +10,7 @@ import {
   type Entry,
   performTask,
 } from "@touchmark/tasks/internal";
+import { outputsIn, outputsOf, partsIn } from "@touchmark/tasks/internal/reads";
 import { Argument, type Command, Option } from "commander";
 import { usageError } from "../terminal/errors.ts";
 import { fileInput, readFileOrInput } from "../terminal/files.ts";
@@ -148,7 +149,7 @@ export function taskCommand<Flags extends object>(task: AnyTask, local?: LocalSt
       details: [task.details ?? [], local?.note ?? []].flat().join(" ") || undefined,
       examples: examplesOf(task),
       argument: local?.argument,
-      csv: task.hasTable ?? local?.csv ?? false,
+      csv: local?.csv ?? outputsIn(outputsOf(task), "csv").some((it) => it.isTable),
     });
     const withEntries = addFields(added, task, local?.omit);
     withFlags(added, [...(task.usesChips ? [chipOption()] : []), ...(local?.flags ?? []), ...WRITE_FLAGS]);
@@ -167,7 +168,13 @@ export function taskCommand<Flags extends object>(task: AnyTask, local?: LocalSt
 
 /** Runs a task, and prints its report. */
 export async function runTask(cli: Invocation, task: AnyTask, entries: Entries): Promise<void> {
-  await cli.report((await performTask(cli.client, task, entries)).report);
+  const { report, data } = await performTask(cli.client, task, entries);
+  const parts = partsIn(outputsOf(task), cli.session.isCsv ? "csv" : "text", data);
+  await cli.report(
+    report,
+    {},
+    parts.flatMap(({ part }) => (part.kind === "table" ? [part] : [])),
+  );
 }
 
 /** Adds the tasks that have no command yet. */

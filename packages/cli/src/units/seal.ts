@@ -36,10 +36,7 @@ const createCommand = taskCommand(createSeals, {
     };
     const chips = flags.chip === undefined ? chipNamed : await cli.client.chips();
     const { report } = await performTask(cli.client, createSeals, entries, { chips });
-    await cli.report({
-      ...report,
-      fields: { ...report.fields, ...(flags.chip === undefined && { directory }) },
-    });
+    await cli.report(report, flags.chip === undefined ? { directory } : {});
   },
 });
 

@@ -1,9 +1,10 @@
 /** Renders a read as an endpoint. */
 import { type Parameter, pascalCase } from "@touchmark/api";
 import { type AnyField, TaskClient } from "@touchmark/tasks/internal";
-import { type AnyRead, jsonOf, schemaOf } from "@touchmark/tasks/internal/reads";
+import { type AnyRead, schemaOf } from "@touchmark/tasks/internal/reads";
 import { propertyOf } from "./input.ts";
 import { LINE, type Operation, operation, TEXT } from "./operation.ts";
+import { OUTPUT_SCHEMAS, writeOutputs } from "./output.ts";
 import { invalidField } from "./problems.ts";
 import { reading } from "./reads.ts";
 
@@ -34,12 +35,12 @@ export function readOperation(domain: string, read: AnyRead): Operation {
     ...reading(domain, `reads/${read.name.replaceAll(".", "/")}`, `read${name}`, read.summary),
     description: read.details,
     query: Object.fromEntries(fields.map(([key, it]) => [key, parameterOf(it)])),
-    response: { ...schemaOf(read.outputs, `${name}Result`), required: ["isProven"] },
+    response: schemaOf(read.outputs, `${name}Result`, OUTPUT_SCHEMAS),
     async handle({ client }, entries) {
       if (Number(entries["limit"]) > LIMIT_MAX) throw invalidField("limit", `must be at most ${LIMIT_MAX}.`);
       // Concurrent reads must not share an entry of the spool on disk.
       const reader = new TaskClient({ ...client.options, spool: undefined, localKey: undefined });
-      return jsonOf(read.outputs, await read.perform(reader, entries));
+      return await writeOutputs(reader, read.outputs, await read.perform(reader, entries));
     },
   });
 }

@@ -86,7 +86,7 @@ export function openApiDocument(
       title: "Touchmark",
       version: "1",
       description:
-        "Runs tasks and reads records for one company. Amounts and quantities are decimal strings, except under /v1/reads.",
+        "Runs tasks and reads records for one company. Amounts and quantities are decimal strings.",
     },
     servers: [{ url }],
     security: [{ bearer: [] }],

@@ -24,6 +24,7 @@ import {
 import { currencyOfRecord, type TaskClient } from "@touchmark/tasks/internal";
 import { DOMAINS } from "@touchmark/tasks/internal/domains";
 import { purchaseCurrency } from "@touchmark/tasks/internal/purchasing";
+import { type FormatSchemas, jsonOf, type Outputs } from "@touchmark/tasks/internal/reads";
 import { arrayOf, objectOf, TEXT, TIME } from "./operation.ts";
 
 const DECIMALS_MAX = 18;
@@ -208,4 +209,34 @@ export function outputOf(shape: Shape, title: string, hasCurrency = false): Outp
       return items;
     },
   };
+}
+
+/** The schemas of the values that `writeOutputs` rewrites. */
+export const OUTPUT_SCHEMAS: FormatSchemas = {
+  money: { ...TEXT, description: 'A decimal amount, such as "2.50".' },
+  ledger: (shape, title) => outputOf(shape, title).schema,
+};
+
+/** Replaces each function by its result. They run one at a time, because each can need a proof. */
+async function evaluate(value: unknown): Promise<unknown> {
+  if (typeof value === "function") return await value();
+  if (typeof value !== "object" || value === null) return value;
+  const entries: [string, unknown][] = [];
+  for (const [name, it] of Object.entries(value)) entries.push([name, await evaluate(it)]);
+  return Array.isArray(value) ? entries.map(([, it]) => it) : Object.fromEntries(entries);
+}
+
+/** Writes the result of a read or a task in the same notation as records. */
+export function writeOutputs(client: TaskClient, outputs: Outputs, data: unknown): Promise<unknown> {
+  const context: Context = { client, reads: new Map() };
+  return evaluate(
+    jsonOf(outputs, data, {
+      money: (amount, currency) => async () =>
+        formatDecimal(
+          amount,
+          typeof currency === "string" ? await decimalsOf({ ...context, currency }) : currency.decimals,
+        ),
+      ledger: (json, shape) => () => outputOf(shape, "").write(json, context),
+    }),
+  );
 }

@@ -1,4 +1,5 @@
 /** Runs a task for a caller of the API. */
+import { type JsonSchema, pascalCase } from "@touchmark/api";
 import { bytesSource } from "@touchmark/client/files";
 import { idToText, type Json, toJson } from "@touchmark/core";
 import { type Op, participants, registry, roleCovers } from "@touchmark/state";
@@ -14,9 +15,11 @@ import {
   TaskClient,
   type TaskClientOptions,
 } from "@touchmark/tasks/internal";
+import { outputsOf, schemaOf } from "@touchmark/tasks/internal/reads";
 import { HttpError } from "../server/http-error.ts";
 import { ACCEPT_TERMS, inputOf } from "./input.ts";
-import { requireUploadSize, type Uploads } from "./uploads.ts";
+import { OUTPUT_SCHEMAS, writeOutputs } from "./output.ts";
+import { requireUploadSize, type Uploads, UPLOAD } from "./uploads.ts";
 
 /** The only provided field for which the server has a value. It receives a file. */
 const DESTINATION = "destination";
@@ -136,6 +139,17 @@ async function describeUnsigned(client: TaskClient, { ops }: StepToSign) {
   return { ...describeStop(await DryRunStop.after(client, ops, result)), unsigned };
 }
 
+function savesFile({ input }: AnyTask): boolean {
+  return input[DESTINATION]?.kind.control.kind === "provided";
+}
+
+export function resultSchema(task: AnyTask): JsonSchema {
+  const schema = schemaOf(outputsOf(task), `${pascalCase(task.name)}Result`, OUTPUT_SCHEMAS);
+  if (!savesFile(task)) return schema;
+  const { properties, required } = Object(schema);
+  return { ...schema, properties: { ...properties, download: UPLOAD }, required: [...required, "download"] };
+}
+
 /** The response has `unsigned` if the task stopped at a step for the company's key. */
 export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall) {
   const { [ACCEPT_TERMS]: digests, ...entries } = await entriesOf(uploads, call);
@@ -159,13 +173,11 @@ export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall
     client.stopDryRunBefore("save the file");
     download = await uploads.add(call.caller, "download", await readFile(stream));
   };
-  const given =
-    call.task.input[DESTINATION]?.kind.control.kind === "provided" ? { [DESTINATION]: { save } } : {};
+  const given = savesFile(call.task) ? { [DESTINATION]: { save } } : {};
   try {
-    const { report } = await performTask(client, call.task, entries, given);
-    const result: Json = JSON.parse(
-      JSON.stringify({ ...report.fields, ...report.json, ...report.table?.json, download }),
-    );
+    const { report, data } = await performTask(client, call.task, entries, given);
+    const written = await writeOutputs(client, outputsOf(call.task), data);
+    const result: Json = JSON.parse(JSON.stringify({ ...Object(written), download }));
     return { message: report.message, result, summary, warnings };
   } catch (error) {
     // A dry run is not in the audit log, so it must not return the operations, which can hold keys of files.

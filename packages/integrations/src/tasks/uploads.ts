@@ -71,6 +71,8 @@ export class Uploads {
   }
 }
 
+export const UPLOAD = objectOf("Upload", { id: TEXT, name: TEXT, size: { type: "integer" }, url: TEXT });
+
 export function uploadOperations(uploads: Uploads, scopes: Operation["scopes"]): readonly Operation[] {
   const create = operation({
     method: "POST",
@@ -81,7 +83,7 @@ export function uploadOperations(uploads: Uploads, scopes: Operation["scopes"]):
     scopes,
     query: { name: requiredText("The file's name, such as hub.stl.", LINE) },
     body: { schema: BYTES, bytesMax: UPLOAD_BYTES_MAX },
-    response: objectOf("Upload", { id: TEXT, name: TEXT, size: { type: "integer" }, url: TEXT }),
+    response: UPLOAD,
     handle: ({ body }, { name }, caller) => uploads.add(caller.name, name, body),
   });
   const download = operation({

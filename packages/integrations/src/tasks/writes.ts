@@ -1,5 +1,5 @@
 /** Renders a task as an endpoint. */
-import { integerParameter, type Parameter, pascalCase, requiredText } from "@touchmark/api";
+import { integerParameter, type Parameter, pascalCase, requiredText, type JsonSchema } from "@touchmark/api";
 import type { AnyTask } from "@touchmark/tasks";
 import type { Requests, TaskRequest } from "../journal/requests.ts";
 import { HttpError } from "../server/http-error.ts";
@@ -18,7 +18,7 @@ import {
   TEXT,
   TIME,
 } from "./operation.ts";
-import { perform } from "./perform.ts";
+import { perform, resultSchema } from "./perform.ts";
 import { taskProblem } from "./problems.ts";
 import type { Uploads } from "./uploads.ts";
 
@@ -49,34 +49,38 @@ function waitParameter(defaultValue: number) {
 }
 
 const ANY_OBJECT = { type: "object", additionalProperties: true };
-const TASK_REQUEST = objectOf(
-  "TaskRequest",
-  {
-    id: TEXT,
-    url: TEXT,
-    task: TEXT,
-    status: {
-      ...TEXT,
-      enum: ["running", "succeeded", "failed", "awaiting_approval", "requires_signature", "dry_run"],
-    },
-    created: TIME,
-    message: TEXT,
-    result: { ...ANY_OBJECT, description: "The ids of new records, and other results." },
-    summary: { ...arrayOf(TEXT), description: "What a person would have been asked to confirm." },
-    terms: { ...TEXT, description: "After a dry run, the digest of the other party's terms in `summary`." },
-    warnings: arrayOf(TEXT),
-    transactions: arrayOf(TEXT),
-    approval: { ...TEXT, description: "The id of the approval for which the task waits." },
-    unsigned: objectOf("UnsignedRequest", {
-      chainId: TEXT,
-      account: TEXT,
-      operations: arrayOf(ANY_OBJECT),
-    }),
-    isChecked: { type: "boolean", description: "Whether the unsigned transaction is predicted to succeed." },
-    error: PROBLEM,
+const REQUEST_PROPERTIES = {
+  id: TEXT,
+  url: TEXT,
+  task: TEXT,
+  status: {
+    title: "RequestStatus",
+    ...TEXT,
+    enum: ["running", "succeeded", "failed", "awaiting_approval", "requires_signature", "dry_run"],
   },
-  ["task", "status"],
-);
+  created: TIME,
+  message: TEXT,
+  summary: { ...arrayOf(TEXT), description: "What a person would have been asked to confirm." },
+  terms: { ...TEXT, description: "After a dry run, the digest of the other party's terms in `summary`." },
+  warnings: arrayOf(TEXT),
+  transactions: arrayOf(TEXT),
+  approval: { ...TEXT, description: "The id of the approval for which the task waits." },
+  unsigned: objectOf("UnsignedRequest", {
+    chainId: TEXT,
+    account: TEXT,
+    operations: arrayOf(ANY_OBJECT),
+  }),
+  isChecked: { type: "boolean", description: "Whether the unsigned transaction is predicted to succeed." },
+  error: PROBLEM,
+};
+
+function requestSchema(title: string, result: JsonSchema): JsonSchema {
+  const described = {
+    ...result,
+    description: "Present if the task has succeeded. Each task has its own schema.",
+  };
+  return objectOf(title, { ...REQUEST_PROPERTIES, result: described }, ["task", "status"]);
+}
 
 function describe({ id, task, status, created, transactions, response }: TaskRequest) {
   const request = { id, url: `/v1/requests/${id}`, task, status, created, transactions };
@@ -111,7 +115,7 @@ export function taskRoute(domain: string, task: AnyTask, schema = inputOf(task).
     headers: HEADERS,
     query: { dryRun: DRY_RUN, wait: waitParameter(DEFAULT_WAIT_SECONDS) },
     body: { schema, bytesMax: INPUT_BYTES_MAX },
-    response: TASK_REQUEST,
+    response: requestSchema(`${pascalCase(task.name)}Request`, resultSchema(task)),
     isAsynchronous: true,
   } as const;
 }
@@ -171,7 +175,7 @@ export function requestOperation(requests: Requests, scopes: Operation["scopes"]
     summary: "Get the status of a task that this API key has requested",
     scopes,
     query: { wait: waitParameter(0) },
-    response: TASK_REQUEST,
+    response: requestSchema("TaskRequest", ANY_OBJECT),
     async handle({ param }, { wait }, caller) {
       const request = await requests.find(caller, param("reference"), wait * 1_000);
       if (request !== undefined) return describe(request);

@@ -46,10 +46,10 @@ export const createAccreditation = task({
     const accreditation = idToText("accr", result.accreditation);
     return {
       message: `Accredited ${shown.holder} as ${shown.office} for ${shown.standard}.`,
-      fields: { accreditation },
       next: [suggest("certification.accreditation.show", accreditation)],
     };
   },
+  output: (out) => ({ accreditation: out.id("Accreditation", "accr", (it) => it.result.accreditation) }),
 });
 
 const FILTERS = {
@@ -118,7 +118,8 @@ export const suspendAccreditation = task({
   title: "Suspend the accreditation",
   summary: "Suspend an accreditation, which flags its certificates",
   ...sanction("suspend", ["ACTIVE"]),
-  report: ({ result }) => ({ message: "Suspended the accreditation.", fields: fileOutput(result) }),
+  report: "Suspended the accreditation.",
+  output: (out) => fileOutput(out),
 });
 
 export const revokeAccreditation = task({
@@ -128,7 +129,8 @@ export const revokeAccreditation = task({
   title: "Revoke the accreditation",
   summary: "Revoke an accreditation permanently, which flags its certificates",
   ...sanction("revoke", ["ACTIVE", "SUSPENDED", "EXPIRED"]),
-  report: ({ result }) => ({ message: "Revoked the accreditation.", fields: fileOutput(result) }),
+  report: "Revoked the accreditation.",
+  output: (out) => fileOutput(out),
 });
 
 export const reinstateAccreditation = task({

@@ -123,10 +123,13 @@ export const createCertificate = task({
     const certificate = idToText("cert", result.certificate);
     return {
       message: `Issued a ${VERDICTS[input.verdict]} certificate for the ${input.kind} ${shown.subject}.`,
-      fields: { certificate, ...fileOutput(result) },
       next: [suggest("certification.certificate.show", certificate)],
     };
   },
+  output: (out) => ({
+    certificate: out.id("Certificate", "cert", (it) => it.result.certificate),
+    ...fileOutput(out),
+  }),
 });
 
 /** Who may accept a certificate. For a lot, only the ledger knows the producers. */
@@ -198,5 +201,6 @@ export const revokeCertificate = task({
       readers: "public",
       ops: op("certificate.revoke", { certificate, reason }),
     })),
-  report: ({ result }) => ({ message: "Revoked the certificate.", fields: fileOutput(result) }),
+  report: "Revoked the certificate.",
+  output: (out) => fileOutput(out),
 });

@@ -75,13 +75,13 @@ export const createProgramme = task({
     const programme = idToText("prog", result.programme);
     return {
       message: `Applied for a programme for ${input.material}.`,
-      fields: { programme },
       next: [
         suggest("certification.assessor.appoint"),
         { ...suggest("certification.audit.create", programme), by: "an auditor" },
       ],
     };
   },
+  output: (out) => ({ programme: out.id("Programme", "prog", (it) => it.result.programme) }),
 });
 
 export const createAudit = task({
@@ -115,16 +115,16 @@ export const createAudit = task({
     });
     return { audit: receipt.event("audit.recorded").audit, file };
   },
-  async report({ client, input: { programme, verdict }, shown, result }) {
+  async report({ client, input: { programme, verdict }, shown }) {
     const awaitsDecision =
       verdict === "pass" && (await client.require(programmes, programme)).status === "APPLIED";
     const certify = suggest("certification.programme.certify", idToText("prog", programme));
     return {
       message: `Recorded a ${VERDICTS[verdict]} for the ${shown.programme} programme.`,
-      fields: { audit: idToText("audt", result.audit), ...fileOutput(result) },
       next: awaitsDecision ? [{ ...certify, by: "a certifier" }] : [],
     };
   },
+  output: (out) => ({ audit: out.id("Audit", "audt", (it) => it.result.audit), ...fileOutput(out) }),
   fixes,
 });
 
@@ -244,10 +244,8 @@ export const suspendProgramme = task({
   title: "Suspend the programme",
   summary: "Stop new lots under a programme until it is reinstated",
   ...sanction("suspend"),
-  report: ({ shown, result }) => ({
-    message: `Suspended the ${shown.programme} programme.`,
-    fields: fileOutput(result),
-  }),
+  report: ({ shown }) => `Suspended the ${shown.programme} programme.`,
+  output: (out) => fileOutput(out),
 });
 
 export const revokeProgramme = task({
@@ -257,10 +255,8 @@ export const revokeProgramme = task({
   title: "Revoke the programme",
   summary: "Revoke a programme permanently",
   ...sanction("revoke"),
-  report: ({ shown, result }) => ({
-    message: `Revoked the ${shown.programme} programme.`,
-    fields: fileOutput(result),
-  }),
+  report: ({ shown }) => `Revoked the ${shown.programme} programme.`,
+  output: (out) => fileOutput(out),
 });
 
 export const reinstateProgramme = task({

@@ -24,7 +24,7 @@ function published({ receipt, file }: DocumentResult & { readonly receipt: StepR
 function reportEdition(message: string, result: ReturnType<typeof published>): TaskReport {
   const standard = idToText("stnd", result.standard);
   const next = [suggest("certification.accreditation.create", standard, { office: "certifier" })];
-  return { message, fields: { standard, ...fileOutput(result) }, next };
+  return { message, next };
 }
 
 export const createStandard = task({
@@ -54,6 +54,7 @@ export const createStandard = task({
       return { readers: "public", ops: op("standard.publish", { code, version, digest, auditMaxAge }) };
     }).then(published),
   report: ({ input, result }) => reportEdition(`Published ${input.code}.`, result),
+  output: (out) => ({ standard: out.id("Standard", "stnd", (it) => it.result.standard), ...fileOutput(out) }),
 });
 
 export const reviseStandard = task({
@@ -81,6 +82,7 @@ export const reviseStandard = task({
       return { readers: "public", ops: op("standard.supersede", { standard, version, digest, auditMaxAge }) };
     }).then(published),
   report: ({ shown, result }) => reportEdition(`Published a new edition of ${shown.standard}.`, result),
+  output: (out) => ({ standard: out.id("Standard", "stnd", (it) => it.result.standard), ...fileOutput(out) }),
 });
 
 export const retireStandard = task({

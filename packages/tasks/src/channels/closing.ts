@@ -1,7 +1,7 @@
 /** Closing a channel. It needs only the main chain. */
 
 import { InputError, op } from "@touchmark/client";
-import { durationInWords, timeToText } from "@touchmark/client/text";
+import { durationInWords } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Channel, channels, type Op } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -132,7 +132,10 @@ export const closeChannel = task({
     message: input.request
       ? `Requested the closure of channel ${result.name}.`
       : await describeVote(await mainChainOf(client), result, !input.cancel),
-    fields: { status: result.status, closesAt: result.closesAt && timeToText(result.closesAt) },
     next: [suggest("channel.show", idToText("chan", input.channel))],
+  }),
+  output: (out) => ({
+    status: out.text("Status", (it) => it.result.status),
+    closesAt: out.optional.time("Closes at", (it) => it.result.closesAt),
   }),
 });

@@ -72,8 +72,7 @@ export const confirmRecovery = task({
     const [height, epoch] = new TextDecoder().decode(saved).split(" ");
     return { height: Number(height), isFollowed: (await readAnchor(channel, id)).epoch > Number(epoch) };
   },
-  report: ({ result: { height, isFollowed } }) => ({
-    message: `Confirmed the recovery at height ${height}. Transfers resume${isFollowed ? "" : " once more members have confirmed it"}.`,
-    fields: { isFollowed },
-  }),
+  report: ({ result: { height, isFollowed } }) =>
+    `Confirmed the recovery at height ${height}. Transfers resume${isFollowed ? "" : " once more members have confirmed it"}.`,
+  output: (out) => ({ isFollowed: out.flag("Is followed", (it) => it.result.isFollowed) }),
 });

@@ -221,10 +221,13 @@ export const disclose = task({
     const disclosure = idToText("dscl", result.id);
     return {
       message: `Published the ${input.subject.kind} on the main chain.`,
-      fields: { disclosure, passport: result.url },
       next: [suggest("channel.disclosure.show", disclosure)],
     };
   },
+  output: (out) => ({
+    disclosure: out.id("Disclosure", "dscl", (it) => it.result.id),
+    passport: out.text("Passport", (it) => it.result.url),
+  }),
 });
 
 /** Returns a proof file for a third party. It publishes and signs nothing. */

@@ -68,7 +68,12 @@ export const createChannel = task({
   execute: (main, input, run) => join(main, { ...input, registers: true }, run),
   report: async ({ client, input: { genesis }, result }) => ({
     message: `Created ${result.name}.`,
-    fields: await statusFields(client, genesis, result),
+    waitingFor: await missingMembers(client, genesis, result),
+  }),
+  output: (out) => ({
+    channel: out.id("Channel", "chan", (it) => it.input.genesis.id),
+    status: out.text("Status", (it) => it.result.status),
+    waitingFor: out.texts("Waiting for", (it) => it.report.waitingFor),
   }),
 });
 
@@ -84,20 +89,21 @@ export const joinChannel = task({
   execute: join,
   report: async ({ client, input: { genesis, validator }, result }) => ({
     message: `Joined ${result.name}${validator === undefined ? " as a guest" : ""}.`,
-    fields: await statusFields(client, genesis, result),
+    waitingFor: await missingMembers(client, genesis, result),
+  }),
+  output: (out) => ({
+    channel: out.id("Channel", "chan", (it) => it.input.genesis.id),
+    status: out.text("Status", (it) => it.result.status),
+    waitingFor: out.texts("Waiting for", (it) => it.report.waitingFor),
   }),
 });
 
-async function statusFields(main: TaskClient, { id, terms }: ChannelGenesis, { status, members }: Channel) {
+async function missingMembers(main: TaskClient, { terms }: ChannelGenesis, { status, members }: Channel) {
   const missing = terms.members.filter(
     ({ account }) => !members.some((it) => equalBytes(it.account, account)),
   );
   const names = status === "PROPOSED" ? missing.map((it) => participantName(main, it.account)) : [];
-  return {
-    channel: idToText("chan", id),
-    status,
-    waitingFor: (await Promise.all(names)).join(", ") || undefined,
-  };
+  return await Promise.all(names);
 }
 
 /** Does nothing if the caller has joined with this key already. Returns the main chain's record of the channel. */

@@ -14,6 +14,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { type MembershipChange, supportAction } from "../governance/admission.ts";
+import type { ResultKinds } from "../reads/output-kinds.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, type TaskReport, task } from "../runtime/task.ts";
@@ -115,20 +116,20 @@ async function confirmReplacement(
 }
 
 /** Tells a member how many more must vote. */
+interface ChangeReport extends TaskReport {
+  /** The members' names, which only the channel's own client can read. */
+  readonly notVoted?: string;
+}
+
 async function reportVotes(
   channel: TaskClient,
-  { proposal, tally }: Extract<MembershipChange, { kind: "voting" }>,
-): Promise<TaskReport> {
+  { tally }: Extract<MembershipChange, { kind: "voting" }>,
+): Promise<ChangeReport> {
   const missing = tally.needed - tally.inFavour.length;
   const names = await Promise.all(tally.notVoted.map((it) => participantName(channel, it)));
   return {
     message: `Recorded your vote. ${missing} more ${missing === 1 ? "member" : "members"} must make the same request.`,
-    fields: {
-      status: "VOTING",
-      proposal: idToText("prop", proposal),
-      notVoted: names.toSorted((a, b) => a.localeCompare(b)).join(", "),
-    },
-    json: { notVoted: tally.notVoted.map((it) => idToText("acct", it)) },
+    notVoted: names.toSorted((a, b) => a.localeCompare(b)).join(", "),
   };
 }
 
@@ -160,9 +161,10 @@ export const addChannelMember = task({
       return await reportVotes(await channelClientOf(client, input.channel), change);
     const name = request.participant.name ?? idToText("acct", request.account);
     return change.kind === "done"
-      ? { message: `${name} is a member.`, fields: { status: "ADDED" } }
-      : { message: `The new node of ${name} needs an invitation.`, fields: { status: "REPLACING" } };
+      ? { message: `${name} is a member.` }
+      : { message: `The new node of ${name} needs an invitation.` };
   },
+  output: (out) => changeOutput(out, (it) => it.result.change, "ADDED"),
 });
 
 export const removeChannelMember = task({
@@ -200,6 +202,26 @@ export const removeChannelMember = task({
       ? await reportVotes(await channelClientOf(client, input.channel), result)
       : {
           message: `Removed ${shown.member}. The relayer pays its balances out on the main chain.`,
-          fields: { status: "REMOVED" },
         },
+  output: (out) => changeOutput(out, (it) => it.result, "REMOVED"),
 });
+
+function changeOutput<T extends { readonly report: ChangeReport }>(
+  out: ResultKinds<T>,
+  changeOf: (data: T) => MembershipChange | NodeReplacement,
+  done: string,
+) {
+  const voteOf = (data: T) => {
+    const change = changeOf(data);
+    return change.kind === "voting" ? change : undefined;
+  };
+  return {
+    status: out.text(
+      "Status",
+      (it) => ({ done, voting: "VOTING", replacement: "REPLACING" })[changeOf(it).kind],
+    ),
+    proposal: out.optional.id("Proposal", "prop", (it) => voteOf(it)?.proposal),
+    notVoted: out.optional.ids("Not voted", "acct", (it) => voteOf(it)?.tally.notVoted).only("json"),
+    notVotedNames: out.optional.text("Not voted", (it) => it.report.notVoted).only("text"),
+  };
+}

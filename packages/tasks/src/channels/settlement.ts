@@ -136,16 +136,15 @@ export const settleChannel = task({
     if (status === "SETTLED")
       return {
         message: `Paid out the pool of channel ${name}.`,
-        fields: { status },
         next: [suggest("channel.show", id)],
       };
     const accept = await participantName(main, await main.me());
     return {
       message: `Recorded your proposal. The other members must accept the proposal of ${accept}.`,
-      fields: { status },
       next: [{ ...suggest("channel.settle", id, { accept }), by: "the other members" }],
     };
   },
+  output: (out) => ({ status: out.text("Status", (it) => it.result.status) }),
 });
 
 export const claimChannelPool = task({

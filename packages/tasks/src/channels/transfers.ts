@@ -1,7 +1,7 @@
 /** Deposits and withdrawals, from the first signature to the proven outcome. */
 
 import { ApiError, ClientError, InputError, op } from "@touchmark/client";
-import { durationInWords, timeToText } from "@touchmark/client/text";
+import { durationInWords } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText, type Nanos, type Txid } from "@touchmark/core";
 import {
   type Channel,
@@ -14,6 +14,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { MONEY_FIELDS, requireFunds } from "../payments/payments.ts";
+import type { ResultKinds } from "../reads/output-kinds.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field, type Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
@@ -69,6 +70,7 @@ export const depositToChannel = task({
   execute: (client, input, run) => sendTransfer(client, "main", input, run),
   report: ({ shown, result }) =>
     reportTransfer("main", shown, result, `Deposited ${shown.amount} to channel ${shown.channel}.`),
+  output: (out) => transferOutput(out),
 });
 
 export const withdrawFromChannel = task({
@@ -88,24 +90,23 @@ export const withdrawFromChannel = task({
       result,
       `Withdrew ${shown.amount} from channel ${shown.channel} to the main chain.`,
     ),
+  output: (out) => transferOutput(out),
 });
 
 function reportTransfer(
   from: ChainName,
   shown: { readonly amount: string; readonly channel: string },
-  { seq, status, txid, deadline }: ChannelTransfer,
+  { seq, status }: ChannelTransfer,
   delivered: string,
 ): TaskReport {
   const [subject, show] = [
     `${transferNoun(from)} ${seq} of ${shown.amount}`,
     suggest("channel.show", shown.channel),
   ];
-  const fields = { transfer: seq, status, txid: bytesToHex(txid) };
-  if (status === "DELIVERED") return { message: delivered, fields, next: [show] };
+  if (status === "DELIVERED") return { message: delivered, next: [show] };
   if (status === "PENDING")
     return {
       message: `Sent ${subject}. A relayer must deliver it.`,
-      fields: { ...fields, deadline: timeToText(deadline) },
       next: [suggest("channel.relay", shown.channel)],
     };
   const [message, advice] =
@@ -267,4 +268,15 @@ function stillPending(transfer: TransferRef, reason: string, deadline: Nanos | u
     `Repeat the request to keep waiting. It sends no money again. If the transfer has not arrived by ${time}, the repeated request or a relayer refunds it.`,
     "OUTCOME_PENDING",
   );
+}
+
+function transferOutput<T extends { readonly result: ChannelTransfer }>(out: ResultKinds<T>) {
+  return {
+    transfer: out.integer("Transfer", (it) => it.result.seq),
+    status: out.text("Status", (it) => it.result.status),
+    txid: out.text("Txid", (it) => bytesToHex(it.result.txid)),
+    deadline: out.optional.time("Deadline", (it) =>
+      it.result.status === "PENDING" ? it.result.deadline : undefined,
+    ),
+  };
 }

@@ -20,6 +20,7 @@ import {
   requireRecentTotal,
   SHOW_CONTRACT,
   withContractStatus,
+  contractOutput,
 } from "./contracts.ts";
 
 export const returnContractUnit = task({
@@ -60,6 +61,7 @@ export const returnContractUnit = task({
     }),
   fixes: SHOW_CONTRACT,
   report: withContractStatus("Declared the return."),
+  output: (out) => contractOutput(out),
 });
 
 /** SC-11: what closing the contract pays to each party from the customer's escrow. */
@@ -100,6 +102,7 @@ export const closeContract = task({
     }),
   fixes: SHOW_CONTRACT,
   report: withContractStatus("Closed the contract."),
+  output: (out) => contractOutput(out),
 });
 
 const REASON = field.text("Reason", "Stored encrypted, for the provider, the customer and the arbiter", {
@@ -155,6 +158,7 @@ export const disputeContract = task({
     }),
   fixes: SHOW_CONTRACT,
   report: withContractStatus("Opened a dispute."),
+  output: (out) => contractOutput(out),
 });
 
 export const ruleOnContract = task({
@@ -204,4 +208,5 @@ export const ruleOnContract = task({
     }),
   fixes: SHOW_CONTRACT,
   report: withContractStatus("Your ruling closed the contract."),
+  output: (out) => contractOutput(out),
 });

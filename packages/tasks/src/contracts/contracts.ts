@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { fetchRightOfUse, type VerifiedRight, verifyRightOfUse } from "@touchmark/client/contracts";
-import { shortId, timeToText } from "@touchmark/client/text";
+import { shortId } from "@touchmark/client/text";
 import { Amount, type Id, idToText, type Json, type Nanos, ZERO_DIGEST } from "@touchmark/core";
 import { METERS, type Unit } from "@touchmark/state";
 import {
@@ -20,6 +20,7 @@ import { field } from "../fields/field.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { requireFunds } from "../payments/payments.ts";
+import type { ResultKinds } from "../reads/output-kinds.ts";
 import { requireActingAs, requireStatus } from "../records/checks.ts";
 import { type Found, participantName, resolvePreferred } from "../records/names.ts";
 import { unitSerial } from "../records/unit-usage.ts";
@@ -28,7 +29,7 @@ import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { suggest, task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { chooseArbiter } from "../trade/arbiters.ts";
 import { describeContractTerms, nextContractTask, unitWarnings } from "./contract-page.ts";
@@ -75,34 +76,11 @@ export async function requireContractIn(
 }
 
 /** Reports a message with the contract's new status, the right of use and the payouts. */
-export async function contractReport(
-  client: TaskClient,
-  id: Id<"ctrt">,
-  message: string,
-): Promise<TaskReport> {
+export async function contractReport(client: TaskClient, id: Id<"ctrt">, message: string) {
   const contract = await client.require(contracts, id);
-  const { status, outcome, terms } = contract;
+  const { status, terms } = contract;
   const right = status === "ACTIVE" ? await getIfReadable(client, rightsOfUse, terms.unit) : undefined;
-  const usableUntil = right && formatDeadline(right.until);
-  const money = (amount: number) => client.money(amount, terms.currency);
-  const text = idToText("ctrt", id);
-  return {
-    message,
-    fields: {
-      contract: text,
-      status,
-      usableUntil,
-      toProvider: outcome && (await money(outcome.toProvider)),
-      refunded: outcome && (await money(outcome.refunded)),
-    },
-    json: {
-      usableUntil: right && timeToText(right.until),
-      toProvider: outcome?.toProvider,
-      refunded: outcome?.refunded,
-      currency: terms.currency,
-    },
-    next: [nextContractTask(id, contract)],
-  };
+  return { message, id, contract, usableUntil: right?.until, next: [nextContractTask(id, contract)] };
 }
 
 export function withContractStatus(message: string) {
@@ -237,6 +215,7 @@ export const createContract = task({
     return { contract: receipt.event("contract.offered").contract };
   },
   report: ({ client, result }) => contractReport(client, result.contract, "Offered the contract."),
+  output: (out) => contractOutput(out),
 });
 
 export function isFreeForContract({ status, contract, lien }: Unit): boolean {
@@ -253,6 +232,7 @@ export const cancelContract = task({
   execute: (_, input, run) => run.submitOnly(() => op("contract.cancel", input)),
   fixes: SHOW_CONTRACT,
   report: withContractStatus("Cancelled the offer."),
+  output: (out) => contractOutput(out),
 });
 
 export const rejectContract = task({
@@ -266,6 +246,7 @@ export const rejectContract = task({
   execute: (_, input, run) => run.submitOnly(() => op("contract.cancel", input)),
   fixes: SHOW_CONTRACT,
   report: withContractStatus("Rejected the offer."),
+  output: (out) => contractOutput(out),
 });
 
 function defaultFunds(terms: ContractTerms, account: ContractAccount | undefined): Amount {
@@ -322,6 +303,7 @@ export const acceptContract = task({
     }),
   fixes: SHOW_CONTRACT,
   report: withContractStatus("The contract has started."),
+  output: (out) => contractOutput(out),
 });
 
 export const fundContract = task({
@@ -353,6 +335,7 @@ export const fundContract = task({
     }),
   fixes: SHOW_CONTRACT,
   report: withContractStatus("Added the funds."),
+  output: (out) => contractOutput(out),
 });
 
 export const reportOutage = task({
@@ -365,6 +348,7 @@ export const reportOutage = task({
   execute: (_, input, run) => run.submitOnly(() => op("contract.reportOutage", input)),
   fixes: SHOW_CONTRACT,
   report: withContractStatus("Reported the outage."),
+  output: (out) => contractOutput(out),
 });
 
 export const endOutage = task({
@@ -381,6 +365,7 @@ export const endOutage = task({
   execute: (_, input, run) => run.submitOnly(() => op("contract.restore", input)),
   fixes: SHOW_CONTRACT,
   report: withContractStatus("The outage is over."),
+  output: (out) => contractOutput(out),
 });
 
 /** SC-8: `isFinal` is false if the other party still has to agree. */
@@ -426,6 +411,7 @@ export const terminateContract = task({
         ? "The contract ends with the current period."
         : "Asked the other party to end the contract.",
     ),
+  output: (out) => contractOutput(out),
 });
 
 /** N-330: a file that `verifyRightOfUse` accepts. With the lock's challenge, it is signed by the customer's key. */
@@ -444,4 +430,18 @@ export async function exportRightOfUse(
   const file = await fetchRightOfUse(client.api, client.chainId, unit, answer);
   const check = { unit, now: client.now(), challenge, minHeight };
   return { file, right: verifyRightOfUse(client.options.trusted, file, check, client.options.crypto) };
+}
+
+export function contractOutput<T extends { readonly report: Awaited<ReturnType<typeof contractReport>> }>(
+  out: ResultKinds<T>,
+) {
+  const money = out.optional.moneyIn((it) => it.report.contract.terms.currency);
+  return {
+    contract: out.id("Contract", "ctrt", (it) => it.report.id),
+    status: out.text("Status", (it) => it.report.contract.status),
+    usableUntil: out.optional.time("Usable until", (it) => it.report.usableUntil),
+    toProvider: money("To provider", (it) => it.report.contract.outcome?.toProvider),
+    refunded: money("Refunded", (it) => it.report.contract.outcome?.refunded),
+    currency: out.currency((it) => it.report.contract.terms.currency),
+  };
 }

@@ -43,10 +43,10 @@ export const createContest = task({
     });
     return { evidence: must(file, "the stored evidence") };
   },
-  report: ({ input, shown, result }) => ({
+  report: ({ input, shown }) => ({
     ...versionReport(input.version, `Contested ${shown.version}. An arbiter will be drawn.`),
-    fields: { evidence: idToText("file", result.evidence) },
   }),
+  output: (out) => ({ evidence: out.id("Evidence", "file", (it) => it.result.evidence) }),
 });
 
 async function confirmContest(client: TaskClient, id: Id<"vers">, owner: Id<"acct">) {
@@ -117,13 +117,13 @@ export const ruleOnContest = task({
     });
     return { reasons: must(file, "the stored reasons") };
   },
-  report: ({ input, shown, result }) => ({
+  report: ({ input, shown }) => ({
     ...versionReport(
       input.version,
       `${input.ruling === "uphold" ? "Upheld" : "Dismissed"} the contest of ${shown.version}.`,
     ),
-    fields: { reasons: idToText("file", result.reasons) },
   }),
+  output: (out) => ({ reasons: out.id("Reasons", "file", (it) => it.result.reasons) }),
 });
 
 async function payeesOf(client: TaskClient, id: Id<"vers">): Promise<readonly Id<"acct">[]> {

@@ -12,7 +12,7 @@ import {
   IMAGE_BYTES_MAX,
 } from "@touchmark/client/files";
 import { readAttachment } from "@touchmark/client/light";
-import { type Amount, equalBytes, type Id, idToText, toId } from "@touchmark/core";
+import { type Amount, equalBytes, type Id, toId } from "@touchmark/core";
 import {
   type Attachment,
   bills,
@@ -33,7 +33,7 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { type TaskReport, task } from "../runtime/task.ts";
+import { task } from "../runtime/task.ts";
 import { claimFile } from "./design-claim.ts";
 import { type Draft, type DraftInput, draftVersion } from "./design-draft.ts";
 import { designField, isOwner, ownDesignField, versionReport } from "./design-fields.ts";
@@ -46,17 +46,6 @@ export interface PublishedDesign {
   /** The stored design file. */
   readonly file: Id<"file">;
   readonly metadata: DesignMetadata;
-}
-
-function publishedReport({ design, version, file }: PublishedDesign, message: string): TaskReport {
-  return {
-    ...versionReport(version, message),
-    fields: {
-      design: idToText("dsgn", design),
-      version: idToText("vers", version),
-      file: idToText("file", file),
-    },
-  };
 }
 
 export const createDesign = task({
@@ -83,7 +72,13 @@ export const createDesign = task({
       await confirmTerms(client, draft, input.accessFee);
     return await publishVersion(client, run, input, draft, undefined);
   },
-  report: ({ result }) => publishedReport(result, `Published ${JSON.stringify(result.metadata.title)}.`),
+  report: ({ result }) =>
+    versionReport(result.version, `Published ${JSON.stringify(result.metadata.title)}.`),
+  output: (out) => ({
+    design: out.id("Design", "dsgn", (it) => it.result.design),
+    version: out.id("Version", "vers", (it) => it.result.version),
+    file: out.id("File", "file", (it) => it.result.file),
+  }),
 });
 
 /** Publishing takes several transactions, and a review of the first one shows only a digest. This covers all of them. */
@@ -147,8 +142,16 @@ export const reviseDesign = task({
   },
   async report({ client, result }) {
     const { seq } = await client.require(designVersions, result.version);
-    return publishedReport(result, `Published version ${seq} of ${JSON.stringify(result.metadata.title)}.`);
+    return versionReport(
+      result.version,
+      `Published version ${seq} of ${JSON.stringify(result.metadata.title)}.`,
+    );
   },
+  output: (out) => ({
+    design: out.id("Design", "dsgn", (it) => it.result.design),
+    version: out.id("Version", "vers", (it) => it.result.version),
+    file: out.id("File", "file", (it) => it.result.file),
+  }),
 });
 
 async function publishVersion(
@@ -334,10 +337,10 @@ export const addDesignFile = task({
     });
     return { file: stored.id };
   },
-  report: ({ input, shown, result }) => ({
+  report: ({ input, shown }) => ({
     ...versionReport(input.version, `Added ${shown.file} to ${shown.version}.`),
-    fields: { file: idToText("file", result.file) },
   }),
+  output: (out) => ({ file: out.id("File", "file", (it) => it.result.file) }),
 });
 
 async function requireCapacity(client: TaskClient, id: Id<"vers">): Promise<void> {

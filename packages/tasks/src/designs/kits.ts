@@ -79,18 +79,18 @@ export const createKit = task({
       report: report && (await attach(report, "report")),
     };
   },
-  async report({ client, shown, result: { kit, settings, report } }) {
+  async report({ client, shown, result: { kit } }) {
     const { version } = await client.require(kits, kit);
     return {
       message: `Published a kit for ${await quotedTitle(client, version)} at ${shown.fee} per unit.`,
-      fields: {
-        kit: idToText("kit", kit),
-        settings: idToText("file", settings),
-        report: report && idToText("file", report),
-      },
       next: [suggest("design.licence.grant-kit", idToText("kit", kit))],
     };
   },
+  output: (out) => ({
+    kit: out.id("Kit", "kit", (it) => it.result.kit),
+    settings: out.id("Settings", "file", (it) => it.result.settings),
+    report: out.optional.id("Report", "file", (it) => it.result.report),
+  }),
 });
 
 async function requirePublishable(

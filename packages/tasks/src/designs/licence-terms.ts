@@ -1,5 +1,5 @@
 /** The fields, the step and the report that all kinds of licence share. */
-import { type Id, idToText } from "@touchmark/core";
+import type { Id } from "@touchmark/core";
 import { field } from "../fields/field.ts";
 import type { BuildStep, Run } from "../runtime/run.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
@@ -20,15 +20,9 @@ export async function submitLicence(run: Run, build: BuildStep): Promise<{ reado
 }
 
 /** Suggests that the holder downloads the file of `subject`. */
-export function licenceReport(
-  licence: Id<"licn">,
-  message: string,
-  subject: string,
-  holder?: string,
-): TaskReport {
+export function licenceReport(message: string, subject: string, holder?: string): TaskReport {
   return {
     message,
-    fields: { licence: idToText("licn", licence) },
     next: [{ ...suggest("file.download", subject), by: holder }],
   };
 }

@@ -78,13 +78,13 @@ export const grantLicence = task({
       const subject = { kind: "version", id: version } as const;
       return op("licence.grant", { ...limits, subject, quota, scrap, tests, until: client.after(validFor) });
     }),
-  report: ({ input, shown, result }) =>
+  report: ({ input, shown }) =>
     licenceReport(
-      result.licence,
       `Granted ${shown.grantee} a licence for ${shown.version}.`,
       idToText("vers", input.version),
       shown.grantee,
     ),
+  output: (out) => ({ licence: out.id("Licence", "licn", (it) => it.result.licence) }),
 });
 
 export const grantKitLicence = task({
@@ -100,13 +100,13 @@ export const grantKitLicence = task({
       const allowance = { quota: 0, scrap: 0, tests: 0, until: client.after(validFor) };
       return op("licence.grant", { ...limits, ...allowance, subject: { kind: "kit", id: kit } });
     }),
-  report: ({ input, shown, result }) =>
+  report: ({ input, shown }) =>
     licenceReport(
-      result.licence,
       `Granted ${shown.grantee} a licence for your kit.`,
       idToText("kit", input.kit),
       shown.grantee,
     ),
+  output: (out) => ({ licence: out.id("Licence", "licn", (it) => it.result.licence) }),
 });
 
 export const takeLicence = task({
@@ -136,12 +136,9 @@ export const takeLicence = task({
       await requireLicensedPolicy(client, terms.version, terms.quota);
       return op("licence.take", { ...terms, until: client.after(validFor) });
     }),
-  report: ({ input, shown, result }) =>
-    licenceReport(
-      result.licence,
-      `Took a licence for ${shown.quota} × ${shown.version}.`,
-      idToText("vers", input.version),
-    ),
+  report: ({ input, shown }) =>
+    licenceReport(`Took a licence for ${shown.quota} × ${shown.version}.`, idToText("vers", input.version)),
+  output: (out) => ({ licence: out.id("Licence", "licn", (it) => it.result.licence) }),
 });
 
 async function requireLicensedPolicy(client: TaskClient, version: Id<"vers">, quota: number): Promise<void> {

@@ -56,10 +56,13 @@ export const challengeFile = task({
     const request = stored.receipt.event("file.challenged").request;
     return { request, statement: must(stored.file, "the stored statement") };
   },
-  report: ({ input, result }) => ({
+  report: ({ input }) => ({
     message: "Challenged the file. An arbiter will be drawn.",
-    fields: { request: idToText("freq", result.request), statement: idToText("file", result.statement) },
     next: [suggest("file.log", idToText("file", input.file))],
+  }),
+  output: (out) => ({
+    request: out.id("Request", "freq", (it) => it.result.request),
+    statement: out.id("Statement", "file", (it) => it.result.statement),
   }),
 });
 
@@ -145,11 +148,11 @@ export const ruleOnFile = task({
     const stored = await storeFile(client, { ...statement, digest, readers: [owner, record.requester] }, run);
     return { statement: stored.id };
   },
-  report: ({ input, result }) => ({
+  report: ({ input }) => ({
     message: `${input.ruling === "uphold" ? "Upheld" : "Dismissed"} the challenge.`,
-    fields: { statement: idToText("file", result.statement) },
     next: [suggest("inbox")],
   }),
+  output: (out) => ({ statement: out.id("Statement", "file", (it) => it.result.statement) }),
 });
 
 async function requireArbiter(client: TaskClient, id: Id<"freq">, { status, challenge }: FileRequest) {

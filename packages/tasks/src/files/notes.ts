@@ -2,8 +2,8 @@
 
 import { InputError } from "@touchmark/client";
 import type { FileInput } from "@touchmark/client/files";
-import { idToText } from "@touchmark/core";
 import { field } from "../fields/field.ts";
+import type { ResultKinds } from "../reads/output-kinds.ts";
 import type { Values } from "../runtime/field.ts";
 import { type DocumentResult, textDocument } from "./documents.ts";
 
@@ -23,6 +23,6 @@ export function noteDocument({ note, report }: Values<ReturnType<typeof noteFiel
 }
 
 /** The field of a task's report that names its stored document. */
-export function fileOutput({ file }: DocumentResult) {
-  return { file: file && idToText("file", file) };
+export function fileOutput<T extends { readonly result: DocumentResult }>(out: ResultKinds<T>) {
+  return { file: out.optional.id("File", "file", (it) => it.result.file) };
 }

@@ -336,9 +336,15 @@ export const rekeyFile = task({
     return file === undefined ? await rekeyAllFiles(client) : await shareKeyAgain(client, file);
   },
   report: ({ result }) =>
-    "threshold" in result
-      ? describeRekey(result)
-      : { message: "The keys of your files are up to date.", fields: result },
+    "threshold" in result ? describeRekey(result) : { message: "The keys of your files are up to date." },
+  output: (out) => ({
+    fileCount: out.optional.integer("File count", (it) =>
+      "files" in it.result ? it.result.files : undefined,
+    ),
+    rekeyed: out.optional.integer("Rekeyed", (it) =>
+      "rekeyed" in it.result ? it.result.rekeyed : undefined,
+    ),
+  }),
 });
 
 export const reencryptFile = task({
@@ -361,8 +367,11 @@ export const reencryptFile = task({
     await replaceKey(client, file, isDirect);
     return {};
   },
-  report: ({ input, result }) => ({
-    message: `Encrypted ${input.all ? "your files under new keys" : "the file under a new key"}. Anyone who kept the old bytes and their key can still read them.`,
-    fields: result,
+  report: ({ input }) =>
+    `Encrypted ${input.all ? "your files under new keys" : "the file under a new key"}. Anyone who kept the old bytes and their key can still read them.`,
+  output: (out) => ({
+    fileCount: out.optional.integer("File count", (it) =>
+      "files" in it.result ? it.result.files : undefined,
+    ),
   }),
 });

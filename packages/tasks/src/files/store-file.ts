@@ -112,10 +112,13 @@ export const createFile = task({
     const file = idToText("file", result.id);
     return {
       message: `Stored ${name} (${formatSize(result.size)}), ${isPublic ? "unencrypted" : "encrypted"}.`,
-      fields: { file, digest: bytesToHex(result.digest) },
       next: [suggest("file.download", file), ...(isPublic ? [] : [suggest("file.grant", file)])],
     };
   },
+  output: (out) => ({
+    file: out.id("File", "file", (it) => it.result.id),
+    digest: out.text("Digest", (it) => bytesToHex(it.result.digest)),
+  }),
 });
 
 /** Resolves once f + 1 validators hold the file. With `run`, the steps become part of that task. */

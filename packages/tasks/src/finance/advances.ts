@@ -89,10 +89,10 @@ export const createAdvance = task({
     const advance = idToText("advn", result.advance);
     return {
       message: `Asked ${shown.financier} for an advance.`,
-      fields: { advance },
       next: [{ ...suggest("finance.advance.accept", advance), by: shown.financier }],
     };
   },
+  output: (out) => ({ advance: out.id("Advance", "advn", (it) => it.result.advance) }),
 });
 
 function advanceField(party: "maker" | "financier", status: Advance["status"]) {

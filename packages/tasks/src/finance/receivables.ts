@@ -8,6 +8,7 @@ import { hasRole, participants, type Receivable, receivables } from "@touchmark/
 import { field } from "../fields/field.ts";
 import { describeInvoice, readWithInvoice, receivableField, withInvoice } from "../invoices/receivables.ts";
 import { requireFunds } from "../payments/payments.ts";
+import type { ResultKinds } from "../reads/output-kinds.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
@@ -106,10 +107,12 @@ const OFFER_OUTCOME = {
     const receivable = idToText("rcv", result.receivable);
     return {
       message: `Offered the receivable to ${shown.to}.`,
-      fields: { receivable },
       next: [{ ...suggest("finance.receivable.accept", receivable), by: shown.to }],
     };
   },
+  output: (out: ResultKinds<{ readonly result: { readonly receivable: Id<"rcv"> } }>) => ({
+    receivable: out.id("Receivable", "rcv", (it) => it.result.receivable),
+  }),
 };
 
 export const transferReceivable = task({
@@ -294,6 +297,7 @@ export const claimRecourse = task({
   report({ result }) {
     const invoice = idToText("inv", result.invoice);
     const message = "Claimed recourse. The seller now owes you a new invoice.";
-    return { message, fields: { invoice }, next: [suggest("finance.invoice.show", invoice)] };
+    return { message, next: [suggest("finance.invoice.show", invoice)] };
   },
+  output: (out) => ({ invoice: out.id("Invoice", "inv", (it) => it.result.invoice) }),
 });

@@ -3,7 +3,7 @@
 import { InputError } from "@touchmark/client";
 import { digestOfSource } from "@touchmark/client/files";
 import type { Id } from "@touchmark/core";
-import { Height, hexToBytes, idFromText, idToText, isRejection } from "@touchmark/core";
+import { Height, hexToBytes, idFromText, isRejection } from "@touchmark/core";
 import {
   currencies,
   type LimitName,
@@ -29,7 +29,7 @@ import { enabledParameters, parameterAction } from "./parameters.ts";
 import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
 import { proposalTask, VOTING_FIELDS } from "./proposal-task.ts";
 import { isVoter, submitProposal } from "./proposals.ts";
-import { reportProposal } from "./reads.ts";
+import { reportProposal, proposalOutput } from "./reads.ts";
 
 const DECIMALS_MAX = 9;
 
@@ -145,13 +145,13 @@ export const proposeSpending = task({
     return { ...opened, file: (await storeFile(client, { ...document, digest, isPublic: true }, run)).id };
   },
   async report({ client, input, result }) {
-    const { fields, ...rest } = await reportProposal(client, result.proposal, input.wait);
+    const rest = await reportProposal(client, result.proposal, input.wait);
     return {
       message: "Opened the proposal.",
-      fields: { ...fields, file: idToText("file", result.file) },
       ...rest,
     };
   },
+  output: (out) => ({ ...proposalOutput(out), file: out.id("File", "file", (it) => it.result.file) }),
 });
 
 export const proposeRoleGrant = proposalTask({

@@ -7,7 +7,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Field, Fields, Values } from "../runtime/field.ts";
 import { type AnyTask, type Task, task } from "../runtime/task.ts";
 import { submitProposal } from "./proposals.ts";
-import { reportProposal, WAIT_FIELD } from "./reads.ts";
+import { reportProposal, WAIT_FIELD, proposalOutput } from "./reads.ts";
 
 export const VOTING_FIELDS = {
   votingPeriod: field
@@ -49,5 +49,6 @@ export function proposalTask(kind: ProposalKind<Record<string, Field<unknown, bo
       message: "Opened the proposal.",
       ...(await reportProposal(client, result.proposal, input.wait)),
     }),
+    output: (out) => proposalOutput(out),
   });
 }

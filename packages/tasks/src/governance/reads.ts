@@ -1,9 +1,9 @@
-import { timeToText } from "@touchmark/client/text";
-import { bytesToHex, type Id, idToText, toJson } from "@touchmark/core";
+import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { followerRoster, type Proposal, proposals, SINGLETON_KEY } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { describeCustodyImpact } from "../files/custodians.ts";
-import { type Badges, partsIn } from "../reads/output.ts";
+import type { ResultKinds } from "../reads/output-kinds.ts";
+import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
 import { subjectField } from "../reads/read-fields.ts";
 import type { Found } from "../records/names.ts";
@@ -118,30 +118,13 @@ export const showProposal = read({
 /** The report of a task that opens a proposal or votes on it. */
 export async function reportProposal(client: TaskClient, id: Id<"prop">, wait: boolean) {
   const shown = await showProposal(client, { proposal: id, wait });
-  const { record, tally } = shown;
-  const idsOf = (ids: readonly Id<"acct">[]) => ids.map((it) => idToText("acct", it));
-  const fields: Record<string, string | readonly string[]> = {};
-  for (const { name, part } of partsIn(showProposal.outputs, "text", shown))
-    if (part.kind === "time") fields[name] = timeToText(part.time);
-    else if ("text" in part) fields[name] = await part.text({ client });
-    else if ("lines" in part) fields[name] = part.lines;
+  const { record } = shown;
   const text = idToText("prop", id);
   const next =
     record.status === "OPEN"
       ? suggest("governance.proposal.vote", text, { approves: "yes" })
       : suggest("governance.proposal.show", text);
-  return {
-    fields,
-    json: {
-      votes: { inFavour: tally.inFavour.length, needed: tally.needed },
-      inFavour: idsOf(tally.inFavour),
-      against: idsOf(tally.against),
-      notVoted: isPendingProposal(record) ? idsOf(tally.notVoted) : undefined,
-      members: tally.isVetoable ? { inFavour: record.membersFor, against: record.membersAgainst } : undefined,
-      record: toJson(proposals.value, record),
-    },
-    next: isPendingProposal(record) ? [next] : [],
-  };
+  return { shown, next: isPendingProposal(record) ? [next] : [] };
 }
 
 export const showProposals = read({
@@ -266,3 +249,13 @@ export const showArbiterDraw = read({
     until: out.time("Until", (it) => it.until).only("json"),
   }),
 });
+
+export function proposalOutput<T extends { readonly report: Awaited<ReturnType<typeof reportProposal>> }>(
+  out: ResultKinds<T>,
+) {
+  return {
+    ...out.from((it) => it.report.shown, showProposal.outputs),
+    proposal: out.id("Proposal", "prop", (it) => it.report.shown.id),
+    status: out.status(PROPOSAL_STATUSES, (it) => it.report.shown.record.status),
+  };
+}

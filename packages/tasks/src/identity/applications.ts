@@ -99,10 +99,10 @@ export const approveApplication = task({
     const participant = idToText("acct", result.participant);
     return {
       message: `Registered ${result.name}${shown.roles === "" ? "" : ` as ${shown.roles}`}.`,
-      fields: { participant },
       next: [suggest("participant.show", participant)],
     };
   },
+  output: (out) => ({ participant: out.id("Participant", "acct", (it) => it.result.participant) }),
 });
 
 export const rejectApplication = task({

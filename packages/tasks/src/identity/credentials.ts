@@ -51,10 +51,13 @@ export const createCredential = task({
     const credential = idToText("cred", result.credential);
     return {
       message: `Issued a credential to ${shown.subject}.`,
-      fields: { credential, file: idToText("file", result.file) },
       next: [suggest("participant.credential.show", credential)],
     };
   },
+  output: (out) => ({
+    credential: out.id("Credential", "cred", (it) => it.result.credential),
+    file: out.id("File", "file", (it) => it.result.file),
+  }),
 });
 
 export const revokeCredential = task({

@@ -36,13 +36,13 @@ export const createDelegation = task({
     await shareOrderKeys(client, [to]);
     return { delegation: receipt.event("delegation.offered").delegation };
   },
-  report: async ({ client, shown, result }) => ({
+  report: async ({ client, shown }) => ({
     message: `Offered a delegation, which ${shown.to} must accept.`,
-    fields: { delegation: idToText("dlgt", result.delegation) },
     next: [
       { ...suggest("participant.delegation.accept", idToText("acct", await client.me())), by: shown.to },
     ],
   }),
+  output: (out) => ({ delegation: out.id("Delegation", "dlgt", (it) => it.result.delegation) }),
 });
 
 export const acceptDelegation = task({
@@ -68,10 +68,8 @@ export const acceptDelegation = task({
       await client.confirm({ title: `Act for ${name}`, lines: await describeScope(client, offered), notes });
       return op("delegation.accept", { from, delegation: offered.id });
     }),
-  report: ({ input, shown }) => ({
-    message: `You can now act for ${shown.from}.`,
-    fields: { for: idToText("acct", input.from) },
-  }),
+  report: ({ shown }) => `You can now act for ${shown.from}.`,
+  output: (out) => ({ for: out.id("For", "acct", (it) => it.input.from) }),
 });
 
 /** T-19: a node must not hide a delegate that can spend, so the delegator's public record confirms an absence. */
@@ -118,8 +116,6 @@ export const revokeDelegations = task({
     run.submitOnly(async () =>
       (await delegationsWith(client, other)).map(({ from, to }) => op("delegation.revoke", { from, to })),
     ),
-  report: ({ input, shown }) => ({
-    message: `Ended the delegation with ${shown.other}.`,
-    fields: { participant: idToText("acct", input.other) },
-  }),
+  report: ({ shown }) => `Ended the delegation with ${shown.other}.`,
+  output: (out) => ({ participant: out.id("Participant", "acct", (it) => it.input.other) }),
 });

@@ -125,9 +125,10 @@ export const setRecoveryKey = task({
     const { pendingRecoveryKey } = await client.require(participants, await client.me());
     return {
       message: "Created a recovery key. Move its file to offline storage.",
-      fields: { activeFrom: pendingRecoveryKey && timeToText(pendingRecoveryKey.due) },
+      activeFrom: pendingRecoveryKey?.due,
     };
   },
+  output: (out) => ({ activeFrom: out.optional.time("Active from", (it) => it.report.activeFrom) }),
 });
 
 export interface RecoveryKeys {
@@ -186,10 +187,18 @@ export const recoverAccount = task({
     const stage = isConfirmed ? "is confirmed" : "needs a second, independent registrar";
     return {
       message: `The recovery of ${await participantName(client, request.participant)} ${stage}.`,
-      fields: { participant, ...(isConfirmed ? { takesEffect: due } : { confirmBy: due }) },
+      isConfirmed,
+      due: recovery?.due,
       next: [suggest("participant.show", participant)],
     };
   },
+  output: (out) => ({
+    participant: out.id("Participant", "acct", (it) => it.input.request.participant),
+    takesEffect: out.optional.time("Takes effect", (it) =>
+      it.report.isConfirmed ? it.report.due : undefined,
+    ),
+    confirmBy: out.optional.time("Confirm by", (it) => (it.report.isConfirmed ? undefined : it.report.due)),
+  }),
 });
 
 /** The ledger never has a pending recovery and a pending recovery key at the same time. */
@@ -218,8 +227,9 @@ export const objectToKeyChange = task({
     const participant = idToText("acct", await client.me());
     return {
       message: "Recorded your objection.",
-      fields: { participant },
+      participant,
       next: [suggest("participant.show", participant)],
     };
   },
+  output: (out) => ({ participant: out.text("Participant", (it) => it.report.participant) }),
 });

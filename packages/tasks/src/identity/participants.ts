@@ -1,7 +1,6 @@
 /** A registrar manages the roles and the standing of participants. */
 
 import { InputError, op } from "@touchmark/client";
-import { timeToText } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   hasRole,
@@ -139,10 +138,11 @@ export const suspendParticipant = task({
     const { suspendedUntil } = await client.require(participants, participant);
     return {
       message: `Suspended ${await participantName(client, participant)}.`,
-      fields: { until: suspendedUntil === undefined ? undefined : timeToText(suspendedUntil) },
+      suspendedUntil,
       next: [suggest("participant.reinstate", idToText("acct", participant))],
     };
   },
+  output: (out) => ({ until: out.optional.time("Until", (it) => it.report.suspendedUntil) }),
 });
 
 export const reinstateParticipant = task({
@@ -202,10 +202,9 @@ export const affiliateParticipants = task({
       await requireRegistrar(client, await client.me());
       return op("participant.affiliate", { ...input, consent: undefined });
     }),
-  report: async ({ client, input, shown }) => ({
-    message: `${await participantName(client, input.participant)} and ${shown.other} are now affiliates.`,
-    fields: { other: idToText("acct", input.other) },
-  }),
+  report: async ({ client, input, shown }) =>
+    `${await participantName(client, input.participant)} and ${shown.other} are now affiliates.`,
+  output: (out) => ({ other: out.id("Other", "acct", (it) => it.input.other) }),
 });
 
 export const separateParticipants = task({
@@ -222,11 +221,9 @@ export const separateParticipants = task({
     const outcome = affiliates.some((it) => equalBytes(it, input.other))
       ? "stay affiliates until an independent registrar also ends the affiliation"
       : "are no longer affiliates";
-    return {
-      message: `${await participantName(client, input.participant)} and ${shown.other} ${outcome}.`,
-      fields: { other: idToText("acct", input.other) },
-    };
+    return `${await participantName(client, input.participant)} and ${shown.other} ${outcome}.`;
   },
+  output: (out) => ({ other: out.id("Other", "acct", (it) => it.input.other) }),
 });
 
 export const closeAccount = task({
@@ -246,6 +243,7 @@ export const closeAccount = task({
     }),
   report: async ({ client }) => ({
     message: "Closed the account.",
-    fields: { participant: idToText("acct", await client.me()) },
+    participant: await client.me(),
   }),
+  output: (out) => ({ participant: out.id("Participant", "acct", (it) => it.report.participant) }),
 });

@@ -65,5 +65,6 @@ export const setRecoveryCode = task({
     });
     return code;
   },
-  report: ({ result }) => ({ message: "Replaced your recovery code.", fields: { recoveryCode: result } }),
+  report: "Replaced your recovery code.",
+  output: (out) => ({ recoveryCode: out.text("Recovery code", (it) => it.result) }),
 });

@@ -174,10 +174,10 @@ export const approveRegistration = task({
     const participant = idToText("acct", result.participant);
     return {
       message: `Registered ${input.request.name}${shown.roles === "" ? "" : ` as ${shown.roles}`}.`,
-      fields: { participant },
       next: [suggest("participant.show", participant)],
     };
   },
+  output: (out) => ({ participant: out.id("Participant", "acct", (it) => it.result.participant) }),
 });
 
 /** Names that a reader could mistake for another participant's name or id. */

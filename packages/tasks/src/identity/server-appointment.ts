@@ -3,8 +3,7 @@
 import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { endorse } from "@touchmark/client/light";
-import { timeToText } from "@touchmark/client/text";
-import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
+import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { keys, type StaffRole } from "@touchmark/state";
 import { sharePartnersWith } from "../files/partner-list.ts";
 import { type StaffMember, staffMember } from "../records/staff.ts";
@@ -82,8 +81,10 @@ export const appointServer = task({
     const endorsement = await endorse(client.light.chain, await client.participantSigner(), key, until);
     return { member, until, endorsement };
   },
-  report: ({ result: { member, until, endorsement } }) => ({
-    message: "Appointed the server. If it issues product passports, set `endorsement` in its configuration.",
-    fields: { member: idToText("acct", member), expires: timeToText(until), endorsement },
+  report: "Appointed the server. If it issues product passports, set `endorsement` in its configuration.",
+  output: (out) => ({
+    member: out.id("Member", "acct", (it) => it.result.member),
+    expires: out.time("Expires", (it) => it.result.until),
+    endorsement: out.text("Endorsement", (it) => it.result.endorsement),
   }),
 });

@@ -1,8 +1,7 @@
 /** Temporary keys that act within a scope (I-8). */
 
 import { InputError, op } from "@touchmark/client";
-import { timeToText } from "@touchmark/client/text";
-import { durationToText, idToText } from "@touchmark/core";
+import { durationToText } from "@touchmark/core";
 import { sessions } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { task } from "../runtime/task.ts";
@@ -47,9 +46,10 @@ export const createSession = task({
     const { session } = receipt.event("session.granted");
     return { session, until: (await client.require(sessions, session)).until };
   },
-  report: ({ result }) => ({
-    message: "Granted a session.",
-    fields: { session: idToText("sess", result.session), expires: timeToText(result.until) },
+  report: "Granted a session.",
+  output: (out) => ({
+    session: out.id("Session", "sess", (it) => it.result.session),
+    expires: out.time("Expires", (it) => it.result.until),
   }),
 });
 

@@ -252,10 +252,8 @@ export const acceptStaffInvitation = task({
       });
       return op("delegation.accept", { from: company, delegation: invitation.id });
     }),
-  report: ({ input, shown }) => ({
-    message: `You now work for ${shown.company}.`,
-    fields: { for: idToText("acct", input.company) },
-  }),
+  report: ({ shown }) => `You now work for ${shown.company}.`,
+  output: (out) => ({ for: out.id("For", "acct", (it) => it.input.company) }),
 });
 
 export const appointStaff = task({
@@ -290,10 +288,8 @@ export const appointStaff = task({
     await sharePartnersWith(client, run, member);
     return { member };
   },
-  report: ({ result }) => ({
-    message: "Created a managed account.",
-    fields: { member: idToText("acct", result.member) },
-  }),
+  report: "Created a managed account.",
+  output: (out) => ({ member: out.id("Member", "acct", (it) => it.result.member) }),
 });
 
 const APPOINTEES_END = "Everyone whom they appointed loses access too.";

@@ -25,6 +25,7 @@ import {
   importFile,
   importReport,
   type Plan,
+  importOutput,
 } from "./import-file.ts";
 import { type FoundPart, follow, nameIn, OwnParts, requireLive } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
@@ -263,10 +264,10 @@ export const importBills = task({
     ),
     fillDown: FILL_DOWN,
   },
-  hasTable: true,
   execute: (client, input, run) =>
     importFile(client, run, { ...input, layout: BILLS }, (rows) => planBills(client, rows, input)),
   report: ({ client, result }) => importReport(client, result),
+  output: (out) => importOutput(out),
 });
 
 const SUBSTITUTES: Layout = {
@@ -321,8 +322,8 @@ export const importSubstitutes = task({
   details: detailsOf(SUBSTITUTES, "Import the bills first."),
   examples: ["substitutes.csv --as mia"],
   input: IMPORT_INPUT,
-  hasTable: true,
   execute: (client, input, run) =>
     importFile(client, run, { ...input, layout: SUBSTITUTES }, (rows) => planSubstitutes(client, rows)),
   report: ({ client, result }) => importReport(client, result),
+  output: (out) => importOutput(out),
 });

@@ -7,9 +7,9 @@ import { field } from "../fields/field.ts";
 import { ROWS } from "../fields/rows.ts";
 import { IMPORT_COLUMN, NAMED_VALUE } from "../fields/structures.ts";
 import type { PartnerList } from "../files/partner-list.ts";
+import type { ResultKinds } from "../reads/output-kinds.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import type { TaskReport } from "../runtime/task.ts";
 import { type Change, packChanges, submitAll } from "./changes.ts";
 import { type Layout, readRows, type Source } from "./mapping.ts";
 import {
@@ -235,44 +235,91 @@ export async function importFile(
 }
 
 /** Findings that differ only in their row share one line. */
-function groupFindings(findings: readonly (Finding & { readonly outcome: string })[]) {
+/** Rows that have the same finding share one line. */
+function groupFindings(findings: readonly Finding[], outcome: string) {
   return groupsOf(findings, (it) => `${it.column}\n${it.reason}`).map((group) => {
     const shown = group.slice(0, GROUPED_ROWS_SHOWN_MAX).map((it) => it.row);
     const rest = group.length > shown.length ? ` and ${group.length - shown.length} more` : "";
-    return { ...group[0], row: shown.join(", ") + rest };
+    return { ...group[0], outcome, row: shown.join(", ") + rest };
   });
 }
 
-export function importReport(client: TaskClient, result: ImportResult): TaskReport {
-  const { imported, unchanged, unusedColumns, needs, available } = result;
-  const { dryRun = false } = client.options;
-  const skipped = result.skipped.map((it) => ({ ...it, outcome: "skipped" }));
-  const notes = result.notes.map((it) => ({ ...it, outcome: "note" }));
-  const fields = {
-    "New parts": describeNewParts(result.newParts),
-    ...(dryRun && describeNeeds(needs, available)),
-    "Unused columns": unusedColumns.join(", ") || undefined,
-  };
+export function importReport(client: TaskClient, { imported, unchanged, skipped }: ImportResult): string {
+  return `${client.options.dryRun ? "Dry run: would import" : "Imported"} ${rowCount(imported)} (${unchanged} already on the ledger, ${skipped.length} skipped).`;
+}
+
+export function importOutput<T extends { readonly client: TaskClient; readonly result: ImportResult }>(
+  out: ResultKinds<T>,
+) {
+  const findings = (name: "skipped" | "notes") =>
+    out
+      .table(
+        "",
+        (it) => it.result[name],
+        (row) => ({
+          row: row.integer("Row", (it) => it.row),
+          column: row.text("Column", (it) => it.column),
+          reason: row.text("Reason", (it) => it.reason),
+        }),
+      )
+      .only("json");
+  const lines = (linesOf: typeof groupFindings) =>
+    out.table(
+      "",
+      ({ result }) => [...linesOf(result.skipped, "skipped"), ...linesOf(result.notes, "note")],
+      (row) => ({
+        row: row.text("Row", (it) => it.row),
+        column: row.text("Column", (it) => it.column),
+        outcome: row.text("Outcome", (it) => it.outcome),
+        reason: row.text("Reason", (it) => it.reason),
+      }),
+    );
+  const amounts = (name: "needs" | "available") => ({
+    budgetBytes: out.integer("Storage budget", (it) => it.result[name].budgetBytes),
+    stateBytes: out.integer("State quota", (it) => it.result[name].stateBytes),
+    quotaUnits: out.integer("Rate quota", (it) => it.result[name].quotaUnits),
+    openObjects: out.integer("Open objects", (it) => it.result[name].openObjects),
+  });
   return {
-    message: `${dryRun ? "Dry run: would import" : "Imported"} ${rowCount(imported)} (${unchanged} already on the ledger, ${skipped.length} skipped).`,
-    fields,
-    json: Object.fromEntries(Object.keys(fields).map((it) => [it, undefined])),
-    table: {
-      columns: ["row", "column", "outcome", "reason"],
-      rows: [...skipped, ...notes],
-      groupedRows: [...groupFindings(skipped), ...groupFindings(notes)],
-      json: {
-        dryRun,
-        imported,
-        unchanged,
-        skipped,
-        notes,
-        newParts: result.newParts,
-        unusedColumns,
-        needs,
-        available,
-      },
-    },
+    overview: out.summaries(({ client, result }) => {
+      const facts = Object.entries({
+        "New parts": describeNewParts(result.newParts),
+        ...(client.options.dryRun && describeNeeds(result.needs, result.available)),
+        "Unused columns": result.unusedColumns.join(", "),
+      });
+      return [{ title: "", lines: facts.flatMap(([label, value]) => (value ? [{ label, value }] : [])) }];
+    }),
+    grouped: lines(groupFindings).only("text"),
+    rows: lines((all, outcome) => all.map((it) => ({ ...it, outcome, row: `${it.row}` }))).only("csv"),
+    dryRun: out.flag("Dry run", (it) => it.client.options.dryRun === true).only("json"),
+    imported: out.integer("Imported", (it) => it.result.imported).only("json"),
+    unchanged: out.integer("Unchanged", (it) => it.result.unchanged).only("json"),
+    skipped: findings("skipped"),
+    notes: findings("notes"),
+    newParts: out
+      .table(
+        "New parts",
+        (it) => it.result.newParts,
+        (row) => ({
+          partNumber: row.text("Part number", (it) => it.partNumber),
+          name: row.text("Name", (it) => it.name),
+          unit: row.text("Unit", (it) => it.unit),
+        }),
+      )
+      .only("json"),
+    unusedColumns: out.texts("Unused columns", (it) => it.result.unusedColumns).only("json"),
+    needs: out
+      .group("Needs", {
+        ...amounts("needs"),
+        transactions: out.integer("Transactions", (it) => it.result.needs.transactions),
+      })
+      .only("json"),
+    available: out
+      .group("Available", {
+        ...amounts("available"),
+        dailyBudgetBytes: out.integer("Daily budget", (it) => it.result.available.dailyBudgetBytes),
+      })
+      .only("json"),
   };
 }
 

@@ -18,7 +18,7 @@ import { defaultCurrency } from "../parts/registration.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
 import type { Change } from "./changes.ts";
-import { detailsOf, IMPORT_INPUT, importFile, importReport, type Plan } from "./import-file.ts";
+import { detailsOf, IMPORT_INPUT, importFile, importReport, type Plan, importOutput } from "./import-file.ts";
 import { type FoundPart, follow, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import { newNumberIn, partNameIn, registrationOf } from "./new-parts.ts";
@@ -118,10 +118,10 @@ export const importParts = task({
   ),
   examples: ["parts.csv --as mia", 'items.csv --column "number=Item Code|Item Name" --dry-run --as mia'],
   input: IMPORT_INPUT,
-  hasTable: true,
   execute: (client, input, run) =>
     importFile(client, run, { ...input, layout: PARTS }, (rows) => planParts(client, rows)),
   report: ({ client, result }) => importReport(client, result),
+  output: (out) => importOutput(out),
 });
 
 const SUPPLIER_PARTS: Layout = {
@@ -192,8 +192,8 @@ export const importSupplierParts = task({
   details: detailsOf(SUPPLIER_PARTS, "Each row names an outside supplier or a member of the network."),
   examples: ["supplier-parts.csv --as mia"],
   input: IMPORT_INPUT,
-  hasTable: true,
   execute: (client, input, run) =>
     importFile(client, run, { ...input, layout: SUPPLIER_PARTS }, (rows) => planSources(client, rows)),
   report: ({ client, result }) => importReport(client, result),
+  output: (out) => importOutput(out),
 });

@@ -35,6 +35,7 @@ import {
   importFile,
   importReport,
   type Plan,
+  importOutput,
 } from "./import-file.ts";
 import { follow, memberIn, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
@@ -251,10 +252,10 @@ export const importPurchaseOrders = task({
   ),
   examples: ["purchase-orders.csv --as mia"],
   input: { ...IMPORT_INPUT, knownPartsOnly: KNOWN_PARTS_ONLY, fillDown: FILL_DOWN },
-  hasTable: true,
   execute: (client, input, run) =>
     importFile(client, run, { ...input, layout: ORDERS }, (rows) =>
       planOrders(client, rows, input.knownPartsOnly),
     ),
   report: ({ client, result }) => importReport(client, result),
+  output: (out) => importOutput(out),
 });

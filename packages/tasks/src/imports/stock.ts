@@ -15,6 +15,7 @@ import {
   importFile,
   importReport,
   type Plan,
+  importOutput,
 } from "./import-file.ts";
 import { nameIn, OwnParts } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
@@ -138,10 +139,10 @@ export const importOpeningStock = task({
   ),
   examples: ["stock.csv --as mia"],
   input: STOCK_INPUT,
-  hasTable: true,
   execute: (client, input, run) =>
     importFile(client, run, { ...input, layout: STOCK }, (rows) => planStock(client, rows, input)),
   report: ({ client, result }) => importReport(client, result),
+  output: (out) => importOutput(out),
 });
 
 export const importSerials = task({
@@ -153,8 +154,8 @@ export const importSerials = task({
   details: detailsOf(SERIALS, "Each row adds one piece to your stock."),
   examples: ["serials.csv --default part=BRK-100 --as mia"],
   input: STOCK_INPUT,
-  hasTable: true,
   execute: (client, input, run) =>
     importFile(client, run, { ...input, layout: SERIALS }, (rows) => planStock(client, rows, input)),
   report: ({ client, result }) => importReport(client, result),
+  output: (out) => importOutput(out),
 });

@@ -52,8 +52,8 @@ export const payInvoice = task({
     const due = await client.money(amountDue(result, await client.businessTime()), result.currency);
     return {
       message: isOwed(result) ? `Paid part of the invoice. ${due} is left.` : "Paid the invoice.",
-      fields: { status: result.status },
       next: [suggest("finance.invoice.show", idToText("inv", input.invoice))],
     };
   },
+  output: (out) => ({ status: out.text("Status", (it) => it.result.status) }),
 });

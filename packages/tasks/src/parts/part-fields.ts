@@ -6,7 +6,7 @@ import { isOwner } from "../designs/design-fields.ts";
 import { field } from "../fields/field.ts";
 import { partField } from "../fields/version.ts";
 import { fitsPartText } from "../records/part-lookup.ts";
-import { suggest, type TaskReport } from "../runtime/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 export const OWN_PART = partField({
   hint: "The part's NUMBER, NUMBER@REVISION or id",
@@ -27,7 +27,7 @@ export function partTextField(label: string, hint: string, bytesMax: number) {
   });
 }
 
-export function partReport(id: Id<"vers">, message: string): TaskReport {
+export function partReport(id: Id<"vers">, message: string) {
   const version = idToText("vers", id);
-  return { message, fields: { version }, next: [suggest("part.show", version)] };
+  return { message, part: id, next: [suggest("part.show", version)] };
 }

@@ -102,6 +102,7 @@ export const createPart = task({
   },
   report: async ({ client, result: { version } }) =>
     partReport(version, `Registered the part ${await quotedTitle(client, version)}.`),
+  output: (out) => ({ part: out.id("Part", "vers", (it) => it.report.part) }),
 });
 
 async function nameOf(client: TaskClient, part: Part, file: Id<"file"> | undefined): Promise<string> {
@@ -156,6 +157,7 @@ export const correctPart = task({
     await run.submit("correct", () => op("part.correct", { version, reason, name, unit, hiddenName }));
   },
   report: ({ input }) => partReport(input.part, "Corrected the part."),
+  output: (out) => ({ part: out.id("Part", "vers", (it) => it.report.part) }),
 });
 
 export const revisePart = task({
@@ -190,6 +192,7 @@ export const revisePart = task({
   },
   report: async ({ client, result: { version } }) =>
     partReport(version, `Registered the revision ${await quotedTitle(client, version)}.`),
+  output: (out) => ({ part: out.id("Part", "vers", (it) => it.report.part) }),
 });
 
 export const retirePart = task({

@@ -88,6 +88,7 @@ export const mapPart = task({
     const source = sourceOf(input, (await partnerNamed(client, input.outside)).reference);
     return partReport(input.part, `You buy ${shown.part} as ${await describeSource(client, source)}.`);
   },
+  output: (out) => ({ part: out.id("Part", "vers", (it) => it.report.part) }),
 });
 
 export const unmapPart = task({

@@ -1,16 +1,7 @@
 /** The work of a currency's issuer and attestor. */
 
 import { InputError, op } from "@touchmark/client";
-import {
-  bytesToHex,
-  DIGEST_BYTES,
-  type Digest,
-  Duration,
-  hexToBytes,
-  idToText,
-  must,
-  toDigest,
-} from "@touchmark/core";
+import { bytesToHex, DIGEST_BYTES, type Digest, Duration, hexToBytes, must, toDigest } from "@touchmark/core";
 import { currencies, supplies } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { hashFile, storeDocuments } from "../files/order-documents.ts";
@@ -47,11 +38,11 @@ export const attestReserves = task({
     });
     return { files: await storeDocuments(client, run, [report], "public") };
   },
-  report: ({ input, shown, result }) => ({
+  report: ({ input, shown }) => ({
     message: `Attested reserves of ${shown.amount}.`,
-    fields: { files: result.files.map((it) => idToText("file", it)) },
     next: [suggest("pay.currency.show", input.currency)],
   }),
+  output: (out) => ({ files: out.ids("Files", "file", (it) => it.result.files) }),
 });
 
 function requireCreditId(text: string): Digest {
@@ -130,10 +121,8 @@ export const mintMoney = task({
       });
       return op("currency.mint", { to, amount, currency });
     }),
-  report: ({ shown, result }) => ({
-    message: `Minted ${shown.amount} for ${shown.to}.`,
-    fields: { txid: bytesToHex(result.txid) },
-  }),
+  report: ({ shown }) => `Minted ${shown.amount} for ${shown.to}.`,
+  output: (out) => ({ txid: out.text("Txid", (it) => bytesToHex(it.result.txid)) }),
 });
 
 export const burnMoney = task({
@@ -150,10 +139,8 @@ export const burnMoney = task({
       await client.confirm({ title: `Burn ${currency}`, lines });
       return op("currency.burn", { amount, currency });
     }),
-  report: ({ shown, result }) => ({
-    message: `Burned ${shown.amount}.`,
-    fields: { txid: bytesToHex(result.txid) },
-  }),
+  report: ({ shown }) => `Burned ${shown.amount}.`,
+  output: (out) => ({ txid: out.text("Txid", (it) => bytesToHex(it.result.txid)) }),
 });
 
 const BALANCE_FIELDS = {
@@ -186,10 +173,8 @@ export const freezeBalance = task({
     });
     return { files: await storeDocuments(client, run, [legalOrder], [account]) };
   },
-  report: ({ shown, result }) => ({
-    message: `Froze the ${shown.currency} of ${shown.account}.`,
-    fields: { files: result.files.map((it) => idToText("file", it)) },
-  }),
+  report: ({ shown }) => `Froze the ${shown.currency} of ${shown.account}.`,
+  output: (out) => ({ files: out.ids("Files", "file", (it) => it.result.files) }),
 });
 
 export const unfreezeBalance = task({
@@ -201,8 +186,6 @@ export const unfreezeBalance = task({
   examples: ["ben EUR --as bank"],
   input: BALANCE_FIELDS,
   execute: (_, input, run) => run.submitOnly(() => op("pay.unfreeze", input)),
-  report: ({ shown, result }) => ({
-    message: `Unfroze the ${shown.currency} of ${shown.account}.`,
-    fields: { txid: bytesToHex(result.txid) },
-  }),
+  report: ({ shown }) => `Unfroze the ${shown.currency} of ${shown.account}.`,
+  output: (out) => ({ txid: out.text("Txid", (it) => bytesToHex(it.result.txid)) }),
 });

@@ -45,10 +45,10 @@ export const createHold = task({
     const hold = idToText("hold", result.hold);
     return {
       message: `Set aside ${shown.amount} for ${shown.payee}.`,
-      fields: { hold },
       next: [{ ...suggest("pay.hold.release", hold), ...(input.releaser && { by: shown.releaser }) }],
     };
   },
+  output: (out) => ({ hold: out.id("Hold", "hold", (it) => it.result.hold) }),
 });
 
 async function requirePaymentHold(client: TaskClient, id: Id<"hold">) {
@@ -94,7 +94,8 @@ export const releaseHold = task({
       });
       return op("pay.post", { hold: input.hold, amount });
     }),
-  report: ({ result }) => ({ message: "Released the money.", fields: { txid: bytesToHex(result.txid) } }),
+  report: "Released the money.",
+  output: (out) => ({ txid: out.text("Txid", (it) => bytesToHex(it.result.txid)) }),
 });
 
 /** The payer must wait until the hold expires, even if it is also the releaser. */
@@ -121,8 +122,6 @@ export const cancelHold = task({
       await client.confirm({ title: "Cancel the hold", lines });
       return op("pay.void", input);
     }),
-  report: ({ result }) => ({
-    message: "Returned the money to its payer.",
-    fields: { txid: bytesToHex(result.txid) },
-  }),
+  report: "Returned the money to its payer.",
+  output: (out) => ({ txid: out.text("Txid", (it) => bytesToHex(it.result.txid)) }),
 });

@@ -52,9 +52,9 @@ export const transferMoney = task({
       });
       return op("pay.transfer", { to, amount, currency });
     }),
-  report: ({ shown, result }) => ({
+  report: ({ shown }) => ({
     message: `Sent ${shown.amount} to ${shown.to}.`,
-    fields: { txid: bytesToHex(result.txid) },
     next: [suggest("pay.balance")],
   }),
+  output: (out) => ({ txid: out.text("Txid", (it) => bytesToHex(it.result.txid)) }),
 });

@@ -1,7 +1,7 @@
 /** Withdrawals to a bank account, which the ledger calls redemptions. The issuer's server normally ends them. */
 
 import { InputError, op } from "@touchmark/client";
-import { bytesToHex, DIGEST_BYTES, type Id, idToText, toDigest } from "@touchmark/core";
+import { bytesToHex, DIGEST_BYTES, type Id, toDigest } from "@touchmark/core";
 import { HOLDER_NAME_MAX, inGroups, parseHolderName, parseIban } from "@touchmark/standards/bank-identifiers";
 import { holds } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -78,11 +78,11 @@ export const withdrawMoney = task({
     });
     return { hold: receipt.event("pay.redeeming").hold };
   },
-  report: ({ shown, result }) => ({
+  report: ({ shown }) => ({
     message: `${shown.amount} is on its way to your bank.`,
-    fields: { hold: idToText("hold", result.hold) },
     next: [suggest("pay.withdrawals")],
   }),
+  output: (out) => ({ hold: out.id("Hold", "hold", (it) => it.result.hold) }),
 });
 
 async function requireWithdrawal(client: TaskClient, id: Id<"hold">) {
@@ -117,10 +117,8 @@ export const honourRedemption = task({
       });
       return op("currency.honour", input);
     }),
-  report: ({ result }) => ({
-    message: "Marked the withdrawal as paid.",
-    fields: { txid: bytesToHex(result.txid) },
-  }),
+  report: "Marked the withdrawal as paid.",
+  output: (out) => ({ txid: out.text("Txid", (it) => bytesToHex(it.result.txid)) }),
 });
 
 export const refundRedemption = task({
@@ -148,8 +146,6 @@ export const refundRedemption = task({
       });
       return op("currency.refund", { hold, lock });
     }),
-  report: ({ result }) => ({
-    message: "Refunded the withdrawal.",
-    fields: { txid: bytesToHex(result.txid) },
-  }),
+  report: "Refunded the withdrawal.",
+  output: (out) => ({ txid: out.text("Txid", (it) => bytesToHex(it.result.txid)) }),
 });

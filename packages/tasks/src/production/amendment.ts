@@ -199,8 +199,7 @@ export const amendJob = task({
     });
     return { lots: receipt.eventsOf("lot.restored").map((it) => it.into) };
   },
-  report: ({ result }) => ({
-    message: `Amended the job.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
-    fields: { returnedLots: result.lots.map((it) => idToText("lot", it)) },
-  }),
+  report: ({ result }) =>
+    `Amended the job.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
+  output: (out) => ({ returnedLots: out.ids("Returned lots", "lot", (it) => it.result.lots) }),
 });

@@ -242,9 +242,9 @@ export const createBatch = task({
   },
   report: async ({ client, input, result }) => ({
     message: `Made batch ${input.number}: ${result.made} of ${await versionTitle(client, input.part)}.`,
-    fields: { lot: idToText("lot", result.lot) },
     next: [suggest("production.batch.inspect", idToText("lot", result.lot))],
   }),
+  output: (out) => ({ lot: out.id("Lot", "lot", (it) => it.result.lot) }),
 });
 
 export const importLot = task({
@@ -298,10 +298,9 @@ export const importLot = task({
       isNew: made !== undefined,
     };
   },
-  report: async ({ client, result: { lot, isNew } }) => ({
-    message: isNew ? `Imported ${await describeLot(client, lot)}.` : "This stock was imported before.",
-    fields: { lot: idToText("lot", lot) },
-  }),
+  report: async ({ client, result: { lot, isNew } }) =>
+    isNew ? `Imported ${await describeLot(client, lot)}.` : "This stock was imported before.",
+  output: (out) => ({ lot: out.id("Lot", "lot", (it) => it.result.lot) }),
 });
 
 async function findSampleLot(client: TaskClient, batch: Id<"lot">): Promise<Id<"lot">> {
@@ -385,11 +384,9 @@ export const inspectBatch = task({
     });
     return { verdict, file };
   },
-  report: ({ result }) => ({
-    message:
-      result.verdict === "PASS"
-        ? "The batch passed."
-        : "The batch failed. Its first lot is in quarantine, and all its holders get a warning.",
-    fields: { verdict: result.verdict, ...fileOutput(result) },
-  }),
+  report: ({ result }) =>
+    result.verdict === "PASS"
+      ? "The batch passed."
+      : "The batch failed. Its first lot is in quarantine, and all its holders get a warning.",
+  output: (out) => ({ verdict: out.text("Verdict", (it) => it.result.verdict), ...fileOutput(out) }),
 });

@@ -351,7 +351,6 @@ export const inspectUnits = task({
     ...INSPECTOR_FIELDS,
   },
   inbox: ["order.inspect"],
-  hasTable: true,
   async execute(client, input, run) {
     const { defect, report: document } = input;
     const { found, version } = await readUnits(client, await selectedUnits(client, input, run));
@@ -376,24 +375,27 @@ export const inspectUnits = task({
     const { file } = await recordInspections(client, run, { ...input, document }, inspections, confirm);
     return { verdict, results, file, units: found.map(({ id, serial }) => ({ id, serial })) };
   },
-  report({ result: { verdict, results, units: inspected, ...stored } }) {
-    const rows = results.map((it) => ({
-      characteristic: it.code,
-      measured: formatMeasurement(it.value, it.unit),
-      tolerance: formatTolerance(it),
-      result: it.isWithin ? "PASS" : "FAIL",
-    }));
+  report({ result: { verdict, units: inspected } }) {
     const ids = inspected.map((it) => idToText("unit", it.id));
     return {
       message: `${verdict}: ${inspected.map((it) => it.serial).join(", ")}`,
-      fields: fileOutput(stored),
-      table: {
-        columns: ["characteristic", "measured", "tolerance", "result"],
-        rows,
-        empty: "The design has no tolerances.",
-        json: { verdict, units: ids, results: rows },
-      },
       next: [verdict === "FAIL" ? { ...suggest("unit.rework", ids[0]), by: "its maker" } : suggest("inbox")],
     };
   },
+  output: (out) => ({
+    ...fileOutput(out),
+    verdict: out.text("Verdict", (it) => it.result.verdict).only("json"),
+    units: out.ids("Units", "unit", (it) => it.result.units.map(({ id }) => id)).only("json"),
+    results: out.table(
+      "Results",
+      (it) => it.result.results,
+      (row) => ({
+        characteristic: row.text("Characteristic", (it) => it.code),
+        measured: row.quantity("Measured", (it) => [it.value, it.unit]),
+        tolerance: row.text("Tolerance", (it) => formatTolerance(it)),
+        verdict: row.text("Result", (it) => (it.isWithin ? "PASS" : "FAIL")),
+      }),
+      "The design has no tolerances.",
+    ),
+  }),
 });

@@ -227,7 +227,6 @@ export const finishJob = task({
   input: FINISH_FIELDS,
   inbox: ["job.finish"],
   fixes: { LOT_RECALLED: "production.job.acknowledge-recall" },
-  hasTable: true,
   async execute(client, input, run) {
     const { job } = input;
     const receipt = await run.submit("produce", async () => {
@@ -243,12 +242,21 @@ export const finishJob = task({
     };
   },
   async report({ client, input, result: { units, consumed, isClosed } }) {
-    const rows = units.map(({ unit, serial }) => ({ serial, unit: idToText("unit", unit) }));
     const material = consumed.length === 0 ? "" : ` from ${consumed.join(" and ")}`;
     return {
-      message: `Made ${rows.length} ${rows.length === 1 ? "unit" : "units"}${material}. The job is ${isClosed ? "closed" : "still open"}.`,
-      table: { columns: ["serial", "unit"], rows, json: { units: rows, isClosed } },
-      next: await stepsAfter(client, input.job, rows.length === 1 ? rows[0]?.serial : undefined),
+      message: `Made ${units.length} ${units.length === 1 ? "unit" : "units"}${material}. The job is ${isClosed ? "closed" : "still open"}.`,
+      next: await stepsAfter(client, input.job, units.length === 1 ? units[0]?.serial : undefined),
     };
   },
+  output: (out) => ({
+    units: out.table(
+      "Units",
+      (it) => it.result.units,
+      (row) => ({
+        serial: row.text("Serial", (it) => it.serial),
+        unit: row.id("Unit", "unit", (it) => it.unit),
+      }),
+    ),
+    isClosed: out.flag("Is closed", (it) => it.result.isClosed).only("json"),
+  }),
 });

@@ -15,7 +15,7 @@ import {
 import { versionFiles, versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { suggest, task } from "../runtime/task.ts";
 import { licenseOrder } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
 import { jobField, requireJob, startTargetField, targetField, UNFINISHED } from "./job-fields.ts";
@@ -78,7 +78,7 @@ async function open(
   return (await run.submit("open", prepare)).event("job.opened").job;
 }
 
-async function reportJob(client: TaskClient, id: Id<"job">, past: string, next: string): Promise<TaskReport> {
+async function reportJob(client: TaskClient, id: Id<"job">, past: string, next: string) {
   const record = await client.require(jobs, id);
   const { quantity, version, lots: reserved } = record;
   const [{ serial }, job] = [await client.require(machines, machineOfJob(record)), idToText("job", id)];
@@ -86,7 +86,7 @@ async function reportJob(client: TaskClient, id: Id<"job">, past: string, next: 
   const amount = unit === "pcs" ? `${quantity} ×` : `${formatMeasurement(quantity, unit)} of`;
   return {
     message: `${past} a job for ${amount} ${await versionTitle(client, version)} on ${serial}.`,
-    fields: { job, ...(reserved.length > 0 && { lots: reserved.map((it) => idToText("lot", it.lot)) }) },
+    lots: reserved.map((it) => it.lot),
     next: [suggest(next, job)],
   };
 }
@@ -102,6 +102,10 @@ export const createJob = task({
   input: { target: targetField, ...JOB_OPTIONS },
   execute: async (client, input, run) => ({ job: await open(client, run, input, () => Promise.resolve()) }),
   report: ({ client, result }) => reportJob(client, result.job, "Opened", "production.job.start"),
+  output: (out) => ({
+    job: out.id("Job", "job", (it) => it.result.job),
+    lots: out.ids("Lots", "lot", (it) => it.report.lots),
+  }),
 });
 
 async function start(client: TaskClient, run: Run, job: Id<"job">, content: Digest | undefined) {
@@ -156,6 +160,10 @@ export const startJob = task({
     );
   },
   report: ({ client, result }) => reportJob(client, result.job, "Started", "production.job.finish"),
+  output: (out) => ({
+    job: out.id("Job", "job", (it) => it.result.job),
+    lots: out.ids("Lots", "lot", (it) => it.report.lots),
+  }),
 });
 
 export const acknowledgeJobRecalls = task({

@@ -114,16 +114,20 @@ export const inspectLot = task({
     });
     return { lot: receipt.event("lot.inspected").lot, verdict, file };
   },
-  async report({ client, input, result: { lot, verdict, ...stored } }) {
+  async report({ client, input, result: { lot, verdict } }) {
     const [goods, id] = [await describeLot(client, lot), idToText("lot", lot)];
     const moved = equalBytes(lot, input.lot) ? "" : " The goods are now a new lot.";
     return {
       message: `${goods} ${verdict === "PASS" ? "passed" : "failed, and went into quarantine"}.${moved}`,
-      fields: { lot: id, verdict, ...fileOutput(stored) },
       next:
         verdict === "PASS" ? await releaseSuggestions(client, lot) : [suggest("production.lot.decide", id)],
     };
   },
+  output: (out) => ({
+    lot: out.id("Lot", "lot", (it) => it.result.lot),
+    verdict: out.text("Verdict", (it) => it.result.verdict),
+    ...fileOutput(out),
+  }),
 });
 
 async function requireFailures(client: Reader, lot: Id<"lot">): Promise<readonly Id<"rcll">[]> {
@@ -181,7 +185,7 @@ export const decideLot = task({
   },
   async report({ client, input: { decision }, result: { lot } }) {
     const id = idToText("lot", lot);
-    const recorded = { message: "Recorded the decision.", fields: { lot: id } };
+    const recorded = { message: "Recorded the decision." };
     if (decision === "scrap") return { ...recorded, message: "Scrapped the goods." };
     if (decision === "return")
       return {
@@ -200,6 +204,7 @@ export const decideLot = task({
       decision === "rework" ? [suggest("production.lot.inspect", id)] : await releaseSuggestions(client, lot);
     return { ...recorded, next };
   },
+  output: (out) => ({ lot: out.id("Lot", "lot", (it) => it.result.lot) }),
 });
 
 /** The failures whose decisions wait for a laboratory. */
@@ -253,5 +258,6 @@ export const resolveLotFailure = task({
     });
     return { file };
   },
-  report: ({ result }) => ({ message: "Resolved the failure for this lot.", fields: fileOutput(result) }),
+  report: "Resolved the failure for this lot.",
+  output: (out) => fileOutput(out),
 });

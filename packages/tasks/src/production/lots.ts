@@ -144,14 +144,14 @@ export const createLot = task({
     const { lot, programme } = receipt.event("lot.registered");
     return { lot, programme, file };
   },
-  report: async ({ client, result: { lot, programme, ...stored } }) => ({
+  report: async ({ client, result: { lot, programme } }) => ({
     message: `Registered ${await describeLot(client, lot)}${programme === undefined ? ", without a programme" : ""}.`,
-    fields: {
-      lot: idToText("lot", lot),
-      programme: programme && idToText("prog", programme),
-      ...fileOutput(stored),
-    },
     next: [suggest("production.lot.transfer", idToText("lot", lot))],
+  }),
+  output: (out) => ({
+    lot: out.id("Lot", "lot", (it) => it.result.lot),
+    programme: out.optional.id("Programme", "prog", (it) => it.result.programme),
+    ...fileOutput(out),
   }),
 });
 
@@ -224,10 +224,8 @@ export const splitLot = task({
     });
     return { lots: receipt.eventsOf("lot.split").map((it) => it.part) };
   },
-  report: async ({ client, input, result }) => ({
-    message: `Split the lot. It has ${await describeLot(client, input.lot)} left.`,
-    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
-  }),
+  report: async ({ client, input }) => `Split the lot. It has ${await describeLot(client, input.lot)} left.`,
+  output: (out) => ({ lots: out.ids("Lots", "lot", (it) => it.result.lots) }),
   fixes,
 });
 
@@ -270,10 +268,9 @@ export const mergeLots = task({
     });
     return { lot: receipt.event("lot.merged").lot, file };
   },
-  report: async ({ client, input, result }) => ({
-    message: `Merged ${input.lots.length} lots into ${await describeLot(client, result.lot)}.`,
-    fields: { lot: idToText("lot", result.lot), ...fileOutput(result) },
-  }),
+  report: async ({ client, input, result }) =>
+    `Merged ${input.lots.length} lots into ${await describeLot(client, result.lot)}.`,
+  output: (out) => ({ lot: out.id("Lot", "lot", (it) => it.result.lot), ...fileOutput(out) }),
 });
 
 function isInStock(lot: Lot): boolean {
@@ -361,9 +358,9 @@ export const transferLot = task({
   },
   report: async ({ client, shown, result: { lot } }) => ({
     message: `Offered ${await describeLot(client, lot)} to ${shown.to}.`,
-    fields: { lot: idToText("lot", lot) },
     next: [{ ...suggest("production.lot.accept", idToText("lot", lot)), by: shown.to }],
   }),
+  output: (out) => ({ lot: out.id("Lot", "lot", (it) => it.result.lot) }),
   fixes,
 });
 
@@ -458,10 +455,8 @@ export const quarantineLot = task({
     const receipt = await (split ? run.submit("quarantine", build) : run.submitOnly(build));
     return { lots: receipt.eventsOf("lot.quarantined").map((it) => it.lot) };
   },
-  report: async ({ client, result }) => ({
-    message: `Put ${await describeLot(client, ...result.lots)} in quarantine.`,
-    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
-  }),
+  report: async ({ client, result }) => `Put ${await describeLot(client, ...result.lots)} in quarantine.`,
+  output: (out) => ({ lots: out.ids("Lots", "lot", (it) => it.result.lots) }),
   fixes,
 });
 
@@ -506,10 +501,8 @@ export const releaseLot = task({
     });
     return { lots: receipt.eventsOf("lot.quarantineEnded").map((it) => it.lot) };
   },
-  report: async ({ client, result }) => ({
-    message: `Released ${await describeLot(client, ...result.lots)}.`,
-    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
-  }),
+  report: async ({ client, result }) => `Released ${await describeLot(client, ...result.lots)}.`,
+  output: (out) => ({ lots: out.ids("Lots", "lot", (it) => it.result.lots) }),
   fixes,
 });
 
@@ -588,9 +581,9 @@ export const blockLot = task({
   },
   report: ({ result }) => ({
     message: "Blocked the lot.",
-    fields: fileOutput(result),
     next: [suggest("service.recall.show", idToText("rcll", result.recall))],
   }),
+  output: (out) => fileOutput(out),
 });
 
 export const unblockLot = task({

@@ -119,10 +119,10 @@ export const createMachine = task({
     const calibrate = { ...suggest("production.machine.calibrate", machine), by: "an auditor" };
     return {
       message: `Registered ${input.serial}.`,
-      fields: { machine },
       next: [input.type === "instrument" ? calibrate : suggest("inbox")],
     };
   },
+  output: (out) => ({ machine: out.id("Machine", "mach", (it) => it.result.machine) }),
 });
 
 function ownMachineField(fits: (machine: Machine) => boolean = () => true) {
@@ -325,10 +325,8 @@ export const calibrateMachine = task({
       const [{ owner }, until] = [await client.require(machines, machine), client.after(validFor)];
       return { readers: [owner], ops: op("machine.calibrate", { machine, standard, until, digest }) };
     }),
-  report: ({ shown, result }) => ({
-    message: `Calibrated ${shown.machine} for ${shown.validFor}.`,
-    fields: fileOutput(result),
-  }),
+  report: ({ shown }) => `Calibrated ${shown.machine} for ${shown.validFor}.`,
+  output: (out) => fileOutput(out),
 });
 
 export const certifyMachine = task({
@@ -365,13 +363,11 @@ export const certifyMachine = task({
       values: [],
       encryptionKey: input.recipient,
     }),
-  report: ({ input, shown, result }) => ({
-    message: `Certified ${shown.machine}.`,
-    fields: {
-      certificate: idToText("cert", result.certificate),
-      recipient: recipientToText(input.recipient),
-      ...fileOutput(result),
-    },
+  report: ({ shown }) => `Certified ${shown.machine}.`,
+  output: (out) => ({
+    certificate: out.id("Certificate", "cert", (it) => it.result.certificate),
+    recipient: out.text("Recipient", (it) => recipientToText(it.input.recipient)),
+    ...fileOutput(out),
   }),
 });
 

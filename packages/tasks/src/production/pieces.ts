@@ -236,4 +236,5 @@ export const convertPieces = task({
     message: result.length === 1 ? "The piece is now a unit." : `The ${result.length} pieces are now units.`,
     next: result.slice(0, 1).map((it) => suggest("unit.show", idToText("unit", it))),
   }),
+  output: (out) => ({ units: out.ids("Units", "unit", (it) => it.result) }),
 });

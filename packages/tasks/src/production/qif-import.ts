@@ -149,34 +149,35 @@ export const inspectJob = task({
     "--qif results.qif --maker mia --prefix WHEEL-HUB --as ivo",
   ],
   input: FIELDS,
-  hasTable: true,
   execute: importQif,
-  report({ result: { inspections, problems, digest, file } }) {
-    const rows = inspections.map(({ serial, unit, results, isNew }) => ({
-      serial,
-      unit: idToText("unit", unit),
-      verdict: verdictOf(results),
-      recorded: isNew ? "now" : "earlier",
-      "out of tolerance": formatFailures(results),
-    }));
-    const added = rows.filter((it) => it.recorded === "now");
-    const failed = added.filter((it) => it.verdict === "FAIL");
+  report({ result: { inspections } }) {
+    const added = inspections.filter((it) => it.isNew);
+    const failed = added.filter((it) => verdictOf(it.results) === "FAIL");
     const count = `${added.length} ${added.length === 1 ? "inspection" : "inspections"}`;
     return {
       message:
         added.length === 0
           ? "These results are already recorded."
           : `Recorded ${count}: ${added.length - failed.length} passed and ${failed.length} failed.`,
-      fields: { file: file && idToText("file", file), digest: bytesToHex(digest) },
-      table: {
-        columns: ["serial", "verdict", "recorded", "out of tolerance"],
-        rows,
-        csvColumns: ["unit"],
-        json: { units: rows, problems },
-      },
-      next: failed.slice(0, 1).map((it) => suggest("unit.show", it.unit)),
+      next: failed.slice(0, 1).map((it) => suggest("unit.show", idToText("unit", it.unit))),
     };
   },
+  output: (out) => ({
+    file: out.optional.id("File", "file", (it) => it.result.file),
+    digest: out.text("Digest", (it) => bytesToHex(it.result.digest)),
+    inspections: out.table(
+      "Inspections",
+      (it) => it.result.inspections,
+      (row) => ({
+        serial: row.text("Serial", (it) => it.serial),
+        verdict: row.text("Verdict", (it) => verdictOf(it.results)),
+        recorded: row.text("Recorded", (it) => (it.isNew ? "now" : "earlier")),
+        outOfTolerance: row.text("Out of tolerance", (it) => formatFailures(it.results)),
+        unit: row.id("Unit", "unit", (it) => it.unit).only("csv", "json"),
+      }),
+    ),
+    problems: out.texts("Problems", (it) => it.result.problems).only("json"),
+  }),
 });
 
 interface Scope {

@@ -158,12 +158,10 @@ export const reverseBatch = task({
       lots: receipt.eventsOf("lot.restored").map((it) => it.into),
     };
   },
-  report: ({ input, result }) => ({
-    message: `Reversed ${result.reversed}.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
-    fields: {
-      lot: undefined,
-      reversedLot: idToText("lot", input.lot),
-      returnedLots: result.lots.map((it) => idToText("lot", it)),
-    },
+  report: ({ result }) =>
+    `Reversed ${result.reversed}.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
+  output: (out) => ({
+    lot: out.id("Reversed lot", "lot", (it) => it.input.lot),
+    returnedLots: out.ids("Returned lots", "lot", (it) => it.result.lots),
   }),
 });

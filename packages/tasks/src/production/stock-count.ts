@@ -124,10 +124,9 @@ export const restoreLot = task({
     });
     return { restoredLots: receipt.eventsOf("lot.restored").map((it) => it.into) };
   },
-  report: ({ result: { restoredLots } }) => ({
-    message: `Reversed the write-off. The goods are in ${restoredLots.length > 1 ? "new lots" : "a new lot"}.`,
-    fields: { restoredLots: restoredLots.map((it) => idToText("lot", it)) },
-  }),
+  report: ({ result: { restoredLots } }) =>
+    `Reversed the write-off. The goods are in ${restoredLots.length > 1 ? "new lots" : "a new lot"}.`,
+  output: (out) => ({ restoredLots: out.ids("Restored lots", "lot", (it) => it.result.restoredLots) }),
 });
 
 const COUNTABLE: readonly Lot["status"][] = ["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"];
@@ -300,8 +299,7 @@ export const countLot = task({
       newLots: [...receipt.eventsOf("lot.restored"), ...receipt.eventsOf("lot.found")].map((it) => it.into),
     };
   },
-  report: ({ result }) => ({
-    message: `Recorded the count.${result.newLots.length > 0 ? " The surplus is in new lots." : ""}`,
-    fields: { newLots: result.newLots.map((it) => idToText("lot", it)) },
-  }),
+  report: ({ result }) =>
+    `Recorded the count.${result.newLots.length > 0 ? " The surplus is in new lots." : ""}`,
+  output: (out) => ({ newLots: out.ids("New lots", "lot", (it) => it.result.newLots) }),
 });

@@ -106,11 +106,11 @@ export const createDelivery = task({
     });
     return await linkOf(client, reference);
   },
-  report: ({ input, result }) => ({
+  report: ({ input }) => ({
     message: `Delivered ${input.delivery}. Give the customer this link.`,
-    fields: { link: result.link },
     next: [suggest("shipment.delivery.show", input.delivery)],
   }),
+  output: (out) => ({ link: out.text("Link", (it) => it.result.link) }),
 });
 
 export const replaceDeliveryLink = task({
@@ -128,10 +128,8 @@ export const replaceDeliveryLink = task({
     });
     return await linkOf(client, reference);
   },
-  report: ({ result }) => ({
-    message: "Replaced the link. The customer needs the new one to see recalls.",
-    fields: { link: result.link },
-  }),
+  report: "Replaced the link. The customer needs the new one to see recalls.",
+  output: (out) => ({ link: out.text("Link", (it) => it.result.link) }),
 });
 
 function requireOutside(items: readonly DeliveryItem[]): readonly DeliveryItem[] {
@@ -230,10 +228,8 @@ export const takeBackDelivery = task({
     });
     return { lots: receipt.eventsOf("delivery.reduced").map((it) => it.into) };
   },
-  report: ({ result }) => ({
-    message: "The goods are back, in quarantine.",
-    fields: { lots: result.lots.map((it) => idToText("lot", it)) },
-  }),
+  report: "The goods are back, in quarantine.",
+  output: (out) => ({ lots: out.ids("Lots", "lot", (it) => it.result.lots) }),
 });
 
 export const offerDelivery = task({
@@ -281,8 +277,6 @@ export const offerDelivery = task({
     });
     return { shipment: receipt.event("shipment.despatched").shipment };
   },
-  report: ({ input, shown, result }) => ({
-    message: `Offered ${input.delivery} to ${shown.to}.`,
-    fields: { shipment: idToText("ship", result.shipment) },
-  }),
+  report: ({ input, shown }) => `Offered ${input.delivery} to ${shown.to}.`,
+  output: (out) => ({ shipment: out.id("Shipment", "ship", (it) => it.result.shipment) }),
 });

@@ -273,13 +273,16 @@ export const despatchShipment = task({
     const id = receipt.event("shipment.despatched").shipment;
     return { id, ssccs: (await client.require(shipments, id)).ssccs };
   },
-  report({ input, result: { id, ssccs } }) {
+  report({ input, result: { id } }) {
     const shipment = idToText("ship", id);
     return {
       message: `Despatched ${input.reference}.`,
-      fields: { shipment, pallets: ssccs.length },
-      json: { pallets: [...ssccs] },
       next: [suggest("shipment.show", shipment)],
     };
   },
+  output: (out) => ({
+    shipment: out.id("Shipment", "ship", (it) => it.result.id),
+    palletCount: out.integer("Pallets", (it) => it.result.ssccs.length).only("text"),
+    pallets: out.texts("Pallets", (it) => it.result.ssccs).only("json"),
+  }),
 });

@@ -178,8 +178,9 @@ export const createPurchase = task({
       input.supplier === undefined
         ? suggest("purchase.receive", purchase)
         : { ...suggest("purchase.confirm", purchase), by: shown.supplier };
-    return { message: `Placed purchase order ${input.reference}.`, fields: { purchase }, next: [next] };
+    return { message: `Placed purchase order ${input.reference}.`, next: [next] };
   },
+  output: (out) => ({ purchase: out.id("Purchase", "pord", (it) => it.result.purchase) }),
 });
 
 export const confirmPurchase = task({
@@ -452,8 +453,9 @@ export const receivePurchase = task({
     };
   },
   fixes,
-  report: ({ shown, result }) => ({
-    message: `Added the delivery for ${shown.purchase} to your stock.`,
-    fields: { received: result.received, lots: result.lots.map((it) => idToText("lot", it)) },
+  report: ({ shown }) => `Added the delivery for ${shown.purchase} to your stock.`,
+  output: (out) => ({
+    receipts: out.texts("Received", (it) => it.result.received),
+    lots: out.ids("Lots", "lot", (it) => it.result.lots),
   }),
 });

@@ -82,7 +82,6 @@ function adjustmentReport(reference: string, id: Id<"ship">) {
   const shipment = idToText("ship", id);
   return {
     message: `Sent ${reference}. It takes effect when the other party receives it.`,
-    fields: { shipment },
     next: [suggest("shipment.show", shipment)],
   };
 }
@@ -100,6 +99,7 @@ export const returnGoods = task({
     return receipt.event("shipment.despatched").shipment;
   },
   report: ({ input, result }) => adjustmentReport(input.reference, result),
+  output: (out) => ({ shipment: out.id("Shipment", "ship", (it) => it.result) }),
 });
 
 export const correctReceipt = task({
@@ -126,6 +126,7 @@ export const correctReceipt = task({
     return receipt.event("shipment.despatched").shipment;
   },
   report: ({ input, result }) => adjustmentReport(input.reference, result),
+  output: (out) => ({ shipment: out.id("Shipment", "ship", (it) => it.result) }),
 });
 
 const CREDIT_FIELDS = {
@@ -196,8 +197,8 @@ export const createCreditNote = task({
     const credit = idToText("crdn", result);
     return {
       message: `Issued credit note ${input.reference}.`,
-      fields: { credit },
       next: [suggest("purchase.credit.show", credit)],
     };
   },
+  output: (out) => ({ credit: out.id("Credit", "crdn", (it) => it.result) }),
 });

@@ -302,7 +302,7 @@ export const receiveShipment = task({
   },
   report: ({ input, shown, result }) => ({
     message: `Received ${shown.shipment}${result.isComplete ? " in full" : ", with differences"}.`,
-    json: { lots: result.lots.map((it) => idToText("lot", it)) },
     next: [suggest("shipment.show", idToText("ship", input.shipment))],
   }),
+  output: (out) => ({ lots: out.ids("Lots", "lot", (it) => it.result.lots).only("json") }),
 });

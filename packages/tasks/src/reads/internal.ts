@@ -4,3 +4,4 @@ export * from "./output.ts";
 export * from "./output-kinds.ts";
 export * from "./read.ts";
 export * from "./read-fields.ts";
+export { outputsOf } from "./task-result.ts";

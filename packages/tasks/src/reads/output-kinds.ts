@@ -21,7 +21,6 @@ import type { Summary, TaskClient } from "../runtime/client.ts";
 import { keyText } from "../runtime/ids.ts";
 import { formatDeadline } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
-import { ledgerSchema, TEXT } from "./ledger-schema.ts";
 import {
   type Badge,
   type Badges,
@@ -34,10 +33,13 @@ import {
   schemaOf,
   type TextContext,
   type Value,
+  type FormatSchemas,
+  type JsonFormat,
 } from "./output.ts";
 
 const MORE_RESULTS =
   "There are more results. Raise the limit, or start the next page after the value of `next`.";
+const TEXT = { type: "string" };
 const INTEGER = { type: "integer", format: "int64" };
 const TEXTS = { type: "array", items: TEXT };
 const STEP = {
@@ -47,29 +49,10 @@ const STEP = {
 };
 
 interface OutputKind<T, V, Part> extends Pick<Output<T>["definition"], "isNumber" | "isTable" | "badges"> {
-  schema(title: string): JsonSchema;
+  schema(title: string, format: FormatSchemas): JsonSchema;
   /** The default is the value itself. */
-  json?(value: V): unknown;
+  json?(value: V, format: JsonFormat, data: T): unknown;
   part(value: V, data: T): Part | undefined;
-}
-
-function output<T, V, Part>(
-  label: string,
-  select: Select<T, V>,
-  kind: OutputKind<T, V, Part>,
-): Output<T, Part> {
-  const ifPresent =
-    <R>(map: (value: V, data: T) => R) =>
-    (data: T) => {
-      const value = select(data);
-      return value === undefined ? undefined : map(value, data);
-    };
-  return new Output({
-    ...kind,
-    label,
-    json: ifPresent(kind.json ?? ((it) => it)),
-    part: ifPresent(kind.part),
-  });
 }
 
 function plain(shown: string, text = shown): Value {
@@ -94,28 +77,94 @@ function presentLines(lines: Lines | undefined): readonly string[] {
   return lines?.filter((it) => typeof it === "string") ?? [];
 }
 
-export class OutputKinds<T> {
-  text(label: string, select: Select<T, string>) {
-    return output(label, select, { schema: () => TEXT, part: (it) => (it === "" ? undefined : plain(it)) });
+/** `Absent` is what a selector may return instead of a value. With `never`, the schema requires the value. */
+export class OutputKinds<T, Absent extends undefined = undefined> {
+  private readonly isRequired: boolean;
+
+  constructor(isRequired = false) {
+    this.isRequired = isRequired;
   }
 
-  integer(label: string, select: Select<T, number>) {
+  /** The kinds for a value that is always present. This is the default in a task. */
+  get required(): ResultKinds<T> {
+    return new OutputKinds(true);
+  }
+
+  /** The kinds for a value that can be absent. This is the default in a read. */
+  get optional(): OutputKinds<T> {
+    return new OutputKinds();
+  }
+
+  private output<V, Part>(
+    label: string,
+    select: Select<T, V>,
+    kind: OutputKind<T, V, Part>,
+  ): Output<T, Part> {
+    return new Output<T, Part>({
+      ...kind,
+      label,
+      isRequired: this.isRequired,
+      json(data, format) {
+        const value = select(data);
+        return value === undefined || kind.json === undefined ? value : kind.json(value, format, data);
+      },
+      part(data) {
+        const value = select(data);
+        return value === undefined ? undefined : kind.part(value, data);
+      },
+    });
+  }
+
+  /** The full id of a record, which a script passes to the next task. */
+  id<Kind extends IdKind>(label: string, kind: Kind, select: Select<T, Id<NoInfer<Kind>>, Absent>) {
+    return this.output<Id<Kind>, Value>(label, select, {
+      schema: () => TEXT,
+      json: (id) => idToText(kind, id),
+      part: (id) => plain(idToText(kind, id)),
+    });
+  }
+
+  ids<Kind extends IdKind>(
+    label: string,
+    kind: Kind,
+    select: Select<T, readonly Id<NoInfer<Kind>>[], Absent>,
+  ) {
+    return this.list<Id<Kind>>(select, (out) => out.id<Kind>(label, kind, (it) => it));
+  }
+
+  /** A measurement that can have a fraction. */
+  number(label: string, select: Select<T, number, Absent>) {
+    return this.output<number, Value>(label, select, {
+      isNumber: true,
+      schema: () => ({ type: "number" }),
+      part: (it) => plain(`${it}`),
+    });
+  }
+
+  text(label: string, select: Select<T, string, Absent>) {
+    return this.output<string, Value>(label, select, {
+      schema: () => TEXT,
+      part: (it) => (it === "" ? undefined : plain(it)),
+    });
+  }
+
+  integer(label: string, select: Select<T, number, Absent>) {
     const part = (it: number) => plain(it.toLocaleString("en-GB"), `${it}`);
-    return output(label, select, { isNumber: true, schema: () => INTEGER, part });
+    return this.output<number, Value>(label, select, { isNumber: true, schema: () => INTEGER, part });
   }
 
-  flag(label: string, select: Select<T, boolean>) {
+  flag(label: string, select: Select<T, boolean, Absent>) {
     const part = (it: boolean) => plain(it ? "Yes" : "No", `${it}`);
-    return output(label, select, { schema: () => ({ type: "boolean" }), part });
+    return this.output<boolean, Value>(label, select, { schema: () => ({ type: "boolean" }), part });
   }
 
   /** Only a page shows the badge, which `exception` can replace. The others show the code, which filters accept. */
   status<Status extends string>(
     badges: Badges<Status>,
-    select: Select<T, NoInfer<Status>>,
+    select: Select<T, NoInfer<Status>, Absent>,
     exception?: Select<T, Badge>,
   ) {
-    return output<T, Status, Value>("Status", select, {
+    return this.output<Status, Value>("Status", select, {
       badges,
       schema: () => ({ ...TEXT, description: `One of: ${Object.keys(badges).join(", ")}.` }),
       part: (it, data) => ({ kind: "status", badge: exception?.(data) ?? badges[it], text: () => it }),
@@ -124,10 +173,11 @@ export class OutputKinds<T> {
 
   /** Returns the kind for amounts in one currency. JSON and CSV have only the number, so also declare `currency`. */
   moneyIn(currencyOf: (data: T) => string) {
-    return (label: string, select: Select<T, number>) =>
-      output(label, select, {
+    return (label: string, select: Select<T, number, Absent>) =>
+      this.output<number, Value>(label, select, {
         isNumber: true,
-        schema: () => ({ ...INTEGER, description: "In minor units, such as cents." }),
+        schema: (_, format) => format.money,
+        json: (amount, format, data) => format.money(amount, currencyOf(data)),
         part(amount, data): Value {
           const currency = currencyOf(data);
           const text = async ({ client, isCsv }: TextContext) => {
@@ -141,20 +191,26 @@ export class OutputKinds<T> {
   }
 
   /** An amount that has its own currency. JSON has both. */
-  price(label: string, select: Select<T, { readonly amount: number; readonly currency: string }>) {
-    return output(label, select, {
+  price(label: string, select: Select<T, { readonly amount: number; readonly currency: string }, Absent>) {
+    return this.output<{ readonly amount: number; readonly currency: string }, Value>(label, select, {
       isNumber: true,
-      schema: (title) => ({ title, type: "object", properties: { amount: INTEGER, currency: TEXT } }),
-      json: ({ amount, currency }) => ({ amount, currency }),
+      schema: (_, format) => ({
+        title: "Money",
+        type: "object",
+        properties: { amount: format.money, currency: TEXT },
+        required: ["amount", "currency"],
+      }),
+      json: ({ amount, currency }, format) => ({ amount: format.money(amount, currency), currency }),
       part: (it, data) => this.moneyIn(() => it.currency)(label, () => it.amount).definition.part(data),
     });
   }
 
   /** An amount in a currency that the ledger may not have, such as that of a purchase that is paid outside it. */
-  outsideMoney(label: string, select: Select<T, number>, formatOf: (data: T) => CurrencyFormat) {
-    return output(label, select, {
+  outsideMoney(label: string, select: Select<T, number, Absent>, formatOf: (data: T) => CurrencyFormat) {
+    return this.output<number, Value>(label, select, {
       isNumber: true,
-      schema: () => ({ ...INTEGER, description: "In minor units, such as cents." }),
+      schema: (_, format) => format.money,
+      json: (amount, format, data) => format.money(amount, formatOf(data)),
       part(amount, data): Value {
         const format = formatOf(data);
         const shown = formatMoney(amount, format);
@@ -167,13 +223,13 @@ export class OutputKinds<T> {
     });
   }
 
-  currency(select: Select<T, string>) {
+  currency(select: Select<T, string, Absent>) {
     return this.text("Currency", select).only("csv", "json");
   }
 
   /** For example "2.5kg", which is also how a task takes it. A page shows "2.5 kg". */
-  quantity(label: string, select: Select<T, readonly [value: number, unit: string]>) {
-    return output(label, select, {
+  quantity(label: string, select: Select<T, readonly [value: number, unit: string], Absent>) {
+    return this.output<readonly [value: number, unit: string], Value>(label, select, {
       isNumber: true,
       schema: () => TEXT,
       json: (it) => formatMeasurement(...it),
@@ -181,10 +237,10 @@ export class OutputKinds<T> {
     });
   }
 
-  time(label: string, select: Select<T, Nanos>, { isRelative = false } = {}) {
-    return output(label, select, {
+  time(label: string, select: Select<T, Nanos, Absent>, { isRelative = false } = {}) {
+    return this.output<Nanos, Value>(label, select, {
       schema: () => ({ ...TEXT, format: "date-time" }),
-      json: timeToText,
+      json: (it) => timeToText(it),
       part: (time): Value => ({
         kind: "time",
         time,
@@ -195,8 +251,8 @@ export class OutputKinds<T> {
   }
 
   /** JSON has the id, and the others the proven name. A string names a company outside the network. */
-  participant(label: string, select: Select<T, Id<"acct"> | string>) {
-    return output(label, select, {
+  participant(label: string, select: Select<T, Id<"acct"> | string, Absent>) {
+    return this.output<Id<"acct"> | string, Value>(label, select, {
       schema: () => TEXT,
       json: (id) => (typeof id === "string" ? id : idToText("acct", id)),
       part: (id): Value =>
@@ -208,19 +264,19 @@ export class OutputKinds<T> {
   reference<Kind extends IdKind>(
     label: string,
     kind: Kind,
-    select: Select<T, Id<Kind>>,
+    select: Select<T, Id<Kind>, Absent>,
     name?: Select<T, string>,
   ) {
     const idOf = (data: T) => {
-      const id = select(data);
+      const id: Id<Kind> | undefined = select(data);
       return id && idToText(kind, id);
     };
-    return this.anyReference(label, idOf, name);
+    return new OutputKinds<T>(this.isRequired).anyReference(label, idOf, name);
   }
 
   /** Like `reference`, for the text of an id of any kind. */
-  anyReference(label: string, select: Select<T, string>, selectName?: Select<T, string>) {
-    return output(label, select, {
+  anyReference(label: string, select: Select<T, string, Absent>, selectName?: Select<T, string>) {
+    return this.output<string, Value>(label, select, {
       schema: () => TEXT,
       part(id, data): Value {
         const name = selectName?.(data);
@@ -236,8 +292,11 @@ export class OutputKinds<T> {
   }
 
   /** A command in a terminal, and a link on a page. `by` is the participant that must act. */
-  step(label: string, select: Select<T, readonly [suggestion: Suggestion, by?: Id<"acct"> | undefined]>) {
-    return output(label, select, {
+  step(
+    label: string,
+    select: Select<T, readonly [suggestion: Suggestion, by?: Id<"acct"> | undefined], Absent>,
+  ) {
+    return this.output<readonly [suggestion: Suggestion, by?: Id<"acct"> | undefined], Value>(label, select, {
       schema: () => STEP,
       json: ([suggestion, by]) => ({ ...suggestion, by: by && idToText("acct", by) }),
       part: ([suggestion, by]): Value => ({
@@ -254,14 +313,14 @@ export class OutputKinds<T> {
 
   /** Several values in one cell. It has the label of its items. */
   list<Item>(
-    select: Select<T, readonly Item[]>,
+    select: Select<T, readonly Item[], Absent>,
     declare: (out: OutputKinds<Item>) => Output<Item, Value>,
     separator = ", ",
   ) {
     const item = declare(new OutputKinds()).definition;
-    return output(item.label, select, {
-      schema: (title) => ({ type: "array", items: item.schema(title) }),
-      json: (all) => all.map((it) => item.json(it)),
+    return this.output<readonly Item[], Value>(item.label, select, {
+      schema: (title, format) => ({ type: "array", items: item.schema(title, format) }),
+      json: (all, format) => all.map((it) => item.json(it, format)),
       part(all): Value | undefined {
         const items = all.flatMap((it) => item.part(it) ?? []);
         const text = async (context: TextContext) =>
@@ -271,49 +330,70 @@ export class OutputKinds<T> {
     });
   }
 
-  texts(label: string, select: Select<T, readonly string[]>) {
-    return this.list(select, (out) => out.text(label, (it) => it), "; ");
+  texts(label: string, select: Select<T, readonly string[], Absent>) {
+    return this.list<string>(select, (out) => out.text(label, (it) => it), "; ");
   }
 
   /** Without `empty`, a table that has no rows is left out. */
-  table<Row>(label: string, select: Select<T, readonly Row[]>, declare: DeclareColumns<Row>, empty?: string) {
-    const columns = declare(new OutputKinds());
-    return output(label, (data: T) => select(data) ?? [], {
+  table<Row>(
+    label: string,
+    select: Select<T, readonly Row[]>,
+    declare: DeclareColumns<Row, Absent>,
+    empty?: string,
+  ) {
+    const columns = declare(new OutputKinds(this.isRequired));
+    return this.required.output(label, (data: T) => select(data) ?? [], {
       isTable: true,
-      schema: (title) => ({ type: "array", items: schemaOf(columns, title) }),
-      json: (rows) => rows.map((it) => jsonOf(columns, it)),
+      schema: (title, format) => ({ type: "array", items: schemaOf(columns, title, format) }),
+      json: (rows, format) => rows.map((it) => jsonOf(columns, it, format)),
       part: (rows): Section => ({ kind: "table", columns, rows, empty }),
     });
   }
 
   /** Values and notes under a heading. JSON has them in one object. */
   group(label: string, outputs: Outputs<T>) {
-    return output(label, (data: T) => data, {
-      schema: (title) => schemaOf(outputs, title),
-      json: (data) => jsonOf(outputs, data),
+    return this.required.output(label, (data: T) => data, {
+      schema: (title, format) => schemaOf(outputs, title, format),
+      json: (data, format) => jsonOf(outputs, data, format),
       part: (data): Section => ({ kind: "group", outputs, data }),
     });
   }
 
+  /** Outputs that were declared for a part of the data, such as those of a read. */
+  from<Inner>(select: (data: T) => Inner, outputs: Outputs<Inner>): Outputs<T> {
+    const moved = Object.entries(outputs).map(([name, { definition }]) => [
+      name,
+      new Output<T>({
+        ...definition,
+        json: (data, format) => definition.json(select(data), format),
+        part: (data) => definition.part(select(data)),
+        note: (data) => definition.note?.(select(data)),
+      }),
+    ]);
+    return Object.fromEntries(moved);
+  }
+
   /** Sentences. The label is their heading, and may be empty. */
   notes(label: string, select: Select<T, Lines>) {
-    return output(label, (data: T) => presentLines(select(data)), {
+    return this.required.output(label, (data: T) => presentLines(select(data)), {
       schema: () => TEXTS,
       part: (lines): Section | undefined => (lines.length === 0 ? undefined : { kind: "notes", lines }),
     });
   }
 
   warnings(select: Select<T, Lines>, tone: Badge[1] = "warning") {
-    return output("Warnings", (data: T) => presentLines(select(data)), {
-      schema: () => TEXTS,
-      part: (lines): Section | undefined =>
-        lines.length === 0 ? undefined : { kind: "warnings", lines, tone },
-    }).at("top");
+    return this.required
+      .output("Warnings", (data: T) => presentLines(select(data)), {
+        schema: () => TEXTS,
+        part: (lines): Section | undefined =>
+          lines.length === 0 ? undefined : { kind: "warnings", lines, tone },
+      })
+      .at("top");
   }
 
   /** Groups whose labels depend on the data, such as those that a confirmation shows. JSON omits them. */
   summaries(select: Select<T, readonly (Summary | undefined)[]>) {
-    return output("", select, {
+    return this.output("", select, {
       schema: () => ({}),
       part: (all): Section => ({ kind: "summaries", summaries: all.filter((it) => it !== undefined) }),
     }).only("text", "web");
@@ -327,18 +407,18 @@ export class OutputKinds<T> {
     });
   }
 
-  /** A value in the ledger's own JSON form. Only JSON has it. */
-  raw<V>(schema: Schema<V>, select: Select<T, NoInfer<V>>) {
-    return output<T, V, Value>("", select, {
-      schema: (title) => ledgerSchema(schema.shape, title),
-      json: (it) => toJson(schema, it),
+  /** A value that has a schema of the ledger. Only JSON has it. */
+  raw<V>(schema: Schema<V>, select: Select<T, NoInfer<V>, Absent>) {
+    return this.output<V, Value>("", select, {
+      schema: (title, format) => format.ledger(schema.shape, title),
+      json: (it, format) => format.ledger(toJson(schema, it), schema.shape),
       part: () => undefined,
     }).only("json");
   }
 
   /** The content of a JSON file that has its own specification. Only JSON has it. */
-  content(select: Select<T, object>) {
-    return output<T, object, Value>("", select, {
+  content(select: Select<T, object, Absent>) {
+    return this.output<object, Value>("", select, {
       schema: (title) => ({ title, type: "object", additionalProperties: true }),
       part: () => undefined,
     }).only("json");
@@ -348,20 +428,23 @@ export class OutputKinds<T> {
   page(select: (data: T) => Page<unknown>) {
     return {
       warnings: this.warnings((it) => [select(it).next !== undefined && MORE_RESULTS]),
-      next: this.text("Next", (it) => select(it).next).only("text", "json"),
+      next: this.optional.text("Next", (it) => select(it).next).only("text", "json"),
     };
   }
 
   /** The outputs `id` and `record`, with which the read of one record starts. */
   record<K, V>(entity: Entity<K, V>, select: (data: T) => NoInfer<{ readonly id: K; readonly record: V }>) {
     return {
-      id: this.text(entity.noun, (it) => keyText(entity, select(it).id)).only("text", "csv", "json"),
-      record: this.raw(entity.value, (it) => select(it).record),
+      id: this.required.text(entity.noun, (it) => keyText(entity, select(it).id)).only("text", "csv", "json"),
+      record: this.required.raw(entity.value, (it) => select(it).record),
     };
   }
 }
 
-export type DeclareColumns<Row> = (out: OutputKinds<Row>) => Columns<NoInfer<Row>>;
+export type ResultKinds<T> = OutputKinds<T, never>;
+export type DeclareColumns<Row, Absent extends undefined = undefined> = (
+  out: OutputKinds<Row, Absent>,
+) => Columns<NoInfer<Row>>;
 
 const documentColumns: DeclareColumns<ListedDocument> = (out) => ({
   purpose: out

@@ -1,7 +1,8 @@
-/** One named piece of a read's result. It selects from the loaded data, and every user interface renders it. */
+/** One named piece of the result of a read or a task. It selects from the loaded data, and every user interface renders it. */
 import { type JsonSchema, pascalCase } from "@touchmark/api";
 import type { Suggestion } from "@touchmark/client";
-import type { Id, Nanos } from "@touchmark/core";
+import type { CurrencyFormat } from "@touchmark/client/text";
+import type { Id, Json, Nanos, Shape } from "@touchmark/core";
 import type { ListedDocument } from "../records/listed-documents.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 
@@ -10,7 +11,21 @@ export type Place = "top" | "main" | "aside" | "bottom";
 type Tone = "neutral" | "info" | "success" | "warning" | "danger";
 export type Badge = readonly [label: string, tone: Tone];
 export type Badges<Status extends string = string> = Readonly<Record<Status, Badge>>;
-export type Select<T, V> = (data: T) => V | undefined;
+export type Select<T, V, Absent = undefined> = (data: T) => V | Absent;
+
+/** The values that the HTTP API writes differently from the command line, which keeps the ledger's form. */
+export interface JsonFormat {
+  money(amount: number, currency: string | CurrencyFormat): unknown;
+  ledger(json: Json, shape: Shape): unknown;
+}
+
+/** The schemas of a format's values. */
+export interface FormatSchemas {
+  readonly money: JsonSchema;
+  ledger(shape: Shape, title: string): JsonSchema;
+}
+
+const LEDGER_FORMAT: JsonFormat = { money: (it) => it, ledger: (it) => it };
 
 export interface TextContext {
   /** Without a genesis there is no client, so text has ids and minor units. */
@@ -56,10 +71,12 @@ export interface Definition<T, Part> {
   readonly isNumber?: boolean;
   readonly isWide?: boolean;
   readonly isOptional?: boolean;
+  /** JSON always has the value. */
+  readonly isRequired: boolean;
   readonly badges?: Badges;
   /** `title` names the class in generated clients, if the value is an object. */
-  schema(title: string): JsonSchema;
-  json(data: T): unknown;
+  schema(title: string, format: FormatSchemas): JsonSchema;
+  json(data: T, format: JsonFormat): unknown;
   part(data: T): Part | undefined;
   note?(data: T): string | undefined;
 }
@@ -131,16 +148,19 @@ export function columnsIn<Row>(columns: Columns<Row>, medium: Medium, rows?: rea
   );
 }
 
-export function jsonOf<T>(outputs: Outputs<T>, data: T): Readonly<Record<string, unknown>> {
-  return Object.fromEntries(outputsIn(outputs, "json").map((it) => [it.name, it.json(data)]));
+export function jsonOf<T>(
+  outputs: Outputs<T>,
+  data: T,
+  format = LEDGER_FORMAT,
+): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(outputsIn(outputs, "json").map((it) => [it.name, it.json(data, format)]));
 }
 
-export function schemaOf<T>(outputs: Outputs<T>, title: string): JsonSchema {
-  const properties = outputsIn(outputs, "json").map((it) => [
-    it.name,
-    it.schema(title + pascalCase(it.name)),
-  ]);
-  return { title, type: "object", properties: Object.fromEntries(properties) };
+export function schemaOf<T>(outputs: Outputs<T>, title: string, format: FormatSchemas): JsonSchema {
+  const all = outputsIn(outputs, "json");
+  const properties = all.map((it) => [it.name, it.schema(title + pascalCase(it.name), format)]);
+  const required = all.filter((it) => it.isRequired).map((it) => it.name);
+  return { title, type: "object", properties: Object.fromEntries(properties), required };
 }
 
 export async function valueText(value: Value, note: string | undefined, context: TextContext) {

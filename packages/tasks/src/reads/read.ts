@@ -57,7 +57,7 @@ export function read({ load, output, isProven: proven, ...described }: Declarati
     isProven,
     outputs: {
       ...output(out),
-      isProven: out.flag("Proven", isProven).only("json"),
+      isProven: out.required.flag("Proven", isProven).only("json"),
       proofNote: out.text("Proof note", () => described.proofNote).only("json"),
     },
     perform: (client, entries, given = {}) => run(client, { given, entries }),

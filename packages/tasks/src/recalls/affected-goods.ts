@@ -317,8 +317,8 @@ export const recallAffected = task({
     const ids = result.recalls.map((it) => idToText("rcll", it));
     return {
       message: [`Opened ${counted(ids.length, "recall")}.`, ...result.notes].join(" "),
-      fields: { recalls: ids },
       next: ids.slice(0, 1).map((it) => suggest("service.recall.show", it)),
     };
   },
+  output: (out) => ({ recalls: out.ids("Recalls", "rcll", (it) => it.result.recalls) }),
 });

@@ -220,10 +220,10 @@ export const createRecall = task({
     const recall = idToText("rcll", result.recall);
     return {
       message: `Recalled ${await describeRecallSource(client, sourceOf(input))}.`,
-      fields: { recall },
       next: [suggest("service.recall.show", recall), suggest("service.recall.fund", recall)],
     };
   },
+  output: (out) => ({ recall: out.id("Recall", "rcll", (it) => it.result.recall) }),
 });
 
 /** Adds up the pages of a recall's progress. */

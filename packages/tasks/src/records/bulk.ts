@@ -1,11 +1,12 @@
 /** Runs one task on several records. */
 import { InputError, TransactionError } from "@touchmark/client";
 import { type Id, type IdKind, must } from "@touchmark/core";
+import { performTask, type TaskResult } from "../reads/task-result.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { keyText, shortIdText } from "../runtime/ids.ts";
 import type { Entries } from "../runtime/input.ts";
 import { APPROVAL_PENDING } from "../runtime/run.ts";
-import { type AnyTask, performTask, recordFieldOf, type TaskReport } from "../runtime/task.ts";
+import { type AnyTask, recordFieldOf } from "../runtime/task.ts";
 import { recordName } from "./record-names.ts";
 
 /** After these errors the user has stopped, or the outcome is unknown. */
@@ -25,7 +26,7 @@ export async function performForEach(
   task: AnyTask,
   ids: readonly Id<IdKind>[],
   entries: Entries = {},
-): Promise<TaskReport> {
+): Promise<TaskResult> {
   const field = must(recordFieldOf(task), "a task with a record");
   const { entity } = field.control;
   const records = await client.getMany(entity, ids);
@@ -56,5 +57,5 @@ export async function performForEach(
   const outcome = requested > 0 ? `${done}, ${requested} sent for approval` : done;
   if (failures.length > 0)
     throw new InputError(`${outcome}, ${failures.length} failed`, failures.join("\n"), "PARTLY_DONE");
-  return { message: `${task.title}: ${outcome}.` };
+  return { message: `${task.title}: ${outcome}.`, fields: {}, details: {} };
 }

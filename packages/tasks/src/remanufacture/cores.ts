@@ -144,11 +144,11 @@ export const disputeCore = task({
       return { readers: [buyer], ops: op("core.dispute", { deposit: input.deposit, digest }) };
     }),
   fixes,
-  report: ({ input, result }) => ({
+  report: ({ input }) => ({
     message: "Disputed the core. An arbiter will be drawn.",
-    fields: fileOutput(result),
     next: [suggest("service.core.show", idToText("core", input.deposit))],
   }),
+  output: (out) => fileOutput(out),
 });
 
 export const ruleOnCore = task({
@@ -173,8 +173,7 @@ export const ruleOnCore = task({
       return { readers: [buyer, seller], ops: op("core.rule", { deposit, upheld, digest }) };
     }),
   fixes,
-  report: ({ input, result }) => ({
-    message: input.decision === "uphold" ? "The seller received the deposit." : "The buyer was refunded.",
-    fields: fileOutput(result),
-  }),
+  report: ({ input }) =>
+    input.decision === "uphold" ? "The seller received the deposit." : "The buyer was refunded.",
+  output: (out) => fileOutput(out),
 });

@@ -32,11 +32,11 @@ export const grantRemanufacture = task({
       await requireOwnVersion(client, terms.version);
       return op("licence.grantRemanufacture", { ...terms, until: client.after(validFor) });
     }),
-  report: ({ input, shown, result }) =>
+  report: ({ input, shown }) =>
     licenceReport(
-      result.licence,
       `${shown.grantee} may remanufacture ${shown.quota} × ${shown.version} every ${durationToText(input.period)}.`,
       idToText("vers", input.version),
       shown.grantee,
     ),
+  output: (out) => ({ licence: out.id("Licence", "licn", (it) => it.result.licence) }),
 });

@@ -196,11 +196,11 @@ export const remanufactureUnit = task({
         ops: op("unit.remanufacture", { unit: input.unit, licence, instrument, values, digest, warranty }),
       };
     }),
-  report: ({ input, shown, result }) => ({
+  report: ({ input, shown }) => ({
     message: `Remanufactured ${shown.unit}.`,
-    fields: fileOutput(result),
     next: [suggest("unit.transfer", idToText("unit", input.unit))],
   }),
+  output: (out) => fileOutput(out),
 });
 
 function refurbishment(
@@ -227,11 +227,11 @@ function refurbishment(
         });
         return { readers: "public", ops: op("unit.refurbish", { unit: id, work, digest, warranty }) };
       }),
-    report: ({ input, shown, result }) => ({
+    report: ({ input, shown }) => ({
       message: `${shown.unit} is labelled as ${work}.`,
-      fields: fileOutput(result),
       next: [suggest("unit.show", idToText("unit", input.unit))],
     }),
+    output: (out) => fileOutput(out),
   });
 }
 
@@ -308,8 +308,8 @@ export const recycleUnit = task({
     const lots = result.lots.map((it) => idToText("lot", it));
     return {
       message: `Recycled ${shown.unit}.`,
-      fields: { lots, ...fileOutput(result) },
       next: lots.map((it) => suggest("production.lot.show", it)),
     };
   },
+  output: (out) => ({ lots: out.ids("Lots", "lot", (it) => it.result.lots), ...fileOutput(out) }),
 });

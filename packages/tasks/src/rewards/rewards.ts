@@ -140,13 +140,13 @@ export const createReward = task({
     const reward = idToText("rwrd", result.reward);
     return {
       message: `Opened ${JSON.stringify(input.name)} with a budget of ${shown.budget}.`,
-      fields: { reward },
       next: [
         { ...suggest("finance.reward.claim", reward), by: "the participant that did the work" },
         suggest("finance.reward.show", reward),
       ],
     };
   },
+  output: (out) => ({ reward: out.id("Reward", "rwrd", (it) => it.result.reward) }),
 });
 
 /** Finds a programme by id, prefix or name. A name means an open programme, if there is one. */
@@ -294,9 +294,9 @@ export const claimRewards = task({
   },
   report: ({ input, result: { claims } }) => ({
     message: `Made ${countOfClaims(claims)}. An attestor decides next.`,
-    fields: { claims: claims.map((it) => idToText("rwcl", it)) },
     next: [suggest("finance.reward.show", idToText("rwrd", input.reward))],
   }),
+  output: (out) => ({ claims: out.ids("Claims", "rwcl", (it) => it.result.claims) }),
 });
 
 const PENDING_CLAIM = field
@@ -334,9 +334,9 @@ export const acceptRewardClaims = task({
     }),
   report: ({ input: { claims } }) => ({
     message: `Accepted and paid ${countOfClaims(claims)}.`,
-    fields: { claims: claims.map((it) => idToText("rwcl", it)) },
     next: [suggest("inbox")],
   }),
+  output: (out) => ({ claims: out.ids("Claims", "rwcl", (it) => it.input.claims) }),
 });
 
 export const rejectRewardClaim = task({

@@ -4,44 +4,25 @@
  */
 import type { InboxAction } from "@touchmark/api";
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
-import { assert, type Json, toJson } from "@touchmark/core";
+import { must } from "@touchmark/core";
 import type { Op, Role } from "@touchmark/state";
+import type { ResultKinds } from "../reads/output-kinds.ts";
+import type { Outputs } from "../reads/output.ts";
 import type { TaskClient } from "./client.ts";
 import { DryRunStop } from "./dry-run.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
 import { keyText, shortIdText } from "./ids.ts";
-import { type Entries, TaskInput } from "./input.ts";
+import { TaskInput } from "./input.ts";
 import { unlessUnreadable } from "./refusals.ts";
 import type { Run } from "./run.ts";
-import { withSavedNames } from "./saved-names.ts";
 
-/** The result that a user sees when a task has finished. */
+/** What a user is told when a task has finished. */
 export interface TaskReport {
   /** One or two sentences, such as "Sent 2.50 EUR to ben." */
   readonly message: string;
-  /** New ids and other results, which are the output with --json. The id of the task's record is added. */
-  readonly fields?: Readonly<Record<string, Json | undefined>>;
-  /** With --json, these replace the fields that are written for people, such as "2.50 EUR". */
-  readonly json?: Readonly<Record<string, Json | undefined>>;
-  /** Needs `hasTable` in the declaration. */
-  readonly table?: ReportTable;
   readonly next?: readonly Suggestion[];
   /** The task has ended without its intended effect. The error is thrown after the run, so a repeat is a new request. */
   readonly failure?: InputError | undefined;
-}
-
-/** Results with one row for each item, such as the units of a job. */
-interface ReportTable {
-  readonly columns: readonly string[];
-  readonly rows: readonly Readonly<Record<string, Json>>[];
-  /** A shorter form of `rows` for the terminal. */
-  readonly groupedRows?: ReportTable["rows"];
-  /** Shown instead of a table without rows. */
-  readonly empty?: string;
-  /** Further columns for CSV. */
-  readonly csvColumns?: readonly string[];
-  /** The fields that replace the table in JSON. */
-  readonly json: Readonly<Record<string, Json>>;
 }
 
 interface TaskOutcome<F, Result> {
@@ -84,8 +65,6 @@ export interface AnyTask {
    * or always needs the company's key for several steps.
    */
   readonly isLocal?: boolean;
-  /** The report has a table, so the command can print CSV. */
-  readonly hasTable?: boolean;
   /** The inbox items that the task deals with. */
   readonly inbox?: readonly InboxAction[];
   /** The kinds of event that the task corrects. A history offers it beside them, if its record fits the task. */
@@ -94,33 +73,49 @@ export interface AnyTask {
   readonly fixes?: Readonly<Record<string, string>>;
 }
 
-interface Declaration<F extends Fields, Result> extends AnyTask {
+interface Steps<F extends Fields, Result> extends AnyTask {
   readonly input: F;
   /** The client of the chain on which `run` signs, if that need not be the caller's. `execute` receives this client. */
   signsOn?(client: TaskClient, input: Values<F>): Promise<TaskClient>;
   /** Signs only through `run`. A call with the same input as an unfinished one then resumes it. */
   execute(client: TaskClient, input: Values<F>, run: Run): Promise<Result>;
-  readonly report:
-    | string
-    | ((outcome: TaskOutcome<F, Result>) => TaskReport | string | Promise<TaskReport | string>);
 }
 
-export interface Task<F extends Fields, Result> extends Declaration<F, Result> {
+interface Declaration<F extends Fields, Result, Report> extends Steps<F, Result> {
+  /** A report can have further properties for `output`, such as a record that it has read. */
+  readonly report: string | ((outcome: TaskOutcome<F, Result>) => Report | Promise<Report>);
+  /** New ids and other results, from which the result's schema is derived. The id of the task's record is added. */
+  output?(
+    out: ResultKinds<NoInfer<Reported<F, Result, Report>>>,
+  ): Outputs<NoInfer<Reported<F, Result, Report>>>;
+}
+
+interface Reported<F, Result, Report> extends Omit<TaskOutcome<F, Result>, "shown"> {
+  readonly report: Report;
+}
+
+export interface Task<F extends Fields, Result> extends Steps<F, Result> {
   (client: TaskClient, input: Input<F>): Promise<Result>;
 }
 
-type Untyped = Declaration<Record<string, Field<unknown, boolean>>, unknown>;
+type Untyped = Declaration<Record<string, Field<unknown, boolean>>, unknown, TaskReport | string>;
 type UntypedValues = Readonly<Record<string, unknown>>;
 
 const declarations = new WeakMap<object, Untyped>();
 
-export function task<const F extends Fields, Result>(declaration: Declaration<F, Result>): Task<F, Result>;
+export function task<const F extends Fields, Result, Report extends TaskReport | string>(
+  declaration: Declaration<F, Result, Report>,
+): Task<F, Result>;
 export function task(declaration: Untyped): object {
   const call = (client: TaskClient, given: object) =>
     runTask(declaration, new TaskInput(client, declaration.input, { given }), async (result) => result);
   declarations.set(call, declaration);
   // A function's name is read-only, so it cannot be assigned.
   return Object.defineProperties(call, Object.getOwnPropertyDescriptors(declaration));
+}
+
+export function declarationOf(declared: AnyTask): Untyped {
+  return must(declarations.get(declared), `the declaration of ${declared.name}`);
 }
 
 /** The tasks that a module exports, in the order of their names. */
@@ -144,10 +139,11 @@ export function recordFieldOf(
   return undefined;
 }
 
-function recordOf(declaration: AnyTask, values: UntypedValues): Readonly<Record<string, string>> {
+/** The id of the task's record, as text. */
+export function recordIdOf(declaration: AnyTask, values: UntypedValues): string | undefined {
   const field = recordFieldOf(declaration);
   const id = field && values[field.name];
-  return field && id instanceof Uint8Array ? { [field.name]: `${toJson(field.control.entity.key, id)}` } : {};
+  return field && id instanceof Uint8Array ? keyText(field.control.entity, id) : undefined;
 }
 
 /** The ledger often names only the status that it expected, so this names the status that the task's record has. */
@@ -166,12 +162,12 @@ async function statusAdvice(
     : undefined;
 }
 
-async function signingClient(declaration: Untyped, input: TaskInput): Promise<TaskClient> {
+export async function signingClient(declaration: Untyped, input: TaskInput): Promise<TaskClient> {
   return (await declaration.signsOn?.(input.client, await input.all())) ?? input.client;
 }
 
 /** `finish` is part of the run. If it fails, a retry resumes the run instead of repeating it. */
-async function runTask<T>(
+export async function runTask<T>(
   declaration: Untyped,
   input: TaskInput,
   finish: (result: unknown, values: UntypedValues) => Promise<T>,
@@ -195,61 +191,12 @@ async function runTask<T>(
       failure.advice = (await unlessUnreadable(statusAdvice(client, declaration, values))) ?? failure.advice;
     if (failure instanceof InputError || failure instanceof TransactionError) {
       const name = declaration.fixes?.[failure.code];
-      const fix =
-        name === undefined ? undefined : suggest(name, Object.values(recordOf(declaration, values))[0]);
+      const fix = name === undefined ? undefined : suggest(name, recordIdOf(declaration, values));
       // The task's own fix is more specific than the one that explains a refusal of the ledger.
       failure.fix = failure instanceof InputError ? (failure.fix ?? fix) : (fix ?? failure.fix);
     }
     throw error;
   }
-}
-
-export interface Performed<Result> {
-  readonly result: Result;
-  readonly report: TaskReport;
-}
-
-/** Runs a task on what a user entered. `given` has the values that the caller supplies itself. */
-export function performTask<F extends Fields, Result>(
-  client: TaskClient,
-  declared: Task<F, Result>,
-  entries: Entries,
-  given?: object,
-): Promise<Performed<Result>>;
-export function performTask(
-  client: TaskClient,
-  declared: AnyTask,
-  entries: Entries,
-  given?: object,
-): Promise<Performed<unknown>>;
-export async function performTask(
-  client: TaskClient,
-  declared: AnyTask,
-  entries: Entries,
-  given: object = {},
-): Promise<Performed<unknown>> {
-  const declaration = declarations.get(declared);
-  assert(declaration !== undefined, `${declared.name} was not declared with task()`);
-  const inputWith = (names: Map<string, string>) =>
-    new TaskInput(client, declared.input, { given, entries, names });
-  const isUnfinished = async (input: TaskInput) => {
-    const signer = await signingClient(declaration, input);
-    return await signer.hasEffects(await signer.runId(declared.name, await input.identity()));
-  };
-  const request = { task: declared.name, entries, inputWith, isUnfinished };
-  const performed = await withSavedNames(client, request, (input) =>
-    runTask(declaration, input, async (result, values) => {
-      const { report: write } = declaration;
-      const written =
-        typeof write === "string"
-          ? write
-          : await write({ client, input: values, shown: await input.displayed(), result });
-      const report: TaskReport = typeof written === "string" ? { message: written } : written;
-      return { result, report: { ...report, fields: { ...recordOf(declared, values), ...report.fields } } };
-    }),
-  );
-  if (performed.report.failure !== undefined) throw performed.report.failure;
-  return performed;
 }
 
 /** Names a task or a command that the user can run next. `record` is an id as text, and `values` are by field name. */

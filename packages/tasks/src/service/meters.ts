@@ -223,8 +223,13 @@ export const submitReading = task({
     run.submitOnly(async () => checkedReading(client, await signReadingNow(client, unit, values))),
   report: async ({ client, input, shown }) => ({
     message: `Recorded the reading of ${shown.unit}.`,
-    fields: usageFields(await readUnitUsage(client, input.unit)),
+    usage: usageFields(await readUnitUsage(client, input.unit)),
     next: [suggest("service.due", idToText("unit", input.unit))],
+  }),
+  output: (out) => ({
+    usage: out.optional.text("Usage", (it) => it.report.usage.usage),
+    notServiceable: out.optional.text("Not serviceable", (it) => it.report.usage["not serviceable"]),
+    inspectFor: out.optional.text("Inspect for", (it) => it.report.usage["inspect for"]),
   }),
 });
 
@@ -257,8 +262,11 @@ export const relayReadings = task({
   },
   report: ({ input, result }) => ({
     message: `Submitted ${result.submitted} of ${input.readings.length} readings.`,
-    fields: result,
     next: [suggest("service.due")],
+  }),
+  output: (out) => ({
+    submitted: out.integer("Submitted", (it) => it.result.submitted),
+    skipped: out.integer("Skipped", (it) => it.result.skipped),
   }),
 });
 
@@ -288,11 +296,11 @@ export const certifyTotals = task({
       await client.confirm({ title: `Certify the totals of ${record.serial}`, lines, notes });
       return { readers: "public", ops: op("meter.certify", { unit, totals, evidence }) };
     }),
-  report: ({ input, shown, result }) => ({
+  report: ({ input, shown }) => ({
     message: `Certified ${shown.unit} at ${formatTotals(input.totals)}.`,
-    fields: fileOutput(result),
     next: [suggest("service.meter.show", idToText("unit", input.unit))],
   }),
+  output: (out) => fileOutput(out),
 });
 
 export const refreshLimits = task({

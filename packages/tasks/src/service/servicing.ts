@@ -330,11 +330,11 @@ export const recordService = task({
     });
     return { service: receipt.event("service.recorded").service, file: await store() };
   },
-  report: ({ input, shown, result }) => ({
+  report: ({ input, shown }) => ({
     message: `Recorded the ${input.work} of ${shown.unit}.`,
-    fields: { service: idToText("srvc", result.service), ...fileOutput(result) },
     next: [suggest("service.history", idToText("unit", input.unit))],
   }),
+  output: (out) => ({ service: out.id("Service", "srvc", (it) => it.result.service), ...fileOutput(out) }),
 });
 
 export const reportDamage = task({
@@ -359,13 +359,13 @@ export const reportDamage = task({
       readers: [],
       ops: op("service.reportDamage", { unit, reason, evidence, needsInspection: !recordOnly }),
     })),
-  report: ({ input: { unit, recordOnly }, shown, result }) => ({
+  report: ({ input: { unit, recordOnly }, shown }) => ({
     message: recordOnly
       ? `Recorded the report on ${shown.unit}.`
       : `${shown.unit} now requires an inspection.`,
-    fields: fileOutput(result),
     next: recordOnly ? [] : [suggest("service.record", idToText("unit", unit), { work: "inspection" })],
   }),
+  output: (out) => fileOutput(out),
 });
 
 /** The newest service records, newest first. They follow the verified digital thread, so a node cannot omit any unnoticed. */

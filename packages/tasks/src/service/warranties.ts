@@ -115,10 +115,10 @@ export const createWarrantyClaim = task({
     const { warrantor } = await client.require(warrantyClaims, result.claim);
     return {
       message: `Sent the claim for ${shown.unit} to ${await participantName(client, warrantor)}.`,
-      fields: { claim: idToText("wclm", result.claim), ...fileOutput(result) },
       next: [showClaim(result.claim)],
     };
   },
+  output: (out) => ({ claim: out.id("Claim", "wclm", (it) => it.result.claim), ...fileOutput(out) }),
 });
 
 const REMEDIES = { repair: "repair", replace: "replacement", refund: "refund", reject: "none" } as const;
@@ -164,11 +164,11 @@ export const answerWarrantyClaim = task({
     });
   },
   fixes,
-  report: ({ input: { claim, answer }, result }) => ({
+  report: ({ input: { claim, answer } }) => ({
     message: answer === "reject" ? "Rejected the claim." : `Answered the claim with a ${REMEDIES[answer]}.`,
-    fields: fileOutput(result),
     next: [{ ...suggest("service.warranty.close", idToText("wclm", claim)), by: "the claimant" }],
   }),
+  output: (out) => fileOutput(out),
 });
 
 export const closeWarrantyClaim = task({
@@ -247,11 +247,9 @@ export const ruleOnWarrantyClaim = task({
       return { readers: [claimant, warrantor], ops: op("warranty.rule", { claim, upheld, digest }) };
     }),
   fixes,
-  report: ({ input, result }) => ({
-    message:
-      input.decision === "uphold"
-        ? "The warranty is recorded as not honoured."
-        : "The warrantor's answer stands.",
-    fields: fileOutput(result),
-  }),
+  report: ({ input }) =>
+    input.decision === "uphold"
+      ? "The warranty is recorded as not honoured."
+      : "The warrantor's answer stands.",
+  output: (out) => fileOutput(out),
 });

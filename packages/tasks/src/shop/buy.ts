@@ -31,7 +31,7 @@ import type { Run } from "../runtime/run.ts";
 import { formatDay, moneyLine } from "../runtime/summary.ts";
 import { task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
-import { orderReport } from "../trade/order-checks.ts";
+import { orderReport, orderOutput } from "../trade/order-checks.ts";
 import { describeOwnGoods, designGoods, type Goods, type OwnGoods, ownGoods } from "./goods.ts";
 import { type MakerQuote, Market, noQuoteError } from "./market.ts";
 import { arrivalTime, priceLines } from "./quote.ts";
@@ -110,6 +110,7 @@ export const buyPart = task({
   },
   report: ({ client, result }) =>
     orderReport(client, result.order, "Placed the order, and sent your address to the maker."),
+  output: (out) => orderOutput(out),
 });
 
 /** Whether the purchase with the client's idempotency key has signed its payment. A retry then never pays again. */

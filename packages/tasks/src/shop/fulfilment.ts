@@ -35,6 +35,7 @@ import {
   orderField,
   orderReport,
   requireOrderFor,
+  orderOutput,
 } from "../trade/order-checks.ts";
 import { receiveOrder, shipOrder } from "../trade/order-delivery.ts";
 import { disputeOrder } from "../trade/order-disputes.ts";
@@ -172,6 +173,7 @@ export const acceptPurchase = task({
     await licenseOrder(client, run, id);
   },
   report: ({ client, input }) => orderReport(client, input.order, "Accepted the order."),
+  output: (out) => orderOutput(out),
 });
 
 const VOLUME_UNVERIFIED =
@@ -200,10 +202,16 @@ export const checkPurchaseFile = task({
       ...(geometry.isWatertight ? [] : ["Its surface has holes."]),
       warning ?? "The price matches your rate card.",
     ].join(" "),
-    fields: { ...geometry.dimensions, volume: geometry.volume, isPriceCovered: warning === undefined },
     next: [
       suggest(warning !== undefined && isOpen ? "shop.leave" : "shop.made", idToText("ordr", input.order)),
     ],
+  }),
+  output: (out) => ({
+    width: out.number("Width", (it) => it.result.geometry.dimensions.width),
+    depth: out.number("Depth", (it) => it.result.geometry.dimensions.depth),
+    height: out.number("Height", (it) => it.result.geometry.dimensions.height),
+    volume: out.number("Volume", (it) => it.result.geometry.volume),
+    isPriceCovered: out.flag("Is price covered", (it) => it.result.warning === undefined),
   }),
 });
 
@@ -243,6 +251,7 @@ export const leavePurchase = task({
     }),
   report: ({ client, input }) =>
     orderReport(client, input.order, "Cancelled the order. The buyer was refunded."),
+  output: (out) => orderOutput(out),
 });
 
 export const markPurchaseMade = task({
@@ -257,7 +266,6 @@ export const markPurchaseMade = task({
   inbox: ["shop.make"],
   input: { order: purchaseField(MAKE), ...MATERIAL_FIELDS, passport: JOB_OPTIONS.passport },
   fixes: { JOB_REQUIRED: "production.job.start" },
-  hasTable: true,
   async execute(client, { order: id, passport, ...material }, run) {
     const receipt = await run.submit("declare", async () => {
       const record = await requirePurchase(client, id, MAKE);
@@ -290,11 +298,18 @@ export const markPurchaseMade = task({
     });
     return { units: receipt.eventsOf("unit.made").map(({ unit, serial }) => ({ unit, serial })) };
   },
-  async report({ client, input, result }) {
-    const rows = result.units.map(({ unit, serial }) => ({ serial, unit: idToText("unit", unit) }));
-    const table = { columns: ["serial", "unit"], rows, json: { units: rows } };
-    return { ...(await orderReport(client, input.order, "Marked the order as made.")), table };
-  },
+  report: ({ client, input }) => orderReport(client, input.order, "Marked the order as made."),
+  output: (out) => ({
+    ...orderOutput(out),
+    units: out.table(
+      "Units",
+      (it) => it.result.units,
+      (row) => ({
+        serial: row.text("Serial", (it) => it.serial),
+        unit: row.id("Unit", "unit", (it) => it.unit),
+      }),
+    ),
+  }),
 });
 
 export const shipPurchase = task({
@@ -333,6 +348,7 @@ export const shipPurchase = task({
       input.order,
       result.isCorrection ? "Sent the tracking details." : "Marked the order as shipped.",
     ),
+  output: (out) => orderOutput(out),
 });
 
 export const receivePurchase = task({
@@ -358,6 +374,7 @@ export const receivePurchase = task({
         ? "Thank you. Your payment stays in escrow until an arbiter has decided."
         : "Thank you. The maker has been paid.",
     ),
+  output: (out) => orderOutput(out),
 });
 
 export const reportPurchaseProblem = task({
@@ -374,4 +391,5 @@ export const reportPurchaseProblem = task({
   execute: disputeOrder.execute,
   report: ({ client, input }) =>
     orderReport(client, input.order, "Reported the problem. The maker is not paid until it is resolved."),
+  output: (out) => orderOutput(out),
 });

@@ -273,10 +273,8 @@ export const setRateCard = task({
     });
     return { card: receipt.event("rateCard.published").card };
   },
-  report: ({ result }) => ({
-    message: "Published your prices. Buyers can now order from you.",
-    fields: { card: idToText("card", result.card) },
-  }),
+  report: "Published your prices. Buyers can now order from you.",
+  output: (out) => ({ card: out.id("Card", "card", (it) => it.result.card) }),
 });
 
 export const withdrawRateCard = task({

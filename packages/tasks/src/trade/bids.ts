@@ -162,16 +162,20 @@ export const createBid = task({
       revealed,
     };
   },
-  report({ input: { rfq }, result: { bid, isSealed, revealed } }) {
+  report({ input: { rfq }, result: { isSealed, revealed } }) {
     if (revealed !== undefined) return revealReport(rfq, revealed);
     return {
       message: isSealed
         ? "Placed the sealed bid. It must be revealed after bidding closes."
         : "Placed the bid.",
-      fields: { bid: idToText("bid", bid) },
       next: [isSealed ? revealWhenClosed(rfq) : suggestShowRfq(rfq)],
     };
   },
+  output: (out) => ({
+    bid: out.id("Bid", "bid", (it) => it.result.bid),
+    status: out.optional.text("Status", (it) => it.result.revealed?.status),
+    order: out.optional.id("Order", "ordr", (it) => it.result.revealed?.order),
+  }),
 });
 
 function revealWhenClosed(rfq: Id<"rfq">): Suggestion {
@@ -347,16 +351,20 @@ export const revealBid = task({
   },
   execute: reveal,
   report: ({ input, result }) => revealReport(input.rfq, result),
+  output: (out) => ({
+    bid: out.id("Bid", "bid", (it) => it.result.bid),
+    status: out.text("Status", (it) => it.result.status),
+    order: out.optional.id("Order", "ordr", (it) => it.result.order),
+  }),
 });
 
-function revealReport(rfq: Id<"rfq">, { bid, status, order }: RevealedBid): TaskReport {
+function revealReport(rfq: Id<"rfq">, { status, order }: RevealedBid): TaskReport {
   const results: Partial<Record<Bid["status"], string>> = {
     AWARDED: " It won.",
     RETURNED: " It did not win.",
   };
   return {
     message: `Revealed the bid.${results[status] ?? ""}`,
-    fields: { bid: idToText("bid", bid), status, order: order && idToText("ordr", order) },
     next: [
       order === undefined ? suggestShowRfq(rfq) : suggest("production.job.start", idToText("ordr", order)),
     ],

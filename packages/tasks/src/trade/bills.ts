@@ -43,7 +43,14 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { ORDER_ACTIONS, orderField, orderReport, requireOrderFor, suggestShowOrder } from "./order-checks.ts";
+import {
+  ORDER_ACTIONS,
+  orderField,
+  orderReport,
+  requireOrderFor,
+  suggestShowOrder,
+  orderOutput,
+} from "./order-checks.ts";
 
 export interface BillPart {
   readonly version: Id<"vers">;
@@ -387,18 +394,26 @@ export const assembleOrder = task({
       );
     return { installed: installs.length, missing };
   },
-  report({ client, input, result: { installed, missing } }) {
+  async report({ client, input, result: { installed, missing } }) {
     const message = `Installed ${installed} ${installed === 1 ? "part" : "parts"}.`;
-    if (missing.length === 0) return orderReport(client, input.order, message, { installed });
+    const report = await orderReport(client, input.order, message);
+    if (missing.length === 0) return report;
     const parent = shortId("ordr", input.order);
     return {
+      ...report,
       message: `${message} Order or make the missing parts.`,
-      fields: { installed, missing: missing.map((it) => `${it.quantity} × ${it.title}`) },
       next: missing.map((it) =>
         suggest("trade.rfq.create", idToText("vers", it.version), { quantity: `${it.quantity}`, parent }),
       ),
     };
   },
+  output: (out) => ({
+    ...orderOutput(out),
+    installed: out.integer("Installed", (it) => it.result.installed),
+    missing: out.texts("Missing", (it) =>
+      it.result.missing.map((line) => `${line.quantity} × ${line.title}`),
+    ),
+  }),
 });
 
 /** BM-2: throws unless every unit of the order has the parts of its bill. */

@@ -31,7 +31,6 @@ import {
   fabricatorField,
   hashOptional,
 } from "./deal-fields.ts";
-import { storedFiles } from "./order-checks.ts";
 import { describeTerms, plannedLines } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { chosenTerms } from "./term-fields.ts";
@@ -148,13 +147,16 @@ export const createOffer = task({
     const [offer, maker] = [idToText("offr", result.offer), await participantName(client, await client.me())];
     return {
       message: "Published the offer.",
-      fields: { offer, ...storedFiles(result) },
       next: [
         { ...suggest("order.create", idToText("vers", input.version), { maker }), by: "a buyer" },
         suggest("trade.offer.show", offer),
       ],
     };
   },
+  output: (out) => ({
+    offer: out.id("Offer", "offr", (it) => it.result.offer),
+    files: out.ids("Files", "file", (it) => it.result.files),
+  }),
 });
 
 /** The caller's active fabricators. */

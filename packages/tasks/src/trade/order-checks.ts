@@ -6,10 +6,11 @@ import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Order, orderOutcomes, orders, type Terms } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { RecordOptions } from "../fields/records.ts";
+import type { ResultKinds } from "../reads/output-kinds.ts";
 import { candidates, participantName, preferring, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Field } from "../runtime/field.ts";
-import { suggest, type TaskReport } from "../runtime/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 export type OrderParty = keyof Pick<
   Terms,
@@ -118,12 +119,7 @@ export async function suggestForOrder(
 }
 
 /** Reports an order's id and status, and suggests its next step. */
-export async function orderReport(
-  client: TaskClient,
-  id: Id<"ordr">,
-  message: string,
-  fields: TaskReport["fields"] = {},
-): Promise<TaskReport> {
+export async function orderReport(client: TaskClient, id: Id<"ordr">, message: string) {
   const order = await client.require(orders, id);
   const step = nextOrderStep(order);
   const outcome = order.terms.paymentTerms && (await client.get(orderOutcomes, id));
@@ -131,18 +127,15 @@ export async function orderReport(
     outcome?.kind === "settled" ? outcome.invoice && idToText("inv", outcome.invoice) : undefined;
   return {
     message: invoice === undefined ? message : `${message} The maker's share is now owed under an invoice.`,
-    fields: { order: idToText("ordr", id), status: order.status, invoice, ...fields },
+    order: id,
+    status: order.status,
+    invoice,
     next: [
       ...(step === undefined ? [] : [await suggestForOrder(client, step.task, id, order.terms[step.by])]),
       ...(invoice === undefined ? [] : [suggest("finance.invoice.show", invoice)]),
       suggestShowOrder(id),
     ],
   };
-}
-
-/** The ids of stored documents, as a field of a report. */
-export function storedFiles({ files }: { readonly files: readonly Id<"file">[] }): TaskReport["fields"] {
-  return { files: files.length === 0 ? undefined : files.map((it) => idToText("file", it)) };
 }
 
 export interface OrderStep {
@@ -233,4 +226,14 @@ async function rejectOtherRole(client: TaskClient, name: string, { by }: OrderAc
   const order = own.find((it) => it.record.until !== undefined) ?? own[0];
   if (order !== undefined && !own.some((it) => isParty(it.record, me, by)))
     await requireOwnOrder(client, order.id, by);
+}
+
+export function orderOutput<T extends { readonly report: Awaited<ReturnType<typeof orderReport>> }>(
+  out: ResultKinds<T>,
+) {
+  return {
+    order: out.id("Order", "ordr", (it) => it.report.order),
+    status: out.text("Status", (it) => it.report.status),
+    invoice: out.optional.text("Invoice", (it) => it.report.invoice),
+  };
 }

@@ -33,6 +33,7 @@ import {
   requireOrderFor,
   requireOwnOrder,
   suggestForOrder,
+  orderOutput,
 } from "./order-checks.ts";
 import { describeSettlement } from "./order-disputes.ts";
 import { describeGoods, describePaymentTerms, payoutLines, settlesOnCustody } from "./order-summary.ts";
@@ -68,6 +69,7 @@ export const shipOrder = task({
       return op("order.ship", { order: id });
     }),
   report: ({ client, input }) => orderReport(client, input.order, "Shipped the order."),
+  output: (out) => orderOutput(out),
 });
 
 /** The ledger checks the same, and the certificates, but names neither the unit nor the fix. */
@@ -181,6 +183,7 @@ export const deliverOrder = task({
     await run.submit("deliver", () => op("order.deliver", { order: id }));
   },
   report: ({ client, input }) => orderReport(client, input.order, "Delivered the order."),
+  output: (out) => orderOutput(out),
 });
 
 /** the operation that releases the payment. Throws if the caller must acknowledge a warning. */
@@ -288,6 +291,7 @@ export const receiveOrder = task({
         ? "Received the units and released the payment."
         : "Received the units. The payment is still in escrow.",
     ),
+  output: (out) => orderOutput(out),
 });
 
 async function arrivingUnits(
@@ -386,4 +390,5 @@ export const confirmOrder = task({
         ? "Confirmed the order. The payment stays in escrow until the arbiter decides on the late penalty."
         : "Released the payment.",
     ),
+  output: (out) => orderOutput(out),
 });

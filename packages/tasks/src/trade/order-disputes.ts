@@ -46,8 +46,8 @@ import {
   orderReport,
   requireOrderFor,
   requireOwnOrder,
-  storedFiles,
   suggestShowOrder,
+  orderOutput,
 } from "./order-checks.ts";
 import { describeDueDate, describeGoods, payoutLines, plannedLines } from "./order-summary.ts";
 import { checkPrice } from "./order-terms.ts";
@@ -135,8 +135,8 @@ export const noteOrder = task({
     documents: evidenceField,
   },
   execute: (client, input, run) => submitStatement(client, run, input),
-  report: ({ client, input, result }) =>
-    orderReport(client, input.order, "Added the note.", storedFiles(result)),
+  report: ({ client, input }) => orderReport(client, input.order, "Added the note."),
+  output: (out) => ({ ...orderOutput(out), files: out.ids("Files", "file", (it) => it.result.files) }),
 });
 
 export const disputeOrder = task({
@@ -185,8 +185,8 @@ export const disputeOrder = task({
       });
       return op("order.dispute", { order: id, digest });
     }),
-  report: ({ client, input, result }) =>
-    orderReport(client, input.order, "Opened a dispute.", storedFiles(result)),
+  report: ({ client, input }) => orderReport(client, input.order, "Opened a dispute."),
+  output: (out) => ({ ...orderOutput(out), files: out.ids("Files", "file", (it) => it.result.files) }),
 });
 
 /** Matches serial numbers and id prefixes among the order's own units, so it needs no index. */
@@ -314,8 +314,8 @@ export const ruleOnOrder = task({
       });
       return op("order.rule", { order: id, ruling, digest });
     }),
-  report: ({ client, input, result }) =>
-    orderReport(client, input.order, "Recorded the ruling.", storedFiles(result)),
+  report: ({ client, input }) => orderReport(client, input.order, "Recorded the ruling."),
+  output: (out) => ({ ...orderOutput(out), files: out.ids("Files", "file", (it) => it.result.files) }),
 });
 
 /** Who receives what if the order settles now with this outcome. */
@@ -606,4 +606,5 @@ export const approveOrderChange = task({
       return op("order.approve", { order: id, proposal });
     }),
   report: ({ client, input }) => orderReport(client, input.order, "Approved. The change has taken effect."),
+  output: (out) => orderOutput(out),
 });

@@ -58,7 +58,7 @@ import {
   orderField,
   orderReport,
   requireOrderFor,
-  storedFiles,
+  orderOutput,
 } from "./order-checks.ts";
 import {
   buyerLines,
@@ -135,7 +135,8 @@ export const createOrder = task({
     const { status, terms } = await client.require(orders, order);
     return { order, status, files: await storeDocuments(client, run, documents, documentReaders(terms)) };
   },
-  report: ({ client, result }) => orderReport(client, result.order, "Placed the order.", storedFiles(result)),
+  report: ({ client, result }) => orderReport(client, result.order, "Placed the order."),
+  output: (out) => ({ ...orderOutput(out), files: out.ids("Files", "file", (it) => it.result.files) }),
 });
 
 /** The participants that can read the documents about an order. */
@@ -326,10 +327,11 @@ export const acceptOrder = task({
       });
     return { licence: await licenseOrder(client, run, id, input.licence) };
   },
-  report: ({ client, input, result: { licence } }) =>
-    orderReport(client, input.order, "Accepted the order.", {
-      licence: licence && idToText("licn", licence),
-    }),
+  report: ({ client, input }) => orderReport(client, input.order, "Accepted the order."),
+  output: (out) => ({
+    ...orderOutput(out),
+    licence: out.optional.id("Licence", "licn", (it) => it.result.licence),
+  }),
 });
 
 async function confirmAcceptance(
@@ -487,6 +489,7 @@ export const leaveOrder = task({
     }),
   report: ({ client, input }) =>
     orderReport(client, input.order, "Left the order. The buyer was refunded, and your bond was returned."),
+  output: (out) => orderOutput(out),
 });
 
 function endPlacedOrder(action: OrderAction, operation: "order.decline" | "order.withdraw") {
@@ -514,6 +517,7 @@ export const rejectOrder = task({
   execute: endPlacedOrder(ORDER_ACTIONS.reject, "order.decline"),
   report: ({ client, input }) =>
     orderReport(client, input.order, "Rejected the order. The buyer was refunded."),
+  output: (out) => orderOutput(out),
 });
 
 export const cancelOrder = task({
@@ -526,4 +530,5 @@ export const cancelOrder = task({
   input: { order: orderField(ORDER_ACTIONS.cancel).positional() },
   execute: endPlacedOrder(ORDER_ACTIONS.cancel, "order.withdraw"),
   report: ({ client, input }) => orderReport(client, input.order, "Cancelled the order. You were refunded."),
+  output: (out) => orderOutput(out),
 });

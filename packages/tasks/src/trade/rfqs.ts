@@ -36,7 +36,7 @@ import {
   parentField,
   quantityField,
 } from "./deal-fields.ts";
-import { orderReport, storedFiles } from "./order-checks.ts";
+import { orderReport, orderOutput } from "./order-checks.ts";
 import { buyerLines, describeDueDate, describeGoods, describeTerms, plannedLines } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { chosenTerms } from "./term-fields.ts";
@@ -167,10 +167,13 @@ export const createRfq = task({
     const rfq = idToText("rfq", result.rfq);
     return {
       message: "Published the RFQ.",
-      fields: { rfq, ...storedFiles(result) },
       next: [{ ...suggest("trade.bid.create", rfq), by: "a maker" }, suggestShowRfq(result.rfq)],
     };
   },
+  output: (out) => ({
+    rfq: out.id("Rfq", "rfq", (it) => it.result.rfq),
+    files: out.ids("Files", "file", (it) => it.result.files),
+  }),
 });
 
 export function suggestShowRfq(id: Id<"rfq">): Suggestion {
@@ -386,6 +389,7 @@ export const chooseBid = task({
     );
   },
   report: ({ client, result }) => orderReport(client, result.order, "Chose the bid, which is now an order."),
+  output: (out) => orderOutput(out),
 });
 
 export const cancelRfq = task({

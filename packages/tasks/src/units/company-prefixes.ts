@@ -60,10 +60,8 @@ export const confirmCompanyPrefix = task({
       ]);
       return op("gtin.confirmPrefix", { prefix, holder, predecessors });
     }),
-  report: ({ shown: { prefix, holder } }) => ({
-    message: `Confirmed the company prefix of ${holder}.`,
-    fields: { prefix },
-  }),
+  report: ({ shown: { holder } }) => `Confirmed the company prefix of ${holder}.`,
+  output: (out) => ({ prefix: out.text("Prefix", (it) => it.input.prefix) }),
 });
 
 export const revokeCompanyPrefix = task({
@@ -81,5 +79,6 @@ export const revokeCompanyPrefix = task({
       await confirmInvalidation(client, `Revoke the company prefix ${prefix}`, prefix, []);
       return op("gtin.revokePrefix", { prefix });
     }),
-  report: ({ input }) => ({ message: "Revoked the company prefix.", fields: input }),
+  report: "Revoked the company prefix.",
+  output: (out) => ({ prefix: out.text("Prefix", (it) => it.input.prefix) }),
 });

@@ -57,11 +57,11 @@ export const reworkUnit = task({
       const readers = await partiesToUnit(client, unit);
       return { readers, ops: op("unit.rework", { unit: input.unit, digest }) };
     }),
-  report: ({ input, shown, result }) => ({
+  report: ({ input, shown }) => ({
     message: `Recorded the rework. ${shown.unit} must be inspected again.`,
-    fields: fileOutput(result),
     next: [suggest("unit.inspect", idToText("unit", input.unit))],
   }),
+  output: (out) => fileOutput(out),
 });
 
 const BOTH_MUST_CONCEDE = "The design's owner and the buyer must both accept, with the same note or file.";
@@ -80,13 +80,14 @@ export const concedeUnit = task({
       const readers = await partiesToUnit(client, await requireFailed(client, input.unit));
       return { readers, ops: op("unit.concede", { unit: input.unit, digest }) };
     }),
-  async report({ client, input, shown, result }) {
+  async report({ client, input, shown }) {
     const isAgreed = (await client.get(publicUnits, input.unit))?.quality === "CONCESSION";
     const message = isAgreed
       ? `${shown.unit} is accepted with its deviation.`
       : `Recorded your consent. ${BOTH_MUST_CONCEDE}`;
-    return { message, fields: fileOutput(result) };
+    return { message };
   },
+  output: (out) => fileOutput(out),
 });
 
 /** Only a unit's maker, its custodian and certifiers can add to its record. */
@@ -137,7 +138,8 @@ export const addUnitNote = task({
       await requireWitness(client, unit);
       return { readers: input.public ? "public" : [], ops: op("unit.note", { unit, digest, corrects }) };
     }),
-  report: ({ shown, result }) => ({ message: `Added a note to ${shown.unit}.`, fields: fileOutput(result) }),
+  report: ({ shown }) => `Added a note to ${shown.unit}.`,
+  output: (out) => fileOutput(out),
 });
 
 export const fingerprintUnit = task({
@@ -156,8 +158,6 @@ export const fingerprintUnit = task({
       await requireWitness(client, unit);
       return { readers: [], ops: op("unit.fingerprint", { unit, fingerprint }) };
     }),
-  report: ({ shown, result }) => ({
-    message: `Added a fingerprint to ${shown.unit}.`,
-    fields: fileOutput(result),
-  }),
+  report: ({ shown }) => `Added a fingerprint to ${shown.unit}.`,
+  output: (out) => fileOutput(out),
 });

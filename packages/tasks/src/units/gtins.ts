@@ -56,10 +56,8 @@ export const authorizeGtin = task({
   input: AUTHORIZATION_FIELDS,
   execute: (_, input, run) => run.submitOnly(() => op("gtin.authorize", input)),
   fixes: { PREFIX_UNCONFIRMED: "unit.gtin.confirm-prefix" },
-  report: ({ shown: { gtin, manufacturer } }) => ({
-    message: `${manufacturer} can now assign the GTIN.`,
-    fields: { gtin },
-  }),
+  report: ({ shown: { manufacturer } }) => `${manufacturer} can now assign the GTIN.`,
+  output: (out) => ({ gtin: out.text("Gtin", (it) => it.input.gtin) }),
 });
 
 export const deauthorizeGtin = task({
@@ -71,10 +69,8 @@ export const deauthorizeGtin = task({
   examples: ["9521234000013 max --as mia"],
   input: AUTHORIZATION_FIELDS,
   execute: (_, input, run) => run.submitOnly(() => op("gtin.deauthorize", input)),
-  report: ({ shown: { gtin, manufacturer } }) => ({
-    message: `${manufacturer} can no longer assign the GTIN.`,
-    fields: { gtin },
-  }),
+  report: ({ shown: { manufacturer } }) => `${manufacturer} can no longer assign the GTIN.`,
+  output: (out) => ({ gtin: out.text("Gtin", (it) => it.input.gtin) }),
 });
 
 /** The job's units that are in service and that the caller may read, ordered by their maker's serial number. */
@@ -165,8 +161,11 @@ export const assignUnitGtins = task({
   },
   report: ({ result: { gtin, serials } }) => ({
     message: `${serials.length === 1 ? "1 unit has" : `${serials.length} units have`} the GTIN.`,
-    fields: { gtin, serials },
     next: [suggest("unit.show", `${gtin}/${serials[0]}`)],
+  }),
+  output: (out) => ({
+    gtin: out.text("Gtin", (it) => it.result.gtin),
+    serials: out.texts("Serials", (it) => it.result.serials),
   }),
 });
 
@@ -208,10 +207,13 @@ export const assignLotGtin = task({
         suggest("unit.gtin.unassign-lot", idToText("lot", lot)),
       );
     }),
-  report: ({ input: { lot, gtin, batch } }) => ({
+  report: ({ input: { lot } }) => ({
     message: "The lot has the GTIN.",
-    fields: { gtin, batch },
     next: [suggest("production.lot.show", idToText("lot", lot))],
+  }),
+  output: (out) => ({
+    gtin: out.text("Gtin", (it) => it.input.gtin),
+    batch: out.text("Batch", (it) => it.input.batch),
   }),
 });
 

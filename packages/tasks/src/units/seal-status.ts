@@ -47,11 +47,11 @@ export const reportSeal = task({
       return { readers: [issuer, ...arbiters], ops: op("seal.report", { seal, currency, digest }) };
     }),
   fixes: SHOW_SEAL,
-  report: ({ input, result }) => ({
+  report: ({ input }) => ({
     message: "Reported the seal. An arbiter must now decide.",
-    fields: fileOutput(result),
     next: [{ ...suggest("unit.seal.rule", idToText("seal", input.seal)), by: "an arbiter" }],
   }),
+  output: (out) => fileOutput(out),
 });
 
 export const ruleOnSeal = task({
@@ -87,10 +87,8 @@ export const ruleOnSeal = task({
       },
     ),
   fixes: SHOW_SEAL,
-  report: ({ shown, result }) => ({
-    message: `Ruled that the seal is ${shown.finding}.`,
-    fields: fileOutput(result),
-  }),
+  report: ({ shown }) => `Ruled that the seal is ${shown.finding}.`,
+  output: (out) => fileOutput(out),
 });
 
 /** A seal in one of these states, for its issuer or the owner of its unit. */

@@ -61,11 +61,11 @@ export const registerTag = task({
     const receipt = await run.submitOnly(() => op("seal.provision", { uid, chip, response: undefined }));
     return receipt.event("seal.provisioned").seal;
   },
-  report: ({ shown, result }) => ({
+  report: ({ shown }) => ({
     message: "Registered the tag.",
-    fields: { seal: idToText("seal", result) },
     next: [{ ...suggest("unit.ntag.attach", undefined, { uid: shown.uid }), by: shown.maker }],
   }),
+  output: (out) => ({ seal: out.id("Seal", "seal", (it) => it.result) }),
 });
 
 /** SE-3. */
@@ -96,11 +96,11 @@ export const attachTag = task({
     });
     return seal;
   },
-  report: ({ result }) => ({
+  report: () => ({
     message: "Attached the tag. It must now be activated with a tap.",
-    fields: { seal: idToText("seal", result) },
     next: [{ ...suggest("unit.ntag.activate"), by: "the inspector" }],
   }),
+  output: (out) => ({ seal: out.id("Seal", "seal", (it) => it.result) }),
 });
 
 interface SealTap {
@@ -171,7 +171,8 @@ export const activateByTap = task({
     await submitSignedTap(client, tap, { kind: "activate" });
     return tap.seal;
   },
-  report: ({ result }) => ({ message: "Activated the seal.", fields: { seal: idToText("seal", result) } }),
+  report: "Activated the seal.",
+  output: (out) => ({ seal: out.id("Seal", "seal", (it) => it.result) }),
 });
 
 export const receiveByTap = task({
@@ -206,8 +207,7 @@ export const receiveByTap = task({
     await submitSignedTap(client, tap, { kind: "receive", order: id });
     return { status: (await client.require(orders, id)).status };
   },
-  report: ({ result: { status } }) => ({
-    message: `Confirmed receipt. ${status === "SETTLED" ? "The order is settled." : "Other seals of the order still need a proof."}`,
-    fields: { status },
-  }),
+  report: ({ result: { status } }) =>
+    `Confirmed receipt. ${status === "SETTLED" ? "The order is settled." : "Other seals of the order still need a proof."}`,
+  output: (out) => ({ status: out.text("Status", (it) => it.result.status) }),
 });

@@ -28,10 +28,6 @@ function countOf(seals: readonly unknown[]): string {
   return `${seals.length} ${seals.length === 1 ? "seal" : "seals"}`;
 }
 
-function sealsOutput(seals: readonly Id<"seal">[]) {
-  return { seals: seals.map((it) => idToText("seal", it)) };
-}
-
 /** Existing chips, or a function that creates a chip. It must return the same chip for a name that it has seen. */
 type ChipSource = readonly SealChip[] | ((name: string) => Promise<SealChip>);
 
@@ -68,7 +64,8 @@ export const createSeals = task({
     }
     return { seals };
   },
-  report: ({ result: { seals } }) => ({ message: `Issued ${countOf(seals)}.`, fields: sealsOutput(seals) }),
+  report: ({ result: { seals } }) => `Issued ${countOf(seals)}.`,
+  output: (out) => ({ seals: out.ids("Seals", "seal", (it) => it.result.seals) }),
 });
 
 /** Up to `count` of the chips that are registered as seals and not yet attached. */
@@ -174,13 +171,13 @@ export const attachSeals = task({
         activator === undefined
           ? `Attached and activated ${countOf(seals)}.`
           : `Attached ${countOf(seals)}. ${ACTIVATORS[activator]}`,
-      fields: sealsOutput(seals),
       next: [
         ...(isWaiting ? targets.map((it) => ({ ...suggest("unit.seal.activate", it), by })) : []),
         ...(order === undefined ? [] : [suggest("order.ship", order)]),
       ],
     };
   },
+  output: (out) => ({ seals: out.ids("Seals", "seal", (it) => it.result.seals) }),
 });
 
 export const activateSeals = task({
@@ -221,7 +218,7 @@ export const activateSeals = task({
   },
   report: ({ result: { seals, units: ids } }) => ({
     message: seals.length === 0 ? "No seal was waiting for activation." : `Activated ${countOf(seals)}.`,
-    fields: sealsOutput(seals),
     next: ids.slice(0, 1).map((it) => suggest("unit.verify", idToText("unit", it))),
   }),
+  output: (out) => ({ seals: out.ids("Seals", "seal", (it) => it.result.seals) }),
 });

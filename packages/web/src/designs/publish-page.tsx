@@ -136,7 +136,7 @@ function PublishForm({ parent }: { readonly parent: Parent | undefined }) {
       {
         onError: fields.showError,
         provide: () => ({ confirmsTerms: true }),
-        onDone: (report) => route(`/designs/${report.fields?.["version"]}`),
+        onDone: (report) => route(`/designs/${report.fields["version"]}`),
       },
     );
   return (

@@ -1,7 +1,7 @@
 /** The dialog in which an operator chooses a kind of proposal and fills in its fields. */
 
 import { namesOnlyIn, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
-import { type AnyTask, type TaskReport, tasksIn } from "@touchmark/tasks/internal";
+import { type AnyTask, type TaskResult, tasksIn } from "@touchmark/tasks/internal";
 import { spellDurations } from "@touchmark/tasks/internal/forms";
 import * as governance from "@touchmark/tasks/internal/governance";
 import { Plus } from "lucide-preact";
@@ -68,7 +68,7 @@ interface ProposalFormProps {
 function ProposalForm({ task, onCancel }: ProposalFormProps) {
   const [{ route }, start] = [useLocation(), useStartTask()];
   const fields = useTaskFields(task, { initial: { parameter: FIRST_PARAMETER }, fixed: { wait: "false" } });
-  const onDone = (report: TaskReport) => route(`/governance/${report.fields?.["proposal"]}`);
+  const onDone = (report: TaskResult) => route(`/governance/${report.fields["proposal"]}`);
   return (
     <Form
       submitLabel="Continue"

@@ -1,5 +1,5 @@
 import { encryptKeyFile, type KeyFile, newKey } from "@touchmark/client/keys";
-import type { AnyTask, TaskClient, TaskReport } from "@touchmark/tasks";
+import type { AnyTask, TaskClient, TaskResult } from "@touchmark/tasks";
 import { useState } from "preact/hooks";
 import { TaskForm } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
@@ -16,7 +16,7 @@ interface NewKeyButtonProps {
   readonly note?: string;
   /** Stores the key in this browser, before the task starts. */
   readonly keep?: (client: TaskClient, file: KeyFile) => Promise<void>;
-  readonly onDone?: (report: TaskReport) => void;
+  readonly onDone?: (report: TaskResult) => void;
   readonly children: string;
 }
 
@@ -51,7 +51,7 @@ function UseKeyFile({ task, keep, onDone, onLeave }: StepProps) {
     await keep?.(client, file);
     return { signer: unlocked };
   };
-  const finish = (report: TaskReport): void => {
+  const finish = (report: TaskResult): void => {
     onLeave();
     onDone?.(report);
   };

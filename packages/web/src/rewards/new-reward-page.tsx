@@ -1,5 +1,5 @@
 import { REWARD_ACTIVITIES } from "@touchmark/state/rewards";
-import type { TaskReport } from "@touchmark/tasks";
+import type { TaskResult } from "@touchmark/tasks";
 import { createReward } from "@touchmark/tasks/rewards";
 import { useLocation } from "preact-iso";
 import { signedInPage } from "../account/signed-in.tsx";
@@ -13,7 +13,7 @@ const REVIEW = ["attestors", "reviewWithin"];
 
 function NewRewardForm() {
   const [{ route }, fields, start] = [useLocation(), useTaskFields(createReward), useStartTask()];
-  const onDone = (report: TaskReport) => route(`/rewards/${report.fields?.["reward"]}`);
+  const onDone = (report: TaskResult) => route(`/rewards/${report.fields["reward"]}`);
   return (
     <Form
       submitLabel="Review the programme"

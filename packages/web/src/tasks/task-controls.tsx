@@ -9,7 +9,7 @@ import {
   performTask,
   recordFieldOf,
   type TaskClient,
-  type TaskReport,
+  type TaskResult,
   viewerOf,
 } from "@touchmark/tasks/internal";
 import { isTaskForStaff } from "@touchmark/tasks/internal/forms";
@@ -28,9 +28,9 @@ interface StartOptions {
   /** Supplies the values that users do not enter, such as a new key. */
   readonly provide?: ((client: TaskClient) => object | Promise<object>) | undefined;
   /** Replaces one run of the task, as an action on several records does. */
-  readonly perform?: ((client: TaskClient, entries: Entries) => Promise<TaskReport>) | undefined;
-  readonly onDone?: ((report: TaskReport) => void) | undefined;
-  readonly onError?: Action<TaskReport>["onError"];
+  readonly perform?: ((client: TaskClient, entries: Entries) => Promise<TaskResult>) | undefined;
+  readonly onDone?: ((report: TaskResult) => void) | undefined;
+  readonly onError?: Action<TaskResult>["onError"];
 }
 
 /** Returns the function that starts a task. The action dialog shows its review, its progress and any error. */
@@ -98,7 +98,7 @@ export function TaskButton({ task: offered, children, note, ...props }: TaskButt
     ([name, it]) => isShown(first, name, fixed) && it.kind.control.kind !== "provided",
   );
   const close = () => setOpenName(undefined);
-  const onDone = (report: TaskReport): void => {
+  const onDone = (report: TaskResult): void => {
     close();
     props.onDone?.(report);
   };

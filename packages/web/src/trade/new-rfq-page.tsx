@@ -1,7 +1,7 @@
 import { type CurrencyFormat, formatMoney } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
-import type { TaskClient, TaskReport } from "@touchmark/tasks";
+import type { TaskClient, TaskResult } from "@touchmark/tasks";
 import { createRfq } from "@touchmark/tasks/trade";
 import { useLocation } from "preact-iso";
 import { Read } from "../account/reads.tsx";
@@ -32,7 +32,7 @@ function NewRfqForm({ version, currency, royalty }: RequestedDesign) {
     fixed: { version: idToText("vers", version), currency: currency.code, parent },
     initial: { quantity },
   });
-  const onDone = (report: TaskReport) => route(`/rfqs/${report.fields?.["rfq"]}`);
+  const onDone = (report: TaskResult) => route(`/rfqs/${report.fields["rfq"]}`);
   return (
     <Form
       submitLabel="Review the request"

@@ -1,6 +1,6 @@
 import { durationInWords, formatMoney } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
-import type { TaskReport } from "@touchmark/tasks";
+import type { TaskResult } from "@touchmark/tasks";
 import { createOrder } from "@touchmark/tasks/trade";
 import { useState } from "preact/hooks";
 import { useLocation, useRoute } from "preact-iso";
@@ -73,7 +73,7 @@ function PlaceOrderForm({ choices }: { readonly choices: OrderChoices }) {
   });
   const isGone = (text = OWN_PRICE.value) => text !== OWN_PRICE.value && offerWith(text) === undefined;
   const isFilled = (name: string) => [fields.entries[name] ?? []].flat().some((it) => it !== "");
-  const onDone = (report: TaskReport) => route(`/orders/${report.fields?.["order"]}`);
+  const onDone = (report: TaskResult) => route(`/orders/${report.fields["order"]}`);
   return (
     <Form onSubmit={() => start(createOrder, fields.entries, { onError: fields.showError, onDone })}>
       <div class="with-aside">

@@ -20,7 +20,7 @@ function ChooseButton({ view, bid }: { readonly view: RfqView; readonly bid: Bid
       small
       task={chooseBid}
       fixed={{ rfq: idToText("rfq", view.id), maker: idToText("acct", bid.bidder) }}
-      onDone={(it) => route(`/orders/${it.fields?.["order"]}`)}
+      onDone={(it) => route(`/orders/${it.fields["order"]}`)}
     >
       Choose
     </TaskButton>

@@ -1,7 +1,7 @@
 /** Every task, with its default form. */
 
 import { InputError } from "@touchmark/client";
-import type { AnyTask, TaskReport } from "@touchmark/tasks";
+import type { AnyTask, TaskResult } from "@touchmark/tasks";
 import { domainsOf } from "@touchmark/tasks/internal/domains";
 import { withRecordNames } from "@touchmark/tasks/internal/forms";
 import { SearchX } from "lucide-preact";
@@ -82,15 +82,11 @@ export function TasksPage() {
   );
 }
 
-function ReportView({ report: { message, fields = {} } }: { readonly report: TaskReport }) {
+function ReportView({ report: { message, details } }: { readonly report: TaskResult }) {
   const named = useRead((client) => withRecordNames(client, message), [message]);
   const show = (text: string) => (/^[a-z]+1[a-z0-9]{38}$/.test(text) ? <NamedLink id={text} /> : text);
-  const items = Object.entries(fields).map(
-    ([name, value]) =>
-      [
-        humanize(name),
-        value !== undefined && show(typeof value === "string" ? value : JSON.stringify(value)),
-      ] as const,
+  const items = Object.entries(details).map(
+    ([name, value]) => [humanize(name), [value].flat().map((it) => <div key={it}>{show(it)}</div>)] as const,
   );
   return (
     <Card>
@@ -101,7 +97,7 @@ function ReportView({ report: { message, fields = {} } }: { readonly report: Tas
 }
 
 function LoadedTask({ task }: { readonly task: AnyTask }) {
-  const [{ query }, [report, setReport]] = [useRoute(), useState<TaskReport>()];
+  const [{ query }, [report, setReport]] = [useRoute(), useState<TaskResult>()];
   const page = ownPageOf(task.name);
   // A file control cannot show a preset that a link has chosen.
   const initial = Object.fromEntries(

@@ -2,7 +2,7 @@
 
 import { idToText } from "@touchmark/core";
 import type { CancellationReason } from "@touchmark/state";
-import type { AnyTask, Entries, TaskClient, TaskReport } from "@touchmark/tasks";
+import type { AnyTask, Entries, TaskClient, TaskResult } from "@touchmark/tasks";
 import * as shop from "@touchmark/tasks/internal/shop";
 import { cancelOrder, noteOrder, proposeOrderChange, rejectOrder } from "@touchmark/tasks/trade";
 import { Download } from "lucide-preact";
@@ -50,7 +50,7 @@ interface OrderTaskProps extends ButtonStyle {
   readonly task: AnyTask;
   readonly fixed?: Entries;
   readonly initial?: Entries;
-  readonly onDone?: (report: TaskReport) => void;
+  readonly onDone?: (report: TaskResult) => void;
 }
 
 function OrderTask({ view, fixed, ...props }: OrderTaskProps) {
@@ -211,7 +211,7 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
     });
     await saveFile(client, file, name);
   };
-  const [fileCheck, setFileCheck] = useState<TaskReport>();
+  const [fileCheck, setFileCheck] = useState<TaskResult>();
   const usesJob = jobReason !== undefined || order.jobs.length > 0;
   const mayLeave = shop.mayLeavePurchase(order, useClient());
   const actions = (
@@ -236,9 +236,7 @@ function Making({ view, jobReason }: ActionProps & { readonly jobReason: string 
         )}
       </Stage>
       {fileCheck && (
-        <Notice tone={fileCheck.fields?.["isPriceCovered"] ? "success" : "warning"}>
-          {fileCheck.message}
-        </Notice>
+        <Notice tone={fileCheck.fields["isPriceCovered"] ? "success" : "warning"}>{fileCheck.message}</Notice>
       )}
       {usesJob && <ProductionPanel order={id} />}
     </>
