@@ -1,5 +1,7 @@
+import { PERIOD_QUERY } from "../declaration/period.ts";
 import {
   boolean,
+  digestSchema,
   idSchema,
   list,
   optional,
@@ -18,14 +20,16 @@ import {
   lots,
   PIECES_MAX,
   PRODUCERS_MAX,
+  tradeReference,
   unitName,
 } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,
-  INDEX_PROBLEMS,
   idText,
+  INDEX_PROBLEMS,
   pageResponse,
+  PERIOD_PROBLEMS,
   SEARCH_PAGE_MAX,
   SEARCH_TEXT,
   searchLimit,
@@ -88,6 +92,7 @@ export const TRACE_EDGE_KINDS = [
   "restored",
   "recovered",
   "found",
+  "offeredToMember",
 ] as const;
 const TRACE_DIRECTIONS = ["forward", "backward"] as const;
 export type TraceDirection = (typeof TRACE_DIRECTIONS)[number];
@@ -145,6 +150,8 @@ const traceNode = tuple({
   next: optional(countSchema),
   /** For a lot that was delivered outside the network. `customer` is like `outsideSupplier`, and has not returned the quantity `kept`. */
   delivery: trailing(tuple({ reference: searchLine, customer: searchLine, kept: countSchema })),
+  /** Set for the job that the ledger added to a declared batch. */
+  isImplicit: trailing(boolean),
 });
 export type TraceNode = ValueOf<typeof traceNode>;
 
@@ -196,9 +203,33 @@ export const listStock = get("/v1/stock", {
     ),
     batch: textParameter("Only this batch number, or this class of raw material, in any case.", SEARCH_TEXT),
     status: choiceParameter("Only lots with this status.", STOCK_STATUSES, "ANY"),
+    ...PERIOD_QUERY,
     after: afterId("lot"),
     limit: searchLimit,
   },
   response: pageResponse(searchPageOf(stockLot)),
+  problems: PERIOD_PROBLEMS,
+});
+
+export const LOT_RECEIPTS_MAX = 32;
+
+const lotReceipt = tuple({
+  supplier: optional(idSchema("acct")),
+  outsideSupplier: optional(digestSchema),
+  order: optional(tuple({ id: idSchema("pord"), reference: tradeReference })),
+  shipment: optional(idSchema("ship")),
+  deliveryNote: optional(tradeReference),
+});
+export type LotReceipt = ValueOf<typeof lotReceipt>;
+
+export const listLotReceipts = get("/v1/stock/receipts", {
+  visibility: visibilityOf(lots),
+  description:
+    "Lists the deliveries by which a company got the goods in one of its lots, also before splits and merges. The list is empty for another company's lot.",
+  query: { owner: idParameter("acct"), lot: idParameter("lot") },
+  response: jsonResponse(
+    "The company's direct suppliers.",
+    tuple({ items: list(lotReceipt, 0, LOT_RECEIPTS_MAX), isComplete: boolean }),
+  ),
   problems: INDEX_PROBLEMS,
 });

@@ -1,14 +1,15 @@
 import { recordOf } from "@touchmark/api";
 import { eachPage } from "@touchmark/client";
-import { type LightClient, lotGtin, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
+import { type LightClient, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
 import {
   describeEntry,
   parseEntryKey,
   projectionKeyOf,
   shapeOfEntry,
   shortIdText,
+  shownJson,
 } from "@touchmark/client/text";
-import { idFromText, isRejection, type Json, type Shape, toJson } from "@touchmark/core";
+import { type Json, type Shape, toJson } from "@touchmark/core";
 import {
   ENTITIES,
   type Entity,
@@ -23,8 +24,11 @@ import { warningLines } from "@touchmark/tasks/internal";
 import {
   type Columns,
   type EntityList,
-  listByRole,
+  needsSearch,
+  parsePeriodEnd,
+  PERIOD_FIELDS,
   rolesOf,
+  searchPage,
   statusesOf,
   tableText,
 } from "@touchmark/tasks/internal/reads";
@@ -87,26 +91,18 @@ function showCommand(path: string, { noun: name, idKind }: Entity): AddCommands 
   });
 }
 
-/** Formats JSON of this shape for text output. Without a genesis there are no proven names, so it is unchanged. */
+/** Formats JSON of this shape for text output. Without a genesis there are no proven names, so ids remain. */
 async function readable(
   session: Session,
   shape: Shape | undefined,
   json: Json,
   currency?: string,
 ): Promise<Json> {
-  if (session.isJson || shape === undefined || (await session.trusted()) === undefined) return json;
-  return await withInvocation(session, {}, (cli) =>
-    new RecordFormatter(cli.client).format(shape, json, { currency }),
+  if (shape === undefined) return json;
+  if ((await session.trusted()) === undefined) return shownJson(shape, json);
+  return await withInvocation(session, {}, async (cli) =>
+    shownJson(shape, await new RecordFormatter(cli.client).format(shape, json, { currency })),
   );
-}
-
-/** The GTIN and batch number, if the id is that of a lot that has them. */
-async function lotLabel(session: Session, id: string) {
-  const lot = idFromText("lot", id);
-  const found = isRejection(lot)
-    ? undefined
-    : await withInvocation(session, {}, (cli) => lotGtin(cli.client, lot));
-  return found && { gtin: found.gtin, batch: found.batch };
 }
 
 async function showEntry(session: Session, id: string, key: Uint8Array): Promise<void> {
@@ -130,7 +126,6 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
   const isProven = light !== undefined;
   const subject = parseSubject(id);
   const authenticity = subject && (await verifyAuthenticity(light, subject));
-  const label = isProven ? await lotLabel(session, id) : undefined;
   const warnings = (await warningLines(api, [id])).join("; ") || undefined;
   const counters = await readCounters(session, id, objectOf(record));
   if (isJson)
@@ -141,12 +136,11 @@ async function showEntry(session: Session, id: string, key: Uint8Array): Promise
       height,
       isProven,
       isPublicPart,
-      ...label,
       ...counters,
-      record,
+      record: shape ? shownJson(shape, record) : record,
     });
   if (authenticity !== undefined) out.note(...authenticityLines(authenticity));
-  out.record({ id, ...label, ...counters, warnings });
+  out.record({ id, ...counters, warnings });
   out.details(await readable(session, shape, record, isCurrencyCode(id) ? id : undefined));
   if (isPublicPart)
     out.note("Only the public fields are shown. A party to the record can see the rest with --as NAME.");
@@ -181,6 +175,8 @@ interface ListOptions {
   readonly role?: string;
   readonly of?: string;
   readonly status?: string;
+  readonly since?: string;
+  readonly until?: string;
   readonly after?: string;
   readonly limit: string;
 }
@@ -194,7 +190,8 @@ async function readableRows(
   rows: readonly JsonObject[],
 ): Promise<readonly Row[]> {
   const { idKind, columns, value } = entity;
-  if (session.isJson || (await session.trusted()) === undefined) return rows;
+  if (session.isJson) return rows.map((it) => objectOf(shownJson(value.shape, it)));
+  if ((await session.trusted()) === undefined) return rows;
   const needed = ["currency", "unit", ...columns];
   return await withInvocation(session, {}, async ({ client }) => {
     const formatter = new RecordFormatter(client);
@@ -219,15 +216,18 @@ const PAGE_FLAGS: readonly Flag[] = [
 
 function filterFlags(entity: Entity): readonly Flag[] {
   const choices = statusesOf(entity).join(", ");
-  return [
-    ["--of <record>", "Only records related to this participant, design or other record"],
-    ["--status <status>", `Only records with this status${choices && `: ${choices}`}`],
-  ];
+  const flags: Flag[] = [];
+  if (entity.linkIndex !== undefined)
+    flags.push(["--of <record>", "Only records related to this participant, design or other record"]);
+  if (choices !== "") flags.push(["--status <status>", `Only records with this status: ${choices}`]);
+  if (entity.idKind !== undefined)
+    for (const [name, { options }] of Object.entries(PERIOD_FIELDS))
+      flags.push([`--${name} <date>`, options.hint ?? ""]);
+  return flags;
 }
 
 function parseStatus(entity: Entity, text: string): string {
   const statuses = statusesOf(entity);
-  if (statuses.length === 0) throw usageError(`${entity.path} have no status`, "Omit --status.");
   const status = statuses.find((it) => it.toUpperCase() === text.toUpperCase());
   if (status !== undefined) return status;
   throw usageError(`invalid --status ${text}`, `Choose one of: ${statuses.join(", ")}.`);
@@ -262,11 +262,7 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
   return command(`${parent} list`, {
     summary: `List ${path}`,
     examples: [`${parent} list${hasFilters ? " --of mia" : ""} --as mia`],
-    flags: [
-      ...PAGE_FLAGS,
-      ...(hasFilters ? filterFlags(entity) : []),
-      ...(roles.length > 0 ? [roleFlag] : []),
-    ],
+    flags: [...PAGE_FLAGS, ...filterFlags(entity), ...(roles.length > 0 ? [roleFlag] : [])],
     csv: true,
   }).onSession(async (session, { limit, as, role, ...query }: ListOptions) => {
     const { api, out, isJson } = session;
@@ -282,15 +278,16 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         ...query,
         ...status,
         ...of,
+        since: query.since === undefined ? undefined : parsePeriodEnd("since", query.since),
+        until: query.until === undefined ? undefined : parsePeriodEnd("until", query.until),
         ...(after && { after }),
         limit: Math.min(count, LIMIT_MAX),
       };
-      const page =
-        role === undefined
-          ? await api.list(entity, filters)
-          : await withInvocation(session, as ? { as } : {}, (cli) =>
-              listByRole(cli.client, entity, role, filters),
-            );
+      const page = needsSearch(entity, { ...filters, role })
+        ? await withInvocation(session, as ? { as } : {}, (cli) =>
+            searchPage(cli.client, entity, { ...filters, role }),
+          )
+        : await api.list(entity, filters);
       const items: JsonObject[] = [];
       const records: unknown[] = [];
       for (const item of page.items) {
@@ -321,6 +318,8 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         "Only the authenticity and the public fields are verified. `touchmark unit verify ID` gives the reasons.",
       );
     else out.unproven(`\`touchmark ${parent} show ID\` verifies a record.`);
+    if (name === "unit")
+      out.note("`touchmark production serial list` also has the serial numbers of your batches.");
     const next = page?.next;
     if (next === undefined) return;
     if (isJson) out.record({ next });

@@ -20,6 +20,8 @@ import { HttpError } from "../server/http-error.ts";
 import { ACCEPT_TERMS, inputOf } from "./input.ts";
 import { OUTPUT_SCHEMAS, writeOutputs } from "./output.ts";
 import { requireUploadSize, type Uploads, UPLOAD } from "./uploads.ts";
+import { TransactionError } from "@touchmark/client";
+import { withTaskNames } from "@touchmark/tasks/internal/domains";
 
 /** The only provided field for which the server has a value. It receives a file. */
 const DESTINATION = "destination";
@@ -30,17 +32,9 @@ interface TaskCall {
   readonly body: Json;
 }
 
-/** False if the task needs the user's own computer, for example to keep a new key. */
-export function isServed({ isLocal, input }: AnyTask): boolean {
-  const needsValue = Object.entries(input).some(
-    ([name, { kind, options }]) =>
-      kind.control.kind === "provided" && options.isRequired && name !== DESTINATION,
-  );
-  return !isLocal && !needsValue;
-}
-
-export function notServed(): HttpError {
-  const detail = "This task needs a key, a secret or a device of the user. Run it in the web app or the CLI.";
+function notServed(): HttpError {
+  const detail =
+    "With this input, the task needs a key, a secret or a device of the user. Run it in the web app or the CLI.";
   return new HttpError(403, "TASK_NOT_SERVED", detail);
 }
 
@@ -180,6 +174,12 @@ export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall
     const result: Json = JSON.parse(JSON.stringify({ ...Object(written), download }));
     return { message: report.message, result, summary, warnings };
   } catch (error) {
+    const refusal = error instanceof DryRunStop ? error.refusal : error;
+    if (refusal instanceof TransactionError)
+      refusal.advice = await withTaskNames(
+        refusal.advice,
+        (it) => `the task ${it.name.replaceAll(".", "/")}`,
+      );
     // A dry run is not in the audit log, so it must not return the operations, which can hold keys of files.
     if (error instanceof DryRunStop)
       return { ...describeStop(error), ...(terms && { terms }), summary, warnings };

@@ -14,28 +14,43 @@ import {
 } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import { entityOfKind } from "@touchmark/client/text";
-import { fromJson, type Id, type IdKind, idToText, isRejection, toId, toJson } from "@touchmark/core";
-import { ENTITIES, type Entity, hasColumns, isLinked, type Keyspace, purchaseOrders } from "@touchmark/state";
 import {
-  participantName,
-  recordName,
-  resolve,
-  resolveParticipant,
-  resolveVersion,
-  TaskClient,
-} from "@touchmark/tasks/internal";
+  fromJson,
+  type Id,
+  type IdKind,
+  idToText,
+  isRejection,
+  optional,
+  toId,
+  toJson,
+  tuple,
+} from "@touchmark/core";
+import {
+  choice,
+  designVersions,
+  ENTITIES,
+  type Entity,
+  hasColumns,
+  isLinked,
+  type Keyspace,
+  partSchema,
+  purchaseOrders,
+} from "@touchmark/state";
+import { participantName, recordName, resolveVersion, TaskClient } from "@touchmark/tasks/internal";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
-import { findShipment, revealPrices } from "@touchmark/tasks/internal/purchasing";
+import { revealPrices } from "@touchmark/tasks/internal/purchasing";
 import {
   type EntityList,
-  listByRole,
-  type RoleQuery,
+  needsSearch,
+  type RecordFilter,
   rolesOf,
+  searchPage,
   statusesOf,
 } from "@touchmark/tasks/internal/reads";
 import { printLabels } from "@touchmark/tasks/labels";
 import { arrayOf, BYTES, LINE, type Operation, operation, scopesOf, TEXT } from "./operation.ts";
 import { outputOf } from "./output.ts";
+import { resolveAnyReference, resolveReference } from "@touchmark/tasks/internal/views";
 
 /** A domain needs a declaration only for reads other than those of its entities. */
 export interface Domain {
@@ -72,12 +87,8 @@ function hasIds(entity: Entity): entity is Entity<Id<IdKind>> {
 }
 
 async function keyOf(client: TaskClient, entity: Entity, reference: string): Promise<unknown> {
-  if (entity.idKind === "acct") return await resolveParticipant(client, reference);
-  if (entity.idKind === "vers") return (await resolveVersion(client, reference)).id;
-  if (entity.idKind === "ship") return (await findShipment(client, reference)).id;
-  return hasIds(entity)
-    ? (await resolve(client, entity, reference)).id
-    : (await client.currency(reference)).code;
+  const kind = entity.idKind;
+  return kind ? await resolveReference(client, kind, reference) : (await client.currency(reference)).code;
 }
 
 async function nameOf(client: TaskClient, text: string): Promise<string | undefined> {
@@ -100,9 +111,19 @@ async function readRecord(client: TaskClient, entity: Entity, id: unknown) {
   return { record, lockedFiles: lockedFiles.map((it) => idToText("file", it)) };
 }
 
+/** The other fields of a version, such as its royalties, apply only to designs. */
+const PART = tuple({
+  id: designVersions.key,
+  record: tuple({
+    part: optional(partSchema),
+    previous: optional(designVersions.key),
+    status: choice(statusesOf(designVersions)),
+  }),
+});
+
 function recordOperation(domain: string, entity: Entity): Operation {
   const [name, item] = [pascalCase(entity.noun), recordOf(entity)];
-  const { schema, write } = outputOf(item.shape, `${name}Response`);
+  const { schema, write } = outputOf(entity.noun === "part" ? PART.shape : item.shape, `${name}Response`);
   const added = { names: NAMES, ...(entity.idKind === "pord" && { lockedFiles: LOCKED_FILES }) };
   return operation({
     ...reading(domain, `records/${entity.path}/{reference}`, `get${name}`, `Get one ${entity.noun}`),
@@ -135,17 +156,21 @@ interface List<T> {
   readonly stricter?: Parameters;
   /** The parameter that receives the company's id. */
   readonly company?: string;
-  /** Reads a page if the caller sets the parameter `role`. */
-  byRole?(client: TaskClient, role: string, query: RoleQuery): Promise<{ readonly items: readonly T[] }>;
+  /** Returns the parameters in which it has replaced the company's own numbers. */
+  resolve?(client: TaskClient, query: URLSearchParams): Promise<Readonly<Record<string, unknown>>>;
+  /** Reads a page from another endpoint, if the filter needs that. */
+  search?(client: TaskClient, filter: RecordFilter): Promise<{ readonly items: readonly T[] }> | undefined;
   /** Replaces the node's items with proven ones. */
   prove?(client: TaskClient, items: readonly T[]): Promise<readonly T[]>;
+  /** For a list without proofs: replaces the node's items with what the caller should see. */
+  present?(client: TaskClient, items: readonly T[], query: URLSearchParams): Promise<readonly T[]>;
 }
 
 export function listOperation<T>(
   route: ReturnType<typeof reading>,
   title: string,
   endpoint: ListEndpoint<T>,
-  { omit = [], stricter, company, byRole, prove }: List<T> = {},
+  { omit = [], stricter, company, search, prove, present, resolve }: List<T> = {},
 ): Operation {
   const { schema, write } = outputOf(endpoint.response.schema.shape, `${title}Page`);
   const { after, limit, part, ...filters } = endpoint.query ?? {};
@@ -165,17 +190,20 @@ export function listOperation<T>(
     response: schema,
     async handle(call, { cursor: _, part: number, ...query }) {
       const { client } = call;
-      const [role, cursor] = [call.query.get("role"), call.query.get("cursor") ?? undefined];
+      const cursor = call.query.get("cursor") ?? undefined;
       const page =
-        role && byRole
-          ? await byRole(client, role, { ...query, after: cursor, limit: Number(query["limit"]) })
-          : await client.api.call(endpoint, {
-              ...query,
-              ...(company && { [company]: await client.me() }),
-              after: cursor,
-              part: number && (await resolveVersion(client, `${number}`)).id,
-            });
-      const items = (await prove?.(client, page.items)) ?? page.items;
+        (await search?.(client, { ...query, after: cursor, limit: Number(query["limit"]) })) ??
+        (await client.api.call(endpoint, {
+          ...query,
+          ...(company && { [company]: await client.me() }),
+          after: cursor,
+          part: number && (await resolveVersion(client, `${number}`)).id,
+          ...(await resolve?.(client, call.query)),
+        }));
+      const items =
+        (await prove?.(client, page.items)) ??
+        (await present?.(client, page.items, call.query)) ??
+        page.items;
       return await write(toJson(endpoint.response.schema, { ...page, items }), { client, reads: new Map() });
     },
   });
@@ -211,15 +239,31 @@ function entityOperations(entity: Entity, declared: readonly EntityList[]): read
     new RegExp(`^(?:${roles.join("|")})$`),
   );
   const options = {
-    omit: isLinked(entity) ? [] : ["of", "status"],
-    stricter: { ...statusFilter(entity), ...(roles.length > 0 && { role }) },
-    byRole: (client: TaskClient, name: string, query: RoleQuery) => listByRole(client, entity, name, query),
+    omit: [
+      ...(isLinked(entity) ? [] : ["of"]),
+      ...(statusesOf(entity).length > 0 ? [] : ["status"]),
+      ...(entity.idKind === undefined ? ["since", "until"] : []),
+    ],
+    async resolve(client: TaskClient, query: URLSearchParams) {
+      const of = query.get("of");
+      return of ? { of: await resolveAnyReference(client, of) } : {};
+    },
+    stricter: {
+      of: textParameter("Only records related to this one: a name, one of your numbers, or an id.", LINE),
+      ...statusFilter(entity),
+      ...(roles.length > 0 && { role }),
+    },
+    search: (client: TaskClient, filter: RecordFilter) =>
+      needsSearch(entity, filter) ? searchPage(client, entity, filter) : undefined,
     prove: provenIn(entity),
   };
   const lists = hasColumns(entity)
     ? [listOperation(route, pascalCase(noun), listRecords(entity), options)]
     : [];
-  return [recordOperation(domain, entity), ...lists];
+  // The ledger stores a part as a version.
+  const parts =
+    entity.idKind === "vers" ? [recordOperation(domain, { ...entity, noun: "part", path: "parts" })] : [];
+  return [recordOperation(domain, entity), ...parts, ...lists];
 }
 
 export function companyList<T>(

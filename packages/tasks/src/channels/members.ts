@@ -137,6 +137,7 @@ const openChannel = channelField(["OPEN"]);
 
 export const addChannelMember = task({
   name: "channel.add",
+  localReason: "channel",
   operations: ["proposal.open"],
   title: "Add a member",
   summary: "Vote to add a member, and write its invitation once it is added",
@@ -169,6 +170,7 @@ export const addChannelMember = task({
 
 export const removeChannelMember = task({
   name: "channel.remove",
+  localReason: "channel",
   operations: ["proposal.open"],
   title: "Remove a member",
   summary: "Vote to remove a member",

@@ -22,7 +22,7 @@ import { batchesOf, OPERATION_BYTES_MAX } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Run, storageName } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
-import { OWN_PART, partReport, partTextField } from "./part-fields.ts";
+import { OWN_PART, ownPartField, partReport, partTextField } from "./part-fields.ts";
 import { readPartPage, requirePart } from "./part-page.ts";
 
 interface RegistrationOptions {
@@ -98,9 +98,9 @@ export const createPart = task({
       currency,
       hidesNames: input.hidesName && name !== "",
     });
-    return { version: must(version, "the new part") };
+    return { part: must(version, "the new part") };
   },
-  report: async ({ client, result: { version } }) =>
+  report: async ({ client, result: { part: version } }) =>
     partReport(version, `Registered the part ${await quotedTitle(client, version)}.`),
   output: (out) => ({ part: out.id("Part", "vers", (it) => it.report.part) }),
 });
@@ -188,9 +188,9 @@ export const revisePart = task({
     const version = must((await registerParts(client, run, [revised], options))[0], "the new revision");
     if (bill !== undefined)
       await run.submit("copy bill", () => op("part.setBill", { version, lines: bill.lines }));
-    return { version };
+    return { part: version };
   },
-  report: async ({ client, result: { version } }) =>
+  report: async ({ client, result: { part: version } }) =>
     partReport(version, `Registered the revision ${await quotedTitle(client, version)}.`),
   output: (out) => ({ part: out.id("Part", "vers", (it) => it.report.part) }),
 });
@@ -202,7 +202,7 @@ export const retirePart = task({
   title: "Retire",
   summary: "Stop new production of a revision of your part",
   examples: ["BRK-100@A --as mia"],
-  input: { part: OWN_PART },
+  input: { part: ownPartField((it) => it.status !== "RETIRED") },
   execute: (client, { part: version }, run) =>
     run.submitOnly(async () => {
       const notes = ["This cannot be undone. Existing stock and orders are not affected."];

@@ -1,6 +1,9 @@
 import { type Job, jobs, type Lot, lots, type Machine, machines } from "@touchmark/state";
 import { entityList } from "../reads/entity-list.ts";
 import type { Badges } from "../reads/output.ts";
+import type { Warning } from "@touchmark/api";
+import type { Nanos } from "@touchmark/core";
+import { WARNING_LABELS } from "../records/warnings.ts";
 
 export const JOB_STATUSES: Badges<Job["status"]> = {
   OPEN: ["Not started", "warning"],
@@ -67,13 +70,24 @@ export const LOT_STATUSES: Badges<Lot["status"] | "REVERSED"> = {
   IN_TRANSIT: ["In transit", "info"],
   QUARANTINED: ["In quarantine", "warning"],
   BLOCKED: ["Blocked", "danger"],
-  EXHAUSTED: ["Used up", "neutral"],
+  EXHAUSTED: ["None left", "neutral"],
   REVERSED: ["Reversed", "neutral"],
   WITHDRAWN: ["Cancelled", "neutral"],
 };
 
 export function shownLotStatus({ status, reversed, consumed }: Lot): Lot["status"] | "REVERSED" {
   return status === "EXHAUSTED" && reversed !== undefined && consumed === 0 ? "REVERSED" : status;
+}
+
+/** Why a lot may be unfit for use whatever its status, such as "Recalled". */
+export function lotCaution(
+  { bestBefore }: Pick<Lot, "bestBefore">,
+  warnings: readonly Warning[],
+  now: Nanos,
+): string | undefined {
+  const labels = new Set(warnings.map((it) => WARNING_LABELS[it.kind]));
+  if (bestBefore !== undefined && bestBefore <= now) labels.add("Expired");
+  return [...labels].join(", ") || undefined;
 }
 
 export const lotList = entityList(lots, {
@@ -87,7 +101,7 @@ export const lotList = entityList(lots, {
     IN_TRANSIT: "In transit",
     QUARANTINED: "In quarantine",
     BLOCKED: "Blocked",
-    EXHAUSTED: "Used up",
+    EXHAUSTED: "None left",
     any: "Any status",
   },
   columns: (out) => ({
@@ -96,7 +110,8 @@ export const lotList = entityList(lots, {
     status: out.status(LOT_STATUSES, (it) => shownLotStatus(it.record)),
     owner: out.participant("Owner", (it) => it.record.owner).only("text"),
     origin: out
-      .text("Origin", (it) => (it.record.programme === undefined ? "No programme" : "Certified programme"))
+      .text("Origin", (it) => it.record.programme && "Certified programme")
+      .optional()
       .wide(),
     registered: out.time("Registered", (it) => it.record.registeredAt).wide(),
   }),

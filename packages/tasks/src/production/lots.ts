@@ -7,8 +7,9 @@ import {
   batches,
   type Lot,
   lots,
-  type PublicLot,
   programmes,
+  type PublicLot,
+  recallCounts,
   standards,
   usedCapacity,
 } from "@touchmark/state";
@@ -33,16 +34,17 @@ import { suggest, task } from "../runtime/task.ts";
 import { acknowledgeReceivedLots, isLotMarked } from "./lot-recalls.ts";
 import { positionsOf, serialsField } from "./pieces.ts";
 import {
-  allocate,
-  allocatePieces,
   confirmRemoval,
   coveredLots,
   isOpenLot,
   lotLabel,
   lotOrBatchField,
-  namedLot,
   withinOneStep,
+  requireFree,
+  separateShare,
+  takeShare,
 } from "./stock-changes.ts";
+import { viewerHasRole } from "../records/checks.ts";
 
 export const LOT_DATE_FIELDS = {
   // The time stays as text, so that a relative time is the same request in a retry.
@@ -145,7 +147,7 @@ export const createLot = task({
     return { lot, programme, file };
   },
   report: async ({ client, result: { lot, programme } }) => ({
-    message: `Registered ${await describeLot(client, lot)}${programme === undefined ? ", without a programme" : ""}.`,
+    message: `Registered ${await describeLot(client, lot)}${programme === undefined ? ", uncertified" : ""}.`,
     next: [suggest("production.lot.transfer", idToText("lot", lot))],
   }),
   output: (out) => ({
@@ -166,36 +168,22 @@ export function ownLotField(statuses: readonly Lot["status"][], options: RecordO
   });
 }
 
+/** A lot from which goods can be split off. */
+function freeLotField(statuses: readonly Lot["status"][]) {
+  return ownLotField(statuses, {
+    where: (it, { isMe }) =>
+      isMe(it.owner) && statuses.includes(it.status) && !it.isBlocked && it.left > it.reserved,
+  }).positional();
+}
+
 const openLotField = ownLotField(["OPEN"]).positional();
 const offeredLotField = field
   .record(lots, { hint, where: (it, { isMe }) => isMe(it.offer?.to) })
   .positional();
 
-function requireFree(stock: readonly Lot[], quantity: number): void {
-  const { unit } = must(stock[0], "a lot");
-  const left = stock.reduce((sum, it) => sum + it.left, 0);
-  const reserved = stock.reduce((sum, it) => sum + it.reserved, 0);
-  if (quantity <= left - reserved) return;
-  throw new InputError(
-    `the ${stock.length > 1 ? "batch" : "lot"} has ${formatMeasurement(left - reserved, unit)} available, not ${formatMeasurement(quantity, unit)}`,
-    reserved === 0
-      ? "Use a smaller quantity."
-      : `Jobs have reserved ${formatMeasurement(reserved, unit)} more.`,
-    "QUANTITY_EXCEEDED",
-  );
-}
-
 export const piecesField = serialsField(
   "The pieces, such as SN-001..SN-005. Leave it out for the first ones",
 ).optional();
-
-export async function namedPositions(
-  client: TaskClient,
-  lot: Id<"lot">,
-  serials: readonly string[] | undefined,
-) {
-  return serials && (await positionsOf(client, lot, serials));
-}
 
 export const splitLot = task({
   name: "production.lot.split",
@@ -204,7 +192,7 @@ export const splitLot = task({
   summary: "Split new lots off a lot",
   examples: ["ABS 5kg 2.5kg --as sue"],
   input: {
-    lot: ownLotField(["OPEN", "QUARANTINED"]).positional(),
+    lot: freeLotField(["OPEN", "QUARANTINED"]),
     quantities: measurementField("Quantities", "The size of each new lot, such as 5kg").list().positional(),
     serials: piecesField,
   },
@@ -219,7 +207,7 @@ export const splitLot = task({
       return op("lot.split", {
         lot: input.lot,
         quantities,
-        positions: await namedPositions(client, input.lot, input.serials),
+        positions: input.serials && (await positionsOf(client, input.lot, input.serials)),
       });
     });
     return { lots: receipt.eventsOf("lot.split").map((it) => it.part) };
@@ -286,7 +274,7 @@ export const writeOffLot = task({
     "A batch number covers all your lots of it: first blocked and quarantined ones, and then the oldest. If you name serial numbers, their labels warn against use, and your supplier can read that too. A quantity alone changes no label.",
   examples: ["ABS 250g --as sue"],
   input: {
-    lot: lotOrBatchField(isInStock).positional(),
+    lot: lotOrBatchField((it) => isInStock(it) && it.left > it.reserved).positional(),
     quantity: measurementField("Quantity", "A number and its unit, such as 250g").positional(),
     serials: piecesField,
     reason: correctionReasonField.optional(),
@@ -294,22 +282,8 @@ export const writeOffLot = task({
   execute: (client, input, run) =>
     run.submitOnly(async () => {
       const stock = await coveredLots(client, input.lot, isInStock);
-      const quantity = quantityIn(input.quantity, must(stock[0], "a lot").record.unit);
-      requireFree(
-        stock.map((it) => it.record),
-        quantity,
-      );
-      const available = stock
-        .toSorted((a, b) => Number(isOpenLot(a.record)) - Number(isOpenLot(b.record)))
-        .map(({ id, record: { left, reserved, positions } }) => ({
-          lot: id,
-          quantity: Quantity.of(left - reserved),
-          positions,
-        }));
-      const ids = stock.map((it) => it.id);
-      const portions = input.serials
-        ? allocatePieces(available, quantity, await positionsOf(client, ids, input.serials))
-        : allocate(available, quantity);
+      const heldFirst = stock.toSorted((a, b) => Number(isOpenLot(a.record)) - Number(isOpenLot(b.record)));
+      const portions = await takeShare(client, heldFirst, input);
       await confirmRemoval(client, "Write off stock", portions);
       return withinOneStep(portions).map((it) => op("lot.lose", { ...it, reason: input.reason }));
     }),
@@ -328,7 +302,7 @@ export const transferLot = task({
   summary: "Offer a lot, or a part of it, to another participant",
   examples: ["ABS --quantity 5kg --to max --price 9.00 --as sue"],
   input: {
-    lot: openLotField,
+    lot: freeLotField(["OPEN"]),
     ...TRANSFER_FIELDS,
     quantity: measurementField(
       "Quantity",
@@ -420,10 +394,7 @@ export const quarantineLot = task({
   examples: ["LOT-2031 --as mia"],
   input: {
     lot: lotOrBatchField(isOpenLot).positional(),
-    quantity: measurementField(
-      "Quantity",
-      "The part of one lot to split off. Leave it out for all",
-    ).optional(),
+    quantity: measurementField("Quantity", "Taken from the oldest lots. Leave it out for all").optional(),
     reason: correctionReasonField.optional(),
   },
   async execute(
@@ -431,28 +402,17 @@ export const quarantineLot = task({
     { lot: named, quantity, reason },
     run,
   ): Promise<{ readonly lots: readonly Id<"lot">[] }> {
-    const id = namedLot(named);
-    const covered = async () => (await coveredLots(client, named, isOpenLot)).map((it) => it.id);
-    const split =
-      quantity &&
-      (await run.submit("split", async () => {
-        const choices = (await covered()).map((it) => shortId("lot", it));
-        if (choices.length > 1)
-          throw new InputError(
-            "you have several lots of this batch",
-            `With a quantity, name one: ${choices.join(", ")}.`,
-          );
-        const record = await client.require(lots, id);
-        if (record.status !== "OPEN") throw new InputError("the lot is not open", "", "WRONG_STATUS");
-        const part = quantityIn(quantity, record.unit);
-        requireFree([record], part);
-        return op("lot.split", { lot: id, quantities: [part] });
-      }));
+    const findStock = async () => {
+      const stock = await coveredLots(client, named, isOpenLot);
+      if (stock.every((it) => isOpenLot(it.record))) return stock;
+      throw new InputError("the lot is not available", "Check its status.", "WRONG_STATUS");
+    };
+    const share = quantity && (await separateShare(client, run, { quantity }, findStock));
     const build = async () => {
-      const ids = split ? [split.event("lot.split").part] : await covered();
+      const ids = share ?? (await findStock()).map((it) => it.id);
       return withinOneStep(ids).map((lot) => op("lot.quarantine", { lot, reason }));
     };
-    const receipt = await (split ? run.submit("quarantine", build) : run.submitOnly(build));
+    const receipt = await (share ? run.submit("quarantine", build) : run.submitOnly(build));
     return { lots: receipt.eventsOf("lot.quarantined").map((it) => it.lot) };
   },
   report: async ({ client, result }) => `Put ${await describeLot(client, ...result.lots)} in quarantine.`,
@@ -520,7 +480,13 @@ export const cancelLot = task({
     lot: field
       .record(lots, {
         hint,
-        where: (it, { isMe }) => isMe(it.owner) && it.batch === undefined && isUnused(it),
+        where: async (it, { client, isMe, now }, id) =>
+          isMe(it.owner) &&
+          it.batch === undefined &&
+          isUnused(it) &&
+          it.findings.length === 0 &&
+          now - it.registeredAt <= (await client.parameter("lotWithdrawal")) &&
+          !(await client.get(recallCounts, { kind: "lot", id }))?.open,
       })
       .positional(),
   },
@@ -530,10 +496,16 @@ export const cancelLot = task({
 
 /** A certifier may read only the summary of a lot, which has no programme. The ledger then checks the sender. */
 function certifiedLotField(isBlocked: boolean) {
-  const where = async (summary: Pick<PublicLot, "isBlocked">, { client, isMe }: Viewer, id: Id<"lot">) => {
+  const where = async (summary: Pick<PublicLot, "isBlocked">, viewer: Viewer, id: Id<"lot">) => {
+    const { client, isMe } = viewer;
     if (summary.isBlocked !== isBlocked) return false;
     const lot = await getIfReadable(client, lots, id);
-    if (lot?.programme === undefined) return lot === undefined;
+    if (lot === undefined)
+      return (
+        (await viewerHasRole(viewer, "certifier")) ||
+        (isBlocked && (await viewerHasRole(viewer, "standards")))
+      );
+    if (lot.programme === undefined) return false;
     const { certifier, standard } = await client.require(programmes, lot.programme);
     return isMe(certifier) || (isBlocked && isMe((await client.require(standards, standard)).body));
   };

@@ -8,6 +8,7 @@ import {
   batchInputs,
   batchReversals,
   countPositions,
+  designVersions,
   jobs,
   type Lot,
   type LotQuantity,
@@ -29,7 +30,14 @@ const FIELDS = {
   lot: field
     .record(lots, {
       hint: "The batch's number, or the id of one of its lots",
-      where: (it, { isMe }) => isMe(it.owner) && it.batch !== undefined && !it.transferred && it.left > 0,
+      async where({ owner, batch, transferred, status }, { client, isMe }) {
+        if (!isMe(owner) || !batch || transferred || !["OPEN", "BLOCKED", "QUARANTINED"].includes(status))
+          return false;
+        return (
+          isMe((await client.require(batches, batch)).maker) &&
+          !(await getIfReadable(client, batchDetails, batch))?.isMachineSigned
+        );
+      },
     })
     .positional(),
   reason: correctionReasonField,
@@ -141,11 +149,14 @@ export const reverseBatch = task({
       const positions = serials && (await positionsOf(client, lot, serials));
       const quantity = reversedQuantity(input, record, positions);
       const { returned, lines } = await planReturns(client, input, batch, quantity);
+      const product = record.version && (await client.get(designVersions, record.version));
       await client.confirm({
         title: `Reverse batch ${(await client.get(batches, batch))?.number || "without a number"}`,
         lines: [{ label: "Leaves your stock", value: formatMeasurement(quantity, unit) }, ...lines],
         notes: [
-          "Labels of reversed pieces become invalid. Royalties, licence quota and programme capacity do not return.",
+          "Labels of reversed pieces become invalid.",
+          ...(product?.part ? [] : ["Royalties and licence quota do not return."]),
+          ...(record.programme ? ["The programme's capacity does not return."] : []),
         ],
       });
       return op("batch.reverse", { lot, reason, returned, quantity, positions });

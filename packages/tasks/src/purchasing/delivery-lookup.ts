@@ -1,4 +1,6 @@
 /** Proven reads of the caller's deliveries to outside customers. */
+import { indexesInPeriod } from "../records/pages.ts";
+import type { Period } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { deliveryUrl } from "@touchmark/client/light";
 import { bytesToKey, type Id } from "@touchmark/core";
@@ -6,7 +8,6 @@ import {
   batches,
   type DeliveryItem,
   deliveryCounts,
-  deliveryIndexes,
   ISSUER_MARKS_MAX,
   type OutsideDelivery,
   outsideDeliveries,
@@ -19,6 +20,7 @@ import {
 import { PartnerList } from "../files/partner-list.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { findOutsideDelivery } from "../records/production-names.ts";
 
 export const DELIVERIES_READ_MAX = 100_000;
 const MARKS_PENDING = "The ledger is still copying warnings to some deliveries. Check again shortly.";
@@ -26,9 +28,7 @@ const RECALL_MAY_WAIT =
   "This list may be incomplete: some other deliveries have so many warnings that this recall may be waiting behind them. Trace the recalled goods to find those customers.";
 
 export async function findDelivery(client: TaskClient, reference: string): Promise<OutsideDelivery> {
-  const company = await client.me();
-  const index = await client.get(deliveryIndexes, { company, reference });
-  const found = index === undefined ? undefined : await client.get(outsideDeliveries, { company, index });
+  const found = await findOutsideDelivery(client, reference);
   if (found !== undefined) return found;
   throw new InputError(
     `you have no outside delivery ${JSON.stringify(reference)}`,
@@ -38,12 +38,16 @@ export async function findDelivery(client: TaskClient, reference: string): Promi
 }
 
 /** Newest first. */
-export async function latestDeliveries(client: TaskClient, limit: number) {
+export async function latestDeliveries(client: TaskClient, limit: number, period: Period = {}) {
   const company = await client.me();
-  const count = (await client.get(deliveryCounts, { company })) ?? 0;
+  const total = (await client.get(deliveryCounts, { company })) ?? 0;
+  const sentAt = async (index: number) =>
+    (await client.require(outsideDeliveries, { company, index })).note.sentAt;
+  const { start, end } = await indexesInPeriod(total, sentAt, period);
+  const count = end - start;
   const keys = Array.from({ length: Math.min(count, limit) }, (_, at) => ({
     company,
-    index: count - 1 - at,
+    index: end - 1 - at,
   }));
   return {
     deliveries: (await client.getMany(outsideDeliveries, keys)).filter((it) => it !== undefined),

@@ -1,7 +1,7 @@
 /** One named piece of the result of a read or a task. It selects from the loaded data, and every user interface renders it. */
 import { type JsonSchema, pascalCase } from "@touchmark/api";
 import type { Suggestion } from "@touchmark/client";
-import type { CurrencyFormat } from "@touchmark/client/text";
+import { type CurrencyFormat, shownJson } from "@touchmark/client/text";
 import type { Id, Json, Nanos, Shape } from "@touchmark/core";
 import type { ListedDocument } from "../records/listed-documents.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
@@ -25,7 +25,7 @@ export interface FormatSchemas {
   ledger(shape: Shape, title: string): JsonSchema;
 }
 
-const LEDGER_FORMAT: JsonFormat = { money: (it) => it, ledger: (it) => it };
+const LEDGER_FORMAT: JsonFormat = { money: (it) => it, ledger: (json, shape) => shownJson(shape, json) };
 
 export interface TextContext {
   /** Without a genesis there is no client, so text has ids and minor units. */
@@ -100,6 +100,14 @@ export class Output<T, Part = Value | Section> {
   /** Hides the column if no row has a value. CSV always has the same columns. */
   optional(): Output<T, Part> {
     return new Output({ ...this.definition, isOptional: true });
+  }
+
+  /** Hides the output from people unless the condition holds. */
+  when(isShown: (data: T) => boolean): Output<T, Part> {
+    return new Output({
+      ...this.definition,
+      part: (it) => (isShown(it) ? this.definition.part(it) : undefined),
+    });
   }
 
   /** Where a record's page shows the section. The default is `main`. */

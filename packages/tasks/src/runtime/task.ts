@@ -11,7 +11,7 @@ import type { Outputs } from "../reads/output.ts";
 import type { TaskClient } from "./client.ts";
 import { DryRunStop } from "./dry-run.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
-import { keyText, shortIdText } from "./ids.ts";
+import { keyText, nounOf, shortIdText } from "./ids.ts";
 import { TaskInput } from "./input.ts";
 import { unlessUnreadable } from "./refusals.ts";
 import type { Run } from "./run.ts";
@@ -60,11 +60,17 @@ export interface AnyTask {
   readonly input: Fields;
   /** The task reads `client.chips()`, so its command has a flag for chip files. */
   readonly usesChips?: boolean;
-  /**
-   * A server must not run the task for a caller: it shows a secret, calls a given URL, signs outside the ledger,
-   * or always needs the company's key for several steps.
-   */
-  readonly isLocal?: boolean;
+  /** Why a company's server cannot finish the task, which then has no HTTP route. */
+  readonly localReason?:
+    | "newKey"
+    | "secret"
+    | "fileKey"
+    | "deviceKey"
+    | "chip"
+    | "outsideLedger"
+    | "severalSteps"
+    | "messages"
+    | "channel";
   /** The inbox items that the task deals with. */
   readonly inbox?: readonly InboxAction[];
   /** The kinds of event that the task corrects. A history offers it beside them, if its record fits the task. */
@@ -158,7 +164,7 @@ async function statusAdvice(
   const { entity } = field.control;
   const { status }: Readonly<Record<string, unknown>> = Object(await client.get(entity, id));
   return typeof status === "string"
-    ? `The ${entity.noun} ${shortIdText(keyText(entity, id))} is ${status}.`
+    ? `The ${nounOf(entity)} ${shortIdText(keyText(entity, id))} is ${status}.`
     : undefined;
 }
 

@@ -7,7 +7,7 @@ import { makerField } from "../fields/units.ts";
 import { entityList } from "../reads/entity-list.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { limitField, subjectField } from "../reads/read-fields.ts";
+import { limitField, PERIOD_FIELDS, subjectField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import type { Found } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
@@ -32,7 +32,7 @@ const unitSubject = field
 
 export const showServicePlan = read({
   name: "service.show-plan",
-  summary: "Show a design version's verified service plan",
+  summary: "Show the verified service plan of a part or design",
   examples: ["Pump"],
   input: { design: subjectField(designVersions, "The design's title or id", resolveVersion) },
   async load(client, { design }) {
@@ -46,7 +46,7 @@ export const showServicePlan = read({
       "Terms",
       (it) => it.terms,
       (row) => ({ term: row.text("Term", (it) => it.label), value: row.text("Value", (it) => it.value) }),
-      "This version has no service plan.",
+      "There is no service plan.",
     ),
   }),
 });
@@ -160,8 +160,13 @@ export const showServiceHistory = read({
   name: "service.history",
   summary: "Show a unit's verified service records, newest first",
   examples: ["PUMP-1 --as mia"],
-  input: { unit: unitSubject, maker: makerField, limit: limitField("records", HISTORY_DEFAULT, HISTORY_MAX) },
-  load: (client, { unit, limit }) => readServiceHistory(client, unit, limit),
+  input: {
+    unit: unitSubject,
+    maker: makerField,
+    ...PERIOD_FIELDS,
+    limit: limitField("records", HISTORY_DEFAULT, HISTORY_MAX),
+  },
+  load: (client, { unit, limit, since, until }) => readServiceHistory(client, unit, limit, { since, until }),
   isProven: true,
   output: (out) => ({
     items: out.table(

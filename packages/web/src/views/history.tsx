@@ -19,6 +19,7 @@ import { Loading } from "../ui/states.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
 import { Corrections } from "./record-actions.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 
 const PAGE_EVENTS = 10;
 const RELATED_MAX = 50;
@@ -29,13 +30,11 @@ export function History({ id }: { readonly id: string }) {
   const [after, setAfter] = useState<string>();
   const read = async (client: TaskClient) => {
     const page = await client.api.call(listHistory, { id, after, limit: PAGE_EVENTS });
-    const entries = page.items.map(async ({ cursor, event, time }) => ({
-      time,
-      cursor,
-      kind: event.kind,
-      ...(await cached(client, `event ${cursor}`, () => describeEvent(client, event))),
-    }));
-    return { ...page, entries: await Promise.all(entries) };
+    const entries = page.items.map(async ({ cursor, event, time }) => {
+      const text = await cached(client, `event ${cursor} of ${id}`, () => describeEvent(client, event, id));
+      return text ? [{ time, cursor, kind: event.kind, ...text }] : [];
+    });
+    return { ...page, entries: (await Promise.all(entries)).flat() };
   };
   const load = useLiveRead(read, [after]);
   // A node need not have an index, and the rest of the page works without one.
@@ -71,6 +70,18 @@ export function History({ id }: { readonly id: string }) {
   );
 }
 
+/** Goods with a warning must not look usable. */
+function RelatedStatus({ id, status }: { readonly id: string; readonly status: string }) {
+  const badge = <RecordStatus status={declaredKind(id)?.statusNames?.[status] ?? status} />;
+  const isUsable = status === "OPEN" || status === "LIVE";
+  return (
+    <span>
+      {!isUsable && badge}
+      <WarningBadges of={id}>{isUsable && badge}</WarningBadges>
+    </span>
+  );
+}
+
 export function Related({ of, entity }: { readonly of: string; readonly entity: ListedEntity<Id<IdKind>> }) {
   const load = useLiveRead(({ api }) => api.list(entity, { of, limit: RELATED_MAX }).catch(ignoreDenial));
   const { items = [], next } = valueOfLoad(load) ?? {};
@@ -84,7 +95,7 @@ export function Related({ of, entity }: { readonly of: string; readonly entity: 
         {({ id, status }) => (
           <p key={id} class="row-between small">
             <NamedLink id={id} />
-            {status && <RecordStatus status={declaredKind(id)?.statusNames?.[status] ?? status} />}
+            {status && <RelatedStatus id={id} status={status} />}
           </p>
         )}
       </ShowMore>

@@ -1,13 +1,16 @@
+import { createdIn, eventRange } from "../../indexer/event-range.ts";
 import {
+  dealOf,
   getInbox,
   getInboxNotices,
+  hasPeriod,
   type InboxItem,
   Problem,
   recordEndpoints,
   searchNames,
 } from "@touchmark/api";
-import { must } from "@touchmark/core";
-import type { LinkedEntity } from "@touchmark/state";
+import { equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { businessTime, type LinkedEntity } from "@touchmark/state";
 import { indexedEntities } from "../../indexer/ids.ts";
 import { collectInbox } from "../../indexer/inbox.ts";
 import { findNames } from "../../indexer/names.ts";
@@ -15,15 +18,42 @@ import { entityPage, lotUnitsPage } from "../entity-lists.ts";
 import { currentIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 import { recordAt } from "../state-queries.ts";
+import type { Viewer } from "../../access/viewer.ts";
+import type { Present } from "../../indexer/records.ts";
+import { entityOfId } from "@touchmark/client/text";
+import { ReadBudget, REPORT_BYTES } from "@touchmark/node/execution/read-budget";
+
+/** An item can name a record that its reader may not read, such as the lot that a laboratory has failed. */
+function withDeals(
+  { state, now }: Present,
+  viewer: Viewer,
+  participant: Id<"acct">,
+  items: readonly InboxItem[],
+) {
+  const time = businessTime(state, now);
+  const deals = Array.from(new ReadBudget(REPORT_BYTES).take(items), (item) => {
+    const named = entityOfId(item.record);
+    const record = named && state.get(named.entity, named.id);
+    if (!named || !record || !viewer.canSeeEntry(named.entity, named.id, record)) return undefined;
+    return dealOf(named.kind, record, (it) => equalBytes(it, participant), time);
+  });
+  return items.map((it, at) => ({ ...it, ...deals[at] }));
+}
 
 /** N-48: the list route and the single-record route of one entity kind. */
 export function entityRoutes(entity: LinkedEntity): readonly Route[] {
   const endpoints = recordEndpoints(entity);
   return [
     route(endpoints.listRecords, async (service, { query, viewer }) => {
-      if (entity.idKind === "unit" && query.of?.startsWith("lot1") === true)
-        return await lotUnitsPage(await currentIndex(service), service.chain, viewer, query);
-      return await entityPage(service, viewer, entity, query);
+      const { items, next } =
+        entity.idKind === "unit" && query.of?.startsWith("lot1") === true
+          ? await lotUnitsPage(await currentIndex(service), service.chain, viewer, query)
+          : await entityPage(service, viewer, entity, query);
+      if (!hasPeriod(query)) return { items, next };
+      const sql = await currentIndex(service);
+      const ids = items.map((it) => idToText(entity.idKind, it.id));
+      const kept = await createdIn(sql, await eventRange(sql, service.chain, query), ids);
+      return { items: items.filter((it) => kept.has(idToText(entity.idKind, it.id))), next };
     }),
     route(endpoints.getRecord, async ({ chain }, { path: { id }, query, viewer }) => {
       const record = await recordAt(chain, entity, id, query);
@@ -45,7 +75,8 @@ export const RECORD_ROUTES: readonly Route[] = [
   }),
   route(getInbox, async (service, { query: { participant }, viewer }) => {
     viewer.requireSelf(participant, () => true);
-    const inbox = await collectInbox(await currentIndex(service), presentOf(service), participant);
+    const found = await collectInbox(await currentIndex(service), presentOf(service), participant);
+    const inbox = { ...found, items: withDeals(presentOf(service), viewer, participant, found.items) };
     // N-167: approval requests are for staff.
     if (viewer.isSuspended())
       return { ...inbox, items: inbox.items.filter((it) => !it.record.startsWith("aprq1")) };

@@ -1,4 +1,5 @@
 /** Reads several lists in one order. Each list is a range of an index, so no page sorts a whole list. */
+import { type EventRange, inRange } from "../event-range.ts";
 import type { RecordSort } from "@touchmark/api";
 import { integer, text, tuple, type ValueOf } from "@touchmark/core";
 import { allOf, type Condition, marks, numberIn, type Row, type Sql, textIn, unionOf } from "../database.ts";
@@ -22,6 +23,8 @@ export type EntryKey = ValueOf<typeof entryKey>;
 
 export interface StoredList extends List {
   readonly number: number;
+  /** The entries of these versions match whatever the patterns are. */
+  readonly matchingVersions?: readonly string[];
 }
 
 export interface Merge {
@@ -30,6 +33,8 @@ export interface Merge {
   readonly after: EntryKey | undefined;
   readonly patterns: readonly string[];
   readonly namePrefix?: string;
+  /** Only for an order by age, without patterns. */
+  readonly range?: EventRange;
 }
 
 interface Order {
@@ -130,13 +135,31 @@ export async function mergeLists(sql: Sql, merge: Merge, limit: number): Promise
   const { lists, patterns, namePrefix } = merge;
   const order = ORDERS[merge.sort];
   const end = patterns.length > 0 ? await endOfSearch(sql, merge) : undefined;
-  const filters = patterns.map((it) => matches(sql.dialect, WORDS, it));
+  const [hasWords, ...words] = allOf(patterns.map((it) => matches(sql.dialect, WORDS, it)));
+  const textFilter = ({ matchingVersions: ids = [] }: StoredList): Condition =>
+    ids.length === 0
+      ? [hasWords, ...words]
+      : [
+          `(${hasWords} OR e.version IN (SELECT number FROM strings WHERE value IN (${marks(ids)})))`,
+          ...words,
+          ...ids,
+        ];
+  const filters: Condition[] = [];
   if (namePrefix !== undefined) filters.push(["name < ?", namePrefix + LAST_CHARACTER]);
   // With two lower bounds, SQLite may start every page at the first.
   if (namePrefix !== undefined && merge.after === undefined) filters.push(["name >= ?", namePrefix]);
+  // For the same reason, the cursor replaces the bound at which the first page starts.
+  const passed = merge.after && (order.direction === "ASC" ? { start: undefined } : { end: undefined });
+  filters.push(...inRange("height, position", { ...merge.range, ...passed }));
   const [entries, ...parameters] = unionOf(
     lists.map((it) =>
-      selectFrom(merge, it, [bound(order, it, "until", end), ...filters], "version", `LIMIT ${limit}`),
+      selectFrom(
+        merge,
+        it,
+        [bound(order, it, "until", end), textFilter(it), ...filters],
+        "version",
+        `LIMIT ${limit}`,
+      ),
     ),
   );
   const rows = await sql.query(

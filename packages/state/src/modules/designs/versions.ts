@@ -171,7 +171,7 @@ export const register = operation({
   fields: versionFields,
   who: "The designer that claimed the content",
   // A staff member could name itself as an author, and take the royalties.
-  rights: { staff: [], withApproval: ["production"], session: "daily", essential: false },
+  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description: `Register a new design with its first version. ${VERSION_PRECONDITIONS}`,
   codes: VERSION_CODES,
   events: [registered],
@@ -190,7 +190,7 @@ export const revise = operation({
   number: 402,
   fields: { design: designId, ...versionFields },
   who: "The design's owner",
-  rights: { staff: [], withApproval: ["production"], session: "daily", essential: false },
+  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description: `Add a version to a design that is not on offer. A listed design cannot get a private version. ${VERSION_PRECONDITIONS}`,
   codes: VERSION_CODES,
   events: [registered, offerLapsed],
@@ -330,7 +330,7 @@ export const addRepresentation = operation({
   number: 404,
   fields: { version: versionId, digest: digestSchema, salt: digestSchema },
   who: "The design's owner",
-  rights: { staff: [], withApproval: ["production"], session: "daily", essential: false },
+  rights: { staff: [], withApproval: ["production", "integration"], session: "daily", essential: false },
   description:
     "Add another file format of a LIVE version's content, up to 8 in total. Requires a `design.claim` for `digest` that is more than one second old.",
   codes: ["CLAIM_TOO_RECENT", "LIST_FULL"],
@@ -385,7 +385,7 @@ export const retire = operation({
   who: "The design's owner",
   rights: { staff: [], withApproval: ["production", "integration"], session: "scoped", essential: false },
   description:
-    "Retire a LIVE version so that it can no longer be ordered, made or derived from. Existing orders are still fulfilled.",
+    "Retire a part's revision or a design's version, so that it can no longer be ordered, made or derived from. Existing orders are still fulfilled.",
   events: [retired, offerLapsed],
   objects: (fields) => [fields.version],
   run(ctx, { version: id }) {
@@ -431,7 +431,7 @@ export const claim = operation({
   number: 400,
   fields: { claim: digestSchema },
   who: "A designer",
-  rights: { staff: ["production"], session: "daily", essential: false },
+  rights: { staff: ["production", "integration"], session: "daily", essential: false },
   description:
     "Publish a salted digest of content before registering it, so that nobody can copy the registration and submit it first. The claim cannot be submitted twice. The `claimTerm` parameter sets how long it is valid.",
   events: [claimed],
@@ -516,7 +516,7 @@ export function requireNotOffered(ctx: Context, id: Id<"dsgn">): void {
 
 /** PT-2: a part has no authorship or price, and its number belongs to its owner. */
 export function requireNotPart({ part }: Version): void {
-  check(part === undefined, "WRONG_STATUS", { reason: "the version is a part, not a design" });
+  check(part === undefined, "WRONG_STATUS", { reason: "this is a part, not a design" });
 }
 
 function requireOwnVersion(ctx: Context, id: Id<"vers">): Version {
@@ -565,7 +565,7 @@ export function isAvailable(state: StateView, id: Id<"vers">, { status }: Versio
 
 export function requireAvailableVersion(ctx: Context, id: Id<"vers">): Version {
   const version = ctx.require(designVersions, id);
-  check(version.status !== "UNLISTED", "WRONG_STATUS", { reason: "the version is an unlisted part" });
-  check(isAvailable(ctx, id, version), "WRONG_STATUS", { reason: "the version is retired" });
+  check(version.status !== "UNLISTED", "WRONG_STATUS", { reason: "this is an unlisted part" });
+  check(isAvailable(ctx, id, version), "WRONG_STATUS", { reason: "the part or design is retired" });
   return version;
 }
