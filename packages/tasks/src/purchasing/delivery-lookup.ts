@@ -1,6 +1,6 @@
 /** Proven reads of the caller's deliveries to outside customers. */
 import { indexesInPeriod } from "../records/pages.ts";
-import { type Period } from "@touchmark/api";
+import type { Period } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { deliveryUrl } from "@touchmark/client/light";
 import { bytesToKey, type Id } from "@touchmark/core";
