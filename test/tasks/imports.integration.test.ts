@@ -4,7 +4,7 @@ import { expect } from "vitest";
 import { taskStories } from "./support/story.ts";
 
 const FILES = {
-  parts: "Number;Name;Unit\nBRK-100;Bracket;\nM4;Screw;\nM4A;;\nPAINT;Red paint;litres\n",
+  parts: "Number;Name;Unit\nBRK-100;Bracket;EA\nM4;Screw;Pc(s)\nM4A;;Nos\nPAINT;Red paint;litres\n",
   "supplier-parts": "part,supplier,member,supplier part\nM4,Bolt & Co,,77-104\nM4,,sue,S-4\n",
   bills: "part;component;quantity\nBRK-100;M4;4\nBRK-100;PAINT;0,25 l\n",
   substitutes: "part,component,substitute\nBRK-100,M4,M4A\n",
@@ -62,8 +62,8 @@ taskStories("imports", {
     });
 
     writeFileSync("bills.csv", "part,component,quantity\nM4,PAINT,1 ml\n,WIRE,1\nM4A,M4,1\n");
-    await story.failure("import bills bills.csv --fill-down --as mia");
-    expect(await story.json("import bills bills.csv --fill-down --skip-invalid --as mia")).toMatchObject({
+    await story.failure("import bills bills.csv --as mia");
+    expect(await story.json("import bills bills.csv --skip-invalid --as mia")).toMatchObject({
       imported: 1,
       skipped: [{ row: 2 }, { row: 3, column: "component" }],
     });
@@ -72,7 +72,11 @@ taskStories("imports", {
     expect(await story.json("import bills bills.csv --replace --as mia")).toMatchObject({ imported: 1 });
 
     writeFileSync("many.csv", ["number", ...Array.from({ length: 260 }, (_, at) => `P-${at}`)].join("\n"));
-    await story.runUntilExecuted("import parts many.csv --as mia");
-    expect(await story.json("import parts many.csv --as mia")).toMatchObject({ imported: 4, unchanged: 256 });
+    expect(await story.failure("import parts many.csv --as mia")).toMatch(/--default .?unit=pcs/);
+    await story.runUntilExecuted("import parts many.csv --default unit=pcs --as mia");
+    expect(await story.json("import parts many.csv --default unit=pcs --as mia")).toMatchObject({
+      imported: 4,
+      unchanged: 256,
+    });
   },
 });

@@ -8,6 +8,7 @@ export {
   type Deadline,
   type LockedKey,
   type Progress,
+  type Prompt,
   type StepToSign,
   type Summary,
   type SummaryLine,

@@ -4,7 +4,8 @@ import { toId, utf8ToBytes } from "@touchmark/core";
 import { PIECES_MAX, ssccOf, toPositions } from "@touchmark/state";
 import { numbered, parser, type Target } from "../../../test/support/fuzz/target.ts";
 import { parseEmail } from "../src/identity/registrar-api.ts";
-import { type Layout, readRows } from "../src/imports/mapping.ts";
+import type { Layout } from "../src/imports/mapping.ts";
+import { readRows } from "../src/imports/read-rows.ts";
 import { checkEach } from "../src/imports/row.ts";
 import { findPayInReferences, payInReference } from "../src/payments/bank-protocol.ts";
 import { expandSerials, parseSerialLines } from "../src/production/serials.ts";
@@ -13,6 +14,8 @@ import { type Goods, packByRows, packBySize, parsePackingFile } from "../src/pur
 import { checkPackingList, decodePackingList, encodePackingList } from "../src/purchasing/packing-list.ts";
 import { parseSscc } from "../src/purchasing/sscc.ts";
 import { parseTermsFile } from "../src/trade/terms-file.ts";
+import { STOCK_SHEET, workbook } from "./workbook.ts";
+import { BILLS } from "../src/imports/bills.ts";
 
 const code = (number: number) => ssccOf("095299990000000", number);
 const goods: readonly Goods[] = [
@@ -93,6 +96,13 @@ export const TASKS_TARGETS: readonly Target[] = [
     (text) => findPayInReferences([text])[0],
   ),
   parser("import-table", [TABLE], (_, bytes) => readImport(bytes, MAPPING)),
+  parser("import-workbook", [workbook(STOCK_SHEET)], (_, bytes) => readImport(bytes, "")),
+  parser("import-sheet", [STOCK_SHEET], (text) => readImport(workbook(text), "")),
+  parser(
+    "import-bill",
+    ["Level,Part,Qty\n0,T,\n1,S,2x\n2,A,3 m\n", "Ref,Value,Footprint\nR1-R3,1k,F\n"],
+    (_, bytes) => readRows(BILLS, { file: { name: "a.csv", source: bytesSource(bytes) } }),
+  ),
   parser("serial-ranges", ["A\nSN-001..SN-500\n1..9000\n"], (text) => expandSerials(parseSerialLines(text)), [
     "1..65536\n".repeat(10_000),
   ]),

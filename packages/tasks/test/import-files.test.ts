@@ -1,6 +1,7 @@
 import { bytesSource } from "@touchmark/client/files";
 import { expect, test } from "vitest";
-import { type Layout, readRows, type Source } from "../src/imports/mapping.ts";
+import type { Layout, Source } from "../src/imports/mapping.ts";
+import { readRows } from "../src/imports/read-rows.ts";
 import { plainDate, plainNumber } from "../src/imports/notation.ts";
 import { parseCsv } from "../src/runtime/csv.ts";
 
@@ -35,9 +36,9 @@ test("a row with an extra cell is reported under its number in a spreadsheet", a
 
 test.each([
   ["", "is empty"],
-  ["PK\x03\x04\0\0", "is not a text file"],
-  ["item\nA", 'has no column "part"'],
-  ["part,part\nA,B", "more than one column"],
+  ["PK\x03\x04\0\0", "is not a ZIP archive"],
+  ["ab\0", "is not a text file"],
+
   ['part\nA\n"B', "row 3"],
 ])("the file %j is rejected", async (content, message) => {
   await expect(read(content)).rejects.toThrow(message);
@@ -88,7 +89,7 @@ test("a date is read only if it has one meaning", () => {
     expect(plainDate(text, {})).toBe("2027-01-31");
   expect(() => plainDate("01/02/2027", {})).toThrow("can mean 2027-02-01 or 2027-01-02");
   expect(plainDate("01/02/2027", { dates: "month-first" })).toBe("2027-01-02");
-  for (const text of ["2027-02-30", "31.01.27", "46000"])
+  for (const text of ["2027-02-30", "27-01-31", "46000"])
     expect(() => plainDate(text, {})).toThrow("expected a date");
 });
 

@@ -330,7 +330,7 @@ test("a file is uploaded, stored and downloaded, and other keys stay within thei
     expect((await max.get(`/v1/${path}`, other)).body.code).toBe("SCOPE_MISSING");
   expect((await post("part/create", { number: "B" }, other)).body.code).toBe("SCOPE_MISSING");
   await max.task("import/parts", {
-    file: { name: "parts.csv", text: "number,Wording\nZ1,Washer\n" },
+    file: { name: "parts.csv", text: "number,Wording,unit\nZ1,Washer,pcs\n" },
     columns: [{ field: "name", column: "Wording" }],
   });
   await expectRead("/v1/records/parts/Z1", { record: { part: { name: "Washer" } } });

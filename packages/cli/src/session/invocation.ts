@@ -27,6 +27,7 @@ import {
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, parseDuration } from "../terminal/flags.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";
+import { askPrompts } from "../terminal/prompts.ts";
 import { ProgressLine, paint } from "../terminal/terminal.ts";
 import { type ChipFlags, loadChips } from "./chips.ts";
 import { savedChannelName } from "./find-channel.ts";
@@ -110,10 +111,10 @@ export class Invocation {
       dryRun: session.isDryRun,
       confirm: (summary) => this.confirm(summary),
       ask: (prompts) => {
-this.progress.clear();
-return askPrompts(io, prompts, !session.isJson);
-},
-onProgress: (progress) => this.progress.show(progress),
+        this.progress.clear();
+        return askPrompts(io, prompts, !session.isJson);
+      },
+      onProgress: (progress) => this.progress.show(progress),
       onWarning: (message) => this.warn(message),
       alias: async (name) =>
         keys.names().includes(name) ? await this.client.holderOf(await this.publicKey(name)) : undefined,

@@ -19,7 +19,6 @@ import { task } from "../runtime/task.ts";
 import type { Change } from "./changes.ts";
 import {
   detailsOf,
-  FILL_DOWN,
   IMPORT_INPUT,
   KNOWN_PARTS_ONLY,
   importFile,
@@ -33,7 +32,7 @@ import type { PartFields } from "./new-parts.ts";
 import { previewOf, skipEmptyRows } from "./quantities.ts";
 import { areValid, checkEach, groupsOf, type Row } from "./row.ts";
 
-const BILLS: Layout = {
+export const BILLS: Layout = {
   kind: "bills",
   required: ["part", "component", "quantity"],
   optional: [
@@ -249,7 +248,7 @@ export const importBills = task({
   operations: ["part.setBill", "part.register"],
   audience: ["designer", "maker", "supplier"],
   title: "Import bills",
-  summary: "Set the bills of your parts from a CSV file",
+  summary: "Set the bills of your parts from a CSV or XLSX file",
   details: detailsOf(
     BILLS,
     "Each row is one line. Missing parts are created. A bill is imported completely or not at all.",
@@ -262,7 +261,6 @@ export const importBills = task({
       "Replace changed bills",
       "Replace a bill that differs from the file, and approve one that staff wrote",
     ),
-    fillDown: FILL_DOWN,
   },
   execute: (client, input, run) =>
     importFile(client, run, { ...input, layout: BILLS }, (rows) => planBills(client, rows, input)),
@@ -318,7 +316,7 @@ export const importSubstitutes = task({
   operations: ["part.setBill"],
   audience: ["designer", "maker", "supplier"],
   title: "Import substitutes",
-  summary: "Add substitutes to the lines of your bills from a CSV file",
+  summary: "Add substitutes to the lines of your bills from a CSV or XLSX file",
   details: detailsOf(SUBSTITUTES, "Import the bills first."),
   examples: ["substitutes.csv --as mia"],
   input: IMPORT_INPUT,

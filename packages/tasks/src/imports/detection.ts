@@ -1,7 +1,19 @@
 /** Proposes the columns of each field, from their names and their values. */
 import type { Table } from "./header.ts";
 import type { Question } from "./questions.ts";
-import { COMPONENTS, DETAILS, type Kind, keyOf, NAMES, NUMBERS, POSSIBLE_PARENTS, RATINGS, rankIn, SYNONYMS, SYSTEMS } from "./synonyms.ts";
+import {
+  COMPONENTS,
+  DETAILS,
+  type Kind,
+  keyOf,
+  NAMES,
+  NUMBERS,
+  POSSIBLE_PARENTS,
+  RATINGS,
+  rankIn,
+  SYNONYMS,
+  SYSTEMS,
+} from "./synonyms.ts";
 import { knownUnit, splitAmount, splitHeader } from "./units.ts";
 
 const SAMPLE_VALUES = 200;
@@ -9,6 +21,9 @@ const SAMPLE_LENGTH_MAX = 60;
 const FALLBACKS_MAX = 8;
 /** How databases and people write an empty cell. */
 export const EMPTY = /^(null|\\N|n\/a|~|:?[-–—]+:?)?$/i;
+/** Two different parts with such a part number must not add up, so the next column is used. */
+export const PLACEHOLDER =
+  /^(n\.?a\.?|none|tb[acd]|\?+|[x*/0]|any|generic|various|custom|unknown|-- mixed values --|false|dn[pf])$/i;
 export const CODE_AND_NAME = /^\[([^\]]+)\] (.+)$/;
 const IDENTIFIERS = ["number", "part", "component"];
 
@@ -41,12 +56,18 @@ function isBoolean({ values }: Column): boolean {
 /** Whether the column numbers the rows, as in 1, 2, 2.1 or 10, 20, 30. */
 function isPosition(column: Column): boolean {
   const isNamed = /^((item|line|serial)?(no)?|pos(ition)?(no)?|sn)$/.test(column.key);
-  return isNamed && Number.parseFloat(column.values[0] ?? "") <= 10 && mostly(column, (it) => /^\d{1,4}(\.\d+)*$/.test(it));
+  return (
+    isNamed &&
+    Number.parseFloat(column.values[0] ?? "") <= 10 &&
+    mostly(column, (it) => /^\d{1,4}(\.\d+)*$/.test(it))
+  );
 }
 
 function suits(field: string, column: Column): boolean {
-  if (field === "designators") return mostly(column, (it) => /^[A-Z_$]{1,6}\d{1,4}[A-Z]?($|[\s,;-])/i.test(it));
-  if (field === "unit") return !mostly(column, (it) => /^[$€£]?[\d.,]+$/.test(it)) || column.key.includes("uom");
+  if (field === "designators")
+    return mostly(column, (it) => /^[A-Z_$]{1,6}\d{1,4}[A-Z]?($|[\s,;-])/i.test(it));
+  if (field === "unit")
+    return !mostly(column, (it) => /^[$€£]?[\d.,]+$/.test(it)) || column.key.includes("uom");
   if (field === "quantity") return /qty|menge/.test(column.key) || isNumeric(column);
   if (field === "level") return mostly(column, (it) => /\d/.test(it));
   if (field === "bill") return !isBoolean(column);
@@ -79,7 +100,12 @@ export class Detection {
   private readonly given: ReadonlyMap<string, readonly string[]>;
 
   /** `given` has the columns that the user has chosen, by field. */
-  constructor(table: Table, kind: Kind, fields: readonly string[], given: ReadonlyMap<string, readonly string[]>) {
+  constructor(
+    table: Table,
+    kind: Kind,
+    fields: readonly string[],
+    given: ReadonlyMap<string, readonly string[]>,
+  ) {
     this.table = table;
     this.kind = kind;
     this.given = given;
@@ -89,7 +115,8 @@ export class Detection {
     this.system = system?.name ?? (hasCodes ? "Odoo" : undefined);
     const own = system?.fields[kind] ?? {};
     for (const field of fields) {
-      const exact = kind === "bills" && /^(part|partName|revision|variants|basis)$/.test(field) ? "" : keyOf(field);
+      const exact =
+        kind === "bills" && /^(part|partName|revision|variants|basis)$/.test(field) ? "" : keyOf(field);
       const found = this.find(field, own[field] ?? `${exact} ${SYNONYMS[kind][field] ?? ""}`);
       this.proposed.set(field, IDENTIFIERS.includes(field) ? found : found.slice(0, 1));
       if (field === "quantity" || field === "unit") this.askIfRivals(field, found);
@@ -115,17 +142,29 @@ export class Detection {
 
   /** The positions of the columns that distinguish parts with the same name. */
   details(): readonly number[] {
-    return this.find("", this.isBoard ? RATINGS : DETAILS).map((it) => it.at);
+    // In a stock list, a value can be money.
+    const isMoney = (column: Column) =>
+      this.kind === "stock" && column.key === "value" && mostly(column, (it) => !/\p{L}/u.test(it));
+    return this.find("", this.isBoard ? RATINGS : DETAILS)
+      .filter((it) => !isMoney(it))
+      .map((it) => it.at);
   }
 
   askForColumn(field: string): void {
     const score = (it: Column) => Number(isNumeric(it) === (field === "quantity") && !isPosition(it));
     const filled = this.columns.filter((it) => it.values.length > 0);
-    this.ask(field, `Which column has the ${field === "number" ? "part number" : field}?`, filled.sort((a, b) => score(b) - score(a)));
+    this.ask(
+      field,
+      `Which column has the ${field === "number" ? "part number" : field}?`,
+      filled.sort((a, b) => score(b) - score(a)),
+    );
   }
 
   private ask(field: string, text: string, columns: readonly Column[], isOptional = false): void {
-    const choices = columns.map(({ name, values }) => ({ value: name, label: `${name}, such as ${JSON.stringify(values[0])}` }));
+    const choices = columns.map(({ name, values }) => ({
+      value: name,
+      label: `${name}, such as ${JSON.stringify(values[0])}`,
+    }));
     if (isOptional) choices.push({ value: "-", label: "None" });
     this.questions.push({ text, option: "columns", subject: field, choices });
   }
@@ -137,7 +176,9 @@ export class Detection {
     );
     const keyFor = ({ key, name }: Column) => {
       if (field === "price") return key.replace(/(in)?(usd|eur|gbp|chf)$/, "");
-      return /^(quantity|received|max)$/.test(field) && rankIn(list, key) < 0 ? keyOf(splitHeader(name)[0]) : key;
+      return /^(quantity|received|max)$/.test(field) && rankIn(list, key) < 0
+        ? keyOf(splitHeader(name)[0])
+        : key;
     };
     return this.columns
       .map((column) => ({ column, rank: rankIn(list, keyFor(column)) }))
@@ -156,11 +197,14 @@ export class Detection {
         (key === best.key || splitHeader(name)[1] !== undefined || (isOpen && key !== "totalqty")) &&
         this.table.rows.some(({ cells }) => cells[at] !== cells[best.at]),
     );
-    if (rivals.length > 0) this.ask(field, `Several columns could be the ${field}. Which one is it?`, [best, ...rivals]);
+    if (rivals.length > 0)
+      this.ask(field, `Several columns could be the ${field}. Which one is it?`, [best, ...rivals]);
   }
 
   private detectBoard(): void {
-    const isExplicit = this.columnsFor("designators").some((it) => /designator|refdes|identifier/.test(keyOf(it)));
+    const isExplicit = this.columnsFor("designators").some((it) =>
+      /designator|refdes|identifier/.test(keyOf(it)),
+    );
     const hasValue = this.columnsFor("value").some((it) => /^(val|wert)/.test(keyOf(it)));
     const isPartColumn = this.columnsFor("designators").some((it) => keyOf(it) === "part");
     const hasFootprint = this.has("footprint");
@@ -173,22 +217,38 @@ export class Detection {
   private detectParent(component: Column): void {
     const isParent = ({ at, key, values }: Column) =>
       (key === "part" && component.key === "component") ||
-      (at < component.at && (key.startsWith("product") || new Set(values).size <= Math.min(this.table.rows.length, SAMPLE_VALUES) / 2));
+      (at < component.at &&
+        (key.startsWith("product") ||
+          new Set(values).size <= Math.min(this.table.rows.length, SAMPLE_VALUES) / 2));
     this.proposed.set("part", this.find("part", POSSIBLE_PARENTS).filter(isParent).slice(0, 1));
   }
 
   private detectSubject(): void {
     const field = subjectOf(this.kind);
     const components = field === "component" ? this.find(field, COMPONENTS) : [];
-    const component = components[0] ?? this.columns.find((it) => this.given.get("component")?.includes(it.name));
+    const component =
+      components[0] ?? this.columns.find((it) => this.given.get("component")?.includes(it.name));
     const isExact = this.table.header.includes("part");
     if (component && !this.has("part") && !this.isBoard) this.detectParent(component);
-    if (component && isExact) this.proposed.set("part", this.columns.filter((it) => it.name === "part"));
-    const used = ["designators", "value", "supplierPart", "reference", "serial", ...(field === "part" ? [] : ["part"])];
+    if (component && isExact)
+      this.proposed.set(
+        "part",
+        this.columns.filter((it) => it.name === "part"),
+      );
+    const used = [
+      "designators",
+      "value",
+      "supplierPart",
+      "reference",
+      "serial",
+      ...(field === "part" ? [] : ["part"]),
+    ];
     const isFree = ({ name }: Column) => !used.some((it) => this.columnsFor(it).includes(name));
     const numbers = this.find(field, NUMBERS).filter(isFree);
     const names = this.find(field, NAMES).filter(isFree).slice(0, 2);
-    const exact = this.columns.filter((it) => isFree(it) && (it.name === field || (field === "number" && it.name === "Number")));
+    const exact = this.columns.filter(
+      (it) => isFree(it) && (it.name === field || (field === "number" && it.name === "Number")),
+    );
     const preferred = this.has("part") ? components : components.filter((it) => rankIn(NAMES, it.key) < 0);
     const ids = numbers.length === 0 && this.system === "ERPNext" ? this.find(field, "id") : [];
     const found = [exact, preferred, [...numbers, ...ids, ...names]].find((it) => it.length > 0) ?? [];
@@ -200,11 +260,18 @@ export class Detection {
     const id = found.find((it) => it.key === "productid");
     if (field === "number" && id && id !== first)
       this.ask(field, "Which column do your bills and stock lists use to name a part?", [id, first]);
-    else this.askIfRivals(field, found.filter((it) => it.key === first.key));
+    else
+      this.askIfRivals(
+        field,
+        found.filter((it) => it.key === first.key),
+      );
   }
 
   private detectQuantity(): void {
-    if (this.proposed.get("serial")?.some((it) => it.key !== "serial" && isPosition(it)) && this.proposed.get("quantity")?.some((column) => mostly(column, (it) => Number(it) !== 1)))
+    if (
+      this.proposed.get("serial")?.some((it) => it.key !== "serial" && isPosition(it)) &&
+      this.proposed.get("quantity")?.some((column) => mostly(column, (it) => Number(it) !== 1))
+    )
       this.proposed.delete("serial");
     // Beside a price, an amount can be money.
     if (!this.has("quantity") && !this.hasColumn(".*(price|cost|rate|qty).*"))
@@ -233,9 +300,11 @@ export class Detection {
     if (!this.has("level")) this.proposed.set("level", this.columns.filter(isOutline).slice(0, 1));
     // A plain "Revision" belongs to the part whose column has a plain name too.
     const isParentPlain = this.columnsFor("part").some((it) => rankIn(POSSIBLE_PARENTS, keyOf(it)) >= 0);
-    if (isParentPlain && !this.has("partName")) this.proposed.set("partName", this.find("partName", "(part|product)name").slice(0, 1));
-if (this.columnsFor("partName")[0] === this.columnsFor("componentName")[0]) this.proposed.delete("componentName");
-const owner = isParentPlain ? "revision" : "componentRevision";
+    if (isParentPlain && !this.has("partName"))
+      this.proposed.set("partName", this.find("partName", "(part|product)name").slice(0, 1));
+    if (this.columnsFor("partName")[0] === this.columnsFor("componentName")[0])
+      this.proposed.delete("componentName");
+    const owner = isParentPlain ? "revision" : "componentRevision";
     if (!this.has(owner)) this.proposed.set(owner, this.find(owner, "rev(ision)?").slice(0, 1));
     if (this.has("validUntil") || this.given.has("validUntil")) return;
     const dates = this.columns.filter(
@@ -244,6 +313,7 @@ const owner = isParentPlain ? "revision" : "componentRevision";
         mostly(column, (it) => /^(\d{4}-\d\d-\d\d|\d\d?[./]\d\d?[./]\d{4})/.test(it)) &&
         !this.hasColumn("enddate"),
     );
-    if (dates.length > 0) this.ask("validUntil", "Which column has the date on which a line expires?", dates, true);
+    if (dates.length > 0)
+      this.ask("validUntil", "Which column has the date on which a line expires?", dates, true);
   }
 }

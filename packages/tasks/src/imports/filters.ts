@@ -21,14 +21,20 @@ export interface Condition {
 
 function compare(cell: string, value: string, notation: Notation): number {
   if (/^\d{4}-\d\d-\d\d$/.test(value)) return plainDate(cell, notation).localeCompare(value);
-  return Number(plainNumber(cell.replace(/^-/, ""), notation)) * (cell.startsWith("-") ? -1 : 1) - Number(value);
+  return (
+    Number(plainNumber(cell.replace(/^-/, ""), notation)) * (cell.startsWith("-") ? -1 : 1) - Number(value)
+  );
 }
 
 function parseCondition(text: string): Condition {
   const [, column, operator = "", rest = ""] = /^([^=!<>]+)(!=|[<>]=?|=)(.*)$/.exec(text) ?? [];
   const value = rest.trim();
   const isOrder = /[<>]/.test(operator);
-  if (column === undefined || text.length > CONDITION_LENGTH_MAX || (isOrder && !/^(-?\d+(\.\d+)?|\d{4}-\d\d-\d\d)$/.test(value)))
+  if (
+    column === undefined ||
+    text.length > CONDITION_LENGTH_MAX ||
+    (isOrder && !/^(-?\d+(\.\d+)?|\d{4}-\d\d-\d\d)$/.test(value))
+  )
     throw new InputError(
       `${JSON.stringify(text)} is not a condition`,
       "Write Status=Active|New, Type!=Service, Qty>0 or Date>=2027-01-31. EndDate= keeps the rows whose cell is empty.",
@@ -39,7 +45,8 @@ function parseCondition(text: string): Condition {
     column: column.trim(),
     matches(cell, notation) {
       const isEmpty = EMPTY.test(cell);
-      if (!isOrder) return (values.has(cell.toLowerCase()) || (isEmpty && values.has(""))) === (operator === "=");
+      if (!isOrder)
+        return (values.has(cell.toLowerCase()) || (isEmpty && values.has(""))) === (operator === "=");
       return !isEmpty && operator.includes("<=>".charAt(Math.sign(compare(cell, value, notation)) + 1));
     },
   };
@@ -55,24 +62,46 @@ export function excludeDecoration(row: Row, kind: Kind, { header }: Table): void
   const cells = filledCells(row.source);
   const [first = ""] = cells;
   const subject = row.raw(subjectOf(kind));
-  const lacksQuantity = kind !== "parts" && kind !== "serials" && !/\d/.test(row.raw("quantity")) && (kind === "bills" || row.cells.has("quantity"));
-  const isTotal = TOTAL.test(subject) || ((subject === "" || lacksQuantity) && cells.some((it) => TOTAL.test(it)));
-  if (isTotal || (first.endsWith(":") && cells.length <= 2 && (lacksQuantity || subject === "" || subject === first)))
+  const lacksQuantity =
+    kind !== "parts" &&
+    kind !== "serials" &&
+    !/\d/.test(row.raw("quantity")) &&
+    (kind === "bills" || row.cells.has("quantity"));
+  const isTotal =
+    TOTAL.test(subject) || ((subject === "" || lacksQuantity) && cells.some((it) => TOTAL.test(it)));
+  if (
+    isTotal ||
+    (first.endsWith(":") && cells.length <= 2 && (lacksQuantity || subject === "" || subject === first))
+  )
     row.exclude("", "the row is a total or a summary");
   else if (cells.length > 1 && row.source.cells.every((it, at) => it === "" || it.trim() === header[at]))
     row.exclude("", "the row repeats the header");
   else if (cells.length === 1 && header.length > 2 && (lacksQuantity || subject === "") && !row.has("serial"))
     row.exclude("", "the row has only a title");
-  else if (subject === "" && !["quantity", "serial", "name", "supplierPart", "substitute"].some((it) => row.has(it)))
+  else if (
+    subject === "" &&
+    !["quantity", "serial", "name", "supplierPart", "substitute"].some((it) => row.has(it))
+  )
     row.exclude("", "the row names no part");
 }
 
 /** Leaves out the lines that are not in the product on `today`. */
 export function excludeUnusedLine(row: Row, today: string): void {
-  if (row.has("omit") && !NO.test(row.raw("omit").replace(/^dn.$/i, "yes"))) row.exclude("omit", "the component is not fitted");
-  for (const field of ["include", "isCurrent"]) if (NO.test(row.raw(field))) row.exclude(field, "the line is not in use");
-  if (!row.has("part") && row.cells.has("part") && row.raw("level") === "0") row.exclude("", "the row names the product");
-  if (row.has("validUntil") && row.day("validUntil") < today) row.exclude("validUntil", "the line has expired");
-  if (row.has("validFrom") && row.day("validFrom") > today) row.exclude("validFrom", "the line is not valid yet");
-  if (row.has("variants")) row.reject("variants", 'the line is only for some variants. Choose one with the option "where", and turn off the field "variants".');
+  if (/mixed|,|[a-z]\d/i.test(row.raw("omit")))
+    row.fail("omit", "only some of the components may be fitted. List them in separate rows.");
+  if (row.has("omit") && !NO.test(row.raw("omit").replace(/^dn.$/i, "yes")))
+    row.exclude("omit", "the component is not fitted");
+  for (const field of ["include", "isCurrent"])
+    if (NO.test(row.raw(field))) row.exclude(field, "the line is not in use");
+  if (!row.has("part") && row.cells.has("part") && row.raw("level") === "0")
+    row.exclude("", "the row names the product");
+  if (row.has("validUntil") && row.day("validUntil") < today)
+    row.exclude("validUntil", "the line has expired");
+  if (row.has("validFrom") && row.day("validFrom") > today)
+    row.exclude("validFrom", "the line is not valid yet");
+  if (row.has("variants"))
+    row.reject(
+      "variants",
+      'the line is only for some variants. Choose one with the option "where", and turn off the field "variants".',
+    );
 }

@@ -1,5 +1,5 @@
 /** Derives part numbers for files that have none, or that write them together with the name. */
-import { CODE_AND_NAME, type Detection, subjectOf } from "./detection.ts";
+import { CODE_AND_NAME, type Detection, PLACEHOLDER, subjectOf } from "./detection.ts";
 import { groupsOf, type Row } from "./row.ts";
 import { type Kind, keyOf, NAMES, rankIn } from "./synonyms.ts";
 
@@ -8,7 +8,10 @@ const NOT_FITTED = /(^|[\s(/_,-])(dn[pfi]|do not (populate|place|fit)|not (fitte
 /** Counts "R1, R2" and "C1-C4". Undefined if the text has anything else. */
 function countDesignators(text: string): number | undefined {
   let count = 0;
-  for (const item of text.replaceAll(/ ?[-–] ?/g, "-").split(/[\s,;]+/).filter(Boolean)) {
+  for (const item of text
+    .replaceAll(/ ?[-–] ?/g, "-")
+    .split(/[\s,;]+/)
+    .filter(Boolean)) {
     const [, , first, last] = /^([A-Z]+)(\d{1,5})-\1?(\d{1,5})$/i.exec(item) ?? [];
     if (Number(last) > Number(first)) count += Number(last) - Number(first) + 1;
     else if (/^[\w$+]{1,32}(\d[A-Z]?|\*+|\?)$/i.test(item)) count++;
@@ -26,9 +29,12 @@ function boardNumber(row: Row, field: string): string {
   return [...new Set([kind, value, footprint])].filter(Boolean).join(" ");
 }
 
-function readBoardLine(row: Row): void {
+export function readBoardLine(row: Row): void {
   // Some generators write this in the value, the quantity or a column of their own.
-  if (row.source.cells.some((it) => /^dn[pfi]$/i.test(it.trim())) || ["value", "quantity"].some((it) => NOT_FITTED.test(row.raw(it))))
+  if (
+    row.source.cells.some((it) => /^dn[pfi]$/i.test(it.trim())) ||
+    ["value", "quantity"].some((it) => NOT_FITTED.test(row.raw(it)))
+  )
     row.exclude("", "the component is not fitted");
   if (row.cells.has("quantity") || !row.has("designators")) return;
   const count = countDesignators(row.raw("designators"));
@@ -60,17 +66,30 @@ function splitCodes(row: Row): void {
 }
 
 /** With `isChosen`, the user has named the columns of the part number, so nothing is added to it. */
-export function identifyParts(rows: readonly Row[], kind: Kind, detection: Detection, isChosen: boolean): void {
+export function identifyParts(
+  rows: readonly Row[],
+  kind: Kind,
+  detection: Detection,
+  isChosen: boolean,
+): void {
   const field = subjectOf(kind);
   const names = detection.columnsFor(field).filter((it) => it !== field && rankIn(NAMES, keyOf(it)) >= 0);
-  const unnumbered = rows.filter((it) => !it.has(field) || names.includes(it.cells.get(field)?.column ?? ""));
+  const unnumbered = rows.filter(
+    (it) =>
+      !it.has(field) || PLACEHOLDER.test(it.raw(field)) || names.includes(it.cells.get(field)?.column ?? ""),
+  );
   if (detection.system === "Odoo") rows.forEach(splitCodes);
-  if (detection.isBoard && kind === "bills") rows.forEach(readBoardLine);
+
   if (detection.isBoard && !isChosen) for (const row of unnumbered) row.set(field, boardNumber(row, field));
   // One part can have several symbols, each with its own description.
-if (detection.isBoard && kind === "parts")
- for (const [first, ...others] of groupsOf(rows, (it) => it.raw(field))) for (const row of others) row.set("name", first.raw("name"));
-const isHandMade = detection.system === undefined && (kind === "parts" || (kind === "bills" && !detection.has("part")));
+  if (detection.isBoard && kind === "parts")
+    for (const [first, ...others] of groupsOf(rows, (it) => it.raw(field)))
+      for (const row of others) row.set("name", first.raw("name"));
+  const isHandMade = detection.system === undefined && ["parts", "bills", "stock"].includes(kind);
   if (!isChosen && (detection.isBoard || isHandMade))
-    distinguish(unnumbered.filter((it) => it.has(field)), field, detection.details());
+    distinguish(
+      unnumbered.filter((it) => it.has(field)),
+      field,
+      detection.details(),
+    );
 }

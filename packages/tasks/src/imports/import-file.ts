@@ -11,7 +11,7 @@ import type { ResultKinds } from "../reads/output-kinds.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { type Change, packChanges, submitAll } from "./changes.ts";
-import { type Layout, readRows, type Source } from "./mapping.ts";
+import { type Layout, type Source } from "./mapping.ts";
 import {
   type Available,
   describeNeeds,
@@ -21,22 +21,24 @@ import {
   requireAvailable,
 } from "./needs.ts";
 import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
-import { type NewPart, registrationOf } from "./new-parts.ts";
+import { type NewPart, registrationOf, UNIT_MISSING } from "./new-parts.ts";
 import type { PreviewRow } from "./quantities.ts";
 import { describeFinding, refusedRowsCsv } from "./refused-rows.ts";
-import { readTable } from "./table.ts";
+import { askAll, defaultQuestion, UNIT_CHOICES } from "./questions.ts";
+import { readRows } from "./read-rows.ts";
 import { areValid, type Finding, groupsOf, type Row } from "./row.ts";
 
 const LISTED_PROBLEMS_MAX = 50;
 const PREVIEW_ROWS_MAX = 1_000;
 const LISTED_PARTS_MAX = 10;
 const GROUPED_ROWS_SHOWN_MAX = 3;
+const QUESTION_ROUNDS_MAX = 16;
 const HEADER_ROW_MAX = 1_000;
-const CSV_FILES = ".csv,.tsv,.txt";
+const TABLE_FILES = ".csv,.tsv,.txt,.xlsx";
 const FORMAT = "Columns and format";
 
 export const IMPORT_INPUT = {
-  file: field.file("File", "A CSV file with a header row", CSV_FILES).positional(),
+  file: field.file("File", "A CSV or XLSX file", TABLE_FILES).positional(),
   skipInvalid: field.flag(
     "Skip invalid rows",
     "List the rows that cannot be imported, and import the others",
@@ -56,6 +58,18 @@ export const IMPORT_INPUT = {
     .optional()
     .flag("default")
     .under(FORMAT),
+  where: field
+    .text("Row filters", "Import only the rows that match, such as Status=Active, Type!=Service or Qty>0")
+    .list()
+    .optional()
+    .under(FORMAT),
+  units: field
+    .text("Units", "The meaning of an unknown unit, such as MT=m")
+    .list()
+    .optional()
+    .flag("unit")
+    .under(FORMAT),
+  sheet: field.text("Sheet", "The name of the workbook's sheet").optional().under(FORMAT),
   mapping: field
     .textFile(
       "Mapping",
@@ -65,7 +79,7 @@ export const IMPORT_INPUT = {
     .optional()
     .under(FORMAT),
   related: field
-    .file("Related files", "A file that the mapping joins", CSV_FILES)
+    .file("Related files", "A file that the mapping joins", TABLE_FILES)
     .list()
     .optional()
     .under(FORMAT),
@@ -75,19 +89,17 @@ export const IMPORT_INPUT = {
     .under(FORMAT),
   dates: field.choice("Dates", "Needed for a date such as 01/02/2027", DATE_ORDERS).optional().under(FORMAT),
   headerRow: field
-    .integer("Header row", "The row that names the columns, if it is not the first", 1, HEADER_ROW_MAX)
+    .integer("Header row", "The row that names the columns, or 0 if there is none", 0, HEADER_ROW_MAX)
     .optional()
     .under(FORMAT),
 };
-
-export const FILL_DOWN = field
-  .flag("Fill down", "A row that names no bill or order continues the one above")
-  .under(FORMAT);
 
 export const KNOWN_PARTS_ONLY = field.flag(
   "Known parts only",
   "Refuse a row whose part is not registered, instead of creating the part",
 );
+
+type ImportInput = Source & { readonly skipInvalid: boolean; readonly layout: Layout };
 
 export interface Plan {
   /** The changes refer to these parts by placeholder ids. */
@@ -160,21 +172,44 @@ function describeNewParts(parts: ImportResult["newParts"]): string | undefined {
   );
 }
 
+/** Reads and plans again after each round of questions. Only the plan knows which parts are new and need a unit. */
+async function checkFile(
+  client: TaskClient,
+  input: ImportInput,
+  plan: (rows: readonly Row[]) => Promise<Plan>,
+) {
+  let answers = input;
+  for (let round = 0; round < QUESTION_ROUNDS_MAX; round++) {
+    const { questions, ...reading } = await readRows(input.layout, answers);
+    if (questions.length > 0) {
+      answers = await askAll(client, answers, questions);
+      continue;
+    }
+    const unreadable = new Set(reading.rows.filter((it) => it.problem !== undefined));
+    const checked = withoutInvalid(reading.rows, await plan(reading.rows));
+    const unitless = checked.invalid.filter((it) => it.problem?.reason === UNIT_MISSING);
+    if (unitless.length === 0 || input.skipInvalid) return { ...reading, unreadable, checked };
+    const text = `In ${rowCount(unitless.length)}, from row ${unitless[0]?.number} on, ${UNIT_MISSING}. Which unit do these parts have? If they differ, first import a file that has their units.`;
+    answers = await askAll(client, answers, [
+      { ...defaultQuestion("unit", text, []), choices: UNIT_CHOICES },
+    ]);
+  }
+  throw new InputError(`${input.file.name} raises too many questions`, "Describe it in a mapping file.");
+}
+
 /** Unlike other tasks, an import returns its result in a dry run. */
 export async function importFile(
   client: TaskClient,
   run: Run,
-  input: Source & { readonly skipInvalid: boolean; readonly layout: Layout },
+  input: ImportInput,
   plan: (rows: readonly Row[]) => Promise<Plan>,
 ): Promise<ImportResult> {
   if (await run.hasEffects()) client.reportResumed();
   client.progress({ message: `Checking ${input.file.name}` });
-  const { rows, unusedColumns } = await readRows(input.layout, input);
-  const unreadable = new Set(rows.filter((it) => it.problem !== undefined));
-  const checked = withoutInvalid(rows, await plan(rows));
+  const { table, rows, excluded, unusedColumns, unreadable, checked } = await checkFile(client, input, plan);
   const { partners, imported } = checked;
   if (!input.skipInvalid) requireNoProblems(input.file.name, checked.invalid);
-  const skipped = rows.flatMap((it) => it.problem ?? []);
+  const skipped = [...excluded, ...rows.flatMap((it) => it.problem ?? [])].sort((a, b) => a.row - b.row);
   const notes = rows.flatMap((it) => (it.problem ? [] : it.notes));
   const refused = checked.refused.flatMap((it) => it.problem ?? []);
   const currency = await defaultCurrency(client);
@@ -222,12 +257,18 @@ export async function importFile(
   }
   return {
     imported,
-    unchanged: rows.length - imported - skipped.length,
+    unchanged: table.rows.length - imported - skipped.length,
     skipped,
     notes,
     newParts,
     preview: changes.flatMap((it) => it.preview ?? []).slice(0, PREVIEW_ROWS_MAX),
-    refusedCsv: refused[0] && refusedRowsCsv(await readTable(input.file, input.headerRow), refused),
+    refusedCsv:
+      refused[0] &&
+      refusedRowsCsv(
+        table,
+        refused,
+        rows.some((it) => it.isNested),
+      ),
     unusedColumns,
     needs,
     available,

@@ -23,7 +23,8 @@ const BASIS: Question = {
 function linesOf(rows: readonly Row[]): readonly Line[] {
   const isOutline = rows.some((it) => /\d\.0*[1-9]/.test(it.raw("level")));
   // A number may be aligned to the right, and one space is usually an accident.
-  const indentOf = (row: Row) => (/^\d+$/.test(row.raw("component")) ? 0 : Math.floor((row.cells.get("component")?.indent ?? 0) / 2));
+  const indentOf = (row: Row) =>
+    /^\d+$/.test(row.raw("component")) ? 0 : Math.floor((row.cells.get("component")?.indent ?? 0) / 2);
   const isIndented = rows.filter((it) => indentOf(it) > 0).length > 1;
   const depthOf = (row: Row) => {
     if (!row.cells.has("level")) return isIndented ? 1 + indentOf(row) : 1;
@@ -47,6 +48,7 @@ function countOf(row: Row): number {
 }
 
 function attach(row: Row, parent: Row): void {
+  row.isNested = true;
   row.set("part", parent.raw("component"));
   row.set("revision", parent.raw("componentRevision"));
   row.set("partName", parent.raw("componentName"));
@@ -58,8 +60,17 @@ function attach(row: Row, parent: Row): void {
 /** An assembly that is used twice lists its lines twice. */
 function excludeRepeats(assemblies: readonly Line[]): void {
   const contentOf = ({ row, children }: Line) =>
-    children.map((it) => [it.raw("component"), it.raw("unit"), countOf(it) / (it.raw("basis") === "total" ? countOf(row) : 1)]).join("\n");
-  for (const [first, ...repeats] of groupsOf(assemblies, ({ row }) => `${row.raw("component")}\n${row.raw("componentRevision")}`)) {
+    children
+      .map((it) => [
+        it.raw("component"),
+        it.raw("unit"),
+        countOf(it) / (it.raw("basis") === "total" ? countOf(row) : 1),
+      ])
+      .join("\n");
+  for (const [first, ...repeats] of groupsOf(
+    assemblies,
+    ({ row }) => `${row.raw("component")}\n${row.raw("componentRevision")}`,
+  )) {
     const content = contentOf(first);
     for (const repeat of repeats) {
       const isSame = contentOf(repeat) === content;
@@ -76,18 +87,23 @@ export function resolveLevels(rows: readonly Row[], isPerParent: boolean): reado
   if (hasParents && !rows.every((it) => it.has("level"))) return [];
   const lines = linesOf(rows);
   // A database table can have levels without being in the order of the tree.
-const nested = lines.flatMap(({ row, parent }) => (parent ? [{ part: row.raw("part"), above: parent.row }] : []));
-const isTree = ["component", "part"].some((field) => nested.every((it) => it.part === it.above.raw(field)));
-if (!isTree && !isPerParent) return [];
+  const nested = lines.flatMap(({ row, parent }) =>
+    parent ? [{ part: row.raw("part"), above: parent.row }] : [],
+  );
+  const isTree = ["component", "part"].some((field) => nested.every((it) => it.part === it.above.raw(field)));
+  if (!isTree && !isPerParent) return [];
   const tops = lines.filter((it) => it.parent === undefined);
   const isProduct = ({ row, depth, children }: Line) =>
-    children.length > 0 && countOf(row) === 1 && (row.has("part") ? row.raw("part") === row.raw("component") : depth === 0 || tops.length === 1);
+    children.length > 0 &&
+    countOf(row) === 1 &&
+    (row.has("part") ? row.raw("part") === row.raw("component") : depth === 0 || tops.length === 1);
   for (const { row, parent } of lines) {
-if (parent === undefined) continue;
-attach(row, parent.row);
-if (parent.row.exclusion && parent.depth > 0 && !hasParents) row.exclude("", `its assembly in row ${parent.row.number} is left out`);
-}
-if (tops.every(isProduct)) for (const { row } of tops) row.exclude("", "the row names the product");
+    if (parent === undefined) continue;
+    attach(row, parent.row);
+    if (parent.row.exclusion && parent.depth > 0 && !hasParents)
+      row.exclude("", `its assembly in row ${parent.row.number} is left out`);
+  }
+  if (tops.every(isProduct)) for (const { row } of tops) row.exclude("", "the row names the product");
   const assemblies = lines.filter((it) => it.children.some((row) => row.exclusion === undefined));
   excludeRepeats(assemblies);
   const multiples = assemblies.filter((it) => countOf(it.row) !== 1);

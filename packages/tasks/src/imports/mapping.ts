@@ -1,7 +1,7 @@
 /** Turns a file's columns into the fields of an import. See docs/guide/how-to/import-data.md. */
 import { ConfigSection, InputError } from "@touchmark/client";
 import type { FileInput, SheetRow } from "@touchmark/client/files";
-import { EMPTY } from "./detection.ts";
+import { EMPTY, PLACEHOLDER } from "./detection.ts";
 import { parseConditions } from "./filters.ts";
 import { type Table, tableOf, widthProblem } from "./header.ts";
 import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
@@ -10,13 +10,21 @@ import type { Cell, Row } from "./row.ts";
 import { KINDS, type Kind } from "./synonyms.ts";
 import { readSheets } from "./table.ts";
 
-/** Two different parts with such a part number must not add up, so the next column is used. */
-const PLACEHOLDER = /^(n\.?a\.?|none|tb[acd]|\?+|[x*/0]|any|generic|various|custom|unknown|false|dn[pf])$/i;
 const BOARD_FIELDS = ["designators", "value", "footprint"];
 /** Fields that only determine other fields, or whether a row is imported. */
 const READER_FIELDS: Partial<Record<Kind, readonly string[]>> = {
   parts: BOARD_FIELDS,
-  bills: [...BOARD_FIELDS, "level", "basis", "validFrom", "validUntil", "omit", "include", "isCurrent", "variants"],
+  bills: [
+    ...BOARD_FIELDS,
+    "level",
+    "basis",
+    "validFrom",
+    "validUntil",
+    "omit",
+    "include",
+    "isCurrent",
+    "variants",
+  ],
 };
 
 /** Every row repeats the work for each join, fallback column and joined value. */
@@ -57,8 +65,8 @@ function indexOf({ name, header }: Table, column: string): number {
   const matches = (it: string) => (isExact ? it === column : simplified(it) === wanted);
   const count = header.filter(matches).length;
   if (count === 1) return header.findIndex(matches);
-const position = Number(/^(?:column)?(\d+)$/.exec(wanted)?.[1]);
-if (position >= 1 && position <= header.length) return position - 1;
+  const position = Number(/^(?:column)?(\d+)$/.exec(wanted)?.[1]);
+  if (position >= 1 && position <= header.length) return position - 1;
   throw new InputError(
     `${name} has ${count === 0 ? "no" : "more than one"} column ${JSON.stringify(column)}`,
     `Its columns are: ${header.join(", ")}.\nName the right one as FIELD=COLUMN in the option "column", or in a mapping file.`,
@@ -101,14 +109,15 @@ export class Columns {
     this.joins.set(name, (column) => {
       const at = indexOf(related, column);
       return (source, row) => {
-const match = find(source, row);
-const text = match?.cells[at] ?? "";
-if (text.length <= JOINED_CHARACTERS_MAX) return { text, isNumber: match?.isNumber?.[at] };
+        const match = find(source, row);
+        const text = match?.cells[at] ?? "";
+        if (text.length <= JOINED_CHARACTERS_MAX) return { text, isNumber: match?.isNumber?.[at] };
         row.reject(
           from,
           `its ${column} in ${related.name} has more than ${JOINED_CHARACTERS_MAX} characters`,
         );
-        return { text: "" }; };
+        return { text: "" };
+      };
     });
   }
 }
@@ -127,7 +136,7 @@ export async function addJoins(
       [...related, file].find((it) => it.name.split(/[/\\]/).at(-1) === fileName) ??
       join.fail("file", `${fileName} was not given`, 'Add it with the option "related".');
     const to = join.text("to") ?? "id";
-const table = tables.get(found) ?? tableOf(found.name, (await readSheets(found))[0], undefined, [to]);
+    const table = tables.get(found) ?? tableOf(found.name, (await readSheets(found))[0], undefined, [to]);
     tables.set(found, table);
     columns.join(name, table, join.text("from") ?? join.missing("from"), to);
   }

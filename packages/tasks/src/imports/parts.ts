@@ -21,7 +21,7 @@ import type { Change } from "./changes.ts";
 import { detailsOf, IMPORT_INPUT, importFile, importReport, type Plan, importOutput } from "./import-file.ts";
 import { type FoundPart, follow, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
-import { newNumberIn, partNameIn, registrationOf } from "./new-parts.ts";
+import { newNumberIn, partNameIn, registrationOf, UNIT_MISSING } from "./new-parts.ts";
 import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
 
 const PARTS: Layout = {
@@ -41,7 +41,9 @@ function correctionOf(
 ): Change | undefined {
   const name = (known.hiddenName === undefined && part.name) || known.name;
   const hasUnit =
-    row.has("unit") && (row.has("divisible") || formatUnit(known.unit) !== formatUnit(part.unit));
+    row.cells.get("unit")?.isDefault !== true &&
+    row.has("unit") &&
+    (row.has("divisible") || formatUnit(known.unit) !== formatUnit(part.unit));
   const unit = hasUnit ? part.unit : known.unit;
   if (name === known.name && unit === known.unit) return undefined;
   if (unit !== known.unit && !isUnused)
@@ -98,6 +100,7 @@ async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan
   const stored = await follow(client, designVersions, ids);
   const changes = await checkEach(wanted, ({ row, part, same }, at) => {
     const [id, known] = [ids[at], stored[at]];
+    if (known === undefined && !row.has("unit")) for (const it of same) it.reject("unit", UNIT_MISSING);
     return id && known?.part
       ? correctionOf(row, id, known.part, part, known.isUnused === true)
       : registrationOf({ part, rows: same }, currency);
@@ -111,7 +114,7 @@ export const importParts = task({
   operations: ["part.register", "part.correct"],
   audience: ["designer", "maker", "supplier"],
   title: "Import parts",
-  summary: "Register the parts in a CSV file",
+  summary: "Register the parts in a CSV or XLSX file",
   details: detailsOf(
     PARTS,
     "List a part's newest revision last. A repeated import corrects names, and the units of unused parts.",
@@ -188,7 +191,7 @@ export const importSupplierParts = task({
   operations: ["part.map"],
   audience: ["designer", "maker", "supplier"],
   title: "Import suppliers' parts",
-  summary: "Map your parts to suppliers' part numbers from a CSV file",
+  summary: "Map your parts to suppliers' part numbers from a CSV or XLSX file",
   details: detailsOf(SUPPLIER_PARTS, "Each row names an outside supplier or a member of the network."),
   examples: ["supplier-parts.csv --as mia"],
   input: IMPORT_INPUT,

@@ -29,7 +29,6 @@ import { task } from "../runtime/task.ts";
 import type { Change } from "./changes.ts";
 import {
   detailsOf,
-  FILL_DOWN,
   IMPORT_INPUT,
   KNOWN_PARTS_ONLY,
   importFile,
@@ -245,13 +244,13 @@ export const importPurchaseOrders = task({
   operations: ["purchase.create", "part.register"],
   audience: ["designer", "maker", "supplier"],
   title: "Import purchase orders",
-  summary: "Record your purchase orders from a CSV file",
+  summary: "Record your purchase orders from a CSV or XLSX file",
   details: detailsOf(
     ORDERS,
     "Each row is one line, and names an outside supplier or a member. The orders are paid outside the ledger. Received quantities add no stock.",
   ),
   examples: ["purchase-orders.csv --as mia"],
-  input: { ...IMPORT_INPUT, knownPartsOnly: KNOWN_PARTS_ONLY, fillDown: FILL_DOWN },
+  input: { ...IMPORT_INPUT, knownPartsOnly: KNOWN_PARTS_ONLY },
   execute: (client, input, run) =>
     importFile(client, run, { ...input, layout: ORDERS }, (rows) =>
       planOrders(client, rows, input.knownPartsOnly),

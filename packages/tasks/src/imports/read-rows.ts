@@ -4,15 +4,25 @@ import type { Sheet } from "@touchmark/client/files";
 import { Detection, subjectOf } from "./detection.ts";
 import { excludeDecoration, excludeUnusedLine } from "./filters.ts";
 import { type Table, tableOf, widthProblem } from "./header.ts";
-import { identifyParts } from "./identifiers.ts";
+import { identifyParts, readBoardLine } from "./identifiers.ts";
 import { resolveLevels } from "./levels.ts";
-import { addJoins, Columns, cellReader, fieldsOf, type Layout, type Mapping, readMapping, type Source } from "./mapping.ts";
+import {
+  addJoins,
+  Columns,
+  cellReader,
+  fieldsOf,
+  type Layout,
+  type Mapping,
+  readMapping,
+  type Source,
+} from "./mapping.ts";
 import { defaultQuestion, type Question } from "./questions.ts";
 import { checkEach, type Finding, Row } from "./row.ts";
 import { readSheets } from "./table.ts";
 import { detectNotation, normalizePrice, normalizeStockStatus, normalizeUnits } from "./values.ts";
 
-const WORDS_FOR_BILL = /(?<![a-z])([ei]?bom|bill.of.materials?|bills?|parts?(.?list)?|st(ü|ue)ckliste|export|jlc(pcb)?)(?![a-z])/gi;
+const WORDS_FOR_BILL =
+  /(?<![a-z])([ei]?bom|bill.of.materials?|bills?|parts?(.?list)?|st(ü|ue)ckliste|export|refused(.rows)?|jlc(pcb)?)(?![a-z])/gi;
 
 export interface Reading {
   readonly table: Table;
@@ -25,13 +35,21 @@ export interface Reading {
 }
 
 function inspectSheet(sheet: Sheet, layout: Layout, source: Source, { given, rules }: Mapping) {
-  const table = tableOf(source.file.name, sheet, source.headerRow, [...[...given.values()].flat(), ...layout.required]);
+  const table = tableOf(source.file.name, sheet, source.headerRow, [
+    ...[...given.values()].flat(),
+    ...layout.required,
+  ]);
   const detection = new Detection(table, layout.kind, fieldsOf(layout), given);
   const isDerived = (field: string) => {
-    if (field === "quantity") return detection.has("designators") && !detection.hasColumn(".*(qty|menge|amount).*");
-    return field === subjectOf(layout.kind) ? detection.has("value") : field === "part" && layout.kind === "bills";
+    if (field === "quantity")
+      return detection.has("designators") && !detection.hasColumn(".*(qty|menge|amount).*");
+    return field === subjectOf(layout.kind)
+      ? detection.has("value")
+      : field === "part" && layout.kind === "bills";
   };
-  const missing = layout.required.filter((it) => !detection.has(it) && rules.get(it)?.default === undefined && !isDerived(it));
+  const missing = layout.required.filter(
+    (it) => !detection.has(it) && rules.get(it)?.default === undefined && !isDerived(it),
+  );
   for (const field of missing) detection.askForColumn(field);
   return { name: sheet.name, table, detection, isComplete: missing.length === 0 && table.rows.length > 0 };
 }
@@ -44,9 +62,16 @@ async function chooseSheet(layout: Layout, source: Source, mapping: Mapping) {
   const complete = inspected.filter((it) => it.isComplete);
   const chosen = complete[0] ?? inspected[0];
   if (chosen === undefined)
-    throw new InputError(`${source.file.name} has no sheet ${JSON.stringify(source.sheet)}`, `Its sheets are: ${sheets.map((it) => it.name).join(", ")}.`);
-  if (complete.length === 1 || inspected.length === 1 || source.sheet !== undefined) return { ...chosen, questions: chosen.detection.questions };
-  const choices = [...new Set([...complete, ...inspected])].map(({ name, table }) => ({ value: name, label: `${name} (${table.rows.length} rows)` }));
+    throw new InputError(
+      `${source.file.name} has no sheet ${JSON.stringify(source.sheet)}`,
+      `Its sheets are: ${sheets.map((it) => it.name).join(", ")}.`,
+    );
+  if (complete.length === 1 || inspected.length === 1 || source.sheet !== undefined)
+    return { ...chosen, questions: chosen.detection.questions };
+  const choices = [...new Set([...complete, ...inspected])].map(({ name, table }) => ({
+    value: name,
+    label: `${name} (${table.rows.length} rows)`,
+  }));
   const question: Question = { text: "Which sheet do you want to import?", option: "sheet", choices };
   return { ...chosen, questions: [question] };
 }
@@ -58,7 +83,11 @@ function fillDown(rows: readonly Row[], { shared }: Layout, { system }: Detectio
   const [key] = shared;
   const hasRecords = (system === "Odoo" || system === "ERPNext") && rows.some((it) => !it.has(key));
   // In a file that repeats the key, an empty cell is a mistake or the top of a tree.
-  if (!hasRecords && rows.some((it, at) => it.has(key) ? it.raw(key) === rows[at - 1]?.raw(key) : it.raw("level") === "0")) return heads;
+  if (
+    !hasRecords &&
+    rows.some((it, at) => (it.has(key) ? it.raw(key) === rows[at - 1]?.raw(key) : it.raw("level") === "0"))
+  )
+    return heads;
   let head: Row | undefined;
   for (const row of rows) {
     if (row.has(key)) {
@@ -68,19 +97,27 @@ function fillDown(rows: readonly Row[], { shared }: Layout, { system }: Detectio
     } else if (head !== undefined) {
       heads.set(row, head);
       for (const [field, cell] of head.cells)
-        if ([...shared, "isCurrent", "due"].includes(field) && (row.cells.get(field)?.isDefault ?? true)) row.cells.set(field, cell);
+        if ([...shared, "isCurrent", "due"].includes(field) && (row.cells.get(field)?.isDefault ?? true))
+          row.cells.set(field, cell);
     }
   }
   return heads;
 }
 
-async function applyConditions(rows: readonly Row[], columns: Columns, mapping: Mapping, heads: ReadonlyMap<Row, Row>): Promise<void> {
+async function applyConditions(
+  rows: readonly Row[],
+  columns: Columns,
+  mapping: Mapping,
+  heads: ReadonlyMap<Row, Row>,
+): Promise<void> {
   for (const { column, matches, text } of mapping.conditions) {
     const read = columns.reader(column);
     const isShared = [...heads.keys()].every((it) => read(it.source, it).text === "");
     await checkEach(rows, (row) => {
       const cell = read(((isShared && heads.get(row)) || row).source, row);
-      const isKept = row.parse(column, () => matches(cell.text.trim(), cell.isNumber ? { decimal: "point" } : row.notation));
+      const isKept = row.parse(column, () =>
+        matches(cell.text.trim(), cell.isNumber ? { decimal: "point" } : row.notation),
+      );
       if (!isKept) row.exclude(column, `the row does not match ${text}`);
     });
   }
@@ -90,20 +127,37 @@ async function applyConditions(rows: readonly Row[], columns: Columns, mapping: 
 function nameProduct(rows: readonly Row[], table: Table, detection: Detection): readonly Question[] {
   const unnamed = rows.filter((it) => !it.has("part"));
   if (unnamed.length === 0 || detection.has("part")) return [];
-  const stem = table.name.split(/[/\\]/).at(-1)?.replace(/\.\w+$/, "") ?? "";
+  const stem =
+    table.name
+      .split(/[/\\]/)
+      .at(-1)
+      ?.replace(/\.\w+$/, "") ?? "";
   const name = stem.replaceAll(WORDS_FOR_BILL, "").replaceAll(/^[-_. ]+|[-_. ]{1,8}$/g, "");
   if (!detection.isBoard || !/\p{L}/u.test(name))
-    return [defaultQuestion("part", "No column was recognised as the product. If this is the bill of one product, what is its part number?", name ? [name] : [])];
+    return [
+      defaultQuestion(
+        "part",
+        "No column was recognised as the product. If this is the bill of one product, what is its part number?",
+        name ? [name] : [],
+      ),
+    ];
   for (const row of unnamed) row.set("part", name);
-  unnamed[0]?.note("part", `the product is named ${name} after the file. A default for the field "part" changes that.`);
+  unnamed[0]?.note(
+    "part",
+    `the product is named ${name} after the file. A default for the field "part" changes that.`,
+  );
   return [];
 }
 
 function orderQuestions(rows: readonly Row[]): readonly Question[] {
   const has = (field: string) => rows.some((it) => it.has(field));
   return [
-    ...(has("part") && !has("supplier") && !has("member") ? [defaultQuestion("supplier", "Who is the supplier?", [])] : []),
-    ...(has("price") && !has("currency") ? [defaultQuestion("currency", "In which currency are the prices?", ["EUR", "USD", "GBP"])] : []),
+    ...(has("part") && !has("supplier") && !has("member")
+      ? [defaultQuestion("supplier", "Who is the supplier?", [])]
+      : []),
+    ...(has("price") && !has("currency")
+      ? [defaultQuestion("currency", "In which currency are the prices?", ["EUR", "USD", "GBP"])]
+      : []),
   ];
 }
 
@@ -116,10 +170,14 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   const columns = new Columns(table);
   await addJoins(columns, mapping.joins, source);
   mapping.root.rejectUnknownKeys();
-  if (columnQuestions.length > 0) return { table, detection, questions: columnQuestions, rows: [], excluded: [], unusedColumns: [] };
+  if (columnQuestions.length > 0)
+    return { table, detection, questions: columnQuestions, rows: [], excluded: [], unusedColumns: [] };
   const readers = [...mapping.rules]
     .filter(([field, rule]) => detection.has(field) || rule.default !== undefined)
-    .map(([field, rule]) => ({ field, read: cellReader(columns, field, { ...rule, from: detection.columnsFor(field) }) }));
+    .map(([field, rule]) => ({
+      field,
+      read: cellReader(columns, field, { ...rule, from: detection.columnsFor(field) }),
+    }));
   const all = await checkEach(table.rows, (tableRow) => {
     const row = new Row(tableRow);
     const problem = widthProblem(table, tableRow);
@@ -140,6 +198,7 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   const questions = [...detectNotation(lines, table, mapping.notation)];
   await applyConditions(lines, columns, mapping, heads);
   if (kind === "bills") {
+    if (detection.isBoard) await checkEach(lines, readBoardLine);
     const today = now.toISOString().slice(0, 10);
     await checkEach(lines, (it) => excludeUnusedLine(it, today));
     questions.push(...resolveLevels(lines, detection.system === "InvenTree"));
@@ -149,5 +208,12 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   questions.push(...normalizeUnits(rows, detection, mapping.units));
   if (kind === "purchase-orders" || kind === "supplier-parts") questions.push(...orderQuestions(rows));
   const unusedColumns = table.header.filter((_, at) => !columns.used.has(at));
-  return { table, detection, questions, rows, excluded: all.flatMap((it) => it.exclusion ?? []), unusedColumns };
+  return {
+    table,
+    detection,
+    questions,
+    rows,
+    excluded: all.flatMap((it) => it.exclusion ?? []),
+    unusedColumns,
+  };
 }

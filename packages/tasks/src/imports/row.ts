@@ -11,12 +11,12 @@ export interface Cell {
   /** The column's name in the file. */
   readonly column: string;
   readonly text: string;
-/** A workbook stores the value as a number, so it has a decimal point. */
-readonly isNumber?: boolean | undefined;
-/** The value is not from the file. */
-readonly isDefault?: boolean;
-/** The number of spaces before the text. */
-readonly indent?: number;
+  /** A workbook stores the value as a number, so it has a decimal point. */
+  readonly isNumber?: boolean | undefined;
+  /** The value is not from the file. */
+  readonly isDefault?: boolean;
+  /** The number of spaces before the text. */
+  readonly indent?: number;
 }
 
 export interface Finding {
@@ -38,23 +38,25 @@ export class Row {
   /** How the ledger differs from a row that can be imported. */
   readonly notes: Finding[] = [];
   readonly cells = new Map<string, Cell>();
-/** Why the row is left out, although it is not an error. */
-exclusion: Finding | undefined;
-notation: Notation = {};
-readonly source: SheetRow;
+  /** Why the row is left out, although it is not an error. */
+  exclusion: Finding | undefined;
+  /** The row takes its part from a row above it in an indented bill. */
+  isNested = false;
+  notation: Notation = {};
+  readonly source: SheetRow;
 
-constructor(source: SheetRow) {
-this.number = source.number;
-this.source = source;
-}
+  constructor(source: SheetRow) {
+    this.number = source.number;
+    this.source = source;
+  }
 
-exclude(field: string, reason: string): void {
-this.exclusion ??= this.finding(field, reason);
-}
+  exclude(field: string, reason: string): void {
+    this.exclusion ??= this.finding(field, reason);
+  }
 
-set(field: string, text: string): void {
-this.cells.set(field, { column: field, ...this.cells.get(field), text });
-}
+  set(field: string, text: string): void {
+    this.cells.set(field, { column: field, ...this.cells.get(field), text });
+  }
 
   reject(field: string, reason: string): void {
     this.problem ??= this.finding(field, reason);
@@ -133,15 +135,15 @@ this.cells.set(field, { column: field, ...this.cells.get(field), text });
 
   /** Returns a string such as "2.5 m". A part that was registered in grams is stored like one in kg, so no unit is assumed. */
   amount(field: string, unitField = "unit"): string {
-const [digits, unit] = splitAmount(this.required(field));
-const number = this.parse(field, () => plainNumber(digits, this.notationOf(field)));
-return `${number} ${unit || this.text(unitField)}`;
-}
+    const [digits, unit] = splitAmount(this.required(field));
+    const number = this.parse(field, () => plainNumber(digits, this.notationOf(field)));
+    return `${number} ${unit || this.text(unitField)}`;
+  }
 
-/** Returns YYYY-MM-DD. */
-day(field: string): string {
-return this.parse(field, (it) => plainDate(it, this.notation));
-}
+  /** Returns YYYY-MM-DD. */
+  day(field: string): string {
+    return this.parse(field, (it) => plainDate(it, this.notation));
+  }
 
   date(field: string, ofDay: "start" | "end"): Nanos | undefined {
     if (!this.has(field)) return undefined;
@@ -150,10 +152,10 @@ return this.parse(field, (it) => plainDate(it, this.notation));
   }
 
   private notationOf(field: string): Notation {
-return this.cells.get(field)?.isNumber ? { decimal: "point" } : this.notation;
-}
+    return this.cells.get(field)?.isNumber ? { decimal: "point" } : this.notation;
+  }
 
-private finding(field: string, reason: string): Finding {
+  private finding(field: string, reason: string): Finding {
     return { row: this.number, column: this.cells.get(field)?.column ?? field, reason };
   }
 }

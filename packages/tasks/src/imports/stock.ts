@@ -33,7 +33,7 @@ import {
 } from "./stock-lots.ts";
 
 const LOT_FIELDS = ["revision", "name", "batch", "supplier", "madeOn", "bestBefore", "status", "installedIn"];
-const STOCK: Layout = {
+export const STOCK: Layout = {
   kind: "stock",
   required: ["part", "quantity"],
   optional: ["reference", "location", "unit", "serial", ...LOT_FIELDS],
@@ -132,7 +132,7 @@ export const importOpeningStock = task({
   operations: ["lot.import", "part.register"],
   audience: ["designer", "maker", "supplier"],
   title: "Import opening stock",
-  summary: "Record your opening stock from a CSV file",
+  summary: "Record your opening stock from a CSV or XLSX file",
   details: detailsOf(
     STOCK,
     "A row is identified by its serial number, by its reference, or else by its part, batch and location.",

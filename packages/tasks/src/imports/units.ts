@@ -76,8 +76,10 @@ export function splitAmount(text: string): readonly [number: string, unit: strin
 export function splitHeader(header: string): readonly [name: string, unit: string | undefined] {
   const [, name = "", spelling = ""] =
     /^(.{1,60}?)[ _,([]{1,3}(?:in )?([\p{L}\p{N}.]{1,16})[)\]]?$/u.exec(header) ?? [];
-  // "Qty In", "Stock No" and "Qty per unit" name no unit.
-  const isWord = /[ _](in|no|nr|number|items?|units?|count|min|pack|box|kit|set|lot)\.?$|[ _]per[ _]/i.test(header);
-  const unit = isWord || /^min/i.test(spelling) ? undefined : knownUnit(spelling);
+  // "Qty In", "Qty (Items)" and "Qty per unit" name no unit.
+  const isWord =
+    /^(no|nr|number|items?|units?|count|each|min|x)\.?$/i.test(spelling) ||
+    /[ _](in|pack|box|kit|set|lot)$|[ _(](per|pro|je)[ _]/i.test(header);
+  const unit = isWord ? undefined : knownUnit(spelling);
   return unit === undefined ? [header, undefined] : [name, unit];
 }

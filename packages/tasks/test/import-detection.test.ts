@@ -1,0 +1,162 @@
+import { bytesSource } from "@touchmark/client/files";
+import { measurementIn, parseMeasurement, partUnitOf } from "@touchmark/client/text";
+import { expect, test } from "vitest";
+import { BILLS } from "../src/imports/bills.ts";
+import type { Layout, Source } from "../src/imports/mapping.ts";
+import { readRows } from "../src/imports/read-rows.ts";
+import { STOCK } from "../src/imports/stock.ts";
+import { STOCK_SHEET, workbook } from "./workbook.ts";
+
+const TOP = { defaults: ["part=TOP"] };
+
+/** Describes the questions, or else the rows. */
+async function read(layout: Layout, content: string | Uint8Array, options: Partial<Source> = {}) {
+  const file = { name: "out/lamp-bom.csv", source: bytesSource(Buffer.from(content)) };
+  const { rows, questions } = await readRows(layout, { file, ...options }, new Date("2027-01-01"));
+  if (questions.length > 0) return questions.map((it) => `${it.subject ?? it.option}?`).join(" ");
+  const lines = rows.map(
+    (row) =>
+      row.problem?.reason ??
+      [
+        row.raw("part"),
+        row.raw("component"),
+        row.amount("quantity").trim(),
+        row.has("per") && `per ${row.amount("per", "perUnit").trim()}`,
+        row.has("bestBefore") && row.day("bestBefore"),
+      ]
+        .filter(Boolean)
+        .join(":"),
+  );
+  return lines.join(", ");
+}
+
+test.each<[string, string, string, Partial<Source>?]>([
+  [
+    "KiCad 8",
+    'Reference,Value,Footprint,Qty,DNP\n"R1,R2",10k,R:R_0402,2,\nR3,10k,R:R_0805,1,\nR4,1k,R:R_0402,1,DNP',
+    "lamp:10k R_0402:2 pcs, lamp:10k R_0805:1 pcs",
+  ],
+  [
+    "KiCad with two tables",
+    "Source:,a.sch\nIndividual Components:\nItem,Qty,Reference(s),Value,Footprint\n,,R1,1k,F\nCollated Components:\nItem,Qty,Reference(s),Value,Footprint\n1,1,R1,1k,F",
+    "lamp:1k F:1 pcs",
+  ],
+  [
+    "KiCad's board editor",
+    'Id;Designator;Package;Quantity;Designation;Supplier and ref;\n1;"C1,C2";C_0603;2;1u;;;',
+    "lamp:1u C_0603:2 pcs",
+  ],
+  [
+    "a board without quantities",
+    'Comment,Designator,Footprint,LCSC Part #\n100,"R1-R3, R9",0402,TBD\n100,C1,0402,C15\nComponent Count:,5',
+    "lamp:R 100 0402:4 pcs, lamp:C15:1 pcs",
+  ],
+  [
+    "Odoo",
+    "Product,Quantity,Unit of Measure,BoM Lines/Component,BoM Lines/Quantity,BoM Lines/Product Unit of Measure\n[T] Table,2,Units,[L] Leg,8,Pc(s)\n,,,Glue,0.5,fl oz (US)",
+    "T:L:8 pcs:per 2 pcs, T:Glue:0.5 flozUS:per 2 pcs",
+  ],
+  [
+    "Odoo with a filter",
+    "product_tmpl_id,code,bom_line_ids/product_id,bom_line_ids/product_qty\nT,old,A,1\n,,B,1\nT,new,A,2\n,,B,3",
+    "T:A:2, T:B:3",
+    { where: ["code=new"] },
+  ],
+  [
+    "ERPNext",
+    "ID,Item,Is Default,Quantity,Item Code (Items),Qty (Items),UOM (Items)\nB1,T,0,1,A,1,Nos\n,,,,B,1,Nos\nB2,T,1,5,A,2,Kg",
+    "T:A:2 kg:per 5",
+  ],
+  [
+    "ERPNext's template",
+    "Data Import Template\nDocType:,BOM,,~,BOM Item,items,\nColumn Name:,item,quantity,~,item_code,qty,uom\nStart entering data below this line\n,T,1,,A,3,Meter",
+    "T:A:3 m:per 1",
+  ],
+  [
+    "InvenTree 0.x",
+    "level,parent_part_ipn,parent_part_name,part_id,part_ipn,part_name,quantity\n1,,T,7,S,Sub,2\n2,S,Sub,8,,Pin,4",
+    "T:S:2, S:Pin:4",
+  ],
+  [
+    "InvenTree 1.x",
+    "Assembly,Component,Quantity,Component.Ipn,Component.Name,BOM Level,Total Quantity\n1,7,2,S,Sub,1,2\n7,8,4,,Pin,2,8",
+    "TOP:S:2, S:Pin:4",
+    TOP,
+  ],
+  [
+    "a database without headers",
+    ["1,,7,D,,EA ,0,1.00,D", "2,7,8,D,D,EA ,1,1.00,D", "3,7,9,D,,OZ ,1,8.00,D"]
+      .join("\n")
+      .replaceAll("D", "2020-01-01 00:00:00"),
+    "7:9:8 oz",
+  ],
+  [
+    "a hand-made list",
+    "My lamp\n\nItem,Size,Qty,Price\nFasteners\nScrew,M3,4x,1\nScrew,M4,x2\nWire,,2 feet\n,Total,6,9",
+    "TOP:Screw M3:4 pcs, TOP:Screw M4:2 pcs, TOP:Wire:2 ft",
+    TOP,
+  ],
+  ["a list without a product", "Part,Qty\nA,1", "part?"],
+  ["a list with two quantities", "Part,Qty,Qty needed\nA,100,4", "quantity?"],
+  [
+    "an outline that repeats an assembly",
+    "ITEM NO.,PART NUMBER,QTY.\n1,S,2\n1.1,A,3\n2,U,1\n2.1,S,1\n2.1.1,A,3",
+    "TOP:S:2, S:A:3, TOP:U:1, U:S:1",
+    TOP,
+  ],
+  ["an indented list", "Name,Qty\nT,1\n  S,1\n    A,3\n  B,2", "T:S:1, S:A:3, T:B:2"],
+  ["levels that could have totals", "Level,Part,Qty\n0,T,\n1,S,2\n2,A,8", "basis?"],
+  [
+    "levels with totals",
+    "Level,Part,Qty\n0,T,\n1,S,2\n2,A,8",
+    "T:S:2, S:A:8:per 2",
+    { defaults: ["basis=total"] },
+  ],
+])("the bill of %s is read, or leads to a question", async (_, content, expected, options) => {
+  expect(await read(BILLS, content, options)).toBe(expected);
+});
+
+test.each<[string, string, Partial<Source>?]>([
+  [
+    "Artikel-Nr.;Bestand;ME;MHD\nA;1.250;Stk.;01.02.28\nB;0,5;KGM;31.01.28",
+    "A:1250 pcs:2028-02-01, B:0.5 kg:2028-01-31",
+  ],
+  ["SKU,Qty,Unit,Expiry\nA,1.250,MT,01/02/2028", "decimal? dates? MT?"],
+  ["SKU,Qty,Unit,Expiry\nA,2,MT,3-Mar-28", "A:2 t:2028-03-03", { units: ["MT=tonne"] }],
+  ["SKU,Qty (kg)\nA,2", "A:2 kg", { defaults: ["unit=pcs"] }],
+  ["SKU,Qty,Sold by\nA,2,box", "unit?"],
+  ["SKU,Qty,Qty,\nA,2,3,", "quantity?"],
+  ["ProductID,ProductName,QuantityPerUnit,UnitsInStock,UnitsOnOrder\n1,Tea,10 boxes,39,5", "1:39"],
+  ["A-1,5,kg\nA-2,6,pcs", "part? quantity?"],
+  ["A-1,5,kg\nA-2,6,pcs", "A-1:5 kg", { columns: ["part=1", "quantity=2"], where: ["2<6"] }],
+])("the stock list %j is read as %j", async (content, expected, options) => {
+  expect(await read(STOCK, content, options)).toBe(expected);
+});
+
+test("a workbook keeps its dates, leading zeros and numbers under either decimal mark", async () => {
+  const file = workbook(STOCK_SHEET, STOCK_SHEET);
+  expect(await read(STOCK, file)).toBe("sheet?");
+  expect(await read(STOCK, file, { sheet: "S1", decimal: "comma" })).toBe(
+    "00042:1.125:2027-02-01, 007:0.025 yd",
+  );
+});
+
+test.each([
+  ["zip bomb", () => workbook(" ".repeat(17 * 2 ** 20))],
+  ["columns", () => workbook('<row><c r="ZZZ1"><v>1</v></c></row>')],
+  ["old XLS format", () => Buffer.from("d0cf11e0", "hex")],
+])("a workbook is rejected with %j", async (message, content) => {
+  await expect(read(STOCK, content())).rejects.toThrow(message);
+});
+
+test("imperial units and dozens convert exactly, or not at all", () => {
+  const convert = (text: string, unit: string) => measurementIn(parseMeasurement(text), partUnitOf(unit));
+  expect([
+    convert("2 ft", "m"),
+    convert("8 oz", "lb"),
+    convert("1.5 dozen", "pcs"),
+    convert("3", "oz"),
+  ]).toEqual([609_600, 500_000, 18, 3_000_000]);
+  expect(() => convert("1 lb", "kg")).toThrow("smallest step");
+  expect(() => convert("1 oz", "l")).toThrow("expected the unit");
+});

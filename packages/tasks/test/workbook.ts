@@ -1,0 +1,30 @@
+import { zip } from "../../client/test/catalogue/models.ts";
+
+const STYLES = `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="00000"/><numFmt numFmtId="165" formatCode="0.0\\ &quot;yd&quot;"/></numFmts>
+<cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/><xf numFmtId="165"/></cellXfs></styleSheet>`;
+const STRINGS = "<sst><si><r><t>Pa</t></r><r><t>rt</t></r><rPh><t>x</t></rPh></si><si><t>Qty</t></si></sst>";
+
+export const STOCK_SHEET = `<row r="2"><c t="s"><v>0</v></c><c t="s"><v>1</v></c><c r="D2" t="inlineStr"><is><t>Expiry</t></is></c></row>
+<row><c s="2"><v>42</v></c><c><f>1+2</f><v>1.1250000000000002</v></c><c r="D3" s="1"><v>46419</v></c></row>
+<row><c t="str"><v>007</v></c><c s="3"><v>2.5E-2</v></c></row>`;
+
+/** Each argument has the rows of one sheet. */
+export function workbook(...sheets: readonly string[]): Uint8Array {
+  const each = (textOf: (at: number) => string) => sheets.map((_, at) => textOf(at)).join("");
+  const shared = ["styles", "sharedStrings"]
+    .map((it) => `<Relationship Id="${it}" Type="t/${it}" Target="${it}.xml"/>`)
+    .join("");
+  return zip([
+    {
+      name: "xl/workbook.xml",
+      content: `<workbook xmlns:r="r">${each((at) => `<sheet name="S${at}" r:id="r${at}"/>`)}</workbook>`,
+    },
+    {
+      name: "xl/_rels/workbook.xml.rels",
+      content: `<Relationships>${shared}${each((at) => `<Relationship Id="r${at}" Target="/xl/${at}.xml"/>`)}</Relationships>`,
+    },
+    { name: "xl/styles.xml", content: STYLES },
+    { name: "xl/sharedStrings.xml", content: STRINGS },
+    ...sheets.map((rows, at) => ({ name: `xl/${at}.xml`, content: `<worksheet>${rows}</worksheet>` })),
+  ]);
+}
