@@ -1,20 +1,22 @@
 /** PC-10: serialised items, which have one form whether the ledger holds them as pieces or as units. */
+import { PERIOD_QUERY } from "../declaration/period.ts";
 import { boolean, digestSchema, idSchema, list, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
 import { batchNumber, choice, countSchema, lots } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,
   afterText,
-  INDEX_PROBLEMS,
   idText,
+  INDEX_PROBLEMS,
   pageResponse,
+  PERIOD_PROBLEMS,
   SEARCH_PAGE_MAX,
   SEARCH_TEXT,
   searchLimit,
   searchLine,
   searchPageOf,
 } from "../declaration/pages.ts";
-import { idParameter, optionalId, requiredText } from "../declaration/parameters.ts";
+import { idParameter, optionalId, requiredText, textParameter } from "../declaration/parameters.ts";
 
 const serialItem = tuple({
   /** Empty if the batch's list of serial numbers is unavailable. */
@@ -62,11 +64,13 @@ export const listSerialStock = get("/v1/serials", {
       "vers",
       "Only this part in any revision, and the suppliers' parts that the owner buys as it.",
     ),
+    status: textParameter("Only items with this status, in upper case.", /^[A-Z_]{1,16}$/),
+    ...PERIOD_QUERY,
     after: afterText(/^(?:[0-9a-f]{2}){1,400}\.\d{1,5}$/),
     limit: searchLimit,
   },
   response: pageResponse(searchPageOf(serialItem)),
-  problems: INDEX_PROBLEMS,
+  problems: PERIOD_PROBLEMS,
 });
 
 export const searchSerials = get("/v1/search/serials", {

@@ -7,7 +7,7 @@ import { PartnerList } from "../files/partner-list.ts";
 import type { Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { pageFields } from "../reads/read-fields.ts";
+import { pageFields, PERIOD_FIELDS, statusField } from "../reads/read-fields.ts";
 import { participantName } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
 import { resolveSerial, serialReference } from "../records/serial-lookup.ts";
@@ -95,10 +95,12 @@ export const listSerials = read({
     part: partField({
       hint: "Only this part in any revision, and the suppliers' parts mapped to it",
     }).optional(),
+    status: statusField(Object.keys(STATUSES)),
+    ...PERIOD_FIELDS,
     ...pageFields("items", ROWS.default, ROWS.max),
   },
-  async load(client, { part, limit, cursor }) {
-    const query = { owner: await client.me(), part, signal: client.signal };
+  async load(client, { limit, cursor, ...filter }) {
+    const query = { owner: await client.me(), ...filter, signal: client.signal };
     const { items, next } = await collectPages(
       (page) => client.api.call(listSerialStock, { ...query, ...page }),
       { limit, after: cursor },

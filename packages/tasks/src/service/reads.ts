@@ -7,7 +7,7 @@ import { makerField } from "../fields/units.ts";
 import { entityList } from "../reads/entity-list.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { limitField, PERIOD_FIELDS, subjectField } from "../reads/read-fields.ts";
+import { limitField, PERIOD_FIELDS, statusField, subjectField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import type { Found } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
@@ -114,11 +114,18 @@ export const listDueServices = read({
   summary: "List service intervals and life limits, with the date that recent usage forecasts",
   details: "Without a unit, it lists all units that you own. Parts are included.",
   examples: ["--as mia", "PUMP-1"],
-  input: { unit: unitSubject.optional(), maker: makerField },
-  load: async (client, { unit }) =>
-    unit === undefined
-      ? await client.api.call(getFleetMaintenance, { owner: await client.me() })
-      : await client.api.call(getUnitMaintenance, { id: unit }),
+  input: {
+    unit: unitSubject.optional(),
+    maker: makerField,
+    status: statusField(Object.keys(DUE_BADGES.service)),
+  },
+  async load(client, { unit, status }) {
+    const found =
+      unit === undefined
+        ? await client.api.call(getFleetMaintenance, { owner: await client.me() })
+        : await client.api.call(getUnitMaintenance, { id: unit });
+    return { ...found, items: found.items.filter((it) => status === undefined || it.status === status) };
+  },
   isProven: false,
   proofNote: "Show a unit's meters to verify its totals.",
   output: (out) => ({

@@ -1,4 +1,5 @@
 /** PC-10: lists and finds serialised items. The search reads only the company's rows, so rivals cannot crowd it. */
+import { createdIn, eventRange } from "../../indexer/event-range.ts";
 import { listSerialStock, SEARCH_PAGE_MAX, type SerialItem, searchSerials } from "@touchmark/api";
 import { equalBytes, type Id, must, idToText } from "@touchmark/core";
 import { lots, PIECES_MAX, patternSerial, pieceSeeds } from "@touchmark/state";
@@ -173,33 +174,41 @@ export const SERIAL_ROUTES: readonly Route[] = [
     const next = await search.searchLists(after ? idToText("lot", after) : "");
     return { items: [...search.found.values()], next, isComplete: search.isComplete };
   }),
-  route(listSerialStock, async (service, { query: { owner, part, after = "", limit }, viewer }) => {
-    const context = await contextOf(service, viewer, owner);
-    const { sql, state } = context;
-    const revisions = part ? await findRevisions(sql, state, part) : [];
-    const versions = revisions.flatMap((it) => [it, ...supplierParts(state, viewer, it)]).map(versionText);
-    const [hex = "", from = "0"] = after.split(".");
-    const start = Buffer.from(hex, "hex").toString();
-    const rows = await sql.query(
-      `SELECT record, batch, series, stock_key FROM serials WHERE company = ? AND stock_key >= ?
+  route(
+    listSerialStock,
+    async (service, { query: { owner, part, after = "", limit, status, ...period }, viewer }) => {
+      const context = await contextOf(service, viewer, owner);
+      const { sql, state } = context;
+      const revisions = part ? await findRevisions(sql, state, part) : [];
+      const versions = revisions.flatMap((it) => [it, ...supplierParts(state, viewer, it)]).map(versionText);
+      const [hex = "", from = "0"] = after.split(".");
+      const start = Buffer.from(hex, "hex").toString();
+      const rows = await sql.query(
+        `SELECT record, batch, series, stock_key FROM serials WHERE company = ? AND stock_key >= ?
         ${part ? `AND version IN (${marks(versions)})` : ""} ORDER BY stock_key LIMIT ?`,
-      [accountText(owner), start, ...versions, limit + 1],
-    );
-    const items: SerialItem[] = [];
-    let decrypted = 0;
-    for (const [at, row] of rows.entries()) {
-      const key = textIn(row, "stock_key");
-      const pageUntil = (position = 0) => ({
-        items,
-        next: `${Buffer.from(key).toString("hex")}.${position}`,
-      });
-      if (at === limit || decrypted >= LISTED_PIECES_MAX) return pageUntil();
-      for await (const item of stockItems(context, row, key === start ? Number(from) : 0)) {
-        if (items.length === limit) return pageUntil(item?.position);
-        if (item !== undefined) items.push(item);
+        [accountText(owner), start, ...versions, limit + 1],
+      );
+      const records = rows.map((it) => textIn(it, "record"));
+      const inPeriod = await createdIn(sql, await eventRange(sql, service.chain, period), records);
+      const items: SerialItem[] = [];
+      let decrypted = 0;
+      for (const [at, row] of rows.entries()) {
+        const key = textIn(row, "stock_key");
+        const pageUntil = (position = 0) => ({
+          items,
+          next: `${Buffer.from(key).toString("hex")}.${position}`,
+        });
+        if (at === limit || decrypted >= LISTED_PIECES_MAX) return pageUntil();
+        if (!inPeriod.has(textIn(row, "record"))) continue;
+        for await (const item of stockItems(context, row, key === start ? Number(from) : 0)) {
+          // The pieces of a lot have the same status.
+          if (status !== undefined && item?.status !== status) break;
+          if (items.length === limit) return pageUntil(item?.position);
+          if (item !== undefined) items.push(item);
+        }
+        if (row["series"] === LISTED_SERIES) decrypted += piecesOf(context, row).count;
       }
-      if (row["series"] === LISTED_SERIES) decrypted += piecesOf(context, row).count;
-    }
-    return { items, next: undefined };
-  }),
+      return { items, next: undefined };
+    },
+  ),
 ];
