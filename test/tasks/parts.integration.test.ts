@@ -45,7 +45,7 @@ taskStories("parts", {
     expect(await story.run("production lot show A-1 --as mia")).toMatch(
       /OPEN: Failed inspection.*Acme.*PO-8 +LS-8/s,
     );
-    expect(await story.read(parts.showPartUsage)).toMatch(/Where used.*BRK-100@B.*BRK-100@A.*retired/is);
+    expect(await story.read(parts.showPartUsage)).toMatch(/used in.*BRK-100@B.*BRK-100@A.*retired/is);
     expect(await story.json("part usage SCREW-M4 --as mia")).toMatchObject({
       stock: [
         { available: "0pcs", unusable: "20pcs" },

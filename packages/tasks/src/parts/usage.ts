@@ -76,7 +76,7 @@ const ORDER_COLUMNS = tableColumns<NonNullable<Usage["orders"]>[number]>((row) =
 const USE_COLUMNS = tableColumns<NonNullable<Usage["usedIn"]>[number]>((row) => ({
   assembly: row
     .reference(
-      "Assembly",
+      "Used in",
       "vers",
       (it) => it.assembly,
       (it) => it.assemblyLabel,

@@ -26,8 +26,8 @@ import { coveredLots, type LotOrBatch, lotOrBatchField, separateShare } from "./
 
 type Reader = Pick<TaskClient, "get">;
 
-function isHeld({ status }: Lot): boolean {
-  return status === "OPEN" || status === "QUARANTINED";
+function isHeld({ status, isBlocked }: Lot): boolean {
+  return !isBlocked && (status === "OPEN" || status === "QUARANTINED");
 }
 
 const PART_FIELDS = {

@@ -85,7 +85,7 @@ export const restoreLot = task({
   examples: ['HEAT-71 --reason "Wrong bin" --as mia'],
   input: {
     lot: lotOrBatchField(
-      async (it, { client }, lot) =>
+      async (it, lot, client) =>
         hasWriteOffs(it) && !!(await getIfReadable(client, writeOffs, { owner: it.owner, lot }))?.quantity,
     ).positional(),
     reason: correctionReasonField,
@@ -137,7 +137,7 @@ const COUNTABLE: readonly Lot["status"][] = ["OPEN", "BLOCKED", "QUARANTINED", "
 
 const COUNT_FIELDS = {
   lot: batchStockField(
-    async (it, { client }, lot) =>
+    async (it, lot, client) =>
       COUNTABLE.includes(it.status) &&
       (it.left > 0 || !(await getIfReadable(client, deliveredLots, { company: it.owner, lot }))),
   ).positional(),
