@@ -89,7 +89,7 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     );
     expect(await story.example(governance.voteOnProposal, { "operator-1": "operator-0" })).toMatchObject({
       action: "Set holdMax to 365d",
-      votes: { inFavour: 1 },
+      inFavour: [expect.stringMatching(/^acct1/)],
     });
     expect(await story.read(governance.showProposal)).toMatch(/in favour +operator-0/);
     expect(await story.read(governance.showProposals)).toContain("Set holdMax to 365d");

@@ -139,7 +139,7 @@ taskStories("identity", {
     );
     await story.run("governance proposal create grant-role dave registrar --wait --as operator-0");
     expect(await story.example(identity.recoverAccount)).toHaveProperty("confirmBy");
-    expect(await story.json("participant recover recovery.json --as dave")).toHaveProperty("takesEffect");
+    expect(await story.json("participant recover recovery.json --as dave")).toHaveProperty("effectiveAt");
     story.advance("8d");
     const recovered = await story.json("key show dana-new");
     expect(await show(story, "dana")).toMatchObject({ key: recovered["publicKey"] });

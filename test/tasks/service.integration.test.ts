@@ -51,7 +51,7 @@ taskStories(["service", "remanufacture"], {
     story.advance("1d");
     const signed = await story.run(`service meter sign ${unit} hours=130 --device pump-counter`);
     writeFileSync("readings.jsonl", signed.repeat(2));
-    expect(await story.example(service.relayReadings)).toEqual({ submitted: 1, skipped: 1 });
+    expect(await story.example(service.relayReadings)).toEqual({ submitted: 1, skippedCount: 1 });
 
     story.advance("40d");
     await story.example(service.authoriseService);

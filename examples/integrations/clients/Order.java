@@ -1,3 +1,4 @@
+import java.util.function.Function;
 import touchmark.ApiClient;
 import touchmark.ApiException;
 import touchmark.api.*;
@@ -12,27 +13,28 @@ public class Order {
     var selling = new PurchasingApi(supplier);
     var buying = new PurchasingApi(connect("MIA"));
 
-    run(parts::partCreate, "create-nut", new PartCreateInput().number("NUT-6").name("Nut"));
-    run(parts::partShare, "share-nut", new PartShareInput().addPartsItem("NUT-6").with("mia"));
+    run(parts::partCreate, PartCreateRequest::getStatus, "create-nut", new PartCreateInput().number("NUT-6").name("Nut"));
+    run(parts::partShare, PartShareRequest::getStatus, "share-nut", new PartShareInput().addPartsItem("NUT-6").with("mia"));
 
     var order = new PurchaseCreateInput()
         .reference("PO3001")
         .supplier("max")
         .payment(PurchaseCreateInput.PaymentEnum.RECEIPT)
         .addLinesItem(new PurchaseLine().part("max/NUT-6").quantity("500").price("0.12"));
-    run(buying::purchaseCreate, "order-3001", order);
+    run(buying::purchaseCreate, PurchaseCreateRequest::getStatus, "order-3001", order);
     if (selling.getPurchase("PO3001").getRecord().getStatus().toString().equals("PLACED")) {
       var confirmation = new PurchaseConfirmInput().purchase("PO3001");
       // A real supplier checks seen.getSummary() first.
       var seen = selling.purchaseConfirm("check-3001", confirmation, true, null);
-      run(selling::purchaseConfirm, "confirm-3001", confirmation.acceptTerms(seen.getTerms()));
+      run(selling::purchaseConfirm, PurchaseConfirmRequest::getStatus, "confirm-3001", confirmation.acceptTerms(seen.getTerms()));
     }
 
     var batch = new ProductionBatchCreateInput().part("NUT-6").quantity("500").number("B3001");
-    run(production::productionBatchCreate, "make-3001", batch);
+    run(production::productionBatchCreate, ProductionBatchCreateRequest::getStatus, "make-3001", batch);
     var shipment = new ShipmentDespatchInput().reference("DN3001").purchase("PO3001");
-    run(selling::shipmentDespatch, "despatch-3001", shipment);
-    run(buying::shipmentReceive, "receive-3001", new ShipmentReceiveInput().shipment("DN3001"));
+    var sent = run(selling::shipmentDespatch, ShipmentDespatchRequest::getStatus, "despatch-3001", shipment);
+    var receipt = new ShipmentReceiveInput().shipment(sent.getResult().getShipment());
+    run(buying::shipmentReceive, ShipmentReceiveRequest::getStatus, "receive-3001", receipt);
 
     var filled = buying.getPurchase("PO3001").getRecord().getLines().get(0);
     System.out.println("PO3001: received " + filled.getReceived() + " " + filled.getUnit());
@@ -45,19 +47,21 @@ public class Order {
     return client.setRequestInterceptor(request -> request.header("Authorization", authorization));
   }
 
-  interface Task<Input> {
-    TaskRequest send(String idempotencyKey, Input input, Boolean dryRun, Integer wait) throws ApiException;
+  interface Task<Input, Request> {
+    Request send(String idempotencyKey, Input input, Boolean dryRun, Integer wait) throws ApiException;
   }
 
   /** Repeats the request until it has finished. A refusal throws ApiException. */
-  static <Input> void run(Task<Input> task, String idempotencyKey, Input input) throws ApiException {
-    TaskRequest request;
+  static <Input, Request> Request run(
+      Task<Input, Request> task, Function<Request, RequestStatus> status, String idempotencyKey, Input input)
+      throws ApiException {
+    Request request;
     do {
       request = task.send(idempotencyKey, input, null, null);
-    } while (request.getStatus() == TaskRequest.StatusEnum.RUNNING);
-    if (request.getStatus() != TaskRequest.StatusEnum.SUCCEEDED) {
-      throw new IllegalStateException(request.getTask() + " is " + request.getStatus() + ": " + request.getMessage());
+    } while (status.apply(request) == RequestStatus.RUNNING);
+    if (status.apply(request) != RequestStatus.SUCCEEDED) {
+      throw new IllegalStateException(request.toString());
     }
-    System.out.println(request.getMessage());
+    return request;
   }
 }

@@ -173,7 +173,7 @@ describe("one channel, with a separate home for each organisation", () => {
   test("each organisation sets up the channel with at most three commands", async () => {
     for (const block of [request, guestRequest]) await follow(block);
     const [created = ""] = await follow(create);
-    expect(created).toMatch(/waitingFor +max, sue, moe/);
+    expect(created).toMatch(/waiting for +max, sue, moe/);
     expect((await follow(accept)).at(-1)).toMatch(/status +OPEN/);
     guest.env["MEMBER_API"] = apiOf(mia);
     for (const block of [guestAccept, start]) await follow(block);

@@ -86,7 +86,7 @@ test("F-10 N-199 after every custodian and the owner's key have been replaced, o
   // The new validator registers its encryption key a moment after it has joined.
   const rekeyAll = () => devnet.json("file rekey --all --as ada", successor);
   expect(await devnet.run("inbox --as ada", successor)).toContain("file rekey file1");
-  expect(await vi.waitFor(rekeyAll, PATIENTLY)).toMatchObject({ files: 2 });
+  expect(await vi.waitFor(rekeyAll, PATIENTLY)).toMatchObject({ fileCount: 2 });
   expect(await devnet.run("file show Vane --as ada", successor)).toMatch(
     /custodians +certifier.*\nkey release +Needs 1 of/,
   );

@@ -16,7 +16,7 @@ test.each([
   onTestFinished(() => devnet.stop());
   const { directory, shell } = await startQuickStart(devnet);
   symlinkSync(join(import.meta.dirname, "../../../examples"), join(directory, "examples"));
-  const script = [JVM, ...["Generate a client", language].flatMap(quickStartBlocks)].join("\n");
+  const script = [JVM, ...quickStartBlocks(language)].join("\n");
   expect(await shell(script)).toContain(`${order}: received 500 pcs`);
   expect(await devnet.json("pay balance --as max")).toMatchObject({ free: 1_006_000 });
 });

@@ -9,6 +9,7 @@ import { inProcessDevnet, scratchDirectory, scratchFile, type TestDevnet } from 
 import { claimPorts } from "../../support/ports.ts";
 import { eventually, RunningCommand } from "./support/command.ts";
 import { Caller } from "./support/epcis.ts";
+import { expectTypedPythonClient } from "./support/python-client.ts";
 import { quickStartBlocks, startQuickStart } from "./support/quick-start.ts";
 import { TestServer } from "./support/server.ts";
 import { expectOrderedDelivery } from "./support/webhook-stream.ts";
@@ -209,8 +210,8 @@ test("repeating `integrations init` renews the same account, and keeps its bound
   expect(after).not.toBe(before);
 });
 
-test("the quick start's curl calls go from a part to a received shipment, and repeating them pays once", async () => {
-  const { shell } = await startQuickStart(devnet);
+test("the quick start's curl calls and typed Python client go from a part to a received shipment, and repeating them pays once", async () => {
+  const { directory, shell } = await startQuickStart(devnet);
   const balance = async () => (await devnet.json<{ free: number }>("pay balance --as max")).free;
   const before = await balance();
   const calls = quickStartBlocks("curl").flatMap((it) => it.split(/^(?=curl)/m));
@@ -227,4 +228,5 @@ test("the quick start's curl calls go from a part to a received shipment, and re
   const { record } = JSON.parse(await shell(calls.at(-1) ?? ""));
   expect(record.lines).toMatchObject([{ partNumber: "PIN-8", received: "500" }]);
   expect(await balance()).toBe(before + 6_000);
+  await expectTypedPythonClient({ directory, shell });
 });

@@ -102,11 +102,12 @@ test("a supplier goes from a part to a received shipment with its own references
   });
 });
 
-test("a read returns the JSON of its command, and a list filters by role", async () => {
+test("a read has the fields of its command and the record of /v1/records, and a list filters by role", async () => {
   for (const [noun, name] of Object.entries({ purchase: "PO/7", shipment: "DN-1" })) {
     const path = `/v1/reads/${noun}/show`;
     const { body } = await max.get(`${path}?${noun}=${name}`);
-    expect(body).toEqual(JSON.parse(await devnet.run(`${noun} show ${name} --json --as max`)));
+    expect(Object.keys(body)).toEqual(Object.keys(await devnet.json(`${noun} show ${name} --as max`)));
+    await expectRead(`/v1/records/${noun}s/${body.id}`, { record: body.record });
   }
   await expectRead("/v1/records/shipments?role=sender", { items: [{ record: { reference: "DN-1" } }] });
   await expectRead("/v1/records/shipments?role=receiver", { items: [] });

@@ -10,6 +10,7 @@ import {
   trailing,
   tuple,
   type ValueOf,
+  integer,
 } from "@touchmark/core";
 import {
   batchNumber,
@@ -97,6 +98,9 @@ export const TRACE_EDGE_KINDS = [
 const TRACE_DIRECTIONS = ["forward", "backward"] as const;
 export type TraceDirection = (typeof TRACE_DIRECTIONS)[number];
 
+/** In the base units of `unit`. */
+export const tracedQuantity = integer(0, Number.MAX_SAFE_INTEGER);
+
 const traceEdge = tuple({
   kind: choice(TRACE_EDGE_KINDS),
   /** The node at the other end, if there is one. */
@@ -104,24 +108,24 @@ const traceEdge = tuple({
   /** The supplier or the customer. */
   partner: company,
   /** Absent for the sale of a lot if the caller traces both companies, because the lot's other edges count it. */
-  quantity: optional(countSchema),
+  quantity: optional(tracedQuantity),
   unit: optional(unitName),
 });
 export type TraceEdge = ValueOf<typeof traceEdge>;
 
 /** `total` is what the caller has had of a lot, and equals the sum of the other fields. */
 const lotBalance = tuple({
-  total: countSchema,
-  inStock: countSchema,
+  total: tracedQuantity,
+  inStock: tracedQuantity,
   /** Includes merges. */
-  split: countSchema,
-  consumed: countSchema,
+  split: tracedQuantity,
+  consumed: tracedQuantity,
   /** Sold, delivered or in transit. */
-  shipped: countSchema,
-  lost: countSchema,
-  reversed: countSchema,
+  shipped: tracedQuantity,
+  lost: tracedQuantity,
+  reversed: tracedQuantity,
   /** The pieces that became units. */
-  converted: countSchema,
+  converted: tracedQuantity,
 });
 export type LotBalance = ValueOf<typeof lotBalance>;
 
@@ -149,7 +153,7 @@ const traceNode = tuple({
   /** The `after` of this node's next page of edges. */
   next: optional(countSchema),
   /** For a lot that was delivered outside the network. `customer` is like `outsideSupplier`, and has not returned the quantity `kept`. */
-  delivery: trailing(tuple({ reference: searchLine, customer: searchLine, kept: countSchema })),
+  delivery: trailing(tuple({ reference: searchLine, customer: searchLine, kept: tracedQuantity })),
   /** Set for the job that the ledger added to a declared batch. */
   isImplicit: trailing(boolean),
 });

@@ -146,7 +146,7 @@ async function joinAsMember(
   const url = await node.prepare(genesis, { secret, peers: await provenPeers(client, genesis, peers) });
   if (savedGenesis(session, name) === undefined)
     session.channels.put(name, { nodes: [url], genesis: objectOf(genesis.json) });
-  return { ...report, record };
+  return { ...report, fields: session.isJson ? report.fields : report.details, record };
 }
 
 async function joinAsGuest(

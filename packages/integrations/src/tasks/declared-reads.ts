@@ -12,8 +12,8 @@ import { reading } from "./reads.ts";
 const LIMIT_MAX = 1_000;
 
 /** A field that is a list takes one value. */
-function parameterOf(field: AnyField): Parameter<string | undefined> {
-  const { format, description, isRequired = false } = propertyOf(field);
+function parameterOf(name: string, field: AnyField): Parameter<string | undefined> {
+  const { format, description, isRequired = false } = propertyOf(name, field);
   const isFlag = field.kind.control.kind === "flag";
   const isScalar = isFlag || ["number", "choice"].includes(field.kind.control.kind);
   return {
@@ -34,9 +34,10 @@ export function readOperation(domain: string, read: AnyRead): Operation {
   return operation({
     ...reading(domain, `reads/${read.name.replaceAll(".", "/")}`, `read${name}`, read.summary),
     description: read.details,
-    query: Object.fromEntries(fields.map(([key, it]) => [key, parameterOf(it)])),
+    query: Object.fromEntries(fields.map(([key, it]) => [key === "words" ? "q" : key, parameterOf(key, it)])),
     response: schemaOf(read.outputs, `${name}Result`, OUTPUT_SCHEMAS),
-    async handle({ client }, entries) {
+    async handle({ client }, query) {
+      const entries: typeof query = { ...query, words: query["q"] };
       if (Number(entries["limit"]) > LIMIT_MAX) throw invalidField("limit", `must be at most ${LIMIT_MAX}.`);
       // Concurrent reads must not share an entry of the spool on disk.
       const reader = new TaskClient({ ...client.options, spool: undefined, localKey: undefined });

@@ -3,6 +3,7 @@ import { type JsonSchema, pascalCase } from "@touchmark/api";
 import { bytesSource } from "@touchmark/client/files";
 import { utf8ToBytes } from "@touchmark/core";
 import type { AnyField, AnyTask, Control, Entry, Structure } from "@touchmark/tasks/internal";
+import { isQuantityName } from "./names.ts";
 import { arrayOf, objectOf, TEXT } from "./operation.ts";
 import { invalidField } from "./problems.ts";
 
@@ -146,14 +147,29 @@ function file(presets: readonly string[] = []): Format<Entry | UploadEntry> {
   };
 }
 
-function formatOf({ kind: { control }, options: { structure } }: AnyField): Format<Entry | UploadEntry> {
+const INTEGER = scalar({ type: "integer" }, "an integer", Number.isSafeInteger);
+const FLAG = scalar({ type: "boolean" }, "true or false", (it) => typeof it === "boolean");
+const BPS_PER_PERCENT = 100;
+
+/** People enter a percentage, but records have basis points. */
+function isBasisPoints(name: string): boolean {
+  return /^bps|Bps/.test(name);
+}
+
+function formatOf(
+  name: string,
+  { kind: { control }, options: { structure } }: AnyField,
+): Format<Entry | UploadEntry> {
   if (structure !== undefined) return structured(structure);
   if (control.kind === "file") return file(control.presets);
-  if (control.kind === "flag")
-    return scalar({ type: "boolean" }, "true or false", (it) => typeof it === "boolean");
-  if (control.kind === "number") return scalar({ type: "integer" }, "an integer", Number.isSafeInteger);
+  if (control.kind === "flag") return FLAG;
+  if (control.kind === "number" && !isQuantityName(name)) return INTEGER;
+  if (isBasisPoints(name))
+    return { ...INTEGER, read: (json, path) => `${Number(INTEGER.read(json, path)) / BPS_PER_PERCENT}%` };
   if (control.kind !== "choice") return text(TEXT_CHARACTERS_MAX);
   const choices: readonly unknown[] = control.choices;
+  if (["yes,no", "true,false"].includes(choices.join()))
+    return { ...FLAG, read: (json, path) => `${choices[FLAG.read(json, path) ? 0 : 1]}` };
   return scalar({ ...TEXT, enum: choices }, `one of: ${choices.join(", ")}`, (it) => choices.includes(it));
 }
 
@@ -175,18 +191,18 @@ function hintWithObjects(hint: string, { members }: Structure): string | undefin
   );
 }
 
-export function propertyOf(field: AnyField): Property<Entry | UploadEntry> {
+export function propertyOf(name: string, field: AnyField): Property<Entry | UploadEntry> {
   const { label, hint, defaultText, condition, isRequired, isList, structure } = field.options;
   const sentences = [
     label,
     structure && hint ? hintWithObjects(hint, structure) : hint,
-    notationOf(field.kind.control),
+    isBasisPoints(name) ? "In basis points: 250 is 2.5%" : notationOf(field.kind.control),
     condition && `Only if ${condition.field} is ${condition.texts.join(" or ")}`,
     // Generated clients would send a `default` of the schema, even if the field does not apply.
     defaultText && `Default: ${defaultText}`,
   ];
   const description = sentences.filter(Boolean).join(". ");
-  return { format: formatOf(field), description, isRequired: isRequired && !condition, isList };
+  return { format: formatOf(name, field), description, isRequired: isRequired && !condition, isList };
 }
 
 /** Every task takes it, because any step can meet another party's terms, such as the access fee of a file. */
@@ -202,7 +218,7 @@ export function inputOf({ name, input }: AnyTask, disabled: readonly string[] = 
     ([, it]) => it.kind.control.kind !== "provided" && !disabled.includes(it.options.domain ?? ""),
   );
   return object(`${pascalCase(name)}Input`, [
-    ...entered.map(([key, it]) => [key, propertyOf(it)] as const),
+    ...entered.map(([key, it]) => [key, propertyOf(key, it)] as const),
     [ACCEPT_TERMS, TERMS_PROPERTY] as const,
   ]);
 }

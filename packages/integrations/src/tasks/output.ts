@@ -1,5 +1,5 @@
 /** Rewrites the ledger's JSON with decimal strings, ISO 8601 times and part numbers. */
-import { type JsonSchema, jsonSchemaOf, pascalCase } from "@touchmark/api";
+import { type JsonSchema, jsonSchemaOf, pascalCase, tracedQuantity } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import {
   baseUnitsOf,
@@ -18,6 +18,7 @@ import {
   must,
   Quantity,
   type Shape,
+  assert,
 } from "@touchmark/core";
 import {
   currencyCode,
@@ -32,6 +33,7 @@ import { currencyOfRecord, type TaskClient } from "@touchmark/tasks/internal";
 import { DOMAINS } from "@touchmark/tasks/internal/domains";
 import { purchaseCurrency } from "@touchmark/tasks/internal/purchasing";
 import { type FormatSchemas, jsonOf, type Outputs } from "@touchmark/tasks/internal/reads";
+import { apiName, isQuantityName } from "./names.ts";
 import { arrayOf, objectOf, TEXT, TIME } from "./operation.ts";
 
 const DECIMALS_MAX = 18;
@@ -91,6 +93,9 @@ const QUANTITY: Output = {
   write: (json, context) => quotient(BigInt(Number(json)), scaleOf(context)),
 };
 
+/** A number of pieces, or a cursor. */
+const DIGITS: Output = { schema: TEXT, write: (json) => `${json}` };
+
 const PRICE: Output = {
   schema: { ...TEXT, description: "The decimal price of one `unit`." },
   write: async ({ amount, per }: UnitPrice, context) =>
@@ -99,6 +104,10 @@ const PRICE: Output = {
 
 function present(shape: Shape | undefined): Shape | undefined {
   return shape?.kind === "optional" ? shape.of : shape;
+}
+
+function isQuantity(shape: Shape | undefined): boolean {
+  return shape === Quantity.schema.shape || shape === tracedQuantity.shape;
 }
 
 /** Matches `currencyOfRecord`. */
@@ -122,43 +131,55 @@ async function linkedCurrency(json: Untyped, context: Context): Promise<string |
 function tupleOutput(fields: FieldShapes, title: string, hasOuterCurrency: boolean) {
   const isCurrency = fields["id"] === currencyCode.shape;
   const linksCurrency = CURRENCY_LINKS.some(([field]) => fields[field]?.kind === "id");
-  const hasCurrency = hasOuterCurrency || isCurrency || linksCurrency || namesCurrency(fields);
-  const hasQuantity = Object.values(fields).some((it) => present(it) === Quantity.schema.shape);
+  // Staff spend in the currency of their limit.
+  const limit = ["limit", "cap"].find((it) => "spent" in fields && it in fields);
+  const hasCurrency =
+    hasOuterCurrency || limit !== undefined || isCurrency || linksCurrency || namesCurrency(fields);
+  const hasQuantity = Object.values(fields).some((it) => isQuantity(present(it)));
   const hasPart = present(fields["version"])?.kind === "id";
   const outputs = Object.entries(fields).map(([name, shape]) => {
     // A payment's amount has a sign, so it is not an `Amount`.
     const isMoney = hasCurrency && name === "amount" && shape.kind === "integer" && shape.min < 0;
     // A list and a single read share the schema of their record.
     const inner = name === "record" ? title.replace(/PageItems$|Response$/, "") : title;
-    return [name, isMoney ? MONEY : outputOf(shape, inner + pascalCase(name), hasCurrency)] as const;
+    const usual = isMoney ? MONEY : outputOf(shape, inner + pascalCase(name), hasCurrency);
+    const output =
+      usual.schema["type"] === "integer" && (isQuantityName(name) || name === "next") ? DIGITS : usual;
+    return [name, output, apiName(shownField(fields, name), output.schema)] as const;
   });
   const properties: Record<string, JsonSchema> = {
-    ...Object.fromEntries(outputs.map(([name, it]) => [shownField(fields, name), it.schema])),
+    ...Object.fromEntries(outputs.map(([, it, shown]) => [shown, it.schema])),
     ...(hasQuantity && { unit: TEXT }),
     ...(hasPart && { partNumber: TEXT, partRevision: TEXT }),
   };
+  assert(
+    new Set(outputs.map(([, , shown]) => shown)).size === outputs.length,
+    `two fields of ${title} have one name`,
+  );
   const write = async (json: Untyped, outer: Context) => {
     const version = await linked(outer, designVersions, json["version"]);
-    const unit = hasQuantity ? await unitOf(json, fields, outer) : outer.unit;
+    const ownUnit = present(fields["unit"])?.kind === "text" ? json["unit"]?.toString() : undefined;
+    const unit = ownUnit ?? (hasQuantity ? await unitOf(json, outer) : outer.unit);
     const currency = isCurrency
       ? `${json["id"]}`
-      : (currencyOfRecord(json) ?? outer.currency ?? (await linkedCurrency(json, outer)));
+      : (currencyOfRecord(limit ? json[limit] : json) ??
+        outer.currency ??
+        (await linkedCurrency(json, outer)));
     const written: Record<string, unknown> = {};
-    for (const [name, output] of outputs)
+    for (const [name, output, shown] of outputs)
       if (json[name] !== undefined)
-        written[shownField(fields, name)] = await output.write(json[name], { ...outer, currency, unit });
+        written[shown] = await output.write(json[name], { ...outer, currency, unit });
     if (hasQuantity) written["unit"] = unit && formatUnit(unit);
     return { ...written, partNumber: version?.part?.number, partRevision: version?.part?.revision };
   };
-  const required = outputs.flatMap(([name, it]) =>
-    fields[name]?.kind === "optional" || it === MONEY ? [] : shownField(fields, name),
+  const required = outputs.flatMap(([name, it, shown]) =>
+    fields[name]?.kind === "optional" || it === MONEY ? [] : shown,
   );
   return { schema: objectOf(title, properties, required), properties, write };
 }
 
 /** The base unit of an object's quantities. */
-async function unitOf(json: Untyped, fields: FieldShapes, outer: Context): Promise<string | undefined> {
-  if (fields["unit"]?.kind === "text") return `${json["unit"]}`;
+async function unitOf(json: Untyped, outer: Context): Promise<string | undefined> {
   const version = await linked(outer, designVersions, json["version"]);
   if (version !== undefined) return unitOfVersion(version);
   return outer.unit ?? (await linked(outer, publicLots, json["lot"]))?.unit;
@@ -202,7 +223,7 @@ function scalarSchema(shape: Shape): JsonSchema {
 export function outputOf(shape: Shape, title: string, hasCurrency = false): Output {
   if (shape === Amount.schema.shape && hasCurrency) return MONEY;
   if (shape === unitPrice.shape && hasCurrency) return PRICE;
-  if (shape === Quantity.schema.shape) return QUANTITY;
+  if (isQuantity(shape)) return QUANTITY;
   if (shape.kind === "optional") return outputOf(shape.of, title, hasCurrency);
   if (shape.kind === "tuple") return tupleOutput(shape.fields, title, hasCurrency);
   if (shape.kind === "variant") return variantOutput(shape.kinds, title, hasCurrency);
@@ -223,7 +244,7 @@ export function outputOf(shape: Shape, title: string, hasCurrency = false): Outp
 /** The schemas of the values that `writeOutputs` rewrites. */
 export const OUTPUT_SCHEMAS: FormatSchemas = {
   money: { ...TEXT, description: 'A decimal amount, such as "2.50".' },
-  ledger: (shape, title) => outputOf(shape, title).schema,
+  ledger: (shape, title, hasCurrency) => outputOf(shape, title, hasCurrency).schema,
 };
 
 /** Replaces each function by its result. They run one at a time, because each can need a proof. */
@@ -245,7 +266,8 @@ export function writeOutputs(client: TaskClient, outputs: Outputs, data: unknown
           amount,
           typeof currency === "string" ? await decimalsOf({ ...context, currency }) : currency.decimals,
         ),
-      ledger: (json, shape) => () => outputOf(shape, "").write(json, context),
+      ledger: (json, shape, currency) => () =>
+        outputOf(shape, "", currency !== undefined).write(json, { ...context, currency }),
     }),
   );
 }

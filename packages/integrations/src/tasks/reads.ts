@@ -185,7 +185,9 @@ export function listOperation<T>(
         Object.entries({ ...filters, ...stricter }).filter(([it]) => it !== company && !omit.includes(it)),
       ),
       ...(limit && { limit: searchLimit }),
-      ...(after && { cursor: after }),
+      ...(after && {
+        cursor: after.schema["type"] === "integer" ? { ...after, schema: { type: "string" } } : after,
+      }),
     },
     response: schema,
     async handle(call, { cursor: _, part: number, ...query }) {

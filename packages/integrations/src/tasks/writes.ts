@@ -58,7 +58,7 @@ const REQUEST_PROPERTIES = {
     ...TEXT,
     enum: ["running", "succeeded", "failed", "awaiting_approval", "requires_signature", "dry_run"],
   },
-  created: TIME,
+  createdAt: TIME,
   message: TEXT,
   summary: { ...arrayOf(TEXT), description: "What a person would have been asked to confirm." },
   terms: { ...TEXT, description: "After a dry run, the digest of the other party's terms in `summary`." },
@@ -83,7 +83,7 @@ function requestSchema(title: string, result: JsonSchema): JsonSchema {
 }
 
 function describe({ id, task, status, created, transactions, response }: TaskRequest) {
-  const request = { id, url: `/v1/requests/${id}`, task, status, created, transactions };
+  const request = { id, url: `/v1/requests/${id}`, task, status, createdAt: created, transactions };
   const stored: Readonly<Record<string, unknown>> = Object(response);
   return { ...request, ...(status === "failed" ? { error: response } : stored) };
 }

@@ -67,14 +67,17 @@ export const createChannel = task({
   examples: ["parts --member parts-request-max.json --arbiter arbiter --currency EUR --as mia"],
   input: { genesis: genesisField, validator: validatorField },
   execute: (main, input, run) => join(main, { ...input, registers: true }, run),
-  report: async ({ client, input: { genesis }, result }) => ({
+  report: ({ input: { genesis }, result }) => ({
     message: `Created ${result.name}.`,
-    waitingFor: await missingMembers(client, genesis, result),
+    waitingFor: missingMembers(genesis, result),
   }),
   output: (out) => ({
     channel: out.id("Channel", "chan", (it) => it.input.genesis.id),
     status: out.text("Status", (it) => it.result.status),
-    waitingFor: out.texts("Waiting for", (it) => it.report.waitingFor),
+    waitingFor: out.list(
+      (it) => it.report.waitingFor,
+      (item) => item.participant("Waiting for", (id) => id),
+    ),
   }),
 });
 
@@ -89,23 +92,25 @@ export const joinChannel = task({
   examples: ["parts --invitation parts-invitation.json --as max", "parts --as max"],
   input: { genesis: genesisField, validator: validatorField.optional() },
   execute: join,
-  report: async ({ client, input: { genesis, validator }, result }) => ({
+  report: ({ input: { genesis, validator }, result }) => ({
     message: `Joined ${result.name}${validator === undefined ? " as a guest" : ""}.`,
-    waitingFor: await missingMembers(client, genesis, result),
+    waitingFor: missingMembers(genesis, result),
   }),
   output: (out) => ({
     channel: out.id("Channel", "chan", (it) => it.input.genesis.id),
     status: out.text("Status", (it) => it.result.status),
-    waitingFor: out.texts("Waiting for", (it) => it.report.waitingFor),
+    waitingFor: out.list(
+      (it) => it.report.waitingFor,
+      (item) => item.participant("Waiting for", (id) => id),
+    ),
   }),
 });
 
-async function missingMembers(main: TaskClient, { terms }: ChannelGenesis, { status, members }: Channel) {
+function missingMembers({ terms }: ChannelGenesis, { status, members }: Channel) {
   const missing = terms.members.filter(
     ({ account }) => !members.some((it) => equalBytes(it.account, account)),
   );
-  const names = status === "PROPOSED" ? missing.map((it) => participantName(main, it.account)) : [];
-  return await Promise.all(names);
+  return status === "PROPOSED" ? missing.map((it) => it.account) : [];
 }
 
 /** Does nothing if the caller has joined with this key already. Returns the main chain's record of the channel. */

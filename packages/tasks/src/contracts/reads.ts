@@ -33,8 +33,12 @@ const STATUSES: Badges<Contract["status"]> = {
 export const STATEMENT_COLUMNS = tableColumns<NumberedStatement>((out) => {
   const money = out.moneyIn((it) => it.terms.currency);
   return {
-    number: out.integer("Number", (it) => it.number).only("json"),
-    record: out.raw(contractStatements.value, (it) => it),
+    periodNumber: out.integer("Number", (it) => it.number).only("json"),
+    record: out.raw(
+      contractStatements.value,
+      (it) => it,
+      (it) => it.terms.currency,
+    ),
     period: out.text("Period", (it) => (it.isFinal ? "final" : `${it.number}`)),
     end: out.time("End", (it) => it.to).only("web"),
     usage: out
@@ -86,11 +90,11 @@ export const showContract = read({
       provider: out.participant("Provider", (it) => it.terms.provider),
       customer: out.participant("Customer", (it) => it.terms.customer),
       arbiter: out.participant("Arbiter", (it) => it.terms.arbiter),
-      started: out.time("Started", (it) => it.account?.start),
-      periods: out.text("Periods", ({ account: it }) => it && `${it.settled} of ${it.periods} settled`),
+      startedAt: out.time("Started", (it) => it.account?.start),
+      progress: out.text("Periods", ({ account: it }) => it && `${it.settled} of ${it.periods} settled`),
       usableUntil: out.time("Usable until", (it) => it.usableUntil),
       meter: out.text("Meter", (it) => it.reading && `${it.reading.total} ${it.terms.meter}`),
-      lastReading: out.time("Last reading", (it) => it.reading?.at),
+      lastReadingAt: out.time("Last reading", (it) => it.reading?.at),
       outageSince: out.time("Outage since", (it) => it.account?.outageSince),
       next: out.step("Next", (it) => it.next && [nextContractTask(it.id, it.contract), it.terms[it.next.by]]),
       deadline: out

@@ -207,7 +207,7 @@ export const acceptReceivable = task({
       return op("receivable.accept", { receivable: id, from, ...terms });
     }),
   report: withInvoice("Accepted the offer."),
-  output: (out) => ({ invoice: out.text("Invoice", (it) => it.report.invoice) }),
+  output: (out) => ({ invoice: out.optional.text("Invoice", (it) => it.report.invoice) }),
 });
 
 export const cancelReceivableOffer = task({
@@ -219,7 +219,7 @@ export const cancelReceivableOffer = task({
   input: { receivable: receivableField("OPEN", (it, { isMe }) => it.offer !== undefined && isMe(it.holder)) },
   execute: (_, input, run) => run.submitOnly(() => op("receivable.rescind", input)),
   report: withInvoice("Cancelled the offer."),
-  output: (out) => ({ invoice: out.text("Invoice", (it) => it.report.invoice) }),
+  output: (out) => ({ invoice: out.optional.text("Invoice", (it) => it.report.invoice) }),
 });
 
 export const rejectReceivable = task({
@@ -232,7 +232,7 @@ export const rejectReceivable = task({
   inbox: ["receivable.accept"],
   execute: (_, input, run) => run.submitOnly(() => op("receivable.rescind", input)),
   report: withInvoice("Rejected the offer."),
-  output: (out) => ({ invoice: out.text("Invoice", (it) => it.report.invoice) }),
+  output: (out) => ({ invoice: out.optional.text("Invoice", (it) => it.report.invoice) }),
 });
 
 export const redeemReceivable = task({
@@ -257,7 +257,7 @@ export const redeemReceivable = task({
       return op("receivable.redeem", input);
     }),
   report: withInvoice("Repaid the loan. The receivable is no longer pledged."),
-  output: (out) => ({ invoice: out.text("Invoice", (it) => it.report.invoice) }),
+  output: (out) => ({ invoice: out.optional.text("Invoice", (it) => it.report.invoice) }),
 });
 
 export const claimRecourse = task({

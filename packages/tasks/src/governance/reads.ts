@@ -86,7 +86,7 @@ export const showProposal = read({
       record: out.raw(proposals.value, (it) => it.record),
       action: out.text("Action", (it) => it.effect).only("text", "json"),
       status: out.status(PROPOSAL_STATUSES, (it) => it.record.status),
-      files: out.text("Effect on files", (it) => it.custody),
+      fileEffect: out.text("Effect on files", (it) => it.custody),
       votes: out
         .text("Votes", ({ tally }) => `${tally.inFavour.length} in favour, ${tally.needed} needed`)
         .only("text"),
@@ -106,9 +106,9 @@ export const showProposal = read({
         .only("text"),
       proposer: out.participant("Proposed by", (it) => it.record.proposer).only("web"),
       opened: out.time("Opened", (it) => it.record.openedAt).only("web"),
-      closes: timeIf("OPEN", "Voting closes", "closesAt"),
-      executes: timeIf("PASSED", "Takes effect", "executesAt"),
-      executed: timeIf("EXECUTED", "Took effect", "executesAt"),
+      closesAt: timeIf("OPEN", "Voting closes", "closesAt"),
+      executesAt: timeIf("PASSED", "Takes effect", "executesAt"),
+      executedAt: timeIf("EXECUTED", "Took effect", "executesAt"),
       activation: out.text("Activation", (it) => it.activation?.expected),
       support: out.text("Support", (it) => it.activation?.support).note(() => "not verified"),
       warnings: out.warnings((it) => it.activation?.warnings),
@@ -150,7 +150,7 @@ export const showProposals = read({
         id: row.text("Id", (it) => idToText("prop", it.id)),
         record: row.raw(proposals.value, (it) => it.record),
         status: row.status(PROPOSAL_STATUSES, (it) => it.record.status),
-        opened: row.time("Opened", (it) => it.record.openedAt),
+        openedAt: row.time("Opened", (it) => it.record.openedAt),
         action: row.text("Action", (it) => it.action),
       }),
       "No proposals found.",
@@ -178,16 +178,16 @@ export const showParkedTimers = read({
       "Parked timers",
       (it) => it.timers,
       (row) => ({
-        number: row.integer("Number", (it) => it.number),
+        timerNumber: row.integer("Number", (it) => it.number),
         timer: row.text("Timer", (it) => it.name),
         record: row.text("Record", parkedSubjects),
-        parked: row.time("Parked", (it) => it.parkedAt),
+        parkedAt: row.time("Parked", (it) => it.parkedAt),
       }),
     ),
     total: out
       .notes("", ({ count }) => [count === 0 ? "No timers are parked." : `Parked in total: ${count}`])
       .only("text"),
-    next: out.integer("Next", (it) => it.next).only("json"),
+    next: out.text("Next", (it) => it.next?.toString()).only("json"),
   }),
 });
 
@@ -255,8 +255,9 @@ export const showArbiterDraw = read({
 export function proposalOutput<T extends { readonly report: Awaited<ReturnType<typeof reportProposal>> }>(
   out: ResultKinds<T>,
 ) {
+  const { record: _, ...outputs } = showProposal.outputs;
   return {
-    ...out.from((it) => it.report.shown, showProposal.outputs),
+    ...out.from((it) => it.report.shown, outputs),
     proposal: out.id("Proposal", "prop", (it) => it.report.shown.id),
     status: out.status(PROPOSAL_STATUSES, (it) => it.report.shown.record.status),
   };

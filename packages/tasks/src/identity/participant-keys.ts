@@ -130,7 +130,7 @@ export const setRecoveryKey = task({
       activeFrom: pendingRecoveryKey?.due,
     };
   },
-  output: (out) => ({ activeFrom: out.optional.time("Active from", (it) => it.report.activeFrom) }),
+  output: (out) => ({ effectiveAt: out.optional.time("Active from", (it) => it.report.activeFrom) }),
 });
 
 export interface RecoveryKeys {
@@ -196,7 +196,7 @@ export const recoverAccount = task({
   },
   output: (out) => ({
     participant: out.id("Participant", "acct", (it) => it.input.request.participant),
-    takesEffect: out.optional.time("Takes effect", (it) =>
+    effectiveAt: out.optional.time("Takes effect", (it) =>
       it.report.isConfirmed ? it.report.due : undefined,
     ),
     confirmBy: out.optional.time("Confirm by", (it) => (it.report.isConfirmed ? undefined : it.report.due)),

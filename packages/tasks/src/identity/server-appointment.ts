@@ -89,7 +89,7 @@ export const appointServer = task({
   report: "Appointed the server. If it issues product passports, set `endorsement` in its configuration.",
   output: (out) => ({
     member: out.id("Member", "acct", (it) => it.result.member),
-    expires: out.time("Expires", (it) => it.result.until),
+    until: out.time("Expires", (it) => it.result.until),
     endorsement: out.text("Endorsement", (it) => it.result.endorsement),
   }),
 });

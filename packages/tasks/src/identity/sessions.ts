@@ -50,7 +50,7 @@ export const createSession = task({
   report: "Granted a session.",
   output: (out) => ({
     session: out.id("Session", "sess", (it) => it.result.session),
-    expires: out.time("Expires", (it) => it.result.until),
+    until: out.time("Expires", (it) => it.result.until),
   }),
 });
 

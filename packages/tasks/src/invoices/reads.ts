@@ -143,7 +143,7 @@ export const showInvoice = read({
         "Unpaid late interest",
         ({ due, invoice }) => Math.max(due + invoice.pooled - invoice.unpaid, 0) || undefined,
       ),
-      due: money("Left to pay", (it) => it.due),
+      amountDue: money("Left to pay", (it) => it.due),
       receivables: out.table(
         "Receivables",
         (it) => it.parts,

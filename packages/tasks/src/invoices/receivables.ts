@@ -39,7 +39,7 @@ export function receivableField(
 export function withInvoice(message: string) {
   return async ({ client, input }: { client: TaskClient; input: { receivable: Id<"rcv"> } }) => {
     const record = await getIfReadable(client, receivables, input.receivable);
-    if (record === undefined) return message;
+    if (record === undefined) return { message };
     const invoice = idToText("inv", record.invoice);
     return { message, invoice, next: [suggest("finance.invoice.show", invoice)] };
   };
@@ -70,5 +70,5 @@ export const waiveReceivable = task({
       return op("receivable.waive", input);
     }),
   report: withInvoice("Waived the claim."),
-  output: (out) => ({ invoice: out.text("Invoice", (it) => it.report.invoice) }),
+  output: (out) => ({ invoice: out.optional.text("Invoice", (it) => it.report.invoice) }),
 });

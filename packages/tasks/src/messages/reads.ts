@@ -44,7 +44,7 @@ export const showConversations = read({
         subject: row.text("Subject", (it) => it.subject.kind),
         record: row.anyReference("Record", recordOf).optional(),
         messages: row.integer("Messages", (it) => it.count),
-        last: row.time("Last", (it) => it.lastAt),
+        lastAt: row.time("Last", (it) => it.lastAt),
       }),
       "No conversations yet.",
     ),

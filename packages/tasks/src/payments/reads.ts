@@ -36,8 +36,8 @@ export const showHold = read({
     payee: out.participant("Payee", (it) => it.parties?.payee),
     releaser: out.participant("Releaser", (it) => it.parties?.releaser),
     issuer: out.participant("Issuer", (it) => it.redemption?.issuer),
-    locked: out.time("Locked", (it) => it.redemption?.lock?.at),
-    expires: out.time("Expires", (it) => it.record.until),
+    lockedAt: out.time("Locked", (it) => it.redemption?.lock?.at),
+    until: out.time("Expires", (it) => it.record.until),
   }),
 });
 
@@ -94,7 +94,7 @@ export const listWithdrawals = read({
       "Withdrawals",
       (it) => it,
       (row) => ({
-        requested: row.time("Requested", (it) => it.requestedAt),
+        requestedAt: row.time("Requested", (it) => it.requestedAt),
         amount: row.moneyIn((it) => it.currency)("Amount", (it) => it.amount),
         status: row.status(WITHDRAWAL_BADGES, (it) => it.status).only("json"),
         statusText: row.text("Status", (it) => WITHDRAWAL_BADGES[it.status][0]),

@@ -111,7 +111,7 @@ export const showDeviation = read({
   output: (out) => ({
     reason: out.text("Reason", (it) => it.latest?.reason),
     by: out.participant("Recorded by", (it) => it.latest?.by),
-    recorded: out.time("Recorded", (it) => it.latest?.at),
+    recordedAt: out.time("Recorded", (it) => it.latest?.at),
     notes: out.notes("", (it) => [
       it.latest === undefined && "No deviation was recorded for this batch itself.",
     ]),

@@ -37,7 +37,7 @@ export const listPartners = read({
       (row) => ({
         name: row.text("Name", (it) => it.name),
         contact: row.text("Contact", (it) => it.contact),
-        number: row.integer("Number", (it) => it.number),
+        partnerNumber: row.integer("Number", (it) => it.number),
         reference: row.text("Reference", (it) => bytesToHex(it.reference)).only("csv", "json"),
       }),
       "You have no outside partners.",
@@ -113,7 +113,7 @@ export const showDelivery = read({
     reference: out.text("Delivery note", (it) => it.note.reference),
     customer: out.text("Customer", (it) => it.rows[0]?.customer),
     customerOrder: out.text("Customer's order", (it) => it.note.customerOrder),
-    sent: out.time("Sent", (it) => it.note.sentAt),
+    sentAt: out.time("Sent", (it) => it.note.sentAt),
     link: out.text("Link", (it) => it.link),
     warnings: out.warnings((it) => it.warnings),
     goods: out.table(

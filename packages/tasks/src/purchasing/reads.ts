@@ -59,7 +59,7 @@ const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
     .optional()
     .wide(),
   currency: out.currency((it) => it.currency.code),
-  due: out.time("Due", (it) => it.dueAt),
+  dueAt: out.time("Due", (it) => it.dueAt),
 }));
 
 const SHIPMENTS_CHECKED_MAX = 1_000;
@@ -107,7 +107,7 @@ export const showPurchase = read({
       .only("text", "json"),
     currency: out.currency((it) => it.currency.code),
     prices: out.text("Prices", (it) => it.order.hiddenPrices && "hidden from validators"),
-    placed: out.time("Placed", (it) => it.order.placedAt),
+    placedAt: out.time("Placed", (it) => it.order.placedAt),
     payment: out.text("Payment", (it) => it.payment),
     lines: out
       .table(
@@ -186,9 +186,9 @@ export const showShipment = read({
       ({ shipment: { adjusts: it } }) => it && `${ADJUSTMENT_TITLES[it.purpose]} that shipment: ${it.reason}`,
     ),
     adjusted: out.texts("Later changes", (it) => it.adjusted),
-    despatched: out.time("Despatched", (it) => it.shipment.despatchedAt),
+    despatchedAt: out.time("Despatched", (it) => it.shipment.despatchedAt),
     deadline: out.time("Deadline", ({ shipment: it }) => (it.endedAt ? undefined : it.until)),
-    ended: out.time("Ended", (it) => it.shipment.endedAt),
+    endedAt: out.time("Ended", (it) => it.shipment.endedAt),
     limits: out.texts("Limits", (it) => it.limits),
     warnings: out.warnings((it) => [...it.warnings, it.packing.problem]),
     carriers: out
@@ -197,7 +197,7 @@ export const showShipment = read({
         (it) => it.shipment.handovers,
         (row) => ({
           carrier: row.participant("Carrier", (it) => it.carrier),
-          from: row.time("From", (it) => it.at),
+          since: row.time("From", (it) => it.at),
         }),
       )
       .only("text", "web", "json")
@@ -253,7 +253,7 @@ export const showCreditNote = read({
     purchase: out.reference("Purchase order", "pord", (it) => it.note.purchase),
     shipment: out.reference("Shipment", "ship", (it) => it.note.shipment),
     reason: out.text("Reason", (it) => it.note.reason),
-    issued: out.time("Issued", (it) => it.note.issuedAt),
+    issuedAt: out.time("Issued", (it) => it.note.issuedAt),
     currency: out.currency((it) => it.currency.code),
     total: out.outsideMoney(
       "Total",

@@ -407,11 +407,11 @@ export class OutputKinds<T, Absent extends undefined = undefined> {
     });
   }
 
-  /** A value that has a schema of the ledger. Only JSON has it. */
-  raw<V>(schema: Schema<V>, select: Select<T, NoInfer<V>, Absent>) {
+  /** A value that has a schema of the ledger. Only JSON has it. Pass `currencyOf` unless it names its currency. */
+  raw<V>(schema: Schema<V>, select: Select<T, NoInfer<V>, Absent>, currencyOf?: (data: T) => string) {
     return this.output<V, Value>("", select, {
-      schema: (title, format) => format.ledger(schema.shape, title),
-      json: (it, format) => format.ledger(toJson(schema, it), schema.shape),
+      schema: (title, format) => format.ledger(schema.shape, title, currencyOf !== undefined),
+      json: (it, format, data) => format.ledger(toJson(schema, it), schema.shape, currencyOf?.(data)),
       part: () => undefined,
     }).only("json");
   }

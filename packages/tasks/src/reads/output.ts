@@ -16,13 +16,13 @@ export type Select<T, V, Absent = undefined> = (data: T) => V | Absent;
 /** The values that the HTTP API writes differently from the command line, which keeps the ledger's form. */
 export interface JsonFormat {
   money(amount: number, currency: string | CurrencyFormat): unknown;
-  ledger(json: Json, shape: Shape): unknown;
+  ledger(json: Json, shape: Shape, currency: string | undefined): unknown;
 }
 
 /** The schemas of a format's values. */
 export interface FormatSchemas {
   readonly money: JsonSchema;
-  ledger(shape: Shape, title: string): JsonSchema;
+  ledger(shape: Shape, title: string, hasCurrency: boolean): JsonSchema;
 }
 
 const LEDGER_FORMAT: JsonFormat = { money: (it) => it, ledger: (json, shape) => shownJson(shape, json) };

@@ -180,7 +180,7 @@ export const showRecall = read({
     issuer: out
       .participant("Issuer", ({ record }) => (record.as === "ledger" ? undefined : record.issuer))
       .note((it) => it.record.as),
-    opened: out.time("Opened", (it) => it.record.openedAt),
+    openedAt: out.time("Opened", (it) => it.record.openedAt),
     refund: out.moneyIn((it) => it.fund?.currency ?? "")("Refund per unit", (it) => it.fund?.perUnit),
     claimBy: out.time("Claim by", (it) => it.fund?.until),
     fund: out.raw(recallFunds.value, (it) => it.fund),

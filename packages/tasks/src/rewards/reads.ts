@@ -66,7 +66,7 @@ export const showReward = read({
       returned: money("Returned", ({ record: it }) =>
         it.status === "OPEN" ? undefined : it.budget - it.paid - it.reserved,
       ),
-      end: out.time("End", (it) => it.record.until),
+      until: out.time("End", (it) => it.record.until),
       claims: out.table(
         "Claims",
         (it) => it.claims,

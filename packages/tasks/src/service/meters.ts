@@ -284,7 +284,7 @@ export const relayReadings = task({
   }),
   output: (out) => ({
     submitted: out.integer("Submitted", (it) => it.result.submitted),
-    skipped: out.integer("Skipped", (it) => it.result.skipped),
+    skippedCount: out.integer("Skipped", (it) => it.result.skipped),
   }),
 });
 

@@ -73,7 +73,7 @@ export const showMeters = read({
       (row) => ({
         meter: row.text("Meter", (it) => it.meter),
         total: row.integer("Total", (it) => it.total),
-        serviceDueAt: row.integer("Service at", (it) => it.serviceDueAt),
+        dueTotal: row.integer("Service at", (it) => it.serviceDueAt),
         lifeLimit: row.integer("Life limit", (it) => it.lifeLimit),
         partsLimit: row.integer("First part expires at", (it) => it.partsLimit),
         readAt: row.time("Last reading", (it) => it.readAt),
@@ -97,16 +97,16 @@ export const dueColumns = tableColumns<MaintenanceItem>((out) => ({
   unit: out.reference("Unit", "unit", (it) => it.unit).only("csv", "json"),
   serial: out.text("Serial", (it) => it.serial).only("text", "csv", "json"),
   assembly: out.text("In", (it) => it.assembly?.serial).only("text", "csv", "json"),
-  limit: out.text("Limit", (it) => it.limit),
+  limitKind: out.text("Limit", (it) => it.limit),
   meter: out.text("Meter", (it) => it.meter),
   total: out.integer("Total", (it) => it.total),
-  dueAt: out.integer("Due at", (it) => it.dueAt),
+  dueTotal: out.integer("Due at", (it) => it.dueAt),
   status: out.status(
     DUE_BADGES.service,
     (it) => it.status,
     (it) => DUE_BADGES[it.limit][it.status],
   ),
-  forecast: out.time("Forecast", (it) => it.forecast).wide(),
+  forecastAt: out.time("Forecast", (it) => it.forecast).wide(),
 }));
 
 export const listDueServices = read({
@@ -136,7 +136,7 @@ export const listDueServices = read({
 
 export const serviceColumns = tableColumns<Found<"srvc", Omit<Service, "previous">>>((out) => ({
   id: out.reference("Id", "srvc", (it) => it.id).only("csv", "json"),
-  time: out.time("Time", (it) => it.record.at),
+  at: out.time("Time", (it) => it.record.at),
   work: out.text("Work", (it) => it.record.work),
   by: out.participant("By", (it) => it.record.organisation),
   usageText: out.text("Usage", (it) => formatTotals(it.record.totals)).only("text", "csv", "web"),

@@ -39,7 +39,7 @@ export const listReviews = read({
       "Reviews",
       (it) => it.reviews,
       (row) => ({
-        time: row.time("Time", (it) => it.at),
+        at: row.time("Time", (it) => it.at),
         by: row.participant("By", (it) => it.author),
         stars: row.integer("Stars", (it) => it.stars),
         counted: row.flag("Counted", (it) => it.isCounted),
@@ -130,7 +130,7 @@ export const showQuotes = read({
         deposit: row.moneyIn((it) => it.currency)("Deposit", (it) => it.deposit),
         material: row.text("Material", (it) => it.material),
         day: row.text("Arrives", (it) => formatDay(it.arrives)).only("text"),
-        arrives: row.time("Arrives", (it) => it.arrives).only("csv", "json"),
+        arrivesAt: row.time("Arrives", (it) => it.arrives).only("csv", "json"),
         town: row.text("Town", (it) => it.card.location.town),
         km: row.integer("Km", (it) => it.distanceKm).optional(),
         ratingText: row.text("Rating", (it) => it.rating && ratingText(it.rating)).only("text", "csv"),

@@ -120,10 +120,10 @@ const SUB_ORDER_COLUMNS = tableColumns<SubOrderRow>((out) => {
   };
 });
 
-const PAYOUT_COLUMNS = tableColumns<OrderPayout>((out) => ({
+const PAYOUT_COLUMNS = tableColumns<OrderPayout & { readonly currency: string }>((out) => ({
   payee: out.participant("Payee", (it) => it.payee),
   purpose: out.text("Purpose", (it) => it.purpose),
-  amount: out.integer("Amount", (it) => it.amount),
+  amount: out.moneyIn((it) => it.currency)("Amount", (it) => it.amount),
   isInvoiced: out.flag("Invoiced", (it) => it.isInvoiced),
 }));
 
@@ -172,7 +172,7 @@ export const showOrder = read({
         .text("Material", ({ order: { purchase: it } }) => it && `${it.material}, ${it.colour}`)
         .only("text"),
       destination: out.text("Destination", (it) => it.order.purchase?.country).only("text"),
-      due: out.time("Due", (it) => it.order.terms.dueAt).only("web", "json"),
+      dueAt: out.time("Due", (it) => it.order.terms.dueAt).only("web", "json"),
       finalDeadline: out.time("Final deadline", (it) => finalDeadline(it.order.terms)).only("web", "json"),
       buyer: out.participant("Buyer", (it) => it.order.terms.buyer),
       maker: out.participant("Maker", (it) => it.order.terms.maker),
@@ -217,11 +217,15 @@ export const showOrder = read({
         (it) => subOrderRows(it.parts),
         () => SUB_ORDER_COLUMNS,
       ),
-      outcome: out.raw(orderOutcomes.value, (it) => it.outcome),
+      outcome: out.raw(
+        orderOutcomes.value,
+        (it) => it.outcome,
+        (it) => it.order.terms.currency,
+      ),
       payouts: out
         .table(
           "Payouts",
-          (it) => it.payouts,
+          (it) => it.payouts.map((payout) => ({ ...payout, currency: it.order.terms.currency })),
           () => PAYOUT_COLUMNS,
         )
         .only("json"),

@@ -68,7 +68,7 @@ export const BID_COLUMNS = tableColumns<Found<"bid", Bid> & { readonly currency:
   unitPrice: out
     .moneyIn((it) => it.currency)("Price per unit", (it) => it.record.quote?.unitPrice)
     .otherwise("Secret"),
-  due: out.time("Delivery by", (it) => it.record.quote?.dueAt).wide(),
+  dueAt: out.time("Delivery by", (it) => it.record.quote?.dueAt).wide(),
   status: out.status(BID_STATUSES, (it) => it.record.status),
   currency: out.currency((it) => it.currency),
   id: out.reference("Id", "bid", (it) => it.id).only("csv", "json"),
@@ -107,7 +107,7 @@ export const showRfq = read({
       maxUnitPrice: money("Highest price, each", (it) => it.rfq.maxUnitPrice),
       deposit: money("Bidder's deposit", (it) => it.rfq.agreement.bond),
       currency: out.currency((it) => it.rfq.agreement.currency),
-      due: out.time("Due", (it) => it.rfq.dueAt),
+      dueAt: out.time("Due", (it) => it.rfq.dueAt),
       buyer: out.participant("Buyer", (it) => it.rfq.buyer),
       bidding: out
         .text("Bidding", (it) => it.rfq.bidding.kind)

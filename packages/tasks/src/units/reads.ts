@@ -100,7 +100,7 @@ export const showDiversions = read({
       "Diversions",
       (it) => it.items,
       (row) => ({
-        time: row.time("Time", (it) => it.time),
+        at: row.time("Time", (it) => it.time),
         serial: row.text("Serial", (it) => it.serial),
         source: row.text("Source", (it) => it.source),
         country: row.text("Country", (it) => it.country),

@@ -1,0 +1,39 @@
+/** Gives each concept one name and one type, where the ledger or a command has another. */
+import type { JsonSchema } from "@touchmark/api";
+
+/** A quantity is a decimal string even if it can only be a number of pieces. */
+export function isQuantityName(name: string): boolean {
+  return /^(?:quantity|scrap)$|Quantity$/.test(name);
+}
+
+/** The ledger's fields that have another name in the API, by their format or type. */
+const RENAMED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  "date-time": {
+    decidedBy: "decideBy",
+    due: "dueAt",
+    dueBy: "dueAt",
+    from: "since",
+    madeOn: "producedAt",
+    periodStart: "periodStartsAt",
+    start: "startedAt",
+    time: "at",
+    to: "until",
+  },
+  string: { purchaseOrder: "purchase", recourse: "recourseTo" },
+  boolean: { accepted: "isAccepted" },
+  integer: {
+    left: "usesLeft",
+    max: "upper",
+    min: "lower",
+    operation: "operationNumber",
+    parameter: "parameterNumber",
+    refunded: "refundedCount",
+    reserved: "reservedCount",
+    revision: "revisionCount",
+    used: "usedCount",
+  },
+};
+
+export function apiName(name: string, { format, type }: JsonSchema): string {
+  return (RENAMED[`${format}`] ?? RENAMED[`${type}`])?.[name] ?? name;
+}
