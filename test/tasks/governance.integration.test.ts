@@ -99,6 +99,10 @@ const STORIES: Parameters<typeof taskStories>[1] = {
       governance.proposeLimits,
       "a daily budget of 2048 MiB, a state quota of 8192 MiB, a rate quota of 200000 units",
     );
+    const { proposal: request } = await story.example(governance.requestLimits);
+    expect(await story.run("inbox --as operator-0")).toContain("request for higher limits");
+    await story.run(`governance proposal vote ${request} yes --wait --as operator-0`);
+    expect(await story.json("participant limits --as max")).toMatchObject({ quotaOps: 200_000 });
     await enact(story, governance.proposeCurrencyPause, "Pause the currency EUR");
     await enact(story, governance.proposeCurrencyResumption, "Resume the currency EUR");
     await enact(story, governance.proposeDisabling, "Disable the operation lot.merge");

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import * as imports from "@touchmark/tasks/imports";
 import { expect } from "vitest";
+import { runFirstImport } from "./support/first-import.ts";
 import { taskStories } from "./support/story.ts";
 
 const FILES = {
@@ -74,5 +75,8 @@ taskStories("imports", {
     writeFileSync("many.csv", ["number", ...Array.from({ length: 260 }, (_, at) => `P-${at}`)].join("\n"));
     await story.runUntilExecuted("import parts many.csv --as mia");
     expect(await story.json("import parts many.csv --as mia")).toMatchObject({ imported: 4, unchanged: 256 });
+
+    // L-100: this exceeds the burst of the daily budget.
+    await runFirstImport(story, 550);
   },
 });

@@ -1,4 +1,4 @@
-/** Imports InvenTree's demo data with the default limits. The story's clock skips the waits for the storage budget. */
+/** Imports InvenTree's demo data with the default limits. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { idToText, must } from "@touchmark/core";
@@ -41,8 +41,6 @@ test.skipIf(!hasOutsideData(DATA, "the InvenTree import"))(
     }
     expect((await story.run("purchase list --as mia")).match(/PO00\d\d/g)).toHaveLength(12);
 
-    // The import has used up this hour's storage budget.
-    story.advance("1h");
     // Stock item 2 is a reel of 440 resistors that all three boards use.
     const reel = idToText(
       "lot",

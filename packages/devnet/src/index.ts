@@ -40,4 +40,5 @@ export { publishRateCards } from "./rate-cards.ts";
 export { DevnetServers, type MakerServer } from "./servers.ts";
 export { DevnetService } from "./service.ts";
 export { setUp } from "./setup.ts";
-export { admitFollower, FACTORY_ALLOWANCE, grantFactoryAllowance } from "./votes.ts";
+export { FACTORY_ALLOWANCE } from "@touchmark/tasks/internal/governance";
+export { admitFollower, grantFactoryAllowance } from "./votes.ts";

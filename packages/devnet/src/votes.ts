@@ -2,6 +2,7 @@
 import { equalBytes, hexToBytes, type Id, must } from "@touchmark/core";
 import { followerRoster, proposals, SINGLETON_KEY } from "@touchmark/state";
 import {
+  FACTORY_ALLOWANCE,
   proposeFollower,
   proposeLimits,
   voteOnProposal,
@@ -29,9 +30,6 @@ export async function admitFollower(actors: Actors): Promise<void> {
   const { proposal } = await proposeFollower(proposer, { participant: actors.account("operator-0"), key });
   await passProposal(actors, proposal);
 }
-
-/** The values of docs/guide/series-production.md. */
-export const FACTORY_ALLOWANCE = { dailyBudgetMiB: 16_384, quotaOps: 200_000, openObjectsMax: 100_000 };
 
 export async function grantFactoryAllowance(actors: Actors, name: string): Promise<void> {
   const input = { participant: actors.account(name), ...FACTORY_ALLOWANCE };

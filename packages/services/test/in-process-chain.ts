@@ -32,7 +32,13 @@ import type { OutcomeRecord } from "@touchmark/node/execution/tables";
 import { SenderBudgets } from "@touchmark/node/mempool/sender-budgets";
 import { RELEASE } from "@touchmark/node/runtime/release";
 import { verifyTransaction } from "@touchmark/node/verify/verify-transaction";
-import { allowanceOfSender, budgetLevel, SUPPORTED_VERSION, type Transaction } from "@touchmark/state";
+import {
+  allowanceOfSender,
+  budgetLevel,
+  refundedBytes,
+  SUPPORTED_VERSION,
+  type Transaction,
+} from "@touchmark/state";
 import { vi } from "vitest";
 import type { OnFinished } from "../../node/test/execution/threads.ts";
 import { apiConfigOf } from "../src/api/api-config.ts";
@@ -99,6 +105,7 @@ export class InProcessChain {
       params: defaultParams(validators.length),
       ledger: {
         allowanceOf: (sender) => allowanceOfSender(reader.view, sender),
+        refundedBytes: (budget) => refundedBytes(reader.view, budget),
         budgetLevel: (budget) => budgetLevel(reader.view, budget, this.time),
       },
       now,

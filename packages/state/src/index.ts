@@ -19,6 +19,7 @@ export * from "./engine/genesis.ts";
 export * from "./engine/ledger-header.ts";
 export { blocks } from "./engine/limits/block-ring.ts";
 export * from "./engine/limits/budgets.ts";
+export { importAllowanceOf, refundedBytes } from "./engine/limits/import-allowance.ts";
 export { reserveShareOf, reserveShareOfBody } from "./engine/limits/essential-operations.ts";
 export * from "./engine/module.ts";
 export { nameKey } from "./engine/participant-names.ts";

@@ -1,7 +1,14 @@
 import { defaultParams } from "@touchmark/consensus";
 import { DAY, encode, HOUR, MINUTE, must, Nanos, SECOND, SIGNATURE_BYTES } from "@touchmark/core";
 import { SenderBudgets } from "@touchmark/node";
-import { allowanceOfSender, budgetLevel, envelopeSchema, type Named, registry } from "@touchmark/state";
+import {
+  allowanceOfSender,
+  budgetLevel,
+  refundedBytes,
+  envelopeSchema,
+  type Named,
+  registry,
+} from "@touchmark/state";
 import { expect, test } from "vitest";
 import { Company } from "../../../packages/state/test/modules/identity/staff-world.ts";
 import {
@@ -38,6 +45,7 @@ class Network {
       params: defaultParams(4),
       ledger: {
         allowanceOf: (sender) => allowanceOfSender(ledger.view, sender),
+        refundedBytes: (budget) => refundedBytes(ledger.view, budget),
         budgetLevel: (it) => budgetLevel(ledger.view, it, ledger.now),
       },
       now: () => Nanos.of(ledger.now + this.clockError),
@@ -133,6 +141,25 @@ test("N-650 a raised budget applies at once, and still counts the bytes that wer
   });
   expect((flood(validator, body()) * LARGE) / MIB).toBeCloseTo(15, 0);
 });
+
+test.each(["Mia", "server", "Cy"])(
+  "N-650 L-100 a validator refunds the imports of %s that the allowance paid, and no pending ones",
+  (by) => {
+    const network = new Network();
+    const { ledger } = network;
+    const mia = new Company(ledger, "Mia").appoint("Mia", "server", "integration").hire("Cy", "production");
+    const validator = network.startValidator();
+    const opsOf = (number: string) => [
+      { kind: "part.register", parts: [{ number, revision: "", name: "", unit: "pcs" }], currency: "EUR" },
+    ];
+    for (let i = 0; i < 200; i++) {
+      const ops = opsOf(`${i}`);
+      expect(validator.charge(network.body(by, ops, { bytes: LARGE }), "client").status).toBe("charged");
+      ledger.sendAny({ by, for: by === "Mia" ? undefined : mia.id, ops, bytes: LARGE });
+    }
+    expect(flood(validator, network.body(by, opsOf("A"), { bytes: LARGE })) * LARGE).toBeLessThan(8 * MIB);
+  },
+);
 
 test("N-650 a refund returns the charge", () => {
   const network = new Network();

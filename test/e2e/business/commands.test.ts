@@ -207,6 +207,7 @@ test("a participant that has used up its budget is warned, still pays, and conti
   const blocked = "pay hold create bob 1 EUR --releaser bob --expires 1d --as ivo";
   const error = await devnet.failure(blocked);
   expect(error).toMatch(/DAILY_BUDGET.*Try again in \d+ minutes.*was not signed/s);
-  await devnet.run(`${/`touchmark (.*set-limits.*)`/.exec(error)?.[1]} --wait --as operator-0`);
+  await devnet.run(`${/`touchmark (governance request-limits --daily-mib \d+)/.exec(error)?.[1]} --as ivo`);
+  await devnet.run("governance proposal vote ivo yes --wait --as operator-0");
   expect(await devnet.run(blocked)).not.toContain("Warning");
 });

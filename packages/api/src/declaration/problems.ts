@@ -259,7 +259,7 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
   ],
   BUDGET_EXCEEDED: [
     "The sender's daily storage budget is used up",
-    "The budget refills continuously, so resend the same bytes later. `touchmark participant limits` shows how long to wait. The validators can raise the budget with `touchmark governance proposal create set-limits`.",
+    "The budget refills continuously, so resend the same bytes later. `touchmark participant limits` shows how long to wait. Ask for more with `touchmark governance request-limits`.",
   ],
   OUTCOME_PRUNED: [
     "`validUntil` has passed, and this node has pruned the blocks that could contain the transaction",

@@ -111,7 +111,7 @@ const CLIENT_ADVICE: Readonly<Partial<Record<ClientErrorCode, string>>> = {
   OUTCOME_PENDING:
     "It may still execute, so do not pay in another way. Repeat this exact command, which resends the same transaction, or run `touchmark chain tx resolve`.",
   BUDGET_EXCEEDED:
-    "The transaction may still execute, so do not pay in another way. Repeat this exact command after the wait. A validator's operator can raise the budget with `touchmark governance proposal create set-limits NAME --daily-mib MIB`.",
+    "The transaction may still execute, so do not pay in another way. Repeat this exact command after the wait. Ask for a higher budget with `touchmark governance request-limits`.",
   FILE_UNDER_REPLICATED:
     "Repeat this exact command. It waits for the copies, runs any remaining steps, and signs nothing twice. If the node is a follower with no connection to a validator, choose another with --node URL.",
   TRUST_EXPIRED:

@@ -19,6 +19,7 @@ import {
   type Budget,
   type BuildListener,
   budgetLevel,
+  refundedBytes,
   ledgerHead,
   SINGLETON_KEY,
   SUPPORTED_VERSION,
@@ -266,6 +267,10 @@ export class ExecutorThread implements ExecutorPort {
   /** L-55: the budgets of a key in the latest executed state, or undefined if that state does not accept it. */
   allowanceOf(sender: Uint8Array): Allowance | undefined {
     return this.senders.allowanceOf(sender);
+  }
+
+  refundedBytes(budget: Budget): number {
+    return refundedBytes(this.reader.view, budget);
   }
 
   /** L-55: a budget's level at the time of the latest executed block. */

@@ -29,6 +29,8 @@ export interface BudgetLedger {
   allowanceOf(sender: Uint8Array): Allowance | undefined;
   /** The budget's level at the time of the latest block. */
   budgetLevel(budget: Budget): bigint;
+  /** L-100: the total of the budget's charges that an import allowance has paid instead. */
+  refundedBytes(budget: Budget): number;
 }
 
 export interface SenderBudgetsOptions {
@@ -45,6 +47,8 @@ interface Bucket {
   emptyAt: bigint;
   /** How much has been charged since the ledger's level was read. */
   chargedSinceRead: bigint;
+  /** The ledger's `refundedBytes` at that read. */
+  refundedBytes?: number;
 }
 
 /** The ledger's level is read again after charges of this size. It also counts receipts and new state. */
@@ -142,6 +146,10 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
       this.buckets.set(name, bucket);
     }
     if (bucket.chargedSinceRead >= LEDGER_READ_INTERVAL) {
+      // Only execution shows whether an import allowance pays, so the charge is returned afterwards.
+      const refunded = this.options.ledger.refundedBytes(budget);
+      bucket.emptyAt -= levelOfBytes(budget, refunded - (bucket.refundedBytes ?? refunded));
+      bucket.refundedBytes = refunded;
       const emptyAt = now + this.options.ledger.budgetLevel(budget);
       if (emptyAt > bucket.emptyAt) bucket.emptyAt = emptyAt;
       bucket.chargedSinceRead = 0n;

@@ -9,6 +9,7 @@ import {
 import { encode, equalBytes, MILLISECOND, must, Nanos, type Signer } from "@touchmark/core";
 import {
   budgetLevel,
+  refundedBytes,
   MemoryStore,
   SUPPORTED_VERSION,
   toMetadata,
@@ -184,6 +185,7 @@ export class CountedValidator {
       stages: { begin: ignore, passed: ignore, forget: ignore },
       ledger: {
         allowanceOf: (sender) => this.senders.allowanceOf(sender),
+        refundedBytes: (budget) => refundedBytes(viewOf(store.state.store), budget),
         budgetLevel: (budget) => budgetLevel(viewOf(store.state.store), budget, clock.now()),
       },
       step: (input) => this.loop.step(input),

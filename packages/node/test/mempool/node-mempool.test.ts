@@ -116,7 +116,7 @@ class Rig {
         passed: (_, stage) => this.stages.push(stage),
         forget: () => this.stages.push("forget"),
       },
-      ledger: { allowanceOf: () => ALLOWANCE, budgetLevel: () => 0n },
+      ledger: { allowanceOf: () => ALLOWANCE, budgetLevel: () => 0n, refundedBytes: () => 0 },
       isReplicaRunning: () => this.isReplicaRunning,
       step: (input) => {
         this.inputs.push(input);

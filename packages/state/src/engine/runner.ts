@@ -288,6 +288,7 @@ export class Runner {
     const { txid, ops } = transaction;
     const mark = overlay.mark();
     context.beginTransaction(transaction, time, actor);
+    meter.start(ops, actor.participant);
     context.work.start(Math.min(allowance, blockAllowance), transaction.bytes);
     const failed = runAll(this.deps, ops);
     if (failed !== undefined) {

@@ -5,6 +5,7 @@ import { chainSpace } from "../engine/genesis.ts";
 import { ledgerHead } from "../engine/ledger-header.ts";
 import { blocks } from "../engine/limits/block-ring.ts";
 import { allowanceUsage, budgetUsage, raisedLimits, stateUsage } from "../engine/limits/budgets.ts";
+import { importGrants, importRefunds, importUsage } from "../engine/limits/import-allowance.ts";
 import type { Module, Operation } from "../engine/module.ts";
 import { recent } from "../engine/recent-transactions.ts";
 import { createRegistry, type Registry, updateRegistry } from "../engine/registry.ts";
@@ -55,6 +56,9 @@ function keyspaceDefinitions(): readonly Keyspace<unknown, unknown>[] {
     budgetUsage,
     stateUsage,
     raisedLimits,
+    importUsage,
+    importRefunds,
+    importGrants,
     pauses,
     parkedTimers,
     parking,

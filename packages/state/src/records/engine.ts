@@ -27,6 +27,9 @@ export const ENGINE_KEYSPACES = {
   recoveryCount: 742,
   secretRotations: 743,
   allowanceUsage: 792,
+  importUsage: 4000,
+  importRefunds: 4001,
+  importGrants: 4002,
 } as const;
 
 export const engineManifest = {
@@ -133,5 +136,7 @@ export const engineManifest = {
       "Tell a validator's operator, whose log has the details. Sending the same operation again will probably fail too.",
     ],
   },
-  staffAreas: { orders: { reads: ["allowanceUsage", "budgetUsage", "stateUsage", "raisedLimits"] } },
+  staffAreas: {
+    orders: { reads: ["allowanceUsage", "budgetUsage", "stateUsage", "raisedLimits", "importUsage"] },
+  },
 } as const satisfies Manifest;

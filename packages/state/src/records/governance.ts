@@ -14,6 +14,8 @@ import {
   encode,
   Height,
   ID_BYTES,
+  equalBytes,
+  type Id,
   idSchema,
   integer,
   type Kinds,
@@ -207,6 +209,11 @@ function targetOf(action: Action): Uint8Array {
 /** The action's key in `openProposals`. */
 export function openProposalKey(action: Action): { readonly action: number; readonly target: Uint8Array } {
   return { action: ACTION_KINDS[action.kind][0], target: targetOf(action) };
+}
+
+/** G-1: the only proposal that a participant without a validator can open. */
+export function isLimitRequest(action: Action, proposer: Id<"acct">): boolean {
+  return action.kind === "limits.set" && equalBytes(action.participant, proposer);
 }
 
 export const ARBITERS_MAX = 256;

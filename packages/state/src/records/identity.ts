@@ -55,6 +55,8 @@ export const ROLES = [
   "attestor",
 ] as const;
 export type Role = (typeof ROLES)[number];
+/** The roles that can register parts. */
+export const PART_OWNER_ROLES: readonly Role[] = ["maker", "supplier", "designer"];
 export const roleSchema = choice(ROLES);
 
 /** `by` is the granting registrar. It is absent for roles granted by a proposal or in genesis. */
@@ -123,6 +125,8 @@ const participantSchema = tuple({
   restrictedAt: trailing(Nanos.schema),
   /** L-9: set while the participant has an entry in `raisedLimits`, so that other senders need not look for one. */
   hasRaisedLimits: trailing(boolean),
+  /** L-101: when the import allowance starts, if the participant has a registrar. It is set only once. */
+  importsFrom: trailing(Nanos.schema),
 });
 export type Participant = ValueOf<typeof participantSchema>;
 export const participants = entity(keyspace("participants", 21, acct, participantSchema, "public"), {

@@ -99,6 +99,12 @@ export const engineParameters = {
   dailyBudgetMiB: count(18, 192, [16, STORAGE_LIMIT_MIB_MAX]),
   /** L-56: the total size of the state entries that a participant may create. */
   stateQuotaMiB: count(17, 1_024, [1, STORAGE_LIMIT_MIB_MAX]),
+  /** L-100: the bytes that a business can import once, outside its daily budgets. */
+  importMiB: count(10, 512, [0, STORAGE_LIMIT_MIB_MAX]),
+  /** L-100: the lots and orders that a business can import once, in addition to `openObjectsMax`. */
+  importObjects: count(11, 40_000, [0, COUNT_LIMIT_MAX]),
+  /** L-101: how many import allowances start per day for the businesses of one registrar. */
+  importsPerDay: count(12, 20, [1, 100_000]),
   /** L-54: a longer gap between two blocks is an outage. An idle chain makes a block every minute. */
   outageGap: duration(19, 5n * MINUTE, [3n * MINUTE, 36_500n * DAY], "genesis"),
 } as const;

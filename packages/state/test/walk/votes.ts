@@ -67,6 +67,7 @@ export class VoteChecker {
         this.suspended.add(hexField(event, "key"));
         return;
       case "proposal.opened":
+        this.checkProposer(event, this.votersOf(set));
         this.ballots.set(hexField(event, "proposal"), { kind: kindOf(event["action"]), votes: new Map() });
         return;
       case "proposal.voted":
@@ -83,6 +84,14 @@ export class VoteChecker {
   private votersOf(set: readonly string[]): ReadonlySet<string> {
     const keys = set.filter((key) => !this.suspended.has(key));
     return new Set(keys.map((key) => must(this.holders.get(key), "the participant of a validator")));
+  }
+
+  /** G-1: a participant without a validator can only request its own limits. */
+  private checkProposer(event: Named, voters: ReadonlySet<string>): void {
+    const [proposer, action] = [hexField(event, "proposer"), event["action"] as Named];
+    const isRequest = action.kind === "limits.set" && hexField(action, "participant") === proposer;
+    if (!isRequest && !voters.has(proposer))
+      this.violations.push(`${proposer} opened a proposal but is not a validator`);
   }
 
   private observeVote(event: Named, voters: ReadonlySet<string>): void {

@@ -11,6 +11,10 @@ export const governanceDomain: Domain = {
   events: { "proposal.voted": "Vote cast" },
   inbox: {
     "proposal.vote": { summary: "Vote on a proposal", commands: ["governance.proposal.show"] },
+    "proposal.limitRequest": {
+      summary: "Vote on a request for higher limits",
+      commands: ["governance.proposal.show"],
+    },
     "proposal.memberVote": {
       summary: "Vote on a proposal as a member",
       commands: ["governance.proposal.show"],

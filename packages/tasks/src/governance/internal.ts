@@ -27,3 +27,4 @@ export {
 } from "./proposals.ts";
 export { PROPOSAL_STATUSES } from "./reads.ts";
 export * from "./votes.ts";
+export { FACTORY_ALLOWANCE } from "./limit-request.ts";

@@ -7,6 +7,7 @@ import { Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   ACTION_RULES,
   type Action,
+  isLimitRequest,
   majorityOf,
   openProposalKey,
   openProposals,
@@ -162,12 +163,12 @@ export async function submitProposal(
     "open",
     async () => {
       const action = await actionOf();
-      await requireVoter(client);
+      if (!isLimitRequest(action, await client.me())) await requireVoter(client);
       const pending = await client.get(openProposals, openProposalKey(action));
       if (pending !== undefined)
         throw new InputError(
           "a proposal of this kind is already pending for this subject",
-          `Vote on ${idToText("prop", pending)}, or wait until it has ended.`,
+          `The validators must first decide on ${idToText("prop", pending)}.`,
           "DUPLICATE",
           { fix: suggest("governance.proposal.show", idToText("prop", pending)) },
         );

@@ -103,7 +103,7 @@ export const voteOnProposal = task({
       .flag("member"),
     wait: WAIT_FIELD,
   },
-  inbox: ["proposal.vote", "proposal.memberVote"],
+  inbox: ["proposal.vote", "proposal.limitRequest", "proposal.memberVote"],
   execute: (client, { proposal, approves, asMember }, run) =>
     run.submitOnly(async () => {
       const record = await client.require(proposals, proposal);

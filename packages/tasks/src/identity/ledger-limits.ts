@@ -1,11 +1,12 @@
 /** L-9, L-55, L-56: a participant's limits on the ledger, and its use of them. */
 
 import { budgetPercentOf } from "@touchmark/client";
-import { type Id, SECOND } from "@touchmark/core";
+import { type Id, type Nanos, SECOND } from "@touchmark/core";
 import {
   budgetLevel,
   budgetOf,
   CLIENT_LEVEL_MAX,
+  importAllowanceOf,
   limitOf,
   stateUsage,
   storageLimitOf,
@@ -29,7 +30,14 @@ export interface LedgerLimits {
   readonly budgets: Readonly<Record<"key" | "sessions" | "machines", BudgetUse>>;
   readonly quotaOps: number;
   readonly openObjects: number;
+  /** Includes the objects that the import allowance has covered. */
   readonly openObjectsMax: number;
+  readonly importAllowance: Readonly<
+    Record<"usedBytes" | "leftBytes" | "usedObjects" | "leftObjects", number>
+  > & {
+    /** Set while the allowance has not started yet (L-101). */
+    readonly startsAt: Nanos | undefined;
+  };
 }
 
 /** Only the participant itself and a node's operator can read this. */
@@ -40,6 +48,7 @@ export function readLedgerLimits(client: TaskClient, account: Id<"acct">): Promi
       const waitSeconds = Math.max(0, Math.ceil(Number(level - CLIENT_LEVEL_MAX) / Number(SECOND)));
       return { usedPercent: budgetPercentOf(level), waitSeconds };
     };
+    const { used, left, startsAt } = importAllowanceOf(state, account, client.now());
     return {
       stateBytes: state.get(stateUsage, { account }) ?? 0,
       stateQuotaBytes: storageLimitOf(state, account, "stateQuotaMiB"),
@@ -47,7 +56,14 @@ export function readLedgerLimits(client: TaskClient, account: Id<"acct">): Promi
       budgets: { key: readBudget("key"), sessions: readBudget("session"), machines: readBudget("machine") },
       quotaOps: limitOf(state, account, "quotaOps"),
       openObjects: usageOf(state, account).openObjects,
-      openObjectsMax: limitOf(state, account, "openObjectsMax"),
+      openObjectsMax: limitOf(state, account, "openObjectsMax") + used.objects,
+      importAllowance: {
+        usedBytes: used.bytes,
+        leftBytes: left.bytes,
+        usedObjects: used.objects,
+        leftObjects: left.objects,
+        startsAt: startsAt !== undefined && startsAt > client.now() ? startsAt : undefined,
+      },
     };
   });
 }

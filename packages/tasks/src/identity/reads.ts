@@ -1,5 +1,5 @@
 import { budgetWaitText, statePercentOf } from "@touchmark/client";
-import { formatSize, participantLabel } from "@touchmark/client/text";
+import { formatSize, participantLabel, timeToText } from "@touchmark/client/text";
 import { equalBytes, idToText, SECOND } from "@touchmark/core";
 import {
   type ApprovalRequest,
@@ -43,11 +43,18 @@ function burstsText({ budgets }: LedgerLimits): string {
     .join(", ");
 }
 
+function importAllowanceText({ importAllowance }: LedgerLimits): string {
+  const { usedBytes, leftBytes, usedObjects, leftObjects, startsAt } = importAllowance;
+  if (startsAt !== undefined) return `Starts at ${timeToText(startsAt)}`;
+  if (usedBytes + leftBytes === 0) return "None";
+  return `${formatSize(usedBytes)} of ${formatSize(usedBytes + leftBytes)} and ${usedObjects} of ${usedObjects + leftObjects} open records used`;
+}
+
 export const showLimits = read({
   name: "participant.limits",
   summary: "Show your limits for storage, work and open records",
   details:
-    "Each budget allows a burst of one hour's share. Above 100%, validators accept only payments and essential transactions until it has refilled.",
+    "Each budget allows a burst of one hour's share. Above 100%, validators accept only payments and essential transactions until it has refilled. Imports first use a one-time allowance, which does not refill.",
   examples: ["--as mia"],
   input: {},
   load: async (client) => readLedgerLimits(client, await client.me()),
@@ -55,7 +62,7 @@ export const showLimits = read({
   output(out) {
     const words = (label: string, select: (it: LedgerLimits) => string) =>
       out.text(label, select).only("text", "web");
-    const number = (name: Exclude<keyof LedgerLimits, "budgets">) =>
+    const number = (name: Exclude<keyof LedgerLimits, "budgets" | "importAllowance">) =>
       out.integer(name, (it) => it[name]).only("json");
     const budget = (name: keyof LedgerLimits["budgets"]) =>
       out.group(name, {
@@ -74,6 +81,16 @@ export const showLimits = read({
       burstUsed: words("Burst used", burstsText),
       rateQuota: words("Rate quota", (it) => `${it.quotaOps} units every ${QUOTA_PERIOD / SECOND} seconds`),
       openRecords: words("Open records", (it) => `${it.openObjects} of ${it.openObjectsMax}`),
+      firstImport: words("Import allowance", importAllowanceText),
+      importAllowance: out
+        .group("Import allowance", {
+          usedBytes: out.integer("Bytes used", (it) => it.importAllowance.usedBytes),
+          leftBytes: out.integer("Bytes left", (it) => it.importAllowance.leftBytes),
+          usedObjects: out.integer("Open records used", (it) => it.importAllowance.usedObjects),
+          leftObjects: out.integer("Open records left", (it) => it.importAllowance.leftObjects),
+          startsAt: out.time("Starts", (it) => it.importAllowance.startsAt),
+        })
+        .only("json"),
       stateBytes: number("stateBytes"),
       stateQuotaBytes: number("stateQuotaBytes"),
       dailyBudgetBytes: number("dailyBudgetBytes"),

@@ -39,7 +39,9 @@ const ITEMS_MAX: Readonly<Partial<Record<Op["kind"], number>>> = {
 /** A session has half of the quota, and the costs are estimates. */
 const QUOTA_SHARE_MAX = 0.25;
 const WAITS_PER_TRANSACTION_MAX = 30;
-const QUOTA_WAIT_SECONDS = Number(QUOTA_PERIOD / SECOND) / 4;
+/** A whole period, because each refused attempt is charged to the storage budget. */
+const QUOTA_WAIT_SECONDS = Number(QUOTA_PERIOD / SECOND);
+const BLOCK_WAIT_SECONDS = 5;
 const BUDGET_WAIT_SECONDS = 60;
 
 export function sizeOf(change: Change): number {
@@ -84,7 +86,8 @@ function merged(ops: readonly Op[]): Op | readonly Op[] {
 function waitSecondsAfter(error: unknown): number | undefined {
   if (error instanceof ClientError && error.code === "BUDGET_EXCEEDED") return BUDGET_WAIT_SECONDS;
   if (!(error instanceof TransactionError)) return undefined;
-  if (error.code === "QUOTA" || error.code === "BLOCK_FULL") return QUOTA_WAIT_SECONDS;
+  if (error.code === "BLOCK_FULL") return BLOCK_WAIT_SECONDS;
+  if (error.code === "QUOTA") return QUOTA_WAIT_SECONDS;
   return error.code === "DAILY_BUDGET"
     ? Number(error.details?.["waitSeconds"] ?? 0) + BUDGET_WAIT_SECONDS
     : undefined;
@@ -115,7 +118,7 @@ export async function submitAll(
         if (seconds === undefined || waits === WAITS_PER_TRANSACTION_MAX) throw error;
         if (seconds > BUDGET_WAIT_SECONDS)
           client.warn(
-            `Waiting up to ${budgetWaitText(seconds)} for your storage budget. You can stop now, and repeat the import later.`,
+            `Waiting up to ${budgetWaitText(seconds)} for your storage budget. You can stop now, request higher limits, and repeat the import later.`,
           );
         client.progress({ message: "Waiting for your limits to refill", done, total });
         await client.sleep(seconds * 1_000);

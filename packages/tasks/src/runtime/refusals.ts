@@ -14,6 +14,7 @@ import { equalBytes, fromBech32m, type Id, idFromText, idToText, isRejection, Na
 import {
   channelLink,
   currencies,
+  participants,
   raisedLimits,
   registry,
   SINGLETON_KEY,
@@ -119,6 +120,13 @@ async function explanationOf(
       return { ...usedUpBudget(waitSeconds), fix: await storageRaise(client, "dailyBudgetMiB") };
     case "STATE_QUOTA":
       return { fix: await storageRaise(client, "stateQuotaMiB") };
+    case "TOO_MANY_OPEN":
+      return parameter === "openObjectsMax"
+        ? {
+            advice: "Complete or cancel some first. A verified business can also request higher limits.",
+            fix: { task: "governance.request-limits" },
+          }
+        : {};
     case "DOMAIN_DISABLED":
       return domain === undefined ? {} : disabledDomain(domain);
     case "FEE_NOT_AGREED":
@@ -165,6 +173,8 @@ async function storageRaise(
   const raised = await client.get(raisedLimits, account);
   const current = Math.max(await client.parameter(name), raised?.[name] ?? 0);
   const limits = { ...raised, [name]: Math.min(RAISE_FACTOR * current, STORAGE_LIMIT_MIB_MAX) };
+  if ((await client.get(participants, account))?.status === "VERIFIED")
+    return { task: "governance.request-limits", values: { [name]: `${limits[name]}` } };
   const values = Object.fromEntries(Object.entries(limits).map(([field, value]) => [field, `${value}`]));
   return {
     task: "governance.proposal.create.set-limits",

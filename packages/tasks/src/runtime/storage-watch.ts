@@ -27,7 +27,7 @@ export function storageWarnings({
     .filter(([percent]) => percent >= WARNING_PERCENT)
     .map(
       ([percent, name]) =>
-        `You have used ${Math.min(percent, FULL_PERCENT)}% of your ${name}. Beyond it, only payments and essential transactions are accepted. A validator's operator can propose a higher limit.`,
+        `You have used ${Math.min(percent, FULL_PERCENT)}% of your ${name}. Beyond it, only payments and essential transactions are accepted. You can ask the network's operators for a higher limit.`,
     );
 }
 

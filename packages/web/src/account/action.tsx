@@ -235,7 +235,7 @@ class Task {
     if (code === "OUTCOME_PENDING")
       return new InputError("the network has not confirmed the last step yet", HOW_TO_RESUME, code);
     if (error instanceof ClientError && error.code === "BUDGET_EXCEEDED") {
-      const advice = `The last step may still take effect. ${HOW_TO_RESUME} A validator's operator can propose a higher budget.`;
+      const advice = `The last step may still take effect. ${HOW_TO_RESUME} A business can request higher limits under Account and security.`;
       return new InputError(error.message.replace(`: ${error.subject}`, ""), advice, error.code);
     }
     if (!isStopped && code !== "CANCELLED") return error;

@@ -48,6 +48,9 @@ export const governanceDomain: Domain = {
     },
     stateQuotaMiB: { group: "transactions", label: "Ledger state for each participant", unit: "mebibytes" },
     openObjectsMax: { group: "transactions", label: "Open records for each participant" },
+    importMiB: { group: "transactions", label: "Storage for a business's first import", unit: "mebibytes" },
+    importObjects: { group: "transactions", label: "Open records for a business's first import" },
+    importsPerDay: { group: "transactions", label: "Import allowances per registrar and day" },
     trustPeriod: {
       group: "transactions",
       label: "Time for which a client trusts the validators without contact",

@@ -2,6 +2,7 @@
 import type { Id } from "@touchmark/core";
 import {
   ACTION_RULES,
+  isLimitRequest,
   memberVotes,
   type Proposal,
   participants,
@@ -14,8 +15,9 @@ import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/i
 function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">): Iterable<InboxEntry> {
   const { status, votes, closesAt, executesAt, action, openedAt } = proposal;
   if (votersOf(ctx).some((it) => isMe(ctx, it.participant))) {
+    const kind = isLimitRequest(action, proposal.proposer) ? "proposal.limitRequest" : "proposal.vote";
     if (status === "OPEN" && !votes.some((it) => isMe(ctx, it.participant)))
-      yield entry("proposal.vote", closesAt, "Without enough votes, the proposal is rejected.");
+      yield entry(kind, closesAt, "Without enough votes, the proposal is rejected.");
     return;
   }
   const { memberSince, legalDigest, status: standing } = ctx.require(participants, ctx.acting);

@@ -1,6 +1,6 @@
 /** L-55, L-56: charges the bytes of one transaction to its sender's budgets and state quota. */
 import { encodeTo, type Id, type Nanos, SECOND, Writer } from "@touchmark/core";
-import { accountUsage } from "../../records/identity.ts";
+import { accountUsage, usageOf } from "../../records/identity.ts";
 import { accountCurrencies, balances, supplies } from "../../records/payments.ts";
 import { unitEvents } from "../../records/units.ts";
 import type { Overlay } from "../../store/overlay.ts";
@@ -27,6 +27,7 @@ import {
   storageLimitOf,
 } from "./budgets.ts";
 import { reserveShareOf } from "./essential-operations.ts";
+import { chargeImport, IMPORT_OPERATIONS, importRefunds, refundedBytes } from "./import-allowance.ts";
 import type { Charged } from "./quota.ts";
 
 /** The index stores events and records a second time, as text and with several keys. */
@@ -52,6 +53,8 @@ export class StorageMeter {
   /** Undefined if the budgets are used up. */
   private budgets: readonly Budget[] | undefined;
   private bytes: number;
+  /** L-100: the company that imports, and its open objects before the transaction. */
+  private importer: { readonly account: Id<"acct">; readonly openObjects: number } | undefined;
 
   constructor(
     { overlay, registry }: { readonly overlay: Overlay; readonly registry: Registry },
@@ -80,6 +83,14 @@ export class StorageMeter {
     return new Refusal("DAILY_BUDGET", { waitSeconds: Number(wait / SECOND) });
   }
 
+  /** Call it before the operations run for `account`. */
+  start(ops: readonly Named[], account: Id<"acct"> | undefined): void {
+    // A machine's routine uploads must not use up its owner's allowance.
+    if (account === undefined || this.payer?.by === "machine") return;
+    if (ops.every((it) => IMPORT_OPERATIONS.has(it.kind)))
+      this.importer = { account, openObjects: usageOf(this.overlay, account).openObjects };
+  }
+
   /**
    * Counts the writes since `mark`, the events and the new timers, unless they exceed a limit. The state that staff
    * add counts against their `company`.
@@ -101,6 +112,7 @@ export class StorageMeter {
     const copies = growth > 0 ? overlay.growthSince(mark, (it) => it === unitEvents.number) : 0;
     const indexed = INDEXED_BYTES_FACTOR * (writer.offset + Math.max(0, growth - copies));
     const bytes = this.bytes + indexed + timers * this.allowance.overhead;
+    if (this.payFromImportAllowance(bytes)) return undefined;
     const shared = overflowBudgetOf(overlay, this.payer, bytes);
     if (shared !== undefined && this.budgets?.some(isSharedByCustomers) === false) {
       const wait = this.check.levelOf(shared) - LEVEL_MAX;
@@ -114,9 +126,21 @@ export class StorageMeter {
   /** Charges the transaction, even if it was refused, because nodes store it all the same. */
   finish(): void {
     const budgets = this.budgets ?? regularBudgets(this.allowance, this.check);
-    for (const budget of budgets) chargeBudget(this.overlay, budget, this.bytes, this.now);
-    chargeAllowance(this.overlay, this.payer, budgets, this.bytes);
+    if (this.bytes > 0) {
+      for (const budget of budgets) chargeBudget(this.overlay, budget, this.bytes, this.now);
+      chargeAllowance(this.overlay, this.payer, budgets, this.bytes);
+    }
     this.overlay.commit();
+  }
+
+  private payFromImportAllowance(bytes: number): boolean {
+    const { overlay, importer, budgets = [] } = this;
+    if (importer === undefined) return false;
+    const objects = Math.max(0, usageOf(overlay, importer.account).openObjects - importer.openObjects);
+    if (!chargeImport(overlay, importer.account, { bytes, objects }, this.now)) return false;
+    for (const it of budgets) overlay.put(importRefunds, it.id, refundedBytes(overlay, it) + this.bytes);
+    this.bytes = 0;
+    return true;
   }
 
   private addState(growth: number, account: Id<"acct"> | undefined): Refusal | undefined {

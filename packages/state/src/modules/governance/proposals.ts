@@ -35,6 +35,7 @@ import {
   ACTION_RULES,
   type Action,
   actionSchema,
+  isLimitRequest,
   memberVotes,
   openProposalKey,
   openProposals,
@@ -57,7 +58,13 @@ import {
   parameters,
 } from "../../records/parameters.ts";
 import { SINGLETON_KEY, type StateView } from "../../store/keyspace.ts";
-import { closeObject, ESSENTIAL_OBJECTS, openObject, updateParticipant } from "../identity/guards.ts";
+import {
+  closeObject,
+  ESSENTIAL_OBJECTS,
+  openObject,
+  requireVerified,
+  updateParticipant,
+} from "../identity/guards.ts";
 import { recoveryStopped, stopRecovery } from "../identity/participant-keys.ts";
 import {
   confirmSuspension,
@@ -380,9 +387,17 @@ type ProposalId = Id<"prop">;
 /** Even an immediate action runs from a timer, so that it is not attributed to the last voter's account. */
 const MIN_DELAY = Duration.of(1n);
 
-function requireVoter(ctx: Context): void {
-  const isVoter = votersOf(ctx).some((it) => equalBytes(it.participant, ctx.acting));
-  check(isVoter, "NOT_A_VALIDATOR");
+function isVoter(ctx: Context): boolean {
+  return votersOf(ctx).some((it) => equalBytes(it.participant, ctx.acting));
+}
+
+function requireLimitRequest(ctx: Context, action: Action, closesAt: Nanos): void {
+  check(isLimitRequest(action, ctx.acting), "NOT_A_VALIDATOR");
+  requireVerified(ctx, ctx.acting);
+  // Otherwise one business could fill the list of proposals with requests that close at once.
+  check(2n * (closesAt - ctx.now) >= ctx.parameter("proposalTerm"), "DEADLINE_OUT_OF_BOUNDS", {
+    reason: "a request must stay open for at least half of proposalTerm",
+  });
 }
 
 function finishProposal(ctx: Context, id: ProposalId, proposal: Proposal, status: Proposal["status"]): void {
@@ -464,16 +479,17 @@ export const openProposal = operation({
   name: "proposal.open",
   number: 1000,
   fields: { action: actionSchema, closesAt: Nanos.schema },
-  who: "A current validator that is not suspended for misbehaviour",
+  who: "A current validator that is not suspended for misbehaviour, or a verified participant that requests limits for itself",
   rights: { staff: [], session: "never", essential: true },
   description:
-    "Open a proposal and vote for it. Its action must be valid now, and no pending proposal may apply the same kind of action to the same item. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
+    "Open a proposal and, as a validator, vote for it. Its action must be valid now, and no pending proposal may apply the same kind of action to the same item. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
   codes: ["NOT_A_VALIDATOR", ...EXECUTION_CODES],
   events: [proposalOpened, proposalVoted, proposalPassed, proposalRejected],
   alwaysAllowed: true,
   by: ["key"],
   run(ctx, { action, closesAt }) {
-    requireVoter(ctx);
+    const hasVote = isVoter(ctx);
+    if (!hasVote) requireLimitRequest(ctx, action, closesAt);
     const indexKey = openProposalKey(action);
     check(ctx.get(openProposals, indexKey) === undefined, "DUPLICATE");
     check(closesAt > ctx.now, "DEADLINE_PASSED");
@@ -486,8 +502,8 @@ export const openProposal = operation({
     ctx.put(openProposals, indexKey, id);
     ctx.setTimer(proposalCloses, closesAt, { proposal: id });
     ctx.emit(proposalOpened, { proposal: id, action, proposer, closesAt });
-    ctx.emit(proposalVoted, { proposal: id, by: proposer, approves: true });
-    const votes = [{ participant: proposer, approves: true }];
+    if (hasVote) ctx.emit(proposalVoted, { proposal: id, by: proposer, approves: true });
+    const votes = hasVote ? [{ participant: proposer, approves: true }] : [];
     const proposal: Proposal = {
       action,
       proposer,
@@ -534,7 +550,7 @@ export const vote = operation({
   alwaysAllowed: true,
   by: ["key"],
   run(ctx, { proposal: id, approves }) {
-    requireVoter(ctx);
+    check(isVoter(ctx), "NOT_A_VALIDATOR");
     const proposal = requireVotable(ctx, id);
     const votes = withVote(ctx, proposal.votes, { participant: ctx.acting, approves });
     ctx.emit(proposalVoted, { proposal: id, by: ctx.acting, approves });

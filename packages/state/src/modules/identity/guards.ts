@@ -3,6 +3,7 @@
 import { bytesToKey, type Digest, type Id, type Nanos } from "@touchmark/core";
 import { isSameId, requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
 import { withRaise } from "../../engine/limits/budgets.ts";
+import { importUsage } from "../../engine/limits/import-allowance.ts";
 import type { Context } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import {
@@ -74,7 +75,9 @@ export function openObject(ctx: Context, id: Id<"acct">, headroom = 0): void {
   const { openObjects } = usageOf(ctx, id);
   // Most participants never reach the general limit, and need not pay for another read.
   const max = openObjects < general ? general : withRaise(ctx, id, participant, "openObjectsMax", general);
-  check(openObjects < max + headroom, "TOO_MANY_OPEN", { parameter: "openObjectsMax", max });
+  // L-100: the refusal omits this number, because another party can cause the refusal.
+  const imported = openObjects < max ? 0 : (ctx.get(importUsage, id)?.objects ?? 0);
+  check(openObjects < max + imported + headroom, "TOO_MANY_OPEN", { parameter: "openObjectsMax", max });
   changeUsage(ctx, id, "openObjects", 1);
 }
 

@@ -21,6 +21,7 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { includesId, requireActing, withoutId } from "../../engine/checks.ts";
+import { scheduleImportAllowance } from "../../engine/limits/import-allowance.ts";
 import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
 import { indexName } from "../../engine/participant-names.ts";
 import { check } from "../../engine/refusal.ts";
@@ -34,6 +35,7 @@ import {
   hasRole,
   isCustomer,
   newParticipant,
+  PART_OWNER_ROLES,
   type Participant,
   participants,
   publicKey,
@@ -181,6 +183,10 @@ function addRole(
   // Replaces an expired grant of the same role.
   const others = participant.roles.filter((it) => it.role !== role);
   updateParticipant(ctx, id, { roles: [...others, { role, by, until }] });
+  // L-101: the participant's own registrar counts, so that another cannot put it at the end of a long queue.
+  const { registrar, importsFrom } = participant;
+  if (registrar !== undefined && importsFrom === undefined && PART_OWNER_ROLES.includes(role))
+    updateParticipant(ctx, id, { importsFrom: scheduleImportAllowance(ctx, registrar, ctx.now) });
   ctx.emit(roleGranted, { participant: id, role, until, by });
 }
 

@@ -36,7 +36,7 @@ import {
   versionId,
 } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
-import { acct, hasRole } from "../../records/identity.ts";
+import { acct, hasRole, PART_OWNER_ROLES } from "../../records/identity.ts";
 import { currencies } from "../../records/payments.ts";
 import { named } from "../../store/visibility.ts";
 import { BILL_CODES, storeBill } from "../designs/bills.ts";
@@ -57,8 +57,6 @@ const shared = event(
 const mapped = event("part.mapped", 3102, ownedPart, named("owner"));
 const unmapped = event("part.unmapped", 3103, ownedPart, named("owner"));
 
-const OWNER_ROLES = ["maker", "supplier", "designer"] as const;
-
 export const registerParts = operation({
   name: "part.register",
   number: 3100,
@@ -71,7 +69,7 @@ export const registerParts = operation({
   events: [registered],
   run(ctx, { parts, currency }) {
     const owner = requireVerified(ctx, ctx.acting);
-    const mayOwnParts = OWNER_ROLES.some((role) => hasRole(owner, role, ctx.now));
+    const mayOwnParts = PART_OWNER_ROLES.some((role) => hasRole(owner, role, ctx.now));
     check(mayOwnParts, "ROLE_MISSING", { role: "maker", participant: ctx.acting });
     ctx.require(currencies, currency);
     for (const part of parts) addPart(ctx, part, currency);

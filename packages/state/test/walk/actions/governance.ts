@@ -53,7 +53,9 @@ function openProposal(world: World): WalkAction {
   const closesAt = world.chance(0.8)
     ? world.after(BigInt(world.prng.between(1, 14 * 24)) * HOUR)
     : world.deadline(world.parameter("proposalTerm"));
-  return world.by(proposer, { kind: "proposal.open", action, closesAt });
+  // G-1: a participant can request its own limits.
+  const sender = action.kind === "limits.set" && world.chance(0.5) ? action.participant : proposer;
+  return world.by(sender, { kind: "proposal.open", action, closesAt });
 }
 
 function isPending(world: World, { status, closesAt, executesAt }: Proposal): boolean {
