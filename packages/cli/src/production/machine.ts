@@ -1,7 +1,6 @@
 /** The commands for machines that use the key store. */
 
 import { printKeyRequest } from "../identity/key-request-output.ts";
-import { resolveParticipant } from "@touchmark/tasks/internal";
 import { recipientToText } from "@touchmark/client/files";
 import { newKey } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
@@ -40,8 +39,8 @@ function newKeyCommand(task: AnyTask): AddCommands {
         newKey: (serial: string) => newMachineKey(cli, serial, flags.insecurePlainKeys === true),
       };
       const { report } = await performTask(cli.client, task, entries, given);
-      const { record } = await resolve(cli.client, machines, `${report.fields?.["machine"]}`);
-      await cli.report({ ...report, fields: { ...report.fields, key: await cli.keyNameOf(record.key) } });
+      const { record } = await resolve(cli.client, machines, `${report.fields["machine"]}`);
+      await cli.report(report, { key: await cli.keyNameOf(record.key) });
     },
   });
 }
@@ -69,7 +68,7 @@ const requestCommand = command("production machine request <serial> <company>", 
   flags: [PLAIN_KEYS_FLAG],
 }).onRead(async (cli, serial: string, company: string, flags: NewKeyFlags) => {
   const { chainId, proofs } = cli.client;
-  const participant = await resolveParticipant(cli.client, company);
+  const participant = await cli.participant(company);
   const signer = await newMachineKey(cli, serial, flags.insecurePlainKeys === true);
   const proof = await proofs.machineKey(signer, participant);
   printKeyRequest(cli, { kind: "machine", participant, chainId, key: signer.publicKey, proof });

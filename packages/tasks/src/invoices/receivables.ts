@@ -41,7 +41,7 @@ export function withInvoice(message: string) {
     const record = await getIfReadable(client, receivables, input.receivable);
     if (record === undefined) return message;
     const invoice = idToText("inv", record.invoice);
-    return { message, fields: { invoice }, next: [suggest("finance.invoice.show", invoice)] };
+    return { message, invoice, next: [suggest("finance.invoice.show", invoice)] };
   };
 }
 
@@ -70,4 +70,5 @@ export const waiveReceivable = task({
       return op("receivable.waive", input);
     }),
   report: withInvoice("Waived the claim."),
+  output: (out) => ({ invoice: out.text("Invoice", (it) => it.report.invoice) }),
 });

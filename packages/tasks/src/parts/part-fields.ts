@@ -6,7 +6,7 @@ import { isOwner } from "../designs/design-fields.ts";
 import { field } from "../fields/field.ts";
 import { partField } from "../fields/version.ts";
 import { fitsPartText } from "../records/part-lookup.ts";
-import { suggest, type TaskReport } from "../runtime/task.ts";
+import { suggest } from "../runtime/task.ts";
 import type { Version } from "@touchmark/state";
 import type { RecordOptions } from "../fields/records.ts";
 
@@ -34,7 +34,7 @@ export function partTextField(label: string, hint: string, bytesMax: number) {
   });
 }
 
-export function partReport(id: Id<"vers">, message: string): TaskReport {
+export function partReport(id: Id<"vers">, message: string) {
   const part = idToText("vers", id);
-  return { message, fields: { part }, next: [suggest("part.show", part)] };
+  return { message, part: id, next: [suggest("part.show", part)] };
 }

@@ -190,7 +190,6 @@ const APPROVAL =
 function amendmentReport({ result }: { readonly result: Awaited<ReturnType<typeof amend>> }) {
   return {
     message: `Corrected the inputs.${result.lots.length > 0 ? " The returned inputs are in new lots." : ""}`,
-    fields: { returnedLots: result.lots.map((it) => idToText("lot", it)) },
   };
 }
 
@@ -230,6 +229,7 @@ export const amendBatch = task({
       return { job, batch };
     }),
   report: amendmentReport,
+  output: (out) => ({ returnedLots: out.ids("Returned lots", "lot", (it) => it.result.lots) }),
 });
 
 export const amendJob = task({
@@ -249,4 +249,5 @@ export const amendJob = task({
   execute: (client, input, run) =>
     amend(client, run, input, async () => ({ job: input.job, batch: undefined })),
   report: amendmentReport,
+  output: (out) => ({ returnedLots: out.ids("Returned lots", "lot", (it) => it.result.lots) }),
 });
