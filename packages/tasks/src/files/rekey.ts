@@ -367,13 +367,9 @@ export const reencryptFile = task({
     if (all && isDirect) throw new InputError("files leave their custodians one at a time", "Name one file.");
     if (file === undefined) return await reencryptAllFiles(client);
     await replaceKey(client, file, isDirect);
-    return {};
+    return { files: 1 };
   },
   report: ({ input }) =>
     `Encrypted ${input.all ? "your files under new keys" : "the file under a new key"}. Anyone who kept the old bytes and their key can still read them.`,
-  output: (out) => ({
-    fileCount: out.optional.integer("File count", (it) =>
-      "files" in it.result ? it.result.files : undefined,
-    ),
-  }),
+  output: (out) => ({ fileCount: out.integer("File count", (it) => it.result.files) }),
 });

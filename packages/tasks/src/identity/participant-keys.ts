@@ -2,7 +2,6 @@
 
 import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { machines, participants, recoveryCodeDigest } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -185,7 +184,7 @@ export const recoverAccount = task({
       await client.require(participants, request.participant),
       idToText("acct", request.participant),
     ];
-    const [isConfirmed, due] = [recovery?.second !== undefined, recovery && timeToText(recovery.due)];
+    const isConfirmed = recovery?.second !== undefined;
     const stage = isConfirmed ? "is confirmed" : "needs a second, independent registrar";
     return {
       message: `The recovery of ${await participantName(client, request.participant)} ${stage}.`,
