@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { formatMeasurement, quantityIn, shortId, storageUnitOf, timeFromText } from "@touchmark/client/text";
-import { addNanos, equalBytes, type Id, idToText, must, type Nanos, Quantity } from "@touchmark/core";
+import { addNanos, equalBytes, type Id, idToText, must, type Nanos } from "@touchmark/core";
 import {
   batches,
   type Lot,

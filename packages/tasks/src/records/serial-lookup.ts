@@ -1,9 +1,16 @@
 /** Finds the items that the caller has or had by their serial numbers. The results are not proven. */
 import { type SerialItem, searchSerials } from "@touchmark/api";
 import { InputError, ignoreDenial, withinRateLimit } from "@touchmark/client";
-import { shortIdText, digitalLinkIn, parseGtinReference } from "@touchmark/client/text";
+import { shortIdText, digitalLinkIn } from "@touchmark/client/text";
 import { utf8Length } from "@touchmark/core";
-import { batches, designVersions, parseToken, SERIAL_BYTES_MAX, verifyPieces } from "@touchmark/state";
+import {
+  batches,
+  designVersions,
+  parseToken,
+  SERIAL_BYTES_MAX,
+  verifyPieces,
+  normalizeGtin,
+} from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { versionTitle } from "./design-metadata.ts";
 import { participantName } from "./names.ts";
@@ -41,7 +48,9 @@ export async function findSerials(
 ): Promise<{ readonly items: readonly SerialItem[]; readonly isComplete: boolean }> {
   // Any maker can choose a serial number that looks like another item's label.
   const isLabel =
-    /^(?:(?:unit|seal)1\w{4,}$|https?:)/.test(text) || digitalLinkIn(text) || parseGtinReference(text);
+    /^(?:(?:unit|seal)1\w{4,}$|https?:)/.test(text) ||
+    digitalLinkIn(text) ||
+    normalizeGtin(/^(\d+)\//.exec(text)?.[1] ?? "");
   if (isLabel) return { items: [], isComplete: true };
   const [whole, slash] = [await search(client, text, pagesMax), text.indexOf("/")];
   if (whole.items.length > 0 || slash < 1) return whole;

@@ -1,70 +1,24 @@
 /** Finds the pages, tasks and records of this user. */
 
-import { bestMatches, type PickerOption, searchOptions } from "@touchmark/tasks/internal/forms";
+import { bestMatches, type PickerOption } from "@touchmark/tasks/internal/forms";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
 import type { Trait } from "../declarations/destination.ts";
 import { isInChannel } from "../network/chains.ts";
 import { valueOfLoad } from "../network/use-load.ts";
 import { useOptions } from "../records/pickers.tsx";
-import { recordKindOf } from "../records/record-kind.ts";
-import { recordPath, serialPath } from "../records/record-link.tsx";
 import { Button } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { Combobox } from "../ui/forms/combobox.tsx";
-import { capitalize } from "../ui/text.ts";
 import { findTasks, taskPath, useDomainTasks, useTaskFilter } from "../views/task-pages.ts";
 import { accountPages, isShownTo, menuPages } from "./destinations.ts";
-import type { SerialItem } from "@touchmark/api";
-import { idToText } from "@touchmark/core";
-import {
-  findOutsideDelivery,
-  findSerials,
-  serialReference,
-  type TaskClient,
-} from "@touchmark/tasks/internal";
+import type { TaskClient } from "@touchmark/tasks/internal";
 
 const TASKS_MAX = 5;
-/** The search repeats while the user types. The page of a serial number searches further. */
-const SERIAL_PAGES_MAX = 1;
 
-async function serialOptions(
-  client: TaskClient,
-  items: readonly SerialItem[],
-): Promise<readonly PickerOption[]> {
-  if (items.length === 0) return [];
-  const { describeSerialStatus, nameSerials } = await import("@touchmark/tasks/internal/production");
-  return (await nameSerials(client, items)).map((it) => ({
-    value: serialPath(serialReference(it)),
-    label: it.serial,
-    detail: ["Serial number", it.item, describeSerialStatus(it)].join(" · "),
-  }));
-}
-
-/** Each value is the address of a page. */
-async function findRecords(client: TaskClient, typed: string): Promise<readonly PickerOption[]> {
-  const text = typed.trim();
-  const [records, { items, isComplete }, delivery] = await Promise.all([
-    searchOptions(client, text),
-    findSerials(client, text, SERIAL_PAGES_MAX),
-    findOutsideDelivery(client, text),
-  ]);
-  return [
-    ...(await serialOptions(client, items)),
-    ...(delivery?.note.items ?? []).map((it, at) => ({
-      value: `/trace/${idToText("lot", it.lot)}`,
-      label: text,
-      detail: `Delivery to an outside customer · item ${at + 1}`,
-    })),
-    ...records
-      .filter(({ value }) => !items.some((it) => it.position === undefined && it.record === value))
-      .map(({ value, label, detail }) => ({
-        value: recordPath(value),
-        label,
-        detail: [capitalize(recordKindOf(value)), detail].filter(Boolean).join(" · "),
-      })),
-    ...(isComplete ? [] : [{ value: serialPath(text), label: text, detail: "Search all serial numbers" }]),
-  ];
+/** Every page loads this dialog, so the search's own code loads only when it is used. */
+async function findRecords(client: TaskClient, text: string): Promise<readonly PickerOption[]> {
+  return await (await import("./search-results.ts")).findRecords(client, text);
 }
 
 export function SearchDialog({

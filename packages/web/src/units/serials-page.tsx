@@ -44,7 +44,7 @@ function SerialSearch() {
         value={text}
         onChange={setText}
       />
-      <Button type="submit">Look up</Button>
+      <Button submit>Look up</Button>
     </form>
   );
 }

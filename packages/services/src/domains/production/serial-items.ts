@@ -71,7 +71,7 @@ export class SerialItems {
     const lot = state.get(lots, id);
     if (lot?.batch === undefined || !hasPosition(state.get(initialPositions, id) ?? [], position))
       return undefined;
-    const [{ batch }, record] = [lot, idToText("lot", id)];
+    const [batch, record] = [lot.batch, idToText("lot", id)];
     const isHeld = this.isCompany(lot.owner) && hasPosition(lot.positions ?? [], position);
     const place = isHeld ? await this.placeOfStock(record, lot) : await this.placeAfter(id, position);
     if (place === undefined) return undefined;

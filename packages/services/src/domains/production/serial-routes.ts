@@ -148,7 +148,11 @@ class SerialSearch {
 }
 
 /** The items of one row of stock, from a position on. */
-async function* stockItems(context: Context, row: Row, from: number) {
+async function* stockItems(
+  context: Context,
+  row: Row,
+  from: number,
+): AsyncGenerator<SerialItem | undefined, void, void> {
   const [{ state, service, describe, owner }, record] = [context, textIn(row, "record")];
   if (row["batch"] === "") return yield await describe.unit(storedId("unit", record));
   const [id, pieces] = [storedId("lot", record), piecesOf(context, row)];
