@@ -1,10 +1,10 @@
 import { isInPeriod } from "@touchmark/api";
-import { timeToText } from "@touchmark/client/text";
-import { bytesToHex, type Id, idToText, toJson } from "@touchmark/core";
+import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { followerRoster, type Proposal, proposals, SINGLETON_KEY } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { describeCustodyImpact } from "../files/custodians.ts";
-import { type Badges, partsIn } from "../reads/output.ts";
+import type { ResultKinds } from "../reads/output-kinds.ts";
+import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
 import { PERIOD_FIELDS, statusField, subjectField } from "../reads/read-fields.ts";
 import type { Found } from "../records/names.ts";
@@ -86,7 +86,7 @@ export const showProposal = read({
       record: out.raw(proposals.value, (it) => it.record),
       action: out.text("Action", (it) => it.effect).only("text", "json"),
       status: out.status(PROPOSAL_STATUSES, (it) => it.record.status),
-      files: out.text("Effect on files", (it) => it.custody),
+      fileEffect: out.text("Effect on files", (it) => it.custody),
       votes: out
         .text("Votes", ({ tally }) => `${tally.inFavour.length} in favour, ${tally.needed} needed`)
         .only("text"),
@@ -106,9 +106,9 @@ export const showProposal = read({
         .only("text"),
       proposer: out.participant("Proposed by", (it) => it.record.proposer).only("web"),
       opened: out.time("Opened", (it) => it.record.openedAt).only("web"),
-      closes: timeIf("OPEN", "Voting closes", "closesAt"),
-      executes: timeIf("PASSED", "Takes effect", "executesAt"),
-      executed: timeIf("EXECUTED", "Took effect", "executesAt"),
+      closesAt: timeIf("OPEN", "Voting closes", "closesAt"),
+      executesAt: timeIf("PASSED", "Takes effect", "executesAt"),
+      executedAt: timeIf("EXECUTED", "Took effect", "executesAt"),
       activation: out.text("Activation", (it) => it.activation?.expected),
       support: out.text("Support", (it) => it.activation?.support).note(() => "not verified"),
       warnings: out.warnings((it) => it.activation?.warnings),
@@ -119,30 +119,13 @@ export const showProposal = read({
 /** The report of a task that opens a proposal or votes on it. */
 export async function reportProposal(client: TaskClient, id: Id<"prop">, wait: boolean) {
   const shown = await showProposal(client, { proposal: id, wait });
-  const { record, tally } = shown;
-  const idsOf = (ids: readonly Id<"acct">[]) => ids.map((it) => idToText("acct", it));
-  const fields: Record<string, string | readonly string[]> = {};
-  for (const { name, part } of partsIn(showProposal.outputs, "text", shown))
-    if (part.kind === "time") fields[name] = timeToText(part.time);
-    else if ("text" in part) fields[name] = await part.text({ client });
-    else if ("lines" in part) fields[name] = part.lines;
+  const { record } = shown;
   const text = idToText("prop", id);
   const next =
     record.status === "OPEN"
       ? suggest("governance.proposal.vote", text, { approves: "yes" })
       : suggest("governance.proposal.show", text);
-  return {
-    fields,
-    json: {
-      votes: { inFavour: tally.inFavour.length, needed: tally.needed },
-      inFavour: idsOf(tally.inFavour),
-      against: idsOf(tally.against),
-      notVoted: isPendingProposal(record) ? idsOf(tally.notVoted) : undefined,
-      members: tally.isVetoable ? { inFavour: record.membersFor, against: record.membersAgainst } : undefined,
-      record: toJson(proposals.value, record),
-    },
-    next: isPendingProposal(record) ? [next] : [],
-  };
+  return { shown, next: isPendingProposal(record) ? [next] : [] };
 }
 
 export const showProposals = read({
@@ -167,7 +150,7 @@ export const showProposals = read({
         id: row.text("Id", (it) => idToText("prop", it.id)),
         record: row.raw(proposals.value, (it) => it.record),
         status: row.status(PROPOSAL_STATUSES, (it) => it.record.status),
-        opened: row.time("Opened", (it) => it.record.openedAt),
+        openedAt: row.time("Opened", (it) => it.record.openedAt),
         action: row.text("Action", (it) => it.action),
       }),
       "No proposals found.",
@@ -195,16 +178,16 @@ export const showParkedTimers = read({
       "Parked timers",
       (it) => it.timers,
       (row) => ({
-        number: row.integer("Number", (it) => it.number),
+        timerNumber: row.integer("Number", (it) => it.number),
         timer: row.text("Timer", (it) => it.name),
         record: row.text("Record", parkedSubjects),
-        parked: row.time("Parked", (it) => it.parkedAt),
+        parkedAt: row.time("Parked", (it) => it.parkedAt),
       }),
     ),
     total: out
       .notes("", ({ count }) => [count === 0 ? "No timers are parked." : `Parked in total: ${count}`])
       .only("text"),
-    next: out.integer("Next", (it) => it.next).only("json"),
+    next: out.text("Next", (it) => it.next?.toString()).only("json"),
   }),
 });
 
@@ -268,3 +251,14 @@ export const showArbiterDraw = read({
     until: out.time("Until", (it) => it.until).only("json"),
   }),
 });
+
+export function proposalOutput<T extends { readonly report: Awaited<ReturnType<typeof reportProposal>> }>(
+  out: ResultKinds<T>,
+) {
+  const { record: _, ...outputs } = showProposal.outputs;
+  return {
+    ...out.from((it) => it.report.shown, outputs),
+    proposal: out.id("Proposal", "prop", (it) => it.report.shown.id),
+    status: out.status(PROPOSAL_STATUSES, (it) => it.report.shown.record.status),
+  };
+}

@@ -2,7 +2,6 @@
 
 import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { machines, participants, recoveryCodeDigest } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -127,9 +126,10 @@ export const setRecoveryKey = task({
     const { pendingRecoveryKey } = await client.require(participants, await client.me());
     return {
       message: "Created a recovery key. Move its file to offline storage.",
-      fields: { activeFrom: pendingRecoveryKey && timeToText(pendingRecoveryKey.due) },
+      activeFrom: pendingRecoveryKey?.due,
     };
   },
+  output: (out) => ({ effectiveAt: out.optional.time("Active from", (it) => it.report.activeFrom) }),
 });
 
 export interface RecoveryKeys {
@@ -184,14 +184,22 @@ export const recoverAccount = task({
       await client.require(participants, request.participant),
       idToText("acct", request.participant),
     ];
-    const [isConfirmed, due] = [recovery?.second !== undefined, recovery && timeToText(recovery.due)];
+    const isConfirmed = recovery?.second !== undefined;
     const stage = isConfirmed ? "is confirmed" : "needs a second, independent registrar";
     return {
       message: `The recovery of ${await participantName(client, request.participant)} ${stage}.`,
-      fields: { participant, ...(isConfirmed ? { takesEffect: due } : { confirmBy: due }) },
+      isConfirmed,
+      due: recovery?.due,
       next: [suggest("participant.show", participant)],
     };
   },
+  output: (out) => ({
+    participant: out.id("Participant", "acct", (it) => it.input.request.participant),
+    effectiveAt: out.optional.time("Takes effect", (it) =>
+      it.report.isConfirmed ? it.report.due : undefined,
+    ),
+    confirmBy: out.optional.time("Confirm by", (it) => (it.report.isConfirmed ? undefined : it.report.due)),
+  }),
 });
 
 /** The ledger never has a pending recovery and a pending recovery key at the same time. */
@@ -220,8 +228,9 @@ export const objectToKeyChange = task({
     const participant = idToText("acct", await client.me());
     return {
       message: "Recorded your objection.",
-      fields: { participant },
+      participant,
       next: [suggest("participant.show", participant)],
     };
   },
+  output: (out) => ({ participant: out.text("Participant", (it) => it.report.participant) }),
 });

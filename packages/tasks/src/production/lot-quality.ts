@@ -26,8 +26,8 @@ import { coveredLots, type LotOrBatch, lotOrBatchField, separateShare } from "./
 
 type Reader = Pick<TaskClient, "get">;
 
-function isHeld({ status }: Lot): boolean {
-  return status === "OPEN" || status === "QUARANTINED";
+function isHeld({ status, isBlocked }: Lot): boolean {
+  return !isBlocked && (status === "OPEN" || status === "QUARANTINED");
 }
 
 const PART_FIELDS = {
@@ -124,15 +124,19 @@ export const inspectLot = task({
     const inspected = receipt.eventsOf("lot.inspected").map((it) => it.lot);
     return { lot: must(inspected[0], "a lot"), lots: inspected, verdict, file };
   },
-  async report({ client, result: { lot, lots: ids, verdict, ...stored } }) {
+  async report({ client, result: { lot, lots: ids, verdict } }) {
     const [goods, id] = [await describeLot(client, ...ids), idToText("lot", lot)];
     return {
       message: `${goods} ${verdict === "PASS" ? "passed" : "failed, and went into quarantine"}.`,
-      fields: { lot: id, verdict, ...fileOutput(stored) },
       next:
         verdict === "PASS" ? await releaseSuggestions(client, lot) : [suggest("production.lot.decide", id)],
     };
   },
+  output: (out) => ({
+    lot: out.id("Lot", "lot", (it) => it.result.lot),
+    verdict: out.text("Verdict", (it) => it.result.verdict),
+    ...fileOutput(out),
+  }),
 });
 
 async function requireFailures(client: Reader, lot: Id<"lot">): Promise<readonly Id<"rcll">[]> {
@@ -196,7 +200,7 @@ export const decideLot = task({
   },
   async report({ client, input: { decision }, result: { lot } }) {
     const id = idToText("lot", lot);
-    const recorded = { message: "Recorded the decision.", fields: { lot: id } };
+    const recorded = { message: "Recorded the decision." };
     if (decision === "scrap") return { ...recorded, message: "Scrapped the goods." };
     if (decision === "return")
       return {
@@ -215,6 +219,7 @@ export const decideLot = task({
       decision === "rework" ? [suggest("production.lot.inspect", id)] : await releaseSuggestions(client, lot);
     return { ...recorded, next };
   },
+  output: (out) => ({ lot: out.id("Lot", "lot", (it) => it.result.lot) }),
 });
 
 /** The failures whose decisions wait for a laboratory. */
@@ -268,5 +273,6 @@ export const resolveLotFailure = task({
     });
     return { file };
   },
-  report: ({ result }) => ({ message: "Resolved the failure for this lot.", fields: fileOutput(result) }),
+  report: "Resolved the failure for this lot.",
+  output: (out) => fileOutput(out),
 });
