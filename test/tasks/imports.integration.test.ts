@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import * as imports from "@touchmark/tasks/imports";
 import { expect } from "vitest";
+import { runFirstImport } from "./support/first-import.ts";
 import { taskStories } from "./support/story.ts";
 
 const FILES = {
@@ -78,5 +79,8 @@ taskStories("imports", {
       imported: 4,
       unchanged: 256,
     });
+
+    // L-100: this exceeds the burst of the daily budget.
+    await runFirstImport(story, 550);
   },
 });
