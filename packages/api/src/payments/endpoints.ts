@@ -29,7 +29,6 @@ import {
   PAGE_QUERY,
   pageOf,
   pageResponse,
-  PERIOD_PROBLEMS,
   recordOf,
 } from "../declaration/pages.ts";
 import { idParameter, requiredText } from "../declaration/parameters.ts";
@@ -134,7 +133,7 @@ export const listMovements = get("/v1/balances/{id}/movements", {
     limit: limitParameter(MOVEMENTS_PAGE_MAX, 20),
   },
   response: pageResponse(movementsResponse),
-  problems: PERIOD_PROBLEMS,
+  problems: INDEX_PROBLEMS,
 });
 
 /** Keeps a day within the range of `Date`. */

@@ -1,7 +1,7 @@
 /** The queries behind a participant's holds, movements and earnings. */
 
-import { eventRange } from "../event-range.ts";
 import {
+  bisect,
   EARNING_SOURCES,
   type Earnings,
   EARNINGS_ROWS_MAX,
@@ -81,6 +81,22 @@ async function heightsWithMovements(
     .map((height) => Height.of(height));
 }
 
+/** The index stores no transfers, so this reads the times from the account's blocks. */
+async function lastHeightIn(
+  sql: Sql,
+  chain: IndexedChain,
+  account: Id<"acct">,
+  { until }: Period,
+): Promise<number> {
+  if (until === undefined) return chain.height;
+  const isLater = async (newest: number) => {
+    const [height] = await heightsWithMovements(sql, account, { oldest: chain.first, newest, limit: 1 });
+    const [first] = height === undefined ? [] : chain.events(height, 0, 1);
+    return first !== undefined && !isInPeriod({ until }, timeOfReceipt(first.receipt));
+  };
+  return (await bisect(chain.first, chain.height + 1, isLater)) - 1;
+}
+
 /** The events of a block with an index below `before`, newest first. */
 function* eventsBefore(chain: IndexedChain, height: Height, before: number): Iterable<IndexedEvent> {
   for (let end = Math.min(before, chain.outcome(height)?.events ?? 0); end > 0; end -= CHUNK_EVENTS)
@@ -97,17 +113,18 @@ export async function findMovements(
   account: Id<"acct">,
   { after, limit, ...period }: Period & { readonly after: string | undefined; readonly limit: number },
 ): Promise<MovementsPage> {
-  const range = await eventRange(sql, chain, period);
-  const oldest = Math.max(chain.first, range.start?.[0] ?? 0);
-  const [newest = chain.height, index = ALL, returned = 0] = after?.split(".").map(Number) ?? range.end ?? [];
+  const [newest = await lastHeightIn(sql, chain, account, period), index = ALL, returned = 0] =
+    after?.split(".").map(Number) ?? [];
   // The block of the cursor may have no movements left, and one more block shows that there is a next page.
-  const heights = await heightsWithMovements(sql, account, { oldest, newest, limit: limit + 2 });
+  const heights = await heightsWithMovements(sql, account, { oldest: chain.first, newest, limit: limit + 2 });
   const isComplete = chain.first <= 1;
   const items: Movement[] = [];
   const budget = new ReadBudget();
   let next: string | undefined;
   for (const height of heights) {
     for (const it of budget.take(eventsBefore(chain, height, height === newest ? index + 1 : ALL))) {
+      if (!isInPeriod({ since: period.since }, timeOfReceipt(it.receipt)))
+        return { items, next: undefined, isComplete };
       const all = movementsIn(it, chain.view, account)
         .filter(({ time }) => isInPeriod(period, time))
         .toReversed();
