@@ -96,6 +96,7 @@ test.each<[string, string, string, Partial<Source>?]>([
     "TOP:Screw M3:4 pcs, TOP:Screw M4:2 pcs, TOP:Wire:2 ft",
     TOP,
   ],
+  ["a list of materials", "Product,Material,Qty\nP,A,1\nP,B,1\nQ,A,2", "P:A:1, P:B:1, Q:A:2"],
   ["a list without a product", "Part,Qty\nA,1", "part?"],
   ["a list with two quantities", "Part,Qty,Qty needed\nA,100,4", "quantity?"],
   [

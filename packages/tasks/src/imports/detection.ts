@@ -214,13 +214,28 @@ export class Detection {
     else this.system ??= this.hasColumn("ref(erence)?s? designation") ? "KiCad" : undefined;
   }
 
-  private detectParent(component: Column): void {
-    const isParent = ({ at, key, values }: Column) =>
-      (key === "part" && component.key === "component") ||
-      (at < component.at &&
-        (key.startsWith("product") ||
-          new Set(values).size <= Math.min(this.table.rows.length, SAMPLE_VALUES) / 2));
-    this.proposed.set("part", this.find("part", POSSIBLE_PARENTS).filter(isParent).slice(0, 1));
+  private detectParent(component: Column | undefined): void {
+    const repeats = ({ values }: Column) =>
+      new Set(values).size < Math.min(this.table.rows.length, SAMPLE_VALUES);
+    const child = component ?? this.find("component", "(part|item|material)(no|code|id|name)?")[0];
+    if (child === undefined) return;
+    const isParent = (it: Column) => {
+      const isProduct = /^produ[ck]t/.test(it.key);
+      return component === undefined
+        ? isProduct && repeats(it)
+        : isProduct ||
+            it.key === "part" ||
+            (repeats(it) && child.values.length >= 2 * new Set(it.values).size);
+    };
+    const found = this.find("part", POSSIBLE_PARENTS).filter((it) => it.at < child.at && isParent(it));
+    this.proposed.set("part", found.slice(0, 1));
+  }
+
+  /** "ID" and "Material" have a part number only in some files. */
+  private otherNumbers(field: string): readonly Column[] {
+    if (this.hasColumn("material(description|kurztext)")) return this.find(field, "material");
+    if (field !== "number" || this.system === "Odoo" || this.isBoard) return [];
+    return this.find(field, "id").filter((it) => this.system === "ERPNext" || !isNumeric(it));
   }
 
   private detectSubject(): void {
@@ -229,7 +244,7 @@ export class Detection {
     const component =
       components[0] ?? this.columns.find((it) => this.given.get("component")?.includes(it.name));
     const isExact = this.table.header.includes("part");
-    if (component && !this.has("part") && !this.isBoard) this.detectParent(component);
+    if (field === "component" && !this.has("part") && !this.isBoard) this.detectParent(component);
     if (component && isExact)
       this.proposed.set(
         "part",
@@ -247,15 +262,17 @@ export class Detection {
     const numbers = this.find(field, NUMBERS).filter(isFree);
     const names = this.find(field, NAMES).filter(isFree).slice(0, 2);
     const exact = this.columns.filter(
-      (it) => isFree(it) && (it.name === field || (field === "number" && it.name === "Number")),
+      (it) =>
+        isFree(it) && (it.name === field || (this.kind.endsWith("parts") && it.name.toLowerCase() === field)),
     );
     const preferred = this.has("part") ? components : components.filter((it) => rankIn(NAMES, it.key) < 0);
-    const ids = numbers.length === 0 && this.system === "ERPNext" ? this.find(field, "id") : [];
+    const ids = numbers.length === 0 ? this.otherNumbers(field) : [];
     const found = [exact, preferred, [...numbers, ...ids, ...names]].find((it) => it.length > 0) ?? [];
     this.proposed.set(field, found);
     const [first] = found;
     const nameField = field === "component" ? "componentName" : "name";
-    if (!this.has(nameField)) this.proposed.set(nameField, names.filter((it) => it !== first).slice(0, 1));
+    if (!this.has(nameField))
+      this.proposed.set(nameField, names.filter((it) => it !== first && !isNumeric(it)).slice(0, 1));
     if (first === undefined || this.given.has(field)) return;
     const id = found.find((it) => it.key === "productid");
     if (field === "number" && id && id !== first)

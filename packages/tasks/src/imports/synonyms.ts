@@ -47,12 +47,14 @@ export const RATINGS = "voltage(rating)? tolerance power rating dielectric colou
 export const DETAILS = `value size spec(ification)?s? dimensions? abmessung(en)? length(mm)? type material configuration ${RATINGS} ${DESCRIPTIONS} link url`;
 
 const PARENT = "(parent|(product)?assembly|finished(good|product)?|fg)(part|item|product|assembly)?";
-const QUANTITY = "qty menge anzahl stuc?kzahl count quantite qte cantidad quant? 数量 pcs pieces stu?c?k units";
+const QUANTITY =
+  "qty menge anzahl stuc?kzahl count quantite qte cantidad quant? 数量 pcs pieces stu?c?k units";
 const COMMON = {
   unit: "unit uom(code|name|id)? (stock|base|default|inventory|qty|component|item|product)(uom|unit) units um (basis|lager)?(mengen|maß)?einheit b?me meins unite unidad 单位",
   revision: "(part)?rev(ision)?",
   name: `${TITLES} ${DESCRIPTIONS}`,
-  supplier: "(supplier|vendor)name supplier vendor lieferant(enname)? distributor (supplier|vendor)(id|no|code)",
+  supplier:
+    "(supplier|vendor)name supplier vendor lieferant(enname)? distributor (supplier|vendor)(id|no|code)",
 };
 const BOARD = {
   designators: "(reference)?designators? ref(erence)?s? refdes referenz(en)? parts? identifier",
@@ -61,7 +63,7 @@ const BOARD = {
 };
 const LOT = {
   ...COMMON,
-  quantity: `(qty|stock)?onhand(qty)? (bal(ance)?|actual|closing)(qty|stock) (units|qty|total)?instock (current)?stock(qty|level)? (lager|ist)?bestand labst ${QUANTITY} (counted|inventory|inventoried|opening|current|total)(qty|stock) inventory (qty)?available(qty|stock)?`,
+  quantity: `(qty|stock)?onhand(qty)? (bal(ance)?|actual|closing)(qty|stock) (qty)?remaining(qty|stock)? (units|qty|total)?instock (current)?stock(qty|level)? (lager|ist)?bestand labst ${QUANTITY} (counted|inventory|inventoried|current|total)(qty|stock) inventory (qty)?available(qty|stock)?`,
   batch: "(batch|lot)(no|code|id|name)? lotserial(no)? charge(nno)? los(serien)?(no)?",
   serial: "serial(no)? serienno sn",
   location: "locationname (stock|storage)?location(id)? warehouse lager(ort|platz)? bin",
@@ -88,7 +90,8 @@ export const SYNONYMS: Readonly<Record<Kind, Synonyms>> = {
     omit: "dn[pfi] donot(populate|place|fit) excluded?frombom nichtbestucken",
     include: "(is)?active populated? fitted",
     validFrom: "startdate (valid|effective)(from|date) gultig(ab|von)",
-    validUntil: "(effective)?enddate (valid|effective)(to|until|thru) (expiry|expiration|obsolete)date expires gultigbis",
+    validUntil:
+      "(effective)?enddate (valid|effective)(to|until|thru) (expiry|expiration|obsolete)date expires gultigbis",
   },
   substitutes: { substitute: `(substitute|alternate|alternative)(part|item)?${ID}?` },
   stock: LOT,
@@ -222,7 +225,8 @@ export const SYSTEMS: readonly System[] = [
 /** The words of other systems for each status. The numbers are InvenTree's. */
 export const STOCK_STATUSES = {
   available: "ok 10 active good released unrestricted (in|low|outof)stock frei",
-  quarantined: "50 55 65 75 85 quarantine attentionneeded damaged rejected returned blocked (on)?hold gesperrt",
+  quarantined:
+    "50 55 65 75 85 quarantine attentionneeded damaged rejected returned blocked (on)?hold gesperrt",
 };
 
 const compiled = new Map<string, readonly RegExp[]>();
