@@ -33,7 +33,7 @@ const HOMONYMS = {
 };
 
 const SYNONYMS =
-  /^(?:qty|count|cost|sku|vendor|serialNumber|purchaseOrder|timestamp|date|expiry|expiresAt|validUntil|words|query|pageSize|license|organization)$|Qty$|^(?:part|lot|order|purchase|shipment|unit|participant)Id$/;
+  /^(?:qty|count|cost|sku|vendor|serialNumber|purchaseOrder|timestamp|date|expiry|expiresAt|expiresIn|validUntil|words|query|pageSize|license|organization)$|Qty$|^(?:part|lot|order|purchase|shipment|unit|participant)Id$/;
 
 function usesIn({ items, properties = {} }: Schema, parent: string): readonly Use[] {
   if (items !== undefined) return usesIn(items, parent);

@@ -13,6 +13,7 @@ const RENAMED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     due: "dueAt",
     dueBy: "dueAt",
     from: "since",
+    importsFrom: "importsSince",
     madeOn: "producedAt",
     periodStart: "periodStartsAt",
     start: "startedAt",

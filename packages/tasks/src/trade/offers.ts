@@ -59,7 +59,7 @@ export const createOffer = task({
       .integer("Units on offer", "The most units that you offer, across all orders", 1, QUANTITY_MAX)
       .default("100"),
     leadTime: field.duration("Lead time", "The time from an order to its delivery").default("14d"),
-    expiresIn: field.deadline("Open for", "How long the offer stays open").flag("expires").default("30d"),
+    expires: field.deadline("Open for", "How long the offer stays open").default("30d"),
     machine: fabricatorField("The machine whose model and region buyers see, if you have several kinds"),
     isFirm: field
       .flag("Accept orders automatically", "Accept every order automatically. Your bonds are held in advance")
@@ -94,7 +94,7 @@ export const createOffer = task({
         chosenTerms(input),
       );
       const { model: machineModel, region } = await advertisedMachine(client, input.machine, kit);
-      const [until, dueAt] = [client.after(input.expiresIn), client.after(leadTime)];
+      const [until, dueAt] = [client.after(input.expires), client.after(leadTime)];
       const sample = {
         ...agreement,
         ...dues,

@@ -21,7 +21,7 @@ import { Page } from "../ui/page.tsx";
 import { machineOption } from "../units/labels.tsx";
 
 const OFFERS_PATH = "/workshop/offers";
-const DEAL = ["unitPrice", "quantity", "leadTime", "expiresIn"];
+const DEAL = ["unitPrice", "quantity", "leadTime", "expires"];
 
 export function NewOfferPage() {
   const { design } = useLocation().query;
