@@ -4,9 +4,10 @@ import { idFromText, idToText, isRejection } from "@touchmark/core";
 import { acceptOrder, confirmOrder } from "@touchmark/tasks/trade";
 import { expect, test } from "vitest";
 import { textsAt } from "../../../packages/standards/test/ubl/schematron.ts";
-import { actAs, visit } from "./support/browser.ts";
+import { actAs, goTo, visit } from "./support/browser.ts";
 import { amountsIn, button, fill, press, savedText, submitForm, upload } from "./support/controls.ts";
 import { acceptedOrder, balanceOf, clientOf, deliver, newDesign } from "./support/devnet.ts";
+import { checkLayout } from "./support/accessibility.ts";
 
 const PARTIES = join(import.meta.dirname, "../../../examples/integrations/invoices/parties.yaml");
 
@@ -38,7 +39,18 @@ test("an order on credit becomes an invoice, a part of which is sold to a financ
   await actAs(page, "financier");
   await submitForm(page, "Accept the offer");
   await actAs(page, "cy");
-  await submitForm(page, "Pay the invoice");
+  const invoice = new URL(page.url()).pathname;
+  await goTo(page, "/inbox");
+  const item = page.locator("li", { has: page.locator(`a[href="${invoice}"]`) });
+  await item.getByText(/EUR, creditor max/).waitFor();
+  await checkLayout(page, "inbox with an invoice");
+  await button(item, "Pay the invoice").click();
+  await page
+    .locator("dialog")
+    .getByText(/EUR · creditor max/)
+    .waitFor();
+  await checkLayout(page, "pay an invoice");
+  await press(page, "Continue");
   expect((await balanceOf(financier)).free).toBe(free + 100);
 });
 

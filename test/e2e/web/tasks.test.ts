@@ -38,7 +38,7 @@ test("a certifier finds a task with Ctrl-K, picks a design, and reviews the cert
   await page.getByRole("option", { name: title }).waitFor();
   await checkLayout(page, "certificate form");
   await page.getByRole("option", { name: `${title} approved` }).click();
-  await page.getByText(/^ada · vers1\w+$/).waitFor();
+  await page.getByText(/^owner ada · vers1\w+$/).waitFor();
   await expect.poll(() => page.getByLabel("Subject").inputValue()).toBe(title);
   await button(page, "Issue a certificate").click();
   // The first transaction only stores the report, but the review must show the certificate.

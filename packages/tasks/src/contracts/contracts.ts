@@ -17,7 +17,7 @@ import {
   terminatesAtOnce,
 } from "@touchmark/state/contracts";
 import { field } from "../fields/field.ts";
-import { unitFields, wherePrivate } from "../fields/units.ts";
+import { isSellable, unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { requireFunds } from "../payments/payments.ts";
 import type { ResultKinds } from "../reads/output-kinds.ts";
@@ -218,8 +218,8 @@ export const createContract = task({
   output: (out) => contractOutput(out),
 });
 
-export function isFreeForContract({ status, contract, lien }: Unit): boolean {
-  return status === "LIVE" && contract === undefined && lien === undefined;
+export function isFreeForContract(unit: Unit): boolean {
+  return isSellable(unit) && unit.offer === undefined;
 }
 
 export const cancelContract = task({

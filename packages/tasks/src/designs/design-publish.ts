@@ -117,7 +117,9 @@ export const reviseDesign = task({
   details: "Values that you leave out are those of the newest version. Licences are for one version only.",
   examples: ['"Wheel hub" hub-v2.stl --retire-previous --as ada'],
   input: {
-    version: designField((it, viewer) => it.status !== "CONTESTED" && isOwner(it, viewer)),
+    version: designField(
+      (it, viewer) => it.part === undefined && it.status !== "CONTESTED" && isOwner(it, viewer),
+    ),
     file: DESIGN_FILE,
     retirePrevious: field.flag(
       "Retire the previous version",
@@ -310,7 +312,7 @@ export const addDesignFile = task({
   details:
     "The file gets the fee, the restriction and the kind of key custody of the main file. A file that the version already has is stored again, to replace a lost copy.",
   examples: ['"Wheel hub" hub.step --as ada'],
-  input: { version: ownDesignField(), file: DESIGN_FILE },
+  input: { version: ownDesignField((it) => it.part === undefined), file: DESIGN_FILE },
   async execute(client, { version: id, file }, run) {
     await requireNotPart(client, id);
     await client.readModel(file);

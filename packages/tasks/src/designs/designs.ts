@@ -20,7 +20,7 @@ export const repriceDesign = task({
   summary: "Change the royalty per unit for new orders",
   examples: ['"Wheel hub" --price 3 --as ada'],
   input: {
-    version: ownDesignField(),
+    version: ownDesignField((it) => it.part === undefined),
     price: field.money(
       "New royalty per unit",
       "The new royalty for each unit. Existing orders keep their royalty, and makers' current offers end",

@@ -39,7 +39,9 @@ export const createDesignSale = task({
   input: {
     version: designField(
       async (it, viewer) =>
-        (await isOwner(it, viewer)) && !(await pendingDesignOffer(viewer.client, it.design)),
+        it.part === undefined &&
+        (await isOwner(it, viewer)) &&
+        !(await pendingDesignOffer(viewer.client, it.design)),
     ),
     to: field.participant("Buyer"),
     price: field.money("Price", "What the buyer pays, or 0 for a gift", { mayBeZero: true }),

@@ -7,7 +7,7 @@ import {
   parseMeasurement,
   parseNamedMeasurement,
 } from "@touchmark/client/text";
-import { equalBytes, type Id } from "@touchmark/core";
+import { equalBytes, type Id, must } from "@touchmark/core";
 import {
   type Batch,
   batches,
@@ -55,7 +55,7 @@ export function batchField(fits: (batch: Batch) => boolean = () => true) {
       isMe(it.owner) &&
       it.batch !== undefined &&
       equalBytes(it.batch, id) &&
-      fits(await client.require(batches, id)),
+      fits(must(await client.get(batches, id), "the batch of a lot")),
     async find(text, { client }) {
       const { id } = await resolveAnyLot(client, text);
       const batch = (await getIfReadable(client, lots, id))?.batch ?? id;

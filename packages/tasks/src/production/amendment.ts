@@ -199,7 +199,7 @@ function isAmendable({ maker, status, made, scrapped }: Job, { isMe }: Viewer): 
 
 async function isAmendableBatch({ batch }: Lot, viewer: Viewer): Promise<boolean> {
   const { client } = viewer;
-  if (batch === undefined || (await client.require(batches, batch)).origin === "imported") return false;
+  if (batch === undefined || (await client.get(batches, batch))?.origin === "imported") return false;
   const id = (await getIfReadable(client, batchDetails, batch))?.job;
   const job = id && (await getIfReadable(client, jobs, id));
   return job !== undefined && isAmendable(job, viewer);

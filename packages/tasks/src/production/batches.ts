@@ -60,7 +60,7 @@ const LICENCE_TERM = Duration.of(DAY);
 const SAMPLE_SIZE_MAX = 1_000_000;
 
 const GOODS_FIELDS = {
-  part: partField().positional(),
+  part: partField({ where: (it) => it.status !== "RETIRED" }).positional(),
   quantity: measurementField("Quantity", "A number of pieces, or an amount such as 25kg").positional(),
   serials: serialsField().optional().flag("serials"),
   serialsFile: field

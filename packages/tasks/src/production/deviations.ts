@@ -20,7 +20,7 @@ export const approveDeviation = task({
   input: {
     part: partField({
       hint: "The part's NUMBER, NUMBER@REVISION or id",
-      where: (it, { isMe }) => it.part !== undefined && isMe(it.authors[0]?.payee),
+      where: (it, { isMe }) => it.part !== undefined && it.status !== "RETIRED" && isMe(it.authors[0]?.payee),
     }).positional(),
     quantity: measurementField(
       "Quantity",

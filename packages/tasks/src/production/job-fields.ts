@@ -17,6 +17,7 @@ import { unplannedUnits } from "../trade/orders.ts";
 import { JOB_OPTIONS, type JobTarget } from "./job-plans.ts";
 import { actingMachine } from "./machines.ts";
 
+type JobTest = (job: Job, id: Id<"job">, client: TaskClient) => boolean | Promise<boolean>;
 type Statuses = readonly Job["status"][];
 
 export const UNFINISHED: Statuses = ["OPEN", "RUNNING"];
@@ -43,13 +44,13 @@ async function jobOfOrder(
 
 const JOB_HINT = "The title of the job's design, the job's id, or its order's id";
 
-export function jobField(statuses: Statuses, fits: (job: Job) => boolean = () => true) {
+export function jobField(statuses: Statuses, fits: JobTest = () => true) {
   return ownJobField(statuses, { fits }).positional();
 }
 
 interface JobFieldOptions {
   readonly hint?: string;
-  readonly fits?: (job: Job) => boolean;
+  readonly fits?: JobTest;
 }
 
 /** A machine finds only its own jobs by title. */
@@ -57,7 +58,8 @@ export function ownJobField(statuses: Statuses, { hint = JOB_HINT, fits = () => 
   const that = `of yours that is ${statuses.join(" or ")}`;
   return field.record(jobs, {
     hint,
-    where: (it, { isMe }) => isMe(it.maker) && statuses.includes(it.status) && fits(it),
+    where: (it, { client, isMe }, id) =>
+      isMe(it.maker) && statuses.includes(it.status) && fits(it, id, client),
     async find(text, { client }, isPreferred) {
       if (text.startsWith("ordr1")) {
         const id = await jobOfOrder(client, (await resolve(client, orders, text)).record, isPreferred);

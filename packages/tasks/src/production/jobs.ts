@@ -20,7 +20,7 @@ import { licenseOrder } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
 import { jobField, requireJob, startTargetField, targetField, UNFINISHED } from "./job-fields.ts";
 import { JOB_OPTIONS, type JobOptions, type JobTarget, planJob } from "./job-plans.ts";
-import { acknowledgeLots } from "./lot-recalls.ts";
+import { acknowledgeLots, unacknowledgedRecalls } from "./lot-recalls.ts";
 import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
 
 /** D-12: an unlisted part has a salted digest on record, and a job must not publish that of its file. */
@@ -175,7 +175,12 @@ export const acknowledgeJobRecalls = task({
   summary: "Continue a job whose material has been recalled",
   details: "The job's units are recalled too. To stop instead, cancel the job.",
   examples: ['"Wheel hub" --as mia'],
-  input: { job: jobField(UNFINISHED) },
+  input: {
+    job: jobField(
+      UNFINISHED,
+      async (it, id, client) => (await unacknowledgedRecalls(client, id, it)).length > 0,
+    ),
+  },
   execute: (client, { job }, run) =>
     run.submitOnly(async () => {
       const marks = await acknowledgeLots(client, (await requireJob(client, job, UNFINISHED)).lots, true);

@@ -34,7 +34,7 @@ const FIELDS = {
         if (!isMe(owner) || !batch || transferred || !["OPEN", "BLOCKED", "QUARANTINED"].includes(status))
           return false;
         return (
-          isMe((await client.require(batches, batch)).maker) &&
+          isMe((await client.get(batches, batch))?.maker) &&
           !(await getIfReadable(client, batchDetails, batch))?.isMachineSigned
         );
       },

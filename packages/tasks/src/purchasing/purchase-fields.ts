@@ -19,7 +19,7 @@ import type { FieldContext, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { parseUnitPrice, purchaseCurrency } from "./prices.ts";
 
-export function purchaseField(where: (order: PurchaseOrder, viewer: Viewer) => boolean) {
+export function purchaseField(where: (order: PurchaseOrder, viewer: Viewer) => boolean | Promise<boolean>) {
   return field.record(purchaseOrders, {
     label: "Purchase order",
     hint: "The buyer's reference, or the order's id",

@@ -31,6 +31,7 @@ import { DEFAULT_LATE_INTEREST } from "../trade/order-terms.ts";
 import { hidePrices, pricedLines, purchaseCurrency } from "./prices.ts";
 import { findLine, type LineInput, linesField, purchaseField } from "./purchase-fields.ts";
 import { describePurchasePayment, readableLines, summaryOfLines } from "./purchase-page.ts";
+import { hasPartConsent } from "../records/part-lookup.ts";
 
 const fixes = {
   WRONG_STATUS: "purchase.show",
@@ -359,9 +360,11 @@ export const closePurchase = task({
   report: ({ shown }) => `Closed purchase order ${shown.purchase}.`,
 });
 
-const outsidePurchase = purchaseField(
-  (it, { isMe }) => isMe(it.buyer) && it.supplier === undefined && isPurchaseOpen(it),
-).positional();
+const outsidePurchase = purchaseField(async (it, { client, isMe }) => {
+  if (!isMe(it.buyer) || it.supplier !== undefined || !isPurchaseOpen(it)) return false;
+  for (const { version } of it.lines) if (await hasPartConsent(client, version, it.buyer)) return true;
+  return false;
+}).positional();
 
 function deliveriesOf(order: PurchaseOrder, named: readonly LineInput[] | undefined) {
   if (named === undefined)

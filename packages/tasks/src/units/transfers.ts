@@ -5,7 +5,7 @@ import { idToText } from "@touchmark/core";
 import { jobs, orders, type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { priceField, TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
-import { isLoose, isSellable, unitFields, wherePrivate } from "../fields/units.ts";
+import { isAtRest, isLoose, isSellable, unitFields, wherePrivate } from "../fields/units.ts";
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { confirmPurchase, dueLines } from "../payments/sales.ts";
 import { requireLive } from "../records/live-units.ts";
@@ -126,8 +126,10 @@ export const cancelUnitTransfer = task({
   examples: ["WHEEL-HUB-1 --as cy"],
   input: unitFields({
     where: wherePrivate(
-      ({ offer, owner, custodian }, { isMe }) =>
-        !!offer && isMe(offer.what === "custody" ? custodian : owner),
+      (it, { client, isMe }) =>
+        !!it.offer &&
+        isMe(it.offer.what === "custody" ? it.custodian : it.owner) &&
+        (!isMe(it.maker) || isAtRest(client, it)),
     ),
   }),
   execute: (_, { unit }, run) => run.submitOnly(() => op("unit.rescind", { unit })),

@@ -6,9 +6,7 @@ import {
   revokeCertificate,
   showCertificate,
 } from "@touchmark/tasks/internal/certification";
-import { isTaskForStaff } from "@touchmark/tasks/internal/forms";
 import { BadgeCheck } from "lucide-preact";
-import { useWorkplace } from "../account/account.ts";
 import { Read, useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { outputView } from "../reads/read-view.tsx";
@@ -24,8 +22,7 @@ const CERTIFICATES_SHOWN = 4;
 
 /** Shown to an accredited certifier or laboratory. */
 export function Certify(fixed: { readonly kind: "lot" | "unit" | "design"; readonly subject: string }) {
-  const isAllowed = isTaskForStaff(createCertificate, useWorkplace()?.roles);
-  if (!valueOfLoad(useRead(canCertify)) || !isAllowed) return null;
+  if (!valueOfLoad(useRead(canCertify))) return null;
   return (
     <TaskButton
       task={createCertificate}

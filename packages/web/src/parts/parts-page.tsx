@@ -6,14 +6,14 @@ import { Cog, Plus } from "lucide-preact";
 import { ANY } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { RowLink } from "../lists/row-link.tsx";
-import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 import { RecordStatus } from "../records/record-status.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 
 export const PartsPage = listPage({
   entity: designVersions,
   title: "Parts",
   description: "The parts that you make or buy, under your own numbers.",
-  actions: () => <StaffTaskButton task={createPart} icon={Plus} variant="primary" />,
+  actions: () => <TaskButton task={createPart} icon={Plus} variant="primary" />,
   searchHint: "Number, name or supplier's number",
   roles: { partOwner: "Yours" },
   statuses: { [ANY]: "Any status", "LIVE,UNLISTED": "Live", RETIRED: "Retired" },

@@ -21,10 +21,9 @@ import { declaredList } from "../lists/declared-list.ts";
 import { ANY, type List } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { RowLink } from "../lists/row-link.tsx";
-import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 import { DesignTitle, ParticipantLink } from "../records/links.tsx";
 import { isMe } from "../records/own-records.tsx";
-import { RecordTasks } from "../tasks/task-controls.tsx";
+import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
 import { OfferPrice } from "../units/labels.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
@@ -76,9 +75,9 @@ const STOCK: List<"lot", Lot> = {
   actions: ({ roles }) => (
     <>
       <PrintLabels />
-      <StaffTaskButton task={importLot} />
-      {roles.includes("maker") && <StaffTaskButton task={createBatch} />}
-      {roles.includes("supplier") && <StaffTaskButton task={createLot} icon={Plus} variant="primary" />}
+      <TaskButton task={importLot} />
+      {roles.includes("maker") && <TaskButton task={createBatch} />}
+      {roles.includes("supplier") && <TaskButton task={createLot} icon={Plus} variant="primary" />}
     </>
   ),
   searchHint: "Batch, part or material",
@@ -89,7 +88,7 @@ const STOCK: List<"lot", Lot> = {
   selectionActions: (ids, records) => (
     <>
       <PrintLabels selected={ids} />
-      {canMerge(records) && <StaffTaskButton task={mergeLots} fixed={{ lots: ids }} />}
+      {canMerge(records) && <TaskButton task={mergeLots} fixed={{ lots: ids }} />}
     </>
   ),
   empty: {

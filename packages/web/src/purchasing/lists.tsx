@@ -14,11 +14,11 @@ import { ClipboardList, ReceiptText, ScanLine, Truck } from "lucide-preact";
 import { Read } from "../account/reads.tsx";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";
-import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 import { readListing } from "../records/listing.ts";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 
 export function shipmentHref(id: Id<"ship">): string {
   return `/shipments/${idToText("ship", id)}`;
@@ -52,7 +52,7 @@ export const ShipmentsPage = listPage({
       <ButtonLink variant="primary" icon={ScanLine} href="/receive">
         Receive by scan
       </ButtonLink>
-      <StaffTaskButton task={despatchShipment} />
+      <TaskButton task={despatchShipment} />
       <ButtonLink href="/outside">Outside the network</ButtonLink>
     </>
   ),
@@ -70,7 +70,7 @@ export const PurchaseOrdersPage = listPage({
   ...declaredList(purchaseList),
   actions: () => (
     <>
-      <StaffTaskButton task={createPurchase} variant="primary" />
+      <TaskButton task={createPurchase} variant="primary" />
       <ButtonLink href="/credit-notes">Credit notes</ButtonLink>
     </>
   ),

@@ -4,13 +4,13 @@ import { quantityOutside } from "@touchmark/state";
 import * as purchasing from "@touchmark/tasks/internal/purchasing";
 import { useState } from "preact/hooks";
 import { Read } from "../account/reads.tsx";
-import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 import { outputView } from "../reads/read-view.tsx";
 import { DocumentButton } from "../records/document-button.tsx";
 import { LockedPartnerNames } from "../records/partner-names.tsx";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Page } from "../ui/page.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 
 const { listDeliveries, listPartners } = purchasing;
 
@@ -30,11 +30,11 @@ function DeliveryActions({ rows }: { readonly rows: DeliveryRows }) {
         />
         {rows.some((it) => quantityOutside(it) > 0) && (
           <>
-            <StaffTaskButton task={purchasing.takeBackDelivery} fixed={{ delivery }} />
-            <StaffTaskButton task={purchasing.offerDelivery} fixed={{ delivery }} />
+            <TaskButton task={purchasing.takeBackDelivery} fixed={{ delivery }} />
+            <TaskButton task={purchasing.offerDelivery} fixed={{ delivery }} />
           </>
         )}
-        <StaffTaskButton task={purchasing.replaceDeliveryLink} fixed={{ delivery }} />
+        <TaskButton task={purchasing.replaceDeliveryLink} fixed={{ delivery }} />
       </div>
     </Disclosure>
   );
@@ -48,8 +48,8 @@ export function OutsidePage() {
       description="Suppliers and customers that are not members. Only your company can read their names."
       actions={
         <>
-          <StaffTaskButton task={purchasing.createDelivery} variant="primary" />
-          <StaffTaskButton task={purchasing.setPartner} />
+          <TaskButton task={purchasing.createDelivery} variant="primary" />
+          <TaskButton task={purchasing.setPartner} />
         </>
       }
     >

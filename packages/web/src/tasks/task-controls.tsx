@@ -101,12 +101,14 @@ interface CheckedProps<T extends AnyTask> extends Omit<TaskButtonProps, "task" |
   readonly initial?: EntriesOf<T> | undefined;
 }
 
-/** Opens the task's form in a dialog, or starts the task if the form would be empty. */
-export function TaskButton<T extends AnyTask>(props: CheckedProps<T>): VNode;
+/** Opens the task's form in a dialog, or starts the task if the form would be empty. Staff see it only if their roles allow the task. */
+export function TaskButton<T extends AnyTask>(props: CheckedProps<T>): VNode | null;
 export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];
   const [{ fixed = {} }, [first]] = [props, tasks];
+  const roles = useWorkplace()?.roles;
+  if (!tasks.some((it) => it.operations.length === 0 || isTaskForStaff(it, roles))) return null;
   // The dialog stays open if one of the page's own controls replaces the task.
   const open = openName === undefined ? undefined : (tasks.find((it) => it.name === openName) ?? first);
   const hasForm = Object.entries(first.input).some(

@@ -15,11 +15,10 @@ import * as tasks from "@touchmark/tasks/units";
 import type { Me } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { isMe } from "../records/own-records.tsx";
-import { RecordTasks } from "../tasks/task-controls.tsx";
+import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Loaded } from "../ui/states.tsx";
-import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 
 interface UnitActionsProps {
   readonly unit: Found<"unit", Unit>;
@@ -78,18 +77,16 @@ export function UnitActions({ unit, seals, me, hasWarnings }: UnitActionsProps) 
           <>
             <div class="row">
               {isMe(me, offer?.to) && (
-                <StaffTaskButton
+                <TaskButton
                   small
                   variant="primary"
                   task={tasks.acceptUnit}
                   fixed={{ ...fixed, acknowledgeWarnings: `${hasWarnings}` }}
                 >
                   {hasWarnings ? "Accept despite the warning" : "Accept"}
-                </StaffTaskButton>
+                </TaskButton>
               )}
-              {isMovable && (
-                <StaffTaskButton small task={tasks.transferUnit} fixed={fixed} initial={{ only }} />
-              )}
+              {isMovable && <TaskButton small task={tasks.transferUnit} fixed={fixed} initial={{ only }} />}
               <RecordTasks small tasks={MAIN_TASKS} entity={namedUnits} {...unit} />
             </div>
             <Disclosure summary="More actions">

@@ -14,8 +14,8 @@ import type { Column } from "../ui/tables/table.tsx";
 import { Time } from "../ui/time.tsx";
 import { ownPageOf } from "./task-pages.ts";
 import { useInbox } from "./use-inbox.ts";
-import { StaffTaskButton } from "../lists/staff-task-button.tsx";
 import { capitalize } from "../ui/text.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import "../records/trade.css";
 
 type DescribedItem = InboxItem & { readonly deal: string };
@@ -82,7 +82,7 @@ function Item({ item }: { readonly item: LinkedItem }) {
         </p>
         <div class={tasks.length > 0 ? "row disclosed" : undefined}>
           {tasks.map(({ task, fixed }) => (
-            <StaffTaskButton small key={task.name} task={task} fixed={fixed} />
+            <TaskButton small key={task.name} task={task} fixed={fixed} />
           ))}
         </div>
       </div>

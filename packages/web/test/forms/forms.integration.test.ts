@@ -14,6 +14,7 @@ import { acceptAbsentRecords, answersFor } from "./answers.ts";
 import { prepareRecords } from "./records.ts";
 import { Screen } from "./screen.ts";
 import { checkGeneratedForm, expectAccepted, FormVariants, hasGeneratedForm } from "./variants.ts";
+import { MORE_STATES, previewOffers } from "./offers.ts";
 
 const devnet = await inProcessDevnet("manufacturing");
 afterAll(() => devnet.stop());
@@ -141,5 +142,26 @@ test.each([
     if (outcome !== undefined) expectAccepted(await outcome, text);
     else await new FormVariants(screen, screen.body.querySelector("dialog form"), ofOrder).submitAll();
     dialog?.dispatchEvent(new screen.window.Event("cancel"));
+  }
+});
+
+// This test is last, because it changes the records.
+test("no page offers an action that the record's state or the viewer's role rules out", async () => {
+  for (const line of MORE_STATES) await devnet.run(`${line} --as mia`);
+  const { job } = await devnet.json(
+    "production job start Gear --stock --quantity 4 --machine mia-printer --as mia",
+  );
+  await devnet.run(`production job finish ${job} --prefix MORE --as mia`);
+  for (const line of [
+    "unit flag MORE-1 lost",
+    "unit scrap MORE-2",
+    "unit transfer MORE-3 --to sue",
+    "shipment despatch DN-73 --to sue --unit MORE-4",
+  ])
+    await devnet.run(`${line} --as mia`);
+  for (const name of ["mia", "sue", "cy", "ada", "certifier"]) {
+    const { accepted, refused } = await previewOffers(await devnet.actors.as(name), answers);
+    expect.soft(refused, name).toEqual([]);
+    expect(accepted, name).not.toEqual([]);
   }
 });

@@ -100,7 +100,7 @@ export class UsageReport {
   private unitCondition(id: string, unit: Unit): Condition {
     if (unit.isInTransit) return "inTransit";
     if (unit.flag !== "none" || this.hasWarning(id)) return "unusable";
-    const isAway = !equalBytes(unit.custodian, unit.owner);
+    const isAway = !unit.custodian || !equalBytes(unit.custodian, this.request.company);
     return isAway || unit.offer || unit.lien || isOrderOpen(this.request.state, unit.order)
       ? "reserved"
       : "available";
@@ -123,7 +123,7 @@ export class UsageReport {
       "SELECT id FROM units WHERE stock_owner = ? AND version",
       (id) => {
         const unit = state.get(units, storedId("unit", id));
-        return unit && equalBytes(unit.owner, company)
+        return unit?.owner && equalBytes(unit.owner, company)
           ? [[unit.version, this.unitCondition(id, unit), 1]]
           : [];
       },

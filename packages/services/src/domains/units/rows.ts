@@ -14,7 +14,7 @@ export const UNIT_ROWS: readonly RowRule[] = [
       version: versionText(version),
       parent: parent && idToText("unit", parent),
       market: market || undefined,
-      stock_owner: unit.status === "MADE" || unit.status === "LIVE" ? accountText(owner) : undefined,
+      stock_owner: unit.status === "MADE" || unit.status === "LIVE" ? owner && accountText(owner) : undefined,
     };
     const ordering = orderParties(state, order);
     return {
