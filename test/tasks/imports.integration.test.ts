@@ -1,7 +1,7 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import * as imports from "@touchmark/tasks/imports";
 import { expect } from "vitest";
-import { taskStories } from "./support/story.ts";
+import { type Story, taskStories } from "./support/story.ts";
 
 const FILES = {
   parts: "Number;Name;Unit\nBRK-100;Bracket;\nM4;Screw;\nM4A;;\nPAINT;Red paint;litres\n",
@@ -12,6 +12,30 @@ const FILES = {
   serials: "part,serial\n,K7\n,Q2\n",
   "purchase-orders": `reference,supplier,part,quantity,pack size,price,currency,due\nPO-1,Paints,PAINT,3 l,10,107.5,USD,31.01.${new Date().getFullYear() + 1}\n`,
 };
+
+async function checkUntidyFiles(story: Story): Promise<void> {
+  const imported = (kind: string, lines: readonly string[], flags = "") => {
+    writeFileSync("untidy.csv", lines.join("\n"));
+    return story.json(`import ${kind} untidy.csv ${flags}--as mia`);
+  };
+  const long = "L".repeat(120);
+  const bill = ["part,component,quantity,unit", "CART,AXLE,1,pcs", "AXLE,NUT,2,pcs", "CART,AXLE,1,pcs", "AXLE,NUT,2,pcs", "CART,BELL,0,pcs", `CART,${long}1,50,g`, `CART,${long}2,1,pcs`, "SLED,=ROPE,some,m", "SLED,NUT,1,pcs"];
+  expect(await imported("bills", bill, "--refused refused.csv ")).toMatchObject({ imported: 6, newParts: { length: 5 } });
+  expect(await story.run("part bill show CART --as mia")).toMatch(/AXLE +2\s?pcs.*50\s?g/s);
+  expect(await story.run("part bill show AXLE --as mia")).toMatch(/NUT +2\s?pcs/);
+  const corrected = readFileSync("refused.csv", "utf8").replace("'=ROPE,some", "'=ROPE,3");
+  expect(await imported("bills", [corrected])).toMatchObject({ imported: 2, newParts: [{ partNumber: "SLED" }, { partNumber: "=ROPE", unit: "m" }] });
+
+  await imported("parts", ["number,unit", "GLUE,pcs", "GLUE,pcs"]);
+  expect(await imported("parts", ["number,name,unit", "GLUE,,kg", "PIN,,pcs", "NUT,Nut,pcs"])).toMatchObject({ imported: 3 });
+  const stock = ["part,quantity,unit", "GLUE,2,kg", "SHEET,2.5,pcs", "NUT,-4,pcs", "PIN,9,pcs", "PIN,-2,pcs"];
+  expect(await imported("stock", stock, "--skip-invalid ")).toMatchObject({ imported: 2, skipped: [{ row: 4 }, { row: 5 }, { row: 6 }] });
+
+  const orders = ["reference,supplier,member,part,quantity,unit,received,status", "PO-2,,sue,NUT,10,pcs,4,Closed", "PO-3,Acme,,SAND,10,kg,0,Canceled", "PO-4,Acme,,NUT,10,pcs,25,To Bill", "PO-5,Acme,,NUT,3,pcs,4,Purchase Order", "PO-5,Acme,,PIN,3,pcs,0,Purchase Order"];
+  expect(await imported("purchase-orders", orders)).toMatchObject({ imported: 5, needs: { openObjects: 1 } });
+  expect(await imported("purchase-orders", orders)).toMatchObject({ unchanged: 5 });
+  expect(await story.run("purchase show PO-2 --as mia")).toMatch(/closed/i);
+}
 
 taskStories("imports", {
   async "interrupted imports resume, repeated ones change nothing, and changed rows are errors"(story) {
@@ -70,6 +94,8 @@ taskStories("imports", {
     writeFileSync("bills.csv", "part,component,quantity\nM4A,M4,2\n");
     expect(await story.failure("import bills bills.csv --as mia")).toContain("replace");
     expect(await story.json("import bills bills.csv --replace --as mia")).toMatchObject({ imported: 1 });
+
+    await checkUntidyFiles(story);
 
     writeFileSync("many.csv", ["number", ...Array.from({ length: 260 }, (_, at) => `P-${at}`)].join("\n"));
     await story.runUntilExecuted("import parts many.csv --as mia");

@@ -7,6 +7,7 @@ import { filesDomain } from "./files/domain.ts";
 import { financeDomain } from "./finance/domain.ts";
 import { governanceDomain } from "./governance/domain.ts";
 import { identityDomain } from "./identity/domain.ts";
+import { importsDomain } from "./imports/domain.ts";
 import { invoicesDomain } from "./invoices/domain.ts";
 import { messagesDomain } from "./messages/domain.ts";
 import { partsDomain } from "./parts/domain.ts";
@@ -35,6 +36,7 @@ export const DOMAINS: readonly Domain[] = [
   unitsDomain,
   certificationDomain,
   purchasingDomain,
+  importsDomain,
   recallsDomain,
   serviceDomain,
   invoicesDomain,

@@ -95,7 +95,7 @@ const STOCK: List<"lot", Lot> = {
   empty: {
     icon: Layers,
     title: "No stock yet",
-    text: "The lots that you register, make, receive or are offered appear here.",
+    text: <>The lots that you make, receive or are offered appear here. <a href="/import?kind=stock">Import your stock from a file</a>.</>,
   },
 };
 

@@ -83,6 +83,7 @@ export const PAGES: Readonly<Record<string, readonly string[]>> = {
     "/home",
     "/assemblies",
     "/parts",
+    "/import",
     "/lists/:route",
     "/lists/units",
     "/lists/certificates",

@@ -1,0 +1,86 @@
+import type { Proposal, Question } from "@touchmark/tasks/internal/imports";
+import { Card } from "../ui/card.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
+import { Field, Select } from "../ui/forms/fields.tsx";
+import { capitalize } from "../ui/text.ts";
+
+const SAMPLE_CHARACTERS_MAX = 70;
+const NO_COLUMN = "-";
+const LABELS: Readonly<Record<string, string>> = {
+  number: "Part number",
+  bill: "Bill number",
+  max: "Maximum quantity",
+  per: "Quantity made",
+  perUnit: "Unit of the quantity made",
+  batch: "Batch number",
+  serial: "Serial number",
+  member: "Supplier on this network",
+};
+
+function fieldLabel(field: string): string {
+  return LABELS[field] ?? capitalize(field.replaceAll(/[A-Z]/g, (it) => ` ${it.toLowerCase()}`));
+}
+
+interface EntryProps {
+  readonly label: string;
+  readonly hint?: string | undefined;
+  readonly value: string;
+  readonly onChange: (value: string) => void;
+}
+
+/** Reports its text only when the user has finished typing, because each change reads the whole file again. */
+export function Entry({ value, onChange, ...field }: EntryProps) {
+  return (
+    <Field {...field}>
+      {(control) => <input {...control} key={value} defaultValue={value} onChange={(event) => onChange(event.currentTarget.value.trim())} />}
+    </Field>
+  );
+}
+
+export interface Answer {
+  readonly question: Question;
+  /** Empty while the question is open. */
+  readonly value: string;
+}
+
+export function QuestionsCard({ answers, onAnswer }: { readonly answers: readonly Answer[]; readonly onAnswer: (answer: Answer) => void }) {
+  if (answers.length === 0) return null;
+  return (
+    <Card title="Questions" description="The file does not say this clearly.">
+      {answers.map(({ question, value }) => {
+        const { text, choices, allowsOtherValues } = question;
+        const onChange = (next: string) => onAnswer({ question, value: next });
+        const isChoice = choices.some((it) => it.value === value);
+        return (
+          <div class="stack-tight" key={text}>
+            {choices.length > 0 && <Select label={text} value={isChoice ? value : ""} options={[{ value: "", label: "Choose" }, ...choices]} onChange={onChange} />}
+            {allowsOtherValues && !isChoice && <Entry label={choices.length > 0 ? "Or type another answer" : text} value={value} onChange={onChange} />}
+          </div>
+        );
+      })}
+    </Card>
+  );
+}
+
+export function ColumnsCard({ proposal, onChange }: { readonly proposal: Proposal; readonly onChange: (field: string, column: string) => void }) {
+  const { fields, table, sample, system } = proposal;
+  const valuesOf = (field: string) => [...new Set(sample.flatMap((it) => it[field] || []))].join(" · ");
+  const select = ({ field, columns }: Proposal["fields"][number]) => {
+    const [value, values] = [columns.join("|") || NO_COLUMN, valuesOf(field)];
+    const options = [...new Set([NO_COLUMN, ...table.header, value])].map((it) => ({
+      value: it,
+      label: it === NO_COLUMN ? "No column" : it.replaceAll("|", ", or else "),
+    }));
+    const hint = values.length > SAMPLE_CHARACTERS_MAX ? `${values.slice(0, SAMPLE_CHARACTERS_MAX)}…` : values;
+    return <Select key={field} label={fieldLabel(field)} {...{ value, options, hint }} onChange={(it) => onChange(field, it)} />;
+  };
+  const used = fields.filter((it) => it.isRequired || it.columns.length > 0 || valuesOf(it.field) !== "");
+  return (
+    <Card title="Columns" description={`${system ? `This looks like an export from ${system}. ` : ""}Check the column and the first values of each field.`}>
+      <div class="columns">{used.map(select)}</div>
+      <Disclosure summary="Other fields">
+        <div class="columns disclosed">{fields.filter((it) => !used.includes(it)).map(select)}</div>
+      </Disclosure>
+    </Card>
+  );
+}

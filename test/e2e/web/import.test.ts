@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import { checkLayout, VIEWS } from "./support/accessibility.ts";
+import { visit } from "./support/browser.ts";
+import { button, card, press, savedText, upload } from "./support/controls.ts";
+import { webDevnet } from "./support/devnet.ts";
+
+const BILL = `Parent,Component,Description,Needed,Unit
+LAMP-1,LAMP-SCREW,Screw M3,2,pcs
+LAMP-1,LAMP-CABLE,Mains cable,1.5,m
+LAMP-1,LAMP-SCREW,Screw M3,4,pcs
+LAMP-2,=SHADE,Shade,some,pcs
+`;
+
+await webDevnet();
+
+test("a dropped bill is mapped, previewed and imported with its parts, and its refused row can be saved", async () => {
+  const page = await visit("/import", "max");
+  await page.getByLabel("File to import").setInputFiles(upload("lamps.csv", BILL));
+  await card(page, "Columns").getByLabel("Quantity", { exact: true }).selectOption("Needed");
+  for (const view of VIEWS) await checkLayout(page, "import columns", view);
+  await press(page, "Preview");
+  expect(await card(page, "Quantities").innerText()).toMatch(/LAMP-SCREW.*6\spcs.*LAMP-CABLE.*1\.5\sm/s);
+  expect(await card(page, "New parts").innerText()).toMatch(/LAMP-CABLE\s+Mains cable\s+m/);
+  for (const view of VIEWS) await checkLayout(page, "import preview", view);
+  await press(page, "Import 3 rows");
+  expect(await savedText(button(page, "Download the refused rows"))).toContain(",LAMP-2,'=SHADE,Shade,some,pcs");
+  await page.getByRole("link", { name: "Open LAMP-1" }).click();
+  await page.getByRole("link", { name: /LAMP-CABLE/ }).first().waitFor();
+});
