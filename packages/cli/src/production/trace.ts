@@ -2,7 +2,13 @@ import type { TraceDirection, TraceEdge, TraceNode } from "@touchmark/api";
 import { formatMeasurement, shortIdText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { describeWarning, versionTitle } from "@touchmark/tasks/internal";
-import { TRACE_EDGES_DEFAULT, type Trace, traceGoods } from "@touchmark/tasks/internal/production";
+import {
+  TRACE_EDGES_DEFAULT,
+  type Trace,
+  traceGoods,
+  describeSerialStatus,
+  nameSerials,
+} from "@touchmark/tasks/internal/production";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { RecordFormatter } from "../session/record-formatter.ts";
@@ -19,7 +25,7 @@ interface TraceFlags {
 export const addTraceCommand = command("production trace <goods>", {
   summary: "Show where goods went, or what they were made from",
   details:
-    "Name a lot, batch, unit or shipment, or scan a label. In members mode, the tree shows your own records, and ends at your direct suppliers and customers.",
+    "Give a batch, serial, order or delivery-note number, or scan a label. In members mode, the tree shows your own records, and ends at your direct suppliers and customers.",
   examples: ["production trace PLA --as mia", "production trace PLA --backward --as mia"],
   flags: [
     ["--backward", "Trace to the materials and suppliers, instead of the products and customers"],
@@ -54,6 +60,7 @@ const EDGE_TEXTS: Readonly<Record<TraceEdge["kind"], readonly [string, string?]>
   received: ["received from"],
   deliveredOutside: ["delivered outside the network"],
   returnedFromOutside: ["deducted from the delivery, unconfirmed"],
+  offeredToMember: ["offered to the customer, who has joined the network"],
   despatched: ["despatched as"],
   accepted: ["accepted as"],
   notAccepted: ["not accepted, left in"],
@@ -80,7 +87,7 @@ function balanceText({ balance, unit = "" }: Pick<TraceNode, "balance" | "unit">
 
 type NamedEdge = Omit<TraceEdge, "partner"> & Readonly<Record<"partner" | "partnerName", string | undefined>>;
 type NamedNode = Omit<TraceNode, "version" | "edges" | "next"> & {
-  readonly version: string | undefined;
+  readonly part: string | undefined;
   readonly product: string | undefined;
   readonly warnings: readonly string[];
   readonly edges: readonly NamedEdge[];
@@ -91,10 +98,9 @@ type NamedNode = Omit<TraceNode, "version" | "edges" | "next"> & {
 async function nameNodes({ client }: Invocation, trace: Trace) {
   const [names, titles] = [new RecordFormatter(client), new Map<string, string>()];
   const nodes: NamedNode[] = [];
-  for (const { next, ...node } of trace.nodes.values()) {
-    const version = node.version && idToText("vers", node.version);
-    if (node.version && version && !titles.has(version))
-      titles.set(version, await versionTitle(client, node.version));
+  for (const { next, version: id, ...node } of trace.nodes.values()) {
+    const version = id && idToText("vers", id);
+    if (id && version && !titles.has(version)) titles.set(version, await versionTitle(client, id));
     const edges: NamedEdge[] = [];
     for (const { partner, ...edge } of node.edges)
       edges.push({
@@ -104,7 +110,7 @@ async function nameNodes({ client }: Invocation, trace: Trace) {
       });
     nodes.push({
       ...node,
-      version,
+      part: version,
       product: version && titles.get(version),
       edges,
       warnings: node.warnings.map(describeWarning),
@@ -118,9 +124,14 @@ function words(...parts: readonly (string | undefined)[]): string {
   return parts.filter(Boolean).join(" ");
 }
 
-function nodeText({ id, product, name, status }: NamedNode): string {
+function nodeText({ id, product, name, status, delivery }: NamedNode): string {
   const kind = id.slice(0, id.indexOf("1"));
-  return words(kind === "ship" ? "shipment" : kind, product, name, `(${words(shortIdText(id), status)})`);
+  return words(
+    kind === "ship" ? "shipment" : kind,
+    product,
+    name,
+    `(${words(shortIdText(id), delivery ? "DELIVERED" : status)})`,
+  );
 }
 
 function edgeText(
@@ -186,7 +197,10 @@ async function showTrace(cli: Invocation, goods: string, flags: TraceFlags): Pro
   });
   const { roots, isComplete } = trace;
   const nodes = await nameNodes(cli, trace);
-  if (session.isJson) out.record({ direction, roots, nodes, isComplete });
+  const [item] = trace.item ? await nameSerials(client, [trace.item]) : [];
+  const summary = item && `${item.serial} (${item.item}): ${describeSerialStatus(item)}`;
+  if (summary !== undefined) out.note(summary);
+  if (session.isJson) out.record({ summary, direction, roots, nodes, isComplete });
   else if (session.isCsv) {
     const rows = nodes.flatMap(({ id, product, name, edges }) =>
       edges.map((edge) => ({ id, product, name, ...edge })),

@@ -31,6 +31,7 @@ import {
   resolveSeal,
   sealsOnUnits,
   versionTitle,
+  findPiece,
 } from "@touchmark/tasks/internal";
 import { confidentialValues } from "@touchmark/tasks/internal/files";
 import { describeFailure, findConfidentialResults } from "@touchmark/tasks/internal/production";
@@ -64,12 +65,16 @@ async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Pro
   return { unit: (await findUnit(cli, text, flags)).id };
 }
 
-/** Prints the passport and returns its result, if the text is the label of a batch or of a piece that is not a unit. */
+/** Prints the passport and returns its result, if the text is a batch's label, or names a piece that is not a unit. */
 async function showBatchItem(
   { client, session }: Invocation,
   text: string,
+  { maker }: UnitFlags,
 ): Promise<Authenticity | undefined> {
-  const subject = await resolveBatchLabel(client, text);
+  const label = await resolveBatchLabel(client, text);
+  const isSerial = label === undefined && maker === undefined && parseSubject(text) === undefined;
+  const piece = isSerial ? await findPiece(client, text) : undefined;
+  const subject = piece ? { piece: piece.token } : label;
   const passport = subject && (await readPassport(new NodePassportSource(client.api, client.light), subject));
   if (passport === undefined || passport.authenticity.unit !== undefined) return undefined;
   printBatchItem(session, passport);
@@ -96,16 +101,17 @@ async function unitFields(
     ({ seal, record }) => `${record.slot}: ${shortId("seal", seal)} ${record.status}`,
   );
   const version = await client.get(designVersions, unit.version).catch(ignoreDenial);
+  const batch = unit.batch && (await client.get(batches, unit.batch));
   const { offer, parent, bestBefore, order, kit, job } = unit;
   const price = offer?.price && ` for ${await client.money(offer.price.amount, offer.price.currency)}`;
   const right = offer?.what === "both" ? "ownership and custody" : offer?.what;
   return {
     serial: unit.serial,
     gtin: await gtinText(client, id),
-    design: await versionTitle(client, unit.version),
+    [version?.part ? "part" : "design"]: await versionTitle(client, unit.version),
     "name at production": version && formerPartName(version, unit),
     maker: await nameOf(unit.maker),
-    ...batchFields(unit.batch && (await client.get(batches, unit.batch))),
+    ...batchFields(batch),
     ...deviationFields(unit),
     passport: unit.passport,
     status: unit.status,
@@ -119,7 +125,7 @@ async function unitFields(
     contract: unit.contract && shortId("ctrt", unit.contract),
     offer:
       offer && `${right} to ${await nameOf(offer.to)}${price ?? ""}, until ${formatTime(`${offer.until}`)}`,
-    royalty: unit.royalty,
+    royalty: version?.part ? undefined : unit.royalty,
     ...(job && (await laterLifeFields(client, id))),
     seals: seals.join(", ") || "none",
     "installed in": parent && `${await serialOf(parent)} (${unit.slot})`,
@@ -127,7 +133,7 @@ async function unitFields(
     ...(job && usageFields(await readUnitUsage(client, id))),
     "best before": bestBefore && `${bestBefore}`,
     order: order && shortId("ordr", order),
-    job: job && shortId("job", job),
+    job: batch && batch.origin !== "machine" ? undefined : job && shortId("job", job),
     kit: kit && shortId("kit", kit),
     id: idToText("unit", id),
   };
@@ -138,7 +144,7 @@ const showCommand = command("unit show <unit>", {
   examples: ["unit show WHEEL-HUB-1"],
   flags: [makerOption()],
 }).onRead(async (cli, text: string, flags: UnitFlags) => {
-  const item = await showBatchItem(cli, text);
+  const item = await showBatchItem(cli, text, flags);
   if (item !== undefined) return item.checked.length === 0 ? requireGenuine(item) : undefined;
   const { id, record } = await findUnit(cli, text, flags);
   const full = await cli.client.get(units, id).catch(ignoreDenial);
@@ -180,7 +186,7 @@ const verifyCommand = command("unit verify <unit>", {
   if (exact !== undefined && (await session.trusted()) === undefined)
     return await printAuthenticity(session, undefined, await verifyAuthenticity(undefined, exact));
   await withInvocation(session, {}, async (cli) => {
-    const item = await showBatchItem(cli, text);
+    const item = await showBatchItem(cli, text, flags);
     if (item !== undefined) return requireGenuine(item);
     const subject = exact ?? (await findSubject(cli, text, flags));
     await printAuthenticity(session, cli.client, await verifyAuthenticity(cli.client.light, subject));
