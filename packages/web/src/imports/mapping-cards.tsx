@@ -2,7 +2,7 @@ import type { Proposal, Question } from "@touchmark/tasks/internal/imports";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Field, Select } from "../ui/forms/fields.tsx";
-import { capitalize } from "../ui/text.ts";
+import { humanize } from "../ui/text.ts";
 
 const SAMPLE_CHARACTERS_MAX = 70;
 const NO_COLUMN = "-";
@@ -18,7 +18,7 @@ const LABELS: Readonly<Record<string, string>> = {
 };
 
 function fieldLabel(field: string): string {
-  return LABELS[field] ?? capitalize(field.replaceAll(/[A-Z]/g, (it) => ` ${it.toLowerCase()}`));
+  return LABELS[field] ?? humanize(field);
 }
 
 interface EntryProps {

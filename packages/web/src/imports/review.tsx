@@ -1,0 +1,93 @@
+/** The preview of an import, and then its result. */
+import { idToText } from "@touchmark/core";
+import { TaskClient } from "@touchmark/tasks";
+import type { ImportResult } from "@touchmark/tasks/imports";
+import { describeNeeds, type Importer, UNIT_MISSING } from "@touchmark/tasks/internal/imports";
+import { useEffect, useState } from "preact/hooks";
+import { useAction } from "../account/action.tsx";
+import { ActionButton } from "../account/action-button.tsx";
+import { DesignTitle } from "../records/links.tsx";
+import { recordPath } from "../records/record-link.tsx";
+import { Button, ButtonLink } from "../ui/button.tsx";
+import { Card } from "../ui/card.tsx";
+import { Details } from "../ui/details.tsx";
+import { Disclosure } from "../ui/disclosure.tsx";
+import { Notice } from "../ui/notice.tsx";
+import { countOf, formatCount } from "../ui/text.ts";
+import { KINDS } from "./kinds.ts";
+import { PreviewCards, SkippedCard } from "./result-cards.tsx";
+
+export type ImportInput = Parameters<Importer["task"]>[1];
+
+export interface Preview {
+  readonly input: ImportInput;
+  readonly result: ImportResult;
+}
+
+/** A preview signs nothing, but it can take long, and may have to unlock the list of suppliers. */
+export function usePreview({ task }: Importer, onDone: (preview: Preview) => void) {
+  const start = useAction();
+  return (input: ImportInput) =>
+    start({
+      title: "Check the file",
+      success: "Checked the file.",
+      run: (client) => task(new TaskClient({ ...client.options, dryRun: true }), input),
+      onDone: (result) => onDone({ input, result }),
+    });
+}
+
+function summaryOf({ newParts, unchanged, skipped }: ImportResult): string {
+  return `${countOf(newParts.length, "new part")}. ${countOf(skipped.length, "row")} skipped, and ${formatCount(unchanged)} imported earlier.`;
+}
+
+interface ReviewProps {
+  readonly importer: Importer;
+  readonly preview: Preview;
+  readonly onPreview: (input: ImportInput) => void;
+  readonly onBack: () => void;
+}
+
+export function Review({ importer: { task, layout }, preview: { input, result }, onPreview, onBack }: ReviewProps) {
+  const [done, setDone] = useState<ImportResult>();
+  useEffect(() => void scrollTo(0, 0), []);
+  const [href, label] = KINDS[layout.kind].list;
+  const rows = countOf((done ?? result).imported, "row");
+  const skipped = <SkippedCard result={done ?? result} fileName={input.file.name} />;
+  if (done)
+    return (
+      <>
+        <Card title={`Imported ${rows}`} description={summaryOf(done)}>
+          <div class="row">
+            <ButtonLink variant="primary" href={href}>{label}</ButtonLink>
+            {done.firstAssembly && <a href={recordPath(idToText("vers", done.firstAssembly))}>Open <DesignTitle version={done.firstAssembly} /></a>}
+          </div>
+        </Card>
+        {skipped}
+      </>
+    );
+  const actions = (
+    <>
+      <Button onClick={onBack}>Back</Button>
+      {result.imported > 0 && (
+        <ActionButton variant="primary" title={task.title} success="Imported the file." isApproved run={(client) => task(client, input)} onDone={(it) => setDone(it)}>Import {rows}</ActionButton>
+      )}
+    </>
+  );
+  return (
+    <>
+      <Card title={result.imported > 0 ? "Ready to import" : "Nothing to import"} description={summaryOf(result)} actions={actions}>
+        {result.skipped.some((it) => it.reason === UNIT_MISSING) && (
+          <Notice tone="warning" title="Some new parts have no unit. Are they all counted in pieces?">
+            <Button small onClick={() => onPreview({ ...input, defaults: [...(input.defaults ?? []), "unit=pcs"] })}>Yes, use pieces</Button>
+          </Notice>
+        )}
+        {result.unusedColumns.length > 0 && <p class="muted small">Unused columns: {result.unusedColumns.join(", ")}</p>}
+        <Disclosure summary="Limits">
+          <Details items={Object.entries(describeNeeds(result.needs, result.available))} />
+        </Disclosure>
+      </Card>
+      {skipped}
+      <PreviewCards result={result} />
+    </>
+  );
+}
