@@ -23,6 +23,7 @@ export {
   SEARCH_PAGE_MAX,
   searchLimit,
 } from "./declaration/pages.ts";
+export * from "./declaration/period.ts";
 export {
   choiceParameter,
   integerParameter,
@@ -45,6 +46,7 @@ export {
 } from "./domains.ts";
 export * from "./endpoints/blocks.ts";
 export * from "./endpoints/dashboards.ts";
+export * from "./endpoints/deal.ts";
 export { withoutDomains } from "./endpoints/disabled-domains.ts";
 export * from "./endpoints/inbox.ts";
 export * from "./endpoints/light.ts";

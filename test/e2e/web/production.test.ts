@@ -229,4 +229,25 @@ test("pallets that are scanned by camera and keyboard survive a reload, and make
   await page.getByRole("cell", { name: "199 pcs" }).waitFor();
   await page.getByRole("cell", { name: "Differences found" }).waitFor();
   await checkLayout(page, "purchase order");
+  await page.locator('main a[href*="vers1"]').first().click();
+  await card(page, "Your stock").getByRole("cell", { name: "199 pcs" }).waitFor();
+  await card(page, "Open orders").getByText("you buy").waitFor();
+  await checkLayout(page, "part with stock");
+  await goTo(page, `/lists/lots?q=${name}`);
+  await page.locator('td a[href*="lot1"]').first().click();
+  await card(page, "Bought from").getByRole("link", { name }).first().waitFor();
+  await checkLayout(page, "bought lot");
+
+  await goTo(page, "/units", "max");
+  await page
+    .getByRole("cell", { name: "In stock" })
+    .or(page.getByRole("cell", { name: "In quarantine" }))
+    .first()
+    .waitFor();
+  await checkLayout(page, "serialised stock");
+  await page.keyboard.press("Control+k");
+  await page.getByLabel("Tasks, records and pages").fill(`${name}-007`);
+  await page.getByRole("option", { name: "Delivered to mia" }).click();
+  await page.getByRole("heading", { name: `Delivered to mia, delivery note ${name}` }).waitFor();
+  await checkLayout(page, "serial number");
 });

@@ -207,6 +207,14 @@ async function samplesOf({ loop, url }: TestNode): Promise<readonly Sample[]> {
     get("/v1/serials", `/v1/serials?owner=${ada}`),
     get("/v1/search/serials", `/v1/search/serials?owner=${ada}&serial=SN-1`),
     get("/v1/stock", `/v1/stock?owner=${ada}`),
+    get(
+      "/v1/stock/receipts",
+      `/v1/stock/receipts?owner=${ada}&lot=${idToText("lot", toId("lot", new Uint8Array(20)))}`,
+    ),
+    get(
+      "/v1/participants/{id}/part-usage",
+      `/v1/participants/${ada}/part-usage?part=${idToText("vers", toId("vers", new Uint8Array(20)))}`,
+    ),
     get("/v1/diversions", `/v1/diversions?participant=${ada}`),
     get("/v1/custody", `/v1/custody?without=${idToText("acct", toId("acct", new Uint8Array(20)))}`),
     get("/v1/search/makers", "/v1/search/makers?process=fdm&region=EU"),
@@ -327,9 +335,7 @@ test("N-74 the schema validator detects responses that do not match", () => {
   const schema = declared("GET", "/v1/currencies/{code}", 200, "application/json");
   expect(schemaErrors(DOCUMENT, schema, { id: EUR })).toContain(".record is missing");
   expect(schemaErrors(DOCUMENT, schema, { id: 7, record: {}, more: 1 })).toContain(".more is unknown");
-  expect(schemaErrors(DOCUMENT, { type: "string", format: "date" }, "")).toEqual([
-    ": unsupported keyword format",
-  ]);
+  expect(schemaErrors(DOCUMENT, { type: "string", not: {} }, "")).toEqual([": unsupported keyword not"]);
 });
 
 test("N-74 every problem that a route declares appears in the OpenAPI document", () => {

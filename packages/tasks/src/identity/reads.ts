@@ -13,7 +13,7 @@ import { field } from "../fields/field.ts";
 import { entityList } from "../reads/entity-list.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { pageFields } from "../reads/read-fields.ts";
+import { pageFields, statusField } from "../reads/read-fields.ts";
 import type { Found } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
 import { listEmployers, listStaff } from "../records/staff.ts";
@@ -222,8 +222,11 @@ export const showAuditors = read({
   name: "participant.auditor.list",
   summary: "List your auditors, and the companies that you audit",
   examples: ["--as mia"],
-  input: {},
-  load: listAuditorAccess,
+  input: { status: statusField(Object.keys(ACCESS_STATUSES)) },
+  load: async (client, { status }) =>
+    (await listAuditorAccess(client)).filter(
+      (it) => status === undefined || it.accepted === (status === "ACTIVE"),
+    ),
   isProven: false,
   proofNote: "A node can omit an auditor from this list. You can still revoke its access.",
   output: (out) => ({

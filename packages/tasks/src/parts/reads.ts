@@ -4,12 +4,13 @@ import { field } from "../fields/field.ts";
 import { confidentialValues } from "../files/confidential.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { pageFields } from "../reads/read-fields.ts";
+import { pageFields, PERIOD_FIELDS, statusField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { searchParts } from "../records/part-lookup.ts";
 import { warningLines } from "../records/warnings.ts";
 import { describeBill } from "./bill.ts";
 import { readPartPage } from "./part-page.ts";
+import { readPartUsage, usageOutputs } from "./usage.ts";
 
 const ROWS = { default: 100, max: 1_000_000 };
 const HIDDEN_NAME = "(hidden)";
@@ -28,9 +29,12 @@ export const listOwnParts = read({
   examples: ["--as mia", "bracket --as mia"],
   input: {
     words: field.text("Words", "The words to search for").list().optional().positional(),
+    status: statusField(Object.keys(STATUSES)),
+    ...PERIOD_FIELDS,
     ...pageFields("parts", ROWS.default, ROWS.max),
   },
-  load: (client, { words, limit, cursor }) => searchParts(client, words?.join(" ") ?? "", limit, cursor),
+  load: (client, { words, limit, cursor, ...filter }) =>
+    searchParts(client, words?.join(" ") ?? "", limit, cursor, filter),
   isProven: false,
   output: (out) => ({
     items: out.table(
@@ -57,7 +61,7 @@ export const listOwnParts = read({
 
 export const showPart = read({
   name: "part.show",
-  summary: "Show a part and its suppliers",
+  summary: "Show a part with its suppliers, your stock, open orders and where it is used",
   examples: ["BRK-100 --as mia"],
   input: { part: PART },
   async load(client, { part: id }) {
@@ -66,7 +70,7 @@ export const showPart = read({
     return { ...page, names, warnings: await warningLines(client.api, [idToText("vers", id)]) };
   },
   isProven: true,
-  proofNote: "Warnings come from the node's index.",
+  proofNote: "Stock, orders, uses and warnings come from the node's index.",
   // It decrypts a hidden name.
   isLocal: true,
   title: (it) => partLabel(it.part),
@@ -94,8 +98,20 @@ export const showPart = read({
     ),
     boughtAs: out.texts("Bought as", (it) => it.boughtAs),
     madeBy: out.texts("Made by", (it) => it.madeBy),
+    ...usageOutputs(out, (it) => it.usage),
     warnings: out.warnings((it) => it.warnings),
   }),
+});
+
+export const showPartUsage = read({
+  name: "part.usage",
+  summary: "Show your stock of a part, its open orders and where it is used",
+  details: "This covers all revisions, and the suppliers' parts that you buy as them.",
+  examples: ["SCREW-M4 --as mia"],
+  input: { part: PART },
+  load: (client, { part }) => readPartUsage(client, part),
+  isProven: false,
+  output: (out) => usageOutputs(out, (it) => it),
 });
 
 export const showBill = read({

@@ -1,6 +1,6 @@
 /** Finds parts by their numbers. */
 
-import { type ListedPart, listParts, PAGE_MAX, type Page } from "@touchmark/api";
+import { type ListedPart, listParts, type Page, PAGE_MAX, type Period } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id, utf8Length } from "@touchmark/core";
 import {
@@ -34,6 +34,11 @@ async function readNumber(client: TaskClient, owner: Id<"acct">, number: string,
   return await client.get(partNumbers, { owner, number, revision }).catch(ignoreDenial);
 }
 
+/** A part number without a revision stands for all of its revisions. */
+export function revisionsOf(text: string): "one" | "all" {
+  return text.includes("@") || text.startsWith("vers1") ? "one" : "all";
+}
+
 /** A number can contain "@" itself, so the whole text is tried first. */
 async function findPartOf(client: TaskClient, owner: Id<"acct">, text: string) {
   const newest = await readNumber(client, owner, text);
@@ -62,8 +67,9 @@ export async function searchParts(
   q: string,
   limit: number,
   after?: string,
+  filter: Period & { readonly status?: string | undefined } = {},
 ): Promise<Page<ListedPart>> {
-  const query = { id: await client.me(), q, signal: client.signal };
+  const query = { ...filter, id: await client.me(), q, signal: client.signal };
   const range = { after, limit, pageSize: PAGE_MAX };
   return await collectPages((page) => client.api.call(listParts, { ...query, ...page }), range);
 }

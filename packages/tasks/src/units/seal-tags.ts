@@ -14,7 +14,7 @@ import type { Values } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { ORDER_ACTIONS, requireOrderFor } from "../trade/order-checks.ts";
 import { confirmRelease } from "../trade/order-delivery.ts";
-import { SLOT_FIELD } from "./seal-fields.ts";
+import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
 
 const UID_BYTES = 7;
 
@@ -77,7 +77,7 @@ export const attachTag = task({
   examples: ["04DE5F1EACC040 WHEEL-HUB-1 --as mia"],
   input: {
     uid: UID_FIELD,
-    ...unitFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner) && isMe(it.maker)) }),
+    ...unitFields({ where: wherePrivate((it, viewer) => viewer.isMe(it.maker) && isSealable(it, viewer)) }),
     slot: SLOT_FIELD,
   },
   async execute(client, { uid, unit, slot }, run) {
@@ -157,11 +157,11 @@ async function submitSignedTap(client: TaskClient, { seal, url }: SealTap, purpo
 
 export const activateByTap = task({
   name: "unit.ntag.activate",
+  localReason: "chip",
   operations: ["seal.attest"],
   title: "Activate the seal",
   summary: "Confirm with a tap that a new tag is on the right unit",
   examples: ["tap.txt --as ivo"],
-  isLocal: true,
   input: TAP_FIELDS,
   async execute(client, input) {
     const tap = await tapOf(input);
@@ -176,12 +176,12 @@ export const activateByTap = task({
 
 export const receiveByTap = task({
   name: "unit.ntag.receive",
+  localReason: "chip",
   operations: ["seal.attest"],
   title: "Confirm receipt",
   summary: "Confirm the receipt of a unit with a tap, as its buyer",
   details: "Take custody first. The order settles once you have tapped every seal of its units.",
   examples: ["tap.txt --as cy"],
-  isLocal: true,
   input: TAP_FIELDS,
   async execute(client, input) {
     const tap = await tapOf(input);

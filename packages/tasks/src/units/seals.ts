@@ -17,7 +17,7 @@ import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { SLOT_FIELD } from "./seal-fields.ts";
+import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
 
 const BATCH_NAME_BYTES = 4;
 const CREATE_COUNT_MAX = 1_000;
@@ -37,6 +37,7 @@ type ChipSource = readonly SealChip[] | ((name: string) => Promise<SealChip>);
 
 export const createSeals = task({
   name: "unit.seal.create",
+  localReason: "chip",
   operations: ["seal.provision"],
   audience: ["sealIssuer"],
   title: "Issue seals",
@@ -111,13 +112,14 @@ const CHIPS_FIELD = field.provided<readonly SealChip[]>("Chips", () => "given").
 
 export const attachSeals = task({
   name: "unit.seal.attach",
+  localReason: "chip",
   operations: ["seal.bind", "seal.prove"],
   title: "Attach seals",
   summary: "Attach a blank seal to each unit",
   details: "The seals are also activated if the order leaves that to the maker.",
   examples: ['--order "Wheel hub" --as mia', "WHEEL-HUB-1 --slot lid --as mia"],
   input: {
-    ...unitsFields({ where: wherePrivate((it, { isMe }) => isMe(it.owner)) }),
+    ...unitsFields({ where: wherePrivate(isSealable) }),
     slot: SLOT_FIELD,
     chips: CHIPS_FIELD,
   },
@@ -185,6 +187,7 @@ export const attachSeals = task({
 
 export const activateSeals = task({
   name: "unit.seal.activate",
+  localReason: "chip",
   operations: ["seal.prove"],
   title: "Scan and activate",
   summary: "Confirm that new seals are on the right units, by scanning their chips",

@@ -1,4 +1,5 @@
-import { getTrace, listStock, type TraceNode } from "@touchmark/api";
+import { eventRange } from "../../indexer/event-range.ts";
+import { getTrace, listLotReceipts, listStock, type TraceNode } from "@touchmark/api";
 import { MILLISECOND, Nanos } from "@touchmark/core";
 import { batches, lots } from "@touchmark/state";
 import { currentIndex } from "../../api/index-access.ts";
@@ -7,6 +8,7 @@ import { findRevisions, findStock } from "./stock.ts";
 import { Tracer } from "./trace.ts";
 import { SERIAL_ROUTES } from "./serial-routes.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
+import { findReceipts } from "./receipts.ts";
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
   ...SERIAL_ROUTES,
@@ -15,7 +17,8 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
     const sql = await currentIndex(service);
     const parts = part && (revisions === "all" ? await findRevisions(sql, service.chain.view, part) : [part]);
     const versions = parts?.flatMap((it) => [it, ...supplierParts(service.chain.view, viewer, it)]);
-    const page = await findStock(sql, owner, { ...query, versions });
+    const range = await eventRange(sql, service.chain, query);
+    const page = await findStock(sql, owner, { ...query, range, versions });
     const state = service.chain.view;
     const items = page.items.flatMap((id) => {
       const record = state.get(lots, id);
@@ -24,6 +27,13 @@ export const PRODUCTION_ROUTES: readonly Route[] = [
       return [{ id, record, number: record.batch && state.get(batches, record.batch)?.number }];
     });
     return { items, next: page.next };
+  }),
+  route(listLotReceipts, async (service, { query: { owner, lot }, viewer }) => {
+    viewer.requireSelf(owner, (it) => it.reads.includes(lots.name));
+    return await findReceipts(
+      { sql: await currentIndex(service), state: service.chain.view, viewer, owner },
+      lot,
+    );
   }),
   route(getTrace, async (service, { query, viewer }) => {
     const now = Nanos.of(BigInt(Date.now()) * MILLISECOND);
