@@ -192,11 +192,11 @@ export const remanufactureUnit = task({
         ops: op("unit.remanufacture", { unit: input.unit, licence, instrument, values, digest, warranty }),
       };
     }),
-  report: ({ input, shown, result }) => ({
+  report: ({ input, shown }) => ({
     message: `Remanufactured ${shown.unit}.`,
-    fields: fileOutput(result),
     next: [suggest("unit.transfer", idToText("unit", input.unit))],
   }),
+  output: (out) => fileOutput(out),
 });
 
 function refurbishment(
@@ -223,11 +223,11 @@ function refurbishment(
         });
         return { readers: "public", ops: op("unit.refurbish", { unit: id, work, digest, warranty }) };
       }),
-    report: ({ input, shown, result }) => ({
+    report: ({ input, shown }) => ({
       message: `${shown.unit} is labelled as ${work}.`,
-      fields: fileOutput(result),
       next: [suggest("unit.show", idToText("unit", input.unit))],
     }),
+    output: (out) => fileOutput(out),
   });
 }
 
@@ -304,8 +304,8 @@ export const recycleUnit = task({
     const lots = result.lots.map((it) => idToText("lot", it));
     return {
       message: `Recycled ${shown.unit}.`,
-      fields: { lots, ...fileOutput(result) },
       next: lots.map((it) => suggest("production.lot.show", it)),
     };
   },
+  output: (out) => ({ lots: out.ids("Lots", "lot", (it) => it.result.lots), ...fileOutput(out) }),
 });
