@@ -1,10 +1,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import * as imports from "@touchmark/tasks/imports";
 import { expect } from "vitest";
+import { runFirstImport } from "./support/first-import.ts";
 import { type Story, taskStories } from "./support/story.ts";
 
 const FILES = {
-  parts: "Number;Name;Unit\nBRK-100;Bracket;\nM4;Screw;\nM4A;;\nPAINT;Red paint;litres\n",
+  parts: "Number;Name;Unit\nBRK-100;Bracket;EA\nM4;Screw;Pc(s)\nM4A;;Nos\nPAINT;Red paint;litres\n",
   "supplier-parts": "part,supplier,member,supplier part\nM4,Bolt & Co,,77-104\nM4,,sue,S-4\n",
   bills: "part;component;quantity\nBRK-100;M4;4\nBRK-100;PAINT;0,25 l\n",
   substitutes: "part,component,substitute\nBRK-100,M4,M4A\n",
@@ -19,19 +20,48 @@ async function checkUntidyFiles(story: Story): Promise<void> {
     return story.json(`import ${kind} untidy.csv ${flags}--as mia`);
   };
   const long = "L".repeat(120);
-  const bill = ["part,component,quantity,unit", "CART,AXLE,1,pcs", "AXLE,NUT,2,pcs", "CART,AXLE,1,pcs", "AXLE,NUT,2,pcs", "CART,BELL,0,pcs", `CART,${long}1,50,g`, `CART,${long}2,1,pcs`, "SLED,=ROPE,some,m", "SLED,NUT,1,pcs"];
-  expect(await imported("bills", bill, "--refused refused.csv ")).toMatchObject({ imported: 6, newParts: { length: 5 } });
+  const bill = [
+    "part,component,quantity,unit",
+    "CART,AXLE,1,pcs",
+    "AXLE,NUT,2,pcs",
+    "CART,AXLE,1,pcs",
+    "AXLE,NUT,2,pcs",
+    "CART,BELL,0,pcs",
+    `CART,${long}1,50,g`,
+    `CART,${long}2,1,pcs`,
+    "SLED,=ROPE,some,m",
+    "SLED,NUT,1,pcs",
+  ];
+  expect(await imported("bills", bill, "--refused refused.csv ")).toMatchObject({
+    imported: 6,
+    newParts: { length: 5 },
+  });
   expect(await story.run("part bill show CART --as mia")).toMatch(/AXLE +2\s?pcs.*50\s?g/s);
   expect(await story.run("part bill show AXLE --as mia")).toMatch(/NUT +2\s?pcs/);
   const corrected = readFileSync("refused.csv", "utf8").replace("'=ROPE,some", "'=ROPE,3");
-  expect(await imported("bills", [corrected])).toMatchObject({ imported: 2, newParts: [{ partNumber: "SLED" }, { partNumber: "=ROPE", unit: "m" }] });
+  expect(await imported("bills", [corrected])).toMatchObject({
+    imported: 2,
+    newParts: [{ partNumber: "SLED" }, { partNumber: "=ROPE", unit: "m" }],
+  });
 
   await imported("parts", ["number,unit", "GLUE,pcs", "GLUE,pcs"]);
-  expect(await imported("parts", ["number,name,unit", "GLUE,,kg", "PIN,,pcs", "NUT,Nut,pcs"])).toMatchObject({ imported: 3 });
+  expect(await imported("parts", ["number,name,unit", "GLUE,,kg", "PIN,,pcs", "NUT,Nut,pcs"])).toMatchObject({
+    imported: 3,
+  });
   const stock = ["part,quantity,unit", "GLUE,2,kg", "SHEET,2.5,pcs", "NUT,-4,pcs", "PIN,9,pcs", "PIN,-2,pcs"];
-  expect(await imported("stock", stock, "--skip-invalid ")).toMatchObject({ imported: 2, skipped: [{ row: 4 }, { row: 5 }, { row: 6 }] });
+  expect(await imported("stock", stock, "--skip-invalid ")).toMatchObject({
+    imported: 2,
+    skipped: [{ row: 4 }, { row: 5 }, { row: 6 }],
+  });
 
-  const orders = ["reference,supplier,member,part,quantity,unit,received,status", "PO-2,,sue,NUT,10,pcs,4,Closed", "PO-3,Acme,,SAND,10,kg,0,Canceled", "PO-4,Acme,,NUT,10,pcs,25,To Bill", "PO-5,Acme,,NUT,3,pcs,4,Purchase Order", "PO-5,Acme,,PIN,3,pcs,0,Purchase Order"];
+  const orders = [
+    "reference,supplier,member,part,quantity,unit,received,status",
+    "PO-2,,sue,NUT,10,pcs,4,Closed",
+    "PO-3,Acme,,SAND,10,kg,0,Canceled",
+    "PO-4,Acme,,NUT,10,pcs,25,To Bill",
+    "PO-5,Acme,,NUT,3,pcs,4,Purchase Order",
+    "PO-5,Acme,,PIN,3,pcs,0,Purchase Order",
+  ];
   expect(await imported("purchase-orders", orders)).toMatchObject({ imported: 5, needs: { openObjects: 1 } });
   expect(await imported("purchase-orders", orders)).toMatchObject({ unchanged: 5 });
   expect(await story.run("purchase show PO-2 --as mia")).toMatch(/closed/i);
@@ -86,8 +116,8 @@ taskStories("imports", {
     });
 
     writeFileSync("bills.csv", "part,component,quantity\nM4,PAINT,1 ml\n,WIRE,1\nM4A,M4,1\n");
-    await story.failure("import bills bills.csv --fill-down --as mia");
-    expect(await story.json("import bills bills.csv --fill-down --skip-invalid --as mia")).toMatchObject({
+    await story.failure("import bills bills.csv --as mia");
+    expect(await story.json("import bills bills.csv --skip-invalid --as mia")).toMatchObject({
       imported: 1,
       skipped: [{ row: 2 }, { row: 3, column: "component" }],
     });
@@ -98,7 +128,14 @@ taskStories("imports", {
     await checkUntidyFiles(story);
 
     writeFileSync("many.csv", ["number", ...Array.from({ length: 260 }, (_, at) => `P-${at}`)].join("\n"));
-    await story.runUntilExecuted("import parts many.csv --as mia");
-    expect(await story.json("import parts many.csv --as mia")).toMatchObject({ imported: 4, unchanged: 256 });
+    expect(await story.failure("import parts many.csv --as mia")).toMatch(/--default .?unit=pcs/);
+    await story.runUntilExecuted("import parts many.csv --default unit=pcs --as mia");
+    expect(await story.json("import parts many.csv --default unit=pcs --as mia")).toMatchObject({
+      imported: 4,
+      unchanged: 256,
+    });
+
+    // L-100: this exceeds the burst of the daily budget.
+    await runFirstImport(story, 550);
   },
 });

@@ -102,11 +102,12 @@ test("a supplier goes from a part to a received shipment with its own references
   });
 });
 
-test("a read returns the JSON of its command, and a list filters by role", async () => {
+test("a read has the fields of its command and the record of /v1/records, and a list filters by role", async () => {
   for (const [noun, name] of Object.entries({ purchase: "PO/7", shipment: "DN-1" })) {
     const path = `/v1/reads/${noun}/show`;
     const { body } = await max.get(`${path}?${noun}=${name}`);
-    expect(body).toEqual(JSON.parse(await devnet.run(`${noun} show ${name} --json --as max`)));
+    expect(Object.keys(body)).toEqual(Object.keys(await devnet.json(`${noun} show ${name} --as max`)));
+    await expectRead(`/v1/records/${noun}s/${body.id}`, { record: body.record });
   }
   await expectRead("/v1/records/shipments?role=sender", { items: [{ record: { reference: "DN-1" } }] });
   await expectRead("/v1/records/shipments?role=receiver", { items: [] });
@@ -330,7 +331,7 @@ test("a file is uploaded, stored and downloaded, and other keys stay within thei
     expect((await max.get(`/v1/${path}`, other)).body.code).toBe("SCOPE_MISSING");
   expect((await post("part/create", { number: "B" }, other)).body.code).toBe("SCOPE_MISSING");
   await max.task("import/parts", {
-    file: { name: "parts.csv", text: "number,Wording\nZ1,Washer\n" },
+    file: { name: "parts.csv", text: "number,Wording,unit\nZ1,Washer,pcs\n" },
     columns: [{ field: "name", column: "Wording" }],
   });
   await expectRead("/v1/records/parts/Z1", { record: { part: { name: "Washer" } } });

@@ -68,13 +68,13 @@ export function writeJson(path: string, json: Json): void {
   writeDurably(path, `${JSON.stringify(json, undefined, 2)}\n`);
 }
 
-/** Writes the file that --out names. Never overwrites one, because it could be a key. */
-export function saveOutput(path: string, content: string | Uint8Array): void {
+/** Writes the file that a flag names. Never overwrites one, because it could be a key. */
+export function saveOutput(path: string, content: string | Uint8Array, flag = "--out"): void {
   try {
     writeFileSync(path, content, { flag: "wx" });
   } catch (cause) {
     if (hasCode(cause, "EEXIST"))
-      throw usageError(`${path} already exists`, "Choose another file name with --out.", cause);
-    throw usageError(`cannot write ${path}`, "Choose another file with --out.", cause);
+      throw usageError(`${path} already exists`, `Choose another file name with ${flag}.`, cause);
+    throw usageError(`cannot write ${path}`, `Choose another file with ${flag}.`, cause);
   }
 }

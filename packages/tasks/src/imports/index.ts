@@ -1,5 +1,5 @@
-export * from "./bills.ts";
+export { importBills, importSubstitutes } from "./bills.ts";
 export type { ImportResult } from "./import-file.ts";
-export * from "./parts.ts";
-export * from "./purchase-orders.ts";
-export * from "./stock.ts";
+export { importParts, importSupplierParts } from "./parts.ts";
+export { importPurchaseOrders } from "./purchase-orders.ts";
+export { importOpeningStock, importSerials } from "./stock.ts";

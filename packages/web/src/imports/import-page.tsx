@@ -1,5 +1,11 @@
 import type { FileInput } from "@touchmark/client/files";
-import { guessImporter, IMPORTERS, type Importer, proposeImport, withAnswer } from "@touchmark/tasks/internal/imports";
+import {
+  guessImporter,
+  IMPORTERS,
+  type Importer,
+  proposeImport,
+  withAnswer,
+} from "@touchmark/tasks/internal/imports";
 import { useMemo, useRef, useState } from "preact/hooks";
 import { signedInPage } from "../account/signed-in.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
@@ -15,7 +21,7 @@ import { type ImportInput, type Preview, Review, usePreview } from "./review.tsx
 import { KINDS } from "./kinds.ts";
 import { type Answer, ColumnsCard, Entry, QuestionsCard } from "./mapping-cards.tsx";
 
-const FLAGS = ["knownPartsOnly", "replace", "fillDown", "serialsPerPart"] as const;
+const FLAGS = ["knownPartsOnly", "replace", "serialsPerPart"] as const;
 const LISTS = [
   ["defaults", "Values for empty cells", "For example: unit=pcs; currency=EUR"],
   ["where", "Only rows where", "For example: Status=Active"],
@@ -33,15 +39,44 @@ function Options({ importer, options, change }: OptionsProps) {
       <div class="stack disclosed">
         {FLAGS.map((name) => {
           const field = importer.task.input[name]?.options;
-          return field && <Checkbox key={name} label={field.label} hint={field.help} value={options[name] === true} onChange={(it) => change({ [name]: it })} />;
+          return (
+            field && (
+              <Checkbox
+                key={name}
+                label={field.label}
+                hint={field.hint}
+                value={options[name] === true}
+                onChange={(it) => change({ [name]: it })}
+              />
+            )
+          );
         })}
         <div class="columns">
           {LISTS.map(([name, label, hint]) => (
-            <Entry key={name} {...{ label, hint }} value={options[name]?.join("; ") ?? ""} onChange={(text) => change({ [name]: text.split(/\s*;\s*/).filter(Boolean) })} />
+            <Entry
+              key={name}
+              {...{ label, hint }}
+              value={options[name]?.join("; ") ?? ""}
+              onChange={(text) => change({ [name]: text.split(/\s*;\s*/).filter(Boolean) })}
+            />
           ))}
-          <Entry label="Header row" hint="0 if no row names the columns" value={`${options.headerRow ?? ""}`} onChange={(text) => change({ headerRow: /^\d+$/.test(text) ? Number(text) : undefined })} />
-          <FileField label="Mapping file" hint="In YAML" onChange={async ([it]) => change({ mapping: it && { name: it.name, text: await it.text() } })} />
-          <FileField label="Related files" hint="The files that the mapping joins" multiple onChange={(files) => change({ related: files.map(fileInputOf) })} />
+          <Entry
+            label="Header row"
+            hint="0 if no row names the columns"
+            value={`${options.headerRow ?? ""}`}
+            onChange={(text) => change({ headerRow: /^\d+$/.test(text) ? Number(text) : undefined })}
+          />
+          <FileField
+            label="Mapping file"
+            hint="In YAML"
+            onChange={async ([it]) => change({ mapping: it && { name: it.name, text: await it.text() } })}
+          />
+          <FileField
+            label="Related files"
+            hint="The files that the mapping joins"
+            multiple
+            onChange={(files) => change({ related: files.map(fileInputOf) })}
+          />
         </div>
       </div>
     </Disclosure>
@@ -58,7 +93,10 @@ function Mapping({ file, importer, onKind }: MappingProps) {
   const [options, setOptions] = useState<ImportInput>({ file, skipInvalid: true });
   const [answers, setAnswers] = useState<readonly Answer[]>([]);
   const [preview, setPreview] = useState<Preview>();
-  const input = useMemo(() => answers.reduce((all, it) => (it.value ? withAnswer(all, it.question, it.value) : all), options), [options, answers]);
+  const input = useMemo(
+    () => answers.reduce((all, it) => (it.value ? withAnswer(all, it.question, it.value) : all), options),
+    [options, answers],
+  );
   const load = useLoad(() => proposeImport(importer.layout, input), [input]);
   // The controls stay in place, and keep the focus, while the file is read again.
   const last = useRef(valueOfLoad(load));
@@ -76,9 +114,15 @@ function Mapping({ file, importer, onKind }: MappingProps) {
   const onAnswer = (answer: Answer) => {
     const { option, subject = "" } = answer.question;
     if (option === "columns") setColumn(subject, answer.value);
-    else setAnswers(questions.map((it) => (it.question === answer.question ? answer : it)).filter((it) => it.value));
+    else
+      setAnswers(
+        questions.map((it) => (it.question === answer.question ? answer : it)).filter((it) => it.value),
+      );
   };
-  if (preview) return <Review {...{ importer, preview }} onPreview={startPreview} onBack={() => setPreview(undefined)} />;
+  if (preview)
+    return (
+      <Review {...{ importer, preview }} onPreview={startPreview} onBack={() => setPreview(undefined)} />
+    );
   const kinds = IMPORTERS.map(({ layout: { kind } }) => ({ value: kind, label: KINDS[kind].label }));
   return (
     <>
@@ -87,11 +131,19 @@ function Mapping({ file, importer, onKind }: MappingProps) {
         <Options {...{ importer, options, change }} />
       </Card>
       <QuestionsCard answers={questions} onAnswer={onAnswer} />
-      {proposal ? <ColumnsCard proposal={proposal} onChange={setColumn} /> : load.status === "loading" && <Loading />}
+      {proposal ? (
+        <ColumnsCard proposal={proposal} onChange={setColumn} />
+      ) : (
+        load.status === "loading" && <Loading />
+      )}
       {load.status === "failed" && <ErrorNotice error={load.error} />}
       <div class="row">
-        <Button variant="primary" disabled={!isReady} onClick={() => startPreview(input)}>Preview</Button>
-        <span class="muted small">{proposal?.questions.length ? "Answer the questions first." : "Nothing is imported yet."}</span>
+        <Button variant="primary" disabled={!isReady} onClick={() => startPreview(input)}>
+          Preview
+        </Button>
+        <span class="muted small">
+          {proposal?.questions.length ? "Answer the questions first." : "Nothing is imported yet."}
+        </span>
       </div>
     </>
   );
@@ -99,8 +151,15 @@ function Mapping({ file, importer, onKind }: MappingProps) {
 
 function ChosenFile({ file }: { readonly file: FileInput }) {
   const [kind, setKind] = useState(useSearchQuery().query["kind"]);
-  const load = useLoad(async () => IMPORTERS.find((it) => it.layout.kind === kind) ?? (await guessImporter(file)), [kind]);
-  return <Loaded load={load}>{(importer) => <Mapping key={importer.layout.kind} {...{ file, importer }} onKind={setKind} />}</Loaded>;
+  const load = useLoad(
+    async () => IMPORTERS.find((it) => it.layout.kind === kind) ?? (await guessImporter(file)),
+    [kind],
+  );
+  return (
+    <Loaded load={load}>
+      {(importer) => <Mapping key={importer.layout.kind} {...{ file, importer }} onKind={setKind} />}
+    </Loaded>
+  );
 }
 
 function Import() {
@@ -110,7 +169,11 @@ function Import() {
       <DropZone
         label="File to import"
         title={file?.name ?? "Drop a file here, or click to choose one"}
-        hint={file ? "Drop or choose another file" : "CSV or Excel (XLSX), such as an export from KiCad, Odoo, ERPNext or InvenTree"}
+        hint={
+          file
+            ? "Drop or choose another file"
+            : "CSV or Excel (XLSX), such as an export from KiCad, Odoo, ERPNext or InvenTree"
+        }
         compact={file !== undefined}
         onFiles={([it]) => setFile(it)}
       />
@@ -121,5 +184,6 @@ function Import() {
 
 export const ImportPage = signedInPage("import your data", ({ me }) => <Import key={me.id.join()} />, {
   title: "Import",
-  description: "Load parts, bills of materials, stock or purchase orders from a file. Missing parts are created.",
+  description:
+    "Load parts, bills of materials, stock or purchase orders from a file. Missing parts are created.",
 });
