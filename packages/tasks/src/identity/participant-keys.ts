@@ -2,7 +2,6 @@
 
 import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { timeToText } from "@touchmark/client/text";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { machines, participants, recoveryCodeDigest } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -130,7 +129,7 @@ export const setRecoveryKey = task({
       activeFrom: pendingRecoveryKey?.due,
     };
   },
-  output: (out) => ({ activeFrom: out.optional.time("Active from", (it) => it.report.activeFrom) }),
+  output: (out) => ({ effectiveAt: out.optional.time("Active from", (it) => it.report.activeFrom) }),
 });
 
 export interface RecoveryKeys {
@@ -185,7 +184,7 @@ export const recoverAccount = task({
       await client.require(participants, request.participant),
       idToText("acct", request.participant),
     ];
-    const [isConfirmed, due] = [recovery?.second !== undefined, recovery && timeToText(recovery.due)];
+    const isConfirmed = recovery?.second !== undefined;
     const stage = isConfirmed ? "is confirmed" : "needs a second, independent registrar";
     return {
       message: `The recovery of ${await participantName(client, request.participant)} ${stage}.`,
@@ -196,7 +195,7 @@ export const recoverAccount = task({
   },
   output: (out) => ({
     participant: out.id("Participant", "acct", (it) => it.input.request.participant),
-    takesEffect: out.optional.time("Takes effect", (it) =>
+    effectiveAt: out.optional.time("Takes effect", (it) =>
       it.report.isConfirmed ? it.report.due : undefined,
     ),
     confirmBy: out.optional.time("Confirm by", (it) => (it.report.isConfirmed ? undefined : it.report.due)),

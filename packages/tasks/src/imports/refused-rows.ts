@@ -1,18 +1,25 @@
 /** The file of refused rows, which can be corrected and imported again. */
 import { csvLines } from "@touchmark/client/text";
-import type { Finding } from "./row.ts";
-import type { Table } from "./table.ts";
+import type { Finding, Row } from "./row.ts";
+import { REASON_COLUMN } from "./header.ts";
+import type { Reading } from "./read-rows.ts";
 
-const REASON_COLUMN = "Refused because";
 /** Excel needs it to recognise UTF-8. */
 const BYTE_ORDER_MARK = "\ufeff";
 
 /** The reason comes first, because a refused row can have too few or too many cells. */
-export function refusedRowsCsv({ header, rows }: Table, problems: readonly Finding[]): string {
-  const reasons = new Map(problems.map((it) => [it.row, describeFinding(it)]));
+export function refusedRowsCsv(
+  { table: { header, rows }, heads }: Pick<Reading, "table" | "heads">,
+  refused: readonly Row[],
+): string {
+  const reasons = new Map(refused.map((it) => [it.number, it.problem && describeFinding(it.problem)]));
+  const needed = new Set(refused.flatMap((it) => [it.number, heads.get(it)?.number]));
+  // In an indented bill, a row's parent depends on the rows above it. Importing those again changes nothing.
+  const isNested = refused.some((it) => it.has("level") || (it.cells.get("component")?.indent ?? 0) > 1);
   const start = header[0] === REASON_COLUMN ? 1 : 0;
   const lines = rows
-    .filter((it) => reasons.has(it.number))
+    // A nested line needs the rows above it.
+    .filter((it) => isNested || isNested || needed.has(it.number))
     .map((it) => [reasons.get(it.number), ...it.cells.slice(start)]);
   return BYTE_ORDER_MARK + csvLines([[REASON_COLUMN, ...header.slice(start)], ...lines]);
 }

@@ -7,7 +7,7 @@ import { makerField } from "../fields/units.ts";
 import { entityList } from "../reads/entity-list.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { limitField, PERIOD_FIELDS, subjectField } from "../reads/read-fields.ts";
+import { limitField, PERIOD_FIELDS, statusField, subjectField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import type { Found } from "../records/names.ts";
 import { resolveUnit } from "../records/production-names.ts";
@@ -73,7 +73,7 @@ export const showMeters = read({
       (row) => ({
         meter: row.text("Meter", (it) => it.meter),
         total: row.integer("Total", (it) => it.total),
-        serviceDueAt: row.integer("Service at", (it) => it.serviceDueAt),
+        dueTotal: row.integer("Service at", (it) => it.serviceDueAt),
         lifeLimit: row.integer("Life limit", (it) => it.lifeLimit),
         partsLimit: row.integer("First part expires at", (it) => it.partsLimit),
         readAt: row.time("Last reading", (it) => it.readAt),
@@ -97,16 +97,16 @@ export const dueColumns = tableColumns<MaintenanceItem>((out) => ({
   unit: out.reference("Unit", "unit", (it) => it.unit).only("csv", "json"),
   serial: out.text("Serial", (it) => it.serial).only("text", "csv", "json"),
   assembly: out.text("In", (it) => it.assembly?.serial).only("text", "csv", "json"),
-  limit: out.text("Limit", (it) => it.limit),
+  limitKind: out.text("Limit", (it) => it.limit),
   meter: out.text("Meter", (it) => it.meter),
   total: out.integer("Total", (it) => it.total),
-  dueAt: out.integer("Due at", (it) => it.dueAt),
+  dueTotal: out.integer("Due at", (it) => it.dueAt),
   status: out.status(
     DUE_BADGES.service,
     (it) => it.status,
     (it) => DUE_BADGES[it.limit][it.status],
   ),
-  forecast: out.time("Forecast", (it) => it.forecast).wide(),
+  forecastAt: out.time("Forecast", (it) => it.forecast).wide(),
 }));
 
 export const listDueServices = read({
@@ -114,11 +114,18 @@ export const listDueServices = read({
   summary: "List service intervals and life limits, with the date that recent usage forecasts",
   details: "Without a unit, it lists all units that you own. Parts are included.",
   examples: ["--as mia", "PUMP-1"],
-  input: { unit: unitSubject.optional(), maker: makerField },
-  load: async (client, { unit }) =>
-    unit === undefined
-      ? await client.api.call(getFleetMaintenance, { owner: await client.me() })
-      : await client.api.call(getUnitMaintenance, { id: unit }),
+  input: {
+    unit: unitSubject.optional(),
+    maker: makerField,
+    status: statusField(Object.keys(DUE_BADGES.service)),
+  },
+  async load(client, { unit, status }) {
+    const found =
+      unit === undefined
+        ? await client.api.call(getFleetMaintenance, { owner: await client.me() })
+        : await client.api.call(getUnitMaintenance, { id: unit });
+    return { ...found, items: found.items.filter((it) => status === undefined || it.status === status) };
+  },
   isProven: false,
   proofNote: "Show a unit's meters to verify its totals.",
   output: (out) => ({
@@ -136,7 +143,7 @@ export const listDueServices = read({
 
 export const serviceColumns = tableColumns<Found<"srvc", Omit<Service, "previous">>>((out) => ({
   id: out.reference("Id", "srvc", (it) => it.id).only("csv", "json"),
-  time: out.time("Time", (it) => it.record.at),
+  at: out.time("Time", (it) => it.record.at),
   work: out.text("Work", (it) => it.record.work),
   by: out.participant("By", (it) => it.record.organisation),
   usageText: out.text("Usage", (it) => formatTotals(it.record.totals)).only("text", "csv", "web"),
