@@ -229,14 +229,14 @@ test("pallets that are scanned by camera and keyboard survive a reload, and make
   await page.getByRole("cell", { name: "199 pcs" }).waitFor();
   await page.getByRole("cell", { name: "Differences found" }).waitFor();
   await checkLayout(page, "purchase order");
-  await page.locator('main a[href*="vers1"]').first().click();
-  await card(page, "Your stock").getByRole("cell", { name: "199 pcs" }).waitFor();
-  await card(page, "Open orders").getByText("you buy").waitFor();
-  await checkLayout(page, "part with stock");
   await goTo(page, `/lists/lots?q=${name}`);
   await page.locator('td a[href*="lot1"]').first().click();
   await card(page, "Bought from").getByRole("link", { name }).first().waitFor();
   await checkLayout(page, "bought lot");
+  await page.locator('main a[href*="vers1"]').first().click();
+  await card(page, "Your stock").getByRole("cell", { name: "199 pcs" }).waitFor();
+  await card(page, "Open orders").getByText("you buy").waitFor();
+  await checkLayout(page, "part with stock");
 
   await goTo(page, "/units", "max");
   await page
