@@ -209,12 +209,16 @@ export async function importFile(
 ): Promise<ImportResult> {
   if (await run.hasEffects()) client.reportResumed();
   client.progress({ message: `Checking ${input.file.name}` });
-  const { table, heads, rows, excluded, unusedColumns, unreadable, checked } = await checkFile(client, input, plan);
+  const { table, heads, rows, excluded, unusedColumns, unreadable, checked } = await checkFile(
+    client,
+    input,
+    plan,
+  );
   const { partners, imported } = checked;
   if (!input.skipInvalid) requireNoProblems(input.file.name, checked.invalid);
   const skipped = [...excluded, ...rows.flatMap((it) => it.problem ?? [])].sort((a, b) => a.row - b.row);
   const notes = rows.flatMap((it) => (it.problem ? [] : it.notes));
-  const refusedCsv = checked.refused[0] && refusedRowsCsv({ table:         table, heads }, checked.refused);
+  const refusedCsv = checked.refused[0] && refusedRowsCsv({ table, heads, rows }, checked.refused);
   const currency = await defaultCurrency(client);
   const registrations = checked.newParts.map((it) => registrationOf(it, currency));
   const changes = [...registrations, ...checked.changes];
@@ -267,9 +271,8 @@ export async function importFile(
     notes,
     newParts,
     preview: changes.flatMap((it) => it.preview ?? []).slice(0, PREVIEW_ROWS_MAX),
-refusedCsv,
-firstAssembly,
-      ),
+    refusedCsv,
+    firstAssembly,
     unusedColumns,
     needs,
     available,

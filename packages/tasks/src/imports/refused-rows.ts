@@ -9,19 +9,18 @@ const BYTE_ORDER_MARK = "\ufeff";
 
 /** The reason comes first, because a refused row can have too few or too many cells. */
 export function refusedRowsCsv(
-  { table: { header, rows }, heads }: Pick<Reading, "table" | "heads">,
+  { table, heads, rows }: Pick<Reading, "table" | "heads" | "rows">,
   refused: readonly Row[],
 ): string {
   const reasons = new Map(refused.map((it) => [it.number, it.problem && describeFinding(it.problem)]));
   const needed = new Set(refused.flatMap((it) => [it.number, heads.get(it)?.number]));
   // In an indented bill, a row's parent depends on the rows above it. Importing those again changes nothing.
-  const isNested = refused.some((it) => it.has("level") || (it.cells.get("component")?.indent ?? 0) > 1);
-  const start = header[0] === REASON_COLUMN ? 1 : 0;
-  const lines = rows
-    // A nested line needs the rows above it.
-    .filter((it) => isNested || isNested || needed.has(it.number))
+  const isNested = rows.some((it) => it.isNested);
+  const start = table.header[0] === REASON_COLUMN ? 1 : 0;
+  const lines = table.rows
+    .filter((it) => isNested || needed.has(it.number))
     .map((it) => [reasons.get(it.number), ...it.cells.slice(start)]);
-  return BYTE_ORDER_MARK + csvLines([[REASON_COLUMN, ...header.slice(start)], ...lines]);
+  return BYTE_ORDER_MARK + csvLines([[REASON_COLUMN, ...table.header.slice(start)], ...lines]);
 }
 
 export function describeFinding({ row, column, reason }: Finding): string {

@@ -1,6 +1,5 @@
 import { Amount, DAY, SECOND } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
-import { usageOf } from "../../../src/index.ts";
 import type { Op } from "../../../src/modules/all.ts";
 import { PURCHASE_LINES_MAX, purchaseOrders, shipments } from "../../../src/modules/purchasing/records.ts";
 import { invoices, receivables } from "../../../src/records/finance.ts";
