@@ -38,7 +38,9 @@ function recordOutput(declared: AnyTask): Outputs {
 }
 
 export function outputsOf(declared: AnyTask): Outputs {
-  return { ...recordOutput(declared), ...declarationOf(declared).output?.(new OutputKinds(true)) };
+  // A command can pass a copy of a task under another name, which `declarationOf` does not know.
+  const { output }: ReturnType<typeof declarationOf> = Object(declared);
+  return { ...recordOutput(declared), ...output?.(new OutputKinds(true)) };
 }
 
 async function detailsOf(
