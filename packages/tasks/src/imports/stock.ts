@@ -33,12 +33,12 @@ import {
 } from "./stock-lots.ts";
 
 const LOT_FIELDS = ["revision", "name", "batch", "supplier", "madeOn", "bestBefore", "status", "installedIn"];
-const STOCK: Layout = {
+export const STOCK: Layout = {
   kind: "stock",
   required: ["part", "quantity"],
   optional: ["reference", "location", "unit", "serial", ...LOT_FIELDS],
 };
-const SERIALS: Layout = { kind: "serials", required: ["part", "serial"], optional: LOT_FIELDS };
+export const SERIALS: Layout = { kind: "serials", required: ["part", "serial"], optional: LOT_FIELDS };
 const LOT_COST = { stateBytes: 1_070, eventBytes: 100, quotaUnits: 2.3, openObjects: 1 };
 
 function keyOf(row: Row): string {
@@ -132,7 +132,7 @@ export const importOpeningStock = task({
   operations: ["lot.import", "part.register"],
   audience: ["designer", "maker", "supplier"],
   title: "Import opening stock",
-  summary: "Record your opening stock from a CSV file",
+  summary: "Record your opening stock from a CSV or XLSX file",
   details: detailsOf(
     STOCK,
     "A row is identified by its serial number, by its reference, or else by its part, batch and location.",
