@@ -73,7 +73,7 @@ taskStories("imports", {
     await story.run("part create S-4 --as sue");
     await story.run("part share S-4 --with mia --as sue");
     expect(await story.run("import parts parts.csv --dry-run --as mia")).toMatch(
-      /would import 4 rows.*Transactions\W+1\n/is,
+      /would import 4 rows.*Transactions\W+1\n.*Import allowance\W+about/is,
     );
     expect(await story.failure("import parts parts.csv --dry-run --as ivo")).toContain("role");
     expect(await story.failure("import bills bills.csv --known-parts-only --as mia")).toContain(

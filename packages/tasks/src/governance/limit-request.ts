@@ -53,7 +53,7 @@ export const requestLimits = task({
   },
   report: ({ result }) => ({
     message: "Requested higher limits. The operators now vote on the request.",
-    fields: { proposal: idToText("prop", result.proposal) },
     next: [suggest("governance.proposal.show", idToText("prop", result.proposal))],
   }),
+  output: (out) => ({ proposal: out.id("Proposal", "prop", (it) => it.result.proposal) }),
 });

@@ -362,6 +362,7 @@ export function importOutput<T extends { readonly client: TaskClient; readonly r
     available: out
       .group("Available", {
         ...amounts("available"),
+        allowanceBytes: out.integer("Import allowance", (it) => it.result.available.allowanceBytes),
         dailyBudgetBytes: out.integer("Daily budget", (it) => it.result.available.dailyBudgetBytes),
       })
       .only("json"),
