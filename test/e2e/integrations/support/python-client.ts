@@ -6,10 +6,8 @@ import { expect } from "vitest";
 import type { startQuickStart } from "./quick-start.ts";
 
 const TOOLS = process.env["PYTHON_CLIENT_TOOLS"] ?? join(tmpdir(), "touchmark-python-client");
-const SCRIPT = readFileSync(
-  join(import.meta.dirname, "../../../../examples/integrations/clients/order.py"),
-  "utf8",
-);
+const EXAMPLES = join(import.meta.dirname, "../../../../examples/integrations/clients");
+const SCRIPT = readFileSync(join(EXAMPLES, "order.py"), "utf8");
 
 interface Document {
   readonly paths: Record<string, Record<string, { readonly operationId: string }>>;
@@ -44,7 +42,7 @@ export async function expectTypedPythonClient({
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
   const run = (line: string) => shell(`PATH="${TOOLS}/bin:$PATH" ${line}`);
   await run(
-    "openapi-python-client generate --path openapi.json --meta none --output-path touchmark --fail-on-warning",
+    `openapi-python-client generate --path openapi.json --meta none --output-path touchmark --fail-on-warning --config "${EXAMPLES}/python.yaml"`,
   );
   expect((await run("mypy --strict order.py wrong.py || true")).match(/^.*error:.*$/gm)).toEqual([
     expect.stringMatching(/^wrong.py.*"ShipmentDespatchResult" has no attribute "lot"/),
