@@ -26,7 +26,7 @@ export async function runCliMain(nodeBinary: string): Promise<void> {
     readInput,
     promptHidden: (question) => promptHidden(question, process.stdin, process.stderr),
     prompt: (question) => prompt(question, process.stdin, process.stderr),
-confirm: (question) => confirm(question, process.stdin, process.stderr),
+    confirm: (question) => confirm(question, process.stdin, process.stderr),
     openScreen: hasScreen ? (listener) => openScreen(process.stdin, process.stdout, listener) : undefined,
     isRoot: process.geteuid?.() === 0,
     nodeBinary,

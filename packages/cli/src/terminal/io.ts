@@ -23,8 +23,8 @@ export interface Io extends NodeHost {
   /** Asks a yes-or-no question. Resolves to undefined if there is no terminal. */
   confirm(question: string): Promise<boolean | undefined>;
   /** Reads one line, which is empty if the user cancels. Resolves to undefined if there is no terminal. */
-prompt?(question: string): Promise<string | undefined>;
-/** Whether the process was started as root. A command may then change the user of the whole process. */
+  prompt?(question: string): Promise<string | undefined>;
+  /** Whether the process was started as root. A command may then change the user of the whole process. */
   readonly isRoot?: boolean;
   /** Takes over the terminal. Absent unless standard input and output are one. */
   readonly openScreen?: ((listener: ScreenListener) => Screen) | undefined;
@@ -85,7 +85,11 @@ export function promptHidden(
   });
 }
 
-export function prompt(question: string, input: HiddenInput, output: NodeJS.WritableStream): Promise<string | undefined> {
+export function prompt(
+  question: string,
+  input: HiddenInput,
+  output: NodeJS.WritableStream,
+): Promise<string | undefined> {
   if (input.isTTY !== true) return Promise.resolve(undefined);
   const lines = createInterface({ input, output });
   return new Promise((resolve) => {
@@ -99,7 +103,11 @@ export function prompt(question: string, input: HiddenInput, output: NodeJS.Writ
 }
 
 /** Asks on a terminal. Anything but "y" or "yes" means no. */
-export async function confirm(question: string, input: HiddenInput, output: NodeJS.WritableStream): Promise<boolean | undefined> {
+export async function confirm(
+  question: string,
+  input: HiddenInput,
+  output: NodeJS.WritableStream,
+): Promise<boolean | undefined> {
   const answer = await prompt(`${question} [y/N] `, input, output);
   return answer === undefined ? undefined : /^y(?:es)?$/i.test(answer);
 }

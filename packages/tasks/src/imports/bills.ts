@@ -268,7 +268,7 @@ export const importBills = task({
   output: (out) => importOutput(out),
 });
 
-const SUBSTITUTES: Layout = {
+export const SUBSTITUTES: Layout = {
   kind: "substitutes",
   required: ["part", "component", "substitute"],
   optional: ["revision", "componentRevision", "substituteRevision"],

@@ -5,6 +5,8 @@ import { isColumnName, keyOf } from "./synonyms.ts";
 import { knownUnit } from "./units.ts";
 
 export const PREAMBLE_ROWS_MAX = 50;
+/** The first column of a file of refused rows. */
+export const REASON_COLUMN = "Refused because";
 export const COLUMNS_MAX = 1_000;
 /** A later row with a few more known names is the header of a second table. */
 const HEADER_SHARE_MIN = 0.6;
@@ -22,7 +24,10 @@ export interface Table {
 
 /** AdventureWorks is distributed without headers. In a shape, n is a number, d a date, g a GUID and t other text. */
 const KNOWN_SHAPES: readonly (readonly [RegExp, string])[] = [
-  [/^n.nd[dt]tnnd$/, "ID,ProductAssemblyID,ComponentID,StartDate,EndDate,UnitMeasureCode,BOMLevel,PerAssemblyQty"],
+  [
+    /^n.nd[dt]tnnd$/,
+    "ID,ProductAssemblyID,ComponentID,StartDate,EndDate,UnitMeasureCode,BOMLevel,PerAssemblyQty",
+  ],
   [/^ntt.{17}d..gd$/, "ProductID,Name,ProductNumber,,,,,,,,Size,SizeUnitMeasureCode,WeightUnitMeasureCode"],
   [/^nntnngd$/, "ProductID,LocationID,Shelf,Bin,Quantity"],
   [/^nndn{7}d$/, "PurchaseOrderID,,DueDate,OrderQty,ProductID,UnitPrice,LineTotal,ReceivedQty"],
@@ -39,11 +44,14 @@ export function filledCells({ cells }: SheetRow): readonly string[] {
 }
 
 function findHeader(rows: readonly SheetRow[], named: readonly string[]): SheetRow | undefined {
+  if (rows[0]?.cells[0] === REASON_COLUMN) return rows[0];
   const keys = new Set(named.map(keyOf).filter((it) => /\D./.test(it)));
   const candidates = rows.slice(0, PREAMBLE_ROWS_MAX).map((row) => {
     const cells = filledCells(row);
     // "pcs" and "No" are also common values.
-    const names = cells.filter((it) => (isColumnName(it) || keys.has(keyOf(it))) && !/^(pcs|no|stk)$/i.test(it));
+    const names = cells.filter(
+      (it) => (isColumnName(it) || keys.has(keyOf(it))) && !/^(pcs|no|stk)$/i.test(it),
+    );
     const numbers = cells.filter((it) => shapeOf(it) !== "t");
     return { row, cells, score: new Set(names).size - numbers.length };
   });
@@ -60,7 +68,8 @@ function findHeader(rows: readonly SheetRow[], named: readonly string[]): SheetR
 
 /** ERPNext's template describes its columns in several rows, and "~" starts the columns of a child table. */
 function withoutTemplate(rows: readonly SheetRow[]): readonly SheetRow[] {
-  const labelled = (label: string) => rows.slice(0, PREAMBLE_ROWS_MAX).find((it) => it.cells[0]?.includes(label));
+  const labelled = (label: string) =>
+    rows.slice(0, PREAMBLE_ROWS_MAX).find((it) => it.cells[0]?.includes(label));
   const [types, names, start] = ["DocType:", "Column Name:", "Start entering data below"].map(labelled);
   if (names === undefined || start === undefined) return rows;
   let suffix = "";
@@ -74,6 +83,12 @@ function withoutTemplate(rows: readonly SheetRow[]): readonly SheetRow[] {
   return [{ ...names, cells }, ...data];
 }
 
+/** In a file of refused rows, an apostrophe keeps a spreadsheet from running a cell as a formula. */
+function unescaped(rows: readonly SheetRow[]): readonly SheetRow[] {
+  if (rows[0]?.cells[0] !== REASON_COLUMN) return rows;
+  return rows.map((row) => ({ ...row, cells: row.cells.map((it) => it.replace(/^'/, "")) }));
+}
+
 function uniqueNames(names: readonly string[], count: number): readonly string[] {
   const used = new Set<string>();
   for (let at = 0; at < count; at++) {
@@ -85,13 +100,18 @@ function uniqueNames(names: readonly string[], count: number): readonly string[]
 }
 
 /** `named` has the columns that the user has named, which also identify the header. */
-export function tableOf(name: string, sheet: Sheet, headerRow?: number, named: readonly string[] = []): Table {
+export function tableOf(
+  name: string,
+  sheet: Sheet,
+  headerRow?: number,
+  named: readonly string[] = [],
+): Table {
   const widest = sheet.rows.reduce((max, it) => Math.max(max, it.cells.length), 0);
   if (widest > COLUMNS_MAX)
     throw new InputError(`${name} has more than ${COLUMNS_MAX} columns`, "Export fewer columns.");
   // One of KiCad's generators lists every component twice: alone, and then in its group.
   const start = headerRow ?? sheet.rows.find((it) => it.cells[0] === "Collated Components:")?.number ?? 0;
-  const all = withoutTemplate(sheet.rows.filter((it) => it.number >= start));
+  const all = withoutTemplate(unescaped(sheet.rows).filter((it) => it.number >= start));
   const given = headerRow === 0 ? undefined : all[0];
   const header = headerRow === undefined ? findHeader(all, named) : given;
   const rows = all.filter((it) => it.number > (header?.number ?? 0));

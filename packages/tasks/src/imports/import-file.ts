@@ -2,6 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { formatUnit, partLabel } from "@touchmark/client/text";
+import type { Id } from "@touchmark/core";
 import { defaultCurrency } from "../parts/registration.ts";
 import { field } from "../fields/field.ts";
 import { ROWS } from "../fields/rows.ts";
@@ -124,6 +125,8 @@ export interface ImportResult {
   readonly preview: readonly PreviewRow[];
   /** The invalid rows with their reasons, and the other rows of their records. */
   readonly refusedCsv: string | undefined;
+  /** The first part whose bill was written. */
+  readonly firstAssembly: Id<"vers"> | undefined;
   readonly unusedColumns: readonly string[];
   readonly needs: Needs;
   readonly available: Available;
@@ -206,12 +209,16 @@ export async function importFile(
 ): Promise<ImportResult> {
   if (await run.hasEffects()) client.reportResumed();
   client.progress({ message: `Checking ${input.file.name}` });
-  const { table, rows, excluded, unusedColumns, unreadable, checked } = await checkFile(client, input, plan);
+  const { table, heads, rows, excluded, unusedColumns, unreadable, checked } = await checkFile(
+    client,
+    input,
+    plan,
+  );
   const { partners, imported } = checked;
   if (!input.skipInvalid) requireNoProblems(input.file.name, checked.invalid);
   const skipped = [...excluded, ...rows.flatMap((it) => it.problem ?? [])].sort((a, b) => a.row - b.row);
   const notes = rows.flatMap((it) => (it.problem ? [] : it.notes));
-  const refused = checked.refused.flatMap((it) => it.problem ?? []);
+  const refusedCsv = checked.refused[0] && refusedRowsCsv({ table, heads, rows }, checked.refused);
   const currency = await defaultCurrency(client);
   const registrations = checked.newParts.map((it) => registrationOf(it, currency));
   const changes = [...registrations, ...checked.changes];
@@ -227,6 +234,7 @@ export async function importFile(
   const [first] = changes;
   // One preview finds the refusals that apply to every row, such as a missing role.
   if (first) await client.checkBeforeUpload([first.op], () => run.hasEffects());
+  let firstAssembly: Id<"vers"> | undefined;
   if (first && !client.options.dryRun) {
     await client.confirmNow({
       title: `Import ${rowCount(imported)} of ${input.file.name}`,
@@ -254,6 +262,7 @@ export async function importFile(
         );
     }
     await submit(final.changes);
+    [firstAssembly] = final.changes.flatMap(({ op }) => (op.kind === "part.setBill" ? [op.version] : []));
   }
   return {
     imported,
@@ -262,13 +271,8 @@ export async function importFile(
     notes,
     newParts,
     preview: changes.flatMap((it) => it.preview ?? []).slice(0, PREVIEW_ROWS_MAX),
-    refusedCsv:
-      refused[0] &&
-      refusedRowsCsv(
-        table,
-        refused,
-        rows.some((it) => it.isNested),
-      ),
+    refusedCsv,
+    firstAssembly,
     unusedColumns,
     needs,
     available,
@@ -277,7 +281,7 @@ export async function importFile(
 
 /** Findings that differ only in their row share one line. */
 /** Rows that have the same finding share one line. */
-function groupFindings(findings: readonly Finding[], outcome: string) {
+export function groupFindings(findings: readonly Finding[], outcome: string) {
   return groupsOf(findings, (it) => `${it.column}\n${it.reason}`).map((group) => {
     const shown = group.slice(0, GROUPED_ROWS_SHOWN_MAX).map((it) => it.row);
     const rest = group.length > shown.length ? ` and ${group.length - shown.length} more` : "";
@@ -358,6 +362,7 @@ export function importOutput<T extends { readonly client: TaskClient; readonly r
     available: out
       .group("Available", {
         ...amounts("available"),
+        allowanceBytes: out.integer("Import allowance", (it) => it.result.available.allowanceBytes),
         dailyBudgetBytes: out.integer("Daily budget", (it) => it.result.available.dailyBudgetBytes),
       })
       .only("json"),

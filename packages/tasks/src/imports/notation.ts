@@ -37,7 +37,12 @@ function numberMeanings(text: string, decimal?: Notation["decimal"]): readonly s
 /** Returns the number with a decimal point, and without grouping or trailing zeros. */
 export function plainNumber(text: string, { decimal }: Notation): string {
   const expected = `a number without a sign${decimal === undefined ? "" : ` and with a decimal ${decimal}`}`;
-  return onlyMeaning(text, numberMeanings(text, decimal), expected, 'Set the option "decimal" to point or comma.');
+  return onlyMeaning(
+    text,
+    numberMeanings(text, decimal),
+    expected,
+    'Set the option "decimal" to point or comma.',
+  );
 }
 
 function calendarDates(year = "", month = "", day = ""): readonly string[] {
@@ -55,7 +60,11 @@ function dateMeanings(text: string, dates?: Notation["dates"]): readonly string[
     date.toLowerCase().replace(/^(\p{L}+)\.? (\d\d?),? /u, "$2 $1 "),
   );
   if (named !== null)
-    return calendarDates(named[3], String(MONTHS.findIndex((it) => it.includes(named[2] ?? "")) + 1), named[1]);
+    return calendarDates(
+      named[3],
+      String(MONTHS.findIndex((it) => it.includes(named[2] ?? "")) + 1),
+      named[1],
+    );
   // 27-01-31 could also start with the year.
   const [, first, second, year] =
     /^(\d\d?)[-/.](\d\d?)[-/.](\d{4})$/.exec(date) ?? /^(\d\d?)[/.](\d\d?)[/.](\d\d)$/.exec(date) ?? [];
@@ -67,7 +76,12 @@ function dateMeanings(text: string, dates?: Notation["dates"]): readonly string[
 
 /** Returns YYYY-MM-DD. A time of day is dropped. */
 export function plainDate(text: string, { dates }: Notation): string {
-  return onlyMeaning(text, dateMeanings(text, dates), "a date such as 2027-01-31", 'Set the option "dates" to day-first or month-first.');
+  return onlyMeaning(
+    text,
+    dateMeanings(text, dates),
+    "a date such as 2027-01-31",
+    'Set the option "dates" to day-first or month-first.',
+  );
 }
 
 /** Finds the notation that some values require, unless others contradict it. Otherwise returns a value to ask about. */

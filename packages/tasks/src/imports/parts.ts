@@ -24,7 +24,7 @@ import type { Layout } from "./mapping.ts";
 import { newNumberIn, partNameIn, registrationOf, UNIT_MISSING } from "./new-parts.ts";
 import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
 
-const PARTS: Layout = {
+export const PARTS: Layout = {
   kind: "parts",
   required: ["number"],
   optional: ["revision", "name", "unit", "divisible"],
@@ -127,7 +127,7 @@ export const importParts = task({
   output: (out) => importOutput(out),
 });
 
-const SUPPLIER_PARTS: Layout = {
+export const SUPPLIER_PARTS: Layout = {
   kind: "supplier-parts",
   required: ["part", "supplierPart"],
   optional: ["revision", "supplier", "member"],

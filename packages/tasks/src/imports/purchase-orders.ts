@@ -44,7 +44,7 @@ import { previewOf, skipEmptyRows } from "./quantities.ts";
 import { areValid, checkEach, type Group, groupsOf, type Row } from "./row.ts";
 
 const SHARED = ["reference", "supplier", "member", "currency", "status"] as const;
-const ORDERS: Layout = {
+export const ORDERS: Layout = {
   kind: "purchase-orders",
   required: ["reference", "part", "quantity"],
   optional: [

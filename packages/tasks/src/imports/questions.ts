@@ -30,8 +30,15 @@ export function withAnswer<T extends Answers>(answers: T, { option, subject }: Q
   return { ...answers, [option]: [...(answers[option] ?? []), `${subject}=${value}`] };
 }
 
-const OPTION_NAMES: Partial<Record<Question["option"], string>> = { columns: "column", defaults: "default", units: "unit" };
-export const UNIT_CHOICES = ["pcs", "kg", "g", "t", "m", "mm", "l", "ml"].map((value) => ({ value, label: value }));
+const OPTION_NAMES: Partial<Record<Question["option"], string>> = {
+  columns: "column",
+  defaults: "default",
+  units: "unit",
+};
+export const UNIT_CHOICES = ["pcs", "kg", "g", "t", "m", "mm", "l", "ml"].map((value) => ({
+  value,
+  label: value,
+}));
 
 export function defaultQuestion(subject: string, text: string, values: readonly string[]): Question {
   const choices = values.map((value) => ({ value, label: value }));
@@ -43,12 +50,22 @@ function prefixOf({ subject }: Question): string {
 }
 
 /** Asks the user, or fails with the options that answer the questions. */
-export async function askAll<T extends Answers>(client: TaskClient, answers: T, questions: readonly Question[]): Promise<T> {
-  const prompts = questions.map((it): Prompt => ({ ...it, flag: OPTION_NAMES[it.option] ?? it.option, prefix: prefixOf(it) }));
+export async function askAll<T extends Answers>(
+  client: TaskClient,
+  answers: T,
+  questions: readonly Question[],
+): Promise<T> {
+  const prompts = questions.map(
+    (it): Prompt => ({ ...it, flag: OPTION_NAMES[it.option] ?? it.option, prefix: prefixOf(it) }),
+  );
   const values = await client.options.ask?.(prompts);
-  if (values !== undefined) return questions.reduce((all, it, at) => withAnswer(all, it, values[at] ?? ""), answers);
+  if (values !== undefined)
+    return questions.reduce((all, it, at) => withAnswer(all, it, values[at] ?? ""), answers);
   const lines = questions.map((question) => {
-    const choices = [...question.choices.map((it) => it.value), ...(question.allowsOtherValues ? ["VALUE"] : [])];
+    const choices = [
+      ...question.choices.map((it) => it.value),
+      ...(question.allowsOtherValues ? ["VALUE"] : []),
+    ];
     return `${question.text} Set the option "${question.option}" to one of: ${choices.map((it) => prefixOf(question) + it).join(", ")}.`;
   });
   throw new InputError("the file leaves a question open, so nothing was written", lines.join("\n"));

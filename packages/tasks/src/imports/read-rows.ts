@@ -3,7 +3,7 @@ import { InputError } from "@touchmark/client";
 import type { Sheet } from "@touchmark/client/files";
 import { Detection, subjectOf } from "./detection.ts";
 import { excludeDecoration, excludeUnusedLine } from "./filters.ts";
-import { type Table, tableOf, widthProblem } from "./header.ts";
+import { REASON_COLUMN, type Table, tableOf, widthProblem } from "./header.ts";
 import { identifyParts, readBoardLine } from "./identifiers.ts";
 import { resolveLevels } from "./levels.ts";
 import {
@@ -22,7 +22,7 @@ import { readSheets } from "./table.ts";
 import { detectNotation, normalizePrice, normalizeStockStatus, normalizeUnits } from "./values.ts";
 
 const WORDS_FOR_BILL =
-  /(?<![a-z])([ei]?bom|bill.of.materials?|bills?|parts?(.?list)?|st(ü|ue)ckliste|export|refused(.rows)?|jlc(pcb)?)(?![a-z])/gi;
+  /(?<![a-z])([ei]?bom|bill.of.materials?|bills?|parts?(.?list)?|st(ü|ue)ckliste|export|refused|refused(.rows)?|jlc(pcb)?)(?![a-z])/gi;
 
 export interface Reading {
   readonly table: Table;
@@ -30,6 +30,8 @@ export interface Reading {
   /** The rows must not be imported while there is a question. */
   readonly questions: readonly Question[];
   readonly rows: readonly Row[];
+  /** For a row that continues a bill or an order, the row that starts it. */
+  readonly heads: ReadonlyMap<Row, Row>;
   readonly excluded: readonly Finding[];
   readonly unusedColumns: readonly string[];
 }
@@ -133,7 +135,7 @@ function nameProduct(rows: readonly Row[], table: Table, detection: Detection): 
       .at(-1)
       ?.replace(/\.\w+$/, "") ?? "";
   const name = stem.replaceAll(WORDS_FOR_BILL, "").replaceAll(/^[-_. ]+|[-_. ]{1,8}$/g, "");
-  if (!detection.isBoard || !/\p{L}/u.test(name))
+  if (table.header[0] === REASON_COLUMN || !detection.isBoard || !/\p{L}/u.test(name))
     return [
       defaultQuestion(
         "part",
@@ -171,7 +173,15 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   await addJoins(columns, mapping.joins, source);
   mapping.root.rejectUnknownKeys();
   if (columnQuestions.length > 0)
-    return { table, detection, questions: columnQuestions, rows: [], excluded: [], unusedColumns: [] };
+    return {
+      table,
+      detection,
+      questions: columnQuestions,
+      rows: [],
+      heads: new Map(),
+      excluded: [],
+      unusedColumns: [],
+    };
   const readers = [...mapping.rules]
     .filter(([field, rule]) => detection.has(field) || rule.default !== undefined)
     .map(([field, rule]) => ({
@@ -213,6 +223,7 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
     detection,
     questions,
     rows,
+    heads,
     excluded: all.flatMap((it) => it.exclusion ?? []),
     unusedColumns,
   };

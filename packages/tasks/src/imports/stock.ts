@@ -38,7 +38,7 @@ export const STOCK: Layout = {
   required: ["part", "quantity"],
   optional: ["reference", "location", "unit", "serial", ...LOT_FIELDS],
 };
-const SERIALS: Layout = { kind: "serials", required: ["part", "serial"], optional: LOT_FIELDS };
+export const SERIALS: Layout = { kind: "serials", required: ["part", "serial"], optional: LOT_FIELDS };
 const LOT_COST = { stateBytes: 1_070, eventBytes: 100, quotaUnits: 2.3, openObjects: 1 };
 
 function keyOf(row: Row): string {

@@ -61,9 +61,9 @@ async function parseRecords(name: string, content: string) {
     throw new InputError(`${name} has more than ${CELLS_MAX} cells`, SPLIT);
   try {
     // Some of KiCad's generators put a space between a comma and a quote.
-const isSpaced = delimiter === "," && /^[^"\n]{1,200}, "/m.test(text);
-return await parseCsv(text, {
-ltrim: isSpaced,
+    const isSpaced = delimiter === "," && /^[^"\n]{1,200}, "/m.test(text);
+    return await parseCsv(text, {
+      ltrim: isSpaced,
       delimiter,
       record_delimiter: ["\r\n", "\n", "\r"],
       relax_column_count: true,
@@ -88,7 +88,8 @@ async function parseSheets(file: FileInput): Promise<readonly Sheet[]> {
     throw new InputError(`${name} is in the old XLS format, or has a password`, SAVE_AS_CSV);
   const text = decodeText(bytes);
   if (text.includes("\0")) throw new InputError(`${name} is not a text file`, SAVE_AS_CSV);
-  if (/^\s*<(\?xml|!doctype|html|table)/i.test(text)) throw new InputError(`${name} contains XML or HTML`, SAVE_AS_CSV);
+  if (/^\s*<(\?xml|!doctype|html|table)/i.test(text))
+    throw new InputError(`${name} contains XML or HTML`, SAVE_AS_CSV);
   const records = await parseRecords(name, text);
   return [{ name, rows: records.map(({ cells }, at) => ({ number: at + 1, cells })) }];
 }
@@ -96,7 +97,10 @@ async function parseSheets(file: FileInput): Promise<readonly Sheet[]> {
 /** Leaves out the empty rows and sheets. A CSV file has one sheet. */
 export async function readSheets(file: FileInput): Promise<readonly [Sheet, ...Sheet[]]> {
   const [first, ...others] = (await parseSheets(file))
-    .map(({ name, rows }) => ({ name, rows: rows.filter(({ cells }) => cells.some((it) => it.trim() !== "")) }))
+    .map(({ name, rows }) => ({
+      name,
+      rows: rows.filter(({ cells }) => cells.some((it) => it.trim() !== "")),
+    }))
     .filter((it) => it.rows.length > 0);
   if (first === undefined) throw new InputError(`${file.name} is empty`, "Export it again.");
   return [first, ...others];

@@ -29,7 +29,11 @@ function normalizeAmount(row: Row, field: string, unitField: string, unitOf: Uni
 }
 
 /** Returns a question for each unknown spelling. */
-export function normalizeUnits(rows: readonly Row[], detection: Detection, meanings: ReadonlyMap<string, string>): readonly Question[] {
+export function normalizeUnits(
+  rows: readonly Row[],
+  detection: Detection,
+  meanings: ReadonlyMap<string, string>,
+): readonly Question[] {
   const unknown = new Set<string>();
   const unitOf: UnitOf = (spelling) => {
     const meaning = meanings.get(spelling);
@@ -42,7 +46,8 @@ export function normalizeUnits(rows: readonly Row[], detection: Detection, meani
   const isInvenTreeCount = detection.system === "InvenTree" && detection.hasColumn(".*units");
   for (const row of rows) {
     const isPlaced = detection.isBoard && (row.has("designators") || row.has("footprint"));
-    if (!row.has("unit") && (isPlaced || isInvenTreeCount)) row.cells.set("unit", { column: "unit", text: "pcs", isDefault: true });
+    if (!row.has("unit") && (isPlaced || isInvenTreeCount))
+      row.cells.set("unit", { column: "unit", text: "pcs", isDefault: true });
     for (const field of ["unit", "perUnit"]) if (row.has(field)) row.set(field, unitOf(row.raw(field)));
     for (const [field, unitField] of Object.entries(AMOUNTS))
       if (row.has(field)) normalizeAmount(row, field, unitField, unitOf, headerUnit(row, field));
@@ -51,38 +56,56 @@ export function normalizeUnits(rows: readonly Row[], detection: Detection, meani
     text: `Which unit is ${JSON.stringify(subject)}?`,
     option: "units",
     subject,
-    choices: [...(/^\p{L}{1,12}$/u.test(subject) ? [{ value: subject, label: "A unit of its own" }] : []), ...UNIT_CHOICES],
+    choices: [
+      ...(/^\p{L}{1,12}$/u.test(subject) ? [{ value: subject, label: "A unit of its own" }] : []),
+      ...UNIT_CHOICES,
+    ],
     allowsOtherValues: true,
   }));
 }
 
 function headerUnit(row: Row, field: string): string | undefined {
   const column = row.cells.get(field)?.column ?? "";
-  return /^(pcs|pieces|stk|stück(zahl)?)\.?$/i.test(column) && !row.has("unit") ? "pcs" : splitHeader(column)[1];
+  return /^(pcs|pieces|stk|stück(zahl)?)\.?$/i.test(column) && !row.has("unit")
+    ? "pcs"
+    : splitHeader(column)[1];
 }
 
 export function normalizePrice(row: Row): void {
-  const sign = CURRENCY.exec(row.raw("price")) ?? /[€£]|USD|EUR|GBP|CHF/.exec(row.cells.get("price")?.column ?? "");
+  const sign =
+    CURRENCY.exec(row.raw("price")) ?? /[€£]|USD|EUR|GBP|CHF/.exec(row.cells.get("price")?.column ?? "");
   if (sign === null) return;
   row.set("price", row.raw("price").replace(CURRENCY, ""));
   const code = CURRENCY_SIGNS[sign[0].trim()] ?? sign[0].trim();
   if (!row.has("currency")) row.set("currency", code);
-  else if (code && code !== row.raw("currency").toUpperCase()) row.reject("price", `the price is in ${code}, but the order is not`);
+  else if (code && code !== row.raw("currency").toUpperCase())
+    row.reject("price", `the price is in ${code}, but the order is not`);
 }
 
 export function normalizeStockStatus(row: Row): void {
   const key = keyOf(row.raw("status"));
-  for (const [status, words] of Object.entries(STOCK_STATUSES)) if (rankIn(words, key) >= 0) row.set("status", status);
+  for (const [status, words] of Object.entries(STOCK_STATUSES))
+    if (rankIn(words, key) >= 0) row.set("status", status);
 }
 
 /** Sets the notation of every row, or asks for it. */
-export function detectNotation(rows: readonly Row[], { header }: Table, given: Notation): readonly Question[] {
+export function detectNotation(
+  rows: readonly Row[],
+  { header }: Table,
+  given: Notation,
+): readonly Question[] {
   const textsOf = (fields: readonly string[]) =>
-    rows.flatMap((row) => fields.filter((it) => row.has(it) && !row.cells.get(it)?.isNumber).map((it) => row.raw(it)));
+    rows.flatMap((row) =>
+      fields.filter((it) => row.has(it) && !row.cells.get(it)?.isNumber).map((it) => row.raw(it)),
+    );
   // Other columns could mislead: revision 1.2 says nothing about the decimal mark.
   const hintsIn = (name: RegExp) => {
     const isHint = header.map((it) => name.test(it));
-    return rows.slice(0, HINT_ROWS_MAX).flatMap(({ source }) => source.cells.filter((_, at) => isHint[at] && !source.isNumber?.[at]).map((it) => it.trim()));
+    return rows
+      .slice(0, HINT_ROWS_MAX)
+      .flatMap(({ source }) =>
+        source.cells.filter((_, at) => isHint[at] && !source.isNumber?.[at]).map((it) => it.trim()),
+      );
   };
   const decimal = detectDecimalMark(
     textsOf(NUMBER_FIELDS).map((it) => splitAmount(it)[0]),

@@ -128,12 +128,12 @@ export type Deadline = Duration | { readonly at: Nanos };
 
 /** A question that the option `flag` also answers, with `prefix` before the value. */
 export interface Prompt {
-readonly text: string;
-readonly flag: string;
-readonly prefix: string;
-/** The most likely choice is first. */
-readonly choices: readonly { readonly value: string; readonly label: string }[];
-readonly allowsOtherValues?: boolean;
+  readonly text: string;
+  readonly flag: string;
+  readonly prefix: string;
+  /** The most likely choice is first. */
+  readonly choices: readonly { readonly value: string; readonly label: string }[];
+  readonly allowsOtherValues?: boolean;
 }
 
 export interface Progress {
@@ -171,8 +171,8 @@ export interface TaskClientOptions {
   /** Resolves to false to cancel. The default refuses another party's terms, except those in `acceptTerms`. */
   readonly confirm?: ((summary: Summary) => Promise<boolean>) | undefined;
   /** Resolves to one value for each prompt. By default, the task fails and names the options to set. */
-readonly ask?: ((prompts: readonly Prompt[]) => Promise<readonly string[]>) | undefined;
-/** Without `confirm`, the `terms` of a summary that the caller has checked. */
+  readonly ask?: ((prompts: readonly Prompt[]) => Promise<readonly string[]>) | undefined;
+  /** Without `confirm`, the `terms` of a summary that the caller has checked. */
   readonly acceptTerms?: string | undefined;
   /**
    * Shows a step before it is signed, and throws to cancel it. It may return another key of the same

@@ -134,7 +134,8 @@ class Workbook {
     await this.visit(key, (element, _, parent) => {
       this.spend("definitions", 1);
       const id = attributeOf(element, "numFmtId") ?? "";
-      if (parent === "numFmts") custom.set(id, formatOf(attributeOf(element, "formatCode") ?? "", this.epoch));
+      if (parent === "numFmts")
+        custom.set(id, formatOf(attributeOf(element, "formatCode") ?? "", this.epoch));
       if (parent === "cellXfs") this.formats.push(custom.get(id) ?? formatOf(builtInCode(id), this.epoch));
     });
   }

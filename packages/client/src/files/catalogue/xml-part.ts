@@ -16,7 +16,7 @@ export type XmlElement = QualifiedTag;
 export interface XmlHandler {
   open(element: XmlElement): void;
   text?(text: string): void;
-close?(): void;
+  close?(): void;
 }
 
 export function attributeOf(element: XmlElement, name: string): string | undefined {
@@ -54,8 +54,8 @@ export async function parseXmlPart(archive: ZipArchive, key: string, handler: Xm
   };
   parser.onclosetag = () => handler.close?.();
   parser.ontext = (text) => handler.text?.(text);
-parser.oncdata = parser.ontext;
-const locating = (parse: () => void) => {
+  parser.oncdata = parser.ontext;
+  const locating = (parse: () => void) => {
     try {
       parse();
     } catch (cause) {

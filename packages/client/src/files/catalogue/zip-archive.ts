@@ -66,9 +66,7 @@ export class ZipArchive {
 
   static async open(source: FileSource, bytesMax = EXPANDED_BYTES_MAX): Promise<ZipArchive> {
     const reader = new ZipReader(readerOf(source), { useWebWorkers: false, checkCrc32: true });
-    const limit = Math.min(bytesMax,
-      Math.max(EXPANDED_BYTES_ALLOWANCE, source.size * EXPANSION_RATIO_MAX),
-    );
+    const limit = Math.min(bytesMax, Math.max(EXPANDED_BYTES_ALLOWANCE, source.size * EXPANSION_RATIO_MAX));
     const entries = new Map<string, FileEntry>();
     let count = 0;
     let expanded = 0;
