@@ -134,6 +134,7 @@ export const inspectLot = task({
   },
   output: (out) => ({
     lot: out.id("Lot", "lot", (it) => it.result.lot),
+    lots: out.ids("Lots", "lot", (it) => it.result.lots).only("json"),
     verdict: out.text("Verdict", (it) => it.result.verdict),
     ...fileOutput(out),
   }),
@@ -219,7 +220,10 @@ export const decideLot = task({
       decision === "rework" ? [suggest("production.lot.inspect", id)] : await releaseSuggestions(client, lot);
     return { ...recorded, next };
   },
-  output: (out) => ({ lot: out.id("Lot", "lot", (it) => it.result.lot) }),
+  output: (out) => ({
+    lot: out.id("Lot", "lot", (it) => it.result.lot),
+    lots: out.ids("Lots", "lot", (it) => it.result.lots).only("json"),
+  }),
 });
 
 /** The failures whose decisions wait for a laboratory. */
