@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { performTask } from "@touchmark/tasks";
 import { IMPORTERS } from "@touchmark/tasks/internal/imports";
 import { commands } from "../session/command.ts";
-import { taskCommand } from "../session/task-command.ts";
+import { printReport, taskCommand } from "../session/task-command.ts";
 import { usageError } from "../terminal/errors.ts";
 import { saveOutput } from "../terminal/files.ts";
 
@@ -13,14 +13,9 @@ export const addCommands = commands(
       async run(cli, entries, { refused }: { readonly refused?: string }) {
         if (refused !== undefined && existsSync(refused))
           throw usageError(`${refused} already exists`, "Choose another file name with --refused.");
-        const { result, report } = await performTask(
-          cli.client,
-          task,
-          entries,
-          refused ? { skipInvalid: true } : {},
-        );
-        await cli.report(report);
-        const { refusedCsv }: Readonly<Record<string, unknown>> = Object(result);
+        const performed = await performTask(cli.client, task, entries, refused ? { skipInvalid: true } : {});
+        await printReport(cli, task, performed);
+        const { refusedCsv }: Readonly<Record<string, unknown>> = Object(performed.result);
         if (refused && typeof refusedCsv === "string") saveOutput(refused, refusedCsv, "--refused");
       },
     }),

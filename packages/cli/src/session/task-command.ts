@@ -168,7 +168,15 @@ export function taskCommand<Flags extends object>(task: AnyTask, local?: LocalSt
 
 /** Runs a task, and prints its report. */
 export async function runTask(cli: Invocation, task: AnyTask, entries: Entries): Promise<void> {
-  const { report, data } = await performTask(cli.client, task, entries);
+  await printReport(cli, task, await performTask(cli.client, task, entries));
+}
+
+/** Unlike `cli.report` alone, this also prints the task's tables. */
+export async function printReport(
+  cli: Invocation,
+  task: AnyTask,
+  { report, data }: Awaited<ReturnType<typeof performTask>>,
+): Promise<void> {
   const parts = partsIn(outputsOf(task), cli.session.isCsv ? "csv" : "text", data);
   await cli.report(
     report,
