@@ -89,7 +89,7 @@ export async function describePart(mentions: readonly Mention[]) {
     return undefined;
   }
   if (stated === undefined)
-    mentions[0]?.row.note("perUnit", "the new assembly has no unit in the file, so it is counted in pieces");
+    mentions[0]?.row.note("part", "the new assembly has no unit in the file, so it is counted in pieces");
   const named = mentions.find(({ row, fields }) => fields.name && row.has(fields.name));
   return { name: named?.fields.name ? partNameIn(named.row, named.fields.name) : "", unit: stated ?? "pcs" };
 }

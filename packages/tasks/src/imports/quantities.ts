@@ -30,7 +30,7 @@ export async function skipEmptyRows(
   keyOf: (row: Row) => string,
 ): Promise<ReadonlySet<Row>> {
   const signOf = (row: Row, field: string) => {
-    const isNegative = /^[-−(]\s*[\d.,]|\d-$/.test(row.raw(field));
+    const isNegative = /^[-−]\s*[\d.,]|\d-$/.test(row.raw(field));
     return isNegative
       ? -Number(/[1-9]/.test(row.raw(field)))
       : Math.sign(Number.parseFloat(row.amount(field)));

@@ -13,7 +13,7 @@ import { Card } from "../ui/card.tsx";
 import { Details } from "../ui/details.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Notice } from "../ui/notice.tsx";
-import { countOf, formatCount } from "../ui/text.ts";
+import { countOf } from "../ui/text.ts";
 import { KINDS } from "./kinds.ts";
 import { PreviewCards, SkippedCard } from "./result-cards.tsx";
 
@@ -37,7 +37,13 @@ export function usePreview({ task }: Importer, onDone: (preview: Preview) => voi
 }
 
 function summaryOf({ newParts, unchanged, skipped }: ImportResult): string {
-  return `${countOf(newParts.length, "new part")}. ${countOf(skipped.length, "row")} skipped, and ${formatCount(unchanged)} imported earlier.`;
+  return [
+    newParts.length > 0 && countOf(newParts.length, "new part"),
+    skipped.length > 0 && `${countOf(skipped.length, "row")} skipped`,
+    unchanged > 0 && `${countOf(unchanged, "row")} imported earlier`,
+  ]
+    .filter(Boolean)
+    .join(", ");
 }
 
 interface ReviewProps {
@@ -47,7 +53,12 @@ interface ReviewProps {
   readonly onBack: () => void;
 }
 
-export function Review({ importer: { task, layout }, preview: { input, result }, onPreview, onBack }: ReviewProps) {
+export function Review({
+  importer: { task, layout },
+  preview: { input, result },
+  onPreview,
+  onBack,
+}: ReviewProps) {
   const [done, setDone] = useState<ImportResult>();
   useEffect(() => void scrollTo(0, 0), []);
   const [href, label] = KINDS[layout.kind].list;
@@ -58,8 +69,14 @@ export function Review({ importer: { task, layout }, preview: { input, result },
       <>
         <Card title={`Imported ${rows}`} description={summaryOf(done)}>
           <div class="row">
-            <ButtonLink variant="primary" href={href}>{label}</ButtonLink>
-            {done.firstAssembly && <a href={recordPath(idToText("vers", done.firstAssembly))}>Open <DesignTitle version={done.firstAssembly} /></a>}
+            <ButtonLink variant="primary" href={href}>
+              {label}
+            </ButtonLink>
+            {done.firstAssembly && (
+              <a href={recordPath(idToText("vers", done.firstAssembly))}>
+                Open <DesignTitle version={done.firstAssembly} />
+              </a>
+            )}
           </div>
         </Card>
         {skipped}
@@ -69,19 +86,40 @@ export function Review({ importer: { task, layout }, preview: { input, result },
     <>
       <Button onClick={onBack}>Back</Button>
       {result.imported > 0 && (
-        <ActionButton variant="primary" title={task.title} success="Imported the file." isApproved run={(client) => task(client, input)} onDone={(it) => setDone(it)}>Import {rows}</ActionButton>
+        <ActionButton
+          variant="primary"
+          title={task.title}
+          success="Imported the file."
+          isApproved
+          run={(client) => task(client, input)}
+          onDone={(it) => setDone(it)}
+        >
+          Import {rows}
+        </ActionButton>
       )}
     </>
   );
   return (
     <>
-      <Card title={result.imported > 0 ? "Ready to import" : "Nothing to import"} description={summaryOf(result)} actions={actions}>
+      <Card
+        title={result.imported > 0 ? "Ready to import" : "Nothing to import"}
+        description={summaryOf(result)}
+        actions={actions}
+      >
         {result.skipped.some((it) => it.reason === UNIT_MISSING) && (
           <Notice tone="warning" title="Some new parts have no unit. Are they all counted in pieces?">
-            <Button small onClick={() => onPreview({ ...input, defaults: [...(input.defaults ?? []), "unit=pcs"] })}>Yes, use pieces</Button>
+            <Button
+              small
+              onClick={() => onPreview({ ...input, defaults: [...(input.defaults ?? []), "unit=pcs"] })}
+            >
+              Yes, use pieces
+            </Button>
+            <p class="small">If not, go back and choose the column of units, or add one to the file.</p>
           </Notice>
         )}
-        {result.unusedColumns.length > 0 && <p class="muted small">Unused columns: {result.unusedColumns.join(", ")}</p>}
+        {result.unusedColumns.length > 0 && (
+          <p class="muted small">Unused columns: {result.unusedColumns.join(", ")}</p>
+        )}
         <Disclosure summary="Limits">
           <Details items={Object.entries(describeNeeds(result.needs, result.available))} />
         </Disclosure>
