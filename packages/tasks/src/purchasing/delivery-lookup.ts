@@ -3,7 +3,7 @@ import { indexesInPeriod } from "../records/pages.ts";
 import type { Period } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { deliveryUrl } from "@touchmark/client/light";
-import { bytesToKey, type Id } from "@touchmark/core";
+import { bytesToKey, type Id, must } from "@touchmark/core";
 import {
   batches,
   type DeliveryItem,
@@ -42,7 +42,7 @@ export async function latestDeliveries(client: TaskClient, limit: number, period
   const company = await client.me();
   const total = (await client.get(deliveryCounts, { company })) ?? 0;
   const sentAt = async (index: number) =>
-    (await client.require(outsideDeliveries, { company, index })).note.sentAt;
+    must(await client.get(outsideDeliveries, { company, index }), "a counted delivery").note.sentAt;
   const { start, end } = await indexesInPeriod(total, sentAt, period);
   const count = end - start;
   const keys = Array.from({ length: Math.min(count, limit) }, (_, at) => ({

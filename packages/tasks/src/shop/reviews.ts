@@ -12,6 +12,7 @@ import {
   type Id,
   idToText,
   isRejection,
+  must,
   text as textSchema,
   toJson,
   tuple,
@@ -107,7 +108,8 @@ export async function readReviews(
   { limit = REVIEWS_PER_PAGE, ...period }: Period & { readonly limit?: number } = {},
 ) {
   const rating = (await client.get(ratings, maker)) ?? NO_RATING;
-  const timeOf = async (number: number) => (await client.require(reviews, { maker, number })).at;
+  const timeOf = async (number: number) =>
+    must(await client.get(reviews, { maker, number }), "a counted review").at;
   const { start, end } = await indexesInPeriod(rating.reviews, timeOf, period);
   const newest = end - 1 - page * REVIEWS_PER_PAGE;
   const numbers = Array.from({ length: Math.min(limit, newest + 1 - start) }, (_, at) => newest - at);
