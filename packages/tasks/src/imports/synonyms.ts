@@ -63,7 +63,7 @@ const BOARD = {
 };
 const LOT = {
   ...COMMON,
-  quantity: `(qty|stock)?onhand(qty)? (bal(ance)?|actual|closing)(qty|stock) (units|qty|total)?instock (current)?stock(qty|level)? (lager|ist)?bestand labst ${QUANTITY} (counted|inventory|inventoried|opening|current|total)(qty|stock) inventory (qty)?available(qty|stock)?`,
+  quantity: `(qty|stock)?onhand(qty)? (bal(ance)?|actual|closing)(qty|stock) (qty)?remaining(qty|stock)? (units|qty|total)?instock (current)?stock(qty|level)? (lager|ist)?bestand labst ${QUANTITY} (counted|inventory|inventoried|current|total)(qty|stock) inventory (qty)?available(qty|stock)?`,
   batch: "(batch|lot)(no|code|id|name)? lotserial(no)? charge(nno)? los(serien)?(no)?",
   serial: "serial(no)? serienno sn",
   location: "locationname (stock|storage)?location(id)? warehouse lager(ort|platz)? bin",
