@@ -89,7 +89,6 @@ export const ROWS = {
   ),
   poolShare: row("member", column("", "Member"), column("=", "Amount", MONEY)),
   importColumn: row("column", column("", "Field"), column("=", "Column"), optional("|", "Fallback column")),
-  importDefault: row("default", column("", "Field"), column("=", "Value")),
   cardMaterial: row("material", MATERIAL, column("=", "Price per cm³", MONEY), {
     ...column(":", "Colours"),
     example: "black, white",

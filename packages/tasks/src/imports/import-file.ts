@@ -5,7 +5,6 @@ import { formatUnit, partLabel } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
 import { defaultCurrency } from "../parts/registration.ts";
 import { field } from "../fields/field.ts";
-import { ROWS } from "../fields/rows.ts";
 import { IMPORT_COLUMN, NAMED_VALUE } from "../fields/structures.ts";
 import type { PartnerList } from "../files/partner-list.ts";
 import type { ResultKinds } from "../reads/output-kinds.ts";
@@ -54,7 +53,6 @@ export const IMPORT_INPUT = {
   defaults: field
     .text("Defaults", "The value for an empty or missing column, as FIELD=VALUE")
     .structured(NAMED_VALUE)
-    .inForm(ROWS.importDefault)
     .list()
     .optional()
     .flag("default")
