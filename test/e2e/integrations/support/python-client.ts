@@ -1,11 +1,10 @@
 /** Checks the Python example with a client for only the routes that it imports. A long test generates all of them. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect } from "vitest";
 import type { startQuickStart } from "./quick-start.ts";
 
-const TOOLS = process.env["PYTHON_CLIENT_TOOLS"] ?? join(tmpdir(), "touchmark-python-client");
+const TOOLS = process.env["PYTHON_CLIENT_TOOLS"];
 const EXAMPLES = join(import.meta.dirname, "../../../../examples/integrations/clients");
 const SCRIPT = readFileSync(join(EXAMPLES, "order.py"), "utf8");
 
@@ -40,7 +39,7 @@ export async function expectTypedPythonClient({
     "wrong.py": SCRIPT.replace("sent.shipment", "sent.lot").replace("received.lots[0]", "received.lots"),
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
-  const run = (line: string) => shell(`PATH="${TOOLS}/bin:$PATH" ${line}`);
+  const run = (line: string) => shell(TOOLS === undefined ? line : `PATH="${TOOLS}/bin:$PATH" ${line}`);
   await run(
     `openapi-python-client generate --path openapi.json --meta none --output-path touchmark --fail-on-warning --config "${EXAMPLES}/python.yaml"`,
   );
