@@ -40,7 +40,7 @@ const FOR_FACTORIES: readonly Start[] = [
   ],
   ["Parts", "See a part's stock, its open orders and where it is used.", "Find a part", "/parts"],
   ["Stock", "See where a batch came from, and who received it.", "Find a batch", "/lists/lots"],
-  ["Purchase orders", "Follow what you buy and sell.", "See the orders", "/lists/purchases"],
+  ["Purchase orders", "Follow what you buy and sell.", "See the orders", "/purchase-orders"],
 ];
 
 function Starts() {

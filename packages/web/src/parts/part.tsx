@@ -17,7 +17,15 @@ export const describe: Describe<"vers"> = async (client, id) => {
   ]);
   const { part, nameFile } = page;
   // A hidden name needs the participant's key, which only an action can unlock. Every record's page has warnings.
-  const view = recordView(partTasks.showPart, { ...page, names: undefined, warnings: [] });
+  const data = { ...page, names: undefined, warnings: [] };
+  const lotsLink = (
+    <a class="small" href={`/lists/lots?q=${encodeURIComponent(part.number)}`}>
+      See the lots
+    </a>
+  );
+  const view = recordView(partTasks.showPart, data, {
+    stock: outputView(partTasks.showPart, data, "stock", lotsLink),
+  });
   return {
     ...view,
     actions: <Certify kind="design" subject={idToText("vers", id)} />,
