@@ -1,5 +1,5 @@
 /** G-1: a business asks the validators for higher limits. */
-import { idToText } from "@touchmark/core";
+import { type Id, idToText } from "@touchmark/core";
 import { type LimitName, PARAMETERS, raisedLimits } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { suggest, task } from "../runtime/task.ts";
@@ -32,7 +32,7 @@ export const requestLimits = task({
     quotaOps: limitField("quotaOps", "Quota units in 20 seconds").flag("work"),
     openObjectsMax: limitField("openObjectsMax", "Open records").flag("open-records"),
   },
-  execute(client, input, run) {
+  execute(client, input, run): Promise<{ readonly proposal: Id<"prop"> }> {
     const isEmpty = Object.values(input).every((it) => it === undefined);
     const defaults: Partial<Record<LimitName, number>> = isEmpty ? FACTORY_ALLOWANCE : {};
     const action = async () => {
