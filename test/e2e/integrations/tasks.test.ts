@@ -314,8 +314,8 @@ test("a dry run pays nothing, and a repeated payment is made once", async () => 
   const polled = max.get(`${large.body.url}?wait=60`);
   await devnet.run(`participant approval approve ${large.body.approval} --as max`);
   expect((await polled).body.status).toBe("succeeded");
-  const { time } = (await max.get("/v1/movements")).body.items[1];
-  await expectRead(`/v1/movements?since=${time}&until=${time}`, { items: [{ amount: "-2.50" }] });
+  const { at } = (await max.get("/v1/movements")).body.items[1];
+  await expectRead(`/v1/movements?since=${at}&until=${at}`, { items: [{ amount: "-2.50" }] });
 });
 
 test("a file is uploaded, stored and downloaded, and other keys stay within their scopes", async () => {
