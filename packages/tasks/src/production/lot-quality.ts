@@ -2,7 +2,7 @@
 
 import { InputError, op } from "@touchmark/client";
 import { type OpenRecall, openRecallsOn } from "@touchmark/client/light";
-import { type Id, idToText, Quantity, must } from "@touchmark/core";
+import { type Id, idToText, must } from "@touchmark/core";
 import {
   CORRECTION_REASON_BYTES_MAX,
   INHERITED_MARKS_MAX,
