@@ -119,7 +119,7 @@ taskStories("imports", {
     await story.failure("import bills bills.csv --as mia");
     expect(await story.json("import bills bills.csv --skip-invalid --as mia")).toMatchObject({
       imported: 1,
-      skipped: [{ row: 2 }, { row: 3, column: "component" }],
+      skipped: [{ row: 2 }, { row: 3, column: "unit" }],
     });
     writeFileSync("bills.csv", "part,component,quantity\nM4A,M4,2\n");
     expect(await story.failure("import bills bills.csv --as mia")).toContain("replace");
