@@ -32,13 +32,13 @@ async function checkUntidyFiles(story: Story): Promise<void> {
     "SLED,=ROPE,some,m",
     "SLED,NUT,1,pcs",
   ];
-  expect(await imported("bills", bill, "--refused refused.csv ")).toMatchObject({
+  expect(await imported("bills", bill, "--refused refused-rows ")).toMatchObject({
     imported: 6,
     newParts: { length: 5 },
   });
   expect(await story.run("part bill show CART --as mia")).toMatch(/AXLE +2\s?pcs.*50\s?g/s);
   expect(await story.run("part bill show AXLE --as mia")).toMatch(/NUT +2\s?pcs/);
-  const corrected = readFileSync("refused.csv", "utf8").replace("'=ROPE,some", "'=ROPE,3");
+  const corrected = readFileSync("refused-rows", "utf8").replace("'=ROPE,some", "'=ROPE,3");
   expect(await imported("bills", [corrected])).toMatchObject({
     imported: 2,
     newParts: [{ partNumber: "SLED" }, { partNumber: "=ROPE", unit: "m" }],

@@ -16,8 +16,7 @@ export const addCommands = commands(
         const performed = await performTask(cli.client, task, entries, refused ? { skipInvalid: true } : {});
         await printReport(cli, task, performed);
         const { refusedCsv }: Readonly<Record<string, unknown>> = Object(performed.result);
-        if (refused && !cli.client.options.dryRun && typeof refusedCsv === "string")
-          saveOutput(refused, refusedCsv, "--refused");
+        if (refused && typeof refusedCsv === "string") saveOutput(refused, refusedCsv, "--refused");
       },
     }),
   ),
