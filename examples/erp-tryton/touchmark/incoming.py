@@ -22,6 +22,20 @@ def product_of(part):
     return only(products, f"product for the part {part}")
 
 
+def percent(basis_points):
+    return f"{basis_points / 100:g}%"
+
+
+def describe_payment(payment):
+    if payment["kind"] == "outside":
+        return "Payment outside Touchmark"
+    if payment["kind"] == "receipt":
+        return "Payment at each receipt"
+    period, interest = payment["terms"]["period"], payment["terms"]["lateInterest"]
+    return (f"Payment {period} after each receipt. "
+            f"Late interest is {percent(interest['bpsPerYear'])} a year, up to {percent(interest['capBps'])} in total")
+
+
 def sale_lines(order):
     has_ended = order["status"] in {"CLOSED", "CANCELLED"}
     for index, line in enumerate(order["lines"]):
@@ -29,7 +43,10 @@ def sale_lines(order):
         values = {"product": product_of(line["part"]), "unit": uom_of(line["unit"]), "quantity": float(quantity)}
         if line.get("price"):
             values["unit_price"] = round_price(Decimal(line["price"]))
-        yield {**values, "touchmark_id": str(index), "description": f"Due on {line['dueAt'][:10]}"}
+        description = f"Due on {line['dueAt'][:10]}"
+        if line.get("toleranceBps"):
+            description += f". The buyer accepts up to {percent(line['toleranceBps'])} more"
+        yield {**values, "touchmark_id": str(index), "description": description}
 
 
 def purchase_created(event, me):
@@ -42,6 +59,7 @@ def purchase_created(event, me):
     currency = only(find("currency.currency", code=order["currency"]), f"currency {order['currency']}")
     sale = create("sale.sale", touchmark_id=found["id"], reference=order["reference"], party=party,
                   invoice_address=party.address_get("invoice"), shipment_address=party.address_get("delivery"),
+                  description=describe_payment(order["payment"]),
                   currency=currency, invoice_method="manual", lines=[("create", list(sale_lines(order)))])
     notify(sale, f"Purchase order {sale.reference}", party.name)
 

@@ -155,6 +155,18 @@ export function dashboardSuite(database: NewDatabase): void {
     expect(await waitingAfter(`${decided}\n+1 s | Sue | assessor.dismiss assessor=Cert | ok`)).toBe(0);
   });
 
+  test("G-1 an inbox collects a validator's proposal before a newer request for limits", async () => {
+    const limits = "dailyBudgetMiB=999 stateQuotaMiB=0 quotaOps=0 openObjectsMax=0";
+    const rows = `+1 s | Reg | proposal.open action={limits.set participant=Otto ${limits}} closesAt=@18 d -> prop older | ok
++1 s | Mia | proposal.open action={limits.set participant=Mia ${limits}} closesAt=@18 d -> prop newer | ok`;
+    const { story, node } = await open(database, "veto", rows);
+    const { items } = await node.get<{ action: string }>("/v1/inbox", {
+      query: { participant: story.id("acct", "Cert") },
+      as: story.member("Cert"),
+    });
+    expect(items.map((it) => it.action)).toEqual(["proposal.vote", "proposal.limitRequest"]);
+  });
+
   test("a certifier sees its programme, the audit, and its valid certificates by end date", async () => {
     const issue =
       "+1 s | Cert | certificate.issue subject={lot id=drum} standard=iso verdict=PASS values=[] digest=digest(r)";

@@ -161,6 +161,17 @@ test.each(["Mia", "server", "Cy"])(
   },
 );
 
+test("N-650 L-100 a budget that pending imports have filled accepts transactions again after their execution", () => {
+  const network = new Network();
+  const parts = [{ number: "A", revision: "", name: "", unit: "pcs" }];
+  const ops = [{ kind: "part.register", parts, currency: "EUR" }];
+  const [validator, body] = [network.startValidator(), network.body("Mia", ops, { bytes: LARGE })];
+  flood(validator, body);
+  network.ledger.sendAny({ by: "Mia", ops, bytes: LARGE });
+  network.ledger.wait(SECOND);
+  expect(validator.check(body)).toBeUndefined();
+});
+
 test("N-650 a refund returns the charge", () => {
   const network = new Network();
   const [validator, body] = [network.startValidator(), network.body("Cy", [ORDINARY], { bytes: LARGE })];

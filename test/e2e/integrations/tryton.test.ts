@@ -169,8 +169,12 @@ async function sellKnobs(): Promise<void> {
   await devnet.run("part share KNOB --with max --as mia");
   await devnet.run('purchase create PO7 --from mia --line "mia/KNOB=60 at 0.25" --as max');
   const sale = await eventually(() => tryton.idOf("sale.sale", { reference: "PO7" }));
-  expect(await tryton.read("sale.sale", {}, ["party.name", "total_amount"])).toMatchObject([
-    { "party.": { name: "max" }, total_amount: { decimal: "15.00" } },
+  expect(await tryton.read("sale.sale", {}, ["party.name", "total_amount", "description"])).toMatchObject([
+    {
+      "party.": { name: "max" },
+      total_amount: { decimal: "15.00" },
+      description: expect.stringMatching(/^Payment /),
+    },
   ]);
   await tryton.press("sale.sale", sale, "quote", "confirm");
   await ship("K1");

@@ -4,7 +4,7 @@
  * or are never ordered. That level is raised to the ledger's from time to time, so a restart does not reset it.
  */
 import { type BudgetPort, type Charge, type Denial, mayBeSighted, type Validity } from "@touchmark/consensus";
-import { bytesToKey, MINUTE, must, type Nanos } from "@touchmark/core";
+import { bytesToKey, MINUTE, must, type Nanos, SECOND } from "@touchmark/core";
 import {
   type Allowance,
   type Budget,
@@ -49,10 +49,13 @@ interface Bucket {
   chargedSinceRead: bigint;
   /** The ledger's `refundedBytes` at that read. */
   refundedBytes?: number;
+  readAt?: bigint;
 }
 
 /** The ledger's level is read again after charges of this size. It also counts receipts and new state. */
 const LEDGER_READ_INTERVAL = MINUTE;
+/** A full bucket gets no charges, so it is read by time. Otherwise its refunds would not arrive. */
+const FULL_READ_INTERVAL = SECOND;
 const EVICTION_INTERVAL = MINUTE;
 /** Up to this many buckets are kept even if they are empty, because creating one costs a database read. */
 const BUCKETS_KEPT = 16_384;
@@ -145,7 +148,9 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
       bucket = { emptyAt: now, chargedSinceRead: LEDGER_READ_INTERVAL };
       this.buckets.set(name, bucket);
     }
-    if (bucket.chargedSinceRead >= LEDGER_READ_INTERVAL) {
+    const isStale =
+      levelAt(bucket, now) > CLIENT_LEVEL_MAX && now - (bucket.readAt ?? now) >= FULL_READ_INTERVAL;
+    if (isStale || bucket.chargedSinceRead >= LEDGER_READ_INTERVAL) {
       // Only execution shows whether an import allowance pays, so the charge is returned afterwards.
       const refunded = this.options.ledger.refundedBytes(budget);
       bucket.emptyAt -= levelOfBytes(budget, refunded - (bucket.refundedBytes ?? refunded));
@@ -153,6 +158,7 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
       const emptyAt = now + this.options.ledger.budgetLevel(budget);
       if (emptyAt > bucket.emptyAt) bucket.emptyAt = emptyAt;
       bucket.chargedSinceRead = 0n;
+      bucket.readAt = now;
     }
     return bucket;
   }

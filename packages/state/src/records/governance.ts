@@ -216,6 +216,11 @@ export function isLimitRequest(action: Action, proposer: Id<"acct">): boolean {
   return action.kind === "limits.set" && equalBytes(action.participant, proposer);
 }
 
+/** G-1: a business could otherwise keep a request open, so that no validator can propose to lower its limits. */
+export function isReplaceable({ action, proposer, status, votes }: Proposal): boolean {
+  return isLimitRequest(action, proposer) && status === "OPEN" && !votes.some((it) => it.approves);
+}
+
 export const ARBITERS_MAX = 256;
 
 /** The participants that orders may name as arbiter, sorted by id. Absent if there are none. */

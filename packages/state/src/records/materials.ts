@@ -525,12 +525,19 @@ export const warnedLots = keyspace(
   "blinded",
 );
 
-/** CO-2: for a returned input, the reversed lot and the batch's `warnedLots`. */
+export const EXEMPT_NOTICES_MAX = 16;
+
+/** CO-2: the links to a returned input. */
 export const recoveredFrom = keyspace(
   "recoveredFrom",
   836,
   lotId,
-  list(lotId, 1, WARNED_LOTS_MAX + 1),
+  tuple({
+    /** The reversed lot and the batch's `warnedLots`. */
+    sources: list(lotId, 1, WARNED_LOTS_MAX + 1),
+    /** CO-8: the notices of the lots that replaced the input. */
+    exempt: list(idSchema("rcll"), 0, EXEMPT_NOTICES_MAX),
+  }),
   "operator",
   "blinded",
 );

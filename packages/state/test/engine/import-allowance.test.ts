@@ -177,3 +177,13 @@ test("G-1 a verified business can request limits only for itself, one request at
   ledger.wait(2n * DAY);
   expect(limitOf(ledger.view, ledger.id("Mia"), "dailyBudgetMiB")).toBe(999);
 });
+
+test("G-1 attack: an open request does not stop a validator from proposing lower limits", () => {
+  const ledger = new Ledger();
+  const limits = { participant: ledger.id("Mia"), stateQuotaMiB: 0, quotaOps: 0, openObjectsMax: 0 };
+  const propose = (by: string, dailyBudgetMiB: number) =>
+    open(ledger, by, { kind: "limits.set", ...limits, dailyBudgetMiB }, later(ledger, 10n * DAY));
+  const ids = [propose("Mia", 999), propose("Reg", 0)].map((it) => openedBy(it));
+  expect(ids.map((id) => statusOf(ledger, id))).toEqual(["REJECTED", "OPEN"]);
+  expect([propose("Mia", 999), propose("Reg2", 999)].map(codeOf)).toEqual(["DUPLICATE", "DUPLICATE"]);
+});

@@ -1,5 +1,6 @@
 /** RC-3, RC-5: compares the marks with a search of the records' own references. */
 import { bytesToHex as hex, type Id, must } from "@touchmark/core";
+import { includesId } from "../../src/engine/checks.ts";
 import { jobCorrections, jobs } from "../../src/records/fabrication.ts";
 import {
   batchDetails,
@@ -10,6 +11,8 @@ import {
   recoveredFrom,
 } from "../../src/records/materials.ts";
 import {
+  amendedMarks,
+  failedSplits,
   forwardLinks,
   jobPeriods,
   linkCounts,
@@ -34,14 +37,16 @@ type Edges = ReadonlyMap<string, readonly { readonly to: string }[]>;
 /** QU-2: only the links show which lots the inspector took from a lot after its failed goods had moved. */
 function* edgesOfFailedSplits(reader: Reader) {
   const view = viewOf(reader);
-  for (const [, { subjects, inspected }] of readAll(reader, qualitySources)) {
+  for (const [, { subjects, inspected, originator }] of readAll(reader, qualitySources)) {
     const [from] = subjects;
     if (from === undefined || inspected === undefined || hex(from.id) === hex(inspected.lot)) continue;
     for (let index = 0; index < (view.get(linkCounts, from) ?? 0); index++) {
       const to = must(view.get(forwardLinks, { from, index }), "a link");
       if (to.kind !== "lot") continue;
-      const source = view.get(foundStock, to.id)?.counted ?? view.get(lots, to.id)?.parents[0];
-      if (source && hex(source) === hex(inspected.lot)) yield { from: hex(from.id), to: hex(to.id) };
+      let source = view.get(foundStock, to.id)?.counted ?? view.get(lots, to.id)?.parents[0];
+      while (source && hex(source) !== hex(inspected.lot))
+        source = view.get(failedSplits, { owner: originator, lot: source });
+      if (source) yield { from: hex(from.id), to: hex(to.id) };
     }
   }
 }
@@ -70,11 +75,15 @@ function edgesOf(reader: Reader): { readonly madeInto: Edges; readonly installed
 }
 
 /** CO-2: adds the edges to the inputs that returned after the notice was opened. */
-function withReturns(reader: Reader, edges: Edges, { openedAt }: Recall): Edges {
+function withReturns(reader: Reader, edges: Edges, recall: Id<"rcll">, { openedAt }: Recall): Edges {
+  const isAmended = (id: Id<"lot">) =>
+    viewOf(reader).get(amendedMarks, { recall, subject: { kind: "lot", id } });
   const all = new Map(edges);
-  for (const [id, sources] of readAll(reader, recoveredFrom))
+  for (const [id, { sources, exempt }] of readAll(reader, recoveredFrom))
     if (openedAt <= must(viewOf(reader).get(lots, id), "a lot").registeredAt)
-      for (const from of sources) all.set(hex(from), [...(all.get(hex(from)) ?? []), { to: hex(id) }]);
+      for (const from of sources)
+        if (!(includesId(exempt, recall) && isAmended(from)))
+          all.set(hex(from), [...(all.get(hex(from)) ?? []), { to: hex(id) }]);
   return all;
 }
 
@@ -164,7 +173,7 @@ export function* reachFaults(reader: Reader): Iterable<string> {
     if (recall.status === "WITHDRAWN" && waiting.length > 0)
       yield `recall ${name}: waits although it is withdrawn`;
     const own = search(
-      withInspection(reader, withReturns(reader, madeInto, recall), id),
+      withInspection(reader, withReturns(reader, madeInto, id, recall), id),
       startsOf(reader, id, recall, marked),
       [...repaired, ...waiting],
     );

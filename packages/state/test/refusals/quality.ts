@@ -7,7 +7,7 @@ export const QUALITY: readonly Case[] = casesOf((options) => new QualityFixture(
     ok: (it) => it.trySend("Mia", it.failOp(it.imported())),
     NOT_YOURS: (it) => it.trySend("Max", it.failOp(it.imported())),
     RECALL_LIMIT: (it) => {
-      const lot = it.giveLot("Mia", 1_000);
+      const lot = it.split(it.giveLot("Mia", 1_000), 1_000);
       it.running(it.stock(), { lot, quantity: 1 });
       it.mustSend("Mia", ...Array.from({ length: 64 }, () => it.failOp(lot)));
       it.sendAtOnce("Mia", it.failOp(lot));

@@ -8,6 +8,7 @@ import {
   ACTION_RULES,
   type Action,
   isLimitRequest,
+  isReplaceable,
   majorityOf,
   openProposalKey,
   openProposals,
@@ -163,9 +164,10 @@ export async function submitProposal(
     "open",
     async () => {
       const action = await actionOf();
-      if (!isLimitRequest(action, await client.me())) await requireVoter(client);
+      const isRequest = isLimitRequest(action, await client.me());
+      if (!isRequest) await requireVoter(client);
       const pending = await client.get(openProposals, openProposalKey(action));
-      if (pending !== undefined)
+      if (pending !== undefined && (isRequest || !isReplaceable(await client.require(proposals, pending))))
         throw new InputError(
           "a proposal of this kind is already pending for this subject",
           `The validators must first decide on ${idToText("prop", pending)}.`,

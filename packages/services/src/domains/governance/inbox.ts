@@ -1,5 +1,5 @@
 /** Inbox rules for proposals. */
-import type { Id } from "@touchmark/core";
+import { bytesToKey, type Id } from "@touchmark/core";
 import {
   ACTION_RULES,
   isLimitRequest,
@@ -31,6 +31,13 @@ function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">)
 
 export const GOVERNANCE_INBOX: InboxStages = {
   async open(inbox) {
-    await inbox.apply("prop", proposals, { statuses: ["OPEN", "PASSED"] }, proposalEntries);
+    const statuses = ["OPEN", "PASSED"];
+    const found = await inbox.find("prop", proposals, { statuses });
+    // A registrar's accounts could otherwise hide a validator's proposal behind their requests for limits.
+    if (found.some(({ record }) => isLimitRequest(record.action, record.proposer)))
+      for (const { participant: party } of votersOf(inbox.ctx))
+        found.unshift(...(await inbox.find("prop", proposals, { party, roles: ["proposer"], statuses })));
+    for (const { id, record } of new Map(found.map((it) => [bytesToKey(it.id), it])).values())
+      inbox.add("prop", id, proposalEntries(inbox.ctx, record, id));
   },
 };

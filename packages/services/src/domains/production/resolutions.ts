@@ -2,6 +2,7 @@
 import type { Id } from "@touchmark/core";
 import {
   assessors,
+  type Lot,
   lots,
   marksOf,
   qualitySources,
@@ -18,9 +19,9 @@ import { rowRule } from "../../indexer/row-rule.ts";
 const WAITING = "SELECT lot, owner FROM lot_resolutions WHERE laboratory = ? ORDER BY lot LIMIT ?";
 const RESOLVE = entry("lot.resolve", undefined, "The lot's failure stays unresolved.");
 
-function awaitedLaboratories(state: StateView, id: Id<"lot">): readonly string[] {
+function awaitedLaboratories(state: StateView, id: Id<"lot">, lot: Lot): readonly string[] {
   const all = marksOf(state, { kind: "lot", id }).flatMap(({ recall, decision }) => {
-    if (decision !== "useAsIs" && decision !== "rework") return [];
+    if (decision !== "useAsIs" && (decision !== "rework" || sharesLabels(lot))) return [];
     const source = state.get(qualitySources, recall);
     return source?.standard === undefined ? [] : [accountText(source.originator)];
   });
@@ -29,8 +30,7 @@ function awaitedLaboratories(state: StateView, id: Id<"lot">): readonly string[]
 
 export const RESOLUTION_ROWS = rowRule("lot", lots, (lot, { state, id, text }) => {
   if (state.get(recallCounts, { kind: "lot", id }) === undefined) return {};
-  const isResolvable = lot.left > 0 && !sharesLabels(lot);
-  const rows = (isResolvable ? awaitedLaboratories(state, id) : []).map((laboratory) => ({
+  const rows = (lot.left > 0 ? awaitedLaboratories(state, id, lot) : []).map((laboratory) => ({
     lot: text,
     laboratory,
     owner: accountText(lot.owner),

@@ -36,6 +36,7 @@ import {
   type Action,
   actionSchema,
   isLimitRequest,
+  isReplaceable,
   memberVotes,
   openProposalKey,
   openProposals,
@@ -422,6 +423,10 @@ function updateOutcome(ctx: Context, id: ProposalId, proposal: Proposal, isClosi
     ctx.put(proposals, id, proposal);
     return;
   }
+  rejectProposal(ctx, id, proposal);
+}
+
+function rejectProposal(ctx: Context, id: ProposalId, proposal: Proposal): void {
   ctx.cancelTimer(proposalCloses, proposal.closesAt, { proposal: id });
   finishProposal(ctx, id, proposal, "REJECTED");
   ctx.emit(proposalRejected, { proposal: id });
@@ -482,7 +487,7 @@ export const openProposal = operation({
   who: "A current validator that is not suspended for misbehaviour, or a verified participant that requests limits for itself",
   rights: { staff: [], session: "never", essential: true },
   description:
-    "Open a proposal and, as a validator, vote for it. Its action must be valid now, and no pending proposal may apply the same kind of action to the same item. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
+    "Open a proposal and, as a validator, vote for it. Its action must be valid now, and no pending proposal may apply the same kind of action to the same item. A validator's proposal replaces a request for limits that has no vote in favour. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
   codes: ["NOT_A_VALIDATOR", ...EXECUTION_CODES],
   events: [proposalOpened, proposalVoted, proposalPassed, proposalRejected],
   alwaysAllowed: true,
@@ -491,7 +496,12 @@ export const openProposal = operation({
     const hasVote = isVoter(ctx);
     if (!hasVote) requireLimitRequest(ctx, action, closesAt);
     const indexKey = openProposalKey(action);
-    check(ctx.get(openProposals, indexKey) === undefined, "DUPLICATE");
+    const pending = ctx.get(openProposals, indexKey);
+    if (pending !== undefined) {
+      const request = ctx.require(proposals, pending);
+      check(hasVote && isReplaceable(request), "DUPLICATE");
+      rejectProposal(ctx, pending, request);
+    }
     check(closesAt > ctx.now, "DEADLINE_PASSED");
     requireWithin(ctx, closesAt, "proposalTerm");
     const refusal = ctx.attempt(() => execute(ctx, action), "dryRun");

@@ -2,6 +2,7 @@
 import { boolean, equalBytes, type Id, idSchema, optional, Quantity, text, trailing } from "@touchmark/core";
 import { includesId, withoutId } from "../../engine/checks.ts";
 import { type Context, event } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
 import { acct } from "../../records/identity.ts";
 import {
   CORRECTION_REASON_BYTES_MAX,
@@ -21,6 +22,9 @@ import { countsOf } from "../unit-lifecycle/recall-marks.ts";
 import { linkInput } from "../unit-lifecycle/recalls.ts";
 import { movePieces } from "./pieces.ts";
 import { addLot, addQuantities } from "./stock.ts";
+
+/** QU-2: how many moves of failed goods a correction follows. */
+const FAILED_SPLITS_MAX = 512;
 
 /** CO-1: the event of every correction has these fields. */
 export const correctionFields = { by: acct, reason: text(1, CORRECTION_REASON_BYTES_MAX) } as const;
@@ -85,9 +89,18 @@ export function restoreToStock(
   return into;
 }
 
+/** Each of these lots is split off the one before, so the last has the marks of all. */
+function lastFailedSplit(ctx: Context, lot: Id<"lot">, splits = 0): Id<"lot"> | undefined {
+  check(splits <= FAILED_SPLITS_MAX, "WRONG_STATUS", {
+    reason: `the lot's goods have failed more than ${FAILED_SPLITS_MAX} inspections`,
+  });
+  const failed = ctx.get(failedSplits, { owner: ctx.acting, lot });
+  return failed && (lastFailedSplit(ctx, failed, splits + 1) ?? failed);
+}
+
 /** QU-2: an inspected lot has no mark of its own if its failed goods have moved to a new lot. */
 export function inheritIncomingFailure(ctx: Context, source: Id<"lot">, into: Id<"lot">): void {
-  const failed = ctx.get(failedSplits, { owner: ctx.acting, lot: source });
+  const failed = lastFailedSplit(ctx, source);
   if (failed === undefined) return;
   linkInput(ctx, { kind: "lot", id: failed }, { kind: "lot", id: into });
   showLotOnLabels(ctx, into, ctx.acting);
@@ -100,9 +113,14 @@ export function withWarnedLots(ctx: Context, product: Id<"lot">): readonly Id<"l
 }
 
 /** CO-2: a copy alone would miss the notices that are still spreading, and no withdrawal would remove it. */
-export function inheritPresentMarks(ctx: Context, product: Id<"lot">, restored: Id<"lot">): void {
+export function inheritPresentMarks(
+  ctx: Context,
+  product: Id<"lot">,
+  restored: Id<"lot">,
+  exempt: readonly Id<"rcll">[] = [],
+): void {
   const sources = withWarnedLots(ctx, product);
-  ctx.put(recoveredFrom, restored, sources);
+  ctx.put(recoveredFrom, restored, { sources, exempt });
   for (const id of sources) linkInput(ctx, { kind: "lot", id }, { kind: "lot", id: restored });
   if (sources.some((id) => countsOf(ctx, { kind: "lot", id }).open > 0))
     showLotOnLabels(ctx, restored, ctx.acting);

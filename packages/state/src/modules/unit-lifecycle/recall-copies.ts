@@ -139,8 +139,11 @@ export function isAfterReturn(
   from: RecallSubject,
   to: RecallSubject,
 ): boolean {
-  if (from.kind !== "lot" || to.kind !== "lot" || !includesId(ctx.get(recoveredFrom, to.id) ?? [], from.id))
-    return false;
+  if (from.kind !== "lot" || to.kind !== "lot") return false;
+  const { sources = [], exempt = [] } = ctx.get(recoveredFrom, to.id) ?? {};
+  if (!includesId(sources, from.id)) return false;
+  // CO-8: the notice came only with the lot that replaced this input.
+  if (includesId(exempt, recall) && ctx.get(amendedMarks, { recall, subject: from }) === true) return true;
   return ctx.require(recalls, recall).openedAt > ctx.require(lots, to.id).registeredAt;
 }
 

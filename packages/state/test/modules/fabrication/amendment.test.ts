@@ -268,14 +268,16 @@ test("CO-10 attack: an empty lot frees an own part's input only with a deviation
   expect(it.batch(batch).hasDeviation).toBe(true);
 });
 
-test("CO-8 attack: an input cannot return ahead of a recall that is spreading to its batch", () => {
+test("CO-8 attack: a spreading recall neither blocks an amendment nor misses the returned input", () => {
   const other = it.imported();
   const batch = it.make(it.declareBatchOp({ version: it.part(), consumed: [...of(wrong), ...of(other)] }));
-  it.recall("Sue", subject(it.lose(right, 100)));
+  const ofTrueLot = it.recall("Sue", subject(it.lose(right, 100)));
   it.spread();
   const op = it.amendOp(batch, of(right), of(wrong));
-  expect(it.trySend("Mia", it.recallOp(subject(other)), op)).toBe("WRONG_STATUS");
-  expect(it.trySend("Mia", op)).toBe("ok");
+  const restored = idIn(it.mustSend("Mia", it.recallOp(subject(other)), op), "lot.restored", "lot", "into");
+  it.spread();
+  expect([it.marksAdded(batch), it.marksAdded(restored)]).toEqual([2, 1]);
+  expect(it.isMarked(ofTrueLot, subject(restored))).toBe(false);
 });
 
 test("CO-9 attack: a split makes neither a later purchase nor a batch's returned input old enough", () => {

@@ -2,6 +2,7 @@ import { DAY, type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { stateUsage } from "../../../src/engine/limits/budgets.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
+import { idIn } from "../certification/world.ts";
 import { enact } from "../governance/support.ts";
 import { TestBatch } from "../materials/piece-fixture.ts";
 import { QualityFixture } from "./quality-fixture.ts";
@@ -40,12 +41,13 @@ test("QU-2 a buyer of a lot's remainder cannot fail its supplier's batch, produc
   expect(it.batch(batch).verdict).toBe("NONE");
 });
 
-test("QU-2 a complete lot keeps its id, and its failure misses the seller's job that had reserved it", () => {
+test("QU-2 attack: a failure shows the seller of an unused lot nothing, and misses its job that had reserved it", () => {
   const lot = it.giveLot("Mia", 100);
   const job = it.running(it.stock(), { lot, quantity: 1 });
   it.mustSend("Mia", { kind: "job.abort", job });
-  expect(it.failed(it.pass(lot, "Mia", "Max"), "Max")).toEqual(lot);
-  expect(it.isMarked(must(it.failuresOn(lot)[0], "a failure"), { kind: "job", id: job })).toBe(false);
+  const failed = it.failed(it.pass(lot, "Mia", "Max"), "Max");
+  expect(decisions(lot, failed)).toEqual(["", "undecided"]);
+  expect(it.isMarked(must(it.failuresOn(failed)[0], "a failure"), { kind: "job", id: job })).toBe(false);
 });
 
 test("QU-2 CO-9 an amendment spreads the failures that have moved off the true lot", () => {
@@ -167,6 +169,35 @@ test("QU-5 a maker cannot exclude its laboratory by failing the batch first", ()
   expect([it.trySend("Mia", use(lot)), it.trySend("Otto", byLaboratory)]).toEqual([
     "WRONG_STATUS",
     "WRONG_STATUS",
+  ]);
+});
+
+test("QU-2 goods that are restored from the original lot get all its later failures", () => {
+  const lot = it.lose(it.giveLot("Mia", 100), 1);
+  it.failed(it.lose(it.failed(lot), 1));
+  const receipt = it.mustSend("Mia", { kind: "lot.restore", lot, reason: "Found", quantity: 1 });
+  expect(it.decisionsOn(idIn(receipt, "lot.restored", "lot", "into"))).toBe("undecided undecided");
+});
+
+test("BA-6 attack: a pass does not show a laboratory that the first lot is used up", () => {
+  const batch = it.imported();
+  const sampleLot = it.pass(it.split(batch, 1), "Mia", "Otto");
+  it.split(batch, it.lot(batch).left);
+  expect(it.trySend("Otto", it.sampleOp(batch, 0, { standard: it.standard, sampleLot }))).toBe("ok");
+  expect(it.trySend("Mia", it.sampleOp(batch))).toBe("WRONG_STATUS");
+});
+
+test.each([
+  ["useAsIs", "ok"],
+  ["rework", "WRONG_STATUS"],
+])("QU-3 after goods have left a first lot, a laboratory's confirmation of %s gives %s", (decision, code) => {
+  const batch = it.imported();
+  it.mustSend("Otto", it.certificateOp(batch, "FAIL"));
+  it.mustSend("Mia", it.decideOp(batch, decision));
+  const removed = it.split(batch, 1);
+  expect([it.trySend("Otto", it.resolveOp(batch, decision)), it.decisionsOn(removed)]).toEqual([
+    code,
+    decision,
   ]);
 });
 

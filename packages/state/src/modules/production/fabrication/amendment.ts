@@ -16,6 +16,7 @@ import { acct } from "../../../records/identity.ts";
 import {
   batchDetails,
   batchReversals,
+  EXEMPT_NOTICES_MAX,
   type Lot,
   type LotQuantity,
   lotAcquisitions,
@@ -51,7 +52,7 @@ import {
   ZERO,
 } from "../../lot-lifecycle/stock.ts";
 import { markAdded } from "../../unit-lifecycle/recall-events.ts";
-import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
+import { countsOf, marksOf } from "../../unit-lifecycle/recall-marks.ts";
 import { linkInput } from "../../unit-lifecycle/recalls.ts";
 import { checkBillOrDeviate, deviated, strictReason } from "./deviations.ts";
 import { addInput, correctionOf, inputOf, type JobOutput, takeInput } from "./job-inputs.ts";
@@ -237,6 +238,12 @@ function areOnlyTrueLotsMarked(ctx: Context, product: Id<"lot">, trueLots: LotQu
   );
 }
 
+function noticesOf(ctx: Context, trueLots: LotQuantities): readonly Id<"rcll">[] {
+  const marks = trueLots.flatMap(({ lot }) => marksOf(ctx, { kind: "lot", id: lot }));
+  const notices = new Map(marks.map(({ recall }) => [bytesToKey(recall), recall]));
+  return [...notices.values()].slice(0, EXEMPT_NOTICES_MAX);
+}
+
 /** CO-12: an exchange with such a lot could spoil good stock or products for ever, or end a quarantine. */
 function isImpaired(ctx: Context, id: Id<"lot">): boolean {
   const lot = ctx.require(lots, id);
@@ -291,14 +298,14 @@ export const amendJob = operation({
     const product = batch && (ctx.get(batchReversals, batch)?.wholeLot ?? batch);
     const inheriting =
       product !== undefined && areOnlyTrueLotsMarked(ctx, product, trueLots) ? excess : unmatched;
-    // A notice could be on its way to the product, and would miss the inputs that get no link from it.
-    check(!wasSpreading || unmatched.every((it) => inheriting.includes(it)), "WRONG_STATUS", {
-      reason: "marks are still spreading, so try again",
-    });
+    // Another notice could be on its way to the product, and would miss an input that has no link from it.
+    const linked = wasSpreading ? unmatched : inheriting;
+    const exempt = linked.length > inheriting.length ? noticesOf(ctx, trueLots) : [];
     for (const it of taken) {
       const restored = restoreToStock(ctx, it, "consumed", job);
       // CO-2: without a replacement, this is the same as a reversal of zero.
-      if (product !== undefined && inheriting.includes(it)) inheritPresentMarks(ctx, product, restored);
+      if (product !== undefined && linked.includes(it))
+        inheritPresentMarks(ctx, product, restored, inheriting.includes(it) ? [] : exempt);
     }
 
     if (record.order !== undefined)

@@ -193,7 +193,7 @@ export const inspectBatch = operation({
   who: "The batch's maker, or an independent accredited laboratory that it has appointed and that owns a sample lot",
   rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: "basic" },
   description:
-    "Give a batch a verdict from a sample. A batch can pass only while its first lot is in stock. A version with tolerances needs a calibrated instrument. The verdict FAIL is final, and each lot then needs `lot.decide`. It puts the first lot in quarantine, and marks everything that came from the batch.",
+    "Give a batch a verdict from a sample. Its maker can pass it only while its first lot is in stock. A version with tolerances needs a calibrated instrument. The verdict FAIL is final, and each lot then needs `lot.decide`. It puts the first lot in quarantine, and marks everything that came from the batch.",
   codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "SAMPLE_INVALID"],
   events: [batchInspected, markAdded, lotQuarantined],
   objects: (fields) => [fields.batch],
@@ -215,7 +215,8 @@ export const inspectBatch = operation({
       );
     if (role === "lab") requireAppointed(ctx, [maker], verdict, batch.madeOn);
     // BA-6: the maker could otherwise prevent a failure by emptying the first lot.
-    if (verdict === "PASS")
+    // A laboratory has its own sample, and must not learn whether the maker has stock.
+    if (role === "party" && verdict === "PASS")
       check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });
     else if (role === "party") requireRightToFailInputs(ctx, id);
     const finding = role === "lab" ? { standard } : {};

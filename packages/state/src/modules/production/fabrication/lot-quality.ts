@@ -94,7 +94,11 @@ function requireUnresolved(ctx: Context, id: Id<"lot">, failure: Id<"rcll">): Ma
 }
 
 /** QU-2: returns the lot that now holds the failed goods, and the notice. */
-function failLot(ctx: Context, id: Id<"lot">, { left, registered, reserved, batch, status }: Lot) {
+function failLot(
+  ctx: Context,
+  id: Id<"lot">,
+  { left, registered, reserved, batch, status, transferred }: Lot,
+) {
   countOpening(ctx, ctx.acting);
   const inspected = { lot: id, links: ctx.get(linkCounts, { kind: "lot", id }) ?? 0 };
   if (status === "OPEN") quarantineLot(ctx, id);
@@ -103,7 +107,8 @@ function failLot(ctx: Context, id: Id<"lot">, { left, registered, reserved, batc
   const lost = ctx.get(writeOffs, key);
   if (lost !== undefined) ctx.put(writeOffs, key, { ...lost, wasQuarantined: true });
   // Goods that have left the lot could get its marks through their labels or a correction.
-  const isShared = left < registered || isSameId(batch, id);
+  // A former owner reads the marks too, and must not learn from them that the lot was unused.
+  const isShared = transferred || left < registered || isSameId(batch, id);
   // Reserved goods move too, or they would have no mark once their job released them.
   if (isShared) releaseLot(ctx, { lot: id, quantity: reserved });
   const lot = isShared ? splitOff(ctx, id, { quantity: left }) : id;
@@ -151,7 +156,7 @@ export const inspectLot = operation({
   who: "The owner",
   rights: { ...QUALITY_STAFF, essential: "basic" },
   description:
-    "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold and your jobs that used the lot. The goods move to a new lot if others have left this one, or if it is a batch's first lot. Jobs then lose their reservations of it. A pass resolves the failures in `reworked`.",
+    "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold and your jobs that used the lot. The goods move to a new lot if others have left this one, if it has had another owner, or if it is a batch's first lot. Jobs then lose their reservations of it. A pass resolves the failures in `reworked`.",
   codes: ["RECALL_LIMIT"],
   events: [lotInspected, lotQuarantined, lotReleased, ...SPLIT_EVENTS, offerLapsed],
   objects: (fields) => [fields.lot],
@@ -216,7 +221,8 @@ export const resolve = operation({
     check(requireUnresolved(ctx, id, failure) === decision, "WRONG_STATUS", {
       reason: "the lot's owner has not made this decision",
     });
-    requireOwnLabels(ctx.require(lots, id));
+    // The decision covered the complete lot, but goods that have left it since may have missed the rework.
+    if (decision === "rework") requireOwnLabels(ctx.require(lots, id));
     setDecision(ctx, failure, { kind: "lot", id }, decision === "rework" ? "reworked" : "accepted");
     showLotOnLabels(ctx, id, ctx.acting);
     ctx.emit(lotResolved, { lot: id, by: ctx.acting, decision, digest });

@@ -224,7 +224,8 @@ export function inspect(ctx: OracleContext, op: OpOf<"batch.inspect">): void {
   const [batch, lot, verdict] = [series.batches.get(id), lots.get(id), verdictOf(ctx, op)];
   ctx.check(batch !== undefined, "NOT_FOUND");
   if (batch === undefined || lot === undefined) return;
-  ctx.check((lot.left > 0n || verdict === "FAIL") && batch.verdict !== "FAIL", "WRONG_STATUS");
+  const hasSample = lot.left > 0n || lot.owner !== ctx.acting;
+  ctx.check((hasSample || verdict === "FAIL") && batch.verdict !== "FAIL", "WRONG_STATUS");
   series.batches.set(id, { ...batch, verdict });
   if (verdict === "FAIL") ctx.newId("rcll");
   if (verdict === "FAIL" && lot.left > 0n && lot.status !== "QUARANTINED") putInQuarantine(ctx, id);

@@ -22,7 +22,7 @@ export function inspectLot(ctx: OracleContext, op: OpOf<"lot.inspect">): void {
   const [{ writeOffs }, key] = [ctx.model.series, `${lot.owner} ${id}`];
   const lost = writeOffs.get(key);
   if (lost !== undefined) writeOffs.set(key, { ...lost, wasQuarantined: true });
-  if (lot.batch === id || lot.left !== lot.registered) {
+  if (lot.transferred || lot.batch === id || lot.left !== lot.registered) {
     if (lot.reserved > 0n) ctx.emit("lot.released", { lot: id, owner: lot.owner, quantity: lot.reserved });
     ctx.model.lots.set(id, { ...lotOf(ctx.model, id), reserved: 0n });
     ctx.model.series.failedSplits.set(key, splitOff(ctx, id, lot.left));
