@@ -39,6 +39,14 @@ test.each([
     { kind: "batch.made", part: "v" },
   ],
   [
+    { kind: "credit.issued", credit: "c" },
+    { kind: "credit.issued", creditNote: "c" },
+  ],
+  [
+    { kind: "batch.made", number: "B1" },
+    { kind: "batch.made", batchNumber: "B1" },
+  ],
+  [
     { kind: "lot.split", part: "l" },
     { kind: "lot.split", into: "l" },
   ],

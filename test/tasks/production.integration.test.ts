@@ -203,7 +203,7 @@ taskStories("production", {
     const stock = (filter: string) => story.json(`production stock ${filter} --as mia`);
     expect(await stock("--status QUARANTINED")).toMatchObject({
       item: "SPACER-8",
-      batch: "LOT-2031",
+      batchNumber: "LOT-2031",
       left: "500pcs",
       leftAmount: "500",
       unit: "pcs",

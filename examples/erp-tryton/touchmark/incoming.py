@@ -145,8 +145,8 @@ def is_return(shipment):
 
 
 def reopen_line(shipment, item, quantity):
-    if shipment.get("order"):
-        for line in find("sale.line", touchmark_id=str(item["line"]), **{"sale.touchmark_id": shipment["order"]}):
+    if shipment.get("purchase"):
+        for line in find("sale.line", touchmark_id=str(item["line"]), **{"sale.touchmark_id": shipment["purchase"]}):
             update(line, touchmark_returned=(line.touchmark_returned or 0) + float(quantity))
 
 
@@ -195,8 +195,8 @@ def taken_back(event, me):
             lot = add_lot(api.read("lots", item["goods"]["id"]), product_of(item["part"]), source, me, "/BACK")
             reopen_line(shipment, item, item["quantity"])
             notify(lot, f"Shipment {shipment['reference']} was taken back", f"Its goods are in lot {lot.number}.")
-    if shipment.get("order"):
-        purchase_changed({"purchase": shipment["order"]}, me)
+    if shipment.get("purchase"):
+        purchase_changed({"purchase": shipment["purchase"]}, me)
 
 
 def recall_changed(event, me):

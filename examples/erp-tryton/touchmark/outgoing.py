@@ -61,7 +61,7 @@ def new_lot(moves):
     lot, total = only(totals_by_lot(moves), "new lot")
     if lot.touchmark_id:
         raise api.Refused(f"Lot {lot.number} is on the ledger and cannot grow. Book the goods under a new lot.")
-    return lot, {"part": ledger_id(lot.product), "number": lot.number, "quantity": total}
+    return lot, {"part": ledger_id(lot.product), "batchNumber": lot.number, "quantity": total}
 
 
 def part(product):

@@ -44,7 +44,7 @@ def receive(request):
         event = webhook.verify(request.get_data(), dict(request.headers))["data"]
     except WebhookVerificationError:
         return Response(status=401)
-    subject = event.get("purchase") or event.get("shipment") or event.get("part") or event["subject"]["id"]
+    subject = event.get("purchase") or event.get("shipment") or event.get("into") or event["subject"]["id"]
     title = " ".join(event.get("reference", subject).split())  # Tryton refuses line breaks in this field.
     with transaction():
         if not find("touchmark.message", key=request.headers["webhook-id"]):

@@ -29,7 +29,7 @@ public class Order {
       run(selling::purchaseConfirm, PurchaseConfirmRequest::getStatus, "confirm-3001", confirmation.acceptTerms(seen.getTerms()));
     }
 
-    var batch = new ProductionBatchCreateInput().part("NUT-6").quantity("500").number("B3001");
+    var batch = new ProductionBatchCreateInput().part("NUT-6").quantity("500").batchNumber("B3001");
     run(production::productionBatchCreate, ProductionBatchCreateRequest::getStatus, "make-3001", batch);
     var shipment = new ShipmentDespatchInput().reference("DN3001").purchase("PO3001");
     var sent = run(selling::shipmentDespatch, ShipmentDespatchRequest::getStatus, "despatch-3001", shipment);

@@ -62,7 +62,7 @@ if checked(get_purchase.sync(order.purchase, client=supplier)).record.status == 
     print("Confirmed", run(supplier, purchase_confirm.sync, "confirm-2001", answer).purchase)
 
 batch = run(supplier, production_batch_create.sync, "make-2001",
-            tm.ProductionBatchCreateInput(part=bolt.part, quantity="500", number="B2001"))
+            tm.ProductionBatchCreateInput(part=bolt.part, quantity="500", batch_number="B2001"))
 inspection = run(supplier, production_batch_inspect.sync, "inspect-2001",
                  tm.ProductionBatchInspectInput(batch=batch.lot, sample=20, defective=0))
 print("Inspection:", inspection.verdict)

@@ -24,6 +24,6 @@ export async function assignDemoGtins(actors: Actors, unit: Id<"unit">, lot: Id<
   const serial = (await mia.get(publicUnits, unit))?.serial.slice(-GS1_TEXT_LENGTH_MAX);
   await Promise.all([
     assignUnitGtins(mia, { gtin: HINGE_GTIN, units: [unit], serial }),
-    assignLotGtin(await actors.once("sue", "gtin"), { lot, gtin: MATERIAL_GTIN, batch: "PLA-1" }),
+    assignLotGtin(await actors.once("sue", "gtin"), { lot, gtin: MATERIAL_GTIN, batchNumber: "PLA-1" }),
   ]);
 }

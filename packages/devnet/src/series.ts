@@ -87,7 +87,7 @@ export async function makeBatch(
   const serial = (at: number) => `${number}-${String(at).padStart(SERIAL_DIGITS, "0")}`;
   const { lot } = await createBatch(maker, {
     part: version,
-    number,
+    batchNumber: number,
     quantity: parseMeasurement(`${pieces}`),
     lots: from && [from],
     serials: isSerialised ? [`${serial(1)}..${serial(pieces)}`] : undefined,

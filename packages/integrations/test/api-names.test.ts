@@ -33,7 +33,7 @@ const HOMONYMS = {
 };
 
 const SYNONYMS =
-  /^(?:qty|count|cost|sku|vendor|serialNumber|purchaseOrder|timestamp|date|expiry|expiresAt|expiresIn|validUntil|words|query|pageSize|license|organization)$|Qty$|^(?:part|lot|order|purchase|shipment|unit|participant)Id$/;
+  /^(?:qty|count|cost|sku|vendor|serialNumber|purchaseOrder|lotNumber|firm|sentAt|shippedAt|timestamp|date|expiry|expiresAt|expiresIn|validUntil|words|query|pageSize|license|organization)$|Qty$|^(?:part|lot|order|purchase|shipment|unit|participant)Id$/;
 
 function usesIn({ items, properties = {} }: Schema, parent: string): readonly Use[] {
   if (items !== undefined) return usesIn(items, parent);
@@ -91,4 +91,13 @@ test("a time is in ISO 8601, and its name says that it is a time", () => {
 
 test("names are in camel case, and use no synonym of the vocabulary", () => {
   expect(pathsWhere((it) => SYNONYMS.test(it.name) || !/^[a-z][A-Za-z\d]*$/.test(it.name))).toEqual([]);
+});
+
+test.each([
+  ["batch", "a batch's id", /\.record\.batch$|^productionBatch(?:Amend|Inspect)\.|^readProductionDeviation/],
+  ["number", "a part's, a timer's or a tracking number", /part|Timer|^shopShip/i],
+  ["credit", "money", /^payCurrency|Contract/],
+  ["order", "an order with escrow", /^(?!\w*(?:Shipment|Purchase|CreditNote))/i],
+])("`%s` is only %s", (name, _, allowed) => {
+  expect(pathsWhere((it) => it.name === name && !allowed.test(it.path))).toEqual([]);
 });

@@ -55,7 +55,7 @@ test("a supplier goes from a part to a received shipment with its own references
   await max.task("part/create", { number: "PIN-8" });
   await max.task("part/bill/set", { part: "PIN-8", lines: [{ part: "WIRE", quantity: "2.5 g" }] });
   await max.task("part/share", { parts: ["PIN-8"], with: "mia" });
-  await max.task("production/lot/import", { part: "WIRE", quantity: "20 kg", number: "W1" });
+  await max.task("production/lot/import", { part: "WIRE", quantity: "20 kg", batchNumber: "W1" });
   await devnet.run('purchase create PO/7 --from max --line "max/PIN-8=500 at 0.0042" --as mia');
   const line = { partNumber: "PIN-8", quantity: "500", unit: "pcs", price: "0.0042" };
   const { record, names } = await expectRead("/v1/records/purchases/PO%2F7", { record: { lines: [line] } });
@@ -66,13 +66,13 @@ test("a supplier goes from a part to a received shipment with its own references
   await max.task("production/batch/create", {
     part: "PIN-8",
     quantity: "500",
-    number: "B200",
+    batchNumber: "B200",
     serials: ["SN-001..SN-500"],
   });
   await expectRead("/v1/stock?part=WIRE", {
-    items: [{ number: "W1", record: { left: "18.75", unit: "kg" } }],
+    items: [{ batchNumber: "W1", record: { left: "18.75", unit: "kg" } }],
   });
-  await expectRead("/v1/stock?batch=B200", { items: [{ number: "B200" }] });
+  await expectRead("/v1/stock?batchNumber=B200", { items: [{ batchNumber: "B200" }] });
   const labels = await fetch(`${max.server.url}/v1/labels?goods=B200&format=zpl`, {
     headers: { authorization },
   });
@@ -178,8 +178,9 @@ test("a design is found in the catalogue and ordered", async () => {
   const { id } = await eventually(() => resolve(mia, orders, bought.order));
   expect(await readAddress(mia, id)).toMatchObject({ status: "withheld", town: "Berlin" });
   const path = `/v1/reads/order/address?order=${bought.order}`;
-  await expectRead(path, { status: "COMPLETE", ...address });
-  const sales = await max.server.apiKey("sales", "trade:read", "shop:read");
+  const courier = await max.server.apiKey("courier", "messages:read");
+  expect((await max.get(path, courier)).body).toMatchObject({ status: "COMPLETE", ...address });
+  const sales = await max.server.apiKey("sales", "tasks:read", "trade:read", "shop:read");
   expect((await max.get(path, sales)).body.code).toBe("SCOPE_MISSING");
 });
 

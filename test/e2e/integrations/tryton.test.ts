@@ -225,11 +225,11 @@ test("stock agrees in Tryton and on the ledger after each side is killed midway"
   });
   expect(lots.map((it) => `${it["number"]} ${it["quantity"]}`).toSorted()).toEqual(expected);
   await eventually(async () => {
-    const items: { number: string; record: { left: string; partNumber?: string } }[] = (
+    const items: { batchNumber: string; record: { left: string; partNumber?: string } }[] = (
       await mia.get("/v1/stock")
     ).body.items;
     const parts = items.filter((it) => it.record.partNumber !== undefined);
-    expect(parts.map((it) => `${it.number} ${it.record.left}`).toSorted()).toEqual(expected);
+    expect(parts.map((it) => `${it.batchNumber} ${it.record.left}`).toSorted()).toEqual(expected);
   });
 });
 

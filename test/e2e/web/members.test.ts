@@ -100,7 +100,7 @@ test("a certifier opens a private batch by its link, certifies it and revokes th
   const { lot } = await createBatch(max, {
     part: version,
     quantity: parseMeasurement("4321"),
-    number: "W52",
+    batchNumber: "W52",
   });
   const page = await openBrowser(devnet.url, "/certify", "certifier");
   await fill(page, { "Batch number, label or link": `${devnet.url}/records/${idToText("lot", lot)}` });

@@ -205,7 +205,10 @@ export const listStock = get("/v1/stock", {
       ["one", "all"] as const,
       "one",
     ),
-    batch: textParameter("Only this batch number, or this class of raw material, in any case.", SEARCH_TEXT),
+    batchNumber: textParameter(
+      "Only this batch number, or this class of raw material, in any case.",
+      SEARCH_TEXT,
+    ),
     status: choiceParameter("Only lots with this status.", STOCK_STATUSES, "ANY"),
     ...PERIOD_QUERY,
     after: afterId("lot"),

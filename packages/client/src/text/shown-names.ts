@@ -1,12 +1,15 @@
 /** The ledger stores a part as a version. Users and their systems see the name `part` instead. */
 import type { FieldShapes, Json, Shape } from "@touchmark/core";
-import { derived, ENTITIES, registry } from "@touchmark/state";
+import { batchNumber, derived, ENTITIES, registry } from "@touchmark/state";
 
 /** The records, operations and events of the market for designs, which do have versions. */
 const DESIGN_NOUNS = /^(?:design|version|kit|licence|file|request|offer|order|rfq|advance)(?:\.|$)/;
 
 /** By kind of id, the name of a ledger field `part` that holds something else than a part. */
 const OTHER_PARTS: Readonly<Record<string, string>> = { lot: "into", unit: "component" };
+
+/** `order` is an order with escrow, and `credit` is an amount. */
+const ID_NAMES: Readonly<Record<string, string>> = { pord: "purchase", crdn: "creditNote" };
 
 function withNested(fields: FieldShapes): readonly FieldShapes[] {
   return [fields, ...Object.values(fields).flatMap(objectsIn)];
@@ -31,7 +34,9 @@ const designObjects = derived(() => {
 export function shownField(fields: FieldShapes, name: string): string {
   const field = fields[name];
   const shape = field?.kind === "optional" ? field.of : field;
+  if (shape === batchNumber.shape || (name === "batch" && shape?.kind === "text")) return "batchNumber";
   if (shape?.kind !== "id") return name;
+  if (["order", "purchaseOrder", "credit"].includes(name)) return ID_NAMES[shape.of] ?? name;
   if (name === "part") return OTHER_PARTS[shape.of] ?? name;
   return name !== "version" || "design" in fields || "part" in fields || designObjects().has(fields)
     ? name

@@ -139,7 +139,7 @@ export const tasks: Integration = {
   name: "tasks",
   isReplicated: true,
   scopes: Object.fromEntries([
-    ["tasks:read", "Read the records of all domains"],
+    ["tasks:read", "Read the records of all domains, but no delivery address"],
     ["tasks:write", "Run the tasks of all domains"],
     ["labels:read", "Download labels"],
     ...Object.entries(DOMAINS).flatMap(([name, { title }]) => [

@@ -32,6 +32,8 @@ export function operation(declaration: Operation): Operation {
 }
 
 export function scopesOf(domain: string, access: "read" | "write"): Operation["scopes"] {
+  // Delivery addresses are personal data, which a key for general reporting must not get.
+  if (domain === "messages") return [`${domain}:${access}`];
   return [`${domain}:${access}`, `tasks:${access}`];
 }
 

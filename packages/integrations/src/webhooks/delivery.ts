@@ -7,6 +7,7 @@ import type { ApiKeys } from "../server/api-keys.ts";
 import type { EventLog } from "../server/event-log.ts";
 import type { Logger } from "../server/integration.ts";
 import { matches } from "./filter.ts";
+import { hiddenIn, type JobLookup } from "./implicit-jobs.ts";
 import { headersOf, messageOf } from "./message.ts";
 import type { Failure, Sender } from "./send.ts";
 import type { Webhook, WebhookStore } from "./store.ts";
@@ -16,6 +17,7 @@ export interface DeliveryOptions {
   readonly store: WebhookStore;
   readonly keys: ApiKeys;
   readonly events: EventLog;
+  readonly jobs: JobLookup;
   readonly sender: Sender;
   readonly log: Logger;
   /** How long one event is retried before its webhook fails. */
@@ -28,6 +30,7 @@ const POLL_MS = 250;
 const EVENTS_PER_READ = 200;
 const RETRY_FIRST_MS = 1_000;
 const RETRY_MAX_MS = 3_600_000;
+const LOOKUP_RETRY_MS = 5_000;
 const JITTER = 0.2;
 const GONE = 410;
 
@@ -39,10 +42,21 @@ function nextAttemptMs({ retryForMs, timer }: DeliveryOptions, webhook: Webhook,
   return nowMs + Math.min(RETRY_MAX_MS, Math.max(backoffMs, failure.retryAfterMs ?? 0));
 }
 
-/** Returns whether the receiver accepted the event. */
+/** Returns whether the webhook has moved past the event. */
 async function attempt(options: DeliveryOptions, webhook: Webhook, event: FeedEvent, signal: AbortSignal) {
   const { chainId, store, sender, log, timer } = options;
-  const message = messageOf(chainId, event);
+  const hidden = await hiddenIn(event, options.jobs).catch(() => "unknown" as const);
+  if (hidden === "unknown") {
+    // An unavailable node must not count as a failure of the receiver, or stop other webhooks.
+    log.warn(`Webhook ${webhook.id} cannot read the job of event ${event.cursor} from the node. Retrying.`);
+    await timer.sleep(LOOKUP_RETRY_MS, signal);
+    return false;
+  }
+  if (hidden === "event") {
+    store.advance(webhook, event.cursor, 0);
+    return true;
+  }
+  const message = messageOf(chainId, event, hidden === "job");
   const headers = headersOf(message, store.secretsOf(webhook, timer.nowMs()), timer.nowMs());
   const failure = await sender.send({ url: webhook.url, headers, body: message.body }, signal);
   if (failure === undefined) {

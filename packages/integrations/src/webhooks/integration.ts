@@ -1,9 +1,10 @@
 /** The routes with which a subscriber manages its own webhooks. */
-import { InputError, inputErrorFrom, systemTimer } from "@touchmark/client";
+import { InputError, ignoreDenial, inputErrorFrom, systemTimer } from "@touchmark/client";
+import { isImplicitJob, jobs } from "@touchmark/state";
 import type { ApiKey } from "../server/api-keys.ts";
 import type { Call, Integration, Route } from "../server/integration.ts";
 import { startCursor } from "./cursor.ts";
-import { deliverWebhooks } from "./delivery.ts";
+import { type DeliveryOptions, deliverWebhooks } from "./delivery.ts";
 import { retainUndeliveredEvents } from "./retention.ts";
 import { Sender } from "./send.ts";
 import { readWebhookSettings } from "./settings.ts";
@@ -94,13 +95,19 @@ export const webhooks: Integration = {
       retainUndeliveredEvents(store, events, log);
       for (const it of routesOf(store, policy)) route(it);
       const timer = { ...systemTimer, nowMs: () => Date.now() };
-      const options = {
+      const options: DeliveryOptions = {
         chainId: client.chainId,
         store,
         keys,
         events,
         log,
         retryForMs,
+        jobs: {
+          async isImplicit(id) {
+            const job = await client.get(jobs, id).catch(ignoreDenial);
+            return job !== undefined && isImplicitJob(job);
+          },
+        },
         timer,
         sender: new Sender(policy),
       };

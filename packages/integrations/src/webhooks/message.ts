@@ -19,11 +19,16 @@ export function newSecret(): string {
   return SECRET_PREFIX + randomBytes(SECRET_BYTES).toString("base64");
 }
 
-export function messageOf(chainId: string, { cursor, height, time, txid, event }: FeedEvent): Message {
+export function messageOf(
+  chainId: string,
+  { cursor, height, time, txid, event }: FeedEvent,
+  hidesJob: boolean,
+): Message {
+  const data = shownJson(registry.eventSchema.shape, toJson(registry.eventSchema, event));
   const body = {
     type: event.kind,
     timestamp: new Date(Number(time / MILLISECOND)).toISOString(),
-    data: shownJson(registry.eventSchema.shape, toJson(registry.eventSchema, event)),
+    data: hidesJob ? { ...Object(data), job: undefined } : data,
     ledger: { chainId, cursor, height, time: String(time), txid: txid && Buffer.from(txid).toString("hex") },
   };
   // An id must not contain a full stop, which separates the signed fields.

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import type { FeedEvent } from "@touchmark/api";
-import { Amount, Height, idToText, Nanos, toId } from "@touchmark/core";
+import { Amount, Height, idToText, Nanos, Quantity, toId } from "@touchmark/core";
 import { Webhook as Verifier } from "standardwebhooks";
 import { afterEach, expect, test, vi } from "vitest";
 import { ApiKeys } from "../../src/server/api-keys.ts";
@@ -72,7 +72,18 @@ async function setUp(resolve?: Resolver) {
   };
   const log = { info: () => undefined, warn: () => undefined };
   const sender = new Sender(new TargetPolicy([origin], resolve));
-  const options = { chainId: "test", store, keys, events, sender, log, timer, retryForMs: RETRY_FOR_MS };
+  const jobs = { isImplicit: vi.fn((id: Uint8Array) => Promise.resolve(id[0] === 0)) };
+  const options = {
+    chainId: "test",
+    jobs,
+    store,
+    keys,
+    events,
+    sender,
+    log,
+    timer,
+    retryForMs: RETRY_FOR_MS,
+  };
   const running = deliverWebhooks(options, stop.signal);
   cleanups.push(async () => {
     stop.abort();
@@ -83,7 +94,7 @@ async function setUp(resolve?: Resolver) {
     rmSync(directory, { recursive: true });
   });
   return {
-    ...{ keys, store, events, sender, timer, received, state, port },
+    ...{ jobs, keys, store, events, sender, timer, received, state, port },
     add: (more: Partial<NewWebhook> = {}) =>
       store.add({ url: `${origin}/`, owner: undefined, events: [], about: [], cursor: "0.0", ...more }),
     cursors: () => received.map((it) => JSON.parse(it.body).ledger.cursor),
@@ -230,4 +241,29 @@ test("a receiver that switches protocols fails the attempt instead of blocking i
   expect(await sender.send({ url, headers: {}, body: "{}" }, new AbortController().signal)).toEqual({
     reason: "the connection closed without a valid response",
   });
+});
+
+test("no message names an implicit job, also if the node is unavailable at first", async () => {
+  const { add, events, jobs, received } = await setUp();
+  const job = (byte: number) => toId("job", new Uint8Array(20).fill(byte));
+  const bytes = new Uint8Array(20);
+  const mark = { recall: toId("rcll", bytes), subject: { kind: "job", id: job(0) } } as const;
+  const batch = { lot: toId("lot", bytes), maker: account(1), version: toId("vers", bytes), number: "B1" };
+  const made = {
+    kind: "batch.made",
+    ...batch,
+    quantity: Quantity.of(1),
+    origin: "declared",
+    supplier: undefined,
+  } as const;
+  const all: FeedEvent["event"][] = [
+    { kind: "recall.cleared", ...mark },
+    { ...made, job: job(0) },
+    { ...made, job: job(1) },
+  ];
+  jobs.isImplicit.mockRejectedValueOnce(new Error("unavailable"));
+  add();
+  events.append(all.map((event, at) => ({ ...transfer(at + 1), event })));
+  await until(() => received.length === 2);
+  expect(received.map((it) => JSON.parse(it.body).data.job)).toEqual([undefined, idToText("job", job(1))]);
 });

@@ -2,7 +2,7 @@
 import type { Id } from "@touchmark/core";
 import { partSources, type StateView } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
-import { textIn } from "./database.ts";
+import { textIn, unionOf } from "./database.ts";
 import { accountText, storedId, versionText } from "./ids.ts";
 import { nameKey } from "./terms.ts";
 import type { Reader } from "./trading-partners.ts";
@@ -23,11 +23,15 @@ export async function findSupplierParts(
   owner: Id<"acct">,
   text: string,
 ): Promise<readonly string[]> {
-  // The concatenation keeps the database from reading all of the owner's parts through their index.
-  const rows = await sql.query(
-    `SELECT id FROM parts WHERE (number_key = ? OR label_key = ?) AND owner || '' = ? LIMIT ${SEARCHED_PARTS_MAX}`,
-    [nameKey(text), nameKey(text), accountText(owner)],
+  // Each range has only the owner's rows, so a rival's parts with the same number cost nothing.
+  const [select, ...values] = unionOf(
+    ["number_key", "label_key"].map((column) => [
+      `SELECT id FROM parts WHERE ${column} = ? AND owner = ? LIMIT ${SEARCHED_PARTS_MAX}`,
+      nameKey(text),
+      accountText(owner),
+    ]),
   );
+  const rows = await sql.query(select, values);
   return rows
     .flatMap((it) => supplierParts(state, viewer, storedId("vers", textIn(it, "id"))))
     .slice(0, SEARCHED_PARTS_MAX)

@@ -7,6 +7,8 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { type DesignQuery, findDesigns } from "../../src/domains/designs/search.ts";
 import { adjustCustodyCounts, countCustody } from "../../src/domains/files/custody.ts";
+import { findSerialStock } from "../../src/domains/production/stock.ts";
+import { findSupplierParts } from "../../src/indexer/mapped-parts.ts";
 import { insert, type Sql, textIn } from "../../src/indexer/database.ts";
 import { unitsOfLot } from "../../src/indexer/lot-units.ts";
 import type { NewRow } from "../../src/indexer/row-rule.ts";
@@ -54,6 +56,34 @@ async function openWith(settings: IndexSettings, rowsMax: number, tables: Record
   return { writer, sql: { ...writer, query } };
 }
 
+function stockTests(database: NewDatabase): void {
+  const owner = plantedId("acct", "0");
+
+  test("a page of one part's serial numbers examines a bounded part of the stock", async () => {
+    const row = { company: textOf("acct"), batch: "", depth: 0, series: "#", low: 0, high: 0 };
+    const serials = times(3_000, (at) => ({
+      ...row,
+      record: `${at}`,
+      version: `${at}`,
+      stock_key: `${1_000 + at}`,
+    }));
+    const { sql } = await openWith(await database(), 100, { serials });
+    const page = (start: string) => findSerialStock(sql, owner, { start, versions: ["20"], limit: 5 }, 20);
+    expect(await page("")).toEqual({ rows: [], end: "1020" });
+    expect(await page("1020")).toMatchObject({ rows: [{ record: "20" }], end: "1040" });
+    expect(await page("3990")).toEqual({ rows: [], end: undefined });
+  });
+
+  test("attack: a rival's revisions of a part number add no work to a search for that number", async () => {
+    const parts = times(3_000, (at) => ({
+      ...{ id: `${at}`, label_key: `${at}`, sort_key: `${at}`, words: "" },
+      ...{ owner: textOf("acct", at % 2), number_key: at % 2 ? "brg" : `${at}` },
+    }));
+    const { sql } = await openWith(await database(), 40, { parts });
+    expect(await findSupplierParts(Object({ sql }), owner, "BRG")).toEqual([]);
+  });
+}
+
 function periodTest(database: NewDatabase): void {
   test("each page of a period reads a few rows, also within a block, and a pruned date is refused", async () => {
     const positions = times(3_000, (at) => ({ height: 5 + 3 * Math.floor(at / 500), position: at % 500 }));
@@ -77,6 +107,7 @@ function periodTest(database: NewDatabase): void {
 
 export function largeListSuite(database: NewDatabase): void {
   periodTest(database);
+  stockTests(database);
 
   test("the custody count reads one row for each set of custodians", async () => {
     const files = times(600, (at) => `file1${at}`);

@@ -23,7 +23,7 @@ import { findPiece } from "../records/serial-lookup.ts";
 export async function findLots(client: TaskClient, text: string): Promise<readonly Id<"lot">[]> {
   if (/^lot1[a-z0-9]{4}/.test(text)) return [(await resolve(client, lots, text)).id];
   if (/^(?:unit|ship)1/.test(text)) return [];
-  const query = { owner: await client.me(), batch: text, signal: client.signal };
+  const query = { owner: await client.me(), batchNumber: text, signal: client.signal };
   const { items: found } = await collectPages((page) => client.api.call(listStock, { ...query, ...page }));
   if (new Set(found.map(({ record }) => record.version && idToText("vers", record.version))).size > 1)
     throw new InputError(

@@ -69,7 +69,9 @@ const GOODS_FIELDS = {
 };
 type Goods = Values<typeof GOODS_FIELDS>;
 
-const numberField = field.text("Batch number", "For example LOT-2031", { bytesMax: BATCH_NUMBER_BYTES_MAX });
+const numberField = field
+  .text("Batch number", "For example LOT-2031", { bytesMax: BATCH_NUMBER_BYTES_MAX })
+  .flag("number");
 
 async function prepareGoods(client: TaskClient, run: Run, input: Goods) {
   const unit = unitOfVersion(await client.require(designVersions, input.part));
@@ -106,7 +108,7 @@ export async function agreeTerms(client: TaskClient, run: Run, version: Id<"vers
 
 const BATCH_FIELDS = {
   ...GOODS_FIELDS,
-  number: numberField,
+  batchNumber: numberField,
   job: ownJobField(["RUNNING"], {
     hint: "The running stock job that made it. Leave it out to declare the batch without a machine",
   }).optional(),
@@ -171,7 +173,7 @@ async function produceOps(
   const consumed =
     (await exactConsumption(client, input, job)) ??
     (await consumptionOfBatch(client, job, output.quantity + output.scrap, input.used));
-  await confirmRemoval(client, `Consume stock for batch ${input.number}`, consumed);
+  await confirmRemoval(client, `Consume stock for batch ${input.batchNumber}`, consumed);
   await recordMissingSteps(client, run, id);
   const closes = job.made + output.quantity === job.quantity && !(await actingMachine(client));
   return [
@@ -191,7 +193,7 @@ async function declareOp(client: TaskClient, run: Run, input: BatchInput, output
   const { part: version, passport } = input;
   const consumed = await declaredConsumption(client, input, output.quantity + output.scrap);
   const acknowledged = await acknowledgeLots(client, consumed, input.acknowledgeWarnings);
-  await confirmRemoval(client, `Consume stock for batch ${input.number}`, consumed);
+  await confirmRemoval(client, `Consume stock for batch ${input.batchNumber}`, consumed);
   const terms = await agreeTerms(client, run, version, output.quantity);
   return op("batch.declare", { ...terms, ...output, consumed, passport, acknowledged });
 }
@@ -210,7 +212,7 @@ export const createBatch = task({
   ],
   input: BATCH_FIELDS,
   async execute(client, input, run) {
-    const { part: version, number, programme, job, shelfLife, deviation } = input;
+    const { part: version, batchNumber: number, programme, job, shelfLife, deviation } = input;
     const { unit, ...goods } = await prepareGoods(client, run, input);
     const receipt = await run.submit("batch", async () => {
       const previous = await getIfReadable(client, batchNumbers, {
@@ -241,7 +243,7 @@ export const createBatch = task({
     return { lot: receipt.event("batch.made").lot, made: formatMeasurement(goods.quantity, unit) };
   },
   report: async ({ client, input, result }) => ({
-    message: `Made batch ${input.number}: ${result.made} of ${await versionTitle(client, input.part)}.`,
+    message: `Made batch ${input.batchNumber}: ${result.made} of ${await versionTitle(client, input.part)}.`,
     next: [suggest("production.batch.inspect", idToText("lot", result.lot))],
   }),
   output: (out) => ({ lot: out.id("Lot", "lot", (it) => it.result.lot) }),
@@ -257,7 +259,7 @@ export const importLot = task({
   examples: ['SPACER-8 2000 --number ACME-77 --supplier "Acme Fasteners" --reference STOCK-1 --as mia'],
   input: {
     ...GOODS_FIELDS,
-    number: numberField.optional(),
+    batchNumber: numberField.optional(),
     supplier: field
       .text("Supplier", "The name of an outside partner", { bytesMax: PARTNER_NAME_BYTES_MAX })
       .optional(),
@@ -269,7 +271,7 @@ export const importLot = task({
     ...LOT_DATE_FIELDS,
   },
   async execute(client, input, run) {
-    const { part: version, number = "", supplier, reference, shelfLife } = input;
+    const { part: version, batchNumber: number = "", supplier, reference, shelfLife } = input;
     const { quantity, pieces } = await prepareGoods(client, run, input);
     const key = { owner: await client.me(), reference: reference ?? "" };
     const receipt = await run.submit("import", async () => {

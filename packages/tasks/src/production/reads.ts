@@ -38,15 +38,15 @@ export const showStock = read({
         "Only this part or design, and the suppliers' parts mapped to it. A number alone covers all revisions",
       )
       .optional(),
-    batch: field.text("Batch", "Only this batch number, or this raw material").optional(),
+    batchNumber: field.text("Batch", "Only this batch number, or this raw material").optional().flag("batch"),
     status: field.choice("Status", "Only lots with this status", STOCK_STATUSES).optional(),
     ...PERIOD_FIELDS,
     ...pageFields("lots", STOCK_ROWS.default, STOCK_ROWS.max),
   },
-  async load(client, { part, batch, status, since, until, limit, cursor }) {
+  async load(client, { part, batchNumber, status, since, until, limit, cursor }) {
     const version = part === undefined ? undefined : await resolveVersion(client, part);
     const revisions = revisionsOf(part ?? "");
-    const query = { owner: await client.me(), part: version?.id, revisions, batch, status } as const;
+    const query = { owner: await client.me(), part: version?.id, revisions, batchNumber, status } as const;
     const found = await collectPages(
       (page) => client.api.call(listStock, { ...query, since, until, ...page }),
       {
@@ -76,7 +76,7 @@ export const showStock = read({
       (it) => it.items,
       (row) => ({
         item: row.text("Item", (it) => it.item),
-        batch: row.text("Batch", (it) => it.number),
+        batchNumber: row.text("Batch", (it) => it.number),
         left: row.quantity("Left", (it) => [it.left, it.unit]),
         reserved: row.quantity("Reserved", (it) => (it.reserved === 0 ? undefined : [it.reserved, it.unit])),
         leftAmount: row

@@ -55,7 +55,7 @@ const CUSTOMER_COLUMNS = tableColumns<DeliveryRow>((out) => ({
 
 const GOODS_COLUMNS = tableColumns<DeliveryRow>((out) => ({
   part: out.text("Part", (it) => it.part).wide(),
-  batch: out.text("Batch", (it) => it.number).wide(),
+  batchNumber: out.text("Batch", (it) => it.number).wide(),
   sent: out.quantity("Sent", (it) => [it.quantity, it.unit]),
   returned: out
     .quantity("Returned", (it) => (it.returned > 0 ? [it.returned, it.unit] : undefined))
@@ -113,7 +113,7 @@ export const showDelivery = read({
     reference: out.text("Delivery note", (it) => it.note.reference),
     customer: out.text("Customer", (it) => it.rows[0]?.customer),
     customerOrder: out.text("Customer's order", (it) => it.note.customerOrder),
-    sentAt: out.time("Sent", (it) => it.note.sentAt),
+    despatchedAt: out.time("Sent", (it) => it.note.sentAt),
     link: out.text("Link", (it) => it.link),
     warnings: out.warnings((it) => it.warnings),
     goods: out.table(

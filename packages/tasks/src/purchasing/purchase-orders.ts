@@ -430,9 +430,10 @@ export const receivePurchase = task({
   input: {
     purchase: outsidePurchase,
     lines: linesOf(outsidePurchase, "PART=QUANTITY. Default: everything that is still open").optional(),
-    batch: field
+    batchNumber: field
       .text("Batch number", "The supplier's batch number", { bytesMax: BATCH_NUMBER_BYTES_MAX })
-      .optional(),
+      .optional()
+      .flag("batch"),
     bestBefore: field.deadline("Best before").optional(),
     deliveryNote: field
       .text("Delivery note", "The supplier's number for the delivery", {
@@ -440,17 +441,17 @@ export const receivePurchase = task({
       })
       .optional(),
   },
-  async execute(client, { purchase, lines, batch = "", bestBefore, deliveryNote }, run) {
+  async execute(client, { purchase, lines, batchNumber = "", bestBefore, deliveryNote }, run) {
     const receipt = await run.submitOnly(async () => {
       const order = await client.require(purchaseOrders, purchase);
       const goods = {
-        number: batch,
+        number: batchNumber,
         bestBefore: bestBefore === undefined ? undefined : client.after(bestBefore),
       };
       const deliveries = deliveriesOf(order, lines).map((it) => ({ ...it, ...goods }));
       if (deliveries.length === 0)
         throw new InputError(`all of ${order.reference} has been received`, "", "WRONG_STATUS");
-      await checkDeliveries(client, order, deliveries, batch);
+      await checkDeliveries(client, order, deliveries, batchNumber);
       return op("purchase.receive", { purchase, deliveries, deliveryNote });
     });
     const events = receipt.eventsOf("purchase.received");

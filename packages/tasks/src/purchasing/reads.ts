@@ -209,7 +209,7 @@ export const showShipment = read({
         (row) => ({
           item: row.integer("Item", (it) => it.item).wide(),
           part: row.text("Part", (it) => it.part),
-          batch: row.text("Batch", (it) => it.batch),
+          batchNumber: row.text("Batch", (it) => it.batch),
           sent: row.quantity("Sent", (it) => [it.sent, it.unit]),
           accepted: row
             .quantity("Accepted", (it) => (it.accepted === undefined ? undefined : [it.accepted, it.unit]))
@@ -242,8 +242,8 @@ export const showCreditNote = read({
   name: "purchase.credit.show",
   summary: "Show a credit note, and how it is settled",
   examples: ["RMA-1 --as mia"],
-  input: { credit: subjectField(creditNotes, "The credit note's reference or id") },
-  load: (client, { credit }) => readCreditPage(client, credit),
+  input: { creditNote: subjectField(creditNotes, "The credit note's reference or id") },
+  load: (client, { creditNote }) => readCreditPage(client, creditNote),
   isProven: true,
   title: (it) => `Credit note ${it.note.reference}`,
   output: (out) => ({

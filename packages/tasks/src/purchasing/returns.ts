@@ -214,5 +214,5 @@ export const createCreditNote = task({
       next: [suggest("purchase.credit.show", credit)],
     };
   },
-  output: (out) => ({ credit: out.id("Credit", "crdn", (it) => it.result) }),
+  output: (out) => ({ creditNote: out.id("Credit note", "crdn", (it) => it.result) }),
 });

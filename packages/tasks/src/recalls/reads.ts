@@ -50,7 +50,7 @@ export const RECALLED_LOT_COLUMNS = tableColumns<TracedLot & { readonly item: st
     )
     .only("text", "csv", "json"),
   item: out.text("Item", (it) => it.item),
-  batch: out.text("Batch", (it) => it.batch),
+  batchNumber: out.text("Batch", (it) => it.batch),
   left: out
     .quantity("Left", ({ left, unit }) => (left === undefined ? undefined : [left, unit]))
     .otherwise("Private"),

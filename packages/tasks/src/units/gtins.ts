@@ -205,15 +205,15 @@ export const assignLotGtin = task({
       async (it, { client, isMe }, id) =>
         isMe(it.owner) && it.status !== "WITHDRAWN" && !(await lotGtin(client, id)),
     ),
-    batch: field.text("Batch number", "The batch number, up to 20 characters"),
+    batchNumber: field.text("Batch number", "The batch number, up to 20 characters").flag("batch"),
   },
   execute: (client, input, run) =>
     run.submitOnly(async () => {
-      const { lot, gtin, batch } = input;
+      const { lot, gtin, batchNumber: batch } = input;
       requireGs1Text("batch number", batch);
       await requireRightToAssign(client, gtin);
       const current = await lotGtin(client, lot);
-      if (current === undefined) return op("gtin.assignLot", input);
+      if (current === undefined) return op("gtin.assignLot", { lot, gtin, batch });
       throw alreadyAssigned(
         shortId("lot", lot),
         current.gtin,
@@ -227,7 +227,7 @@ export const assignLotGtin = task({
   }),
   output: (out) => ({
     gtin: out.text("GTIN", (it) => it.input.gtin),
-    batch: out.text("Batch", (it) => it.input.batch),
+    batchNumber: out.text("Batch", (it) => it.input.batchNumber),
   }),
 });
 

@@ -5,6 +5,6 @@ import { ExportPrompt } from "../invoices/export-prompt.tsx";
 import { recordView } from "../reads/read-view.tsx";
 
 export const describe: Describe<"crdn"> = async (client, id) => ({
-  ...recordView(showCreditNote, await showCreditNote(client, { credit: id })),
+  ...recordView(showCreditNote, await showCreditNote(client, { creditNote: id })),
   actions: <ExportPrompt read={(signer) => readCreditCharge(signer, id)} />,
 });

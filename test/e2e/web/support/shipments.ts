@@ -20,7 +20,7 @@ export async function despatchPallets(actors: Actors, ssccs?: readonly string[])
   await createBatch(max, {
     part: version,
     quantity: parseMeasurement("300"),
-    number: name,
+    batchNumber: name,
     serials: [`${name}-001..${name}-300`],
   });
   const lines = [{ version, quantity: Quantity.of(300), price: { amount: Amount.of(2), per: 1 } }];

@@ -10,8 +10,8 @@ export const partsDomain: Domain = {
       sort_key TEXT NOT NULL, words TEXT NOT NULL`,
       indexes: {
         parts_by_owner: "(owner, sort_key)",
-        parts_by_number: "(number_key)",
-        parts_by_label: "(label_key)",
+        parts_by_number: "(number_key, owner)",
+        parts_by_label: "(label_key, owner)",
       },
       recordColumn: "id",
     },

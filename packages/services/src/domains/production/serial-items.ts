@@ -6,6 +6,7 @@ import {
   deliveredLots,
   hasPosition,
   initialPositions,
+  type Keyspace,
   type Lot,
   lots,
   orders,
@@ -84,15 +85,19 @@ export class SerialItems {
     return { ...ABSENT, serial, version, maker, batch, batchNumber, record, position, label, ...place };
   }
 
+  /** Staff and auditors that read the stock need not have access to sales. */
+  private read<K, V>(space: Keyspace<K, V>, key: K): V | undefined {
+    const value = this.reader.state.get(space, key);
+    return this.reader.viewer.canSeeEntry(space, key, value) ? value : undefined;
+  }
+
   private isCompany(id: Id<"acct"> | undefined): boolean {
     return id !== undefined && equalBytes(id, this.company);
   }
 
   private async placeOfUnit(record: string, unit: Unit): Promise<Place> {
     const { owner, status, parent, offer, order, maker, custodian } = unit;
-    const customer = this.isCompany(maker)
-      ? order && this.reader.state.get(orders, order)?.terms.buyer
-      : undefined;
+    const customer = this.isCompany(maker) ? order && this.read(orders, order)?.terms.buyer : undefined;
     if (this.isCompany(owner)) {
       if (parent !== undefined) return { status: "USED", usedIn: idToText("unit", parent) };
       if (status === "RETIRED" || status === "SCRAPPED") return { status: "WRITTEN_OFF" };
@@ -116,8 +121,9 @@ export class SerialItems {
   private async placeAfter(lot: Id<"lot">, position: number): Promise<Place | undefined> {
     const [{ sql, state }, { company }, record] = [this.reader, this, idToText("lot", lot)];
     const delivered = state.get(deliveredLots, { company, lot });
-    const delivery = delivered && state.get(outsideDeliveries, { company, index: delivered.index });
-    if (delivery !== undefined) {
+    if (delivered !== undefined) {
+      const delivery = this.read(outsideDeliveries, { company, index: delivered.index });
+      if (delivery === undefined) return { status: "DELIVERED" };
       const { reference: deliveryNote, sentAt: despatchedAt } = delivery.note;
       return { status: "DELIVERED", outsideCustomer: delivery.partner, deliveryNote, despatchedAt };
     }
@@ -179,8 +185,8 @@ export class SerialItems {
 
   private shipmentFields(text: string): Partial<SerialItem> {
     const shipment = storedId("ship", text);
-    const record = this.reader.state.get(shipments, shipment);
-    if (record === undefined || !this.reader.viewer.canSeeEntry(shipments, shipment, record)) return {};
+    const record = this.read(shipments, shipment);
+    if (record === undefined) return {};
     return { shipment, deliveryNote: record.reference, despatchedAt: record.despatchedAt };
   }
 }

@@ -7,14 +7,14 @@ import type { Viewer } from "../../access/viewer.ts";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
 import type { Service } from "../../api/service.ts";
-import { type Condition, marks, type Row, textIn, unionOf } from "../../indexer/database.ts";
+import { type Condition, type Row, textIn, unionOf } from "../../indexer/database.ts";
 import { accountText, storedId, versionText } from "../../indexer/ids.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
 import { nameKey } from "../../indexer/terms.ts";
 import { serialsOf } from "../units/piece-routes.ts";
 import { SerialItems } from "./serial-items.ts";
 import { LISTED_SERIES, SERIAL_TABLES, splitSerial } from "./serial-rows.ts";
-import { findRevisions } from "./stock.ts";
+import { findRevisions, findSerialStock } from "./stock.ts";
 
 /** The lots and units that one search examines. */
 const CANDIDATES_MAX = 1_000;
@@ -171,6 +171,10 @@ async function* stockItems(
       );
 }
 
+function cursorAt(key: string, position: number): string {
+  return `${Buffer.from(key).toString("hex")}.${position}`;
+}
+
 export const SERIAL_ROUTES: readonly Route[] = [
   route(searchSerials, async (service, { query: { owner, serial, after }, viewer }) => {
     const search = new SerialSearch(await contextOf(service, viewer, owner), serial);
@@ -187,21 +191,14 @@ export const SERIAL_ROUTES: readonly Route[] = [
       const versions = revisions.flatMap((it) => [it, ...supplierParts(state, viewer, it)]).map(versionText);
       const [hex = "", from = "0"] = after.split(".");
       const start = Buffer.from(hex, "hex").toString();
-      const rows = await sql.query(
-        `SELECT record, batch, series, stock_key FROM serials WHERE company = ? AND stock_key >= ?
-        ${part ? `AND version IN (${marks(versions)})` : ""} ORDER BY stock_key LIMIT ?`,
-        [accountText(owner), start, ...versions, limit + 1],
-      );
+      const { rows, end } = await findSerialStock(sql, owner, { start, versions, limit: limit + 1 });
       const records = rows.map((it) => textIn(it, "record"));
       const inPeriod = await createdIn(sql, await eventRange(sql, service.chain, period), records);
       const items: SerialItem[] = [];
       let decrypted = 0;
       for (const [at, row] of rows.entries()) {
         const key = textIn(row, "stock_key");
-        const pageUntil = (position = 0) => ({
-          items,
-          next: `${Buffer.from(key).toString("hex")}.${position}`,
-        });
+        const pageUntil = (position = 0) => ({ items, next: cursorAt(key, position) });
         if (at === limit || decrypted >= LISTED_PIECES_MAX) return pageUntil();
         if (!inPeriod.has(textIn(row, "record"))) continue;
         for await (const item of stockItems(context, row, key === start ? Number(from) : 0)) {
@@ -212,7 +209,7 @@ export const SERIAL_ROUTES: readonly Route[] = [
         }
         if (row["series"] === LISTED_SERIES) decrypted += piecesOf(context, row).count;
       }
-      return { items, next: undefined };
+      return { items, next: end && cursorAt(end, 0) };
     },
   ),
 ];

@@ -3,13 +3,13 @@ import { type EventRange, recordFilter } from "../../indexer/event-range.ts";
 import type { Page } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions, ownerOfVersion, type StateView } from "@touchmark/state";
-import { allOf, type Sql, textIn } from "../../indexer/database.ts";
+import { allOf, marks, type Sql, textIn } from "../../indexer/database.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { nameKey } from "../../indexer/terms.ts";
 
 interface StockQuery {
   readonly versions: readonly Id<"vers">[] | undefined;
-  readonly batch: string | undefined;
+  readonly batchNumber: string | undefined;
   readonly status: string;
   readonly range: EventRange;
   readonly after: Id<"lot"> | undefined;
@@ -20,11 +20,11 @@ interface StockQuery {
 export async function findStock(
   sql: Sql,
   owner: Id<"acct">,
-  { versions, batch, status, range, after, limit }: StockQuery,
+  { versions, batchNumber, status, range, after, limit }: StockQuery,
 ): Promise<Page<Id<"lot">>> {
   const filters = Object.entries({
     "owner = ?": accountText(owner),
-    "name_key = ?": batch && nameKey(batch),
+    "name_key = ?": batchNumber && nameKey(batchNumber),
     "status = ?": status === "ANY" ? undefined : status,
     "id > ?": after && idToText("lot", after),
   }).flatMap(([test, value]) => (value === undefined ? [] : [{ test, values: [value] }]));
@@ -63,4 +63,35 @@ export async function findRevisions(
     id,
     ...rows.map((it) => storedId("vers", textIn(it, "id"))).filter((it) => numberOf(it) === number),
   ];
+}
+
+/** No limit bounds the units that a company owns, so a page for one part examines only this many rows. */
+const SERIALS_EXAMINED_MAX = 20_000;
+
+interface SerialQuery {
+  readonly start: string;
+  /** Empty for all parts. */
+  readonly versions: readonly string[];
+  readonly limit: number;
+}
+
+/** The owner's serialised lots and units. `end` is the key of the first row that a filter did not examine. */
+export async function findSerialStock(
+  sql: Sql,
+  owner: Id<"acct">,
+  { start, versions, limit }: SerialQuery,
+  examinedMax = SERIALS_EXAMINED_MAX,
+) {
+  const select = "SELECT record, batch, series, stock_key FROM serials WHERE company = ? AND stock_key >= ?";
+  const find = (rest: string, ...values: readonly (string | number)[]) =>
+    sql.query(`${select} ${rest}`, [accountText(owner), start, ...values]);
+  if (versions.length === 0) return { rows: await find("ORDER BY stock_key LIMIT ?", limit), end: undefined };
+  const ends = (await find(`ORDER BY stock_key LIMIT 1 OFFSET ${examinedMax}`)).map((it) =>
+    textIn(it, "stock_key"),
+  );
+  const filter = `${ends.length > 0 ? "AND stock_key < ?" : ""} AND version IN (${marks(versions)})`;
+  return {
+    rows: await find(`${filter} ORDER BY stock_key LIMIT ?`, ...ends, ...versions, limit),
+    end: ends[0],
+  };
 }
