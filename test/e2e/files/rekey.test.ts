@@ -118,7 +118,7 @@ test("F-11 a file that is encrypted again keeps its readers, and the node delete
     );
   expect(hasOldBytes()).toBe(true);
   expect(await devnet.json("file reencrypt --all --once leak --as ada", successor)).toMatchObject({
-    files: 2,
+    fileCount: 2,
   });
   expect(await readAs("max", "Vane")).toBe(DESIGN);
   await vi.waitUntil(() => sweepSuccessor().then(() => !hasOldBytes()), PATIENTLY);

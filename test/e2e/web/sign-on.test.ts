@@ -50,10 +50,7 @@ test("a person signs in and pays, a colleague sees who paid, and removal from th
 
   await signIn(page, "Bo");
   await page.goto("/account/staff");
-  await page
-    .getByRole("row", { name: /Transfer/i })
-    .getByText("Ann Weber")
-    .waitFor();
+  await page.getByRole("row", { name: transferMoney.summary }).getByText("Ann Weber").waitFor();
   directory.users.delete("Bo");
   await page.evaluate(MAKE_RENEWAL_DUE);
   await page.getByText("directory has ended your session").waitFor();

@@ -23,7 +23,7 @@ test("a certifier finds a task with Ctrl-K, picks a design, and reviews the cert
 
   await page.keyboard.press("Control+k");
   await page.getByLabel("Tasks, records and pages").fill(title);
-  await page.getByRole("option", { name: `${title} Design` }).waitFor();
+  await page.getByRole("option", { name: `${title} Part or design` }).waitFor();
   await page.getByLabel("Tasks, records and pages").fill("iss certifciate");
   await page.getByRole("option", { name: "Issue a certificate", selected: true }).waitFor();
   await checkLayout(page, "search dialog");

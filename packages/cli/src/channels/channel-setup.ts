@@ -158,7 +158,7 @@ async function joinAsGuest(
   const { report } = await performTask(client, joinChannel, {}, { genesis });
   client.stopDryRunBefore("save the channel");
   session.channels.put(genesis.body.name, { nodes, genesis: objectOf(genesis.json) });
-  return report;
+  return { ...report, fields: session.isJson ? report.fields : report.details };
 }
 
 async function acceptInvitation(

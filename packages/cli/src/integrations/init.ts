@@ -77,7 +77,7 @@ const initCommand = taskCommand(
       const { request, file, save } = await prepare(cli, await client.me(), name, flags);
       const { result, report } = await performTask(client, appointServer, entries, { request });
       save(result.endorsement);
-      const { endorsement: _, ...fields } = report.fields;
+      const { endorsement: _, ...fields } = session.isJson ? report.fields : report.details;
       const config = flags.config === undefined ? "" : ` --config ${file}`;
       const next = ["key create erp --scope tasks:read --scope tasks:write", "serve"];
       cli.done({

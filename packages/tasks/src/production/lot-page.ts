@@ -62,7 +62,7 @@ const RECEIPT_COLUMNS = tableColumns<Awaited<ReturnType<typeof readReceipts>>["r
   reference: row.text("Order", (it) => it.order?.reference).only("json"),
   deliveryNote: row
     .text("Delivery note", (it) => it.deliveryNote)
-    .only("text", "json")
+    .only("text", "csv", "json")
     .optional(),
   shipment: row
     .reference(
