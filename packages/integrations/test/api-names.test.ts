@@ -33,7 +33,7 @@ const HOMONYMS = {
 };
 
 const SYNONYMS =
-  /^(?:qty|count|cost|sku|vendor|serialNumber|purchaseOrder|lotNumber|firm|sentAt|shippedAt|timestamp|date|expiry|expiresAt|expiresIn|validUntil|words|query|pageSize|license|organization)$|Qty$|^(?:part|lot|order|purchase|shipment|unit|participant)Id$/;
+  /^(?:qty|count|cost|sku|vendor|serialNumber|purchaseOrder|lotNumber|firm|includeProducts|sentAt|shippedAt|timestamp|date|expiry|expiresAt|expiresIn|validUntil|words|query|pageSize|license|organization)$|Qty$|^(?:part|lot|order|purchase|shipment|unit|participant|designer)Id$/;
 
 function usesIn({ items, properties = {} }: Schema, parent: string): readonly Use[] {
   if (items !== undefined) return usesIn(items, parent);

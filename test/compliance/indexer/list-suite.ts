@@ -61,6 +61,37 @@ async function open(database: NewDatabase, omittedBlocks = 0) {
   return { it, node, page, all, names };
 }
 
+const SERIALS = `+1 s | Sue | part.register currency=EUR parts=[{number=PIN revision="" name="" unit=pcs}] -> vers pin | ok
++1 s | Sue | lot.import rows=[{version=pin quantity=3 number=B1 isQuarantined=no pieces={seed=digest(s) root=digest(r) serials={pattern prefix=S start=1 digits=1 suffix=""}}}] -> lot pins | ok
++1 s | Sue | partner.record fingerprint=digest(list) partners=[{reference=digest(Nord) details=digest(name)}] copies=[] | ok
++1 s | Sue | delivery.send reference=DN-1 partner=digest(Nord) token=digest(t) items=[{lot=pins quantity=1 positions=[{first=0 last=0}]}] | ok
++1 s | Sue | shipment.despatch reference=DN-2 receiver=Mia ssccs=[] until=+9 d items=[{lot lot=pins quantity=1 positions=[{first=1 last=1}]}] -> ship note | ok
++1 s | Mia | shipment.receive shipment=note differences=[] | ok
++1 s | Sue | auditor.grant auditor=Aud areas=[production] until=+9 d | ok
++1 s | Aud | auditor.accept company=Sue | ok`;
+
+function serialTest(database: NewDatabase): void {
+  test("PC-10 attack: serial numbers show no delivery to an auditor of production, and nothing to a customer", async () => {
+    const it = new PlayedStory("certified-supplier.story", SERIALS);
+    const node = await caughtUp(it.chain(), await database());
+    node.now = it.ledger.now;
+    const [owner, part, as] = [it.id("acct", "Sue"), it.id("vers", "pin"), it.member("Sue")];
+    const find = (name: string, serial: string) =>
+      node.get("/v1/search/serials", { query: { owner, serial }, as: it.member(name) });
+    for (const at of [1, 2])
+      expect(await find("Sue", `S${at}`)).toMatchObject({ items: [{ deliveryNote: `DN-${at}` }] });
+    const audited = await find("Aud", "S1");
+    expect(audited).toMatchObject({ items: [{ status: "DELIVERED" }] });
+    expect(JSON.stringify(audited.items)).not.toMatch(/DN-1|outsideCustomer":"/);
+    expect((await find("Mia", "S1")).code).toBeDefined();
+    expect(await find("Sue", "S\0")).toMatchObject({ items: [] });
+    const query = { owner, part, after: "00.0", until: "2999-01-01" };
+    expect(await node.get("/v1/serials", { query, as })).toMatchObject({ items: [{ serial: "S3" }] });
+    const usage = await node.get("/v1/participants/{id}/part-usage", { id: owner, query: { part }, as });
+    expect(usage.code).toBeUndefined();
+  });
+}
+
 function accessTests(database: NewDatabase): void {
   test("N-174 lists and histories do not change with a customer's or a rival's private work", async () => {
     const { it, node, page } = await open(database, PRIVATE_BLOCKS);
@@ -166,6 +197,7 @@ function periodTests(database: NewDatabase): void {
 export function listSuite(database: NewDatabase): void {
   periodTests(database);
   accessTests(database);
+  serialTest(database);
 
   test("a certifier finds its programmes' lots and its certificates, and a supplier the lots that it shipped", async () => {
     const { it, all, names } = await open(database);

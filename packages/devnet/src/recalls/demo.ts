@@ -148,7 +148,7 @@ async function remedy(demo: Demo, recall: Id<"rcll">, units: Units): Promise<voi
   const [sue, cy, alice] = await Promise.all([actors.as("sue"), actors.as("cy"), actors.as("alice")]);
   const balances = await watchBalances(actors, ["sue", "alice"]);
   await fundRecall(sue, {
-    includeProducts: true,
+    includesProducts: true,
     recall,
     currency: CURRENCY,
     perUnit: REFUND,

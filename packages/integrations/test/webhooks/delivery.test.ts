@@ -247,7 +247,12 @@ test("no message names an implicit job, also if the node is unavailable at first
   const { add, events, jobs, received } = await setUp();
   const job = (byte: number) => toId("job", new Uint8Array(20).fill(byte));
   const bytes = new Uint8Array(20);
-  const mark = { recall: toId("rcll", bytes), subject: { kind: "job", id: job(0) } } as const;
+  const mark = {
+    owner: account(1),
+    custodian: undefined,
+    recall: toId("rcll", bytes),
+    subject: { kind: "job", id: job(0) },
+  } as const;
   const batch = { lot: toId("lot", bytes), maker: account(1), version: toId("vers", bytes), number: "B1" };
   const made = {
     kind: "batch.made",

@@ -291,13 +291,15 @@ export const fundRecall = task({
     perUnit: field.money("Refund per unit", "The refund for one unit"),
     units: field.integer("Number of refunds", "How many refunds to escrow", 1, Number.MAX_SAFE_INTEGER),
     currency: field.currency(),
-    includeProducts: field.flag(
-      "Include products",
-      "For a recalled lot, also refund each product made from it. Otherwise each product needs your offer",
-    ),
+    includesProducts: field
+      .flag(
+        "Include products",
+        "For a recalled lot, also refund each product made from it. Otherwise each product needs your offer",
+      )
+      .flag("include-products"),
     expires: field.deadline("Open for", "When the unclaimed money returns to you").default("180d"),
   },
-  execute: (client, { recall, currency, perUnit, units, expires, includeProducts }, run) =>
+  execute: (client, { recall, currency, perUnit, units, expires, includesProducts }, run) =>
     run.submitOnly(async () => {
       const before = await client.get(recallFunds, recall);
       const wanted = client.after(expires);
@@ -307,7 +309,7 @@ export const fundRecall = task({
         { label: "You escrow", value: await client.money(perUnit * units, currency) },
       ];
       const notes = [`You cannot take it back earlier. What is left returns on ${timeToText(until)}.`];
-      if (includeProducts)
+      if (includesProducts)
         notes.push(
           "Every product made from a recalled lot can claim a refund, however little of the lot it contains.",
         );
@@ -318,7 +320,7 @@ export const fundRecall = task({
         perUnit,
         units,
         until,
-        includesProducts: includeProducts,
+        includesProducts,
       });
     }),
   report: async ({ client, input }) => ({

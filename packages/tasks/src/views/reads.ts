@@ -128,7 +128,7 @@ export const searchCatalogue = read({
       (it) => it.items,
       (row) => ({
         title: row.text("Title", (it) => it.title).otherwise("(no title)"),
-        designer: row.text("Designer", (it) => it.designerName ?? idToText("acct", it.designer)),
+        designerName: row.text("Designer", (it) => it.designerName ?? idToText("acct", it.designer)),
         royalty: row.moneyIn((it) => it.currency)("Royalty", (it) => it.price),
         policy: row.text("Policy", (it) => it.policy),
         licence: row.text("Licence", (it) => it.licence),
@@ -142,7 +142,7 @@ export const searchCatalogue = read({
         warnings: row.texts("Warnings", (it) => it.warnings.map(describeWarning)).optional(),
         currency: row.currency((it) => it.currency),
         design: row.reference("Design", "dsgn", (it) => it.design).only("csv", "json"),
-        designerId: row.reference("Designer id", "acct", (it) => it.designer).only("csv", "json"),
+        designer: row.reference("Designer id", "acct", (it) => it.designer).only("csv", "json"),
         summary: row.text("Summary", (it) => it.summary).only("csv", "json"),
       }),
       "No designs match. Try fewer words or filters.",
