@@ -1,11 +1,12 @@
 /** Which tasks and filters the integration server has. The stories check the order of each task's steps. */
-import { checkedText, takeResponseErrors } from "../support/http-responses.ts";
-import { taskAndReadRoutes } from "@touchmark/integrations";
+
 import { readFileSync } from "node:fs";
+import { taskAndReadRoutes } from "@touchmark/integrations";
 import { registry, roleCovers } from "@touchmark/state";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { expect, test } from "vitest";
 import { LOCAL_REASONS } from "../../packages/integrations/src/tasks/local-tasks.ts";
+import { checkedText, takeResponseErrors } from "../support/http-responses.ts";
 
 const tasks = await loadAllTasks();
 

@@ -1,17 +1,18 @@
 /** The stories of the messages domain. finance.integration.test.ts explains how to write one. */
-import { decryptBytes, encryptionKeyPairOf } from "@touchmark/client/files";
+
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   type Envelope,
-  mailboxPage,
   type MailboxQuery,
+  mailboxPage,
   mailboxQueryDigest,
   messageId,
   queryMailbox,
   storeMessage,
 } from "@touchmark/api";
 import { Api, op } from "@touchmark/client";
+import { decryptBytes, encryptionKeyPairOf } from "@touchmark/client/files";
 import { signerOf } from "@touchmark/client/keys";
 import {
   Amount,

@@ -1,15 +1,15 @@
 import { appendFileSync, copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { listHistory } from "@touchmark/api";
 import { exportPassport, PassportProof, readPassport } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
 import { jobs, lots as lotRecords, parseToken } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
+import { resolveVersion } from "@touchmark/tasks/internal";
 import * as production from "@touchmark/tasks/internal/production";
+import { describeEvent, recordTitle } from "@touchmark/tasks/internal/views";
 import { expect } from "vitest";
 import { taskStories } from "./support/story.ts";
-import { resolveVersion } from "@touchmark/tasks/internal";
-import { listHistory } from "@touchmark/api";
-import { describeEvent, recordTitle } from "@touchmark/tasks/internal/views";
 
 const FLANGE_RESULTS = join(import.meta.dirname, "../../examples/integrations/qif/flange.qif");
 const PLAIN = { "--as": "--insecure-plain-keys --as" };

@@ -23,7 +23,6 @@ export {
   SEARCH_PAGE_MAX,
   searchLimit,
 } from "./declaration/pages.ts";
-export * from "./declaration/period.ts";
 export {
   choiceParameter,
   integerParameter,
@@ -33,6 +32,7 @@ export {
   textParameter,
   type ValuesOf,
 } from "./declaration/parameters.ts";
+export * from "./declaration/period.ts";
 export * from "./declaration/problems.ts";
 export * from "./designs/endpoints.ts";
 export {

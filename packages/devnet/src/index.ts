@@ -1,4 +1,6 @@
 /** The local test network and its demos. */
+
+export { FACTORY_ALLOWANCE } from "@touchmark/tasks/internal/governance";
 export { Actors } from "./actors.ts";
 export { DevnetChannel } from "./channel.ts";
 export { publishCatalogue } from "./demos/catalogue.ts";
@@ -40,5 +42,4 @@ export { publishRateCards } from "./rate-cards.ts";
 export { DevnetServers, type MakerServer } from "./servers.ts";
 export { DevnetService } from "./service.ts";
 export { setUp } from "./setup.ts";
-export { FACTORY_ALLOWANCE } from "@touchmark/tasks/internal/governance";
 export { admitFollower, grantFactoryAllowance } from "./votes.ts";

@@ -19,8 +19,8 @@ export * from "./engine/genesis.ts";
 export * from "./engine/ledger-header.ts";
 export { blocks } from "./engine/limits/block-ring.ts";
 export * from "./engine/limits/budgets.ts";
-export { importAllowanceOf, refundedBytes } from "./engine/limits/import-allowance.ts";
 export { reserveShareOf, reserveShareOfBody } from "./engine/limits/essential-operations.ts";
+export { importAllowanceOf, refundedBytes } from "./engine/limits/import-allowance.ts";
 export * from "./engine/module.ts";
 export { nameKey } from "./engine/participant-names.ts";
 export { type Preview, type PreviewRequest, previewOperations } from "./engine/preview.ts";
@@ -189,6 +189,7 @@ export * from "./modules/rights.ts";
 export { meterReadingDigest, signedReadingFields } from "./modules/service/meters/reading-digest.ts";
 export * from "./modules/shop/reviews/records.ts";
 export { needsConsent } from "./modules/trade/orders/financing.ts";
+export { isOrderOpen } from "./modules/trade/orders/hooks.ts";
 export { earnedUnder, ORDER_PROPOSAL_STATUSES } from "./modules/trade/orders/proposals.ts";
 export {
   PAY_IN_FULL,
@@ -288,4 +289,3 @@ export {
 } from "./store/staff-roles.ts";
 export * from "./store/store.ts";
 export { allows, allowsListing, audienceOf, listAudienceOf } from "./store/visibility.ts";
-export { isOrderOpen } from "./modules/trade/orders/hooks.ts";

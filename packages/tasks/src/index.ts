@@ -1,6 +1,7 @@
 export { checkSeal } from "./chips/seal-scans.ts";
 export { checkTap } from "./chips/submit-tap.ts";
 export { field } from "./fields/field.ts";
+export { type Performed, performTask, type TaskResult } from "./reads/task-result.ts";
 export { resolveVersion } from "./records/design-lookup.ts";
 export { type Found, type Preference, resolve, resolveParticipant } from "./records/names.ts";
 export { resolveUnit } from "./records/production-names.ts";
@@ -35,4 +36,3 @@ export {
   task,
 } from "./runtime/task.ts";
 export { acceptAnyTerms, termsDigest } from "./runtime/terms.ts";
-export { type Performed, performTask, type TaskResult } from "./reads/task-result.ts";

@@ -6,9 +6,9 @@ import { jsonFile, parser, randomJson, type Target } from "../../../test/support
 import { parseInvitation } from "../src/channels/invitation.ts";
 import { requestFile as channelRequestFile, verifyChannelRequest } from "../src/channels/request.ts";
 import { loadAllTasks } from "../src/domains.ts";
+import { keyRequestSchema, parseKeyRequest } from "../src/fields/key-requests.ts";
 import { networkSchema, parseNetworkFile } from "../src/governance/network-file.ts";
 import { founderFile, parseFounderRequest, requestFile } from "../src/governance/operator-request.ts";
-import { keyRequestSchema, parseKeyRequest } from "../src/fields/key-requests.ts";
 import type { FieldContext } from "../src/runtime/field.ts";
 import { parseReadings, signedReadingSchema } from "../src/service/meters.ts";
 import { offlineClient } from "./offline-client.ts";

@@ -4,6 +4,7 @@ import { toId, utf8ToBytes } from "@touchmark/core";
 import { PIECES_MAX, ssccOf, toPositions } from "@touchmark/state";
 import { numbered, parser, type Target } from "../../../test/support/fuzz/target.ts";
 import { parseEmail } from "../src/identity/registrar-api.ts";
+import { BILLS } from "../src/imports/bills.ts";
 import type { Layout } from "../src/imports/mapping.ts";
 import { readRows } from "../src/imports/read-rows.ts";
 import { checkEach } from "../src/imports/row.ts";
@@ -15,7 +16,6 @@ import { checkPackingList, decodePackingList, encodePackingList } from "../src/p
 import { parseSscc } from "../src/purchasing/sscc.ts";
 import { parseTermsFile } from "../src/trade/terms-file.ts";
 import { STOCK_SHEET, workbook } from "./workbook.ts";
-import { BILLS } from "../src/imports/bills.ts";
 
 const code = (number: number) => ssccOf("095299990000000", number);
 const goods: readonly Goods[] = [

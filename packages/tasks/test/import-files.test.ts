@@ -1,8 +1,8 @@
 import { bytesSource } from "@touchmark/client/files";
 import { expect, test } from "vitest";
 import type { Layout, Source } from "../src/imports/mapping.ts";
-import { readRows } from "../src/imports/read-rows.ts";
 import { plainDate, plainNumber } from "../src/imports/notation.ts";
+import { readRows } from "../src/imports/read-rows.ts";
 import { parseCsv } from "../src/runtime/csv.ts";
 
 const LAYOUT: Layout = { kind: "stock", required: ["part"], optional: ["unit"] };

@@ -4,9 +4,9 @@ import { SenderBudgets } from "@touchmark/node";
 import {
   allowanceOfSender,
   budgetLevel,
-  refundedBytes,
   envelopeSchema,
   type Named,
+  refundedBytes,
   registry,
 } from "@touchmark/state";
 import { expect, test } from "vitest";

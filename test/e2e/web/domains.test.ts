@@ -2,8 +2,8 @@
 import { expect, onTestFinished, test } from "vitest";
 import { scratchFile, storyHome, TestDevnet } from "../../support/devnet.ts";
 import { Company } from "../integrations/support/company.ts";
-import { goTo, openBrowser } from "./support/browser.ts";
 import { checkLayout } from "./support/accessibility.ts";
+import { goTo, openBrowser } from "./support/browser.ts";
 
 const DISABLED = /the domain shop is not enabled on this network/i;
 

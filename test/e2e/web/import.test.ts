@@ -23,7 +23,12 @@ test("a dropped bill is mapped, previewed and imported with its parts, and its r
   expect(await card(page, "New parts").innerText()).toMatch(/LAMP-CABLE\s+Mains cable\s+m/);
   for (const view of VIEWS) await checkLayout(page, "import preview", view);
   await press(page, "Import 3 rows");
-  expect(await savedText(button(page, "Download the refused rows"))).toContain(",LAMP-2,'=SHADE,Shade,some,pcs");
+  expect(await savedText(button(page, "Download the refused rows"))).toContain(
+    ",LAMP-2,'=SHADE,Shade,some,pcs",
+  );
   await page.getByRole("link", { name: "Open LAMP-1" }).click();
-  await page.getByRole("link", { name: /LAMP-CABLE/ }).first().waitFor();
+  await page
+    .getByRole("link", { name: /LAMP-CABLE/ })
+    .first()
+    .waitFor();
 });

@@ -9,11 +9,11 @@ import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
 import {
   type AnyRead,
+  type Outputs,
+  outputsOf,
   readsIn,
   readsOf,
   schemaOf,
-  outputsOf,
-  type Outputs,
 } from "@touchmark/tasks/internal/reads";
 import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { describe, expect, onTestFinished, test, vi } from "vitest";

@@ -1,6 +1,5 @@
 /** N-48: the endpoints that every kind of record has. */
 
-import { PERIOD_QUERY } from "../declaration/period.ts";
 import { list, text, tuple, type ValueOf } from "@touchmark/core";
 import { ENTITIES, type Entity, type LinkedEntity, routeOf } from "@touchmark/state";
 import { get, jsonResponse, listVisibilityOf, visibilityOf } from "../declaration/endpoint.ts";
@@ -9,13 +8,14 @@ import {
   AS_OF_QUERY,
   INDEX_PROBLEMS,
   PAGE_QUERY,
+  PERIOD_PROBLEMS,
   pageOf,
   pageResponse,
-  PERIOD_PROBLEMS,
   recordOf,
   SEARCH_TEXT,
 } from "../declaration/pages.ts";
 import { idParameter, optionalId, requiredText, textParameter } from "../declaration/parameters.ts";
+import { PERIOD_QUERY } from "../declaration/period.ts";
 
 const LIST_QUERY = {
   of: textParameter(

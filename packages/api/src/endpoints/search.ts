@@ -1,17 +1,16 @@
 /** Lists, searches and histories of any kind of record, from the index. */
 
-import { PERIOD_QUERY } from "../declaration/period.ts";
 import { binary, boolean, list, Nanos, optional, text, tuple, type ValueOf } from "@touchmark/core";
 import { ENTRY_VALUE_BYTES_MAX } from "@touchmark/state";
 import { get } from "../declaration/endpoint.ts";
 import {
   afterText,
-  idText,
   INDEX_PROBLEMS,
+  idText,
   limitParameter,
   nextCursor,
-  pageResponse,
   PERIOD_PROBLEMS,
+  pageResponse,
   SEARCH_PAGE_MAX,
   SEARCH_TEXT,
   searchLimit,
@@ -25,6 +24,7 @@ import {
   textParameter,
   writtenAs,
 } from "../declaration/parameters.ts";
+import { PERIOD_QUERY } from "../declaration/period.ts";
 import { feedEvent } from "./blocks.ts";
 
 export const RECORDS_PAGE_MAX = 200;

@@ -1,5 +1,5 @@
 /** A company's own parts. */
-import { PERIOD_QUERY } from "../declaration/period.ts";
+
 import {
   boolean,
   digestSchema,
@@ -16,15 +16,16 @@ import { choice, countSchema, partSchema, partSources, unitName, versionId } fro
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,
-  idText,
   INDEX_PROBLEMS,
+  idText,
+  PERIOD_PROBLEMS,
   pageLimit,
   pageOf,
   pageResponse,
-  PERIOD_PROBLEMS,
   SEARCH_TEXT,
 } from "../declaration/pages.ts";
 import { idParameter, textParameter, writtenAs } from "../declaration/parameters.ts";
+import { PERIOD_QUERY } from "../declaration/period.ts";
 
 const listedPart = tuple({ version: versionId, part: partSchema, isRetired: boolean });
 export type ListedPart = ValueOf<typeof listedPart>;

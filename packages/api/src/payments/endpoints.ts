@@ -1,6 +1,5 @@
 /** Currencies, balances, and the holds, movements and earnings that explain a balance. */
 
-import { PERIOD_QUERY } from "../declaration/period.ts";
 import {
   Amount,
   boolean,
@@ -18,11 +17,11 @@ import {
 import { balances, choice, countSchema, currencies, currencyCode } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
-  afterText,
   AS_OF_PROBLEMS,
   AS_OF_QUERY,
-  idText,
+  afterText,
   INDEX_PROBLEMS,
+  idText,
   limitParameter,
   nextCursor,
   PAGE_MAX,
@@ -32,6 +31,7 @@ import {
   recordOf,
 } from "../declaration/pages.ts";
 import { idParameter, requiredText } from "../declaration/parameters.ts";
+import { PERIOD_QUERY } from "../declaration/period.ts";
 import { HOLD_PURPOSES, MOVEMENT_REASONS } from "../domains.ts";
 
 export const listCurrencies = get("/v1/currencies", {

@@ -1,8 +1,8 @@
-import { PERIOD_QUERY } from "../declaration/period.ts";
 import {
   boolean,
   digestSchema,
   idSchema,
+  integer,
   list,
   optional,
   Quantity,
@@ -10,7 +10,6 @@ import {
   trailing,
   tuple,
   type ValueOf,
-  integer,
 } from "@touchmark/core";
 import {
   batchNumber,
@@ -27,10 +26,10 @@ import {
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,
-  idText,
   INDEX_PROBLEMS,
-  pageResponse,
+  idText,
   PERIOD_PROBLEMS,
+  pageResponse,
   SEARCH_PAGE_MAX,
   SEARCH_TEXT,
   searchLimit,
@@ -45,6 +44,7 @@ import {
   requiredText,
   textParameter,
 } from "../declaration/parameters.ts";
+import { PERIOD_QUERY } from "../declaration/period.ts";
 
 export const TRACE_RECORDS_MAX = 20;
 

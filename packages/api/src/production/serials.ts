@@ -1,15 +1,15 @@
 /** PC-10: serialised items, which have one form whether the ledger holds them as pieces or as units. */
-import { PERIOD_QUERY } from "../declaration/period.ts";
+
 import { boolean, digestSchema, idSchema, list, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
 import { batchNumber, choice, countSchema, lots } from "@touchmark/state";
 import { get, jsonResponse, visibilityOf } from "../declaration/endpoint.ts";
 import {
   afterId,
   afterText,
-  idText,
   INDEX_PROBLEMS,
-  pageResponse,
+  idText,
   PERIOD_PROBLEMS,
+  pageResponse,
   SEARCH_PAGE_MAX,
   SEARCH_TEXT,
   searchLimit,
@@ -17,6 +17,7 @@ import {
   searchPageOf,
 } from "../declaration/pages.ts";
 import { idParameter, optionalId, requiredText, textParameter } from "../declaration/parameters.ts";
+import { PERIOD_QUERY } from "../declaration/period.ts";
 
 const serialItem = tuple({
   /** Empty if the batch's list of serial numbers is unavailable. */

@@ -1,6 +1,5 @@
 /** The commands for machines that use the key store. */
 
-import { printKeyRequest } from "../identity/key-request-output.ts";
 import { recipientToText } from "@touchmark/client/files";
 import { newKey } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
@@ -14,6 +13,7 @@ import {
   rotateMachineKey,
   serialPrefixOf,
 } from "@touchmark/tasks/internal/production";
+import { printKeyRequest } from "../identity/key-request-output.ts";
 import { type AddCommands, command, commands } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";
 import { type NewKeyFlags, PLAIN_KEYS_FLAG } from "../session/new-keys.ts";

@@ -3,11 +3,11 @@ import { formatMeasurement, shortIdText } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { describeWarning, versionTitle } from "@touchmark/tasks/internal";
 import {
+  describeSerialStatus,
+  nameSerials,
   TRACE_EDGES_DEFAULT,
   type Trace,
   traceGoods,
-  describeSerialStatus,
-  nameSerials,
 } from "@touchmark/tasks/internal/production";
 import { command } from "../session/command.ts";
 import type { Invocation } from "../session/invocation.ts";

@@ -1,10 +1,10 @@
 /** Names and id prefixes for the generated commands, which know only the kind of an id. */
-import { entityOfKind, entityOfId } from "@touchmark/client/text";
+import { entityOfId, entityOfKind } from "@touchmark/client/text";
 import { idFromText, idToText, isRejection } from "@touchmark/core";
+import { resolveAnyReference, resolveReference } from "@touchmark/tasks/internal/views";
 import { usageError } from "../terminal/errors.ts";
 import { withInvocation } from "./invocation.ts";
 import type { Session } from "./session.ts";
-import { resolveAnyReference, resolveReference } from "@touchmark/tasks/internal/views";
 
 /** Returns the full id. A full id needs no node and no genesis. */
 export async function fullId(session: Session, kind: string, text: string): Promise<string> {

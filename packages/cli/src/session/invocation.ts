@@ -1,6 +1,5 @@
 /** The shared behaviour of the commands that use a task client. */
 
-import { type Table, tableText } from "@touchmark/tasks/internal/reads";
 import { randomUUID } from "node:crypto";
 import { rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,6 +23,7 @@ import {
   type TaskClientOptions,
   type TaskResult,
 } from "@touchmark/tasks/internal";
+import { type Table, tableText } from "@touchmark/tasks/internal/reads";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { checkName, parseDuration } from "../terminal/flags.ts";
 import { type Output, printable, type Row } from "../terminal/output.ts";

@@ -26,12 +26,12 @@ import {
 } from "@touchmark/state";
 import {
   describeQuality,
+  findPiece,
   readUnitUsage,
   resolveBatchLabel,
   resolveSeal,
   sealsOnUnits,
   versionTitle,
-  findPiece,
 } from "@touchmark/tasks/internal";
 import { confidentialValues } from "@touchmark/tasks/internal/files";
 import { describeFailure, findConfidentialResults } from "@touchmark/tasks/internal/production";

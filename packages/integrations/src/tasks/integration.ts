@@ -1,5 +1,5 @@
 /** Every task and record as a JSON endpoint (ADR 151). */
-import { LOCAL_REASONS } from "./local-tasks.ts";
+
 import { JSON_TYPE } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
@@ -14,6 +14,7 @@ import { ConcurrencyLimit } from "../server/rate-limit.ts";
 import { readOperation } from "./declared-reads.ts";
 import { DisabledDomains } from "./disabled-domains.ts";
 import { DOMAINS_WITH_READS } from "./domains.ts";
+import { LOCAL_REASONS } from "./local-tasks.ts";
 import { openApiDocument } from "./openapi.ts";
 import { BYTES, type Operation, PATH_PARAMETERS, readParameters } from "./operation.ts";
 import { perform } from "./perform.ts";

@@ -11,6 +11,7 @@ import {
 } from "@touchmark/client/text";
 import {
   Amount,
+  assert,
   type FieldShapes,
   fromJson,
   isRejection,
@@ -18,7 +19,6 @@ import {
   must,
   Quantity,
   type Shape,
-  assert,
 } from "@touchmark/core";
 import {
   currencyCode,

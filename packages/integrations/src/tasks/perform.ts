@@ -1,5 +1,6 @@
 /** Runs a task for a caller of the API. */
 import { type JsonSchema, pascalCase } from "@touchmark/api";
+import { TransactionError } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
 import { idToText, type Json, toJson } from "@touchmark/core";
 import { type Op, participants, registry, roleCovers } from "@touchmark/state";
@@ -15,13 +16,12 @@ import {
   TaskClient,
   type TaskClientOptions,
 } from "@touchmark/tasks/internal";
+import { withTaskNames } from "@touchmark/tasks/internal/domains";
 import { outputsOf, schemaOf } from "@touchmark/tasks/internal/reads";
 import { HttpError } from "../server/http-error.ts";
 import { ACCEPT_TERMS, inputOf } from "./input.ts";
 import { OUTPUT_SCHEMAS, writeOutputs } from "./output.ts";
-import { requireUploadSize, type Uploads, UPLOAD } from "./uploads.ts";
-import { TransactionError } from "@touchmark/client";
-import { withTaskNames } from "@touchmark/tasks/internal/domains";
+import { requireUploadSize, UPLOAD, type Uploads } from "./uploads.ts";
 
 /** The only provided field for which the server has a value. It receives a file. */
 const DESTINATION = "destination";

@@ -47,10 +47,10 @@ import {
   searchPage,
   statusesOf,
 } from "@touchmark/tasks/internal/reads";
+import { resolveAnyReference, resolveReference } from "@touchmark/tasks/internal/views";
 import { printLabels } from "@touchmark/tasks/labels";
 import { arrayOf, BYTES, LINE, type Operation, operation, scopesOf, TEXT } from "./operation.ts";
 import { outputOf } from "./output.ts";
-import { resolveAnyReference, resolveReference } from "@touchmark/tasks/internal/views";
 
 /** A domain needs a declaration only for reads other than those of its entities. */
 export interface Domain {

@@ -1,5 +1,5 @@
 /** Renders a task as an endpoint. */
-import { integerParameter, type Parameter, pascalCase, requiredText, type JsonSchema } from "@touchmark/api";
+import { integerParameter, type JsonSchema, type Parameter, pascalCase, requiredText } from "@touchmark/api";
 import type { AnyTask } from "@touchmark/tasks";
 import type { Requests, TaskRequest } from "../journal/requests.ts";
 import { HttpError } from "../server/http-error.ts";

@@ -1,9 +1,9 @@
 /** The body and the signature of a message, as the Standard Webhooks specification defines them. */
 import { createHash, createHmac, randomBytes } from "node:crypto";
 import type { FeedEvent } from "@touchmark/api";
+import { shownJson } from "@touchmark/client/text";
 import { MILLISECOND, toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
-import { shownJson } from "@touchmark/client/text";
 
 export interface Message {
   /** The same for every attempt, and on every server of the chain. */

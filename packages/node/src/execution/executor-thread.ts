@@ -19,8 +19,8 @@ import {
   type Budget,
   type BuildListener,
   budgetLevel,
-  refundedBytes,
   ledgerHead,
+  refundedBytes,
   SINGLETON_KEY,
   SUPPORTED_VERSION,
 } from "@touchmark/state";

@@ -9,8 +9,8 @@ import {
 import { encode, equalBytes, MILLISECOND, must, Nanos, type Signer } from "@touchmark/core";
 import {
   budgetLevel,
-  refundedBytes,
   MemoryStore,
+  refundedBytes,
   SUPPORTED_VERSION,
   toMetadata,
   viewOf,

@@ -14,12 +14,12 @@ import {
   unitDetails,
 } from "@touchmark/state";
 import type { Viewer } from "../access/viewer.ts";
-import { type Condition, numberIn, type Row, type Sql, textIn, unionOf, marks } from "./database.ts";
+import { type Condition, marks, numberIn, type Row, type Sql, textIn, unionOf } from "./database.ts";
 import { accountText, type IndexedEntity, storedId } from "./ids.ts";
+import { findSupplierParts } from "./mapped-parts.ts";
 import { hasParty, NEWEST_FIRST, reachesLimit, recordRanges } from "./records.ts";
 import { nameKey } from "./terms.ts";
-import { scopeOf, type Reader } from "./trading-partners.ts";
-import { findSupplierParts } from "./mapped-parts.ts";
+import { type Reader, scopeOf } from "./trading-partners.ts";
 
 export interface NameQuery {
   readonly entity: IndexedEntity;

@@ -5,9 +5,9 @@ import {
   type Envelope,
   isOrderTopic,
   type MailboxQuery,
-  mailboxQueryDigest,
   MESSAGE_CLOCK_SKEW_MAX,
   type MessageHeader,
+  mailboxQueryDigest,
   messageId,
   type SignedQuery,
 } from "@touchmark/api";
@@ -16,8 +16,8 @@ import {
   DAY,
   type Duration,
   equalBytes,
-  type Id,
   ID_BYTES,
+  type Id,
   type Nanos,
   toId,
 } from "@touchmark/core";

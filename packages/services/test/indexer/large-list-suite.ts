@@ -1,6 +1,5 @@
 /** N-73: tests that count the rows that a query reads from large tables. They run on both databases. */
-import { keyOfEntry, mergeLists } from "../../src/indexer/lists/merge.ts";
-import { eventRange } from "../../src/indexer/event-range.ts";
+
 import { allItems } from "@touchmark/client";
 import { type IdKind, idToText, must } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -8,6 +7,8 @@ import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain
 import { type DesignQuery, findDesigns } from "../../src/domains/designs/search.ts";
 import { adjustCustodyCounts, countCustody } from "../../src/domains/files/custody.ts";
 import { insert, type Sql, textIn } from "../../src/indexer/database.ts";
+import { eventRange } from "../../src/indexer/event-range.ts";
+import { keyOfEntry, mergeLists } from "../../src/indexer/lists/merge.ts";
 import { unitsOfLot } from "../../src/indexer/lot-units.ts";
 import type { NewRow } from "../../src/indexer/row-rule.ts";
 import { writeTerms } from "../../src/indexer/terms.ts";

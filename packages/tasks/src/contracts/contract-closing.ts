@@ -16,11 +16,11 @@ import {
   acceptedAccount,
   type ContractParty,
   contractField,
+  contractOutput,
   requireContractIn,
   requireRecentTotal,
   SHOW_CONTRACT,
   withContractStatus,
-  contractOutput,
 } from "./contracts.ts";
 
 export const returnContractUnit = task({

@@ -21,8 +21,8 @@ import {
   variant,
 } from "@touchmark/core";
 import { firstKeyBinding, possessionDigest } from "@touchmark/state";
-import { field } from "./field.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { field } from "./field.ts";
 
 const KEY_BYTES = 32;
 

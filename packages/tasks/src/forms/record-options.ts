@@ -16,14 +16,14 @@ import { DOMAINS } from "../domains.ts";
 import { candidates, kindOf, participantName } from "../records/names.ts";
 import { namedLots, namedUnits } from "../records/production-names.ts";
 import { isNamedKind, recordName } from "../records/record-names.ts";
+import { readWarnings, WARNING_LABELS, warningsOf } from "../records/warnings.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { ControlOption, RecordControl } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
+import { dealFacts } from "../views/inbox-text.ts";
 import { recordTitle } from "../views/record-text.ts";
 import { bestMatches } from "./matching.ts";
-import { dealFacts } from "../views/inbox-text.ts";
-import { readWarnings, WARNING_LABELS, warningsOf } from "../records/warnings.ts";
 
 export interface PickerOption extends ControlOption {
   /** Tells apart options that have the same label. */

@@ -2,6 +2,7 @@ export { activationHeight } from "./activation.ts";
 export { admitOperator, currentPeers } from "./admission.ts";
 export * from "./arbitration.ts";
 export * from "./index.ts";
+export { FACTORY_ALLOWANCE } from "./limit-request.ts";
 export * from "./network-file.ts";
 export {
   checkOperatorDetails,
@@ -27,4 +28,3 @@ export {
 } from "./proposals.ts";
 export { PROPOSAL_STATUSES } from "./reads.ts";
 export * from "./votes.ts";
-export { FACTORY_ALLOWANCE } from "./limit-request.ts";

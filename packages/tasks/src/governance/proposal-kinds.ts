@@ -17,9 +17,9 @@ import {
   VERSION_MAX,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { roleField } from "../fields/roles.ts";
 import { storeFile } from "../files/store-file.ts";
-import { keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { disableableOperations, operationNamed } from "../identity/scopes.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
@@ -29,7 +29,7 @@ import { enabledParameters, parameterAction } from "./parameters.ts";
 import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
 import { proposalTask, VOTING_FIELDS } from "./proposal-task.ts";
 import { isVoter, submitProposal } from "./proposals.ts";
-import { reportProposal, proposalOutput } from "./reads.ts";
+import { proposalOutput, reportProposal } from "./reads.ts";
 
 const DECIMALS_MAX = 9;
 

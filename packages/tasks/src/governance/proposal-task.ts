@@ -7,7 +7,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Field, Fields, Values } from "../runtime/field.ts";
 import { type AnyTask, type Task, task } from "../runtime/task.ts";
 import { submitProposal } from "./proposals.ts";
-import { reportProposal, WAIT_FIELD, proposalOutput } from "./reads.ts";
+import { proposalOutput, reportProposal, WAIT_FIELD } from "./reads.ts";
 
 export const VOTING_FIELDS = {
   votingPeriod: field

@@ -9,7 +9,7 @@ import { task } from "../runtime/task.ts";
 import { describeAction } from "./proposal-text.ts";
 import type { Tally } from "./proposals.ts";
 import { findProposal, isPendingProposal, isVoter, outlookOf, requireVoter } from "./proposals.ts";
-import { PROPOSAL_HINT, reportProposal, WAIT_FIELD, proposalOutput } from "./reads.ts";
+import { PROPOSAL_HINT, proposalOutput, reportProposal, WAIT_FIELD } from "./reads.ts";
 
 export type MemberBallot = "open" | "for" | "against" | "notVerified" | "tooNew";
 

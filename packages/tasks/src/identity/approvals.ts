@@ -1,6 +1,7 @@
 /** Deciding the requests of a company's staff (I-22). */
 
 import { InputError, op } from "@touchmark/client";
+import { shownJson } from "@touchmark/client/text";
 import { decode, equalBytes, type Id, idToText, isRejection, toJson } from "@touchmark/core";
 import {
   type ApprovalRequest,
@@ -27,7 +28,6 @@ import { isAccessDenied } from "../runtime/ledger-reads.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { task } from "../runtime/task.ts";
 import { describeProposal } from "../trade/order-disputes.ts";
-import { shownJson } from "@touchmark/client/text";
 
 /** Undefined if the requester has stored something else than a list of operations. */
 export function operationsOf({ operations }: ApprovalRequest): readonly Op[] | undefined {

@@ -1,3 +1,4 @@
+export type { KeyRequestOf } from "../fields/key-requests.ts";
 export { approveApplication, rejectApplication } from "./applications.ts";
 export { approveRequest, rejectRequest } from "./approvals.ts";
 export {
@@ -9,7 +10,6 @@ export {
 } from "./auditors.ts";
 export * from "./credentials.ts";
 export { acceptDelegation, createDelegation, revokeDelegations } from "./delegations.ts";
-export type { KeyRequestOf } from "../fields/key-requests.ts";
 export * from "./ledger-limits.ts";
 export * from "./notifications.ts";
 export { objectToKeyChange, recoverAccount, rotateKey, setRecoveryKey } from "./participant-keys.ts";

@@ -1,3 +1,4 @@
+export * from "../fields/key-requests.ts";
 export { proveSession, type SessionProof, verifySession } from "../records/session-proofs.ts";
 export * from "../records/staff.ts";
 export * from "./applications.ts";
@@ -6,7 +7,6 @@ export * from "./auditors.ts";
 export * from "./daily-session.ts";
 export * from "./delegations.ts";
 export * from "./index.ts";
-export * from "../fields/key-requests.ts";
 export * from "./participant-keys.ts";
 export * from "./personal-data.ts";
 export * from "./profiles.ts";

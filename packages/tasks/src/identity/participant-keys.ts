@@ -5,12 +5,12 @@ import type { AsyncSigner } from "@touchmark/client/keys";
 import { bytesToHex, equalBytes, type Id, idToText } from "@touchmark/core";
 import { machines, participants, recoveryCodeDigest } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { renewMessageKey } from "../messages/keys.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireUnusedKey } from "./checks.ts";
-import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { checkRecoveryCode, signerOfCode } from "./recovery-code.ts";
 
 /** The caller has stored this key durably. Only its public part identifies the request. */

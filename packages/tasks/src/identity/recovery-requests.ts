@@ -12,9 +12,9 @@ import {
   type ValueOf,
 } from "@touchmark/core";
 import { publicKey } from "@touchmark/state";
+import type { KeyRequestOf } from "../fields/key-requests.ts";
 import { type ListedServer, serverOf } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import type { KeyRequestOf } from "../fields/key-requests.ts";
 import { type RecoveryKeys, requestRecovery } from "./participant-keys.ts";
 import {
   callRegistrar,

@@ -6,13 +6,13 @@ import { looksLikeHandle, shortId } from "@touchmark/client/text";
 import { type Digest, equalBytes, type Id, idToText, portableHasher, utf8ToBytes } from "@touchmark/core";
 import { hasRole, nameKey, participantNames, participants, type Role, TRADING_ROLES } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { roleField } from "../fields/roles.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { requireRegistrar, requireTradingRoles, requireUnusedKey } from "./checks.ts";
-import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 
 const NAME_BYTES_MAX = 64;
 const LEGAL_ID_BYTES_MAX = 128;

@@ -1,16 +1,16 @@
 /** The managed account of a company's integration server. The server's key never leaves its host. */
 
-import { shareOrderKeys } from "../messages/staff.ts";
 import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { endorse } from "@touchmark/client/light";
 import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { keys, type StaffRole } from "@touchmark/state";
+import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { sharePartnersWith } from "../files/partner-list.ts";
+import { shareOrderKeys } from "../messages/staff.ts";
 import { type StaffMember, staffMember } from "../records/staff.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
-import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { confirmStaffTerms, DEFAULT_PERIOD, periodField, STAFF_FIELDS } from "./staff.ts";
 
 const { roles: _, ...TERM_FIELDS } = STAFF_FIELDS;

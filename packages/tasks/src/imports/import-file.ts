@@ -3,15 +3,15 @@
 import { InputError } from "@touchmark/client";
 import { formatUnit, partLabel } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
-import { defaultCurrency } from "../parts/registration.ts";
 import { field } from "../fields/field.ts";
 import { IMPORT_COLUMN, NAMED_VALUE } from "../fields/structures.ts";
 import type { PartnerList } from "../files/partner-list.ts";
+import { defaultCurrency } from "../parts/registration.ts";
 import type { ResultKinds } from "../reads/output-kinds.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { type Change, packChanges, submitAll } from "./changes.ts";
-import { type Layout, type Source } from "./mapping.ts";
+import type { Layout, Source } from "./mapping.ts";
 import {
   type Available,
   describeNeeds,
@@ -20,12 +20,12 @@ import {
   readAvailable,
   requireAvailable,
 } from "./needs.ts";
-import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
 import { type NewPart, registrationOf, UNIT_MISSING } from "./new-parts.ts";
+import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
 import type { PreviewRow } from "./quantities.ts";
-import { describeFinding, refusedRowsCsv } from "./refused-rows.ts";
 import { askAll, defaultQuestion, UNIT_CHOICES } from "./questions.ts";
 import { readRows } from "./read-rows.ts";
+import { describeFinding, refusedRowsCsv } from "./refused-rows.ts";
 import { areValid, type Finding, groupsOf, type Row } from "./row.ts";
 
 const LISTED_PROBLEMS_MAX = 50;

@@ -18,7 +18,7 @@ import { defaultCurrency } from "../parts/registration.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../runtime/task.ts";
 import type { Change } from "./changes.ts";
-import { detailsOf, IMPORT_INPUT, importFile, importReport, type Plan, importOutput } from "./import-file.ts";
+import { detailsOf, IMPORT_INPUT, importFile, importOutput, importReport, type Plan } from "./import-file.ts";
 import { type FoundPart, follow, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import { newNumberIn, partNameIn, registrationOf, UNIT_MISSING } from "./new-parts.ts";

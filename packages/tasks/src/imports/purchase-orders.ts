@@ -30,11 +30,11 @@ import type { Change } from "./changes.ts";
 import {
   detailsOf,
   IMPORT_INPUT,
-  KNOWN_PARTS_ONLY,
   importFile,
-  importReport,
-  type Plan,
   importOutput,
+  importReport,
+  KNOWN_PARTS_ONLY,
+  type Plan,
 } from "./import-file.ts";
 import { follow, memberIn, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";

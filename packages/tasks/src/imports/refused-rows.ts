@@ -1,8 +1,8 @@
 /** The file of refused rows, which can be corrected and imported again. */
 import { csvLines } from "@touchmark/client/text";
-import type { Finding, Row } from "./row.ts";
 import { REASON_COLUMN } from "./header.ts";
 import type { Reading } from "./read-rows.ts";
+import type { Finding, Row } from "./row.ts";
 
 /** Excel needs it to recognise UTF-8. */
 const BYTE_ORDER_MARK = "\ufeff";

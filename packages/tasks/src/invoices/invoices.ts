@@ -3,9 +3,9 @@ import { Amount, idToText } from "@touchmark/core";
 import { amountDue, type Invoice, invoices } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { versionTitle } from "../records/design-metadata.ts";
+import { participantName } from "../records/names.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { participantName } from "../records/names.ts";
 
 export function isOwed({ status }: Invoice): boolean {
   return status === "OPEN" || status === "DEFAULTED";

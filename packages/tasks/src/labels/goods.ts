@@ -15,9 +15,9 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { participantName, resolve } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
 import { resolveUnit } from "../records/production-names.ts";
+import { findPiece } from "../records/serial-lookup.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Item, LogisticUnit } from "./layout.ts";
-import { findPiece } from "../records/serial-lookup.ts";
 
 /** The lot with this id, or all of the caller's lots with this batch number or material. */
 export async function findLots(client: TaskClient, text: string): Promise<readonly Id<"lot">[]> {

@@ -6,7 +6,7 @@ import { expandSerials } from "../production/serials.ts";
 import { findShipment } from "../purchasing/shipment-page.ts";
 import { candidates, preferring } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { findLots, logisticUnits, lotItems, unitItem, pieceItem } from "./goods.ts";
+import { findLots, logisticUnits, lotItems, pieceItem, unitItem } from "./goods.ts";
 import { type Item, itemLabel, type LogisticUnit, logisticLabel } from "./layout.ts";
 import { labelsToZpl } from "./zpl.ts";
 

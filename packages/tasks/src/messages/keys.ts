@@ -1,5 +1,5 @@
 /** MS-1, MS-2: message keys. One secret, derived from the participant's key, yields all of them. */
-import { withProvenState } from "../runtime/proven-state.ts";
+
 import { coversAddresses, type Topic } from "@touchmark/api";
 import { InputError, op } from "@touchmark/client";
 import {
@@ -22,6 +22,7 @@ import {
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
 

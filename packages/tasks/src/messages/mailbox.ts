@@ -1,13 +1,12 @@
 /** Stores messages on the nodes, and reads them back. */
-import { suggest } from "../runtime/task.ts";
-import type { AsyncSigner } from "@touchmark/client/keys";
+
 import {
   type Envelope,
   envelope,
   MAILBOX_PAGE_MAX,
   type MailboxQuery,
-  mailboxQueryDigest,
   type MessageHeader,
+  mailboxQueryDigest,
   messageId,
   queryMailbox,
   storeMessage,
@@ -15,9 +14,11 @@ import {
 } from "@touchmark/api";
 import { type Api, ApiError, ClientError, InputError } from "@touchmark/client";
 import { type EncryptionKeyPair, encryptionKeyPairOf } from "@touchmark/client/files";
+import type { AsyncSigner } from "@touchmark/client/keys";
 import { assert, bytesToHex, decode, encode, equalBytes, type Id, isRejection, Nanos } from "@touchmark/core";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
+import { suggest } from "../runtime/task.ts";
 import { type MessageBody, messageContent } from "./content.ts";
 import { type Draft, decryptBox, type Message, MessageVerifier, sealMessage } from "./envelopes.ts";
 import { addressKeyOf, keyPairFor, requireKeyring, serverAccountOf } from "./keys.ts";

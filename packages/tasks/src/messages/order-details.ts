@@ -1,5 +1,5 @@
 /** The typed messages of an order: the delivery address (MS-9), the buyer's own part and the shipment. */
-import { serverAccountOf } from "./keys.ts";
+
 import { ApiError, InputError } from "@touchmark/client";
 import {
   type Digest,
@@ -17,6 +17,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { addressFields, destinationFields, type MessageBody, SALT_BYTES, trackingLink } from "./content.ts";
 import { isAuthorConfirmed, type Message, requireValidBody } from "./envelopes.ts";
+import { serverAccountOf } from "./keys.ts";
 import {
   listEnvelopes,
   openEnvelopes,

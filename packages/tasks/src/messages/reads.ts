@@ -1,11 +1,10 @@
-import type { Badges } from "../reads/output.ts";
-import { subjectField } from "../reads/read-fields.ts";
-import { type AddressReading, type DeliveryAddress, readAddress } from "./order-details.ts";
 import { timeToText } from "@touchmark/client/text";
 import { equalBytes, idToText } from "@touchmark/core";
 import { orders, rfqs } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
+import { subjectField } from "../reads/read-fields.ts";
 import { participantName, resolve, resolveParticipant } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { blockedSenders } from "./blocks.ts";
@@ -17,6 +16,7 @@ import {
   readConversation,
 } from "./conversations.ts";
 import { describeMessage } from "./describe.ts";
+import { type AddressReading, type DeliveryAddress, readAddress } from "./order-details.ts";
 
 function recordOf({ subject }: ConversationSummary): string | undefined {
   if (subject.kind === "order") return idToText("ordr", subject.id);

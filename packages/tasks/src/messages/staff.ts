@@ -1,13 +1,14 @@
 /** MS-12: a company shares the keys of its order conversations with the delegates that handle orders. */
-import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { recipientOfSigningKey } from "@touchmark/client/files";
+
 import { coversAddresses, coversOrderMessages } from "@touchmark/api";
+import { recipientOfSigningKey } from "@touchmark/client/files";
 import type { Id } from "@touchmark/core";
 import { currentDelegation, managedAccounts, participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import { listStaff } from "../records/staff.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { task } from "../runtime/task.ts";
 import { activeMessageKey, ensureMessageKey, findKeyring } from "./keys.ts";

@@ -29,10 +29,10 @@ import { ownerOf, resolveVersion } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { ownPartField } from "./part-fields.ts";
 import { requirePart } from "./part-page.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 function invalidLine(text: string): InputError {
   return new InputError(

@@ -2,13 +2,13 @@
 
 import { InputError } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
+import type { Version } from "@touchmark/state";
 import { isOwner } from "../designs/design-fields.ts";
 import { field } from "../fields/field.ts";
+import type { RecordOptions } from "../fields/records.ts";
 import { partField } from "../fields/version.ts";
 import { fitsPartText } from "../records/part-lookup.ts";
 import { suggest } from "../runtime/task.ts";
-import type { Version } from "@touchmark/state";
-import type { RecordOptions } from "../fields/records.ts";
 
 export function ownPartField(fits: NonNullable<RecordOptions<"vers", Version>["where"]>) {
   return partField({

@@ -12,12 +12,12 @@ import {
 } from "@touchmark/state";
 import { findConfidential } from "../files/confidential.ts";
 import { describePartner } from "../files/partner-list.ts";
+import { readerOf, unlessUnindexed } from "../reads/read-fields.ts";
 import { ownerOf, quotedTitle } from "../records/design-lookup.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
-import { readerOf, unlessUnindexed } from "../reads/read-fields.ts";
 import { readPartUsage } from "./usage.ts";
 
 export async function requirePart(client: TaskClient, id: Id<"vers">): Promise<Part> {

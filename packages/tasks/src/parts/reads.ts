@@ -4,7 +4,7 @@ import { field } from "../fields/field.ts";
 import { confidentialValues } from "../files/confidential.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { pageFields, PERIOD_FIELDS, statusField } from "../reads/read-fields.ts";
+import { PERIOD_FIELDS, pageFields, statusField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { searchParts } from "../records/part-lookup.ts";
 import { warningLines } from "../records/warnings.ts";

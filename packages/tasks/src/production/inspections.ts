@@ -28,9 +28,9 @@ import { findMine, onlyChoice } from "../records/related.ts";
 import { batchesOf, STEP_OPS_MAX } from "../runtime/batches.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { type Run, storageName } from "../runtime/run.ts";
 import { suggest, task } from "../runtime/task.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 export const INSPECTOR_FIELDS = {
   instrument: machineField({

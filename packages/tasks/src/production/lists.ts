@@ -1,8 +1,8 @@
+import type { Warning } from "@touchmark/api";
+import type { Nanos } from "@touchmark/core";
 import { type Job, jobs, type Lot, lots, type Machine, machines } from "@touchmark/state";
 import { entityList } from "../reads/entity-list.ts";
 import type { Badges } from "../reads/output.ts";
-import type { Warning } from "@touchmark/api";
-import type { Nanos } from "@touchmark/core";
 import { WARNING_LABELS } from "../records/warnings.ts";
 
 export const JOB_STATUSES: Badges<Job["status"]> = {

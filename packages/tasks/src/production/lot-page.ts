@@ -1,4 +1,5 @@
 import { listLotReceipts } from "@touchmark/api";
+import { ignoreDenial } from "@touchmark/client";
 import { formatShare } from "@touchmark/client/files";
 import { lotGtin } from "@touchmark/client/light";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
@@ -12,7 +13,6 @@ import { describeWarning, readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { LOT_STATUSES, lotCaution, shownLotStatus } from "./lists.ts";
-import { ignoreDenial } from "@touchmark/client";
 
 async function readReceipts(client: TaskClient, lot: Id<"lot">, owner: Id<"acct">) {
   const { items, isComplete } = await client.api.call(listLotReceipts, { owner, lot, signal: client.signal });

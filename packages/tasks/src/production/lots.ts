@@ -7,8 +7,8 @@ import {
   batches,
   type Lot,
   lots,
-  programmes,
   type PublicLot,
+  programmes,
   recallCounts,
   standards,
   usedCapacity,
@@ -21,6 +21,7 @@ import { acknowledgeWarningsField } from "../fields/warnings.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { confirmPurchase } from "../payments/sales.ts";
+import { viewerHasRole } from "../records/checks.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
 import { namedLots, resolveAnyLot } from "../records/production-names.ts";
@@ -39,12 +40,11 @@ import {
   isOpenLot,
   lotLabel,
   lotOrBatchField,
-  withinOneStep,
   requireFree,
   separateShare,
   takeShare,
+  withinOneStep,
 } from "./stock-changes.ts";
-import { viewerHasRole } from "../records/checks.ts";
 
 export const LOT_DATE_FIELDS = {
   // The time stays as text, so that a relative time is the same request in a retry.

@@ -1,6 +1,5 @@
 /** Factory machines and their keys. */
 
-import { type KeyRequestOf, keyRequestFile, verifyKeyRequest } from "../fields/key-requests.ts";
 import { InputError, op, requireValidOps } from "@touchmark/client";
 import { recipientFromText, recipientToText } from "@touchmark/client/files";
 import type { AsyncSigner } from "@touchmark/client/keys";
@@ -19,6 +18,7 @@ import {
 import { accreditedStandard, accreditedStandardField } from "../certification/accreditations.ts";
 import { CERTIFICATE_FIELDS, issueCertificate } from "../certification/certificates.ts";
 import { field } from "../fields/field.ts";
+import { type KeyRequestOf, keyRequestFile, verifyKeyRequest } from "../fields/key-requests.ts";
 import { machineField } from "../fields/production.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";

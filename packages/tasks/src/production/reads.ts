@@ -11,15 +11,15 @@ import {
 import { field } from "../fields/field.ts";
 import { batchField } from "../fields/production.ts";
 import { read } from "../reads/read.ts";
-import { pageFields, PERIOD_FIELDS, subjectField } from "../reads/read-fields.ts";
+import { PERIOD_FIELDS, pageFields, subjectField } from "../reads/read-fields.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { resolvePreferred } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
+import { revisionsOf } from "../records/part-lookup.ts";
 import { describeWarning, readWarnings, warningsOf } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { LOT_STATUSES } from "./lists.ts";
 import { withItemNames } from "./lot-items.ts";
-import { revisionsOf } from "../records/part-lookup.ts";
 
 export * from "./lists.ts";
 export * from "./lot-page.ts";

@@ -1,13 +1,14 @@
 /** Serialised items, which look the same whether the ledger holds them as pieces or as units. */
 import { listSerialStock, type SerialItem } from "@touchmark/api";
 import { timeToText } from "@touchmark/client/text";
+import { must } from "@touchmark/core";
 import { field } from "../fields/field.ts";
 import { partField } from "../fields/version.ts";
 import { PartnerList } from "../files/partner-list.ts";
 import type { Badges } from "../reads/output.ts";
 import { tableColumns } from "../reads/output-kinds.ts";
 import { read } from "../reads/read.ts";
-import { pageFields, PERIOD_FIELDS, statusField } from "../reads/read-fields.ts";
+import { PERIOD_FIELDS, pageFields, statusField } from "../reads/read-fields.ts";
 import { participantName } from "../records/names.ts";
 import { collectPages } from "../records/pages.ts";
 import { resolveSerial, serialReference } from "../records/serial-lookup.ts";
@@ -15,7 +16,6 @@ import { describeWarning, readWarnings, warningsOf } from "../records/warnings.t
 import type { TaskClient } from "../runtime/client.ts";
 import { suggest } from "../runtime/task.ts";
 import { withItemNames } from "./lot-items.ts";
-import { must } from "@touchmark/core";
 
 const ROWS = { default: 50, max: 100_000 };
 

@@ -1,16 +1,16 @@
 /** Finds the lots that a task takes stock from, and shows them to the user. */
 import { InputError, op } from "@touchmark/client";
-import { formatMeasurement, quantityIn, shortId, type Measurement } from "@touchmark/client/text";
+import { formatMeasurement, type Measurement, quantityIn, shortId } from "@touchmark/client/text";
 import {
-  equalBytes,
-  type Id,
-  Quantity,
   assert,
   decode,
   encode,
+  equalBytes,
+  type Id,
   isRejection,
   list,
   must,
+  Quantity,
   trailing,
   tuple,
 } from "@touchmark/core";
@@ -24,11 +24,12 @@ import {
   listPositions,
   lots,
   type Positions,
-  toPositions,
   positionsSchema,
+  toPositions,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { Wanted } from "../fields/production.ts";
+import type { RecordOptions } from "../fields/records.ts";
 import { type Found, isIdPrefix, preferring, resolve } from "../records/names.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { findMine } from "../records/related.ts";
@@ -38,7 +39,6 @@ import { Field } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
 import { positionsOf } from "./pieces.ts";
-import type { RecordOptions } from "../fields/records.ts";
 
 export function isSameBatch(a: Lot, b: Lot): boolean {
   return a.batch !== undefined && b.batch !== undefined && equalBytes(a.batch, b.batch);

@@ -2,12 +2,12 @@
 import {
   getTrace,
   SEARCH_PAGE_MAX,
+  type SerialItem,
   TRACE_RECORDS_MAX,
   type TraceDirection,
   type TraceEdge,
   type TraceNode,
   type Warning,
-  type SerialItem,
 } from "@touchmark/api";
 import { InputError, ignoreDenial, withinRateLimit } from "@touchmark/client";
 import { equalBytes, fromBech32m, type Id, idFromText, idToText, isRejection, must } from "@touchmark/core";
@@ -20,19 +20,19 @@ import {
   type PieceToken,
   patternSerial,
   pieceSeeds,
+  purchaseOrders,
   shipments,
   unitOfPiece,
-  purchaseOrders,
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
 import { candidates } from "../records/names.ts";
-import { resolveBatchLabel, resolveUnit, findOutsideDelivery } from "../records/production-names.ts";
+import { findOutsideDelivery, resolveBatchLabel, resolveUnit } from "../records/production-names.ts";
+import { findRelated } from "../records/related.ts";
+import { findSerial, findSerials } from "../records/serial-lookup.ts";
 import { readWarnings } from "../records/warnings.ts";
+import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { positionsOf } from "./pieces.ts";
-import { findSerial, findSerials } from "../records/serial-lookup.ts";
-import { findRelated } from "../records/related.ts";
-import { batchesOf } from "../runtime/batches.ts";
 
 export const TRACE_EDGES_DEFAULT = 1_000;
 

@@ -23,6 +23,7 @@ import { LOT_QUANTITY, PART_QUANTITY } from "../fields/structures.ts";
 import { partField } from "../fields/version.ts";
 import { describePartner, PARTNER_NAME_BYTES_MAX, PartnerList } from "../files/partner-list.ts";
 import { serialsField } from "../production/pieces.ts";
+import { batchStockField, isOpenLot } from "../production/stock-changes.ts";
 import { participantName } from "../records/names.ts";
 import { resolveBatchLabel } from "../records/production-names.ts";
 import { warningLines } from "../records/warnings.ts";
@@ -34,7 +35,6 @@ import { findDelivery, nameItem } from "./delivery-lookup.ts";
 import { describeContent } from "./packing.ts";
 import { contentsOf } from "./packing-list.ts";
 import { pickGoods } from "./picking.ts";
-import { batchStockField, isOpenLot } from "../production/stock-changes.ts";
 
 const REFERENCE = { bytesMax: DELIVERY_REFERENCE_BYTES_MAX };
 const DELIVERY = field.text("Delivery note", "Your number for the delivery", REFERENCE).positional();

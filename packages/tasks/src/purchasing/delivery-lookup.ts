@@ -1,5 +1,5 @@
 /** Proven reads of the caller's deliveries to outside customers. */
-import { indexesInPeriod } from "../records/pages.ts";
+
 import type { Period } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { deliveryUrl } from "@touchmark/client/light";
@@ -19,8 +19,9 @@ import {
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
 import { versionTitle } from "../records/design-metadata.ts";
-import type { TaskClient } from "../runtime/client.ts";
+import { indexesInPeriod } from "../records/pages.ts";
 import { findOutsideDelivery } from "../records/production-names.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 export const DELIVERIES_READ_MAX = 100_000;
 const MARKS_PENDING = "The ledger is still copying warnings to some deliveries. Check again shortly.";

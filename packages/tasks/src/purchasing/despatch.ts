@@ -32,6 +32,7 @@ import { unitField } from "../fields/units.ts";
 import { partField } from "../fields/version.ts";
 import { storeDocument } from "../files/documents.ts";
 import { serialsField } from "../production/pieces.ts";
+import { batchStockField, isOpenLot } from "../production/stock-changes.ts";
 import { participantName } from "../records/names.ts";
 import { warningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -51,7 +52,6 @@ import {
 import { pickGoods } from "./picking.ts";
 import { purchaseField } from "./purchase-fields.ts";
 import { newSsccs, parseSscc } from "./sscc.ts";
-import { batchStockField, isOpenLot } from "../production/stock-changes.ts";
 
 function parseLimit(text: string) {
   const [, measure, from, to] =

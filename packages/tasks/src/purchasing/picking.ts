@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { formatMeasurement, quantityIn } from "@touchmark/client/text";
-import { bytesToKey, equalBytes, type Id, Quantity, idFromText, isRejection, must } from "@touchmark/core";
+import { bytesToKey, equalBytes, type Id, idFromText, isRejection, must, Quantity } from "@touchmark/core";
 import {
   batches,
   type DespatchItem,
@@ -14,29 +14,29 @@ import {
   maxDelivery,
   type Positions,
   type PurchaseOrder,
+  partSources,
   pieceSeeds,
   SHIPMENT_ITEMS_MAX,
   subtractPositions,
   unitOfVersion,
   units,
-  partSources,
 } from "@touchmark/state";
 import type { Wanted } from "../fields/production.ts";
 import { findOpenLots } from "../production/job-lots.ts";
 import { byExpiryThenAge } from "../production/job-materials.ts";
 import { isLotMarked } from "../production/lot-recalls.ts";
 import { piecesOfLot } from "../production/pieces.ts";
+import { expandSerials } from "../production/serials.ts";
+import { batchNumberOf, coveredLots, isOpenLot, takeShare } from "../production/stock-changes.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
-import type { TaskClient } from "../runtime/client.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
-import type { Goods } from "./packing.ts";
-import { describeItem } from "./shipment-page.ts";
-import { batchNumberOf, coveredLots, isOpenLot, takeShare } from "../production/stock-changes.ts";
-import { expandSerials } from "../production/serials.ts";
 import { resolveUnit } from "../records/production-names.ts";
 import { findSerials } from "../records/serial-lookup.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
+import type { Goods } from "./packing.ts";
+import { describeItem } from "./shipment-page.ts";
 
 interface Selection {
   readonly parts: readonly Wanted<"vers">[] | undefined;

@@ -20,6 +20,7 @@ import { field } from "../fields/field.ts";
 import { PARTNER_NAME_BYTES_MAX, partnerNamed } from "../files/partner-list.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
+import { hasPartConsent } from "../records/part-lookup.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Field, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
@@ -31,7 +32,6 @@ import { DEFAULT_LATE_INTEREST } from "../trade/order-terms.ts";
 import { hidePrices, pricedLines, purchaseCurrency } from "./prices.ts";
 import { findLine, type LineInput, linesField, purchaseField } from "./purchase-fields.ts";
 import { describePurchasePayment, readableLines, summaryOfLines } from "./purchase-page.ts";
-import { hasPartConsent } from "../records/part-lookup.ts";
 
 const fixes = {
   WRONG_STATUS: "purchase.show",

@@ -4,8 +4,8 @@ import { formatMoney } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import {
   type Adjustment,
-  chargedTotal,
   CORRECTION_REASON_BYTES_MAX,
+  chargedTotal,
   isGoingBack,
   lots,
   purchaseOrders,
@@ -18,12 +18,12 @@ import { ITEM_QUANTITY } from "../fields/structures.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { adjustmentSummary, creditSummary } from "./credit-page.ts";
 import { parseUnitPrice, purchaseCurrency } from "./prices.ts";
 import { namedGoods, pickAdjustedGoods } from "./returned-goods.ts";
 import { hasDifferences } from "./shipment-page.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 function deliveryField(
   where: (shipment: Shipment, viewer: Viewer, id: Id<"ship">) => boolean | Promise<boolean>,

@@ -1,5 +1,5 @@
 /** The columns and filters of an entity's list, for its command, its route and its page. */
-import { readerOf } from "./read-fields.ts";
+
 import { hasPeriod, type Page, type Period, RECORDS_PAGE_MAX } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import type { Id, IdKind } from "@touchmark/core";
@@ -9,6 +9,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Domain } from "../runtime/domain.ts";
 import type { Columns } from "./output.ts";
 import { type DeclareColumns, tableColumns } from "./output-kinds.ts";
+import { readerOf } from "./read-fields.ts";
 
 export interface EntityList<Kind extends IdKind = IdKind, V = unknown> {
   readonly entity: ListedEntity<Id<Kind>, V>;

@@ -25,6 +25,8 @@ import {
   type Badge,
   type Badges,
   type Columns,
+  type FormatSchemas,
+  type JsonFormat,
   jsonOf,
   Output,
   type Outputs,
@@ -33,8 +35,6 @@ import {
   schemaOf,
   type TextContext,
   type Value,
-  type FormatSchemas,
-  type JsonFormat,
 } from "./output.ts";
 
 const MORE_RESULTS =

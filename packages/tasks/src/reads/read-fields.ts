@@ -1,11 +1,11 @@
 import { PERIOD_QUERY } from "@touchmark/api";
+import { ApiError, InputError, ignoreDenial } from "@touchmark/client";
 import type { Id, IdKind } from "@touchmark/core";
 import type { Entity } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Field } from "../runtime/field.ts";
-import { ApiError, ignoreDenial, InputError } from "@touchmark/client";
 
 /** The argument that names a record. Unlike `field.record`, it works for a reader that has no key. */
 export function subjectField<Kind extends IdKind, V>(

@@ -17,8 +17,8 @@ import {
   lots,
   RECALL_JOBS_MAX,
   RECALL_UNITS_MAX,
-  recallCounts,
   type RecallSource,
+  recallCounts,
   subjectsOfSource,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";

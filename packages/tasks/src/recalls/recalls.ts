@@ -13,13 +13,13 @@ import {
   publicLots,
   publicMachines,
   publicUnits,
-  type Recall,
   RECALL_REASON_BYTES_MAX,
   RECALL_UNITS_MAX,
-  recallFunds,
-  recalls,
+  type Recall,
   type RecallSource,
+  recallFunds,
   recallSources,
+  recalls,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { machineField } from "../fields/production.ts";

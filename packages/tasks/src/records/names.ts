@@ -25,8 +25,8 @@ import {
   receivables,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
-import { isNamed, isNamedKind } from "./record-names.ts";
 import { nounOf } from "../runtime/ids.ts";
+import { isNamed, isNamedKind } from "./record-names.ts";
 
 export interface Found<Kind extends IdKind, V> {
   readonly id: Id<Kind>;

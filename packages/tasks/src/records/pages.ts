@@ -1,5 +1,5 @@
-import type { Nanos } from "@touchmark/core";
 import { bisect, isInPeriod, type Page, type Period, SEARCH_PAGE_MAX } from "@touchmark/api";
+import type { Nanos } from "@touchmark/core";
 
 export type PageReader<T> = (page: {
   readonly after: string | undefined;

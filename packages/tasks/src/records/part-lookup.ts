@@ -1,6 +1,6 @@
 /** Finds parts by their numbers. */
 
-import { type ListedPart, listParts, type Page, PAGE_MAX, type Period } from "@touchmark/api";
+import { type ListedPart, listParts, PAGE_MAX, type Page, type Period } from "@touchmark/api";
 import { InputError, ignoreDenial } from "@touchmark/client";
 import { equalBytes, type Id, utf8Length } from "@touchmark/core";
 import {

@@ -13,7 +13,10 @@ import {
 import { digitalLinkIn } from "@touchmark/client/text";
 import { equalBytes, type Id, idFromText, idToText, isRejection, utf8Length } from "@touchmark/core";
 import {
+  DELIVERY_REFERENCE_BYTES_MAX,
+  deliveryIndexes,
   type Entity,
+  outsideDeliveries,
   type PublicLot,
   type PublicSeal,
   type PublicUnit,
@@ -27,14 +30,11 @@ import {
   unitDetails,
   unitOfPiece,
   unitSerials,
-  DELIVERY_REFERENCE_BYTES_MAX,
-  deliveryIndexes,
-  outsideDeliveries,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
+import { suggest } from "../runtime/task.ts";
 import { type Found, type Preference, participantName, resolve } from "./names.ts";
 import { findSerials } from "./serial-lookup.ts";
-import { suggest } from "../runtime/task.ts";
 
 const CODE_BYTES_MAX = 32;
 

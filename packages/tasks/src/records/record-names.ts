@@ -7,13 +7,13 @@ import {
   channels,
   designVersions,
   disclosures,
+  partMappings,
   publicUnits,
   registry,
-  partMappings,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
-import { findVersionTitle } from "./design-metadata.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { findVersionTitle } from "./design-metadata.ts";
 
 /** The shape and the value of the field that names the record. A field of a variant needs the record. */
 function namingField(kind: string, record?: unknown) {

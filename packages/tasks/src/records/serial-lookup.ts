@@ -1,15 +1,15 @@
 /** Finds the items that the caller has or had by their serial numbers. The results are not proven. */
 import { type SerialItem, searchSerials } from "@touchmark/api";
 import { InputError, ignoreDenial, withinRateLimit } from "@touchmark/client";
-import { shortIdText, digitalLinkIn } from "@touchmark/client/text";
+import { digitalLinkIn, shortIdText } from "@touchmark/client/text";
 import { utf8Length } from "@touchmark/core";
 import {
   batches,
   designVersions,
+  normalizeGtin,
   parseToken,
   SERIAL_BYTES_MAX,
   verifyPieces,
-  normalizeGtin,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import { versionTitle } from "./design-metadata.ts";

@@ -23,8 +23,8 @@ import {
   TRADING_ROLES,
 } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
-import { formatDeadline } from "./summary.ts";
 import { nounOf } from "./ids.ts";
+import { formatDeadline } from "./summary.ts";
 
 type Details = TransactionError["details"];
 

@@ -6,12 +6,12 @@ import { FAULT_TEXT, type Usage, unlessRestricted } from "@touchmark/client/ligh
 import { formatTotals, timeToText } from "@touchmark/client/text";
 import { fromJson, hexToBytes, type Id, idToText, isRejection, portableHasher, tuple } from "@touchmark/core";
 import {
-  type Meter,
   METER_TOTAL_MAX,
-  meterReadingDigest,
   METERS,
-  meterStateOf,
+  type Meter,
   type MeterValues,
+  meterReadingDigest,
+  meterStateOf,
   type Op,
   type PublicUnit,
   serviceAuthorisations,
@@ -29,9 +29,9 @@ import { requireOwnRole, viewerHasRole } from "../records/checks.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { readUnitUsage, unitSerial } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest, task } from "../runtime/task.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 /** N-303: a reading with its device's signature. Anyone can carry it to a node. */
 export type SignedReading = FieldsOf<"meter.submit">;

@@ -11,16 +11,16 @@ import {
   certificates,
   designs,
   isEventName,
-  machines,
   METER_TOTAL_MAX,
   METERS,
+  machines,
   type PlannedMeter,
-  type Service,
   SERVICE_WORK,
+  type Service,
   type ServicePlan,
+  type ServiceWork,
   servicePlans,
   services,
-  type ServiceWork,
   standards,
   units,
 } from "@touchmark/state";
@@ -44,6 +44,7 @@ import { findMine, findRelated } from "../records/related.ts";
 import { confirmRemoval, readUnitUsage } from "../records/unit-usage.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import {
   checkedReading,
@@ -53,7 +54,6 @@ import {
   type SignedReading,
   signReadingNow,
 } from "./meters.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 /** Parses `temperature=2C..8C`. */
 function parseCondition(text: string): ServicePlan["conditions"][number] {

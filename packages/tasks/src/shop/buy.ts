@@ -31,7 +31,7 @@ import type { Run } from "../runtime/run.ts";
 import { formatDay, moneyLine } from "../runtime/summary.ts";
 import { task } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
-import { orderReport, orderOutput } from "../trade/order-checks.ts";
+import { orderOutput, orderReport } from "../trade/order-checks.ts";
 import { describeOwnGoods, designGoods, type Goods, type OwnGoods, ownGoods } from "./goods.ts";
 import { type MakerQuote, Market, noQuoteError } from "./market.ts";
 import { arrivalTime, priceLines } from "./quote.ts";

@@ -33,9 +33,9 @@ import {
   ORDER_ACTIONS,
   type OrderAction,
   orderField,
+  orderOutput,
   orderReport,
   requireOrderFor,
-  orderOutput,
 } from "../trade/order-checks.ts";
 import { receiveOrder, shipOrder } from "../trade/order-delivery.ts";
 import { disputeOrder } from "../trade/order-disputes.ts";

@@ -1,6 +1,5 @@
 /** Writing and reading the reviews of makers (RV-1 to RV-3). */
-import { batchesOf } from "../runtime/batches.ts";
-import { indexesInPeriod } from "../records/pages.ts";
+
 import type { Period } from "@touchmark/api";
 import { ApiError, InputError, op } from "@touchmark/client";
 import { bytesSource } from "@touchmark/client/files";
@@ -33,6 +32,8 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { storeFile } from "../files/store-file.ts";
+import { indexesInPeriod } from "../records/pages.ts";
+import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";

@@ -46,10 +46,10 @@ import { suggest, task } from "../runtime/task.ts";
 import {
   ORDER_ACTIONS,
   orderField,
+  orderOutput,
   orderReport,
   requireOrderFor,
   suggestShowOrder,
-  orderOutput,
 } from "./order-checks.ts";
 
 export interface BillPart {

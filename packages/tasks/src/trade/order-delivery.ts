@@ -29,11 +29,11 @@ import { requireAssembled } from "./bills.ts";
 import {
   ORDER_ACTIONS,
   orderField,
+  orderOutput,
   orderReport,
   requireOrderFor,
   requireOwnOrder,
   suggestForOrder,
-  orderOutput,
 } from "./order-checks.ts";
 import { describeSettlement } from "./order-disputes.ts";
 import { describeGoods, describePaymentTerms, payoutLines, settlesOnCustody } from "./order-summary.ts";

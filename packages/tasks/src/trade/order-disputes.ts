@@ -43,11 +43,11 @@ import { OTHER_OPTIONS } from "./deal-fields.ts";
 import {
   ORDER_ACTIONS,
   orderField,
+  orderOutput,
   orderReport,
   requireOrderFor,
   requireOwnOrder,
   suggestShowOrder,
-  orderOutput,
 } from "./order-checks.ts";
 import { describeDueDate, describeGoods, payoutLines, plannedLines } from "./order-summary.ts";
 import { checkPrice } from "./order-terms.ts";

@@ -56,9 +56,9 @@ import {
   ORDER_ACTIONS,
   type OrderAction,
   orderField,
+  orderOutput,
   orderReport,
   requireOrderFor,
-  orderOutput,
 } from "./order-checks.ts";
 import {
   buyerLines,

@@ -36,7 +36,7 @@ import {
   parentField,
   quantityField,
 } from "./deal-fields.ts";
-import { orderReport, orderOutput } from "./order-checks.ts";
+import { orderOutput, orderReport } from "./order-checks.ts";
 import { buyerLines, describeDueDate, describeGoods, describeTerms, plannedLines } from "./order-summary.ts";
 import { checkPrice, completeTerms, currentDues } from "./order-terms.ts";
 import { chosenTerms } from "./term-fields.ts";

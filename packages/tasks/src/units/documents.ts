@@ -8,8 +8,8 @@ import {
   designVersions,
   hasRole,
   orders,
-  participants,
   type PublicUnit,
+  participants,
   publicUnits,
   type Unit,
   units,
@@ -19,12 +19,12 @@ import { isAtRest, isInService, topUnitOf, unitFields, wherePrivate } from "../f
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
 import { requireActingAs } from "../records/checks.ts";
+import { ownerOf } from "../records/design-lookup.ts";
 import { readOutermost } from "../records/live-units.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest, task } from "../runtime/task.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { ownerOf } from "../records/design-lookup.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 /** The design's owner, the maker and the buyer, who decide about a unit that failed inspection. */
 async function partiesToUnit(

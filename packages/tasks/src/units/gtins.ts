@@ -6,6 +6,7 @@ import { parseGtin, requireGs1Text, serialAfter, shortId } from "@touchmark/clie
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { gtinAuthorizations, JOB_UNITS_MAX, jobs, type Lot, lots, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import type { RecordOptions } from "../fields/records.ts";
 import { isInService, selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
 import { participantName, resolve } from "../records/names.ts";
 import { namedUnits, resolveAnyLot } from "../records/production-names.ts";
@@ -14,7 +15,6 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
 import { suggest, task } from "../runtime/task.ts";
-import type { RecordOptions } from "../fields/records.ts";
 
 const gtinText = field.text("GTIN", "8, 12, 13 or 14 digits").positional();
 /** The value has 14 digits, also if the caller passes fewer. */

@@ -7,7 +7,7 @@ import { field } from "../fields/field.ts";
 import { entityList } from "../reads/entity-list.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { pageFields, PERIOD_FIELDS } from "../reads/read-fields.ts";
+import { PERIOD_FIELDS, pageFields } from "../reads/read-fields.ts";
 import { collectPages } from "../records/pages.ts";
 import { describeQuality } from "../records/quality.ts";
 import type { TaskClient } from "../runtime/client.ts";

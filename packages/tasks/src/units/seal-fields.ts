@@ -11,8 +11,8 @@ import { isAtRest, isLoose, makerField } from "../fields/units.ts";
 import { namedSeals, resolveSeal, resolveUnit } from "../records/production-names.ts";
 import { onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest } from "../runtime/task.ts";
 import type { Viewer } from "../runtime/field.ts";
+import { suggest } from "../runtime/task.ts";
 
 export interface SealQuery {
   /** The serial number or id of a unit, or the id of a seal. */

@@ -5,6 +5,7 @@ import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { arbiterRoster, orders, type Seal, SINGLETON_KEY, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { isAtRest, topUnitOf } from "../fields/units.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { requireOwnRole, requireStatus, viewerHasRole } from "../records/checks.ts";
@@ -13,7 +14,6 @@ import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { sealFields } from "./seal-fields.ts";
-import { isAtRest, topUnitOf } from "../fields/units.ts";
 
 async function requireSeal(client: TaskClient, id: Id<"seal">, status: Seal["status"]) {
   const seal = await client.require(namedSeals, id);

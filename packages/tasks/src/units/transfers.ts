@@ -9,8 +9,8 @@ import { isAtRest, isLoose, isSellable, unitFields, wherePrivate } from "../fiel
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { confirmPurchase, dueLines } from "../payments/sales.ts";
 import { requireLive } from "../records/live-units.ts";
-import { suggest, task } from "../runtime/task.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
+import { suggest, task } from "../runtime/task.ts";
 
 const whereOwned = (fits: (unit: Unit) => boolean) =>
   wherePrivate((it, { isMe }) => isMe(it.owner) && fits(it));

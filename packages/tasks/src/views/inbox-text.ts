@@ -2,13 +2,13 @@
 
 import type { Deal, InboxAction, InboxItem } from "@touchmark/api";
 import type { Suggestion } from "@touchmark/client";
-import { inboxText, loadAllTasks } from "../domains.ts";
-import { type AnyTask, recordFieldOf, suggest } from "../runtime/task.ts";
-import type { TaskClient } from "../runtime/client.ts";
-import { participantName } from "../records/names.ts";
-import { shortId } from "../runtime/ids.ts";
-import { batchesOf } from "../runtime/batches.ts";
 import { bytesToKey } from "@touchmark/core";
+import { inboxText, loadAllTasks } from "../domains.ts";
+import { participantName } from "../records/names.ts";
+import { batchesOf } from "../runtime/batches.ts";
+import type { TaskClient } from "../runtime/client.ts";
+import { shortId } from "../runtime/ids.ts";
+import { type AnyTask, recordFieldOf, suggest } from "../runtime/task.ts";
 
 function takesRecord(task: AnyTask, record: string): boolean {
   if (recordFieldOf(task, record) !== undefined) return true;

@@ -6,6 +6,6 @@ export * from "./lookup.ts";
 export * from "./record-details.ts";
 export * from "./record-tasks.ts";
 export * from "./record-text.ts";
+export * from "./references.ts";
 export * from "./shared-reads.ts";
 export * from "./transaction-details.ts";
-export * from "./references.ts";

@@ -13,8 +13,8 @@ import { equalBytes, Height, hexToBytes, type IdKind, idToText, type Txid, toTxi
 import { currencies, isCurrencyCode } from "@touchmark/state";
 import { findPart } from "../records/part-lookup.ts";
 import { resolveBatchLabel } from "../records/production-names.ts";
-import type { TaskClient } from "../runtime/client.ts";
 import { findSerials } from "../records/serial-lookup.ts";
+import type { TaskClient } from "../runtime/client.ts";
 
 export type LookupResult =
   | { readonly kind: "block"; readonly height: Height }

@@ -4,7 +4,7 @@ import { ignoreDenial } from "@touchmark/client";
 import { entityOfId, formatMeasurement } from "@touchmark/client/text";
 import { toDigest, toId, toJson } from "@touchmark/core";
 import { isCurrencyCode, type Named, publicLots, registry } from "@touchmark/state";
-import { declared, DOMAINS } from "../domains.ts";
+import { DOMAINS, declared } from "../domains.ts";
 import { participantName } from "../records/names.ts";
 import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";

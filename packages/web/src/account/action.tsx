@@ -6,6 +6,7 @@ import { type AsyncSigner, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, idToText } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { APPROVAL_PENDING, type Progress, TaskClient } from "@touchmark/tasks";
+import { withTaskNames } from "@touchmark/tasks/internal/domains";
 import { withRecordNames } from "@touchmark/tasks/internal/forms";
 import { readModelInWorker } from "../models/examine-model.ts";
 import { type Chain, mainChain, savedChannel } from "../network/chains.ts";
@@ -18,7 +19,6 @@ import { ownerOn } from "./database.ts";
 import { databaseSpool } from "./spool.ts";
 import { sessionSigner, storedKey, unlockMethodsOf, unlockStoredKey } from "./stored-keys.ts";
 import { type Review, type StepChain, type TaskKeys, TaskSigner } from "./task-signer.ts";
-import { withTaskNames } from "@touchmark/tasks/internal/domains";
 
 export interface Action<T> {
   /** For example "Accept the order". */

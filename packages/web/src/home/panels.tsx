@@ -18,6 +18,7 @@ import { DAY_MS } from "../payments/earnings-summary.ts";
 import { DesignTitle, ParticipantName } from "../records/links.tsx";
 import { recordPath } from "../records/record-link.tsx";
 import { RecordStatus } from "../records/record-status.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 import { Badge } from "../ui/badge.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card, Stat } from "../ui/card.tsx";
@@ -25,7 +26,6 @@ import { type ChartSeries, TimeChart } from "../ui/chart.tsx";
 import { Select } from "../ui/forms/fields.tsx";
 import { countOf, formatCount } from "../ui/text.ts";
 import { dateOf, Time } from "../ui/time.tsx";
-import { WarningBadges } from "../records/warnings.tsx";
 
 export type Panel = (figures: Figures) => ComponentChildren;
 

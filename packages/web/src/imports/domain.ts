@@ -6,7 +6,14 @@ export const importsDomain: Domain = {
   name: "imports",
   routes: { "/import": async () => (await import("./import-page.tsx")).ImportPage },
   destinations: [
-    { href: "/import", label: "Import", icon: FileUp, menu: ["Work", 95], shownTo: ["maker", "supplier"], departments: ["buyer", "production"] },
+    {
+      href: "/import",
+      label: "Import",
+      icon: FileUp,
+      menu: ["Work", 95],
+      shownTo: ["maker", "supplier"],
+      departments: ["buyer", "production"],
+    },
   ],
   taskPages: Object.fromEntries(Object.keys(KINDS).map((it) => [`import.${it}`, `/import?kind=${it}`])),
 };

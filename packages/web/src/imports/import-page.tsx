@@ -17,9 +17,9 @@ import { DropZone } from "../ui/forms/drop-zone.tsx";
 import { Checkbox, FileField, Select } from "../ui/forms/fields.tsx";
 import { useSearchQuery } from "../ui/search-query.tsx";
 import { ErrorNotice, Loaded, Loading } from "../ui/states.tsx";
-import { type ImportInput, type Preview, Review, usePreview } from "./review.tsx";
 import { KINDS } from "./kinds.ts";
 import { type Answer, ColumnsCard, Entry, QuestionsCard } from "./mapping-cards.tsx";
+import { type ImportInput, type Preview, Review, usePreview } from "./review.tsx";
 
 const FLAGS = ["knownPartsOnly", "replace", "serialsPerPart"] as const;
 const LISTS = [

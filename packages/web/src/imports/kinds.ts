@@ -7,4 +7,3 @@ export const KINDS = {
   "supplier-parts": { label: "Suppliers' part numbers", list: ["/parts", "See your parts"] },
   substitutes: { label: "Substitutes", list: ["/parts", "See your parts"] },
 } as const;
-

@@ -35,5 +35,9 @@ export const PartsPage = listPage({
       cell: (it) => <RecordStatus status={it.record.status === "RETIRED" ? "RETIRED" : "LIVE"} />,
     },
   ],
-  empty: { icon: Cog, title: "No parts yet", text: <a href="/import">Import a parts list or a bill of materials</a> },
+  empty: {
+    icon: Cog,
+    title: "No parts yet",
+    text: <a href="/import">Import a parts list or a bill of materials</a>,
+  },
 });

@@ -1,17 +1,17 @@
 import { idToText } from "@touchmark/core";
 import * as tasks from "@touchmark/tasks/production";
+import { useState } from "preact/hooks";
+import { useRead } from "../account/reads.tsx";
 import { Certificates, Certify } from "../certification/certificate.tsx";
 import type { Describe } from "../declarations/record-view.ts";
+import { valueOfLoad } from "../network/use-load.ts";
+import { factsOf, outputView } from "../reads/read-view.tsx";
 import { DesignTitle } from "../records/links.tsx";
+import { LockedPartnerNames } from "../records/partner-names.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Time } from "../ui/time.tsx";
 import { QualityBadge } from "../units/labels.tsx";
 import { LotStatus } from "./lot-status.tsx";
-import { useState } from "preact/hooks";
-import { useRead } from "../account/reads.tsx";
-import { valueOfLoad } from "../network/use-load.ts";
-import { factsOf, outputView } from "../reads/read-view.tsx";
-import { LockedPartnerNames } from "../records/partner-names.tsx";
 
 /** Reads the lot again once the user has unlocked the name of its outside supplier. */
 function BoughtFrom({ page }: { readonly page: Awaited<ReturnType<typeof tasks.showLot>> }) {

@@ -94,7 +94,12 @@ const STOCK: List<"lot", Lot> = {
   empty: {
     icon: Layers,
     title: "No stock yet",
-    text: <>The lots that you make, receive or are offered appear here. <a href="/import?kind=stock">Import your stock from a file</a>.</>,
+    text: (
+      <>
+        The lots that you make, receive or are offered appear here.{" "}
+        <a href="/import?kind=stock">Import your stock from a file</a>.
+      </>
+    ),
   },
 };
 

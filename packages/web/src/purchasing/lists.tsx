@@ -15,10 +15,10 @@ import { Read } from "../account/reads.tsx";
 import { declaredList } from "../lists/declared-list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { readListing } from "../records/listing.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { PagedTable } from "../ui/tables/paged.tsx";
-import { TaskButton } from "../tasks/task-controls.tsx";
 
 export function shipmentHref(id: Id<"ship">): string {
   return `/shipments/${idToText("ship", id)}`;

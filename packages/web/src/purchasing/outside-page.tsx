@@ -7,10 +7,10 @@ import { Read } from "../account/reads.tsx";
 import { outputView } from "../reads/read-view.tsx";
 import { DocumentButton } from "../records/document-button.tsx";
 import { LockedPartnerNames } from "../records/partner-names.tsx";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Disclosure } from "../ui/disclosure.tsx";
 import { Page } from "../ui/page.tsx";
-import { TaskButton } from "../tasks/task-controls.tsx";
 
 const { listDeliveries, listPartners } = purchasing;
 

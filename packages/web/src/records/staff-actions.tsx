@@ -3,14 +3,14 @@ import { ignoreDenial } from "@touchmark/client";
 import { bytesToHex } from "@touchmark/core";
 import { type StaffAction, staffActions } from "@touchmark/state";
 import { operationName } from "@touchmark/tasks/internal";
+import { tasksOfOperation } from "@touchmark/tasks/internal/domains";
 import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
 import { Time } from "../ui/time.tsx";
+import { useCached } from "./cache.ts";
 import { ParticipantName } from "./links.tsx";
 import { purposeOf } from "./operation-view.tsx";
-import { tasksOfOperation } from "@touchmark/tasks/internal/domains";
-import { useCached } from "./cache.ts";
 
 /** If several tasks share the operation, the log cannot tell which one ran. */
 export function ActionTitle({ action }: { readonly action: StaffAction }) {

@@ -11,7 +11,7 @@ import { type ActionStep, closeAction, reportInterruptedAction, shownAction } fr
 import type { PassphraseReason, Review } from "../account/task-signer.ts";
 import { useUnlockFields } from "../account/unlock-fields.tsx";
 import { chainText, savedChannels } from "../network/chains.ts";
-import { SignedOperation, PlainOperation } from "../records/operation-view.tsx";
+import { PlainOperation, SignedOperation } from "../records/operation-view.tsx";
 import { FixButton } from "../tasks/suggestions.tsx";
 import { Button } from "../ui/button.tsx";
 import { CodeText } from "../ui/code-text.tsx";

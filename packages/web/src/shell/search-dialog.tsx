@@ -1,5 +1,6 @@
 /** Finds the pages, tasks and records of this user. */
 
+import type { TaskClient } from "@touchmark/tasks/internal";
 import { bestMatches, type PickerOption } from "@touchmark/tasks/internal/forms";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
@@ -12,7 +13,6 @@ import { Dialog } from "../ui/dialog.tsx";
 import { Combobox } from "../ui/forms/combobox.tsx";
 import { findTasks, taskPath, useDomainTasks, useTaskFilter } from "../views/task-pages.ts";
 import { accountPages, isShownTo, menuPages } from "./destinations.ts";
-import type { TaskClient } from "@touchmark/tasks/internal";
 
 const TASKS_MAX = 5;
 

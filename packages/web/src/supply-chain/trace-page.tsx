@@ -1,4 +1,5 @@
 import type { TaskClient } from "@touchmark/tasks";
+import { preferring, resolveSerial } from "@touchmark/tasks/internal";
 import {
   CHAIN_GAPS,
   CHAIN_MOVEMENTS,
@@ -22,7 +23,6 @@ import { ChainGraph } from "./chain-graph.tsx";
 import { Flags, NodeLink } from "./chain-labels.tsx";
 import { DeliveryTable, MovementTable } from "./chain-tables.tsx";
 import { Customers, OwnStock, Recall } from "./recall-steps.tsx";
-import { preferring, resolveSerial } from "@touchmark/tasks/internal";
 import "./supply-chain.css";
 
 const TITLE = "Supply chain";

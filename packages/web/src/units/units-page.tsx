@@ -2,6 +2,7 @@ import { idToText } from "@touchmark/core";
 import type { Unit } from "@touchmark/state";
 import { acceptUnit, rejectUnit, unitList } from "@touchmark/tasks/internal/units";
 import { Package } from "lucide-preact";
+import { useMe } from "../account/account.ts";
 import { declaredList } from "../lists/declared-list.ts";
 import type { List } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
@@ -10,9 +11,8 @@ import { isMe } from "../records/own-records.tsx";
 import { WarningBadges } from "../records/warnings.tsx";
 import { ButtonLink } from "../ui/button.tsx";
 import { PrintLabels } from "./print-labels.tsx";
-import { UnitCard } from "./unit-card.tsx";
-import { useMe } from "../account/account.ts";
 import { SerialStockPage } from "./serials-page.tsx";
+import { UnitCard } from "./unit-card.tsx";
 import "./units.css";
 
 const UNITS: List<"unit", Unit> = {

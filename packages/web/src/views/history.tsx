@@ -13,13 +13,13 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { cached } from "../records/cache.ts";
 import { NamedLink } from "../records/record-link.tsx";
 import { RecordStatus } from "../records/record-status.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Loading } from "../ui/states.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
 import { Corrections } from "./record-actions.tsx";
-import { WarningBadges } from "../records/warnings.tsx";
 
 const PAGE_EVENTS = 10;
 const RELATED_MAX = 50;

@@ -6,16 +6,16 @@ import { Bell, CircleCheck } from "lucide-preact";
 import { signedInPage } from "../account/signed-in.tsx";
 import { allDeclared, findDeclared } from "../declarations/registry.ts";
 import { recordHref } from "../records/ids.ts";
+import { TaskButton } from "../tasks/task-controls.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
 import { Empty, Loaded } from "../ui/states.tsx";
 import { DownloadCsv } from "../ui/tables/download-csv.tsx";
 import type { Column } from "../ui/tables/table.tsx";
+import { capitalize } from "../ui/text.ts";
 import { Time } from "../ui/time.tsx";
 import { ownPageOf } from "./task-pages.ts";
 import { useInbox } from "./use-inbox.ts";
-import { capitalize } from "../ui/text.ts";
-import { TaskButton } from "../tasks/task-controls.tsx";
 import "../records/trade.css";
 
 type DescribedItem = InboxItem & { readonly deal: string };

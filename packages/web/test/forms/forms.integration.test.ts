@@ -11,10 +11,10 @@ import { ProposalPrompt } from "../../src/governance/proposal-prompt.tsx";
 import { Navigation } from "../../src/shell/navigation.tsx";
 import { Pages } from "../../src/shell/pages.tsx";
 import { acceptAbsentRecords, answersFor } from "./answers.ts";
+import { MORE_STATES, previewOffers } from "./offers.ts";
 import { prepareRecords } from "./records.ts";
 import { Screen } from "./screen.ts";
 import { checkGeneratedForm, expectAccepted, FormVariants, hasGeneratedForm } from "./variants.ts";
-import { MORE_STATES, previewOffers } from "./offers.ts";
 
 const devnet = await inProcessDevnet("manufacturing");
 afterAll(() => devnet.stop());

@@ -1,9 +1,10 @@
 /** A devnet participant with a running integration server and an API key. */
-import { checkedText } from "../../../support/http-responses.ts";
+
 import { randomUUID } from "node:crypto";
 import { INTEGRATIONS } from "@touchmark/integrations";
 import { expect } from "vitest";
 import type { TestDevnet } from "../../../support/devnet.ts";
+import { checkedText } from "../../../support/http-responses.ts";
 import { type Ending, eventually } from "./command.ts";
 import { TestServer } from "./server.ts";
 

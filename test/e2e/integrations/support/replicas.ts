@@ -1,11 +1,12 @@
 /** Two replica processes on PostgreSQL, which are killed while clients send and repeat payments. */
-import { checkedText } from "../../../support/http-responses.ts";
+
 import { readVerifiedEvents } from "@touchmark/client/light";
 import { must } from "@touchmark/core";
 import { fund } from "@touchmark/devnet";
 import { balances } from "@touchmark/state";
 import { expect, onTestFinished, vi } from "vitest";
 import type { TestDevnet } from "../../../support/devnet.ts";
+import { checkedText } from "../../../support/http-responses.ts";
 import { TestServer } from "./server.ts";
 
 const CLIENTS = 12;

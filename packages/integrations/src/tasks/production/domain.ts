@@ -1,9 +1,9 @@
 import { getTrace, listStock, NAME_CHARACTERS_MAX, requiredText, TRACE_RECORDS_MAX } from "@touchmark/api";
-import { lots } from "@touchmark/state";
-import { companyList, type Domain, provenIn } from "../reads.ts";
 import { InputError } from "@touchmark/client";
+import { lots } from "@touchmark/state";
 import { revisionsOf, type TaskClient } from "@touchmark/tasks/internal";
 import { findTraceStart, skipImplicitJobs } from "@touchmark/tasks/internal/production";
+import { companyList, type Domain, provenIn } from "../reads.ts";
 
 const RECORDS = new RegExp(
   `^[^,]{1,${NAME_CHARACTERS_MAX}}(?:,[^,]{1,${NAME_CHARACTERS_MAX}}){0,${TRACE_RECORDS_MAX - 1}}$`,

@@ -1,4 +1,3 @@
-import { createdIn, eventRange } from "../../indexer/event-range.ts";
 import {
   dealOf,
   getInbox,
@@ -9,19 +8,20 @@ import {
   recordEndpoints,
   searchNames,
 } from "@touchmark/api";
+import { entityOfId } from "@touchmark/client/text";
 import { equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { REPORT_BYTES, ReadBudget } from "@touchmark/node/execution/read-budget";
 import { businessTime, type LinkedEntity } from "@touchmark/state";
+import type { Viewer } from "../../access/viewer.ts";
+import { createdIn, eventRange } from "../../indexer/event-range.ts";
 import { indexedEntities } from "../../indexer/ids.ts";
 import { collectInbox } from "../../indexer/inbox.ts";
 import { findNames } from "../../indexer/names.ts";
+import type { Present } from "../../indexer/records.ts";
 import { entityPage, lotUnitsPage } from "../entity-lists.ts";
 import { currentIndex, presentOf } from "../index-access.ts";
 import { type Route, route } from "../router.ts";
 import { recordAt } from "../state-queries.ts";
-import type { Viewer } from "../../access/viewer.ts";
-import type { Present } from "../../indexer/records.ts";
-import { entityOfId } from "@touchmark/client/text";
-import { ReadBudget, REPORT_BYTES } from "@touchmark/node/execution/read-budget";
 
 /** An item can name a record that its reader may not read, such as the lot that a laboratory has failed. */
 function withDeals(

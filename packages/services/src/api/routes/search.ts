@@ -1,7 +1,7 @@
-import { eventRange } from "../../indexer/event-range.ts";
 import { listHistory, Problem, searchRecords } from "@touchmark/api";
 import { bytesToHex, decode, encode, idFromText, isRejection, type Schema } from "@touchmark/core";
 import { isCustomNumber } from "@touchmark/state";
+import { eventRange } from "../../indexer/event-range.ts";
 import { eventPosition, readHistory } from "../../indexer/history.ts";
 import { indexedEntities } from "../../indexer/ids.ts";
 import { searchCursor, searchLists } from "../../indexer/lists/search.ts";

@@ -14,9 +14,9 @@ import {
   subjectOwner,
   versionsOfLine,
 } from "@touchmark/state";
+import { accountText } from "../../indexer/ids.ts";
 import { type RowRule, rowRule } from "../../indexer/row-rule.ts";
 import { partRow, supplierNumbers } from "../parts/search.ts";
-import { accountText } from "../../indexer/ids.ts";
 
 function billRows(assembly: string, owner: Id<"acct"> | undefined, bill: Bill | undefined) {
   const parts = new Set(bill?.lines.flatMap(versionsOfLine).map((it) => idToText("vers", it)));

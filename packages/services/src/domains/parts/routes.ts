@@ -1,12 +1,12 @@
-import { eventRange } from "../../indexer/event-range.ts";
 import { getPartUsage, listParts } from "@touchmark/api";
 import { partMappings, partSources } from "@touchmark/state";
 import { currentIndex, presentOf } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
-import { findParts } from "./search.ts";
-import { findRevisions } from "../production/stock.ts";
-import { UsageReport } from "./usage.ts";
+import { eventRange } from "../../indexer/event-range.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
+import { findRevisions } from "../production/stock.ts";
+import { findParts } from "./search.ts";
+import { UsageReport } from "./usage.ts";
 
 export const PART_ROUTES: readonly Route[] = [
   route(listParts, async (service, { path: { id }, query, viewer }) => {

@@ -1,10 +1,11 @@
 /** Lists and searches one company's parts. */
-import { type EventRange, recordFilter } from "../../indexer/event-range.ts";
+
 import type { ListedPart, Page } from "@touchmark/api";
 import { partLabel } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions, ownerOfVersion, type Part, partSources, type StateView } from "@touchmark/state";
 import { allOf, type Condition, type Sql, textIn } from "../../indexer/database.ts";
+import { type EventRange, recordFilter } from "../../indexer/event-range.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { matches, typoPattern } from "../../indexer/matching.ts";
 import type { NewRow } from "../../indexer/row-rule.ts";

@@ -1,14 +1,14 @@
-import { eventRange } from "../../indexer/event-range.ts";
 import { getTrace, listLotReceipts, listStock, type TraceNode } from "@touchmark/api";
 import { MILLISECOND, Nanos } from "@touchmark/core";
 import { batches, lots } from "@touchmark/state";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
-import { findRevisions, findStock } from "./stock.ts";
-import { Tracer } from "./trace.ts";
-import { SERIAL_ROUTES } from "./serial-routes.ts";
+import { eventRange } from "../../indexer/event-range.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
 import { findReceipts } from "./receipts.ts";
+import { SERIAL_ROUTES } from "./serial-routes.ts";
+import { findRevisions, findStock } from "./stock.ts";
+import { Tracer } from "./trace.ts";
 
 export const PRODUCTION_ROUTES: readonly Route[] = [
   ...SERIAL_ROUTES,

@@ -20,8 +20,8 @@ import {
 import {
   batchDetails,
   batches,
-  certificates,
   certificateStatus,
+  certificates,
   deliveredLots,
   designs,
   designVersions,

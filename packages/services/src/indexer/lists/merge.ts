@@ -1,8 +1,9 @@
 /** Reads several lists in one order. Each list is a range of an index, so no page sorts a whole list. */
-import { type EventRange, inRange } from "../event-range.ts";
+
 import type { RecordSort } from "@touchmark/api";
 import { integer, text, tuple, type ValueOf } from "@touchmark/core";
 import { allOf, type Condition, marks, numberIn, type Row, type Sql, textIn, unionOf } from "../database.ts";
+import { type EventRange, inRange } from "../event-range.ts";
 import { LAST_CHARACTER, matches } from "../matching.ts";
 import type { List } from "./entries.ts";
 

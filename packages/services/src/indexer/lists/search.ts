@@ -1,18 +1,19 @@
 /** N-174: lists and searches the records that a viewer may know. */
-import type { EventRange } from "../event-range.ts";
+
 import { type FoundRecord, hasPeriod, type Period, Problem, type RecordSort } from "@touchmark/api";
 import { DAY, encode, type Id, MILLISECOND, must, Nanos, tuple, type ValueOf } from "@touchmark/core";
 import { ReadBudget } from "@touchmark/node/execution/read-budget";
 import { choice, hasRole, participants, ROLES, rfqs } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { numberIn, type Row, type Sql, textIn, unionOf } from "../database.ts";
+import type { EventRange } from "../event-range.ts";
 import { accountText, type IndexedEntity, indexedEntities, storedId } from "../ids.ts";
+import { findSupplierParts } from "../mapped-parts.ts";
 import { allowsTypos, patternsOf } from "../matching.ts";
 import type { Present } from "../records.ts";
 import { rowsOf } from "../rows.ts";
 import { listPrefix, parseList, sortKey } from "./entries.ts";
 import { entryKey, keyOfEntry, type Merge, mergeLists, type StoredList } from "./merge.ts";
-import { findSupplierParts } from "../mapped-parts.ts";
 
 /** SQLite allows 500 statements in a union. */
 const LISTS_MAX = 480;

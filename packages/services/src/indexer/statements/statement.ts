@@ -3,8 +3,8 @@
 import {
   bisect,
   EARNING_SOURCES,
-  type Earnings,
   EARNINGS_ROWS_MAX,
+  type Earnings,
   HOLD_PURPOSES,
   HOLDS_LISTED_MAX,
   isInPeriod,

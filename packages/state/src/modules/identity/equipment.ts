@@ -3,7 +3,6 @@
  * unfinished job cannot be rekeyed, transferred or retired.
  */
 
-import { staffOf } from "../../records/staff.ts";
 import { digestSchema, equalBytes, idSchema, list, Nanos, optional, text } from "@touchmark/core";
 import { requireActing, requireWithin } from "../../engine/checks.ts";
 import { event, operation } from "../../engine/module.ts";
@@ -17,6 +16,7 @@ import {
   participants,
   publicKey,
 } from "../../records/identity.ts";
+import { staffOf } from "../../records/staff.ts";
 import {
   closeObject,
   openObject,

@@ -1,4 +1,3 @@
-import { idIn } from "../certification/world.ts";
 import { DAY } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { reserveShareOf } from "../../../src/engine/limits/essential-operations.ts";
@@ -8,6 +7,7 @@ import { roleCovers } from "../../../src/modules/rights.ts";
 import { staffAccess } from "../../../src/store/rights.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
+import { idIn } from "../certification/world.ts";
 import { FileFixture } from "../files/file-fixture.ts";
 import { Company } from "./staff-world.ts";
 import { later, machineRegistration, proofOf, sendOk } from "./world.ts";
