@@ -1,5 +1,5 @@
 import { shownField, shownJson } from "@touchmark/client/text";
-import { REFUSALS, registry } from "@touchmark/state";
+import { orders, REFUSALS, registry } from "@touchmark/state";
 import { loadAllTasks, withTaskNames } from "@touchmark/tasks/internal/domains";
 import { expect, test } from "vitest";
 import { namesOperation } from "../support/guides/vocabulary.ts";
@@ -64,4 +64,10 @@ test("no two fields of an event or an operation are shown under one name", () =>
       const names = Object.keys(fields).map((it) => shownField(fields, it));
       expect(names, kind).toEqual([...new Set(names)]);
     }
+});
+
+test("an order names a part or design in text, and keeps the ledger's field name for programs", () => {
+  const [{ shape }, order] = [orders.value, { terms: { version: "v" } }];
+  expect(shownJson(shape, order, "text")).toEqual({ terms: { "part or design": "v" } });
+  expect(shownJson(shape, order)).toEqual(order);
 });

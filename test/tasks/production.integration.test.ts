@@ -334,12 +334,20 @@ taskStories("production", {
     );
     expect((await readPassport(file, file.subject)).product?.unit.serial).toBe("PIN-002");
 
-    expect(await story.run("unit show PIN-002 --as mia")).toContain("RUN-200");
+    const leadingFacts = async () =>
+      /^serial .*?^inspection .*?$/ms
+        .exec(await story.run("unit show PIN-002 --as mia"))?.[0]
+        .replaceAll(/ +/g, " ");
+    const factsOfPiece = await leadingFacts();
+    expect(factsOfPiece).toMatch(/RUN-200.*In stock/s);
     expect(await story.failure("unit flag PIN-002 stolen --as mia")).toMatch(
       /lot convert.* --serial PIN-002/,
     );
     const asPiece = await story.read(production.showSerial);
     await story.example(production.convertPieces);
+    expect(await leadingFacts()).toBe(factsOfPiece);
+    for (const format of ["", " --csv", " --json"])
+      expect((await story.run(`unit list --as mia${format}`)).match(/\b(?:Q7|PIN-\d{3})\b/g)).toHaveLength(4);
     const withoutIds = (text: string) => text.replaceAll(/(?:lot|unit)1\w+/g, "");
     expect(withoutIds(await story.read(production.showSerial))).toBe(withoutIds(asPiece));
     expect((await story.read(production.listSerials)).match(/^(?:Q7|PIN-\d+)/gm)).toHaveLength(4);
@@ -406,6 +414,16 @@ taskStories("production", {
     await story.interrupted("production lot decide K-1 --decision scrap --reason Rust --as mia");
     expect(await where("K-003", "mia")).toContain("WRITTEN_OFF");
     await mia("shipment despatch KN-5 --to sue --lot K-1=7");
+
+    await max("production lot split K-1 4");
+    await max("production lot split K-1 1 --serial K-022");
+    const listed = await max("unit list --role owner --limit 6");
+    const continued = await max(`unit list --role owner ${/--after \S+/.exec(listed)?.[0]}`);
+    expect(`${listed}${continued}`.match(/K-0\d\d/g)).toHaveLength(10);
+    expect(await max("production lot convert K-1 --serial K-021 --serial K-030")).toContain("2 pieces");
+    expect(await story.failure("production lot transfer K-1 --to sue --as max")).toContain("in 3 lots");
+    await story.interrupted("production lot transfer K-1 --serial K-024 --to sue --as max");
+    expect(await where("K-024", "max")).toContain("OFFERED");
   },
 
   async "a QIF file is recorded once for each unit that it names"(story) {

@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { loadAllTasks } from "../src/domains.ts";
 import { ROWS } from "../src/fields/rows.ts";
 import {
+  isTaskForSuspended,
   bestMatches,
   editorOf,
   fieldErrorOf,
@@ -87,4 +88,10 @@ test.each([
   expect(bestMatches(["Register a lot", "Put in quarantine", "Lock", "Block"], query, (it) => [it])).toEqual(
     found,
   );
+});
+
+test("I-5 a suspended company is offered the tasks that end its deals, but none that start one", () => {
+  const allowed = ["order.ship", "order.dispute", "order.note", "order.receive"];
+  const names = [...allowed, "order.accept", "production.lot.split", "finance.advance.create"];
+  expect(names.filter((it) => isTaskForSuspended(taskNamed(it)))).toEqual(allowed);
 });

@@ -26,10 +26,10 @@ test("a dry run reports ok, unknown or refused, and stores and sends nothing", a
       operations: [expect.anything()],
     });
   const recoveryKey = "participant set-recovery-key --key dry-run --as cy --dry-run";
-  expect(await devnet.run(recoveryKey)).toMatch(/Dry run: ok.*Events: participant\./);
+  expect(await devnet.run(recoveryKey)).toContain("Dry run: ok");
   // In members mode, the payer may not read the recipient's balance.
   expect(await devnet.run("pay transfer ben 0.01 --as cy --dry-run", { typed: [] })).toMatch(
-    /0\.01 EUR.*Operation pay\.transfer.*Dry run: unknown.*not checked/s,
+    /0\.01 EUR.*\n[A-Z]\w+ [^\n]+:\n.*Dry run: unknown.*not checked/s,
   );
   const to = (await devnet.json("participant show ben --as cy"))["id"];
   const refused = await devnet.attempt(

@@ -1,3 +1,4 @@
+import { listPieces, PIECES_CURSOR } from "../units/listed-pieces.ts";
 import { recordOf } from "@touchmark/api";
 import { eachPage } from "@touchmark/client";
 import { type LightClient, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
@@ -99,9 +100,9 @@ async function readable(
   currency?: string,
 ): Promise<Json> {
   if (shape === undefined) return json;
-  if ((await session.trusted()) === undefined) return shownJson(shape, json);
+  if ((await session.trusted()) === undefined) return shownJson(shape, json, "text");
   return await withInvocation(session, {}, async (cli) =>
-    shownJson(shape, await new RecordFormatter(cli.client).format(shape, json, { currency })),
+    shownJson(shape, await new RecordFormatter(cli.client).format(shape, json, { currency }), "text"),
   );
 }
 
@@ -283,11 +284,15 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         ...(after && { after }),
         limit: Math.min(count, LIMIT_MAX),
       };
-      const page = needsSearch(entity, { ...filters, role })
-        ? await withInvocation(session, as ? { as } : {}, (cli) =>
-            searchPage(cli.client, entity, { ...filters, role }),
-          )
-        : await api.list(entity, filters);
+      const hasPieces = name === "unit" && light !== undefined;
+      const readRecords = async () =>
+        needsSearch(entity, { ...filters, role })
+          ? await withInvocation(session, as ? { as } : {}, (cli) =>
+              searchPage(cli.client, entity, { ...filters, role }),
+            )
+          : await api.list(entity, filters);
+      const isPastUnits = hasPieces && PIECES_CURSOR.test(filters.after ?? "");
+      const page = isPastUnits ? { items: [], next: undefined } : await readRecords();
       const items: JsonObject[] = [];
       const records: unknown[] = [];
       for (const item of page.items) {
@@ -298,7 +303,15 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         items.push(checked.row);
         records.push({ ...item, record: checked.record });
       }
-      return { items, records, next: page.next };
+      if (!hasPieces || page.next !== undefined) return { items, records, next: page.next };
+      const rest = await withInvocation(session, as ? { as } : {}, (cli) =>
+        listPieces(cli, { ...filters, role }, filters.limit - items.length),
+      );
+      return {
+        items: [...items, ...rest.pieces.map((it) => it.row)],
+        records: [...records, ...rest.pieces],
+        next: rest.next,
+      };
     };
     const leading = [...(hasAuthenticity ? ["authenticity"] : []), "id"];
     const page = session.isCsv ? undefined : await read(undefined);
@@ -315,11 +328,9 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
     }
     if (light !== undefined)
       out.note(
-        "Only the authenticity and the public fields are verified. `touchmark unit verify ID` gives the reasons.",
+        "Only the authenticity and the public fields of checked rows are verified. `touchmark unit verify ID` gives the reasons.",
       );
     else out.unproven(`\`touchmark ${parent} show ID\` verifies a record.`);
-    if (name === "unit")
-      out.note("`touchmark production serial list` also has the serial numbers of your batches.");
     const next = page?.next;
     if (next === undefined) return;
     if (isJson) out.record({ next });

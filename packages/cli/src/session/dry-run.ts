@@ -1,5 +1,6 @@
 /** Prints the result of --dry-run. */
 
+import { operationPurpose, shownJson } from "@touchmark/client/text";
 import { toJson } from "@touchmark/core";
 import { registry } from "@touchmark/state";
 import type { DryRunStop } from "@touchmark/tasks";
@@ -19,8 +20,9 @@ export function reportDryRun(
   const reason = preview.kind === "unknown" ? preview.reason : undefined;
   if (isJson) out.record({ dryRun: preview.kind, reason, operations, events, terms });
   else
-    for (const { kind, ...fields } of operations) {
-      out.note(`Operation ${kind}`);
+    for (const it of operations) {
+      const { kind, ...fields } = objectOf(shownJson(registry.operationSchema.shape, it, "text"));
+      out.note(`${operationPurpose(`${kind}`)}:`);
       out.details(fields);
     }
   if (terms !== undefined) out.note(`To accept these terms with --yes, add --accept-terms ${terms}`);
@@ -28,7 +30,7 @@ export function reportDryRun(
   out.note(
     events === undefined
       ? `Dry run: unknown. The result cannot be predicted, because ${reason}.`
-      : `Dry run: ok. The ledger would accept the transaction. Events: ${[...new Set(events)].join(", ") || "none"}.`,
+      : "Dry run: ok. The ledger would accept the transaction.",
     "Nothing was signed. If the command has later steps, they were not checked.",
   );
 }

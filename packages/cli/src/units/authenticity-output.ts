@@ -147,11 +147,11 @@ export async function printAuthenticity(
   requireGenuine(authenticity);
 }
 
-export function deviationFields({ hasDeviation }: Pick<Batch, "hasDeviation">): Row {
+function deviationFields({ hasDeviation }: Pick<Batch, "hasDeviation">): Row {
   return hasDeviation ? { deviation: "The material differs from the bill" } : {};
 }
 
-export function batchFields(batch: Batch | undefined): Row {
+function batchFields(batch: Batch | undefined): Row {
   if (batch === undefined) return {};
   return {
     batch: batch.number,
@@ -162,19 +162,48 @@ export function batchFields(batch: Batch | undefined): Row {
   };
 }
 
+interface ItemFacts {
+  readonly serial: string | undefined;
+  readonly title: string;
+  readonly version: Parameters<typeof formerPartName>[0] | undefined;
+  readonly maker: string | undefined;
+  readonly batch: Batch | undefined;
+  readonly unit: NonNullable<Passport["product"]>["unit"];
+  /** Where the caller's own item is, according to the node. */
+  readonly stock: string | undefined;
+}
+
+/** The first facts of an item, which are the same for a piece and a unit. */
+export function leadingFields({ serial, title, version, maker, batch, unit, stock }: ItemFacts): Row {
+  return {
+    serial,
+    [version?.part ? "part" : "design"]: title,
+    "name at production": version && formerPartName(version, unit),
+    maker,
+    ...batchFields(batch),
+    ...deviationFields(unit),
+    stock: stock && `${stock} (not verified)`,
+    passport: unit.passport,
+    inspection: describeQuality(unit),
+  };
+}
+
 /** Prints the passport of a batch, or of a piece that is not a unit. */
 export function printBatchItem(
   { out, isJson }: Pick<Session, "out" | "isJson">,
   { authenticity, product }: Passport,
+  stock: string | undefined,
 ): void {
   const fields = product?.batchItem && {
-    serial: "piece" in product.batchItem.subject ? product.unit.serial : undefined,
-    product: designTitle(product.design),
-    "name at production": formerPartName(product.design.record, product.unit),
-    maker: product.maker.name,
-    ...batchFields(product.batch),
-    passport: product.unit.passport,
-    inspection: describeQuality(product.unit),
+    ...leadingFields({
+      serial: "piece" in product.batchItem.subject ? product.unit.serial : undefined,
+      title: designTitle(product.design),
+      version: product.design.record,
+      maker: product.maker.name,
+      batch: product.batch,
+      unit: product.unit,
+      stock,
+    }),
     machine: product.machine?.model,
     materials: product.materials.map((it) => it.record.class).join(", ") || undefined,
     certificates:

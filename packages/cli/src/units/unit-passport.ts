@@ -1,10 +1,10 @@
 /** N-123: the commands that check a unit. They need no key, only the id on the unit's label. */
 
+import type { SerialItem } from "@touchmark/api";
 import { ignoreDenial } from "@touchmark/client";
 import {
   type Authenticity,
   type AuthenticitySubject,
-  formerPartName,
   NodePassportSource,
   parseSubject,
   readPassport,
@@ -25,7 +25,8 @@ import {
   units,
 } from "@touchmark/state";
 import {
-  describeQuality,
+  findSerials,
+  type TaskClient,
   readUnitUsage,
   resolveBatchLabel,
   resolveSeal,
@@ -34,7 +35,12 @@ import {
   findPiece,
 } from "@touchmark/tasks/internal";
 import { confidentialValues } from "@touchmark/tasks/internal/files";
-import { describeFailure, findConfidentialResults } from "@touchmark/tasks/internal/production";
+import {
+  nameSerials,
+  describeSerialStatus,
+  describeFailure,
+  findConfidentialResults,
+} from "@touchmark/tasks/internal/production";
 import { usageFields } from "@touchmark/tasks/internal/service";
 import {
   isDisclosureArgument,
@@ -48,10 +54,9 @@ import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
 import { formatTime, type Row } from "../terminal/output.ts";
 import {
+  leadingFields,
   authenticityJson,
   authenticityLines,
-  batchFields,
-  deviationFields,
   gtinText,
   passportName,
   printAuthenticity,
@@ -63,6 +68,10 @@ import { ThreadFormatter } from "./thread-formatter.ts";
 async function findSubject(cli: Invocation, text: string, flags: UnitFlags): Promise<AuthenticitySubject> {
   if (text.startsWith("seal1")) return { seal: (await resolveSeal(cli.client, text)).id };
   return { unit: (await findUnit(cli, text, flags)).id };
+}
+
+async function describeStock(client: TaskClient, item: SerialItem | undefined) {
+  return item && (await nameSerials(client, [item])).map(describeSerialStatus).join();
 }
 
 /** Prints the passport and returns its result, if the text is a batch's label, or names a piece that is not a unit. */
@@ -77,7 +86,7 @@ async function showBatchItem(
   const subject = piece ? { piece: piece.token } : label;
   const passport = subject && (await readPassport(new NodePassportSource(client.api, client.light), subject));
   if (passport === undefined || passport.authenticity.unit !== undefined) return undefined;
-  printBatchItem(session, passport);
+  printBatchItem(session, passport, await describeStock(client, piece));
   return passport.authenticity;
 }
 
@@ -85,6 +94,7 @@ async function unitFields(
   cli: Invocation,
   id: Id<"unit">,
   unit: PublicUnit & Partial<Unit & UnitDetails>,
+  stock: string | undefined,
 ): Promise<Row> {
   const { client } = cli;
   const results = unit.isVerdictStated ? await findConfidentialResults(client, id) : undefined;
@@ -106,18 +116,19 @@ async function unitFields(
   const price = offer?.price && ` for ${await client.money(offer.price.amount, offer.price.currency)}`;
   const right = offer?.what === "both" ? "ownership and custody" : offer?.what;
   return {
-    serial: unit.serial,
-    gtin: await gtinText(client, id),
-    [version?.part ? "part" : "design"]: await versionTitle(client, unit.version),
-    "name at production": version && formerPartName(version, unit),
-    maker: await nameOf(unit.maker),
-    ...batchFields(batch),
-    ...deviationFields(unit),
-    passport: unit.passport,
-    status: unit.status,
-    inspection: describeQuality(unit),
+    ...leadingFields({
+      serial: unit.serial,
+      title: await versionTitle(client, unit.version),
+      version,
+      maker: await nameOf(unit.maker),
+      batch,
+      unit,
+      stock,
+    }),
     "confidential results": (await confidentialValues(cli.client, results))?.[unit.serial],
     "failed because": await describeFailure(client, id, unit),
+    gtin: await gtinText(client, id),
+    status: unit.status,
     flag: unit.flag === "none" ? undefined : unit.flag,
     owner: await nameOf(unit.owner),
     custodian: await nameOf(unit.custodian),
@@ -162,7 +173,9 @@ const showCommand = command("unit show <unit>", {
         (full && toJson(units.value, full)) ??
         (details ? toJson(unitDetails.value, details) : toJson(publicUnits.value, record)),
     });
-  const fields = await unitFields(cli, id, full ?? details ?? record);
+  const found = flags.maker === undefined ? await findSerials(cli.client, text) : undefined;
+  const own = found?.items.find((it) => it.record === idToText("unit", id));
+  const fields = await unitFields(cli, id, full ?? details ?? record, await describeStock(cli.client, own));
   cli.out.note(...authenticityLines(authenticity));
   cli.out.record(fields);
   if (full === undefined)

@@ -241,3 +241,9 @@ function opOf(json: unknown): Result<Op, OperationTextCode> {
 function toFieldRejection({ code, data }: Rejection): Rejection<OperationTextCode> {
   return reject("FIELD_INVALID", { ...data, cause: code });
 }
+
+/** The first sentence of the description, without its full stop. The others state preconditions. */
+export function operationPurpose(kind: string): string {
+  const description = registry.operations.find((it) => it.name === kind)?.description;
+  return description?.split(/\.(?: |$)/)[0]?.replaceAll("`", "") ?? kind;
+}

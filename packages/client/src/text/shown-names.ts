@@ -3,7 +3,12 @@ import type { FieldShapes, Json, Shape } from "@touchmark/core";
 import { derived, ENTITIES, registry } from "@touchmark/state";
 
 /** The records, operations and events of the market for designs, which do have versions. */
-const DESIGN_NOUNS = /^(?:design|version|kit|licence|file|request|offer|order|rfq|advance)(?:\.|$)/;
+const DESIGN_NOUNS = /^(?:design|version|kit|licence)(?:\.|$)/;
+/** These take a part or a design. */
+const MIXED_NOUNS = /^(?:file|request|offer|order|rfq|advance)(?:\.|$)/;
+
+/** Programs read `data`, and people read `text`. */
+type Medium = "data" | "text";
 
 /** By kind of id, the name of a ledger field `part` that holds something else than a part. */
 const OTHER_PARTS: Readonly<Record<string, string>> = { lot: "into", unit: "component" };
@@ -18,35 +23,41 @@ function objectsIn(shape: Shape): readonly FieldShapes[] {
   return shape.kind === "tuple" ? withNested(shape.fields) : [];
 }
 
-const designObjects = derived(() => {
+function objectsOf(nouns: RegExp): ReadonlySet<FieldShapes> {
   const kinds = [registry.eventSchema.shape, registry.operationSchema.shape].flatMap((it) =>
     it.kind === "variant" ? Object.entries(it.kinds) : [],
   );
   return new Set([
-    ...ENTITIES.flatMap((it) => (DESIGN_NOUNS.test(it.noun) ? objectsIn(it.value.shape) : [])),
-    ...kinds.flatMap(([name, fields]) => (DESIGN_NOUNS.test(name) ? withNested(fields) : [])),
+    ...ENTITIES.flatMap((it) => (nouns.test(it.noun) ? objectsIn(it.value.shape) : [])),
+    ...kinds.flatMap(([name, fields]) => (nouns.test(name) ? withNested(fields) : [])),
   ]);
-});
+}
 
-export function shownField(fields: FieldShapes, name: string): string {
+const designObjects = derived(() => objectsOf(DESIGN_NOUNS));
+const mixedObjects = derived(() => objectsOf(MIXED_NOUNS));
+
+function versionName(fields: FieldShapes, medium: Medium): string {
+  if (mixedObjects().has(fields)) return medium === "text" ? "part or design" : "version";
+  return designObjects().has(fields) ? "version" : "part";
+}
+
+export function shownField(fields: FieldShapes, name: string, medium: Medium = "data"): string {
   const field = fields[name];
   const shape = field?.kind === "optional" ? field.of : field;
   if (shape?.kind !== "id") return name;
   if (name === "part") return OTHER_PARTS[shape.of] ?? name;
-  return name !== "version" || "design" in fields || "part" in fields || designObjects().has(fields)
-    ? name
-    : "part";
+  return name !== "version" || "design" in fields || "part" in fields ? name : versionName(fields, medium);
 }
 
 /** `fields` are those of this kind of the variant. */
-export function shownKind(fields: FieldShapes, kind: string): string {
-  return kind === "version" && !designObjects().has(fields) ? "part" : kind;
+export function shownKind(fields: FieldShapes, kind: string, medium: Medium = "data"): string {
+  return kind === "version" ? versionName(fields, medium) : kind;
 }
 
 /** Renames the fields and kinds of a value in its JSON form. Fields that the shape lacks are kept. */
-export function shownJson(shape: Shape, json: Json): Json {
-  if (shape.kind === "optional") return shownJson(shape.of, json);
-  if (shape.kind === "list" && Array.isArray(json)) return json.map((it) => shownJson(shape.of, it));
+export function shownJson(shape: Shape, json: Json, medium: Medium = "data"): Json {
+  if (shape.kind === "optional") return shownJson(shape.of, json, medium);
+  if (shape.kind === "list" && Array.isArray(json)) return json.map((it) => shownJson(shape.of, it, medium));
   if (typeof json !== "object" || json === null) return json;
   const values: Readonly<Record<string, Json>> = Object(json);
   const variant = shape.kind === "variant" ? shape.kinds[`${values["kind"]}`] : undefined;
@@ -54,8 +65,11 @@ export function shownJson(shape: Shape, json: Json): Json {
   if (fields === undefined) return json;
   return Object.fromEntries(
     Object.entries(values).map(([name, value]) => {
-      if (variant && name === "kind") return [name, shownKind(variant, `${value}`)];
-      return [shownField(fields, name), fields[name] ? shownJson(fields[name], value) : value];
+      if (variant && name === "kind") return [name, shownKind(variant, `${value}`, medium)];
+      return [
+        shownField(fields, name, medium),
+        fields[name] ? shownJson(fields[name], value, medium) : value,
+      ];
     }),
   );
 }

@@ -87,18 +87,21 @@ async function findAccreditation(text: string, context: FieldContext) {
   });
 }
 
-function accreditationFields(statuses: readonly Accreditation["status"][]) {
+function accreditationFields(applies: (accreditation: Accreditation) => boolean) {
   const accreditation = field.record(accreditations, {
     hint: "The accredited participant, or the accreditation's id",
     where: async (it, { client, isMe }) =>
-      statuses.includes(it.status) && isMe((await client.require(standards, it.standard)).body),
+      applies(it) && isMe((await client.require(standards, it.standard)).body),
     find: findAccreditation,
   });
   return { accreditation: accreditation.positional(), ...FILTERS };
 }
 
 function sanction(action: "suspend" | "revoke", statuses: readonly Accreditation["status"][]) {
-  const input = { ...accreditationFields(statuses), reason: field.text("Reason", "Anyone can read it") };
+  const input = {
+    ...accreditationFields((it) => statuses.includes(it.status)),
+    reason: field.text("Reason", "Anyone can read it"),
+  };
   return {
     examples: ['ben --standard DEV-1 --reason "Failed the review" --as bureau'] as const,
     input,
@@ -140,7 +143,7 @@ export const reinstateAccreditation = task({
   title: "Reinstate the accreditation",
   summary: "Lift the suspension of an accreditation",
   examples: ["ben --standard DEV-1 --as bureau"],
-  input: accreditationFields(["SUSPENDED"]),
+  input: accreditationFields((it) => it.status !== "REVOKED" && it.suspendedAt !== undefined),
   execute: (_, { accreditation }, run) =>
     run.submitOnly(() => op("accreditation.reinstate", { accreditation })),
   report: "Reinstated the accreditation.",

@@ -158,7 +158,8 @@ export const acceptCertificate = task({
         where: async ({ issuer, subject }, { client, isMe }) =>
           subject.kind === "lot"
             ? !isMe(issuer)
-            : ((await unlessUnreadable(producersOf(client, subject))) ?? []).some((it) => isMe(it)),
+            : subject.kind !== "kit" &&
+              ((await unlessUnreadable(producersOf(client, subject))) ?? []).some((it) => isMe(it)),
       })
       .positional(),
   },

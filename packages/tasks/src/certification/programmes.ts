@@ -30,11 +30,18 @@ async function withStandardsBody(client: TaskClient, id: Id<"prog">) {
 }
 
 /** With `office`, the viewer must be accredited. Without it, the viewer must be the certifier or the standards body. */
-function programmeField(statuses: Statuses, office?: Office) {
-  const where = async (it: Programme, { client, isMe }: Viewer) => {
+function programmeField(
+  statuses: Statuses,
+  office?: Office,
+  fits: (programme: Programme, viewer: Viewer) => boolean = () => true,
+) {
+  const where = async (it: Programme, viewer: Viewer) => {
+    const { client, isMe } = viewer;
     if (!statuses.includes(it.status)) return false;
-    if (office !== undefined) return await isAccredited(client, [office], it.standard);
-    return isMe(it.certifier) || isMe((await client.require(standards, it.standard)).body);
+    const { body, status } = await client.require(standards, it.standard);
+    if (office === undefined) return (isMe(it.certifier) || isMe(body)) && fits(it, viewer);
+    if (isMe(it.producer) || (office === "certifier" && status !== "CURRENT")) return false;
+    return await isAccredited(client, [office], it.standard);
   };
   const display = async (id: Id<"prog">, { client }: FieldContext) =>
     (await client.require(programmes, id)).class;
@@ -219,7 +226,13 @@ export const amendProgramme = task({
 
 function sanction(action: "suspend" | "revoke") {
   const input = {
-    programme: programmeField(CERTIFIED),
+    programme: programmeField(
+      CERTIFIED,
+      undefined,
+      // The standards body can take over a certifier's suspension.
+      (it, { isMe }) =>
+        action === "revoke" || it.status === "ACTIVE" || !(isMe(it.certifier) || isMe(it.suspendedBy)),
+    ),
     reason: field.text("Reason", "The producer and the standards body can read it"),
   };
   return {
@@ -266,7 +279,13 @@ export const reinstateProgramme = task({
   title: "Reinstate the programme",
   summary: "Lift the suspension of a programme",
   examples: ["PETG --as certifier"],
-  input: { programme: programmeField(["SUSPENDED"]) },
+  input: {
+    programme: programmeField(
+      ["SUSPENDED"],
+      undefined,
+      (it, { isMe }) => !isMe(it.certifier) || isMe(it.suspendedBy),
+    ),
+  },
   execute: (_, input, run) => run.submitOnly(() => op("programme.reinstate", input)),
   report: ({ shown }) => `Reinstated the ${shown.programme} programme.`,
   fixes,

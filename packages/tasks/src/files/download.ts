@@ -11,7 +11,7 @@ export const downloadFile = task({
   title: "Download a file",
   summary: "Download, decrypt and verify a file",
   details:
-    "Name the file by its id, a design's title, the id of a version, kit or order, or the digest of a file of your own. You confirm first if there is an access fee, or if you need to take a licence. Repeat an interrupted request to resume the download.",
+    "Name the file by its id, a design's title, the id of a part, design, kit or order, or the digest of a file of your own. You confirm first if there is an access fee, or if you need to take a licence. Repeat an interrupted request to resume the download.",
   examples: ['"Wheel hub" --out copy.stl --as mia', '"Wheel hub" --kit --as mia'],
   input: {
     ...fileFields({ isLicensed: true }),

@@ -7,7 +7,7 @@ import { type RecordOptions, record } from "../fields/records.ts";
 import type { Field } from "../runtime/field.ts";
 import { resolveFile } from "./file-names.ts";
 
-export const FILE_HINT = "The file's id, a design's title, or the id of a version, kit or order";
+export const FILE_HINT = "The file's id, a design's title, or the id of a part, design, kit or order";
 
 interface FileOptions extends Omit<RecordOptions<"file", FileRecord>, "find"> {
   /** The task's flag that makes a title mean the design's kit. */

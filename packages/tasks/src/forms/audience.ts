@@ -1,5 +1,5 @@
 /** Which tasks to offer to a user. This only shortens lists: the ledger decides what is allowed. */
-import { ROLES, type Role, roleCovers, type StaffRole } from "@touchmark/state";
+import { registry, ROLES, type Role, roleCovers, type StaffRole } from "@touchmark/state";
 import type { AnyTask } from "../runtime/task.ts";
 
 /** A company that has only these roles oversees the trade of others. */
@@ -28,4 +28,9 @@ export function isTaskForStaff(
   if (roles === undefined) return true;
   const staffRoles = roles.filter((it) => it !== "auditor");
   return offeredWith !== undefined && roleCovers(staffRoles, offeredWith);
+}
+
+/** I-5: whether a suspended company can do any of the task's work. */
+export function isTaskForSuspended({ operations }: AnyTask): boolean {
+  return operations.length === 0 || operations.some((it) => registry.operation(it).alwaysAllowed === true);
 }

@@ -27,7 +27,7 @@ import { isAccessDenied } from "../runtime/ledger-reads.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { task } from "../runtime/task.ts";
 import { describeProposal } from "../trade/order-disputes.ts";
-import { shownJson } from "@touchmark/client/text";
+import { operationPurpose, shownJson } from "@touchmark/client/text";
 
 /** Undefined if the requester has stored something else than a list of operations. */
 export function operationsOf({ operations }: ApprovalRequest): readonly Op[] | undefined {
@@ -87,9 +87,11 @@ async function describeOperation(client: TaskClient, it: Op): Promise<string> {
     case "file.restrict":
       return it.restriction === undefined
         ? `Lift the restriction of the file ${shortId("file", it.file)}`
-        : purposeOf(it);
+        : operationPurpose(it.kind);
     case "file.setFee":
-      return it.fee === undefined ? `Remove the fee of the file ${shortId("file", it.file)}` : purposeOf(it);
+      return it.fee === undefined
+        ? `Remove the fee of the file ${shortId("file", it.file)}`
+        : operationPurpose(it.kind);
     case "order.accept":
       return `Accept ${await order(it.order)}`;
     case "order.confirm":
@@ -99,13 +101,8 @@ async function describeOperation(client: TaskClient, it: Op): Promise<string> {
     case "order.approve":
       return `Agree to ${it.proposal.kind} ${await order(it.order)}`;
     default:
-      return purposeOf(it);
+      return operationPurpose(it.kind);
   }
-}
-
-function purposeOf({ kind }: Op): string {
-  const [purpose = kind] = registry.operation(kind).description.split(/\.(?: |$)/);
-  return purpose.replaceAll("`", "");
 }
 
 /** A purpose alone would hide who gets a royalty or an accreditation. JSON quotes the requester's text. */
@@ -136,10 +133,14 @@ export async function describeApproval(client: TaskClient, request: ApprovalRequ
       error instanceof InputError || isAccessDenied(error) ? fallback : Promise.reject(error),
     );
   const ops = operationsOf(request) ?? [];
-  const steps = await Promise.all(ops.map((it) => orElse(describeOperation(client, it), purposeOf(it))));
+  const steps = await Promise.all(
+    ops.map((it) => orElse(describeOperation(client, it), operationPurpose(it.kind))),
+  );
   const unknown = [{ label: "Outcome", value: "Cannot be shown" }];
   const outcomes = await Promise.all(ops.map((it) => orElse(outcomeLines(client, it), unknown)));
-  const unexplained = ops.filter((it, at) => steps[at] === purposeOf(it) && outcomes[at]?.length === 0);
+  const unexplained = ops.filter(
+    (it, at) => steps[at] === operationPurpose(it.kind) && outcomes[at]?.length === 0,
+  );
   return {
     title: steps.join(". ") || "An invalid request",
     lines: [

@@ -16,6 +16,7 @@ export {
   quarantineLot,
   rejectLot,
   releaseLot,
+  convertPieces,
   splitLot,
   transferLot,
   unblockLot,
@@ -36,7 +37,6 @@ export {
   transferMachine,
   updateMachine,
 } from "./machines.ts";
-export { convertPieces } from "./pieces.ts";
 export * from "./qif-import.ts";
 export { listMachineConditions, showDeviation, showLot, showStock } from "./reads.ts";
 export * from "./reversal.ts";

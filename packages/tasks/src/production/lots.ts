@@ -1,9 +1,31 @@
 /** Lots of material. */
 
+import { batchesOf } from "../runtime/batches.ts";
 import { InputError, op } from "@touchmark/client";
-import { formatMeasurement, quantityIn, shortId, storageUnitOf, timeFromText } from "@touchmark/client/text";
-import { addNanos, equalBytes, type Id, idToText, must, type Nanos } from "@touchmark/core";
 import {
+  entityOfId,
+  type Measurement,
+  formatMeasurement,
+  quantityIn,
+  shortId,
+  storageUnitOf,
+  timeFromText,
+} from "@touchmark/client/text";
+import {
+  toId,
+  Quantity,
+  utf8ToBytes,
+  addNanos,
+  equalBytes,
+  type Id,
+  idToText,
+  must,
+  type Nanos,
+} from "@touchmark/core";
+import {
+  countPositions,
+  parseToken,
+  tokenToText,
   batches,
   type Lot,
   lots,
@@ -32,7 +54,7 @@ import { type Entry, Field, type FieldContext, type Values, type Viewer } from "
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import { acknowledgeReceivedLots, isLotMarked } from "./lot-recalls.ts";
-import { positionsOf, serialsField } from "./pieces.ts";
+import { findPieces, positionsOf, serialsField } from "./pieces.ts";
 import {
   confirmRemoval,
   coveredLots,
@@ -168,13 +190,59 @@ export function ownLotField(statuses: readonly Lot["status"][], options: RecordO
   });
 }
 
-/** A lot from which goods can be split off. */
-function freeLotField(statuses: readonly Lot["status"][]) {
-  return ownLotField(statuses, {
-    where: (it, { isMe }) =>
-      isMe(it.owner) && statuses.includes(it.status) && !it.isBlocked && it.left > it.reserved,
-  }).positional();
+function canSplit({ status, isBlocked, left, reserved }: Lot): boolean {
+  return (status === "OPEN" || status === "QUARANTINED") && !isBlocked && left > reserved;
 }
+
+function canTransfer(lot: Lot): boolean {
+  return isOpenLot(lot) && canSplit(lot);
+}
+
+/**
+ * The lot of a batch that holds the serial numbers, or else the oldest one that holds the quantities. Lots that are in
+ * quarantine or have a warning count only if there are no others.
+ */
+async function chooseLot(
+  client: TaskClient,
+  stock: readonly Found<"lot", Lot>[],
+  quantities: readonly Measurement[] | undefined,
+  serials: readonly string[] | undefined,
+): Promise<Found<"lot", Lot>> {
+  const first = must(stock[0], "a lot");
+  if (stock.length === 1) return first;
+  const pieces =
+    serials &&
+    (await findPieces(
+      client,
+      stock.map((it) => it.id),
+      serials,
+    ));
+  const preferred: Found<"lot", Lot>[] = [];
+  for (const it of stock) {
+    const holdsPiece = pieces?.some(({ lot }) => equalBytes(lot, it.id));
+    if (holdsPiece ?? (isOpenLot(it.record) && !(await isLotMarked(client, it.id)))) preferred.push(it);
+  }
+  const fitting = preferred.length > 0 ? preferred : stock;
+  const wanted = pieces
+    ? undefined
+    : quantities?.reduce((sum, it) => sum + quantityIn(it, first.record.unit), 0);
+  const chosen = fitting.find(
+    ({ record }) => fitting.length === 1 || (wanted !== undefined && wanted <= record.left - record.reserved),
+  );
+  if (chosen !== undefined) return chosen;
+  const lines = fitting.map(
+    ({ id, record }) =>
+      `  ${shortId("lot", id)}  ${formatMeasurement(record.left - record.reserved, record.unit)}`,
+  );
+  throw new InputError(
+    `the goods are in ${fitting.length} lots, and this task takes from only one`,
+    `Repeat it for each lot, with its quantity, its serial numbers or its id:\n${lines.join("\n")}`,
+    "AMBIGUOUS",
+  );
+}
+
+const CHOICE_OF_LOT =
+  "A batch number means your lot that holds the serial numbers, or else your oldest usable lot that is large enough.";
 
 const openLotField = ownLotField(["OPEN"]).positional();
 const offeredLotField = field
@@ -190,29 +258,33 @@ export const splitLot = task({
   operations: ["lot.split"],
   title: "Split the lot",
   summary: "Split new lots off a lot",
+  details: CHOICE_OF_LOT,
   examples: ["ABS 5kg 2.5kg --as sue"],
   input: {
-    lot: freeLotField(["OPEN", "QUARANTINED"]),
+    lot: lotOrBatchField(canSplit).positional(),
     quantities: measurementField("Quantities", "The size of each new lot, such as 5kg").list().positional(),
     serials: piecesField,
   },
   async execute(client, input, run) {
     const receipt = await run.submitOnly(async () => {
-      const record = await client.require(lots, input.lot);
+      const stock = await coveredLots(client, input.lot, canSplit);
+      const { id, record } = await chooseLot(client, stock, input.quantities, input.serials);
       const quantities = input.quantities.map((it) => quantityIn(it, record.unit));
       requireFree(
         [record],
         quantities.reduce((sum: number, it) => sum + it, 0),
       );
       return op("lot.split", {
-        lot: input.lot,
+        lot: id,
         quantities,
-        positions: input.serials && (await positionsOf(client, input.lot, input.serials)),
+        positions: input.serials && (await positionsOf(client, id, input.serials)),
       });
     });
-    return { lots: receipt.eventsOf("lot.split").map((it) => it.part) };
+    const splits = receipt.eventsOf("lot.split");
+    return { source: must(splits[0], "a split").lot, lots: splits.map((it) => it.part) };
   },
-  report: async ({ client, input }) => `Split the lot. It has ${await describeLot(client, input.lot)} left.`,
+  report: async ({ client, result }) =>
+    `Split the lot. It has ${await describeLot(client, result.source)} left.`,
   output: (out) => ({ lots: out.ids("Lots", "lot", (it) => it.result.lots) }),
   fixes,
 });
@@ -300,30 +372,40 @@ export const transferLot = task({
   operations: ["lot.offer", "lot.split"],
   title: "Transfer",
   summary: "Offer a lot, or a part of it, to another participant",
+  details: CHOICE_OF_LOT,
   examples: ["ABS --quantity 5kg --to max --price 9.00 --as sue"],
   input: {
-    lot: freeLotField(["OPEN"]),
+    lot: lotOrBatchField(canTransfer).positional(),
     ...TRANSFER_FIELDS,
     quantity: measurementField(
       "Quantity",
       "The part to split off and offer, such as 5kg. Leave it out to offer all",
     ).optional(),
+    serials: piecesField,
   },
   async execute(client, input, run) {
-    const { quantity } = input;
+    const { quantity, serials } = input;
+    const choose = async () => {
+      const stock = await coveredLots(client, input.lot, canTransfer);
+      return (await chooseLot(client, stock, quantity && [quantity], serials)).id;
+    };
+    // After the split, a resumed run could choose another lot.
+    const source = "id" in input.lot ? toId("lot", await run.remember("source", choose)) : input.lot;
     const check = async () => {
-      const record = await client.require(lots, input.lot);
-      const offered = quantity === undefined ? record.left : quantityIn(quantity, record.unit);
+      const record = await client.require(lots, source);
+      const positions = serials && (await positionsOf(client, source, serials));
+      const all = positions ? Quantity.of(countPositions(positions)) : record.left;
+      const offered = quantity === undefined ? all : quantityIn(quantity, record.unit);
       requireFree([record], offered);
       if (equalBytes(input.to, record.owner))
         throw new InputError("the lot is already yours", "Choose another recipient.");
-      return offered;
+      return { quantities: [offered], positions };
     };
     // BA-1: the first lot of a batch stays with its maker.
-    const isSplit = quantity !== undefined || (await client.get(batches, input.lot)) !== undefined;
-    const splitOp = async () => op("lot.split", { lot: input.lot, quantities: [await check()] });
+    const isSplit = (quantity ?? serials ?? (await client.get(batches, source))) !== undefined;
+    const splitOp = async () => op("lot.split", { lot: source, ...(await check()) });
     const split = isSplit ? await run.submit("split", splitOp) : undefined;
-    const lot = split?.event("lot.split").part ?? input.lot;
+    const lot = split?.event("lot.split").part ?? source;
     await run.submit("offer", async () => {
       if (split === undefined) await check();
       return op("lot.offer", { lot, ...transferTerms(client, input) });
@@ -568,4 +650,51 @@ export const unblockLot = task({
   input: { lot: certifiedLotField(true) },
   execute: (_, input, run) => run.submitOnly(() => op("lot.unblock", input)),
   report: "Unblocked the lot.",
+});
+
+function hasFreePieces(lot: Lot): boolean {
+  return isOpenLot(lot) && lot.reserved === 0 && lot.positions !== undefined;
+}
+
+/** Returns the units. */
+export const convertPieces = task({
+  name: "production.lot.convert",
+  operations: ["piece.convert"],
+  title: "Convert pieces to units",
+  summary: "Turn pieces of a serialised batch into units",
+  details:
+    "A piece must be a unit before it can be sealed, installed, serviced or sold on its own. Its label stays valid.",
+  examples: ["RUN-200 --serial PIN-002 --as mia"],
+  input: {
+    lot: lotOrBatchField(hasFreePieces).positional(),
+    serials: serialsField("A serial number, a range such as SN-001..SN-005, or a scanned label"),
+  },
+  async execute(client, { lot: named, serials }, run) {
+    // A resumed run would no longer find the converted pieces in their lots.
+    const saved = await run.remember("pieces", async () => {
+      const ids = (await coveredLots(client, named, hasFreePieces)).map((it) => it.id);
+      const pieces = await findPieces(client, ids, serials);
+      return utf8ToBytes(pieces.map((it) => `${idToText("lot", it.lot)}/${tokenToText(it)}`).join(" "));
+    });
+    const conversionOf = async (text: string) => {
+      const [id = "", label = ""] = text.split("/");
+      const [lot, token] = [
+        toId("lot", must(entityOfId(id), "a saved lot").id),
+        must(parseToken(label), "a saved token"),
+      ];
+      const { serial, siblings } = await client.api.piece(token);
+      return op("piece.convert", { lot, position: token.position, serial, siblings });
+    };
+    const units: Id<"unit">[] = [];
+    for (const tokens of batchesOf([...new Set(new TextDecoder().decode(saved).split(" "))])) {
+      const receipt = await run.submit(`convert ${tokens[0]}`, () => Promise.all(tokens.map(conversionOf)));
+      units.push(...receipt.eventsOf("unit.made").map((it) => it.unit));
+    }
+    return units;
+  },
+  report: ({ result }) => ({
+    message: result.length === 1 ? "The piece is now a unit." : `The ${result.length} pieces are now units.`,
+    next: result.slice(0, 1).map((it) => suggest("unit.show", idToText("unit", it))),
+  }),
+  output: (out) => ({ units: out.ids("Units", "unit", (it) => it.result) }),
 });

@@ -1,6 +1,6 @@
-/** The pieces of serialised batches: their serial numbers, their labels, and their conversion to units. */
+/** The pieces of serialised batches: their serial numbers and their labels. */
 import { getLotPieces } from "@touchmark/api";
-import { InputError, ignoreDenial, op } from "@touchmark/client";
+import { InputError, ignoreDenial } from "@touchmark/client";
 import {
   bytesSource,
   decryptSerials,
@@ -15,7 +15,6 @@ import {
   type Digest,
   equalBytes,
   type Id,
-  idToText,
   must,
   toDigest,
   utf8ToBytes,
@@ -29,7 +28,6 @@ import {
   type PieceToken,
   PieceTree,
   type Positions,
-  parseToken,
   patternSerial,
   type SerialisedBatch,
   serialRanges,
@@ -40,10 +38,8 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { storeFile } from "../files/store-file.ts";
-import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest, task } from "../runtime/task.ts";
 import { checkSerials, expandSerials, patternOf } from "./serials.ts";
 
 /** Pass its value to `expandSerials` or `positionsOf`. */
@@ -135,14 +131,14 @@ async function readPieces(client: TaskClient, id: Id<"lot">) {
       "Choose a lot of a serialised batch.",
       "PIECES_MISMATCH",
     );
-  const found: (PieceToken & { readonly serial: string })[] = [];
+  const found: (PieceToken & { readonly serial: string; readonly lot: Id<"lot"> })[] = [];
   for (const { first, last } of positions)
     for (let from = first; from <= last; ) {
       const slice = await client.api.call(getLotPieces, { id, from, signal: client.signal });
       if (slice.first !== from || !verifyPieces(client.hasher, root, slice))
         throw client.light.unproven("the pieces do not match the lot");
       for (const piece of slice.pieces.slice(0, last - from + 1))
-        found.push({ ...piece, batch, position: from++ });
+        found.push({ ...piece, lot: id, batch, position: from++ });
     }
   return found;
 }
@@ -167,7 +163,7 @@ export async function piecesOfLot(
 }
 
 /** Each text is a serial number, a range of them, or a scanned label. */
-async function findPieces(client: TaskClient, ids: readonly Id<"lot">[], texts: readonly string[]) {
+export async function findPieces(client: TaskClient, ids: readonly Id<"lot">[], texts: readonly string[]) {
   const pieces = (await Promise.all(ids.map((it) => readPieces(client, it)))).flat();
   const bySerial = new Map(pieces.map((it) => [it.serial, it]));
   const byPosition = new Map(pieces.map((it) => [it.position, it]));
@@ -196,46 +192,3 @@ export async function positionsOf(
 ): Promise<Positions> {
   return toPositions((await findPieces(client, [lot].flat(), serials)).map((it) => it.position));
 }
-
-/** Returns the units. */
-export const convertPieces = task({
-  name: "production.lot.convert",
-  operations: ["piece.convert"],
-  title: "Convert pieces to units",
-  summary: "Turn pieces of a serialised batch into units",
-  details:
-    "A piece must be a unit before it can be sealed, installed, serviced or sold on its own. Its label stays valid.",
-  examples: ["RUN-200 --serial PIN-002 --as mia"],
-  input: {
-    lot: field
-      .record(lots, {
-        hint: "The lot that holds the pieces, by its batch number or id",
-        where: (it, { isMe }) =>
-          isMe(it.owner) && it.status === "OPEN" && it.reserved === 0 && it.positions !== undefined,
-      })
-      .positional(),
-    serials: serialsField("A serial number, a range such as SN-001..SN-005, or a scanned label"),
-  },
-  async execute(client, { lot, serials }, run) {
-    // A resumed run would no longer find the converted pieces in the lot.
-    const saved = await run.remember("pieces", async () =>
-      utf8ToBytes((await findPieces(client, [lot], serials)).map(tokenToText).join(" ")),
-    );
-    const conversionOf = async (text: string) => {
-      const token = must(parseToken(text), "a saved token");
-      const { serial, siblings } = await client.api.piece(token);
-      return op("piece.convert", { lot, position: token.position, serial, siblings });
-    };
-    const units: Id<"unit">[] = [];
-    for (const tokens of batchesOf([...new Set(new TextDecoder().decode(saved).split(" "))])) {
-      const receipt = await run.submit(`convert ${tokens[0]}`, () => Promise.all(tokens.map(conversionOf)));
-      units.push(...receipt.eventsOf("unit.made").map((it) => it.unit));
-    }
-    return units;
-  },
-  report: ({ result }) => ({
-    message: result.length === 1 ? "The piece is now a unit." : `The ${result.length} pieces are now units.`,
-    next: result.slice(0, 1).map((it) => suggest("unit.show", idToText("unit", it))),
-  }),
-  output: (out) => ({ units: out.ids("Units", "unit", (it) => it.result) }),
-});

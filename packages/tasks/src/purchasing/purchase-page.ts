@@ -36,6 +36,7 @@ async function describeLines(
     return {
       // People count lines from 1.
       line: index + 1,
+      version,
       part: await versionTitle(client, version),
       quantity,
       max: terms.toleranceBps ? maxDelivery(terms) : undefined,

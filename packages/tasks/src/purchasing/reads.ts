@@ -44,7 +44,15 @@ function differenceBadge(shipment: Shipment): Badge | undefined {
 
 const LINE_COLUMNS = tableColumns<PurchaseRow>((out) => ({
   line: out.integer("Line", (it) => it.line).wide(),
-  part: out.text("Part", (it) => it.part),
+  part: out.text("Part", (it) => it.part).only("text", "csv", "json"),
+  partLink: out
+    .reference(
+      "Part",
+      "vers",
+      (it) => it.version,
+      (it) => it.part,
+    )
+    .only("web"),
   quantity: out.quantity("Quantity", (it) => [it.quantity, it.unit]),
   maxQuantity: out
     .quantity("Up to", (it) => (it.max === undefined ? undefined : [it.max, it.unit]))

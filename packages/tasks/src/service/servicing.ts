@@ -151,6 +151,7 @@ export const declareServicePlan = task({
   ],
   input: {
     version: versionField({
+      label: "Part or design",
       where: async (it, { client, isMe }, id) =>
         isMe((await client.get(designs, it.design))?.owner) &&
         (await client.get(servicePlans, id)) === undefined,
@@ -184,7 +185,7 @@ export const declareServicePlan = task({
       if ((await client.get(servicePlans, version)) !== undefined)
         throw new InputError(
           "this product already has a service plan",
-          "A plan cannot change. Publish a new version.",
+          "A plan cannot change. Revise the part, or publish a new version of the design.",
           "DUPLICATE",
           { fix: suggest("design.revise", idToText("vers", version)) },
         );

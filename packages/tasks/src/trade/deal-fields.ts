@@ -22,7 +22,10 @@ import { orderField } from "./order-checks.ts";
 
 type VersionOf = (context: FieldContext) => Promise<Id<"vers">>;
 
-export const designField = versionField({ where: (it) => it.status !== "RETIRED" }).positional();
+export const designField = versionField({
+  label: "Part or design",
+  where: (it) => it.status !== "RETIRED",
+}).positional();
 export const quantityField = field.integer("Quantity", "The number of units", 1, ORDER_UNITS_MAX);
 export const currencyField = field.currency("The currency of all amounts. Default: the design's");
 export const OTHER_OPTIONS = "Other options";

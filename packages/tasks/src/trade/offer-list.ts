@@ -8,7 +8,7 @@ export const offerList = entityList(offers, {
   roles: { maker: "Yours" },
   statuses: { OPEN: "Open", CLOSED: "Closed" },
   columns: (out) => ({
-    design: out.reference("Design", "vers", (it) => it.record.agreement.version),
+    design: out.reference("Part or design", "vers", (it) => it.record.agreement.version),
     status: out.text("Status", (it) => it.record.status).only("text"),
     machineModel: out.text("Machine model", (it) => it.record.machineModel).only("text"),
     leadTime: out.text("Lead time", (it) => durationInWords(it.record.leadTime)).wide(),

@@ -154,7 +154,11 @@ export const deliverOrder = task({
   details: "This starts the buyer's review window.",
   examples: ['"Wheel hub" --as carl'],
   inbox: ["order.deliver"],
-  input: { order: orderField(ORDER_ACTIONS.deliver).positional() },
+  input: {
+    order: orderField(ORDER_ACTIONS.deliver, {
+      where: (it) => it.shippedAt !== undefined && it.deliveredAt === undefined,
+    }).positional(),
+  },
   async execute(client, { order: id }, run) {
     if (await run.hasEffects()) client.reportResumed();
     if (!(await run.isSigned("deliver"))) {

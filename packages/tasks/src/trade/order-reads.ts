@@ -94,7 +94,7 @@ const PART_COLUMNS = tableColumns<OrderPart>((out) => ({
       it.subOrders.every((sub) => sub.details) ? unorderedParts(it) : undefined,
     )
     .optional(),
-  version: out.reference("Version", "vers", (it) => it.version).only("csv", "json"),
+  version: out.reference("Part id", "vers", (it) => it.version).only("csv", "json"),
 }));
 
 export type SubOrderRow = OrderPart["subOrders"][number] & Pick<OrderPart, "title">;
@@ -109,7 +109,7 @@ const SUB_ORDER_COLUMNS = tableColumns<SubOrderRow>((out) => {
   const money = out.moneyIn((it) => it.details?.currency ?? "");
   return {
     id: out.anyReference("Sub-order", idAs(idToText), idAs(shortId)),
-    version: out.reference("Version", "vers", (it) => it.version).only("json"),
+    version: out.reference("Part id", "vers", (it) => it.version).only("json"),
     parts: out.text("Parts", ({ details, title }) => (details ? `${details.quantity} × ${title}` : title)),
     status: out.text("Status", (it) => it.details?.status ?? "PRIVATE"),
     maker: out.participant("Maker", (it) => it.details?.maker),

@@ -199,7 +199,11 @@ export async function currentDues(
 ): Promise<Dues> {
   const version = await client.require(designVersions, id);
   if (version.status === "RETIRED")
-    throw new InputError("this version is retired", "Search for a newer version.", "WRONG_STATUS");
+    throw new InputError(
+      `this ${version.part ? "revision" : "version"} is retired`,
+      "Choose a newer one.",
+      "WRONG_STATUS",
+    );
   if (version.price > 0 && version.currency !== currency)
     throw new InputError(
       `the design's royalty is in ${version.currency}, not ${currency}`,

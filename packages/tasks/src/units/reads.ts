@@ -65,8 +65,8 @@ export const unitList = entityList(units, {
   title: "Units",
   roles: { any: "All", maker: "Made by you", owner: "Owned by you", offer: "Offered to you" },
   columns: (out) => ({
-    serial: out.text("Serial", (it) => it.record.serial),
-    design: out.reference("Product", "vers", (it) => it.record.version).only("web"),
+    serial: out.text("Serial number", (it) => it.record.serial),
+    design: out.reference("Part", "vers", (it) => it.record.version),
     maker: out.participant("Maker", (it) => it.record.maker).wide(),
     owner: out.participant("Owner", (it) => it.record.owner).wide(),
     status: out.status(STATUSES, (it) => it.record.status),

@@ -30,6 +30,7 @@ export interface Me {
   readonly roles: readonly Role[];
   /** False for a customer whose identity no registrar has checked. */
   readonly isVerified: boolean;
+  readonly isSuspended: boolean;
 }
 
 /** The choice for the next page load: a devnet participant's name, or a stored key. */
@@ -79,6 +80,7 @@ const me = computed((): Me | undefined => {
     name,
     roles: roles.map((it) => it.role),
     isVerified: record.status === "VERIFIED",
+    isSuspended: record.status === "SUSPENDED",
   };
 });
 

@@ -49,7 +49,7 @@ export const describe: Describe<"file"> = async (client, id, me) => {
       </ActionButton>
     ),
     facts: [
-      ["Design", use && <DesignLink version={use.version} />],
+      ["Part or design", use && <DesignLink version={use.version} />],
       ...(view.facts ?? []),
       ["SHA-256", <Copyable text={digest} shown={`${digest.slice(0, DIGEST_DIGITS_SHOWN)}…`} />],
     ],

@@ -8,7 +8,7 @@ import { EVERYONE, type List, type ListRow, type Search, type Source } from "./l
 const PAGE_ROWS = 25;
 /** Each card reads its own proofs. */
 const PAGE_CARDS = 12;
-const CSV_PAGE_ROWS = 200;
+export const CSV_PAGE_ROWS = 200;
 /** Bounds the requests for one page, when few rows pass the list's condition. */
 const REQUESTS_MAX = 10;
 

@@ -1,9 +1,9 @@
 /** The check boxes of a list, and the actions on the selected rows. */
+import { useIsPermitted } from "../tasks/permission.ts";
 import { type IdKind, idToText } from "@touchmark/core";
 import { kindOf, performForEach, recordFieldOf, type TaskClient, viewerOf } from "@touchmark/tasks/internal";
-import { isTaskForStaff } from "@touchmark/tasks/internal/forms";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { useMe, useWorkplace } from "../account/account.ts";
+import { useMe } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
@@ -23,8 +23,8 @@ function BulkActions<Kind extends IdKind, V>({
   clear,
 }: RowsProps<Kind, V> & { readonly clear: () => void }) {
   const ids = rows.map((it) => idToText(kindOf(list.entity), it.id));
-  const staffRoles = useWorkplace()?.roles;
-  const tasks = list.bulkTasks?.filter((it) => isTaskForStaff(it, staffRoles)) ?? [];
+  const isPermitted = useIsPermitted();
+  const tasks = list.bulkTasks?.filter((it) => isPermitted(it)) ?? [];
   // The list reads its rows again after each block. An open form stays while its task is checked again.
   const latest = useRef(rows);
   latest.current = rows;

@@ -96,7 +96,7 @@ function TimeValue({ text }: { readonly text: string }) {
 }
 
 function kindLabel(kinds: Readonly<Record<string, FieldShapes>>, { kind }: JsonObject): string {
-  return humanize(shownKind(kinds[`${kind}`] ?? {}, `${kind}`));
+  return humanize(shownKind(kinds[`${kind}`] ?? {}, `${kind}`, "text"));
 }
 
 export function Value({ shape, json, context = {} }: ValueProps) {
@@ -199,7 +199,7 @@ export function FieldList({ shape, json, context: outer = {} }: ValueProps) {
     ) : (
       <FieldValue name={name} shape={fieldShape} json={value} context={context} />
     );
-    return [[capitalize(fieldLabel(shownField(shapes, name))), shown] as const];
+    return [[capitalize(fieldLabel(shownField(shapes, name, "text"))), shown] as const];
   });
   items.sort(([a], [b]) => Number(b === "Status") - Number(a === "Status"));
   return items.length === 0 ? null : (

@@ -1,5 +1,5 @@
 /** Decoded operations and events. */
-import { operationTexts } from "@touchmark/client/text";
+import { operationPurpose } from "@touchmark/client/text";
 import { type Json, type Shape, toJson } from "@touchmark/core";
 import { type Op, registry } from "@touchmark/state";
 import { humanize } from "../ui/text.ts";
@@ -31,16 +31,15 @@ function Entry({ kind, description, shape, json }: EntryProps) {
   );
 }
 
-/** The remaining sentences state preconditions, with the names of fields and parameters. */
-export function purposeOf(kind: string): string | undefined {
-  const text = operationTexts().find((it) => it.name === kind);
-  return text?.description.split(/(?<=\.) /)[0]?.replaceAll("`", "");
-}
-
 export function OperationView({ op }: { readonly op: { readonly kind: string } }) {
   const schema = registry.operationSchema;
   return (
-    <Entry kind={op.kind} description={purposeOf(op.kind)} shape={schema.shape} json={toJson(schema, op)} />
+    <Entry
+      kind={op.kind}
+      description={`${operationPurpose(op.kind)}.`}
+      shape={schema.shape}
+      json={toJson(schema, op)}
+    />
   );
 }
 
@@ -49,7 +48,7 @@ export function SignedOperation({ op }: { readonly op: { readonly kind: string }
   const schema = registry.operationSchema;
   return (
     <div class="stack-tight">
-      <strong>{purposeOf(op.kind)}</strong>
+      <strong>{operationPurpose(op.kind)}.</strong>
       <FieldList shape={schema.shape} json={toJson(schema, op)} />
     </div>
   );
@@ -67,7 +66,7 @@ export function PlainOperation({ op, notes }: { readonly op: Op } & Pick<Context
     );
   return (
     <div class="stack-tight">
-      <p>{purposeOf(op.kind)}</p>
+      <p>{operationPurpose(op.kind)}.</p>
       <FieldList shape={schema.shape} json={toJson(schema, op)} context={{ isPlain: true, notes }} />
     </div>
   );

@@ -1,4 +1,5 @@
 /** I-23: who acted for a company. */
+import { operationPurpose } from "@touchmark/client/text";
 import { ignoreDenial } from "@touchmark/client";
 import { bytesToHex } from "@touchmark/core";
 import { type StaffAction, staffActions } from "@touchmark/state";
@@ -8,7 +9,6 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
 import { Time } from "../ui/time.tsx";
 import { ParticipantName } from "./links.tsx";
-import { purposeOf } from "./operation-view.tsx";
 import { tasksOfOperation } from "@touchmark/tasks/internal/domains";
 import { useCached } from "./cache.ts";
 
@@ -17,7 +17,7 @@ export function ActionTitle({ action }: { readonly action: StaffAction }) {
   const name = operationName(action.operation);
   const load = useCached(`tasks of ${name}`, () => tasksOfOperation(name));
   const [task, other] = valueOfLoad(load) ?? [];
-  return <>{task && other === undefined ? task.summary : purposeOf(name)}</>;
+  return <>{task && other === undefined ? task.summary : operationPurpose(name)}</>;
 }
 
 export function Actors({ action: { by, approvedBy } }: { readonly action: StaffAction }) {

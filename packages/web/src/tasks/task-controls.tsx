@@ -1,5 +1,6 @@
 /** The ways to start a task: its form, a button, and the buttons of all tasks that fit a record. */
 
+import { useIsPermitted } from "./permission.ts";
 import { toJson } from "@touchmark/core";
 import type { Entity } from "@touchmark/state";
 import {
@@ -12,10 +13,10 @@ import {
   type TaskResult,
   viewerOf,
 } from "@touchmark/tasks/internal";
-import { isTaskForStaff, recordCaption } from "@touchmark/tasks/internal/forms";
+import { recordCaption } from "@touchmark/tasks/internal/forms";
 import type { ComponentChildren, VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { useClient, useMe, useWorkplace } from "../account/account.ts";
+import { useClient, useMe } from "../account/account.ts";
 import { type Action, useAction } from "../account/action.tsx";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { Button, type ButtonStyle } from "../ui/button.tsx";
@@ -101,14 +102,14 @@ interface CheckedProps<T extends AnyTask> extends Omit<TaskButtonProps, "task" |
   readonly initial?: EntriesOf<T> | undefined;
 }
 
-/** Opens the task's form in a dialog, or starts the task if the form would be empty. Staff see it only if their roles allow the task. */
+/** Opens the task's form in a dialog, or starts the task if the form would be empty. It is hidden unless the task is permitted. */
 export function TaskButton<T extends AnyTask>(props: CheckedProps<T>): VNode | null;
 export function TaskButton({ task: offered, children, note, ...props }: TaskButtonProps) {
   const tasks = "name" in offered ? ([offered] as const) : offered;
   const [[openName, setOpenName], start] = [useState<string>(), useStartTask()];
   const [{ fixed = {} }, [first]] = [props, tasks];
-  const roles = useWorkplace()?.roles;
-  if (!tasks.some((it) => it.operations.length === 0 || isTaskForStaff(it, roles))) return null;
+  const isPermitted = useIsPermitted();
+  if (!tasks.some((it) => it.operations.length === 0 || isPermitted(it))) return null;
   // The dialog stays open if one of the page's own controls replaces the task.
   const open = openName === undefined ? undefined : (tasks.find((it) => it.name === openName) ?? first);
   const hasForm = Object.entries(first.input).some(
@@ -185,8 +186,8 @@ export function RecordTasks<K, V>({
   };
   const load = useLoad(read, [client, idText]);
   useEffect(load.reload, [record]);
-  const roles = useWorkplace()?.roles;
-  const available = valueOfLoad(load)?.filter((it) => isTaskForStaff(it.task, roles)) ?? [];
+  const isPermitted = useIsPermitted();
+  const available = valueOfLoad(load)?.filter((it) => isPermitted(it.task)) ?? [];
   return (
     <>
       {available

@@ -1,4 +1,6 @@
 /** A company's serialised items. Pieces and units have the same rows and the same page. */
+import { CSV_PAGE_ROWS } from "../lists/list-reader.ts";
+import { useClient } from "../account/account.ts";
 import { idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { findSerials, serialReference } from "@touchmark/tasks/internal";
@@ -50,6 +52,7 @@ function SerialSearch() {
 }
 
 export function SerialStockPage() {
+  const client = useClient();
   const cursor = useLocation().query["after"];
   const empty = (
     <Empty icon={Package} title="No products in stock">
@@ -63,7 +66,7 @@ export function SerialStockPage() {
       actions={<ButtonLink href="/units/manage">Transfers and service</ButtonLink>}
     >
       <SerialSearch />
-      <Read live read={(client) => listSerials(client, { cursor })} inputs={[cursor]}>
+      <Read live read={(reader) => listSerials(reader, { cursor })} inputs={[cursor]}>
         {({ items, next }) => (
           <div class="stack">
             <Card>
@@ -71,6 +74,7 @@ export function SerialStockPage() {
                 label="Products"
                 columns={webColumns(SERIAL_COLUMNS, items, (it) => serialPath(serialReference(it)))}
                 rows={items}
+                allRows={(after) => listSerials(client, { cursor: after, limit: CSV_PAGE_ROWS })}
                 keyOf={(it) => `${it.record} ${it.position}`}
                 empty={empty}
               />

@@ -1,6 +1,6 @@
 import { ignoreDenial } from "@touchmark/client";
 import { idToText } from "@touchmark/core";
-import { unitCertificates, units } from "@touchmark/state";
+import { designVersions, unitCertificates, units } from "@touchmark/state";
 import { namedUnits } from "@touchmark/tasks/internal";
 import { Certificates, Certify } from "../certification/certificate.tsx";
 import type { Describe } from "../declarations/record-view.ts";
@@ -18,6 +18,7 @@ import { HeldUnit, readHeldUnit } from "./unit-card.tsx";
 export const describe: Describe<"unit"> = async (client, id, me) => {
   const record = await client.get(units, id).catch(ignoreDenial);
   const unit = record ?? (await client.require(namedUnits, id));
+  const version = await client.get(designVersions, unit.version).catch(ignoreDenial);
   const passes = (await client.get(unitCertificates, id)) ?? [];
   const isHeld = [record?.owner, record?.custodian, record?.offer?.to].some((it) => isMe(me, it));
   const parts = record?.children.flatMap((it) => (it.unit ? [idToText("unit", it.unit)] : [])) ?? [];
@@ -33,11 +34,12 @@ export const describe: Describe<"unit"> = async (client, id, me) => {
     ),
     hasFactsFirst: !isHeld,
     facts: [
-      ["Part or design", <DesignLink version={unit.version} />],
+      ["Serial number", <bdi>{unit.serial}</bdi>],
+      [version?.part ? "Part" : "Design", <DesignLink version={unit.version} />],
+      ["Batch", unit.batch && <NamedLink id={idToText("lot", unit.batch)} />],
       ["Maker", !isHeld && <ParticipantLink id={unit.maker} />],
       ["Inspection", !isHeld && <QualityBadge status={unit.quality} />],
       ["Made", <Time value={unit.madeOn} isDate />],
-      ["Batch", unit.batch && <NamedLink id={idToText("lot", unit.batch)} />],
       ["Installed in", record?.parent && <NamedLink id={idToText("unit", record.parent)} />],
       ["Parts", lines(parts.map((it) => <NamedLink id={it} />))],
     ],

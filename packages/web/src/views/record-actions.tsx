@@ -1,9 +1,8 @@
+import { useIsPermitted } from "../tasks/permission.ts";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
-import { isTaskForStaff } from "@touchmark/tasks/internal/forms";
 import { tasksForRecord } from "@touchmark/tasks/internal/views";
 import { useState } from "preact/hooks";
-import { useWorkplace } from "../account/account.ts";
 import { provideNewKey } from "../account/machine-keys.ts";
 import { useLiveRead } from "../account/reads.tsx";
 import type { RecordView } from "../declarations/record-view.ts";
@@ -25,14 +24,14 @@ async function loadTasks(domains: readonly DomainName[]): Promise<readonly AnyTa
 
 /** The tasks that correct one kind of event in the record's history. */
 export function Corrections({ id, kind }: { readonly id: string; readonly kind: string }) {
-  const roles = useWorkplace()?.roles;
+  const isPermitted = useIsPermitted();
   const load = useLiveRead(async (client: TaskClient) => {
     const tasks = (await loadTasks(declaredKind(id)?.tasksOf ?? [])).filter((it) =>
       it.corrects?.includes(kind),
     );
     return tasks.length === 0 ? [] : await tasksForRecord(client, id, tasks);
   });
-  const offered = (valueOfLoad(load) ?? []).filter((it) => isTaskForStaff(it.task, roles));
+  const offered = (valueOfLoad(load) ?? []).filter((it) => isPermitted(it.task));
   if (offered.length === 0) return null;
   return (
     <div class="row disclosed">
@@ -46,10 +45,10 @@ export function Corrections({ id, kind }: { readonly id: string; readonly kind: 
 export function RecordActions({ id, domains, view }: ActionProps) {
   const { primaryTasks = [], frequentTasks, hiddenTasks = [] } = view;
   const [showsAll, setShowsAll] = useState(false);
-  const roles = useWorkplace()?.roles;
+  const isPermitted = useIsPermitted();
   const read = async (client: TaskClient) => tasksForRecord(client, id, await loadTasks(domains));
   const groupOf = ({ task }: { readonly task: AnyTask }) => {
-    if (hiddenTasks.includes(task) || !isTaskForStaff(task, roles)) return "hidden";
+    if (hiddenTasks.includes(task) || !isPermitted(task)) return "hidden";
     if (primaryTasks.includes(task)) return "primary";
     return (frequentTasks?.includes(task) ?? true) ? "frequent" : "rare";
   };

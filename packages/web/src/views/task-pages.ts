@@ -1,7 +1,8 @@
+import { useIsPermitted } from "../tasks/permission.ts";
 import type { AnyTask } from "@touchmark/tasks";
 import { DOMAINS } from "@touchmark/tasks/internal/domains";
-import { bestMatches, isTaskFor, isTaskForStaff } from "@touchmark/tasks/internal/forms";
-import { useMe, useWorkplace } from "../account/account.ts";
+import { bestMatches, isTaskFor } from "@touchmark/tasks/internal/forms";
+import { useMe } from "../account/account.ts";
 import { findDeclared, isEnabled } from "../declarations/registry.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
@@ -21,7 +22,7 @@ export function findTasks(tasks: readonly AnyTask[], text: string): readonly Any
 
 /** Whether a task suits the roles of the company and, for staff, the person's own. */
 export function useTaskFilter(): (task: AnyTask) => boolean {
-  const [me, staffRoles] = [useMe(), useWorkplace()?.roles];
+  const [me, isPermitted] = [useMe(), useIsPermitted()];
   const voter = useCached(
     "is operator",
     async (client) =>
@@ -30,7 +31,7 @@ export function useTaskFilter(): (task: AnyTask) => boolean {
   const traits: string[] = ["participant", ...(me?.roles ?? [])];
   if (me?.isVerified) traits.push("verified");
   if (valueOfLoad(voter)) traits.push("operator");
-  return (task) => isTaskFor(task, traits) && isTaskForStaff(task, staffRoles);
+  return (task) => isTaskFor(task, traits) && isPermitted(task);
 }
 
 /** The tasks of each enabled domain. */

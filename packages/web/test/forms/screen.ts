@@ -136,6 +136,7 @@ export class Screen {
       name,
       roles: roles.map((it) => it.role),
       isVerified: true,
+      isSuspended: false,
     };
     vi.spyOn(network, "network").mockReturnValue(
       Object({ trusted: client.options.trusted, access: "members" }),
