@@ -16,7 +16,7 @@ import { scratchDirectory } from "../../support/devnet.ts";
 import { startSuccessorNode } from "../../support/successor-node.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { alterResponses, openBrowser, openTab, settled } from "./support/browser.ts";
-import { button, savedText, upload } from "./support/controls.ts";
+import { button, press, savedText, upload } from "./support/controls.ts";
 import { clientOf, memoryChip, uniqueName, webDevnet } from "./support/devnet.ts";
 
 const PAGE_BYTES_MAX = 150_000;
@@ -235,6 +235,15 @@ test("a visitor sees the passports of a piece and of its batch", async () => {
   await page.goto(`/p/${idToText("lot", lot)}`);
   await settled(page);
   expect(await page.locator("main").innerText()).toMatch(/B-Pin.*Declared by the maker/s);
+});
+
+test("a seller unlocks the name of the outside customer that received a serial number", async () => {
+  await devnet.run("part create OUTSIDE-PUMP --as max");
+  await devnet.run("production lot import OUTSIDE-PUMP 1 --serials OP-001 --as max");
+  await devnet.run("shipment delivery create DN-70 --to Westwerk --serial OP-001 --as max");
+  const page = await openBrowser(devnet.url, "/serials?q=OP-001", "max");
+  await press(page, "Show names");
+  await page.getByRole("heading", { name: "Delivered to Westwerk" }).waitFor();
 });
 
 test("an outside customer sees a recall through its delivery link, without an account", async () => {

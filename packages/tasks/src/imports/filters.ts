@@ -94,7 +94,7 @@ export function excludeUnusedLine(row: Row, today: string): void {
   for (const field of ["include", "isCurrent"])
     if (NO.test(row.raw(field))) row.exclude(field, "the line is not in use");
   if (!row.has("part") && row.cells.has("part") && row.raw("level") === "0")
-    row.exclude("", "the row names the product");
+    row.exclude("", "the row names the product itself, and needs no correction");
   if (row.has("validUntil") && row.day("validUntil") < today)
     row.exclude("validUntil", "the line has expired");
   if (row.has("validFrom") && row.day("validFrom") > today)

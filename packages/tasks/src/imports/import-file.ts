@@ -153,7 +153,7 @@ function withoutInvalid(rows: readonly Row[], { groups = [], newParts = [], empt
     const cause = group.find((it) => refused.has(it));
     if (cause === undefined) continue;
     for (const row of group) {
-      row.reject("", `it belongs to the same record as row ${cause.number}`);
+      row.reject("", `it can only be imported together with row ${cause.number}, which was refused`);
       refused.add(row);
     }
   }

@@ -103,7 +103,8 @@ export function resolveLevels(rows: readonly Row[], isPerParent: boolean): reado
     if (parent.row.exclusion && parent.depth > 0 && !hasParents)
       row.exclude("", `its assembly in row ${parent.row.number} is left out`);
   }
-  if (tops.every(isProduct)) for (const { row } of tops) row.exclude("", "the row names the product");
+  if (tops.every(isProduct))
+    for (const { row } of tops) row.exclude("", "the row names the product itself, and needs no correction");
   const assemblies = lines.filter((it) => it.children.some((row) => row.exclusion === undefined));
   excludeRepeats(assemblies);
   const multiples = assemblies.filter((it) => countOf(it.row) !== 1);

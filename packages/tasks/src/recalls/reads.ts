@@ -227,7 +227,9 @@ export const recallList = entityList(recalls, {
   statuses: { any: "Any status", OPEN: "Open", WITHDRAWN: "Cancelled" },
   columns: (out) => ({
     reason: out.text("Reason", (it) => it.record.reason),
-    issuer: out.participant("Issuer", (it) => it.record.issuer).wide(),
+    issuer: out
+      .participant("Issuer", ({ record }) => (record.as === "ledger" ? undefined : record.issuer))
+      .wide(),
     opened: out.time("Opened", (it) => it.record.openedAt).wide(),
     status: out.status(
       STATUSES,

@@ -108,9 +108,10 @@ export function ColumnsCard({
   const select = (proposed: Proposal["fields"][number]) => {
     const { field, columns } = proposed;
     const [value, values] = [columns.join("|") || NO_COLUMN, valuesOf(proposed)];
+    const noColumn = columns.length === 0 && values !== "" ? "Filled in automatically" : "No column";
     const options = [...new Set([NO_COLUMN, ...table.header, value])].map((it) => ({
       value: it,
-      label: it === NO_COLUMN ? "No column" : it.replaceAll("|", ", or else "),
+      label: it === NO_COLUMN ? noColumn : it.replaceAll("|", ", or else "),
     }));
     const hint =
       values.length > SAMPLE_CHARACTERS_MAX ? `${values.slice(0, SAMPLE_CHARACTERS_MAX)}…` : values;

@@ -36,6 +36,11 @@ export function usePreview({ task }: Importer, onDone: (preview: Preview) => voi
     });
 }
 
+function titleOf({ imported, refusedCsv }: ImportResult): string {
+  if (imported === 0) return "Nothing to import";
+  return refusedCsv ? "Some rows cannot be imported" : "Ready to import";
+}
+
 function summaryOf({ newParts, unchanged, skipped }: ImportResult): string {
   return [
     newParts.length > 0 && countOf(newParts.length, "new part"),
@@ -101,11 +106,7 @@ export function Review({
   );
   return (
     <>
-      <Card
-        title={result.imported > 0 ? "Ready to import" : "Nothing to import"}
-        description={summaryOf(result)}
-        actions={actions}
-      >
+      <Card title={titleOf(result)} description={summaryOf(result)} actions={actions}>
         {result.skipped.some((it) => it.reason === UNIT_MISSING) && (
           <Notice tone="warning" title="Some new parts have no unit. Are they all counted in pieces?">
             <Button

@@ -125,7 +125,7 @@ export function Statement({ me }: { readonly me: Me }) {
   return (
     <Card
       title="Statement"
-      description="As this node reports it. Select a date to see the transaction or block."
+      description="As the server reports it. Select a date to see the transaction or block."
     >
       <Loaded load={load}>{(page) => <Movements page={page} me={me} />}</Loaded>
       {(after ?? next) !== undefined && (

@@ -47,8 +47,14 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
         {batch && <ButtonLink href={`/p/${idToText("lot", firstLot)}`}>Passport</ButtonLink>}
       </>
     ),
-    primaryTasks: [tasks.acceptLot, tasks.decideLot, tasks.releaseLot],
-    frequentTasks: [tasks.rejectLot, tasks.transferLot, tasks.cancelLotTransfer, tasks.quarantineLot],
+    primaryTasks: [tasks.acceptLot, tasks.decideLot],
+    frequentTasks: [
+      tasks.releaseLot,
+      tasks.rejectLot,
+      tasks.transferLot,
+      tasks.cancelLotTransfer,
+      tasks.quarantineLot,
+    ],
     hasFactsFirst: true,
     facts: [
       ...factsOf(tasks.showLot.outputs, page, ["status"]),

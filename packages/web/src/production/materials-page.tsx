@@ -63,7 +63,7 @@ const STOCK: List<"lot", Lot> = {
     cells: {
       name: ({ id, record, name }) => (
         <RowLink id={idToText("lot", id)} note={record.version && <DesignTitle version={record.version} />}>
-          {name || record.class}
+          {name || (record.batch ? "No batch number" : record.class)}
         </RowLink>
       ),
       quantity: ({ record }) => quantityText(record.left, record.unit),
@@ -94,7 +94,12 @@ const STOCK: List<"lot", Lot> = {
   empty: {
     icon: Layers,
     title: "No stock yet",
-    text: <>The lots that you make, receive or are offered appear here. <a href="/import?kind=stock">Import your stock from a file</a>.</>,
+    text: (
+      <>
+        The lots that you make, receive or are offered appear here.{" "}
+        <a href="/import?kind=stock">Import your stock from a file</a>.
+      </>
+    ),
   },
 };
 

@@ -27,6 +27,7 @@ export const describe: Describe<"rcll"> = async (client, id, me) => {
   const { record } = recall;
   return {
     ...recordView(recallTasks.showRecall, { ...recall, progress: undefined, lots: undefined }),
+    ...(record.cause !== "recall" && { description: "Notice" }),
     primaryTasks: [recallTasks.fundRecall],
     bottom: me && record.status === "OPEN" && (
       <>

@@ -12,6 +12,7 @@ import { useRoute } from "preact-iso";
 import { useMe } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
+import { PartnerNamesIfLocked } from "../records/partner-names.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Notice } from "../ui/notice.tsx";
@@ -57,6 +58,9 @@ function Trace({ goods }: { readonly goods: string }) {
   if (load.status !== "done") return <PendingPage title={TITLE} load={load} />;
   const { chain, impact, related } = load.value;
   const { root, gaps } = chain;
+  const hasOutsidePartner = [...chain.nodes.values()].some(
+    (it) => it.id === undefined && it.kind !== "hidden",
+  );
   const step = { chain, impact, fixed: { goods: root.key, limit: `${limit}` }, onDone: load.reload };
   return (
     <Page
@@ -96,6 +100,7 @@ function Trace({ goods }: { readonly goods: string }) {
           </div>
         </Notice>
       )}
+      {hasOutsidePartner && <PartnerNamesIfLocked onUnlock={load.reload} />}
       <div class="with-aside chain-page">
         <Card>
           <Tabs label="Views" tabs={tabs} />

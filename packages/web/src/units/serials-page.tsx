@@ -18,6 +18,7 @@ import { SignedIn } from "../account/signed-in.tsx";
 import { factsOf } from "../reads/read-view.tsx";
 import { webColumns } from "../reads/values.tsx";
 import { ListingNote } from "../records/own-records.tsx";
+import { PartnerNamesIfLocked } from "../records/partner-names.tsx";
 import { recordPath, serialPath } from "../records/record-link.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -107,10 +108,14 @@ async function readMatches(client: TaskClient, text: string) {
 
 export function SerialPage() {
   const text = useLocation().query["q"] ?? "";
+  const [unlocks, setUnlocks] = useState(0);
   const matches = ({ items, isComplete }: Awaited<ReturnType<typeof readMatches>>) => (
     <div class="stack">
       {!isComplete && <Notice tone="warning">Some batches could not be searched.</Notice>}
       {items.length > 1 && <Notice>{items.length} items have this serial number.</Notice>}
+      {items.some((it) => it.outsideCustomer) && (
+        <PartnerNamesIfLocked onUnlock={() => setUnlocks(unlocks + 1)} />
+      )}
       {items.map((it) => (
         <SerialCard key={it.record} item={it} />
       ))}
@@ -127,7 +132,7 @@ export function SerialPage() {
       <SerialSearch />
       <SignedIn to="find your serial numbers">
         {() => (
-          <Read read={(client) => readMatches(client, text)} inputs={[text]}>
+          <Read read={(client) => readMatches(client, text)} inputs={[text, unlocks]}>
             {matches}
           </Read>
         )}

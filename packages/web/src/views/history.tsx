@@ -44,7 +44,7 @@ export function History({ id }: { readonly id: string }) {
   return (
     <Card
       title="History"
-      description={entries.length > 0 ? "As this node reports it." : "No events that you may see."}
+      description={entries.length > 0 ? "As the server reports it." : "No events that you may see."}
     >
       <ol class="trail small">
         {entries.map(({ title, details, time, cursor, kind }, at) => (
@@ -60,7 +60,7 @@ export function History({ id }: { readonly id: string }) {
           </li>
         ))}
       </ol>
-      {!isComplete && <p class="muted small">This node does not keep the oldest events.</p>}
+      {!isComplete && <p class="muted small">The server does not keep the oldest events.</p>}
       {(next ?? after) && (
         <Button small onClick={() => setAfter(next)}>
           {next ? "Older events" : "Newest events"}
