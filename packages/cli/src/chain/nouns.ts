@@ -308,7 +308,7 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         listPieces(cli, { ...filters, role }, filters.limit - items.length),
       );
       return {
-        items: [...items, ...rest.pieces.map((it) => it.row)],
+        items: [...items, ...rest.pieces.map((it): JsonObject => it.row)],
         records: [...records, ...rest.pieces],
         next: rest.next,
       };

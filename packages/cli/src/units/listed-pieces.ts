@@ -62,7 +62,7 @@ export async function listPieces(cli: Invocation, filter: Filter, limit: number)
     const page = await withinRateLimit(() => client.api.call(listSerialStock, query)).catch(withoutIndex);
     for (const [at, it] of (page?.items ?? []).entries()) {
       if (at < Number(start) || it.position === undefined || it.batch === undefined) continue;
-      const verdict = verdicts.get(it.record) ?? (await client.require(batches, it.batch)).verdict;
+      const verdict = verdicts.get(it.record) ?? (await client.get(batches, it.batch))?.verdict ?? "NONE";
       verdicts.set(it.record, verdict);
       const piece = listedPiece(it, owner, verdict);
       if (!matches(piece, filter)) continue;
