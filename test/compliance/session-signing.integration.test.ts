@@ -119,8 +119,8 @@ test("the daily scope covers no step that needs the participant's key, and nothi
   expect(sessionCovers(await state(), [node.transfer(1)])).toBe(false);
 });
 
-test.each(["RESUMING", "BLOCK_FULL"])(
-  "L-54 L-99 a step that is refused with %s is reviewed and signed again, and executes once",
+test.each(["QUOTA", "RESUMING", "BLOCK_FULL"])(
+  "L-9 L-54 L-99 a step that is refused with %s is reviewed and signed again, and executes once",
   async (code) => {
     const { node, newSession, pay } = await start();
     const { signer } = await newSession();
@@ -140,6 +140,8 @@ test.each(["RESUMING", "BLOCK_FULL"])(
       .mockImplementationOnce(refuse)
       .mockImplementationOnce(refuse);
     onTestFinished(() => submit.mockRestore());
+    const sleep = vi.spyOn(TaskClient.prototype, "sleep").mockResolvedValue();
+    onTestFinished(() => sleep.mockRestore());
     const seen: StepToSign[] = [];
     await pay(7, preferring(signer, seen));
     expect([seen.length, node.balance]).toEqual([2, before + 7]);

@@ -54,6 +54,18 @@ async function checkUntidyFiles(story: Story): Promise<void> {
     skipped: [{ row: 4 }, { row: 5 }, { row: 6 }],
   });
 
+  const expired = ["part,quantity,unit,bestBefore", "PIN,5,pcs,2020-03-31", "PINN,5,pcs,2020-03-31"];
+  expect(await imported("stock", expired, "--known-parts-only --refused refused-stock ")).toMatchObject({
+    imported: 1,
+    notes: [{ row: 2, column: "bestBefore" }],
+  });
+  const [header, twin] = readFileSync("refused-stock", "utf8").replaceAll("PINN", "PIN").split(/\r?\n/);
+  expect(await imported("stock", [`${header}`, `${twin}`], "--skip-invalid ")).toMatchObject({
+    unchanged: 0,
+    skipped: [{ row: 2, column: "reference" }],
+  });
+  expect(await imported("stock", [`${header},reference`, `${twin},BOX-2`])).toMatchObject({ imported: 1 });
+
   const orders = [
     "reference,supplier,member,part,quantity,unit,received,status",
     "PO-2,,sue,NUT,10,pcs,4,Closed",

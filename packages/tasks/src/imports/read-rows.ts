@@ -190,6 +190,7 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
     }));
   const all = await checkEach(table.rows, (tableRow) => {
     const row = new Row(tableRow);
+    row.wasRefused = table.header[0] === REASON_COLUMN;
     const problem = widthProblem(table, tableRow);
     if (problem !== undefined) row.reject("", `the row has ${problem}`);
     // A join reports its problem by column, so the cells are added afterwards.

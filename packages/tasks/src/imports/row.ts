@@ -42,6 +42,8 @@ export class Row {
   exclusion: Finding | undefined;
   /** The row takes its part from a row above it in an indented bill. */
   isNested = false;
+  /** The row is in a file of refused rows. */
+  wasRefused = false;
   notation: Notation = {};
   readonly source: SheetRow;
 

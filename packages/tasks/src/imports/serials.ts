@@ -11,7 +11,7 @@ import type { Change } from "./changes.ts";
 import { previewOf } from "./quantities.ts";
 import { checkEach, groupsOf, uniqueIn } from "./row.ts";
 import {
-  checkNewStock,
+  asNewStock,
   type ImportedLot,
   importOf,
   readImportedLots,
@@ -105,9 +105,9 @@ export async function planPieces(
   for (const series of all) {
     const added = await checkEach(series.items, (item) => {
       const known = series.lotsBySerial.get(serialOf(item));
-      if (known) requireSameStock(item, known);
-      else checkNewStock(item, client.now());
-      return known ? undefined : item;
+      if (known === undefined) return asNewStock(item, client.now());
+      requireSameStock(item, known);
+      return undefined;
     });
     // Consecutive serial numbers in ascending order need no stored list.
     added.sort((a, b) => NATURAL_ORDER.compare(serialOf(a), serialOf(b)));

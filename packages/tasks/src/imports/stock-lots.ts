@@ -33,13 +33,20 @@ export function stockIn(row: Row, parts: OwnParts, partners: PartnerList) {
 }
 export type Stock = ReturnType<typeof stockIn>;
 
-/** The checks that apply only to stock that is not on the ledger yet. */
-export function checkNewStock({ row, part, terms }: Stock, now: Nanos): void {
+/** Checks stock that is not on the ledger yet, and returns it as it will be recorded. */
+export function asNewStock(stock: Stock, now: Nanos): Stock {
+  const { row, part, terms } = stock;
   const { producedAt = now, bestBefore } = terms;
   requireLive(row, "part", part);
   if (producedAt > now) row.fail("madeOn", "the date is in the future");
-  if (bestBefore !== undefined && bestBefore <= producedAt)
-    row.fail("bestBefore", 'expired stock needs an earlier date in the field "madeOn"');
+  if (bestBefore === undefined || producedAt < bestBefore) return stock;
+  if (row.has("madeOn")) row.fail("bestBefore", "the date is before the production date");
+  // The ledger needs a production time before the expiry, so the latest possible day is used.
+  row.note(
+    "bestBefore",
+    "the stock has expired and has no production date, so it is recorded as made on this day",
+  );
+  return { ...stock, terms: { ...terms, producedAt: row.date("bestBefore", "start") } };
 }
 
 export function importOf({ terms }: Stock, reference: string, quantity: Quantity, pieces?: Pieces): Op {

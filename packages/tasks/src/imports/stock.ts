@@ -5,7 +5,7 @@ import { LOT_REFERENCE_BYTES_MAX } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { PartnerList } from "../files/partner-list.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { storageName } from "../runtime/run.ts";
+import { type Run, storageName } from "../runtime/run.ts";
 import { task } from "../runtime/task.ts";
 import type { Change } from "./changes.ts";
 import {
@@ -24,7 +24,7 @@ import { previewOf, skipEmptyRows } from "./quantities.ts";
 import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
 import { planPieces } from "./serials.ts";
 import {
-  checkNewStock,
+  asNewStock,
   importOf,
   readImportedLots,
   requireSameStock,
@@ -58,6 +58,7 @@ async function planLots(
   client: TaskClient,
   stock: readonly Stock[],
   derived: ReadonlyMap<Row, string>,
+  wasAccepted: boolean,
 ): Promise<readonly Change[]> {
   const requireUnique = uniqueIn("reference", "Give each row its own reference.");
   const wanted = await checkEach(stock, (item) => {
@@ -76,12 +77,18 @@ async function planLots(
   return await checkEach(wanted, (item, at) => {
     const [{ row, part, reference, quantity }, known] = [item, imported[at]];
     if (known === undefined) {
-      checkNewStock(item, client.now());
+      const added = asNewStock(item, client.now());
       const preview = [
         previewOf(row, part, quantity, row.has("batch") ? `Batch ${row.raw("batch")}` : "No batch number"),
       ];
-      return { rows: [row], op: importOf(item, reference, quantity), preview, cost: LOT_COST };
+      return { rows: [row], op: importOf(added, reference, quantity), preview, cost: LOT_COST };
     }
+    // A file of refused rows lacks the imported rows, so a corrected row can take the position of one of them.
+    if (row.wasRefused && derived.has(row) && !wasAccepted)
+      row.fail(
+        "reference",
+        'stock with this part, batch and location is already imported. If this row is additional stock, give it a new value in a column "reference". Otherwise delete the row.',
+      );
     requireSameStock(item, known);
     row.requireUnchanged({
       quantity: [formatMeasurement(known.lot.registered, part.unit), formatMeasurement(quantity, part.unit)],
@@ -92,8 +99,13 @@ async function planLots(
 
 async function planStock(
   client: TaskClient,
+  run: Run,
   rows: readonly Row[],
-  { serialsPerPart, knownPartsOnly }: Readonly<Record<"serialsPerPart" | "knownPartsOnly", boolean>>,
+  {
+    serialsPerPart,
+    knownPartsOnly,
+    skipInvalid,
+  }: Readonly<Record<"serialsPerPart" | "knownPartsOnly" | "skipInvalid", boolean>>,
 ): Promise<Plan> {
   const parts = await OwnParts.read(
     client,
@@ -110,10 +122,13 @@ async function planStock(
   const stock = await checkEach(rows, (it) => stockIn(it, parts, partners));
   const isPiece = ({ row }: Stock) => row.has("serial") || !row.cells.has("quantity");
   const pieces = await planPieces(client, stock.filter(isPiece), serialsPerPart);
+  // Unless it skips rows, a run writes only after every row has passed the checks.
+  const wasAccepted = !skipInvalid && (await run.hasEffects());
   const lots = await planLots(
     client,
     stock.filter((it) => !isPiece(it)),
     derivedReferences(groups),
+    wasAccepted,
   );
   return { changes: [...pieces, ...lots], newParts, groups, emptyRows, partners };
 }
@@ -140,7 +155,7 @@ export const importOpeningStock = task({
   examples: ["stock.csv --as mia"],
   input: STOCK_INPUT,
   execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: STOCK }, (rows) => planStock(client, rows, input)),
+    importFile(client, run, { ...input, layout: STOCK }, (rows) => planStock(client, run, rows, input)),
   report: ({ client, result }) => importReport(client, result),
   output: (out) => importOutput(out),
 });
@@ -155,7 +170,7 @@ export const importSerials = task({
   examples: ["serials.csv --default part=BRK-100 --as mia"],
   input: STOCK_INPUT,
   execute: (client, input, run) =>
-    importFile(client, run, { ...input, layout: SERIALS }, (rows) => planStock(client, rows, input)),
+    importFile(client, run, { ...input, layout: SERIALS }, (rows) => planStock(client, run, rows, input)),
   report: ({ client, result }) => importReport(client, result),
   output: (out) => importOutput(out),
 });

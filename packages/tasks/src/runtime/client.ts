@@ -66,6 +66,7 @@ import {
   type VersionSchedule,
   versionSchedule,
   versions,
+  QUOTA_PERIOD,
 } from "@touchmark/state";
 import { costIn, submitForCompany } from "./approvals.ts";
 import { batchesOf } from "./batches.ts";
@@ -635,6 +636,12 @@ export class TaskClient {
     if (message !== undefined && retries < WAIT_RETRIES_MAX && isSafeToSignAgain(outcome)) {
       this.progress({ message });
       await this.sleep(WAIT_RETRY_MS * 2 ** retries);
+      return await this.submitStep(step, refusal, retries + 1);
+    }
+    // L-9: earlier work, such as an import, can use up the quota. If a whole period does not help, retries will not.
+    if (outcome.code === "QUOTA" && retries === 0 && isSafeToSignAgain(outcome)) {
+      this.progress({ message: "Waiting for your rate quota to refill" });
+      await this.sleep(Number(QUOTA_PERIOD / MILLISECOND));
       return await this.submitStep(step, refusal, retries + 1);
     }
     // Only the ledger can measure the cost, because a preview may not read the other party's records.

@@ -24,6 +24,7 @@ import { partnerActions } from "./partners.ts";
 import { newName, pickPart } from "./parts.ts";
 
 const ZERO = Quantity.of(0);
+const END_STATUSES = ["COMPLETED", "CLOSED", "CANCELLED"] as const;
 const LOGGER = signerOf("logger");
 const LIMIT = { measure: "temperature", min: 2, max: 8 };
 
@@ -45,10 +46,16 @@ function create(world: World): WalkAction | undefined {
   const goods = isOutside ? pickPart(world) : lotWith(world, "OPEN", (it) => it.version !== undefined)?.[1];
   if (goods?.version === undefined) return undefined;
   const { version, owner } = goods;
-  const lines = Array.from({ length: world.prng.between(1, 2) }, () => ({
-    ...newLine(world, version),
-    received: Quantity.of(world.chance(isOutside ? 0.3 : 0.02) ? 1 : 0),
-  }));
+  const endedAs = world.chance(isOutside ? 0.3 : 0.02) ? world.pick(END_STATUSES) : undefined;
+  const lines = Array.from({ length: world.prng.between(1, 2) }, () => {
+    const line = newLine(world, version);
+    // PO-6: a past order can have short, exact or excess deliveries.
+    const received =
+      isOutside && endedAs !== undefined
+        ? world.pick([line.quantity - 1, line.quantity, 2 * line.quantity])
+        : Number(world.chance(isOutside ? 0.3 : 0.02));
+    return { ...line, received: Quantity.of(received) };
+  });
   const [funded] =
     world.pickMatching(balances, (it, key) => it.free > 0 && !isSame(key.account, owner)) ?? [];
   const buyer = (world.chance(0.6) ? funded?.account : pickPart(world)?.owner) ?? world.otherThan(owner);
@@ -65,6 +72,7 @@ function create(world: World): WalkAction | undefined {
     payment: world.chance(isOutside ? 0.95 : 0.15) ? { kind: "outside" } : onLedger,
     hiddenPrices: undefined,
     lines,
+    endedAs,
   });
 }
 
