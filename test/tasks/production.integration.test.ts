@@ -442,7 +442,7 @@ taskStories("production", {
     await story.run('production job finish "Wheel hub" --as mia');
     expect(await story.example(production.inspectJob)).toMatchObject({
       file: expect.stringMatching(/^file1/),
-      units: [{ verdict: "PASS" }, { verdict: "FAIL" }],
+      inspections: [{ verdict: "PASS" }, { verdict: "FAIL" }],
     });
     expect(await story.run(line)).toContain("These results are already recorded.");
 

@@ -148,7 +148,9 @@ export function recordFieldOf(
 /** The id of the task's record, as text. */
 export function recordIdOf(declaration: AnyTask, values: UntypedValues): string | undefined {
   const field = recordFieldOf(declaration);
-  const id = field && values[field.name];
+  const value = field && values[field.name];
+  // A field can wrap the id, for example to record that a lot was named by its batch number.
+  const { id = value }: UntypedValues = Object(value);
   return field && id instanceof Uint8Array ? keyText(field.control.entity, id) : undefined;
 }
 
