@@ -63,7 +63,7 @@ const STOCK: List<"lot", Lot> = {
     cells: {
       name: ({ id, record, name }) => (
         <RowLink id={idToText("lot", id)} note={record.version && <DesignTitle version={record.version} />}>
-          {name || record.class}
+          {name || (record.batch ? "No batch number" : record.class)}
         </RowLink>
       ),
       quantity: ({ record }) => quantityText(record.left, record.unit),

@@ -1,4 +1,6 @@
 /** A company's serialised items. Pieces and units have the same rows and the same page. */
+import { CSV_PAGE_ROWS } from "../lists/list-reader.ts";
+import { useClient } from "../account/account.ts";
 import { idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { findSerials, serialReference } from "@touchmark/tasks/internal";
@@ -18,6 +20,7 @@ import { SignedIn } from "../account/signed-in.tsx";
 import { factsOf } from "../reads/read-view.tsx";
 import { webColumns } from "../reads/values.tsx";
 import { ListingNote } from "../records/own-records.tsx";
+import { PartnerNamesIfLocked } from "../records/partner-names.tsx";
 import { recordPath, serialPath } from "../records/record-link.tsx";
 import { Button, ButtonLink } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
@@ -50,6 +53,7 @@ function SerialSearch() {
 }
 
 export function SerialStockPage() {
+  const client = useClient();
   const cursor = useLocation().query["after"];
   const empty = (
     <Empty icon={Package} title="No products in stock">
@@ -63,7 +67,7 @@ export function SerialStockPage() {
       actions={<ButtonLink href="/units/manage">Transfers and service</ButtonLink>}
     >
       <SerialSearch />
-      <Read live read={(client) => listSerials(client, { cursor })} inputs={[cursor]}>
+      <Read live read={(reader) => listSerials(reader, { cursor })} inputs={[cursor]}>
         {({ items, next }) => (
           <div class="stack">
             <Card>
@@ -71,6 +75,7 @@ export function SerialStockPage() {
                 label="Products"
                 columns={webColumns(SERIAL_COLUMNS, items, (it) => serialPath(serialReference(it)))}
                 rows={items}
+                allRows={(after) => listSerials(client, { cursor: after, limit: CSV_PAGE_ROWS })}
                 keyOf={(it) => `${it.record} ${it.position}`}
                 empty={empty}
               />
@@ -107,10 +112,14 @@ async function readMatches(client: TaskClient, text: string) {
 
 export function SerialPage() {
   const text = useLocation().query["q"] ?? "";
+  const [unlocks, setUnlocks] = useState(0);
   const matches = ({ items, isComplete }: Awaited<ReturnType<typeof readMatches>>) => (
     <div class="stack">
       {!isComplete && <Notice tone="warning">Some batches could not be searched.</Notice>}
       {items.length > 1 && <Notice>{items.length} items have this serial number.</Notice>}
+      {items.some((it) => it.outsideCustomer) && (
+        <PartnerNamesIfLocked onUnlock={() => setUnlocks(unlocks + 1)} />
+      )}
       {items.map((it) => (
         <SerialCard key={it.record} item={it} />
       ))}
@@ -127,7 +136,7 @@ export function SerialPage() {
       <SerialSearch />
       <SignedIn to="find your serial numbers">
         {() => (
-          <Read read={(client) => readMatches(client, text)} inputs={[text]}>
+          <Read read={(client) => readMatches(client, text)} inputs={[text, unlocks]}>
             {matches}
           </Read>
         )}
