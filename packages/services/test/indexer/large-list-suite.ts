@@ -1,6 +1,5 @@
 /** N-73: tests that count the rows that a query reads from large tables. They run on both databases. */
-import { keyOfEntry, mergeLists } from "../../src/indexer/lists/merge.ts";
-import { eventRange } from "../../src/indexer/event-range.ts";
+
 import { allItems } from "@touchmark/client";
 import { type IdKind, idToText, must } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -10,6 +9,8 @@ import { adjustCustodyCounts, countCustody } from "../../src/domains/files/custo
 import { findSerialStock } from "../../src/domains/production/stock.ts";
 import { findSupplierParts } from "../../src/indexer/mapped-parts.ts";
 import { insert, type Sql, textIn } from "../../src/indexer/database.ts";
+import { eventRange } from "../../src/indexer/event-range.ts";
+import { keyOfEntry, mergeLists } from "../../src/indexer/lists/merge.ts";
 import { unitsOfLot } from "../../src/indexer/lot-units.ts";
 import type { NewRow } from "../../src/indexer/row-rule.ts";
 import { writeTerms } from "../../src/indexer/terms.ts";

@@ -6,8 +6,8 @@ import type { InboxAction } from "@touchmark/api";
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import type { Op, Role } from "@touchmark/state";
-import type { ResultKinds } from "../reads/output-kinds.ts";
 import type { Outputs } from "../reads/output.ts";
+import type { ResultKinds } from "../reads/output-kinds.ts";
 import type { TaskClient } from "./client.ts";
 import { DryRunStop } from "./dry-run.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
@@ -148,7 +148,9 @@ export function recordFieldOf(
 /** The id of the task's record, as text. */
 export function recordIdOf(declaration: AnyTask, values: UntypedValues): string | undefined {
   const field = recordFieldOf(declaration);
-  const id = field && values[field.name];
+  const value = field && values[field.name];
+  // A field can wrap the id, for example to record that a lot was named by its batch number.
+  const { id = value }: UntypedValues = Object(value);
   return field && id instanceof Uint8Array ? keyText(field.control.entity, id) : undefined;
 }
 

@@ -11,16 +11,16 @@ import {
   certificates,
   designs,
   isEventName,
-  machines,
   METER_TOTAL_MAX,
   METERS,
+  machines,
   type PlannedMeter,
-  type Service,
   SERVICE_WORK,
+  type Service,
   type ServicePlan,
+  type ServiceWork,
   servicePlans,
   services,
-  type ServiceWork,
   standards,
   units,
 } from "@touchmark/state";
@@ -44,6 +44,7 @@ import { findMine, findRelated } from "../records/related.ts";
 import { confirmRemoval, readUnitUsage } from "../records/unit-usage.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
+import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest, task } from "../runtime/task.ts";
 import {
   checkedReading,
@@ -53,7 +54,6 @@ import {
   type SignedReading,
   signReadingNow,
 } from "./meters.ts";
-import { getIfReadable } from "../runtime/ledger-reads.ts";
 
 /** Parses `temperature=2C..8C`. */
 function parseCondition(text: string): ServicePlan["conditions"][number] {
@@ -151,6 +151,7 @@ export const declareServicePlan = task({
   ],
   input: {
     version: versionField({
+      label: "Part or design",
       where: async (it, { client, isMe }, id) =>
         isMe((await client.get(designs, it.design))?.owner) &&
         (await client.get(servicePlans, id)) === undefined,
@@ -184,7 +185,7 @@ export const declareServicePlan = task({
       if ((await client.get(servicePlans, version)) !== undefined)
         throw new InputError(
           "this product already has a service plan",
-          "A plan cannot change. Publish a new version.",
+          "A plan cannot change. Revise the part, or publish a new version of the design.",
           "DUPLICATE",
           { fix: suggest("design.revise", idToText("vers", version)) },
         );

@@ -7,7 +7,7 @@ import { field } from "../fields/field.ts";
 import { entityList } from "../reads/entity-list.ts";
 import type { Badges } from "../reads/output.ts";
 import { read } from "../reads/read.ts";
-import { pageFields, PERIOD_FIELDS } from "../reads/read-fields.ts";
+import { PERIOD_FIELDS, pageFields } from "../reads/read-fields.ts";
 import { collectPages } from "../records/pages.ts";
 import { describeQuality } from "../records/quality.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -65,8 +65,8 @@ export const unitList = entityList(units, {
   title: "Units",
   roles: { any: "All", maker: "Made by you", owner: "Owned by you", offer: "Offered to you" },
   columns: (out) => ({
-    serial: out.text("Serial", (it) => it.record.serial),
-    design: out.reference("Product", "vers", (it) => it.record.version).only("web"),
+    serial: out.text("Serial number", (it) => it.record.serial),
+    design: out.reference("Part", "vers", (it) => it.record.version),
     maker: out.participant("Maker", (it) => it.record.maker).wide(),
     owner: out.participant("Owner", (it) => it.record.owner).wide(),
     status: out.status(STATUSES, (it) => it.record.status),

@@ -13,13 +13,13 @@ import { valueOfLoad } from "../network/use-load.ts";
 import { cached } from "../records/cache.ts";
 import { NamedLink } from "../records/record-link.tsx";
 import { RecordStatus } from "../records/record-status.tsx";
+import { WarningBadges } from "../records/warnings.tsx";
 import { Button } from "../ui/button.tsx";
 import { Card } from "../ui/card.tsx";
 import { Loading } from "../ui/states.tsx";
 import { ShowMore } from "../ui/tables/paged.tsx";
 import { Time } from "../ui/time.tsx";
 import { Corrections } from "./record-actions.tsx";
-import { WarningBadges } from "../records/warnings.tsx";
 
 const PAGE_EVENTS = 10;
 const RELATED_MAX = 50;
@@ -44,7 +44,7 @@ export function History({ id }: { readonly id: string }) {
   return (
     <Card
       title="History"
-      description={entries.length > 0 ? "As this node reports it." : "No events that you may see."}
+      description={entries.length > 0 ? "As the server reports it." : "No events that you may see."}
     >
       <ol class="trail small">
         {entries.map(({ title, details, time, cursor, kind }, at) => (
@@ -60,7 +60,7 @@ export function History({ id }: { readonly id: string }) {
           </li>
         ))}
       </ol>
-      {!isComplete && <p class="muted small">This node does not keep the oldest events.</p>}
+      {!isComplete && <p class="muted small">The server does not keep the oldest events.</p>}
       {(next ?? after) && (
         <Button small onClick={() => setAfter(next)}>
           {next ? "Older events" : "Newest events"}
