@@ -62,7 +62,7 @@ async function open(database: NewDatabase, omittedBlocks = 0) {
 }
 
 const SERIALS = `+1 s | Sue | part.register currency=EUR parts=[{number=PIN revision="" name="" unit=pcs}] -> vers pin | ok
-+1 s | Sue | lot.import rows=[{version=pin quantity=3 number=B1 isQuarantined=no pieces={seed=digest(s) root=digest(r) serials={pattern prefix=S start=1 digits=1 suffix=""}}}] -> lot pins | ok
++1 s | Sue | lot.import rows=[{version=pin quantity=3 number=B1 isQuarantined=no pieces={seed=digest(s) root=digest(r) serials={pattern prefix=S start=1 digits=1 suffix=""}}}] -> job making, lot pins | ok
 +1 s | Sue | partner.record fingerprint=digest(list) partners=[{reference=digest(Nord) details=digest(name)}] copies=[] | ok
 +1 s | Sue | delivery.send reference=DN-1 partner=digest(Nord) token=digest(t) items=[{lot=pins quantity=1 positions=[{first=0 last=0}]}] | ok
 +1 s | Sue | shipment.despatch reference=DN-2 receiver=Mia ssccs=[] until=+9 d items=[{lot lot=pins quantity=1 positions=[{first=1 last=1}]}] -> ship note | ok
