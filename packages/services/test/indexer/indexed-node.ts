@@ -1,7 +1,7 @@
 /** An indexer on a chain in memory, and the routes that query it, without HTTP. */
 
 import { Problem } from "@touchmark/api";
-import { bytesToHex, must, Nanos } from "@touchmark/core";
+import { bytesToHex, must, Nanos, portableHasher } from "@touchmark/core";
 import { ANONYMOUS, type Caller } from "../../src/access/caller.ts";
 import { Viewer } from "../../src/access/viewer.ts";
 import { loadRoutes } from "../../src/api/routes/table.ts";
@@ -75,6 +75,7 @@ export class IndexedNode {
     const service: object = {
       chain,
       index,
+      hasher: portableHasher,
       salts: { secret: new Uint8Array(32) },
       finality: { finalHeight: chain.height, horizon: now },
       link: { log: (_: string, __: string, { error }: { error: string }) => this.warnings.push(error) },
