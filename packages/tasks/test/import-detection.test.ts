@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { BILLS } from "../src/imports/bills.ts";
 import type { Layout, Source } from "../src/imports/mapping.ts";
 import { readRows } from "../src/imports/read-rows.ts";
+import { refusedRowsCsv } from "../src/imports/refused-rows.ts";
 import { STOCK } from "../src/imports/stock.ts";
 import { STOCK_SHEET, workbook } from "./workbook.ts";
 
@@ -97,6 +98,32 @@ test.each<[string, string, string, Partial<Source>?]>([
     TOP,
   ],
   ["a list of materials", "Product,Material,Qty\nP,A,1\nP,B,1\nQ,A,2", "P:A:1, P:B:1, Q:A:2"],
+  ["abbreviated headers", "Assy PN,PN,QTY\nT,A,2", "T:A:2"],
+  [
+    "a board with logos",
+    "Designator;Footprint;Quantity;Value\n,,;;3;\nR1;F;1;1k\nR2;F;1;2k",
+    "lamp:1k F:1 pcs, lamp:2k F:1 pcs",
+  ],
+  ["Altium", "Designator,MPN,Quantity,Fitted\nR1,A,1,Fitted\nR2,A,1,Not Fitted", "lamp:A:1 pcs"],
+  ["a list with remarks", "Parent,Part No,Qty,Notes\nT,A,1,\nT,B,1,Do not fit", "T:A:1"],
+  [
+    "a recipe",
+    "Parent,Part No,Qty/100 kg,Unit\nT,A,5,l",
+    "T:A:5 l:per 100 kg",
+    { columns: ["quantity=Qty/100 kg"] },
+  ],
+  [
+    "a recipe read by position",
+    "Parent,Part No,Qty per 100\nT,A,5",
+    "T:A:5:per 100",
+    { columns: ["quantity=3"] },
+  ],
+  [
+    "lines without an end",
+    "Parent,Part No,Qty,Valid to\nT,A,1,1753-01-01\nT,B,1,31.12.99\nT,C,1,2020-01-01",
+    "T:A:1, T:B:1",
+  ],
+  ["levels with lengths", "Level,Part,Qty,Unit\n0,T,,\n1,S,2,pcs\n2,A,5,m", "basis?"],
   ["a list without a product", "Part,Qty\nA,1", "part?"],
   ["a list with two quantities", "Part,Qty,Qty needed\nA,100,4", "quantity?"],
   [
@@ -125,6 +152,16 @@ test.each<[string, string, Partial<Source>?]>([
   ["SKU,Qty,Unit,Expiry\nA,1.250,MT,01/02/2028", "decimal? dates? MT?"],
   ["SKU,Qty,Unit,Expiry\nA,2,MT,3-Mar-28", "A:2 t:2028-03-03", { units: ["MT=tonne"] }],
   ["SKU,Qty (kg)\nA,2", "A:2 kg", { defaults: ["unit=pcs"] }],
+  ["SKU,current_inventory_kg,safety_stock_kg\nA,2,1", "A:2 kg"],
+  ["SKU,Qty (fl oz)\nA,2", "A:2 floz"],
+  ["SKU,qty_sq_ft\nA,2", "A:2 ft2"],
+  ["SKU,Stock ($),Qty\nA,90,2", "A:2"],
+  ["SKU,Count,Total stock\nA,2,200", "quantity?"],
+  ["SKU,Available,Reserved\nA,2,3", "quantity?"],
+  ["SKU,Available,Reserved,On hand\nA,2,3,5", "A:5"],
+  ["SKU,Location,Qty\nA,Shipping,2\nA,Total,2\nA Total,,2\nTotal Oil,,1", "A:2, Total Oil:1"],
+  ["Product,Quantity\n[A] Bolt (2),5\n[A] Bolt,2\n[A] Bolt,3", "A:2, A:3"],
+  ["SKU,Date,Qty\nA,2026-01-01,2\nA,2026-02-01,3", "A:3", { where: ["Date=2026-02-01"] }],
   ["SKU,Qty,Sold by\nA,2,box", "unit?"],
   ["SKU,Qty,Qty,\nA,2,3,", "quantity?"],
   ["ProductID,ProductName,QuantityPerUnit,UnitsInStock,UnitsOnOrder\n1,Tea,10 boxes,39,5", "1:39"],
@@ -132,6 +169,30 @@ test.each<[string, string, Partial<Source>?]>([
   ["A-1,5,kg\nA-2,6,pcs", "A-1:5 kg", { columns: ["part=1", "quantity=2"], where: ["2<6"] }],
 ])("the stock list %j is read as %j", async (content, expected, options) => {
   expect(await read(STOCK, content, options)).toBe(expected);
+});
+
+test.each([
+  ["several dates", STOCK, "SKU,Snapshot date,Qty\nA,2026-01-01,2\nA,2026-02-01,3"],
+  ["several dates", BILLS, "Parent,Part No,Qty,Valid from\nT,A,2,2025-01-01\nT,A,3,2026-01-01"],
+  ["percentages", BILLS, "Parent,Part No,Qty %,Unit\nT,A,40,kg"],
+  ["no result", STOCK, "SKU,Qty\n#N/A,2"],
+  ["no result", STOCK, workbook(STOCK_SHEET.replace("<v>1.1250000000000002</v>", ""))],
+])("a row that would give a wrong quantity is refused with %j", async (reason, layout, content) => {
+  expect(await read(layout, content)).toContain(reason);
+});
+
+test("a part number without a quantity is not taken for a title", async () => {
+  await expect(read(BILLS, "Part No,Qty,Unit\nA-1,2,pcs\nA-2,,", TOP)).rejects.toThrow("missing");
+});
+
+test("a cell's format can have a unit of two words", async () => {
+  expect(await read(STOCK, workbook(STOCK_SHEET.replace('s="3"', 's="4"')))).toContain("0.025 floz");
+});
+
+test("a workbook's refused rows keep their quantities under a decimal comma", async () => {
+  const file = { name: "stock.xlsx", source: bytesSource(workbook(STOCK_SHEET)) };
+  const reading = await readRows(STOCK, { file, decimal: "comma" });
+  expect(await read(STOCK, refusedRowsCsv(reading, reading.rows), { decimal: "comma" })).toContain(":1.125:");
 });
 
 test("a workbook keeps its dates, leading zeros and numbers under either decimal mark", async () => {
@@ -145,6 +206,7 @@ test("a workbook keeps its dates, leading zeros and numbers under either decimal
 test.each([
   ["zip bomb", () => workbook(" ".repeat(17 * 2 ** 20))],
   ["columns", () => workbook('<row><c r="ZZZ1"><v>1</v></c></row>')],
+  ["two values", () => workbook('<row><c r="A1"><v>1</v></c><c r="A1"><v>9</v></c></row>')],
   ["old XLS format", () => Buffer.from("d0cf11e0", "hex")],
 ])("a workbook is rejected with %j", async (message, content) => {
   await expect(read(STOCK, content())).rejects.toThrow(message);

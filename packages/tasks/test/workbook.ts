@@ -1,7 +1,7 @@
 import { zip } from "../../client/test/catalogue/models.ts";
 
-const STYLES = `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="00000"/><numFmt numFmtId="165" formatCode="0.0\\ &quot;yd&quot;"/></numFmts>
-<cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/><xf numFmtId="165"/></cellXfs></styleSheet>`;
+const STYLES = `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="00000"/><numFmt numFmtId="165" formatCode="0.0\\ &quot;yd&quot;"/><numFmt numFmtId="166" formatCode="0 &quot;fl oz&quot;_)"/></numFmts>
+<cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/><xf numFmtId="165"/><xf numFmtId="166"/></cellXfs></styleSheet>`;
 const STRINGS = "<sst><si><r><t>Pa</t></r><r><t>rt</t></r><rPh><t>x</t></rPh></si><si><t>Qty</t></si></sst>";
 
 export const STOCK_SHEET = `<row r="2"><c t="s"><v>0</v></c><c t="s"><v>1</v></c><c r="D2" t="inlineStr"><is><t>Expiry</t></is></c></row>

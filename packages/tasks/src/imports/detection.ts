@@ -68,8 +68,12 @@ function suits(field: string, column: Column): boolean {
     return mostly(column, (it) => /^[A-Z_$]{1,6}\d{1,4}[A-Z]?($|[\s,;-])/i.test(it));
   if (field === "unit")
     return !mostly(column, (it) => /^[$€£]?[\d.,]+$/.test(it)) || column.key.includes("uom");
-  if (field === "quantity") return /qty|menge/.test(column.key) || isNumeric(column);
+  if (field === "quantity")
+    return !/[$€£]/.test(column.name) && (/qty|menge/.test(column.key) || isNumeric(column));
   if (field === "level") return mostly(column, (it) => /\d/.test(it));
+  // Some tables give each line its own "BOM ID".
+  if (field === "bill" && /^bom(id|no|code)$/.test(column.key))
+    return new Set(column.values).size < column.values.length;
   if (field === "bill") return !isBoolean(column);
   if (!IDENTIFIERS.includes(field)) return true;
   return !isPosition(column) && !isBoolean(column) && !mostly(column, (it) => it.startsWith("http"));
@@ -191,10 +195,19 @@ export class Detection {
 
   private askIfRivals(field: string, [best, ...others]: readonly Column[]): void {
     if (best === undefined || this.given.has(field)) return;
-    const isOpen = field === "quantity" && this.kind === "bills";
+    const isRival = (key: string) => {
+      if (field !== "quantity") return false;
+      if (this.kind === "bills") return key !== "totalqty";
+      return (
+        this.kind === "stock" &&
+        !/onhand|^bal|^actual|^closing/.test(best.key) &&
+        !key.includes("available") &&
+        this.system === undefined
+      );
+    };
     const rivals = others.filter(
       ({ key, name, at }) =>
-        (key === best.key || splitHeader(name)[1] !== undefined || (isOpen && key !== "totalqty")) &&
+        (key === best.key || splitHeader(name)[1] !== undefined || isRival(key)) &&
         this.table.rows.some(({ cells }) => cells[at] !== cells[best.at]),
     );
     if (rivals.length > 0)
@@ -290,6 +303,17 @@ export class Detection {
       this.proposed.get("quantity")?.some((column) => mostly(column, (it) => Number(it) !== 1))
     )
       this.proposed.delete("serial");
+    const [quantity] = this.proposed.get("quantity") ?? [];
+    if (
+      quantity?.key.includes("available") &&
+      !this.given.has("quantity") &&
+      this.hasColumn(".*(reserved|allocated|committed).*")
+    )
+      this.ask(
+        "quantity",
+        "Available stock leaves out what is reserved. Which column has the whole quantity on hand?",
+        this.columns.filter(isNumeric),
+      );
     // Beside a price, an amount can be money.
     if (!this.has("quantity") && !this.hasColumn(".*(price|cost|rate|qty).*"))
       this.proposed.set("quantity", this.find("quantity", "amount").slice(0, 1));

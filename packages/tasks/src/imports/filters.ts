@@ -3,14 +3,20 @@ import { InputError } from "@touchmark/client";
 import { EMPTY, subjectOf } from "./detection.ts";
 import { filledCells, type Table } from "./header.ts";
 import { type Notation, plainDate, plainNumber } from "./notation.ts";
-import type { Row } from "./row.ts";
+import { groupsOf, type Row } from "./row.ts";
 import type { Kind } from "./synonyms.ts";
 
 const CONDITIONS_MAX = 16;
 const CONDITION_LENGTH_MAX = 1_000;
 const TOTAL =
-  /^\W{0,3}((grand |sub[ -]?|estimated )?totals?( (cost|price|parts|amount|qty|quantity))?|(gesamt|zwischen)?summe|gesamt|sum|shipping|tax(es)?)( \(.{1,30}\))?\W{0,3}$/i;
-const NO = /^(no?|false|0|nein|falsch|dn[pfi])$/i;
+  /^\W{0,3}((grand |sub[ -]?|estimated )?totals?( (cost|price|parts|amount|qty|quantity|stock|inventory|value|items))?|(gesamt|zwischen)?summe|gesamt|sum|shipping|tax(es)?)( \(.{1,30}\))?\W{0,3}$/i;
+const NO = /^(no?|false|0|nein|falsch|dn[pfi]|inactive|(not |un)(fitted|populated))$/i;
+const NOT_FITTED =
+  /^(dn[pfi]|do not (populate|place|fit|install)|not (fitted|populated)|no ?(fit|pop|stuff))$/i;
+const SUBTOTAL = /^(?:(?:sub)?total|summe)(?: for|:)? (.+)$|^(.+) (?:(?:sub)?total|ergebnis)$/i;
+const GROUP_DEPTH_MAX = 4;
+/** Databases write "no date" as this day or an earlier one. */
+const NULL_DATE_MAX = "1900-01-01";
 
 export interface Condition {
   readonly text: string;
@@ -68,7 +74,11 @@ export function excludeDecoration(row: Row, kind: Kind, { header }: Table): void
     !/\d/.test(row.raw("quantity")) &&
     (kind === "bills" || row.cells.has("quantity"));
   const isTotal =
-    TOTAL.test(subject) || ((subject === "" || lacksQuantity) && cells.some((it) => TOTAL.test(it)));
+    TOTAL.test(subject) ||
+    ["location", "batch"].some((it) => TOTAL.test(row.raw(it)) && /total|summe|gesamt/i.test(row.raw(it))) ||
+    ((subject === "" || lacksQuantity) && cells.some((it) => TOTAL.test(it)));
+  // A part number without a quantity is an incomplete line.
+  const isTitle = subject === "" || (lacksQuantity && (/\s/.test(subject) || !/\d/.test(subject)));
   if (
     isTotal ||
     (first.endsWith(":") && cells.length <= 2 && (lacksQuantity || subject === "" || subject === first))
@@ -76,7 +86,7 @@ export function excludeDecoration(row: Row, kind: Kind, { header }: Table): void
     row.exclude("", "the row is a total or a summary");
   else if (cells.length > 1 && row.source.cells.every((it, at) => it === "" || it.trim() === header[at]))
     row.exclude("", "the row repeats the header");
-  else if (cells.length === 1 && header.length > 2 && (lacksQuantity || subject === "") && !row.has("serial"))
+  else if (cells.length === 1 && header.length > 2 && isTitle && !row.has("serial"))
     row.exclude("", "the row has only a title");
   else if (
     subject === "" &&
@@ -85,18 +95,59 @@ export function excludeDecoration(row: Row, kind: Kind, { header }: Table): void
     row.exclude("", "the row names no part");
 }
 
+/** Leaves out "Bolt Total" below a group of rows, and Odoo's "Bolt (2)" above one. */
+export function excludeSubtotals(rows: readonly Row[], isOdoo: boolean): void {
+  const mentions = (from: number, to: number, label: string | undefined) =>
+    label !== undefined &&
+    rows.slice(Math.max(0, from), to).some((it) => filledCells(it.source).includes(label));
+  for (const [at, row] of rows.entries()) {
+    const [first = ""] = filledCells(row.source);
+    const [, after, before] = SUBTOTAL.exec(first) ?? [];
+    const heading = isOdoo ? /^(.+) \(\d+\)$/.exec(first)?.[1] : undefined;
+    if (
+      mentions(at - GROUP_DEPTH_MAX, at, after ?? before) ||
+      mentions(at + 1, at + 1 + GROUP_DEPTH_MAX, heading)
+    )
+      row.exclude("", "the row is a total or a summary");
+  }
+}
+
+/** Rows of one item add up, unless they describe it at different times. */
+export function rejectHistories(rows: readonly Row[], kind: Kind): void {
+  const identity = ["part", "revision", "component", "batch", "location", "serial", "reference"];
+  const [field, reason] =
+    kind === "bills"
+      ? ["validFrom", "the component has lines from several dates"]
+      : ["asOf", "the stock is listed for several dates"];
+  for (const group of groupsOf(
+    rows.filter((it) => it.has(field)),
+    (row) => identity.map((it) => row.raw(it)).join("\n"),
+  ))
+    if (new Set(group.map((it) => it.raw(field))).size > 1)
+      for (const row of group)
+        row.reject(
+          field,
+          `${reason}. Choose one with the option "where", or add them up by setting the option "column" to ${field}=-.`,
+        );
+}
+
 /** Leaves out the lines that are not in the product on `today`. */
 export function excludeUnusedLine(row: Row, today: string): void {
   if (/mixed|,|[a-z]\d/i.test(row.raw("omit")))
     row.fail("omit", "only some of the components may be fitted. List them in separate rows.");
   if (row.has("omit") && !NO.test(row.raw("omit").replace(/^dn.$/i, "yes")))
     row.exclude("omit", "the component is not fitted");
+  if (row.source.cells.some((it) => NOT_FITTED.test(it.trim())))
+    row.exclude("", "the component is not fitted");
   for (const field of ["include", "isCurrent"])
     if (NO.test(row.raw(field))) row.exclude(field, "the line is not in use");
   if (!row.has("part") && row.cells.has("part") && row.raw("level") === "0")
     row.exclude("", "the row names the product");
-  if (row.has("validUntil") && row.day("validUntil") < today)
-    row.exclude("validUntil", "the line has expired");
+  const hasEnd =
+    row.has("validUntil") &&
+    !/^(31.12|12.31).99$/.test(row.raw("validUntil")) &&
+    row.day("validUntil") > NULL_DATE_MAX;
+  if (hasEnd && row.day("validUntil") < today) row.exclude("validUntil", "the line has expired");
   if (row.has("validFrom") && row.day("validFrom") > today)
     row.exclude("validFrom", "the line is not valid yet");
   if (row.has("variants"))

@@ -30,12 +30,11 @@ function boardNumber(row: Row, field: string): string {
 }
 
 export function readBoardLine(row: Row): void {
-  // Some generators write this in the value, the quantity or a column of their own.
-  if (
-    row.source.cells.some((it) => /^dn[pfi]$/i.test(it.trim())) ||
-    ["value", "quantity"].some((it) => NOT_FITTED.test(row.raw(it)))
-  )
+  // Some generators write this in the value or the quantity.
+  if (["value", "quantity"].some((it) => NOT_FITTED.test(row.raw(it))))
     row.exclude("", "the component is not fitted");
+  // KiCad lists logos and loose pads like this.
+  if (!row.has("component") && /^,+$/.test(row.raw("designators"))) row.exclude("", "the row names no part");
   if (row.cells.has("quantity") || !row.has("designators")) return;
   const count = countDesignators(row.raw("designators"));
   if (count === undefined) row.reject("designators", "the designators cannot be counted");

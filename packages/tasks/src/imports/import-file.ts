@@ -141,7 +141,10 @@ function requireNoProblems(name: string, rows: readonly Row[]): void {
   if (problems.length > lines.length) lines.push("To list all of them, skip invalid rows in a dry run.");
   throw new InputError(
     `${rowCount(problems.length)} of ${name} cannot be imported, so nothing was written`,
-    [...lines, 'Correct the file, or import the other rows with the option "skip-invalid".'].join("\n"),
+    [
+      ...lines,
+      'Correct the file, or leave out rows with the option "where". The option "skip-invalid" skips each invalid row with its whole bill or order.',
+    ].join("\n"),
   );
 }
 
@@ -237,12 +240,14 @@ export async function importFile(
     await client.confirmNow({
       title: `Import ${rowCount(imported)} of ${input.file.name}`,
       lines: Object.entries({
-        "New parts": describeNewParts(newParts),
         "Corrected parts": corrected,
         "Skipped rows": skipped.length,
         ...describeNeeds(needs, available),
       }).flatMap(([label, value]) => (value ? [{ label, value: `${value}` }] : [])),
-      notes: unusedColumns.length === 0 ? [] : [`Unused columns: ${unusedColumns.join(", ")}.`],
+      notes: Object.entries({
+        "New parts": describeNewParts(newParts),
+        "Unused columns": unusedColumns.join(", "),
+      }).flatMap(([label, list]) => (list ? [`${label}: ${list}.`] : [])),
     });
     await partners?.save(run);
     const submit = (list: readonly Change[]) =>
@@ -277,7 +282,6 @@ export async function importFile(
   };
 }
 
-/** Findings that differ only in their row share one line. */
 /** Rows that have the same finding share one line. */
 export function groupFindings(findings: readonly Finding[], outcome: string) {
   return groupsOf(findings, (it) => `${it.column}\n${it.reason}`).map((group) => {

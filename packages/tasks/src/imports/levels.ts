@@ -1,6 +1,7 @@
 /** Turns an indented bill into one bill for each assembly. */
 import type { Question } from "./questions.ts";
 import { groupsOf, type Row } from "./row.ts";
+import { knownUnit, splitAmount, splitHeader } from "./units.ts";
 
 interface Line {
   readonly row: Row;
@@ -45,6 +46,15 @@ function linesOf(rows: readonly Row[]): readonly Line[] {
 
 function countOf(row: Row): number {
   return Number.parseFloat(row.raw("quantity").replace(",", ".") || "1");
+}
+
+/** 5 m can be the total for two assemblies, but 5 pieces cannot. */
+function isDivisible(row: Row): boolean {
+  const unit =
+    splitAmount(row.raw("quantity"))[1] ||
+    row.raw("unit") ||
+    splitHeader(row.cells.get("quantity")?.column ?? "")[1];
+  return !Number.isInteger(countOf(row)) || knownUnit(unit ?? "pcs") !== "pcs";
 }
 
 function attach(row: Row, parent: Row): void {
@@ -108,7 +118,7 @@ export function resolveLevels(rows: readonly Row[], isPerParent: boolean): reado
   excludeRepeats(assemblies);
   const multiples = assemblies.filter((it) => countOf(it.row) !== 1);
   const couldBeTotals = multiples.every(({ row, children }) =>
-    children.every((it) => !Number.isInteger(countOf(it)) || countOf(it) % countOf(row) === 0),
+    children.every((it) => isDivisible(it) || countOf(it) % countOf(row) === 0),
   );
   const isAnswered = BASIS.choices.some((it) => it.value === rows[0]?.raw("basis"));
   return multiples.length > 0 && couldBeTotals && !isPerParent && !isAnswered ? [BASIS] : [];

@@ -14,6 +14,7 @@ const BOARD_FIELDS = ["designators", "value", "footprint"];
 /** Fields that only determine other fields, or whether a row is imported. */
 const READER_FIELDS: Partial<Record<Kind, readonly string[]>> = {
   parts: BOARD_FIELDS,
+  stock: ["asOf"],
   bills: [
     ...BOARD_FIELDS,
     "level",
@@ -31,6 +32,7 @@ const READER_FIELDS: Partial<Record<Kind, readonly string[]>> = {
 const JOINS_MAX = 16;
 const ALTERNATIVES_MAX = 16;
 const JOINED_CHARACTERS_MAX = 2_048;
+const FORMULA_ERROR = /^#(N\/A|NV|[A-Z/0]{3,12}[!?])$/;
 
 export interface Layout {
   readonly kind: Kind;
@@ -81,6 +83,12 @@ export class Columns {
 
   constructor(table: Table) {
     this.table = table;
+  }
+
+  /** A column can be chosen by its position, but only its header has its unit. */
+  headerOf(name: string): string {
+    if (this.joins.has(/^([^.]+)\../.exec(name)?.[1] ?? "")) return name;
+    return this.table.header[indexOf(this.table, name)] ?? name;
   }
 
   reader(name: string): ReadColumn {
@@ -185,7 +193,7 @@ function assignmentsIn(texts: readonly string[], fields: readonly string[]): Rea
 }
 
 export function cellReader(columns: Columns, field: string, { from = [], ...rule }: Rule) {
-  const readers = from.map((column) => ({ column, read: columns.reader(column) }));
+  const readers = from.map((column) => ({ column: columns.headerOf(column), read: columns.reader(column) }));
   return (row: Row): Cell => {
     for (const [at, { column, read }] of readers.entries()) {
       const cell = read(row.source, row);
@@ -194,6 +202,8 @@ export function cellReader(columns: Columns, field: string, { from = [], ...rule
       const extracted = rule.extract?.(written) ?? written;
       const text = (rule.values?.get(extracted) ?? extracted).trim();
       if (EMPTY.test(text) || (at < from.length - 1 && PLACEHOLDER.test(text))) continue;
+      if (FORMULA_ERROR.test(text) && !/name$/i.test(field))
+        row.reject(column, `the formula has no result (${text}). Recalculate the sheet, and save it again.`);
       return { column, text, isNumber: cell.isNumber, indent: cell.text.search(/\S|$/) };
     }
     return { column: from[0] ?? field, text: rule.default ?? "", isDefault: true };

@@ -2,7 +2,7 @@
 import { InputError } from "@touchmark/client";
 import type { Sheet } from "@touchmark/client/files";
 import { Detection, subjectOf } from "./detection.ts";
-import { excludeDecoration, excludeUnusedLine } from "./filters.ts";
+import { excludeDecoration, excludeSubtotals, excludeUnusedLine, rejectHistories } from "./filters.ts";
 import { REASON_COLUMN, type Table, tableOf, widthProblem } from "./header.ts";
 import { identifyParts, readBoardLine } from "./identifiers.ts";
 import { resolveLevels } from "./levels.ts";
@@ -19,7 +19,13 @@ import {
 import { defaultQuestion, type Question } from "./questions.ts";
 import { checkEach, type Finding, Row } from "./row.ts";
 import { readSheets } from "./table.ts";
-import { detectNotation, normalizePrice, normalizeStockStatus, normalizeUnits } from "./values.ts";
+import {
+  applyHeaderScale,
+  detectNotation,
+  normalizePrice,
+  normalizeStockStatus,
+  normalizeUnits,
+} from "./values.ts";
 
 const WORDS_FOR_BILL =
   /(?<![a-z])([ei]?bom|bill.of.materials?|bills?|parts?(.?list)?|st(ü|ue)ckliste|export|refused|refused(.rows)?|jlc(pcb)?)(?![a-z])/gi;
@@ -139,7 +145,7 @@ function nameProduct(rows: readonly Row[], table: Table, detection: Detection): 
     return [
       defaultQuestion(
         "part",
-        "No column was recognised as the product. If this is the bill of one product, what is its part number?",
+        'No column was recognised as the product. If this is the bill of one product, what is its part number? Otherwise set the option "column" to part=COLUMN.',
         name ? [name] : [],
       ),
     ];
@@ -204,7 +210,9 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   const heads = fillDown(all, layout, detection);
   identifyParts(all, kind, detection, mapping.given.has(subjectOf(kind)));
   await checkEach(all, (it) => excludeDecoration(it, kind, table));
+  if (detection.has("quantity")) excludeSubtotals(all, detection.system === "Odoo");
   const lines = kept();
+  await checkEach(lines, (it) => applyHeaderScale(it, kind));
   const questions = [...detectNotation(lines, table, mapping.notation)];
   await applyConditions(lines, columns, mapping, heads);
   if (kind === "bills") {
@@ -215,6 +223,7 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
     questions.push(...nameProduct(kept(), table, detection));
   }
   const rows = kept();
+  rejectHistories(rows, kind);
   questions.push(...normalizeUnits(rows, detection, mapping.units));
   if (kind === "purchase-orders" || kind === "supplier-parts") questions.push(...orderQuestions(rows));
   const unusedColumns = table.header.filter((_, at) => !columns.used.has(at));

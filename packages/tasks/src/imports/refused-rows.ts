@@ -3,9 +3,19 @@ import { csvLines } from "@touchmark/client/text";
 import type { Finding, Row } from "./row.ts";
 import { REASON_COLUMN } from "./header.ts";
 import type { Reading } from "./read-rows.ts";
+import { NUMBER_FIELDS } from "./values.ts";
 
 /** Excel needs it to recognise UTF-8. */
 const BYTE_ORDER_MARK = "\ufeff";
+
+/** Under a decimal comma, a workbook's number 1.125 would be read back as 1125. */
+function cellsOf({ source, cells, notation }: Row, header: readonly string[]): readonly string[] {
+  if (notation.decimal !== "comma") return source.cells;
+  const columns = NUMBER_FIELDS.map((it) => cells.get(it)?.column);
+  return source.cells.map((it, at) =>
+    source.isNumber?.[at] && columns.includes(header[at]) ? it.replace(".", ",") : it,
+  );
+}
 
 /** The reason comes first, because a refused row can have too few or too many cells. */
 export function refusedRowsCsv(
@@ -17,9 +27,10 @@ export function refusedRowsCsv(
   // In an indented bill, a row's parent depends on the rows above it. Importing those again changes nothing.
   const isNested = rows.some((it) => it.isNested);
   const start = table.header[0] === REASON_COLUMN ? 1 : 0;
+  const cells = new Map(rows.map((it) => [it.number, cellsOf(it, table.header)]));
   const lines = table.rows
     .filter((it) => isNested || needed.has(it.number))
-    .map((it) => [reasons.get(it.number), ...it.cells.slice(start)]);
+    .map((it) => [reasons.get(it.number), ...(cells.get(it.number) ?? it.cells).slice(start)]);
   return BYTE_ORDER_MARK + csvLines([[REASON_COLUMN, ...table.header.slice(start)], ...lines]);
 }
 

@@ -106,6 +106,8 @@ async function planStock(
     rows.filter((it) => !it.has("reference") && !it.has("serial")),
     keyOf,
   );
+  for (const row of groups.flatMap((it) => it.slice(1)))
+    row.note("part", "an earlier row has the same part, batch and location, and both count");
   const partners = await PartnerList.read(client);
   const stock = await checkEach(rows, (it) => stockIn(it, parts, partners));
   const isPiece = ({ row }: Stock) => row.has("serial") || !row.cells.has("quantity");

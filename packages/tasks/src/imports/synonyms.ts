@@ -31,7 +31,7 @@ export function keyOf(column: string): string {
     .replaceAll(/units?(of)?measure(ment)?/g, "uom");
 }
 
-const ID = "(no|code|id|sku|ipn)";
+const ID = "(no|code|id|sku|i?pn)";
 const SUPPLIER_NUMBERS =
   "(supplier|vendor|distributor)1?((part|item|product)(no|code)|pn|sku)1? supplierpart (lcsc|jlc(pcb)?|digikey|mouser|farnell|mcmaster(carr)?)(part)?(no|pn)? spn bestellno lieferantenartikelno ordercode";
 export const NUMBERS = `(part)?ipn internal(ref(erence)?|partno|pn) internereferenz defaultcode part(no|code) pn itemcode (item|product|article|material|stock)(no|code) (product|item|variant)?sku (artikel|art|teile?|sach|produkt)no matnr code no (part|product|item|material)id mpn mfr1?(part(no)?|pn|no)1? hersteller(teile|artikel)?no (model|catalog|drawing)no ${SUPPLIER_NUMBERS}`;
@@ -46,7 +46,7 @@ export const POSSIBLE_PARENTS = `(part|product|item|material|artikel|produkt)${I
 export const RATINGS = "voltage(rating)? tolerance power rating dielectric colou?r";
 export const DETAILS = `value size spec(ification)?s? dimensions? abmessung(en)? length(mm)? type material configuration ${RATINGS} ${DESCRIPTIONS} link url`;
 
-const PARENT = "(parent|(product)?assembly|finished(good|product)?|fg)(part|item|product|assembly)?";
+const PARENT = "(parent|(product)?assembly|assy|finished(good|product)?|fg)(part|item|product|assembly)?";
 const QUANTITY =
   "qty menge anzahl stuc?kzahl count quantite qte cantidad quant? 数量 pcs pieces stu?c?k units";
 const COMMON = {
@@ -63,10 +63,11 @@ const BOARD = {
 };
 const LOT = {
   ...COMMON,
-  quantity: `(qty|stock)?onhand(qty)? (bal(ance)?|actual|closing)(qty|stock) (qty)?remaining(qty|stock)? (units|qty|total)?instock (current)?stock(qty|level)? (lager|ist)?bestand labst ${QUANTITY} (counted|inventory|inventoried|current|total)(qty|stock) inventory (qty)?available(qty|stock)?`,
+  quantity: `(qty|stock)?onhand(qty)? (bal(ance)?|actual|closing)(qty|stock) (qty)?remaining(qty|stock)? (units|qty|total)?instock (current)?stock(qty|level)? (lager|ist)?bestand labst ${QUANTITY} (counted|inventory|inventoried|current|total)(qty|stock) (current|closing)?inventory(level)? (qty)?available(qty|stock)?`,
   batch: "(batch|lot)(no|code|id|name)? lotserial(no)? charge(nno)? los(serien)?(no)?",
   serial: "serial(no)? serienno sn",
-  location: "locationname (stock|storage)?location(id)? warehouse lager(ort|platz)? bin",
+  location:
+    "locationname (stock|storage)?location(id)? warehouse(name|code|id)? lager(ort|platz)? bin (site|plant|store)(name|code|id)? werk shelf",
   madeOn: "(mfr|production)date herstell(ungs)?datum",
   bestBefore: "bestbefore(date)? exp(iry|iration|ires)?(date|on)? useby mhd (verfalls?|ablauf)datum",
 };
@@ -86,7 +87,7 @@ export const SYNONYMS: Readonly<Record<Kind, Synonyms>> = {
     unit: COMMON.unit,
     per: "(base|output|parent)qty basismenge batchsize",
     level: "(bom)?level lvl depth indent (auflosungs)?stufe ebene",
-    bill: "bom(version|alternative) alternativebom",
+    bill: "bom(version|alternative) alternativebom bom(no|id|code|name|rev(ision)?)",
     omit: "dn[pfi] donot(populate|place|fit) excluded?frombom nichtbestucken",
     include: "(is)?active populated? fitted",
     validFrom: "startdate (valid|effective)(from|date) gultig(ab|von)",
@@ -94,7 +95,10 @@ export const SYNONYMS: Readonly<Record<Kind, Synonyms>> = {
       "(effective)?enddate (valid|effective)(to|until|thru) (expiry|expiration|obsolete)date expires gultigbis",
   },
   substitutes: { substitute: `(substitute|alternate|alternative)(part|item)?${ID}?` },
-  stock: LOT,
+  stock: {
+    ...LOT,
+    asOf: "(snapshot|asof)(date)? (stock|inventory|report|count)?date stichtag datum period week month",
+  },
   serials: LOT,
   "purchase-orders": {
     ...COMMON,

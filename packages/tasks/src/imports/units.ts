@@ -59,7 +59,7 @@ export function knownUnit(spelling: string): string | undefined {
   const key = spelling
     .toLowerCase()
     .normalize("NFKC")
-    .replaceAll(/\((s|en|e)\)|[\s.()^]/g, "");
+    .replaceAll(/\((s|en|e)\)|[\s._()^]/g, "");
   return UNITS.get(key) ?? (key.length > 2 ? UNITS.get(key.replace(/s$/, "")) : undefined);
 }
 
@@ -75,7 +75,9 @@ export function splitAmount(text: string): readonly [number: string, unit: strin
 /** Splits "Qty (kg)", "Menge in m" and "qty_kg" into a name and a unit. */
 export function splitHeader(header: string): readonly [name: string, unit: string | undefined] {
   const [, name = "", spelling = ""] =
-    /^(.{1,60}?)[ _,([]{1,3}(?:in )?([\p{L}\p{N}.]{1,16})[)\]]?$/u.exec(header) ?? [];
+    /^(.{1,60}?)[ _,([]{1,3}(?:in )?((?:(?:fl|fluid|sq|square|cu|cubic|troy|us|uk)\.?[ _])?[\p{L}\p{N}.]{1,16})[)\]]?$/iu.exec(
+      header,
+    ) ?? [];
   // "Qty In", "Qty (Items)" and "Qty per unit" name no unit.
   const isWord =
     /^(no|nr|number|items?|units?|count|each|min|x)\.?$/i.test(spelling) ||

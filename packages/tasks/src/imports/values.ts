@@ -4,17 +4,21 @@ import type { Table } from "./header.ts";
 import { detectDateOrder, detectDecimalMark, type Notation } from "./notation.ts";
 import { type Question, UNIT_CHOICES } from "./questions.ts";
 import type { Row } from "./row.ts";
-import { keyOf, rankIn, STOCK_STATUSES } from "./synonyms.ts";
+import { type Kind, keyOf, rankIn, STOCK_STATUSES } from "./synonyms.ts";
 import { knownUnit, splitAmount, splitHeader } from "./units.ts";
 
 const AMOUNTS = { quantity: "unit", max: "unit", received: "unit", per: "perUnit" };
-const NUMBER_FIELDS = [...Object.keys(AMOUNTS), "price", "pricePer", "packSize"];
+export const NUMBER_FIELDS = [...Object.keys(AMOUNTS), "price", "pricePer", "packSize"];
 const DATE_FIELDS = ["madeOn", "bestBefore", "due", "validFrom", "validUntil"];
 const UNIT_QUESTIONS_MAX = 10;
 const HINT_ROWS_MAX = 1_000;
 const CURRENCY = /^([$€£]|[A-Z]{3})\s?|\s?([$€£]|[A-Z]{3})$/;
 /** Many currencies use "$". */
 const CURRENCY_SIGNS: Readonly<Record<string, string>> = { "€": "EUR", "£": "GBP", $: "" };
+
+/** "Qty per 100" and "Qty/100 kg" give the output of a bill. */
+const PER_OUTPUT = /(?:[ _(](?:per|pro|je|for)[ _]|\/ ?)(\d[\d.,]{0,12})[ _]?(\p{L}{0,16}[23]?)\)?$/iu;
+const SCALED = /%|percent|thousand|million|tsd|(?:[(\['x×]|in )\s?(?:100|1[,.]?000|000)/i;
 
 type UnitOf = (spelling: string) => string;
 
@@ -65,10 +69,23 @@ export function normalizeUnits(
 }
 
 function headerUnit(row: Row, field: string): string | undefined {
-  const column = row.cells.get(field)?.column ?? "";
+  const column = row.cells.get(field)?.column.replace(PER_OUTPUT, "") ?? "";
   return /^(pcs|pieces|stk|stück(zahl)?)\.?$/i.test(column) && !row.has("unit")
     ? "pcs"
     : splitHeader(column)[1];
+}
+
+/** Applies what the header of the quantity says about its scale. */
+export function applyHeaderScale(row: Row, kind: Kind): void {
+  const column = row.cells.get("quantity")?.column ?? "";
+  if (SCALED.test(column))
+    row.reject(
+      "quantity",
+      "the header describes percentages or multiples. Use a column with plain quantities.",
+    );
+  const [, count, word = ""] = PER_OUTPUT.exec(column) ?? [];
+  if (kind === "bills" && count !== undefined && !row.has("per"))
+    row.cells.set("per", { column: "per", text: `${count} ${word}`.trim() });
 }
 
 export function normalizePrice(row: Row): void {

@@ -1,6 +1,6 @@
 /** Reads the cells of an XLSX file (ECMA-376), which has the same container as 3MF. Formulas are never evaluated. */
 import type { FileSource } from "../file-source.ts";
-import { decimalOf, ModelDefect } from "./model-defect.ts";
+import { decimalOf, ModelDefect, quote } from "./model-defect.ts";
 import { attributeOf, parseXmlPart, type XmlElement } from "./xml-part.ts";
 import { partKey, ZipArchive } from "./zip-archive.ts";
 
@@ -43,7 +43,10 @@ function formatOf(code: string, epoch: number): Format {
         : "#DATE";
   if (symbols.includes("%")) return (value) => `${DECIMAL.format(value * 100)}%`;
   // The format 0.0 "kg" is the only place where such a cell has its unit.
-  const [, unit] = /[0#l] ?"? ?(\p{L}+[23²³]?)\.?"$/u.exec(positive.replaceAll("\\", "")) ?? [];
+  const [, unit] =
+    /(?:[0#]|General) *(\p{L}[\p{L}. ]*[23²³]?)$/u.exec(
+      positive.replaceAll(/["\\]|_./g, "").replace(/[. ]+$/, ""),
+    ) ?? [];
   if (unit !== undefined) return (value) => `${DECIMAL.format(value)} ${unit}`;
   const width = /^0+$/.test(symbols) ? symbols.length : 0;
   return (value) => DECIMAL.format(value).padStart(value < 0 ? 0 : width, "0");
@@ -92,10 +95,15 @@ class Workbook {
     await this.visit(targets.get("sharedStrings"), ({ local }, text) => {
       if (local !== "si") return;
       this.spend("definitions", 1);
+      this.spend("characters", text.length);
       this.strings.push(text);
     });
     const sheets: Sheet[] = [];
-    for (const [key, name] of names) sheets.push({ name, rows: await this.readRows(key) });
+    for (const [key, name] of names) {
+      if (key === undefined || !this.archive.has(key))
+        throw new ModelDefect(`the sheet ${quote(name)} is missing`);
+      sheets.push({ name, rows: await this.readRows(key) });
+    }
     return sheets;
   }
 
@@ -141,6 +149,7 @@ class Workbook {
   }
 
   private textOf(cell: XmlElement, type: string, stored: string): string {
+    if (stored === "") return "#UNCALCULATED!";
     if (type === "s") return this.strings[Number(stored)] ?? "#REF!";
     if (type === "b") return String(stored === "1");
     if (type !== "n" || /^\d{16,}$/.test(stored)) return stored;
@@ -153,6 +162,7 @@ class Workbook {
     let cells: string[] = [];
     let isNumber: boolean[] = [];
     let [number, column] = [0, -1];
+    let hasFormula = false;
     await this.visit(key, (element, stored) => {
       if (element.local === "row") {
         number = Math.max(number + 1, Number(/^\d{1,7}$/.exec(attributeOf(element, "r") ?? "")));
@@ -162,10 +172,15 @@ class Workbook {
         }
         [cells, isNumber, column] = [[], [], -1];
       }
+      hasFormula ||= element.local === "f";
       if (element.local !== "c") return;
       column = columnOf(element) ?? column + 1;
-      if (stored === "") return;
       const type = attributeOf(element, "t") ?? "n";
+      // Libraries save formulas without results. Only a text formula can have an empty one.
+      const isEmpty = stored === "" && (!hasFormula || type === "str");
+      hasFormula = false;
+      if (isEmpty) return;
+      if (cells[column]) throw new ModelDefect("a cell has two values");
       const text = this.textOf(element, type, stored);
       this.spend("cells", Math.max(1, column + 1 - cells.length));
       this.spend("characters", text.length);
