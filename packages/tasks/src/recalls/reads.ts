@@ -50,7 +50,7 @@ export const RECALLED_LOT_COLUMNS = tableColumns<TracedLot & { readonly item: st
     )
     .only("text", "csv", "json"),
   item: out.text("Item", (it) => it.item),
-  batch: out.text("Batch", (it) => it.batch),
+  batchNumber: out.text("Batch", (it) => it.batch),
   left: out
     .quantity("Left", ({ left, unit }) => (left === undefined ? undefined : [left, unit]))
     .otherwise("Private"),
@@ -227,7 +227,9 @@ export const recallList = entityList(recalls, {
   statuses: { any: "Any status", OPEN: "Open", WITHDRAWN: "Cancelled" },
   columns: (out) => ({
     reason: out.text("Reason", (it) => it.record.reason),
-    issuer: out.participant("Issuer", (it) => it.record.issuer).wide(),
+    issuer: out
+      .participant("Issuer", ({ record }) => (record.as === "ledger" ? undefined : record.issuer))
+      .wide(),
     opened: out.time("Opened", (it) => it.record.openedAt).wide(),
     status: out.status(
       STATUSES,
