@@ -26,8 +26,8 @@ import {
   type Columns,
   type EntityList,
   needsSearch,
-  parsePeriodEnd,
   PERIOD_FIELDS,
+  parsePeriodEnd,
   rolesOf,
   searchPage,
   statusesOf,
@@ -308,7 +308,7 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         listPieces(cli, { ...filters, role }, filters.limit - items.length),
       );
       return {
-        items: [...items, ...rest.pieces.map((it) => it.row)],
+        items: [...items, ...rest.pieces.map((it): JsonObject => it.row)],
         records: [...records, ...rest.pieces],
         next: rest.next,
       };
