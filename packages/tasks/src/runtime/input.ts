@@ -12,6 +12,12 @@ import { getIfReadable } from "./ledger-reads.ts";
 export type Entries = Readonly<Record<string, Entry | readonly Entry[] | undefined>>;
 type Untyped = Readonly<Record<string, unknown>>;
 
+/** A record's field can wrap the id, for example to note that a lot was named by its batch number. */
+export function unwrapId(value: unknown): unknown {
+  const { id = value }: Untyped = Object(value);
+  return id;
+}
+
 /** Splits "2.50 EUR" or "2.50EUR". */
 export function splitAmount(text: string): { readonly number: string; readonly code: string | undefined } {
   const [, number = text, code] = /^([\d.]+) ?([A-Za-z]{3,})$/.exec(text) ?? [];
@@ -178,7 +184,7 @@ export class TaskInput implements FieldContext {
       const implied = implying === undefined ? undefined : await field.kind.currencyOf?.(implying, this);
       if (implied !== undefined) return implied;
       if (control.kind !== "record") continue;
-      const [id] = [await this.value(name, field)].flat();
+      const [id] = [await this.value(name, field)].flat().map(unwrapId);
       if (!id) continue;
       const { client } = this;
       const code = currencyOfRecord(

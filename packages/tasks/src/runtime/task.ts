@@ -12,7 +12,7 @@ import type { TaskClient } from "./client.ts";
 import { DryRunStop } from "./dry-run.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
 import { keyText, nounOf, shortIdText } from "./ids.ts";
-import { TaskInput } from "./input.ts";
+import { TaskInput, unwrapId } from "./input.ts";
 import { unlessUnreadable } from "./refusals.ts";
 import type { Run } from "./run.ts";
 
@@ -148,9 +148,7 @@ export function recordFieldOf(
 /** The id of the task's record, as text. */
 export function recordIdOf(declaration: AnyTask, values: UntypedValues): string | undefined {
   const field = recordFieldOf(declaration);
-  const value = field && values[field.name];
-  // A field can wrap the id, for example to record that a lot was named by its batch number.
-  const { id = value }: UntypedValues = Object(value);
+  const id = field && unwrapId(values[field.name]);
   return field && id instanceof Uint8Array ? keyText(field.control.entity, id) : undefined;
 }
 
