@@ -26,11 +26,13 @@ export interface NamedId {
 }
 
 /** `subject` is the first id in the event. */
-function isInHistory(id: NamedId, subject: NamedId | undefined, isShared: boolean): boolean {
+function isInHistory(id: NamedId, subject: NamedId | undefined, kind: string): boolean {
   const entity = indexedEntities().get(id.kind);
   if (entity === undefined) return false;
   // The pages of a design or a machine must not count the private orders and jobs that name it.
-  if (listAudienceOf(entity.visibility) !== undefined) return isShared && id === subject;
+  // Every part has exactly one registration, so counting it reveals nothing.
+  if (listAudienceOf(entity.visibility) !== undefined)
+    return id === subject && (sharedEvents().has(kind) || kind === "part.registered");
   // Units are most of the index, and their events would fill the history of a job or an order.
   return subject?.kind !== "unit" || (id.kind !== "job" && id.kind !== "ordr");
 }
@@ -38,7 +40,7 @@ function isInHistory(id: NamedId, subject: NamedId | undefined, isShared: boolea
 export function historyRows(event: Named, ids: readonly NamedId[], at: EventPosition): readonly CompactRow[] {
   const isShared = sharedEvents().has(event.kind);
   return ids
-    .filter((it) => isInHistory(it, ids[0], isShared))
+    .filter((it) => isInHistory(it, ids[0], event.kind))
     .map((it) => ({
       height: at.height,
       position: at.position,

@@ -15,7 +15,7 @@ export async function readPartUsage(client: TaskClient, part: Id<"vers">) {
     partner: it.outsidePartner ? partners?.describe(it.outsidePartner) : it.partner,
     isOverdue: it.dueAt < client.now(),
   }));
-  return { ...usage, orders };
+  return { ...usage, orders, isLocked: partners?.isLocked === true };
 }
 type Usage = Awaited<ReturnType<typeof readPartUsage>>;
 type StockRow = NonNullable<PartUsage["stock"]>[number];

@@ -255,7 +255,7 @@ export const importLot = task({
   audience: ["designer", "maker", "supplier"],
   title: "Import stock",
   summary: "Record opening stock, or goods from outside the network",
-  details: "Another company's part needs its consent. A design needs the licence and royalties of making it.",
+  details: "Another company's part needs its consent, and a published design needs a licence.",
   examples: ['SPACER-8 2000 --number ACME-77 --supplier "Acme Fasteners" --reference STOCK-1 --as mia'],
   input: {
     ...GOODS_FIELDS,

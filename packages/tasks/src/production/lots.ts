@@ -57,6 +57,7 @@ import { suggest, task } from "../runtime/task.ts";
 import { acknowledgeReceivedLots, isLotMarked } from "./lot-recalls.ts";
 import { findPieces, positionsOf, serialsField } from "./pieces.ts";
 import {
+  batchNumberOf,
   confirmRemoval,
   coveredLots,
   isOpenLot,
@@ -520,7 +521,9 @@ async function confirmRelease(client: TaskClient, held: readonly Found<"lot", Lo
   for (const it of held) {
     const outcome = released.includes(it) ? "" : ", which has a warning and stays in quarantine";
     const value = `${formatMeasurement(it.record.left, it.record.unit)}${outcome}`;
-    lines.push({ label: await lotLabel(client, it.id, it.record), value });
+    // Only their ids distinguish several lots of one batch.
+    const number = held.length === 1 && (await batchNumberOf(client, it.record));
+    lines.push({ label: number ? `Batch ${number}` : await lotLabel(client, it.id, it.record), value });
   }
   const title = `Release ${await describeLot(client, ...ids)}${notes.length > 0 ? " despite a warning" : ""}`;
   await client.confirm({ title, lines, notes });

@@ -12,6 +12,8 @@ export interface RecordView {
   readonly facts?: DetailItems;
   /** Puts the facts above `main`, instead of beside it. */
   readonly hasFactsFirst?: boolean;
+  /** Users know the record by a part or batch number, so its id is shown only with the raw data. */
+  readonly hasOwnNumber?: boolean;
   readonly hasTrace?: boolean;
   /** Buttons in addition to those of the tasks that fit the record. */
   readonly actions?: ComponentChildren;

@@ -3,10 +3,31 @@ import { partLabel } from "@touchmark/client/text";
 import { idToText } from "@touchmark/core";
 import { designVersions } from "@touchmark/state";
 import * as partTasks from "@touchmark/tasks/internal/parts";
+import { useState } from "preact/hooks";
+import { useLiveRead } from "../account/reads.tsx";
 import { Certify } from "../certification/certificate.tsx";
 import type { Describe } from "../declarations/record-view.ts";
+import { valueOfLoad } from "../network/use-load.ts";
 import { outputView, recordView } from "../reads/read-view.tsx";
 import { Confidential } from "../records/confidential.tsx";
+import { LockedPartnerNames } from "../records/partner-names.tsx";
+
+/** Reads the orders again once the user has unlocked the names of outside partners. */
+function OpenOrders({ page }: { readonly page: Awaited<ReturnType<typeof partTasks.readPartPage>> }) {
+  const [isUnlocked, setUnlocked] = useState(false);
+  const load = useLiveRead(
+    async (client) => (isUnlocked ? await partTasks.showPartUsage(client, { part: page.id }) : undefined),
+    [isUnlocked],
+  );
+  const usage = valueOfLoad(load) ?? page.usage;
+  if (usage === undefined) return null;
+  return (
+    <>
+      {outputView(partTasks.showPartUsage, usage, "openOrders")}
+      {usage.isLocked && <LockedPartnerNames onUnlock={() => setUnlocked(true)} />}
+    </>
+  );
+}
 
 /** A version that is not a part has the page of a design. */
 export const describe: Describe<"vers"> = async (client, id) => {
@@ -25,11 +46,14 @@ export const describe: Describe<"vers"> = async (client, id) => {
   );
   const view = recordView(partTasks.showPart, data, {
     stock: outputView(partTasks.showPart, data, "stock", lotsLink),
+    openOrders: <OpenOrders page={page} />,
   });
   return {
     ...view,
     actions: <Certify kind="design" subject={idToText("vers", id)} />,
+    hasOwnNumber: true,
     facts: [
+      ["Part number", <bdi>{part.number}</bdi>],
       [
         "Name",
         nameFile && <Confidential label="Show the name" find={() => nameFile} only={partLabel(part)} />,

@@ -55,6 +55,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
       tasks.cancelLotTransfer,
       tasks.quarantineLot,
     ],
+    hasOwnNumber: Boolean(batch?.number),
     hasFactsFirst: true,
     facts: [
       ...factsOf(tasks.showLot.outputs, page, ["status"]),

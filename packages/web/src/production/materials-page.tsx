@@ -7,6 +7,7 @@ import {
   cancelLotTransfer,
   createBatch,
   createLot,
+  decideLot,
   importLot,
   lotList,
   mergeLots,
@@ -30,7 +31,7 @@ import { PrintLabels } from "../units/print-labels.tsx";
 import { LotStatus } from "./lot-status.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
 
-const ROW_TASKS = [acceptLot, rejectLot, transferLot, cancelLotTransfer, releaseLot];
+const ROW_TASKS = [acceptLot, rejectLot, transferLot, cancelLotTransfer, decideLot, releaseLot];
 
 async function batchNumbers(client: TaskClient, records: readonly Lot[]) {
   const ids = records.flatMap((it) => (it.batch ? [it.batch] : []));
@@ -55,7 +56,7 @@ function canMerge(selected: readonly Lot[]): boolean {
 }
 
 const ACTIONS = actionsColumn(({ id, record }: Found<"lot", Lot>) => (
-  <RecordTasks small entity={lots} id={id} record={record} tasks={ROW_TASKS} />
+  <RecordTasks small entity={lots} id={id} record={record} tasks={ROW_TASKS} primary={[decideLot]} />
 ));
 
 const STOCK: List<"lot", Lot> = {

@@ -50,7 +50,11 @@ interface RecordProps {
   readonly record: RecordDetails;
 }
 
-function Proof({ id, record }: RecordProps) {
+function ShortId({ id }: { readonly id: string }) {
+  return <Copyable text={id} shown={shortIdText(id)} />;
+}
+
+function Proof({ id, record, view }: RecordProps & { readonly view: RecordView }) {
   const { api, chainId } = useClient();
   const { submit, error } = useSubmit(async () => {
     const proof = await fetchProof(api, chainId, record.key);
@@ -70,6 +74,7 @@ function Proof({ id, record }: RecordProps) {
         <code>touchmark chain proof verify</code>.
       </p>
       {error !== undefined && <ErrorNotice error={error} />}
+      {view.hasOwnNumber && <Details items={[["Id", <ShortId id={id} />]]} />}
       <FieldList shape={record.shape} json={record.json} />
       <Disclosure class="small" summary="Show as JSON">
         <pre>{JSON.stringify(record.json, undefined, 2)}</pre>
@@ -78,11 +83,11 @@ function Proof({ id, record }: RecordProps) {
   );
 }
 
-function Facts({ id, record, view: { facts } }: RecordProps & { readonly view: RecordView }) {
+function Facts({ id, record, view: { facts, hasOwnNumber } }: RecordProps & { readonly view: RecordView }) {
   return (
     <Card title="Details" description={record.isPublicPart && "Only its parties can read the other details."}>
       {facts === undefined && <FieldList shape={keyFieldsOf(record)} json={record.json} />}
-      <Details items={[...(facts ?? []), ["Id", <Copyable text={id} shown={shortIdText(id)} />]]} />
+      <Details items={[...(facts ?? []), ["Id", !hasOwnNumber && <ShortId id={id} />]]} />
     </Card>
   );
 }
@@ -181,7 +186,7 @@ export function RecordPage() {
       {columns}
       {view.bottom}
       <Disclosure summary="Proof and raw data" startsOpen={isExplorer}>
-        <Proof id={id} record={record} />
+        <Proof id={id} record={record} view={view} />
       </Disclosure>
     </Page>
   );

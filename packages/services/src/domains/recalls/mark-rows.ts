@@ -10,6 +10,7 @@ import {
   type RecallSubject,
   recallCounts,
   recallMarks,
+  recalls,
   registry,
   remedies,
   type StateView,
@@ -52,10 +53,12 @@ function partyRows(
 export function lotMarkRows(state: StateView, id: Id<"lot">, { owner, left, status }: Lot) {
   const rows = openMarks(state, { kind: "lot", id })?.flatMap(({ recall, decision }) => {
     const row = { subject: idToText("lot", id), recall: idToText("rcll", recall), outcome: status };
+    // RC-32: the inbox already asks for a decision about a failed lot in quarantine.
+    const hasOwnItem = status === "QUARANTINED" && state.get(recalls, recall)?.cause === "failure";
     return partyRows(
       row,
       [owner],
-      left > 0 && status !== "WITHDRAWN" && !isResolved(decision) ? [owner] : [],
+      left > 0 && status !== "WITHDRAWN" && !isResolved(decision) && !hasOwnItem ? [owner] : [],
     );
   });
   return rows && { recall_marks: rows };
