@@ -85,7 +85,7 @@ function serialTest(database: NewDatabase): void {
     expect(JSON.stringify(audited.items)).not.toMatch(/DN-1|outsideCustomer":"/);
     expect((await find("Mia", "S1")).code).toBeDefined();
     expect(await find("Sue", "S\0")).toMatchObject({ items: [] });
-    const query = { owner, part, after: "00.0", until: "2999-01-01" };
+    const query = { owner, part, until: "2999-01-01" };
     expect(await node.get("/v1/serials", { query, as })).toMatchObject({ items: [{ serial: "S3" }] });
     const usage = await node.get("/v1/participants/{id}/part-usage", { id: owner, query: { part }, as });
     expect(usage.code).toBeUndefined();
