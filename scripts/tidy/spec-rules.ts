@@ -89,9 +89,15 @@ function argumentsOf(code: readonly Token[], word: number): number {
 
 const TEST_WORDS: ReadonlySet<string> = new Set(["test", "it", "describe"]);
 
-/** Returns the string tokens in the first argument of each test call. */
+/** A method `async "name"(story)` runs as a test of that name. */
+function isStoryName(code: readonly Token[], at: number): boolean {
+  return code[at - 1]?.value === "async" && code[at + 1]?.value === "(" && code[at + 2]?.value === "story";
+}
+
+/** Returns the names of stories, and the string tokens in the first argument of each test call. */
 function testNamesOf(code: readonly Token[]): readonly Token[] {
   return code.flatMap((token, index) => {
+    if (isStoryName(code, index)) return [token];
     const isTestWord = token.kind === "word" && TEST_WORDS.has(token.value) && code[index - 1]?.value !== ".";
     if (!isTestWord) return [];
     const first = argumentsOf(code, index) + 1;

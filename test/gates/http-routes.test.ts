@@ -1,17 +1,17 @@
 /** Which tasks and filters the integration server has. The stories check the order of each task's steps. */
 
 import { readFileSync } from "node:fs";
-import { taskAndReadRoutes } from "@touchmark/integrations";
+import { join } from "node:path";
+import { LOCAL_REASONS, taskAndReadRoutes } from "@touchmark/integrations";
 import { registry, roleCovers } from "@touchmark/state";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { expect, test } from "vitest";
-import { LOCAL_REASONS } from "../../packages/integrations/src/tasks/local-tasks.ts";
 import { checkedText, takeResponseErrors } from "../support/http-responses.ts";
 
 const tasks = await loadAllTasks();
 
 test("the guide names each task that has no route, with its reason", () => {
-  const guide = readFileSync(new URL("../../docs/guide/integrations/http-api.md", import.meta.url), "utf8");
+  const guide = readFileSync(join(import.meta.dirname, "../../docs/guide/integrations/http-api.md"), "utf8");
   const rows = Object.entries(LOCAL_REASONS).map(([reason, text]) => {
     const paths = tasks
       .filter((it) => it.localReason === reason)

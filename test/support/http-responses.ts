@@ -1,7 +1,7 @@
 /** Checks the responses of the servers in this process against their OpenAPI documents, whatever the client is. */
 import { subscribe } from "node:diagnostics_channel";
 import { expect } from "vitest";
-import type { HttpServer } from "../../packages/services/src/api/http/http-server.ts";
+import type { HttpServer } from "@touchmark/services/api/http/http-server";
 import { type Doc, schemaErrors } from "../../packages/services/test/api/json-schema.ts";
 
 interface SentResponse {
@@ -23,18 +23,13 @@ const documents = new Map<SentResponse["server"], Doc>();
 
 async function nodeDocument() {
   const { openApi } = await import("@touchmark/api");
-  const { loadRoutes } = await import("../../packages/services/src/api/routes/table.ts");
+  const { loadRoutes } = await import("@touchmark/services");
   return openApi(await loadRoutes());
 }
 
-/** Asking the server would change its counters and rate limits, and needs its node. */
 async function integrationDocument() {
-  const { taskAndReadRoutes } = await import("../../packages/integrations/src/tasks/integration.ts");
-  const { openApiDocument } = await import("../../packages/integrations/src/tasks/openapi.ts");
-  const { uploadOperations } = await import("../../packages/integrations/src/tasks/uploads.ts");
-  const { requestOperation } = await import("../../packages/integrations/src/tasks/writes.ts");
-  const others = [requestOperation(Object(), [""]), ...uploadOperations(Object(), [""])];
-  return openApiDocument([...(await taskAndReadRoutes()), ...others], "", []);
+  const { fullDocument } = await import("../../packages/integrations/test/openapi-document.ts");
+  return await fullDocument();
 }
 
 async function documentOf(server: SentResponse["server"]): Promise<Doc> {

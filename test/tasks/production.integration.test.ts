@@ -372,14 +372,14 @@ taskStories("production", {
     const where = (serial: string, as: string) => story.run(`production serial show ${serial} --as ${as}`);
     await max("part create B6204");
     await max("part share B6204 --with mia");
-    await max("production batch create B6204 30 --number K-1 --serials K-001..K-030");
+    await max("production batch create B6204 30 --number K-1 --serials KSN-001..KSN-030");
     for (const note of ["KN-1", "KN-2"]) {
       await max(`shipment despatch ${note} --to mia --lot K-1=10`);
       await mia(`shipment receive ${note}`);
     }
-    const known = await where("k-011", "max");
+    const known = await where("ksn-011", "max");
     expect(known).toMatch(/DELIVERED.*mia.*KN-2.*received/is);
-    for (const asked of ["K-021 --as mia", "K-011 --as sue", "K-11 --as max"])
+    for (const asked of ["KSN-021 --as mia", "KSN-011 --as sue", "KSN-11 --as max"])
       expect(await story.failure(`production serial show ${asked}`)).toContain("NOT_FOUND");
 
     await mia("part create BEARING");
@@ -389,16 +389,16 @@ taskStories("production", {
     expect(found.items).toHaveLength(2);
     expect(await mia("production trace BEARING")).toContain("K-1");
     await mia("shipment despatch KN-3 --to sue --part BEARING=1");
-    expect(await where("K-001", "mia")).toMatch(/IN_TRANSIT.*sue.*KN-3/s);
-    await mia("shipment delivery create KN-4 --to Weser --serial K-010..K-011");
-    expect(await mia("production trace K-011")).toMatch(/Delivered to Weser.*delivery note KN-4, \d{4}-/);
+    expect(await where("KSN-001", "mia")).toMatch(/IN_TRANSIT.*sue.*KN-3/s);
+    await mia("shipment delivery create KN-4 --to Weser --serial KSN-010..KSN-011");
+    expect(await mia("production trace KSN-011")).toMatch(/Delivered to Weser.*delivery note KN-4, \d{4}-/);
     expect(await mia("production trace KN-4")).toContain("Weser");
-    expect(await where("K-011", "max")).toBe(known);
+    expect(await where("KSN-011", "max")).toBe(known);
 
     await mia("part create GEARBOX");
-    await mia("production batch create GEARBOX 1 --number G-1 --serials K-002 --consumed K-1=1");
-    expect(await story.failure("production trace K-002 --as mia")).toMatch(/2 items.*made by max/s);
-    expect(await where("B6204/K-002", "mia")).toContain("USED");
+    await mia("production batch create GEARBOX 1 --number G-1 --serials KSN-002 --consumed K-1=1");
+    expect(await story.failure("production trace KSN-002 --as mia")).toMatch(/2 items.*made by max/s);
+    expect(await where("B6204/KSN-002", "mia")).toContain("USED");
 
     await mia("part revise BEARING B");
     expect(await mia("production stock --part BEARING")).toContain("K-1");
@@ -412,18 +412,18 @@ taskStories("production", {
     await mia("production lot release K-1");
     await story.interrupted("production lot inspect K-1 --verdict fail --quantity 9 --as mia");
     await story.interrupted("production lot decide K-1 --decision scrap --reason Rust --as mia");
-    expect(await where("K-003", "mia")).toContain("WRITTEN_OFF");
+    expect(await where("KSN-003", "mia")).toContain("WRITTEN_OFF");
     await mia("shipment despatch KN-5 --to sue --lot K-1=7");
 
     await max("production lot split K-1 4");
-    await max("production lot split K-1 1 --serial K-022");
+    await max("production lot split K-1 1 --serial KSN-022");
     const listed = await max("unit list --role owner --limit 6");
     const continued = await max(`unit list --role owner ${/--after \S+/.exec(listed)?.[0]}`);
-    expect(`${listed}${continued}`.match(/K-0\d\d/g)).toHaveLength(10);
-    expect(await max("production lot convert K-1 --serial K-021 --serial K-030")).toContain("2 pieces");
+    expect(`${listed}${continued}`.match(/KSN-0\d\d/g)).toHaveLength(10);
+    expect(await max("production lot convert K-1 --serial KSN-021 --serial KSN-030")).toContain("2 pieces");
     expect(await story.failure("production lot transfer K-1 --to sue --as max")).toContain("in 3 lots");
-    await story.interrupted("production lot transfer K-1 --serial K-024 --to sue --as max");
-    expect(await where("K-024", "max")).toContain("OFFERED");
+    await story.interrupted("production lot transfer K-1 --serial KSN-024 --to sue --as max");
+    expect(await where("KSN-024", "max")).toContain("OFFERED");
   },
 
   async "a QIF file is recorded once for each unit that it names"(story) {

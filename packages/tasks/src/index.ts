@@ -28,11 +28,6 @@ export {
 } from "./runtime/run.ts";
 export { memoryStore } from "./runtime/store.ts";
 export { moneyLine } from "./runtime/summary.ts";
-export {
-  type AnyTask,
-  suggest,
-  type Task,
-  type TaskReport,
-  task,
-} from "./runtime/task.ts";
+export { task } from "./reads/task.ts";
+export { type AnyTask, suggest, type Task, type TaskReport } from "./runtime/task.ts";
 export { acceptAnyTerms, termsDigest } from "./runtime/terms.ts";

@@ -10,7 +10,7 @@ import {
 } from "@touchmark/standards";
 import { isEvent, lots } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { indexEvent } from "../../../packages/integrations/src/epcis/indexer.ts";
+import { indexEvent } from "@touchmark/integrations";
 import { documentOf, TestRepository } from "../../../packages/integrations/test/epcis/support.ts";
 import { isAbsent, schemaErrors } from "../../../packages/standards/test/epcis/conformance-data.ts";
 import { idIn } from "../../../packages/state/test/modules/certification/world.ts";

@@ -239,9 +239,9 @@ test("a visitor sees the passports of a piece and of its batch", async () => {
 
 test("a seller unlocks the name of the outside customer that received a serial number", async () => {
   await devnet.run("part create OUTSIDE-PUMP --as max");
-  await devnet.run("production lot import OUTSIDE-PUMP 1 --serials OP-001 --as max");
-  await devnet.run("shipment delivery create DN-70 --to Westwerk --serial OP-001 --as max");
-  const page = await openBrowser(devnet.url, "/serials?q=OP-001", "max");
+  await devnet.run("production lot import OUTSIDE-PUMP 1 --serials OPU-001 --as max");
+  await devnet.run("shipment delivery create DN-70 --to Westwerk --serial OPU-001 --as max");
+  const page = await openBrowser(devnet.url, "/serials?q=OPU-001", "max");
   await press(page, "Show names");
   await page.getByRole("heading", { name: "Delivered to Westwerk" }).waitFor();
 });

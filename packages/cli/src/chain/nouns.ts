@@ -255,8 +255,34 @@ function counterColumnsOf(rows: readonly JsonObject[]): readonly string[] {
   return rows.some((row) => COUNTER_COLUMNS.every((it) => it in row)) ? COUNTER_COLUMNS : [];
 }
 
-function listCommand(parent: string, entity: ListedEntity, list: EntityList | undefined): AddCommands {
+function periodOf(query: Pick<ListOptions, "since" | "until">) {
+  return {
+    since: query.since === undefined ? undefined : parsePeriodEnd("since", query.since),
+    until: query.until === undefined ? undefined : parsePeriodEnd("until", query.until),
+  };
+}
+
+async function printPage(
+  session: Session,
+  entity: ListedEntity,
+  list: EntityList | undefined,
+  leading: readonly string[],
+  page: { readonly items: readonly JsonObject[]; readonly records: readonly unknown[] },
+) {
+  const { out, isJson } = session;
   const { noun: name, path, columns } = entity;
+  const ids = page.items.map((it) => `${it[name === "design" ? "head" : "id"]}`);
+  const { headers, rows } =
+    list && !isJson
+      ? await declaredTable(session, list.columns, page.records, page.items)
+      : { headers: columns, rows: await readableRows(session, entity, page.items) };
+  const table = await withWarnings(session, rows, ids);
+  const counted = counterColumnsOf(page.items);
+  out.list([...leading, ...headers, ...counted, ...table.columns], table.rows, `No ${path} found.`);
+}
+
+function listCommand(parent: string, entity: ListedEntity, list: EntityList | undefined): AddCommands {
+  const { noun: name, path } = entity;
   const hasFilters = entity.linkIndex !== undefined;
   const roles = rolesOf(list);
   const roleFlag = new Option("--role <role>", "Only records in which you have this role").choices(roles);
@@ -279,8 +305,7 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
         ...query,
         ...status,
         ...of,
-        since: query.since === undefined ? undefined : parsePeriodEnd("since", query.since),
-        until: query.until === undefined ? undefined : parsePeriodEnd("until", query.until),
+        ...periodOf(query),
         ...(after && { after }),
         limit: Math.min(count, LIMIT_MAX),
       };
@@ -316,16 +341,7 @@ function listCommand(parent: string, entity: ListedEntity, list: EntityList | un
     const leading = [...(hasAuthenticity ? ["authenticity"] : []), "id"];
     const page = session.isCsv ? undefined : await read(undefined);
     if (page === undefined) await printRecordsAsCsv(session, entity, leading, eachPage(read, count));
-    else {
-      const ids = page.items.map((it) => `${it[name === "design" ? "head" : "id"]}`);
-      const { headers, rows } =
-        list && !isJson
-          ? await declaredTable(session, list.columns, page.records, page.items)
-          : { headers: columns, rows: await readableRows(session, entity, page.items) };
-      const table = await withWarnings(session, rows, ids);
-      const counted = counterColumnsOf(page.items);
-      out.list([...leading, ...headers, ...counted, ...table.columns], table.rows, `No ${path} found.`);
-    }
+    else await printPage(session, entity, list, leading, page);
     if (light !== undefined)
       out.note(
         "Only the authenticity and the public fields of checked rows are verified. `touchmark unit verify ID` gives the reasons.",

@@ -90,6 +90,21 @@ async function showBatchItem(
   return passport.authenticity;
 }
 
+async function describeParts(
+  client: TaskClient,
+  id: Id<"unit">,
+  unit: PublicUnit & Partial<Unit & UnitDetails>,
+) {
+  const parts: string[] = [];
+  const slots = unit.children ?? unit.parts ?? [];
+  const known = slots.length === 0 ? [] : (await readUnitLinks(client, id, { parts: slots })).parts;
+  for (const { slot } of slots) {
+    const part = known.find((it) => it.slot === slot)?.unit;
+    parts.push(`${slot}: ${part ? (await client.get(publicUnits, part))?.serial : "(private)"}`);
+  }
+  return parts.join(", ") || undefined;
+}
+
 async function unitFields(
   cli: Invocation,
   id: Id<"unit">,
@@ -100,13 +115,7 @@ async function unitFields(
   const results = unit.isVerdictStated ? await findConfidentialResults(client, id) : undefined;
   const nameOf = (account: Id<"acct"> | undefined) => account && passportName(client, account);
   const serialOf = async (other: Id<"unit">) => (await client.get(publicUnits, other))?.serial;
-  const parts: string[] = [];
-  const slots = unit.children ?? unit.parts ?? [];
-  const known = slots.length === 0 ? [] : (await readUnitLinks(client, id, { parts: slots })).parts;
-  for (const { slot } of slots) {
-    const part = known.find((it) => it.slot === slot)?.unit;
-    parts.push(`${slot}: ${part ? await serialOf(part) : "(private)"}`);
-  }
+  const parts = await describeParts(client, id, unit);
   const seals = (await sealsOnUnits(client, [id])).map(
     ({ seal, record }) => `${record.slot}: ${shortId("seal", seal)} ${record.status}`,
   );
@@ -140,7 +149,7 @@ async function unitFields(
     ...(job && (await laterLifeFields(client, id))),
     seals: seals.join(", ") || "none",
     "installed in": parent && `${await serialOf(parent)} (${unit.slot})`,
-    parts: parts.join(", ") || undefined,
+    parts,
     ...(job && usageFields(await readUnitUsage(client, id))),
     "best before": bestBefore && `${bestBefore}`,
     order: order && shortId("ordr", order),

@@ -2,7 +2,7 @@
 
 import { op } from "@touchmark/client";
 import { field } from "../fields/field.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 
 const input = { assessor: field.participant("Assessor", "A laboratory, auditor or certifier").positional() };
 

@@ -26,7 +26,8 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { accreditedStandard, accreditedStandardField } from "./accreditations.ts";
 
 const kindField = field

@@ -3,7 +3,7 @@ import { accreditations, audits, certificates, programmes, standards } from "@to
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
-import { tasksIn } from "../runtime/task.ts";
+import { tasksIn } from "../reads/task.ts";
 
 async function codeOf(client: TaskClient, { standard }: { readonly standard: Id<"stnd"> }): Promise<string> {
   return (await client.require(standards, standard)).code;

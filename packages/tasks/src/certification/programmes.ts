@@ -14,7 +14,8 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { accreditedStandard, isAccredited } from "./accreditations.ts";
 import { VERDICTS, verdictField } from "./certificates.ts";
 

@@ -8,7 +8,8 @@ import { standardField } from "../fields/production.ts";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import type { StepReceipt } from "../runtime/receipt.ts";
-import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest, type TaskReport } from "../runtime/task.ts";
 
 export const ownStandardField = standardField({
   where: (it, { isMe }) => isMe(it.body) && it.status !== "WITHDRAWN",

@@ -8,7 +8,7 @@ import { channelAnchors } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { AnchoredSet } from "./anchored-set.ts";
 import { channelClientOf, channelField, clientsOf } from "./channel-field.ts";
 import { NodeChain } from "./node-chain.ts";

@@ -35,7 +35,8 @@ import { resolveAnyLot, resolveUnit, type UnitPreference } from "../records/prod
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { FieldContext } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { channelClientOf, channelField, mainChainOf, memberField } from "./channel-field.ts";
 import type { ChannelClients } from "./relayer.ts";
 import { ownChannelId, verifiedClientsOf } from "./transfers.ts";

@@ -17,7 +17,8 @@ import { type MembershipChange, supportAction } from "../governance/admission.ts
 import type { ResultKinds } from "../reads/output-kinds.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest, type TaskReport } from "../runtime/task.ts";
 import { channelClientOf, channelField, mainChainOf, memberField } from "./channel-field.ts";
 import { FAULT_TOLERANT_MEMBERS_MIN } from "./join.ts";
 import { type ChannelRequest, memberRequestOf, readChannelRequest } from "./request.ts";

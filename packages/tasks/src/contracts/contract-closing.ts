@@ -11,7 +11,7 @@ import { unitSerial } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { BuildStep, Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import {
   acceptedAccount,
   type ContractParty,

@@ -33,7 +33,7 @@ import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { claimFile } from "./design-claim.ts";
 import { type Draft, type DraftInput, draftVersion } from "./design-draft.ts";
 import { designField, isOwner, ownDesignField, versionReport } from "./design-fields.ts";

@@ -8,7 +8,8 @@ import { designVersions, remixApprovals } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { quotedTitle, requireOwnVersion } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { designField, ownDesignField, versionReport } from "./design-fields.ts";
 import { requirePriceCovers } from "./design-royalties.ts";
 

@@ -12,7 +12,8 @@ import { checkStorable, storeFile } from "../files/store-file.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 const SETTINGS = field.file("Settings", "The settings file that the test job was started with");
 

@@ -16,7 +16,8 @@ import { pendingDesignOffer, quotedTitle, requireOwnDesign } from "../records/de
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { designField, isOwner, versionReport } from "./design-fields.ts";
 

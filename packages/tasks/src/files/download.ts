@@ -1,5 +1,5 @@
 import { field } from "../fields/field.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { type FetchFileInput, fetchFile } from "./fetch-file.ts";
 import { requireMayDisclose } from "./file-access.ts";
 import { fileFields } from "./file-field.ts";

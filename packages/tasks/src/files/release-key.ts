@@ -9,7 +9,7 @@ import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { bindingOf, keyFromOwnCopy, noOwnCopyError } from "./file-key.ts";
 import { isOwnEncrypted, ownEncryptedFile } from "./manage-file.ts";
 

@@ -16,7 +16,8 @@ import { requireFunds } from "../payments/payments.ts";
 import { participantName } from "../records/names.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { describeProposal } from "../trade/order-disputes.ts";
 import {

@@ -14,7 +14,8 @@ import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { suggest, type TaskReport, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest, type TaskReport } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { describeCredit, describeLateInterest } from "../trade/order-summary.ts";
 

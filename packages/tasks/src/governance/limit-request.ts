@@ -2,7 +2,8 @@
 import { type Id, idToText } from "@touchmark/core";
 import { type LimitName, PARAMETERS, raisedLimits } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { submitProposal } from "./proposals.ts";
 
 /** The values of docs/guide/series-production.md. */

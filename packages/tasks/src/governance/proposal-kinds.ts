@@ -23,7 +23,7 @@ import { storeFile } from "../files/store-file.ts";
 import { disableableOperations, operationNamed } from "../identity/scopes.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { activationHeight } from "./activation.ts";
 import { enabledParameters, parameterAction } from "./parameters.ts";
 import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";

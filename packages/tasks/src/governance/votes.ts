@@ -5,7 +5,7 @@ import { equalBytes, type Id } from "@touchmark/core";
 import { ACTION_RULES, memberVotes, type Proposal, participants, proposals } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { describeAction } from "./proposal-text.ts";
 import type { Tally } from "./proposals.ts";
 import { findProposal, isPendingProposal, isVoter, outlookOf, requireVoter } from "./proposals.ts";

@@ -25,7 +25,7 @@ import { type Summary, TaskClient } from "../runtime/client.ts";
 import { shortId } from "../runtime/ids.ts";
 import { isAccessDenied } from "../runtime/ledger-reads.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { describeProposal } from "../trade/order-disputes.ts";
 import { operationPurpose, shownJson } from "@touchmark/client/text";
 

@@ -14,7 +14,8 @@ import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { formatDeadline } from "../runtime/summary.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 const AREA_TEXTS: Readonly<Record<AuditArea, string>> = {
   production: "Lots, jobs, units, measurements and licences, with the prices of lots and units",

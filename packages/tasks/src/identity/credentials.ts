@@ -5,7 +5,8 @@ import { idToText } from "@touchmark/core";
 import { CREDENTIAL_ISSUER_ROLES, credentials, hasRole, participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { storeFile } from "../files/store-file.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 export const createCredential = task({
   name: "participant.credential.create",

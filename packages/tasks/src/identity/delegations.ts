@@ -7,7 +7,8 @@ import { field } from "../fields/field.ts";
 import { shareOrderKeys } from "../messages/staff.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { buildScope, describeScope, scopeFields } from "./scopes.ts";
 
 function participantArgument(label: string) {

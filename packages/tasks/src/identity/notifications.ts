@@ -3,7 +3,7 @@
 import { InputError, op } from "@touchmark/client";
 import { participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 
 export const enableNotifications = task({
   name: "participant.notification.enable",

@@ -9,7 +9,8 @@ import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/
 import { renewMessageKey } from "../messages/keys.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { requireUnusedKey } from "./checks.ts";
 import { checkRecoveryCode, signerOfCode } from "./recovery-code.ts";
 

@@ -16,7 +16,8 @@ import { viewerHasRole } from "../records/checks.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { requireRegistrar, requireTradingRoles } from "./checks.ts";
 
 /** A participant other than the viewer, on whom the viewer can act as a registrar. */

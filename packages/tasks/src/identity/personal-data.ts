@@ -5,7 +5,7 @@ import { hasRole, participants, SINGLETON_KEY, servers } from "@touchmark/state"
 import { participantName } from "../records/names.ts";
 import type { ListedServer } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import {
   callRegistrarAs,
   type PersonalData,

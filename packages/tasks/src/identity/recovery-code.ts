@@ -6,7 +6,7 @@ import { knownPayers, participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 
 /** Its public key is on the ledger, so a code must withstand an offline search. */
 const CODE_BYTES = 16;

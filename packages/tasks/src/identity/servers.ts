@@ -2,7 +2,7 @@
 import { InputError, op } from "@touchmark/client";
 import { isServerUrl } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 
 function parseServerUrl(text: string): string {
   const url = text.toLowerCase().replace(/\/$/, "");

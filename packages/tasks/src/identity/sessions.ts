@@ -4,7 +4,7 @@ import { InputError, op } from "@touchmark/client";
 import { durationToText } from "@touchmark/core";
 import { sessions } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { requireUnusedKey } from "./checks.ts";
 import { newKeyField } from "./participant-keys.ts";
 import { buildScope, describeScope, scopeFields } from "./scopes.ts";

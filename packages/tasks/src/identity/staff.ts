@@ -33,7 +33,8 @@ import { staffMember } from "../records/staff.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { requireUnusedKey } from "./checks.ts";
 import { newKeyField } from "./participant-keys.ts";
 

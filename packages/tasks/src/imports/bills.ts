@@ -15,7 +15,7 @@ import {
 import { field } from "../fields/field.ts";
 import { boundsOf } from "../parts/bill.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import type { Change } from "./changes.ts";
 import {
   detailsOf,

@@ -16,7 +16,7 @@ import {
 import { PartnerList } from "../files/partner-list.ts";
 import { defaultCurrency } from "../parts/registration.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import type { Change } from "./changes.ts";
 import { detailsOf, IMPORT_INPUT, importFile, importOutput, importReport, type Plan } from "./import-file.ts";
 import { type FoundPart, follow, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";

@@ -25,7 +25,7 @@ import {
 import { PartnerList } from "../files/partner-list.ts";
 import { formatUnitPrice, parseUnitPrice, purchaseCurrency } from "../purchasing/prices.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import type { Change } from "./changes.ts";
 import {
   detailsOf,

@@ -6,7 +6,7 @@ import { field } from "../fields/field.ts";
 import { PartnerList } from "../files/partner-list.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Run, storageName } from "../runtime/run.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import type { Change } from "./changes.ts";
 import {
   detailsOf,

@@ -5,7 +5,8 @@ import { field } from "../fields/field.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 export function isOwed({ status }: Invoice): boolean {
   return status === "OPEN" || status === "DEFAULTED";

@@ -11,7 +11,8 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 /** For example "the invoice to cy for Wheel hub". */
 export async function describeInvoice(client: TaskClient, { debtor, version }: Invoice): Promise<string> {

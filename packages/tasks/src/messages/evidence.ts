@@ -4,7 +4,7 @@ import { equalBytes } from "@touchmark/core";
 import { currentArbiter, type Order, orders } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { EVIDENCE_BYTES_MAX, EVIDENCE_ITEMS_MAX, type SignedPlaintext } from "./content.ts";
 import { readConversation } from "./conversations.ts";
 import { postMessage, readMessages } from "./mailbox.ts";

@@ -2,7 +2,7 @@ import { InputError } from "@touchmark/client";
 import { orders, rfqs } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { MESSAGE_TEXT_BYTES_MAX } from "./content.ts";
 import { chosenSubject, defaultRecipient } from "./conversations.ts";
 import { ensureMessageKey } from "./keys.ts";

@@ -1,4 +1,4 @@
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { ensureUsableMessageKey } from "./keys.ts";
 
 export const setUpMessages = task({

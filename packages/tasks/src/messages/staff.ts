@@ -10,7 +10,7 @@ import { listStaff } from "../records/staff.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { activeMessageKey, ensureMessageKey, findKeyring } from "./keys.ts";
 import { postMessage, readHeaders, timeAfter } from "./mailbox.ts";
 

@@ -30,7 +30,8 @@ import { versionTitle } from "../records/design-metadata.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { ownPartField } from "./part-fields.ts";
 import { requirePart } from "./part-page.ts";
 

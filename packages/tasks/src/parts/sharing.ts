@@ -13,7 +13,7 @@ import { partnerNamed } from "../files/partner-list.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { OWN_PART, ownPartField, partReport, partTextField } from "./part-fields.ts";
 import { describeSource } from "./part-page.ts";
 

@@ -8,7 +8,8 @@ import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { MONEY_FIELDS, requireFunds } from "./payments.ts";
 
 export const createHold = task({

@@ -9,7 +9,8 @@ import type { TaskClient } from "../runtime/client.ts";
 import { isAccessDenied } from "../runtime/ledger-reads.ts";
 import { missingFunds } from "../runtime/refusals.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 /** The arguments of a command that takes money, such as `12.50 EUR`. */
 export const MONEY_FIELDS = {

@@ -27,7 +27,7 @@ import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import {
   allocate,
   coveredInputs,

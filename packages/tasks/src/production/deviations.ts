@@ -6,7 +6,7 @@ import { CORRECTION_REASON_BYTES_MAX, designVersions, unitOfVersion } from "@tou
 import { field } from "../fields/field.ts";
 import { measurementField } from "../fields/production.ts";
 import { partField } from "../fields/version.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 
 export const approveDeviation = task({
   name: "production.deviation.approve",

@@ -4,7 +4,7 @@ import { type Id, toId } from "@touchmark/core";
 import { batches, deliveredLots, lots, publicLots } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
-import { tasksIn } from "../runtime/task.ts";
+import { tasksIn } from "../reads/task.ts";
 
 async function lotTitle(client: TaskClient, id: Id<"lot">): Promise<string | undefined> {
   const stock = await client.get(lots, id).catch(ignoreDenial);

@@ -15,7 +15,8 @@ import {
 import { versionFiles, versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { licenseOrder } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";
 import { jobField, requireJob, startTargetField, targetField, UNFINISHED } from "./job-fields.ts";

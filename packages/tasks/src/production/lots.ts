@@ -53,7 +53,8 @@ import { checkedWarningLines } from "../records/warnings.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { acknowledgeReceivedLots, isLotMarked } from "./lot-recalls.ts";
 import { findPieces, positionsOf, serialsField } from "./pieces.ts";
 import {

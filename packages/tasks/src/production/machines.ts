@@ -26,7 +26,8 @@ import { requireActingAs, viewerHasRole } from "../records/checks.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 /** Returns an unregistered key that is already stored durably. It is called after the request is checked. */
 export type NewMachineKey = (serial: string) => Promise<AsyncSigner>;

@@ -22,7 +22,7 @@ import { LOT_QUANTITY } from "../fields/structures.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { positionsOf, serialsField } from "./pieces.ts";
 import { allocate, coveredInputs, recordedLotField, totalOf } from "./stock-changes.ts";
 

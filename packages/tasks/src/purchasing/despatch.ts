@@ -38,7 +38,8 @@ import { warningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { describeContent, type Goods, packByRows, packBySize, parsePackingFile } from "./packing.ts";
 import {
   checkPackingList,

@@ -3,7 +3,7 @@ import { type Id, idToText } from "@touchmark/core";
 import { deliveredLots, isEvent, type Named } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
-import { tasksIn } from "../runtime/task.ts";
+import { tasksIn } from "../reads/task.ts";
 
 const DELIVERED = "Delivered outside the network";
 

@@ -2,7 +2,7 @@
 import { InputError } from "@touchmark/client";
 import { field } from "../fields/field.ts";
 import { PARTNER_CONTACT_BYTES_MAX, PARTNER_NAME_BYTES_MAX, PartnerList } from "../files/partner-list.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 
 const NAME = { bytesMax: PARTNER_NAME_BYTES_MAX };
 

@@ -5,9 +5,9 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Fields } from "../runtime/field.ts";
 import { type Entries, TaskInput } from "../runtime/input.ts";
 import { withSavedNames } from "../runtime/saved-names.ts";
+import { declarationOf } from "./task.ts";
 import {
   type AnyTask,
-  declarationOf,
   recordFieldOf,
   recordIdOf,
   runTask,

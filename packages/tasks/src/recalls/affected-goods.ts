@@ -40,7 +40,8 @@ import type { Values } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { withoutProof } from "./proven-contents.ts";
 import { describeRecallSource, recallReasonField, requireRecallReason } from "./recalls.ts";
 

@@ -216,8 +216,8 @@ export const showRecall = read({
 });
 
 export function describeCompletion(progress: RecallProgress): string {
-  const { units, repaired, replaced, refunded, outOfService } = progress;
-  return `${completionOf(progress)}% complete. Of ${units} affected, ${repaired} repaired, ${replaced} replaced, ${refunded} refunded and ${outOfService} out of service.`;
+  const { units: affected, repaired, replaced, refunded, outOfService } = progress;
+  return `${completionOf(progress)}% complete. Of ${affected} affected, ${repaired} repaired, ${replaced} replaced, ${refunded} refunded and ${outOfService} out of service.`;
 }
 
 export const recallList = entityList(recalls, {

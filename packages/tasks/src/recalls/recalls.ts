@@ -34,7 +34,8 @@ import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 const NAMED_BATCHES_MAX = 4;
 const NAMED_JOBS_MAX = 5;

@@ -8,7 +8,7 @@ import { collectPages } from "../records/pages.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 import { counted, describeStock } from "./affected-goods.ts";
 
 const LISTED_LOTS_MAX = 2_000;

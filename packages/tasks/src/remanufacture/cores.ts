@@ -14,7 +14,8 @@ import { unitSerial } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { resolveByUnit, rulingFields } from "../service/unit-cases.ts";
 
 const fixes = { WRONG_STATUS: "service.core.show" };

@@ -4,7 +4,7 @@ import { ownDesignField } from "../designs/design-fields.ts";
 import { licenceReport, submitLicence, unitsField, VALID_FOR } from "../designs/licence-terms.ts";
 import { field } from "../fields/field.ts";
 import { requireOwnVersion } from "../records/design-lookup.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 
 /** RM-1. */
 export const grantRemanufacture = task({

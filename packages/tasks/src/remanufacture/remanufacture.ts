@@ -34,7 +34,8 @@ import { namedUnits } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
-import { type AnyTask, suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { type AnyTask, suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { chooseArbiters } from "../trade/arbiters.ts";
 

@@ -95,11 +95,8 @@ async function explanationOf(
   { participant, role, parameter, latest, until, amount, free, record }: Details,
 ): Promise<Explanation> {
   switch (code) {
-    case "NOT_YOURS": {
-      const who = registry.operations.find((it) => it.name === operation)?.who.replaceAll("`", "");
-      const acting = `You are acting as ${await nameOf(client, await client.me())}.`;
-      return { advice: who === undefined ? acting : `Who may do this: ${who}. ${acting}` };
-    }
+    case "NOT_YOURS":
+      return await notYours(client, operation);
     case "NOT_FOUND":
       return record === undefined
         ? {}
@@ -110,10 +107,8 @@ async function explanationOf(
       return currency === undefined || amount === undefined || free === undefined
         ? {}
         : await missingFunds(client, currency, amount, free);
-    case "NOT_DELEGATED": {
-      const by = client.options.for && (await nameOf(client, client.options.for));
-      return { fix: by === undefined ? undefined : { task: "participant.delegation.create", by } };
-    }
+    case "NOT_DELEGATED":
+      return await notDelegated(client);
     case "STILL_WAITING":
       return until === undefined ? {} : { advice: `Try again after ${until}.` };
     case "DAILY_BUDGET":
@@ -134,16 +129,31 @@ async function explanationOf(
     case "DEADLINE_OUT_OF_BOUNDS":
       return parameter && latest ? { advice: `Choose a time no later than ${latest}.` } : {};
     case "CURRENCY_PAUSED":
-      if ((await client.get(channelLink, SINGLETON_KEY))?.isClosed !== true) return {};
-      return {
-        reason: "the channel is closed, so its money can no longer move",
-        advice: "Its pool is divided on the main chain.",
-      };
+      return await pausedCurrency(client);
     default: {
       const task = FIXES.get(code);
       return { fix: task === undefined ? undefined : { task } };
     }
   }
+}
+
+async function notYours(client: TaskClient, operation: TransactionError["operation"]): Promise<Explanation> {
+  const who = registry.operations.find((it) => it.name === operation)?.who.replaceAll("`", "");
+  const acting = `You are acting as ${await nameOf(client, await client.me())}.`;
+  return { advice: who === undefined ? acting : `Who may do this: ${who}. ${acting}` };
+}
+
+async function notDelegated(client: TaskClient): Promise<Explanation> {
+  const by = client.options.for && (await nameOf(client, client.options.for));
+  return { fix: by === undefined ? undefined : { task: "participant.delegation.create", by } };
+}
+
+async function pausedCurrency(client: TaskClient): Promise<Explanation> {
+  if ((await client.get(channelLink, SINGLETON_KEY))?.isClosed !== true) return {};
+  return {
+    reason: "the channel is closed, so its money can no longer move",
+    advice: "Its pool is divided on the main chain.",
+  };
 }
 
 export function disabledDomain(domain: string) {

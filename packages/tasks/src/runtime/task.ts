@@ -1,18 +1,12 @@
-/**
- * One declaration per user task. It yields the SDK function, the command with its help and completion, the form and
- * the buttons in the web app, and the choices in the inbox.
- */
+/** What user interfaces know about a task, and how its steps run. */
 import type { InboxAction } from "@touchmark/api";
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
-import { must } from "@touchmark/core";
 import type { Op, Role } from "@touchmark/state";
-import type { Outputs } from "../reads/output.ts";
-import type { ResultKinds } from "../reads/output-kinds.ts";
 import type { TaskClient } from "./client.ts";
 import { DryRunStop } from "./dry-run.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
 import { keyText, nounOf, shortIdText } from "./ids.ts";
-import { TaskInput, unwrapId } from "./input.ts";
+import type { TaskInput, unwrapId } from "./input.ts";
 import { unlessUnreadable } from "./refusals.ts";
 import type { Run } from "./run.ts";
 
@@ -23,14 +17,6 @@ export interface TaskReport {
   readonly next?: readonly Suggestion[];
   /** The task has ended without its intended effect. The error is thrown after the run, so a repeat is a new request. */
   readonly failure?: InputError | undefined;
-}
-
-interface TaskOutcome<F, Result> {
-  readonly client: TaskClient;
-  readonly input: Values<F>;
-  /** Each input as text, such as a participant's name or "2.50 EUR". */
-  readonly shown: Readonly<Record<keyof F, string>>;
-  readonly result: Result;
 }
 
 /** The parts of a declaration that user interfaces read. */
@@ -79,7 +65,7 @@ export interface AnyTask {
   readonly fixes?: Readonly<Record<string, string>>;
 }
 
-interface Steps<F extends Fields, Result> extends AnyTask {
+export interface Steps<F extends Fields, Result> extends AnyTask {
   readonly input: F;
   /** The client of the chain on which `run` signs, if that need not be the caller's. `execute` receives this client. */
   signsOn?(client: TaskClient, input: Values<F>): Promise<TaskClient>;
@@ -87,48 +73,12 @@ interface Steps<F extends Fields, Result> extends AnyTask {
   execute(client: TaskClient, input: Values<F>, run: Run): Promise<Result>;
 }
 
-interface Declaration<F extends Fields, Result, Report> extends Steps<F, Result> {
-  /** A report can have further properties for `output`, such as a record that it has read. */
-  readonly report: string | ((outcome: TaskOutcome<F, Result>) => Report | Promise<Report>);
-  /** New ids and other results, from which the result's schema is derived. The id of the task's record is added. */
-  output?(
-    out: ResultKinds<NoInfer<Reported<F, Result, Report>>>,
-  ): Outputs<NoInfer<Reported<F, Result, Report>>>;
-}
-
-interface Reported<F, Result, Report> extends Omit<TaskOutcome<F, Result>, "shown"> {
-  readonly report: Report;
-}
-
 export interface Task<F extends Fields, Result> extends Steps<F, Result> {
   (client: TaskClient, input: Input<F>): Promise<Result>;
 }
 
-type Untyped = Declaration<Record<string, Field<unknown, boolean>>, unknown, TaskReport | string>;
+type Untyped = Steps<Record<string, Field<unknown, boolean>>, unknown>;
 type UntypedValues = Readonly<Record<string, unknown>>;
-
-const declarations = new WeakMap<object, Untyped>();
-
-export function task<const F extends Fields, Result, Report extends TaskReport | string>(
-  declaration: Declaration<F, Result, Report>,
-): Task<F, Result>;
-export function task(declaration: Untyped): object {
-  const call = (client: TaskClient, given: object) =>
-    runTask(declaration, new TaskInput(client, declaration.input, { given }), async (result) => result);
-  declarations.set(call, declaration);
-  // A function's name is read-only, so it cannot be assigned.
-  return Object.defineProperties(call, Object.getOwnPropertyDescriptors(declaration));
-}
-
-export function declarationOf(declared: AnyTask): Untyped {
-  return must(declarations.get(declared), `the declaration of ${declared.name}`);
-}
-
-/** The tasks that a module exports, in the order of their names. */
-export function tasksIn(module: object): readonly AnyTask[] {
-  const tasks: AnyTask[] = Object.values(module).filter((it) => declarations.has(it));
-  return tasks.sort((a, b) => (a.name < b.name ? -1 : 1));
-}
 
 /** The field that takes the task's record or, given an id as text, the first field that takes that kind of record. */
 export function recordFieldOf(

@@ -31,7 +31,8 @@ import { readUnitUsage, unitSerial } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 /** N-303: a reading with its device's signature. Anyone can carry it to a node. */
 export type SignedReading = FieldsOf<"meter.submit">;

@@ -45,7 +45,8 @@ import { confirmRemoval, readUnitUsage } from "../records/unit-usage.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import {
   checkedReading,
   mayService,

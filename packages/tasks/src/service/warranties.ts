@@ -19,7 +19,8 @@ import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { resolveByUnit, rulingFields } from "./unit-cases.ts";
 
 const fixes = { WRONG_STATUS: "service.warranty.show" };

@@ -15,7 +15,8 @@ import { findMine } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { chooseArbiters } from "../trade/arbiters.ts";
 import {
   parseBuildVolume,

@@ -20,7 +20,8 @@ import { type Found, participantName } from "../records/names.ts";
 import { findMine, findRelated } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import {
   contractField,

@@ -36,7 +36,8 @@ import { type Entries, readEntries } from "../runtime/input.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { checkSubOrder } from "./bills.ts";
 import {

@@ -11,7 +11,8 @@ import { requireLive } from "../records/live-units.ts";
 import { confirmRemoval } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 const isRemovable = wherePrivate(async ({ parent }, { client, isMe }) => {
   const assembly = parent && (await getIfReadable(client, units, parent));

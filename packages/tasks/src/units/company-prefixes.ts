@@ -7,7 +7,7 @@ import { companyPrefixes } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 
 const PREFIX_FIELD = field.text("Company prefix", "The digits of the GS1 Company Prefix").positional();
 

@@ -24,7 +24,8 @@ import { readOutermost } from "../records/live-units.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 /** The design's owner, the maker and the buyer, who decide about a unit that failed inspection. */
 async function partiesToUnit(

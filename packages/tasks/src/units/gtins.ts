@@ -14,7 +14,8 @@ import { findRelated } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 const gtinText = field.text("GTIN", "8, 12, 13 or 14 digits").positional();
 /** The value has 14 digits, also if the caller passes fewer. */

@@ -1,6 +1,6 @@
 import { op } from "@touchmark/client";
 import { field } from "../fields/field.ts";
-import { task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
 
 export const setNamingConsent = task({
   name: "unit.naming-consent",

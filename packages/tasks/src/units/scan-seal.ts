@@ -4,7 +4,8 @@ import type { PublicSeal } from "@touchmark/state";
 import { checkSeal, chipOf } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { makerField } from "../fields/units.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { findSeal } from "./seal-fields.ts";
 
 const NOT_GENUINE_ADVICE = "Do not accept the item as genuine.";

@@ -21,7 +21,8 @@ import { namedUnits } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { isSealable } from "./seal-fields.ts";
 
 /** Crockford's base 32, which has no letters that look like digits. */

@@ -12,7 +12,8 @@ import { requireOwnRole, requireStatus, viewerHasRole } from "../records/checks.
 import { namedSeals } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { sealFields } from "./seal-fields.ts";
 
 async function requireSeal(client: TaskClient, id: Id<"seal">, status: Seal["status"]) {

@@ -16,7 +16,8 @@ import { selectedUnits, unitsFields, wherePrivate } from "../fields/units.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
 
 const BATCH_NAME_BYTES = 4;

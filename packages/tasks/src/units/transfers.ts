@@ -10,7 +10,8 @@ import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings
 import { confirmPurchase, dueLines } from "../payments/sales.ts";
 import { requireLive } from "../records/live-units.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { suggest, task } from "../runtime/task.ts";
+import { task } from "../reads/task.ts";
+import { suggest } from "../runtime/task.ts";
 
 const whereOwned = (fits: (unit: Unit) => boolean) =>
   wherePrivate((it, { isMe }) => isMe(it.owner) && fits(it));

@@ -253,6 +253,24 @@ function isImpaired(ctx: Context, id: Id<"lot">): boolean {
   return hasWarning || isQuarantined || lot.findings.length > 0 || isExpired(ctx, lot);
 }
 
+function requireValidChanges(changes: readonly LotQuantity[]): void {
+  check(changes.length > 0, "QUANTITY_ZERO");
+  for (const it of changes) requirePositiveQuantity(it.quantity);
+  requireDistinct(changes.map((it) => bytesToKey(it.lot)));
+}
+
+function requireUnclaimed(ctx: Context, unmatched: readonly LotQuantity[]): void {
+  for (const { lot } of unmatched)
+    check(!isClaimedInput(ctx, lot), "LOTS_MISMATCH", {
+      lot,
+      reason: "it returns only against as much of the same kind",
+    });
+}
+
+function requireLotsFitForEscrow(ctx: Context, added: readonly LotQuantity[]): void {
+  for (const it of added) requireFitForEscrow(ctx, { kind: "lot", id: it.lot });
+}
+
 export const amendJob = operation({
   name: "job.amend",
   number: 3147,
@@ -267,9 +285,7 @@ export const amendJob = operation({
   run(ctx, { job, batch, reason, added, returned }) {
     const [output, changes] = [{ job, batch }, [...added, ...returned]];
     const madeAt = requireAmendable(ctx, output);
-    check(changes.length > 0, "QUANTITY_ZERO");
-    for (const it of changes) requirePositiveQuantity(it.quantity);
-    requireDistinct(changes.map((it) => bytesToKey(it.lot)));
+    requireValidChanges(changes);
     emitJobEvent(ctx, jobAmended, { ...output, maker: ctx.acting, by: authorOf(ctx), reason });
 
     for (const it of added) requireTrueLot(ctx, it, madeAt);
@@ -283,11 +299,7 @@ export const amendJob = operation({
     linkTrueLots(ctx, job, trueLots, consumed);
     const taken = returned.map((it) => takeInput(ctx, output, it));
     const unmatched = surplusOf(ctx, taken, consumed);
-    for (const { lot } of unmatched)
-      check(!isClaimedInput(ctx, lot), "LOTS_MISMATCH", {
-        lot,
-        reason: "it returns only against as much of the same kind",
-      });
+    requireUnclaimed(ctx, unmatched);
 
     const record = ctx.require(jobs, job);
     const bounds = boundsOf(ctx, output);
@@ -308,8 +320,7 @@ export const amendJob = operation({
         inheritPresentMarks(ctx, product, restored, inheriting.includes(it) ? [] : exempt);
     }
 
-    if (record.order !== undefined)
-      for (const it of added) requireFitForEscrow(ctx, { kind: "lot", id: it.lot });
+    if (record.order !== undefined) requireLotsFitForEscrow(ctx, added);
     const isExchange = unmatched.length === 0 && surplusOf(ctx, added, taken).length === 0;
     if (!isExchange)
       checkBillOrDeviate(ctx, deviation, () => {

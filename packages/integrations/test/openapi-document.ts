@@ -1,0 +1,10 @@
+import { taskAndReadRoutes } from "../src/tasks/integration.ts";
+import { openApiDocument } from "../src/tasks/openapi.ts";
+import { uploadOperations } from "../src/tasks/uploads.ts";
+import { requestOperation } from "../src/tasks/writes.ts";
+
+/** Asking the server would change its counters and rate limits, and needs its node. */
+export async function fullDocument() {
+  const others = [requestOperation(Object(), [""]), ...uploadOperations(Object(), [""])];
+  return openApiDocument([...(await taskAndReadRoutes()), ...others], "", []);
+}
