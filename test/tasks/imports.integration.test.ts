@@ -66,6 +66,26 @@ async function checkUntidyFiles(story: Story): Promise<void> {
   });
   expect(await imported("stock", [`${header},reference`, `${twin},BOX-2`])).toMatchObject({ imported: 1 });
 
+  const shelf = ["part,quantity,location", "GLUE,1 lb,Shelf"];
+  expect(await imported("stock", shelf, "--default extraStock=skip ")).toMatchObject({ imported: 0 });
+  expect(await story.failure("import stock untidy.csv --skip-invalid --as mia")).toContain("count twice");
+  const rounding = { reason: expect.stringContaining("rounded") };
+  expect(await imported("stock", shelf, "--default extraStock=add ")).toMatchObject({
+    imported: 1,
+    notes: [rounding],
+  });
+  expect(await imported("stock", [...shelf, "GLUE,2 kg,", "GLUE,1 kg,Yard"])).toMatchObject({
+    imported: 1,
+    unchanged: 2,
+  });
+  await imported("bills", ["part,component,quantity", "DESK,LEG,4", "LEG,GLUE,8.00 OZ"]);
+  expect(await story.run("part bill show LEG --as mia")).toContain("226.796");
+  await imported("purchase-orders", [
+    "reference,supplier,part,quantity,price,currency",
+    "PO-6,Acme,GLUE,10001 lb,10,USD",
+  ]);
+  expect(await story.run("purchase show PO-6 --as mia")).toMatch(/100,?010\.00/);
+
   const orders = [
     "reference,supplier,member,part,quantity,unit,received,status",
     "PO-2,,sue,NUT,10,pcs,4,Closed",
@@ -129,10 +149,13 @@ taskStories("imports", {
 
     writeFileSync("bills.csv", "part,component,quantity\nM4,PAINT,1 ml\n,WIRE,1\nM4A,M4,1\n");
     await story.failure("import bills bills.csv --as mia");
-    expect(await story.json("import bills bills.csv --skip-invalid --as mia")).toMatchObject({
-      imported: 1,
-      skipped: [{ row: 2 }, { row: 3, column: "unit" }],
-    });
+    expect(await story.failure("import bills bills.csv --skip-invalid --as mia")).toContain("Which unit");
+    expect(await story.json("import bills bills.csv --skip-invalid --default unit=- --as mia")).toMatchObject(
+      {
+        imported: 1,
+        skipped: [{ row: 2 }, { row: 3, column: "unit" }],
+      },
+    );
     writeFileSync("bills.csv", "part,component,quantity\nM4A,M4,2\n");
     expect(await story.failure("import bills bills.csv --as mia")).toContain("replace");
     expect(await story.json("import bills bills.csv --replace --as mia")).toMatchObject({ imported: 1 });
@@ -149,5 +172,8 @@ taskStories("imports", {
 
     // L-100: this exceeds the burst of the daily budget.
     await runFirstImport(story, 550);
+    const renamed = Array.from({ length: 400 }, (_, at) => `ITEM-${100 + at},500,RENAMED-${at}`);
+    writeFileSync("renamed.csv", ["part,quantity,batch", ...renamed].join("\n"));
+    expect(await story.failure("import stock renamed.csv --as max")).toMatch(/In 400 rows.*count twice/s);
   },
 });

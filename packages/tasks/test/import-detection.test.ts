@@ -97,6 +97,11 @@ test.each<[string, string, string, Partial<Source>?]>([
     "TOP:Screw M3:4 pcs, TOP:Screw M4:2 pcs, TOP:Wire:2 ft",
     TOP,
   ],
+  [
+    "Odoo with custom codes",
+    "Product Group Code,BoM Lines/Product/Group Code,BoM Lines/Quantity\nT,A,1\n,B,2\nU,A,3",
+    "T:A:1, T:B:2, U:A:3",
+  ],
   ["a list of materials", "Product,Material,Qty\nP,A,1\nP,B,1\nQ,A,2", "P:A:1, P:B:1, Q:A:2"],
   ["abbreviated headers", "Assy PN,PN,QTY\nT,A,2", "T:A:2"],
   [
@@ -162,6 +167,14 @@ test.each<[string, string, Partial<Source>?]>([
   ["SKU,Location,Qty\nA,Shipping,2\nA,Total,2\nA Total,,2\nTotal Oil,,1", "A:2, Total Oil:1"],
   ["Product,Quantity\n[A] Bolt (2),5\n[A] Bolt,2\n[A] Bolt,3", "A:2, A:3"],
   ["SKU,Date,Qty\nA,2026-01-01,2\nA,2026-02-01,3", "A:3", { where: ["Date=2026-02-01"] }],
+  ["SKU,Qty,Units per case\nA,3,12", "packSize?"],
+  ["SKU,Qty,Pack size\nA,3,12", "A:3", { columns: ["packSize=-"] }],
+  ["SKU;Qty;Pack size (kg)\nA;3;0,375", "A:1.125 kg", { columns: ["packSize=3"] }],
+  [
+    "SKU,Qty,Pack size,Unit\nA,3,12,box\nB,2,25 kg,bags\nC,7,10,pcs",
+    "A:36 pcs, B:50 kg, C:7 pcs",
+    { columns: ["packSize=3"] },
+  ],
   ["SKU,Qty,Sold by\nA,2,box", "unit?"],
   ["SKU,Qty,Qty,\nA,2,3,", "quantity?"],
   ["ProductID,ProductName,QuantityPerUnit,UnitsInStock,UnitsOnOrder\n1,Tea,10 boxes,39,5", "1:39"],
@@ -222,4 +235,19 @@ test("imperial units and dozens convert exactly, or not at all", () => {
   ]).toEqual([609_600, 500_000, 18, 3_000_000]);
   expect(() => convert("1 lb", "kg")).toThrow("smallest step");
   expect(() => convert("1 oz", "l")).toThrow("expected the unit");
+});
+
+test("a workbook's hidden rows are imported or skipped as the user answers", async () => {
+  const file = workbook(STOCK_SHEET.replace("<row>", '<row hidden="1">'));
+  expect(await read(STOCK, file)).toBe("hiddenRows?");
+  expect(await read(STOCK, file, { defaults: ["hiddenRows=skip"] })).toBe("007:0.025 yd");
+  expect(await read(STOCK, file, { defaults: ["hiddenRows=import"] })).toContain("00042");
+});
+
+test("InvenTree's database IDs become part numbers only if the user names their column", async () => {
+  const stock = "id,part,quantity,belongs_to\n1,77,5,";
+  await expect(read(STOCK, stock)).rejects.toThrow("database IDs");
+  await expect(read(BILLS, "id,part,sub_part,quantity\n1,77,78,5")).rejects.toThrow("database IDs");
+  await expect(read(BILLS, "Assembly,Component.Ipn,Quantity\n1,A,1\n2,B,1")).rejects.toThrow("2 assemblies");
+  expect(await read(STOCK, stock, { columns: ["part=part"] })).toBe("77:5");
 });

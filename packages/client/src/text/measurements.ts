@@ -1,6 +1,6 @@
 /**
  * Quantities and measurements as people write them, such as `1.5kg` and `40.02mm`. The ledger stores
- * a whole number and a unit name. Conversion is exact: a value is never rounded.
+ * a whole number and a unit name. Conversion is exact, except in `nearestMeasurementIn`.
  */
 
 import { Quantity, utf8ToBytes } from "@touchmark/core";
@@ -104,7 +104,7 @@ function canonicalUnit(unit: string): string {
     .replace(/^([um]?)L$/, "$1l");
 }
 
-function decimalText(digits: bigint, decimals: number): string {
+export function decimalText(digits: bigint, decimals: number): string {
   const text = String(digits < 0n ? -digits : digits).padStart(decimals + 1, "0");
   const fraction = text.slice(text.length - decimals).replace(/0+$/, "");
   return `${digits < 0n ? "-" : ""}${text.slice(0, text.length - decimals)}${fraction && `.${fraction}`}`;
@@ -159,6 +159,13 @@ export function formatUnit(unit: string): string {
  * could mean millimetres or micrometres. Throws MEASUREMENT_INVALID.
  */
 export function measurementIn(measurement: Measurement, unit: string): number {
+  const { value, isExact } = nearestMeasurementIn(measurement, unit);
+  if (!isExact) throw invalid(measurement, `the smallest step is 1${unit}`);
+  return value;
+}
+
+/** Like `measurementIn`, but rounds to the nearest whole number. */
+export function nearestMeasurementIn(measurement: Measurement, unit: string) {
   const family = familyOf(unit);
   const isCount = measurement.unit === "" && family === undefined;
   const [from, to] = [sizeOf(isCount ? wholeUnitOf(unit) : measurement.unit), sizeOf(unit)];
@@ -170,10 +177,10 @@ export function measurementIn(measurement: Measurement, unit: string): number {
   const shift = exponent - measurement.decimals - from.decimals + to.decimals;
   const dividend = measurement.digits * from.digits * 10n ** BigInt(Math.max(shift, 0));
   const divisor = to.digits * 10n ** BigInt(Math.max(-shift, 0));
-  if (dividend % divisor !== 0n) throw invalid(measurement, `the smallest step is 1${unit}`);
-  const value = Number(dividend / divisor);
+  const remainder = dividend % divisor;
+  const value = Number(dividend / divisor + (2n * remainder) / divisor);
   if (!Number.isSafeInteger(value)) throw invalid(measurement, "the value is too large");
-  return value;
+  return { value, isExact: remainder === 0n };
 }
 
 /** Like `measurementIn`, for a quantity of material, which must be positive. */

@@ -1,6 +1,14 @@
 /** Imports bills of materials and their substitutes. */
 import { op } from "@touchmark/client";
-import { formatUnit, parseMeasurement, partLabel, quantityIn, quantityText } from "@touchmark/client/text";
+import {
+  decimalText,
+  formatUnit,
+  nearestMeasurementIn,
+  parseMeasurement,
+  partLabel,
+  quantityIn,
+  quantityText,
+} from "@touchmark/client/text";
 import { bytesToKey, encode, equalBytes, type Id, Quantity } from "@touchmark/core";
 import {
   BILL_LINES_MAX,
@@ -29,7 +37,7 @@ import {
 import { type FoundPart, follow, nameIn, OwnParts, requireLive } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import type { PartFields } from "./new-parts.ts";
-import { previewOf, skipEmptyRows } from "./quantities.ts";
+import { previewOf, rounded, skipEmptyRows } from "./quantities.ts";
 import { areValid, checkEach, groupsOf, type Row } from "./row.ts";
 
 export const BILLS: Layout = {
@@ -79,6 +87,16 @@ function itemOf({ item }: BillLine, component: Id<"vers">) {
   return item.kind === "version" && equalBytes(item.version, component) ? item : undefined;
 }
 
+function boundIn(row: Row, name: string, unit: string): string {
+  const written = parseMeasurement(row.amount(name));
+  // A line keeps a decimal fraction exactly, by scaling its output.
+  const { isExact } = nearestMeasurementIn({ ...written, decimals: 0 }, unit);
+  const amount = isExact ? written : rounded(row, name, written, unit);
+  return amount === written
+    ? row.amount(name)
+    : `${decimalText(amount.digits, amount.decimals)} ${amount.unit}`;
+}
+
 function lineIn(row: Row, parts: OwnParts, known: BillLines): BillLine {
   const [{ unit }, component] = [parts.named(row), parts.named(row, "component")];
   const version = inputOf(row, "component", component, parts);
@@ -92,11 +110,20 @@ function lineIn(row: Row, parts: OwnParts, known: BillLines): BillLine {
     : (known.map((it) => itemOf(it, version)).find(Boolean)?.substitutes ?? []);
   const output = row.parse("per", (text) =>
     quantityIn(
-      parseMeasurement(text ? row.amount("per", "perUnit") : `1 ${row.text("perUnit") || formatUnit(unit)}`),
+      rounded(
+        row,
+        "per",
+        parseMeasurement(
+          text ? row.amount("per", "perUnit") : `1 ${row.text("perUnit") || formatUnit(unit)}`,
+        ),
+        unit,
+      ),
       unit,
     ),
   );
-  const range = ["quantity", ...(row.has("max") ? ["max"] : [])].map((it) => row.amount(it));
+  const range = ["quantity", ...(row.has("max") ? ["max"] : [])].map((it) =>
+    row.parse(it, () => boundIn(row, it, component.unit)),
+  );
   const { min, max, per } = row.parse("quantity", () => boundsOf(range, component.unit, output));
   if (!Quantity.is(min) || !Quantity.is(max) || !Quantity.is(per))
     row.fail("quantity", "the quantity has too many digits");

@@ -4,6 +4,7 @@ import type { Question } from "./questions.ts";
 import {
   COMPONENTS,
   DETAILS,
+  INVENTREE_TABLES,
   type Kind,
   keyOf,
   NAMES,
@@ -70,6 +71,8 @@ function suits(field: string, column: Column): boolean {
     return !mostly(column, (it) => /^[$€£]?[\d.,]+$/.test(it)) || column.key.includes("uom");
   if (field === "quantity")
     return !/[$€£]/.test(column.name) && (/qty|menge/.test(column.key) || isNumeric(column));
+  // A "Package size" can also be a footprint, such as 0603.
+  if (field === "packSize") return mostly(column, (it) => /^(?!0\d)[\d.]/.test(it));
   if (field === "level") return mostly(column, (it) => /\d/.test(it));
   // Some tables give each line its own "BOM ID".
   if (field === "bill" && /^bom(id|no|code)$/.test(column.key))
@@ -130,6 +133,7 @@ export class Detection {
     if (fields.includes("quantity")) this.detectQuantity();
     if (fields.includes("unit")) this.detectUnit();
     if (kind === "bills") this.detectBillColumns();
+    if (kind === "stock") this.askIfPacks();
   }
 
   columnsFor(field: string): readonly string[] {
@@ -154,8 +158,25 @@ export class Detection {
       .map((it) => it.at);
   }
 
+  /** Finds a column of InvenTree's database IDs that would be read as part numbers. */
+  databaseIds() {
+    if (!this.hasColumn(INVENTREE_TABLES)) return undefined;
+    for (const field of IDENTIFIERS.filter((it) => !this.given.has(it))) {
+      const [column] = this.proposed.get(field) ?? [];
+      if (
+        column &&
+        /^((sub)?part|component|assembly)(id)?$/.test(column.key) &&
+        column.values.every((it) => /^\d+$/.test(it))
+      )
+        return { field, column: column.name };
+    }
+    return undefined;
+  }
+
   askForColumn(field: string): void {
-    const score = (it: Column) => Number(isNumeric(it) === (field === "quantity") && !isPosition(it));
+    const score = (it: Column) =>
+      Number(isNumeric(it) === (field === "quantity") && !isPosition(it)) +
+      2 * Number(IDENTIFIERS.includes(field) && /mpn|sku|code|partno/.test(it.key));
     const filled = this.columns.filter((it) => it.values.length > 0);
     this.ask(
       field,
@@ -180,7 +201,7 @@ export class Detection {
     );
     const keyFor = ({ key, name }: Column) => {
       if (field === "price") return key.replace(/(in)?(usd|eur|gbp|chf)$/, "");
-      return /^(quantity|received|max)$/.test(field) && rankIn(list, key) < 0
+      return /^(quantity|received|max|packSize)$/.test(field) && rankIn(list, key) < 0
         ? keyOf(splitHeader(name)[0])
         : key;
     };
@@ -212,6 +233,24 @@ export class Detection {
     );
     if (rivals.length > 0)
       this.ask(field, `Several columns could be the ${field}. Which one is it?`, [best, ...rivals]);
+  }
+
+  /** Many stock lists give the size in which a part is bought, but count single pieces. */
+  private askIfPacks(): void {
+    const [column] = this.proposed.get("packSize") ?? [];
+    if (column === undefined || this.given.has("packSize")) return;
+    this.proposed.delete("packSize");
+    if (this.table.rows.every(({ cells }) => /^(1([.,]00?)?)?$/.test(cells[column.at] ?? ""))) return;
+    const choices = [
+      { value: column.name, label: `Yes, multiply them by ${column.name}` },
+      { value: "-", label: "No, import them as they are" },
+    ];
+    this.questions.push({
+      text: "Do the quantities count packs?",
+      option: "columns",
+      subject: "packSize",
+      choices,
+    });
   }
 
   private detectBoard(): void {

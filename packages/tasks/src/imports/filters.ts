@@ -3,9 +3,11 @@ import { InputError } from "@touchmark/client";
 import { EMPTY, subjectOf } from "./detection.ts";
 import { filledCells, type Table } from "./header.ts";
 import { type Notation, plainDate, plainNumber } from "./notation.ts";
+import type { Question } from "./questions.ts";
 import { groupsOf, type Row } from "./row.ts";
 import type { Kind } from "./synonyms.ts";
 
+export const HIDDEN = "the row is hidden in the workbook";
 const CONDITIONS_MAX = 16;
 const CONDITION_LENGTH_MAX = 1_000;
 const TOTAL =
@@ -155,4 +157,21 @@ export function excludeUnusedLine(row: Row, today: string): void {
       "variants",
       'the line is only for some variants. Choose one with the option "where", and turn off the field "variants".',
     );
+}
+
+/** A hidden row can be obsolete, or only filtered or collapsed, so the user decides. */
+export function excludeHidden(rows: readonly Row[]): readonly Question[] {
+  const hidden = rows.filter(({ source }) => source.isHidden || source.cells[0] === HIDDEN);
+  const [first] = hidden;
+  if (first === undefined || first.raw("hiddenRows") === "import") return [];
+  if (first.raw("hiddenRows") === "skip") {
+    for (const row of hidden) row.exclude("", HIDDEN);
+    return [];
+  }
+  const text = `The sheet hides ${hidden.length} of its rows, from row ${first.number} on. Do you want to import them?`;
+  const choices = [
+    { value: "skip", label: "Only the visible rows" },
+    { value: "import", label: "All rows" },
+  ];
+  return [{ text, option: "defaults", subject: "hiddenRows", choices }];
 }

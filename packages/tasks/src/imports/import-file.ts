@@ -11,6 +11,7 @@ import type { ResultKinds } from "../reads/output-kinds.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
 import { type Change, packChanges, submitAll } from "./changes.ts";
+import { EXTRA_STOCK } from "./extra-stock.ts";
 import type { Layout, Source } from "./mapping.ts";
 import {
   type Available,
@@ -22,8 +23,8 @@ import {
 } from "./needs.ts";
 import { type NewPart, registrationOf, UNIT_MISSING } from "./new-parts.ts";
 import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
-import type { PreviewRow } from "./quantities.ts";
-import { askAll, defaultQuestion, UNIT_CHOICES } from "./questions.ts";
+import { type PreviewRow, ROUNDED } from "./quantities.ts";
+import { askAll, defaultQuestion, type Question, UNIT_CHOICES } from "./questions.ts";
 import { readRows } from "./read-rows.ts";
 import { describeFinding, refusedRowsCsv } from "./refused-rows.ts";
 import { areValid, type Finding, groupsOf, type Row } from "./row.ts";
@@ -176,6 +177,34 @@ function describeNewParts(parts: ImportResult["newParts"]): string | undefined {
   );
 }
 
+function planQuestions(invalid: readonly Row[], { skipInvalid, defaults }: ImportInput): readonly Question[] {
+  const describe = (reason: string) => {
+    const rows = invalid.filter((it) => it.problem?.reason === reason);
+    const parts = [...new Set(rows.map((it) => it.raw("component") || it.raw("part") || it.raw("number")))];
+    const listed =
+      parts.slice(0, LISTED_PARTS_MAX).join(", ") + (parts.length > LISTED_PARTS_MAX ? " and others" : "");
+    return rows[0] && `In ${rowCount(rows.length)}, from row ${rows[0].number} on, ${reason}: ${listed}.`;
+  };
+  const [unitless, extra] = [describe(UNIT_MISSING), describe(EXTRA_STOCK)];
+  const questions: Question[] = [];
+  if (unitless && !defaults?.includes("unit=-")) {
+    const text = `${unitless} Which unit do these parts have? If they differ, first import a file that has their units.`;
+    const skip = skipInvalid ? [{ value: "-", label: "Skip these rows" }] : [];
+    questions.push({ ...defaultQuestion("unit", text, []), choices: [...UNIT_CHOICES, ...skip] });
+  }
+  if (extra)
+    questions.push({
+      text: `${extra} If you only renamed a location, batch or reference, the stock would count twice. Are these rows additional stock?`,
+      option: "defaults",
+      subject: "extraStock",
+      choices: [
+        { value: "skip", label: "No, skip these rows" },
+        { value: "add", label: "Yes, add them" },
+      ],
+    });
+  return questions;
+}
+
 /** Reads and plans again after each round of questions. Only the plan knows which parts are new and need a unit. */
 async function checkFile(
   client: TaskClient,
@@ -191,12 +220,11 @@ async function checkFile(
     }
     const unreadable = new Set(reading.rows.filter((it) => it.problem !== undefined));
     const checked = withoutInvalid(reading.rows, await plan(reading.rows));
-    const unitless = checked.invalid.filter((it) => it.problem?.reason === UNIT_MISSING);
-    if (unitless.length === 0 || input.skipInvalid) return { ...reading, unreadable, checked };
-    const text = `In ${rowCount(unitless.length)}, from row ${unitless[0]?.number} on, ${UNIT_MISSING}. Which unit do these parts have? If they differ, first import a file that has their units.`;
-    answers = await askAll(client, answers, [
-      { ...defaultQuestion("unit", text, []), choices: UNIT_CHOICES },
-    ]);
+    const open = planQuestions(checked.invalid, answers);
+    // A caller that cannot be asked finds these rows among the skipped ones.
+    if (open.length === 0 || (input.skipInvalid && client.options.ask === undefined))
+      return { ...reading, unreadable, checked };
+    answers = await askAll(client, answers, open);
   }
   throw new InputError(`${input.file.name} raises too many questions`, "Describe it in a mapping file.");
 }
@@ -242,6 +270,7 @@ export async function importFile(
       lines: Object.entries({
         "Corrected parts": corrected,
         "Skipped rows": skipped.length,
+        "Rounded quantities": notes.filter((it) => it.reason.startsWith(ROUNDED)).length,
         ...describeNeeds(needs, available),
       }).flatMap(([label, value]) => (value ? [{ label, value: `${value}` }] : [])),
       notes: Object.entries({

@@ -1,3 +1,4 @@
+export { EXTRA_STOCK } from "./extra-stock.ts";
 export { groupFindings } from "./import-file.ts";
 export { guessImporter, IMPORTERS, type Importer } from "./importers.ts";
 export { describeNeeds } from "./needs.ts";

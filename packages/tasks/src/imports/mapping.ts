@@ -10,6 +10,8 @@ import type { Cell, Row } from "./row.ts";
 import { KINDS, type Kind } from "./synonyms.ts";
 import { readSheets } from "./table.ts";
 
+/** Fields that have no column. Their defaults are the answers to questions. */
+const ANSWER_FIELDS = ["hiddenRows", "extraStock"];
 const BOARD_FIELDS = ["designators", "value", "footprint"];
 /** Fields that only determine other fields, or whether a row is imported. */
 const READER_FIELDS: Partial<Record<Kind, readonly string[]>> = {
@@ -228,7 +230,7 @@ export function readMapping(layout: Layout, source: Source) {
   if (kinds.length > 0 && !kinds.includes(layout.kind)) root.missing(layout.kind);
   const section = root.section(layout.kind);
   const [decimal, dates] = [root.choice("decimal", DECIMAL_MARKS), root.choice("dates", DATE_ORDERS)];
-  const fields = fieldsOf(layout);
+  const fields = [...fieldsOf(layout), ...ANSWER_FIELDS];
   const named = assignmentsIn(source.columns ?? [], fields);
   const defaults = assignmentsIn(source.defaults ?? [], fields);
   const rules = new Map(
@@ -236,7 +238,8 @@ export function readMapping(layout: Layout, source: Source) {
       const rule = ruleOf(section.section("fields"), field);
       // "-" turns off a column that has a field's name but another meaning.
       const from = (alternativesIn(named.get(field)) ?? rule.from)?.filter((it) => it !== "-");
-      return [field, { ...rule, from, default: defaults.get(field) ?? rule.default }];
+      const value = defaults.get(field) ?? rule.default;
+      return [field, { ...rule, from, default: value === "-" ? undefined : value }];
     }),
   );
   return {

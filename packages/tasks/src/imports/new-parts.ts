@@ -84,7 +84,14 @@ export async function describePart(mentions: readonly Mention[]) {
   const units = await checkEach(mentions, unitIn);
   const divisible = partUnitOf("pcs", true);
   const stated = units[0] === "pcs" && units.includes(divisible) ? divisible : units[0];
-  if (stated === undefined && !mentions.every((it) => it.fields.isAssembly)) {
+  // A subassembly that is used in fractions is probably a mixture.
+  const fractions = await checkEach(mentions, ({ row, fields }) =>
+    stated === undefined && !fields.isAssembly && row.has(fields.quantity)
+      ? /\.\d*[1-9]/.test(row.amount(fields.quantity))
+      : undefined,
+  );
+  const isCounted = mentions.some((it) => it.fields.isAssembly) && !fractions.includes(true);
+  if (stated === undefined && !isCounted) {
     for (const { row, fields } of mentions) row.reject(fields.unit, UNIT_MISSING);
     return undefined;
   }

@@ -2,9 +2,11 @@
 import { op } from "@touchmark/client";
 import {
   type CurrencyFormat,
+  decimalText,
   formatMeasurement,
   type Measurement,
   measurementIn,
+  nearestMeasurementIn,
   parseMeasurement,
   quantityIn,
   quantityText,
@@ -40,7 +42,7 @@ import { follow, memberIn, memberPartIn, nameIn, OwnParts, supplierIn } from "./
 import type { Layout } from "./mapping.ts";
 import { PART_FIELDS } from "./new-parts.ts";
 import { endOf, orderStatusIn } from "./order-status.ts";
-import { previewOf, skipEmptyRows } from "./quantities.ts";
+import { previewOf, rounded, skipEmptyRows } from "./quantities.ts";
 import { areValid, checkEach, type Group, groupsOf, type Row } from "./row.ts";
 
 const SHARED = ["reference", "supplier", "member", "currency", "status"] as const;
@@ -62,6 +64,9 @@ export const ORDERS: Layout = {
   shared: SHARED,
 };
 
+/** A price is never rounded. One per pound is stored per 100 lb, which is a whole number of milligrams. */
+const PRICE_SCALES = [1n, 100n, 1_000_000n];
+
 /** Multiplies by the number in a field, if it has one. */
 function times(row: Row, field: string, { digits, decimals, unit }: Measurement): Measurement {
   const factor = parseMeasurement(row.has(field) ? row.decimal(field) : "1");
@@ -70,8 +75,13 @@ function times(row: Row, field: string, { digits, decimals, unit }: Measurement)
 
 function priceIn(row: Row, unit: string, currency: CurrencyFormat): UnitPrice {
   const one = { ...parseMeasurement(row.amount("quantity")), digits: 1n, decimals: 0 };
-  const price = parseUnitPrice(row.decimal("price"), currency, "pcs");
-  const per = price.per * quantityIn(times(row, "pricePer", times(row, "packSize", one)), unit);
+  const priced = times(row, "pricePer", times(row, "packSize", one));
+  const scaled = (by: bigint) => ({ ...priced, digits: priced.digits * by });
+  const scale = PRICE_SCALES.find((it) => nearestMeasurementIn(scaled(it), unit).isExact) ?? 1n;
+  const { digits, decimals } = parseMeasurement(row.decimal("price"));
+  const text = scale === 1n ? row.decimal("price") : decimalText(digits * scale, decimals);
+  const price = parseUnitPrice(text, currency, "pcs");
+  const per = price.per * quantityIn(scaled(scale), unit);
   return Number.isSafeInteger(per) ? { ...price, per } : row.fail("price", "the price has too many digits");
 }
 
@@ -80,7 +90,12 @@ function lineIn(row: Row, parts: OwnParts, currency: CurrencyFormat) {
   const { unit } = part;
   const amountIn = (field: string) =>
     row.parse(field, () =>
-      Quantity.of(measurementIn(times(row, "packSize", parseMeasurement(row.amount(field))), unit)),
+      Quantity.of(
+        measurementIn(
+          rounded(row, field, times(row, "packSize", parseMeasurement(row.amount(field))), unit),
+          unit,
+        ),
+      ),
     );
   const status = orderStatusIn(row);
   const quantity = amountIn("quantity");

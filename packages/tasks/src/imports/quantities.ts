@@ -1,7 +1,26 @@
-/** Rows without a positive quantity, and the preview of the others. */
-import { partLabel, quantityText } from "@touchmark/client/text";
+/** Rounds and previews quantities, and skips the rows without a positive one. */
+import {
+  formatMeasurement,
+  type Measurement,
+  nearestMeasurementIn,
+  parseMeasurement,
+  partLabel,
+  quantityText,
+} from "@touchmark/client/text";
 import type { Part } from "@touchmark/state";
 import { checkEach, type Row } from "./row.ts";
+
+export const ROUNDED = "the quantity is rounded to the nearest";
+/** Rounding to a coarser unit, such as a piece, would hide a mistake. */
+const FINE_UNIT = /^(mg|um|ul|.+\/1e6)$/;
+
+/** Rounds to the ledger's resolution, but never to zero. An amount that may not be rounded is returned unchanged. */
+export function rounded(row: Row, field: string, amount: Measurement, unit: string): Measurement {
+  const { value, isExact } = nearestMeasurementIn(amount, unit);
+  if (isExact || value === 0 || !FINE_UNIT.test(unit)) return amount;
+  row.note(field, `${ROUNDED} ${quantityText(1, unit)}`);
+  return parseMeasurement(formatMeasurement(value, unit));
+}
 
 /** A row as the ledger will have it. */
 export interface PreviewRow {

@@ -2,7 +2,13 @@
 import { InputError } from "@touchmark/client";
 import type { Sheet } from "@touchmark/client/files";
 import { Detection, subjectOf } from "./detection.ts";
-import { excludeDecoration, excludeSubtotals, excludeUnusedLine, rejectHistories } from "./filters.ts";
+import {
+  excludeDecoration,
+  excludeHidden,
+  excludeSubtotals,
+  excludeUnusedLine,
+  rejectHistories,
+} from "./filters.ts";
 import { REASON_COLUMN, type Table, tableOf, widthProblem } from "./header.ts";
 import { identifyParts, readBoardLine } from "./identifiers.ts";
 import { resolveLevels } from "./levels.ts";
@@ -21,6 +27,7 @@ import { checkEach, type Finding, Row } from "./row.ts";
 import { readSheets } from "./table.ts";
 import {
   applyHeaderScale,
+  applyPackSizes,
   detectNotation,
   normalizePrice,
   normalizeStockStatus,
@@ -135,6 +142,13 @@ async function applyConditions(
 function nameProduct(rows: readonly Row[], table: Table, detection: Detection): readonly Question[] {
   const unnamed = rows.filter((it) => !it.has("part"));
   if (unnamed.length === 0 || detection.has("part")) return [];
+  const assemblies = new Set(unnamed.map((it) => it.raw("bill")));
+  const bill = unnamed[0]?.cells.get("bill");
+  if (bill && detection.system === "InvenTree" && assemblies.size > 1)
+    throw new InputError(
+      `${table.name} has the bills of ${assemblies.size} assemblies, but not their part numbers`,
+      `Export it with the assemblies' IPNs, or import one bill at a time by setting the option "where", as in ${bill.column}=${bill.text}.`,
+    );
   const stem =
     table.name
       .split(/[/\\]/)
@@ -175,6 +189,12 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   const { table, detection, questions: columnQuestions } = await chooseSheet(layout, source, mapping);
   if (kind === "stock" && detection.hasColumn("vouchertype") && !mapping.given.has("quantity"))
     throw new InputError(`${table.name} lists stock movements`, "Export the stock balance instead.");
+  const ids = detection.databaseIds();
+  if (ids !== undefined && columnQuestions[0]?.option !== "sheet")
+    throw new InputError(
+      `the column "${ids.column}" of ${table.name} has InvenTree's database IDs instead of part numbers`,
+      `Export it with the parts' IPNs and names, or use the mapping examples/import/inventree.yaml. If these are your part numbers, set the option "column" to ${ids.field}=${ids.column}.`,
+    );
   const columns = new Columns(table);
   await addJoins(columns, mapping.joins, source);
   mapping.root.rejectUnknownKeys();
@@ -216,6 +236,7 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   await checkEach(lines, (it) => applyHeaderScale(it, kind));
   const questions = [...detectNotation(lines, table, mapping.notation)];
   await applyConditions(lines, columns, mapping, heads);
+  questions.push(...excludeHidden(kept()));
   if (kind === "bills") {
     if (detection.isBoard) await checkEach(lines, readBoardLine);
     const today = now.toISOString().slice(0, 10);
@@ -226,6 +247,7 @@ export async function readRows(layout: Layout, source: Source, now = new Date())
   const rows = kept();
   rejectHistories(rows, kind);
   questions.push(...normalizeUnits(rows, detection, mapping.units));
+  if (kind === "stock") await applyPackSizes(rows);
   if (kind === "purchase-orders" || kind === "supplier-parts") questions.push(...orderQuestions(rows));
   const unusedColumns = table.header.filter((_, at) => !columns.used.has(at));
   return {

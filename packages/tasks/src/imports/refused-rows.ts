@@ -1,5 +1,6 @@
 /** The file of refused rows, which can be corrected and imported again. */
 import { csvLines } from "@touchmark/client/text";
+import { HIDDEN } from "./filters.ts";
 import { REASON_COLUMN } from "./header.ts";
 import type { Reading } from "./read-rows.ts";
 import type { Finding, Row } from "./row.ts";
@@ -28,6 +29,9 @@ export function refusedRowsCsv(
   const isNested = rows.some((it) => it.isNested);
   const start = table.header[0] === REASON_COLUMN ? 1 : 0;
   const cells = new Map(rows.map((it) => [it.number, cellsOf(it, table.header)]));
+  // CSV cannot hide a row, so a skipped one is marked.
+  for (const { number, isHidden } of table.rows)
+    if (isHidden && !cells.has(number)) reasons.set(number, HIDDEN);
   const lines = table.rows
     .filter((it) => isNested || needed.has(it.number))
     .map((it) => [reasons.get(it.number), ...(cells.get(it.number) ?? it.cells).slice(start)]);

@@ -8,6 +8,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import { type Run, storageName } from "../runtime/run.ts";
 import { task } from "../reads/task.ts";
 import type { Change } from "./changes.ts";
+import { EXTRA_STOCK, rejectExtraStock } from "./extra-stock.ts";
 import {
   detailsOf,
   IMPORT_INPUT,
@@ -20,7 +21,7 @@ import {
 import { nameIn, OwnParts } from "./lookup.ts";
 import type { Layout } from "./mapping.ts";
 import { PART_FIELDS } from "./new-parts.ts";
-import { previewOf, skipEmptyRows } from "./quantities.ts";
+import { previewOf, rounded, skipEmptyRows } from "./quantities.ts";
 import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
 import { planPieces } from "./serials.ts";
 import {
@@ -36,7 +37,7 @@ const LOT_FIELDS = ["revision", "name", "batch", "supplier", "madeOn", "bestBefo
 export const STOCK: Layout = {
   kind: "stock",
   required: ["part", "quantity"],
-  optional: ["reference", "location", "unit", "serial", ...LOT_FIELDS],
+  optional: ["reference", "location", "unit", "packSize", "serial", ...LOT_FIELDS],
 };
 export const SERIALS: Layout = { kind: "serials", required: ["part", "serial"], optional: LOT_FIELDS };
 const LOT_COST = { stateBytes: 1_070, eventBytes: 100, quotaUnits: 2.3, openObjects: 1 };
@@ -66,13 +67,18 @@ async function planLots(
     const reference = derived.get(row) ?? row.required("reference", LOT_REFERENCE_BYTES_MAX);
     requireUnique(row, reference);
     const quantity = row.parse("quantity", () =>
-      quantityIn(parseMeasurement(row.amount("quantity")), part.unit),
+      quantityIn(rounded(row, "quantity", parseMeasurement(row.amount("quantity")), part.unit), part.unit),
     );
     return { ...item, reference, quantity };
   });
   const imported = await readImportedLots(
     client,
     wanted.map((it) => it.reference),
+  );
+  await rejectExtraStock(
+    client,
+    wanted.filter((_, at) => imported[at] === undefined),
+    imported.flatMap((it) => (it ? [it.id] : [])),
   );
   return await checkEach(wanted, (item, at) => {
     const [{ row, part, reference, quantity }, known] = [item, imported[at]];
@@ -132,7 +138,14 @@ async function planStock(
     derivedReferences(groups),
     wasAccepted,
   );
-  return { changes: [...pieces, ...lots], newParts, groups, emptyRows, partners };
+  const declined = rows.filter((it) => it.problem?.reason === EXTRA_STOCK && it.raw("extraStock") === "skip");
+  return {
+    changes: [...pieces, ...lots],
+    newParts,
+    groups,
+    emptyRows: new Set([...emptyRows, ...declined]),
+    partners,
+  };
 }
 
 const STOCK_INPUT = {

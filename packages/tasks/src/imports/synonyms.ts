@@ -49,6 +49,7 @@ export const DETAILS = `value size spec(ification)?s? dimensions? abmessung(en)?
 const PARENT = "(parent|(product)?assembly|assy|finished(good|product)?|fg)(part|item|product|assembly)?";
 const QUANTITY =
   "qty menge anzahl stuc?kzahl count quantite qte cantidad quant? 数量 pcs pieces stu?c?k units";
+const PACK = "(pack(age)?|pkg|case|box|carton|bag|reel)";
 const COMMON = {
   unit: "unit uom(code|name|id)? (stock|base|default|inventory|qty|component|item|product)(uom|unit) units um (basis|lager)?(mengen|maß)?einheit b?me meins unite unidad 单位",
   revision: "(part)?rev(ision)?",
@@ -97,6 +98,7 @@ export const SYNONYMS: Readonly<Record<Kind, Synonyms>> = {
   substitutes: { substitute: `(substitute|alternate|alternative)(part|item)?${ID}?` },
   stock: {
     ...LOT,
+    packSize: `${PACK}(size|qty) (qty|units|pcs|pieces|items)(per|in)?${PACK} casepack vpe (packungs|gebinde)große`,
     asOf: "(snapshot|asof)(date)? (stock|inventory|report|count)?date stichtag datum period week month",
   },
   serials: LOT,
@@ -125,8 +127,13 @@ const BOM_LINE = "(bomline(id)?s|components|stucklisten(zeilen|positionen))";
 const LINE_PRODUCT = "(component|komponente|product(id)?)";
 const ODOO_PRODUCT = "(product(tmpl|template)?(id)?|produkt)";
 const ODOO_CODE = "(internalreference|defaultcode)";
+/** Companies add their own fields for part numbers. */
+const CUSTOM_CODE = "(?!.*(uom|unit|categ)).*(code|sku|reference)";
 const ODOO_UNIT = "(product)?(uom|unit|maßeinheit|mengeneinheit)(id)?(name)?";
 const ORDER_LINE = "orderlines?";
+/** Columns of the InvenTree tables that refer to a part by its database ID. */
+export const INVENTREE_TABLES =
+  "subpart(id)? allowvariants bomitem belongsto deleteondeplete packqtynative purchasepricecurrency";
 const INVENTREE_STOCK = {
   part: "part(detail)?ipn ipn part(detail)?name name part",
   reference: "stock(item)?id id",
@@ -141,8 +148,8 @@ export const SYSTEMS: readonly System[] = [
     signature: `${BOM_LINE}${LINE_PRODUCT}.* ${ORDER_LINE}product.*`,
     fields: {
       bills: {
-        part: `productvariant ${ODOO_PRODUCT}${ODOO_CODE} ${ODOO_PRODUCT}(name)? ${ODOO_PRODUCT}(external)?id`,
-        component: `${BOM_LINE}${LINE_PRODUCT}${ODOO_CODE} ${BOM_LINE}${LINE_PRODUCT}(display)?(name)? ${BOM_LINE}${LINE_PRODUCT}(external)?id`,
+        part: `productvariant ${ODOO_PRODUCT}${ODOO_CODE} ${ODOO_PRODUCT}(name)? ${ODOO_PRODUCT}(external)?id ${ODOO_PRODUCT}${CUSTOM_CODE}`,
+        component: `${BOM_LINE}${LINE_PRODUCT}${ODOO_CODE} ${BOM_LINE}${LINE_PRODUCT}(display)?(name)? ${BOM_LINE}${LINE_PRODUCT}(external)?id ${BOM_LINE}${LINE_PRODUCT}${CUSTOM_CODE}`,
         componentName: `${BOM_LINE}${LINE_PRODUCT}name`,
         quantity: `${BOM_LINE}((product)?qty|menge)`,
         unit: `${BOM_LINE}${ODOO_UNIT}(id)?`,

@@ -55,6 +55,10 @@ const UNITS = new Map([
   ),
 ]);
 
+export function isPackage(unit: string): boolean {
+  return `${PACKAGES} set box pack roll bottle case pallet`.split(" ").includes(unit);
+}
+
 export function knownUnit(spelling: string): string | undefined {
   const key = spelling
     .toLowerCase()

@@ -1,11 +1,12 @@
 /** Rewrites the units, prices and statuses of a file in the spellings that the importers expect. */
+import { decimalText, parseMeasurement } from "@touchmark/client/text";
 import type { Detection } from "./detection.ts";
 import type { Table } from "./header.ts";
 import { detectDateOrder, detectDecimalMark, type Notation } from "./notation.ts";
 import { type Question, UNIT_CHOICES } from "./questions.ts";
-import type { Row } from "./row.ts";
+import { checkEach, type Row } from "./row.ts";
 import { type Kind, keyOf, rankIn, STOCK_STATUSES } from "./synonyms.ts";
-import { knownUnit, splitAmount, splitHeader } from "./units.ts";
+import { isPackage, knownUnit, splitAmount, splitHeader } from "./units.ts";
 
 const AMOUNTS = { quantity: "unit", max: "unit", received: "unit", per: "perUnit" };
 export const NUMBER_FIELDS = [...Object.keys(AMOUNTS), "price", "pricePer", "packSize"];
@@ -86,6 +87,30 @@ export function applyHeaderScale(row: Row, kind: Kind): void {
   const [, count, word = ""] = PER_OUTPUT.exec(column) ?? [];
   if (kind === "bills" && count !== undefined && !row.has("per"))
     row.cells.set("per", { column: "per", text: `${count} ${word}`.trim() });
+}
+
+/** Replaces a number of packs with their contents. If some rows have a unit such as "box", only those count packs. */
+export async function applyPackSizes(rows: readonly Row[]): Promise<void> {
+  const unitOf = (row: Row) => splitAmount(row.raw("quantity"))[1] || row.raw("unit");
+  const sized = rows.filter((it) => it.has("packSize") && /^[^-−]+$/.test(it.raw("quantity")));
+  const namesPacks = sized.some((it) => isPackage(unitOf(it)));
+  await checkEach(sized, (row) => {
+    const counted = unitOf(row);
+    if (namesPacks && !isPackage(counted)) {
+      row.note("packSize", "the row's unit is not a pack, so its quantity is not multiplied");
+      return;
+    }
+    const amountIn = (field: string) => row.parse(field, () => parseMeasurement(row.amount(field)));
+    const [count, size] = [amountIn("quantity"), amountIn("packSize")];
+    if (size.digits === 0n) row.fail("packSize", "the pack size is zero");
+    const spelling = splitAmount(row.raw("packSize"))[1] || headerUnit(row, "packSize");
+    const stated =
+      spelling &&
+      (knownUnit(spelling) ?? row.fail("packSize", `the unit ${JSON.stringify(spelling)} is unknown`));
+    const unit = (stated && !isPackage(stated) && stated) || (namesPacks ? "pcs" : counted);
+    const text = `${decimalText(count.digits * size.digits, count.decimals + size.decimals)} ${unit}`.trim();
+    row.cells.set("quantity", { column: "quantity", ...row.cells.get("quantity"), text, isNumber: true });
+  });
 }
 
 export function normalizePrice(row: Row): void {

@@ -2,7 +2,7 @@
 import { idToText } from "@touchmark/core";
 import { TaskClient } from "@touchmark/tasks";
 import type { ImportResult } from "@touchmark/tasks/imports";
-import { describeNeeds, type Importer, UNIT_MISSING } from "@touchmark/tasks/internal/imports";
+import { describeNeeds, EXTRA_STOCK, type Importer, UNIT_MISSING } from "@touchmark/tasks/internal/imports";
 import { useEffect, useState } from "preact/hooks";
 import { useAction } from "../account/action.tsx";
 import { ActionButton } from "../account/action-button.tsx";
@@ -116,6 +116,19 @@ export function Review({
               Yes, use pieces
             </Button>
             <p class="small">If not, go back and choose the column of units, or add one to the file.</p>
+          </Notice>
+        )}
+        {result.skipped.some((it) => it.reason === EXTRA_STOCK) && (
+          <Notice tone="warning" title="Some parts already have stock. Are these rows additional stock?">
+            <Button
+              small
+              onClick={() => onPreview({ ...input, defaults: [...(input.defaults ?? []), "extraStock=add"] })}
+            >
+              Yes, add them
+            </Button>
+            <p class="small">
+              If you only renamed a location or a batch, adding them counts the stock twice.
+            </p>
           </Notice>
         )}
         {result.unusedColumns.length > 0 && (

@@ -24,6 +24,7 @@ export interface SheetRow {
   readonly cells: readonly string[];
   /** Marks the cells that are stored as numbers. They have a decimal point in every locale. */
   readonly isNumber?: readonly boolean[] | undefined;
+  readonly isHidden?: boolean;
 }
 
 export interface Sheet {
@@ -168,7 +169,8 @@ class Workbook {
         number = Math.max(number + 1, Number(/^\d{1,7}$/.exec(attributeOf(element, "r") ?? "")));
         if (cells.length > 0) {
           this.spend("rows", 1);
-          rows.push({ number, cells, isNumber });
+          const isHidden = /^(1|true)$/.test(attributeOf(element, "hidden") ?? "");
+          rows.push({ number, cells, isNumber, isHidden });
         }
         [cells, isNumber, column] = [[], [], -1];
       }
