@@ -6,7 +6,7 @@ import type { TaskClient } from "./client.ts";
 import { DryRunStop } from "./dry-run.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
 import { keyText, nounOf, shortIdText } from "./ids.ts";
-import type { TaskInput, unwrapId } from "./input.ts";
+import { type TaskInput, unwrapId } from "./input.ts";
 import { unlessUnreadable } from "./refusals.ts";
 import type { Run } from "./run.ts";
 
