@@ -1,7 +1,7 @@
 /** Checks the responses of the servers in this process against their OpenAPI documents, whatever the client is. */
 import { subscribe } from "node:diagnostics_channel";
-import { expect } from "vitest";
 import type { HttpServer } from "@touchmark/services/api/http/http-server";
+import { expect } from "vitest";
 import { type Doc, schemaErrors } from "../../packages/services/test/api/json-schema.ts";
 
 interface SentResponse {

@@ -1,6 +1,7 @@
 export { checkSeal } from "./chips/seal-scans.ts";
 export { checkTap } from "./chips/submit-tap.ts";
 export { field } from "./fields/field.ts";
+export { task } from "./reads/task.ts";
 export { type Performed, performTask, type TaskResult } from "./reads/task-result.ts";
 export { resolveVersion } from "./records/design-lookup.ts";
 export { type Found, type Preference, resolve, resolveParticipant } from "./records/names.ts";
@@ -28,6 +29,5 @@ export {
 } from "./runtime/run.ts";
 export { memoryStore } from "./runtime/store.ts";
 export { moneyLine } from "./runtime/summary.ts";
-export { task } from "./reads/task.ts";
 export { type AnyTask, suggest, type Task, type TaskReport } from "./runtime/task.ts";
 export { acceptAnyTerms, termsDigest } from "./runtime/terms.ts";

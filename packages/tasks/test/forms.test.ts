@@ -5,13 +5,13 @@ import { expect, test } from "vitest";
 import { loadAllTasks } from "../src/domains.ts";
 import { ROWS } from "../src/fields/rows.ts";
 import {
-  isTaskForSuspended,
   bestMatches,
   editorOf,
   fieldErrorOf,
   formHint,
   isTaskFor,
   isTaskForStaff,
+  isTaskForSuspended,
   joinRow,
   splitRow,
 } from "../src/forms/internal.ts";
@@ -24,7 +24,9 @@ const taskNamed = (name: string) =>
   );
 
 test("no form asks for the notation of a command", () => {
-  const notations = tasks.flatMap(({ name, input }) =>
+  // The import page has its own controls.
+  const withForms = tasks.filter((it) => !it.name.startsWith("import."));
+  const notations = withForms.flatMap(({ name, input }) =>
     Object.values(input).flatMap((field) => {
       const editor = editorOf(field);
       const isPacked = field.options.structure !== undefined && editor.kind !== "row";

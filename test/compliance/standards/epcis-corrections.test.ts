@@ -1,5 +1,6 @@
 /** Replays the EPCIS events of a real ledger as a consumer would, and compares the quantities. */
 import { type Id, must, Nanos, SECOND } from "@touchmark/core";
+import { indexEvent } from "@touchmark/integrations";
 import {
   epcisEventHash,
   isJsonObject,
@@ -10,7 +11,6 @@ import {
 } from "@touchmark/standards";
 import { isEvent, lots } from "@touchmark/state";
 import { expect, test } from "vitest";
-import { indexEvent } from "@touchmark/integrations";
 import { documentOf, TestRepository } from "../../../packages/integrations/test/epcis/support.ts";
 import { isAbsent, schemaErrors } from "../../../packages/standards/test/epcis/conformance-data.ts";
 import { idIn } from "../../../packages/state/test/modules/certification/world.ts";

@@ -1,4 +1,3 @@
-import { listPieces, PIECES_CURSOR } from "../units/listed-pieces.ts";
 import { recordOf } from "@touchmark/api";
 import { eachPage } from "@touchmark/client";
 import { type LightClient, parseSubject, verifyAuthenticity } from "@touchmark/client/light";
@@ -47,6 +46,7 @@ import { group, groupOfNoun } from "../terminal/groups.ts";
 import { inDomain } from "../terminal/hidden.ts";
 import { type JsonObject, objectOf, type Row } from "../terminal/output.ts";
 import { authenticityJson, authenticityLines } from "../units/authenticity-output.ts";
+import { listPieces, PIECES_CURSOR } from "../units/listed-pieces.ts";
 import { COUNTER_COLUMNS, readCounters } from "./counters.ts";
 import { printRecordsAsCsv } from "./list-csv.ts";
 

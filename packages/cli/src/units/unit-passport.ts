@@ -25,21 +25,21 @@ import {
   units,
 } from "@touchmark/state";
 import {
+  findPiece,
   findSerials,
-  type TaskClient,
   readUnitUsage,
   resolveBatchLabel,
   resolveSeal,
   sealsOnUnits,
+  type TaskClient,
   versionTitle,
-  findPiece,
 } from "@touchmark/tasks/internal";
 import { confidentialValues } from "@touchmark/tasks/internal/files";
 import {
-  nameSerials,
-  describeSerialStatus,
   describeFailure,
+  describeSerialStatus,
   findConfidentialResults,
+  nameSerials,
 } from "@touchmark/tasks/internal/production";
 import { usageFields } from "@touchmark/tasks/internal/service";
 import {
@@ -54,10 +54,10 @@ import { findUnit, makerOption, type UnitFlags } from "../session/find-unit.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
 import { formatTime, type Row } from "../terminal/output.ts";
 import {
-  leadingFields,
   authenticityJson,
   authenticityLines,
   gtinText,
+  leadingFields,
   passportName,
   printAuthenticity,
   printBatchItem,

@@ -7,11 +7,11 @@ import { ChainBuilder, genesisOf } from "../../../node/test/execution/test-chain
 import { type DesignQuery, findDesigns } from "../../src/domains/designs/search.ts";
 import { adjustCustodyCounts, countCustody } from "../../src/domains/files/custody.ts";
 import { findSerialStock } from "../../src/domains/production/stock.ts";
-import { findSupplierParts } from "../../src/indexer/mapped-parts.ts";
 import { insert, type Sql, textIn } from "../../src/indexer/database.ts";
 import { eventRange } from "../../src/indexer/event-range.ts";
 import { keyOfEntry, mergeLists } from "../../src/indexer/lists/merge.ts";
 import { unitsOfLot } from "../../src/indexer/lot-units.ts";
+import { findSupplierParts } from "../../src/indexer/mapped-parts.ts";
 import type { NewRow } from "../../src/indexer/row-rule.ts";
 import { writeTerms } from "../../src/indexer/terms.ts";
 import { FakeChainReader } from "./fake-chain-reader.ts";

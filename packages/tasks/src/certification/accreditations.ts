@@ -15,12 +15,12 @@ import { field } from "../fields/field.ts";
 import { standardField } from "../fields/production.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
+import { task } from "../reads/task.ts";
 import { participantName, resolve, resolveParticipant } from "../records/names.ts";
 import { findMine, findRelated, onlyChoice } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { ownStandardField } from "./standards.ts";
 

@@ -18,6 +18,7 @@ import { makerField, unitField } from "../fields/units.ts";
 import { versionField } from "../fields/version.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
+import { task } from "../reads/task.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import { namedLots, namedUnits, resolveAnyLot } from "../records/production-names.ts";
@@ -26,7 +27,6 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { accreditedStandard, accreditedStandardField } from "./accreditations.ts";
 

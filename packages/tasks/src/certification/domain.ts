@@ -1,9 +1,9 @@
 import { type Id, toId } from "@touchmark/core";
 import { accreditations, audits, certificates, programmes, standards } from "@touchmark/state";
+import { tasksIn } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
-import { tasksIn } from "../reads/task.ts";
 
 async function codeOf(client: TaskClient, { standard }: { readonly standard: Id<"stnd"> }): Promise<string> {
   return (await client.require(standards, standard)).code;

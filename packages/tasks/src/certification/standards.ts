@@ -7,8 +7,8 @@ import { field } from "../fields/field.ts";
 import { standardField } from "../fields/production.ts";
 import { type DocumentResult, submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
-import type { StepReceipt } from "../runtime/receipt.ts";
 import { task } from "../reads/task.ts";
+import type { StepReceipt } from "../runtime/receipt.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 
 export const ownStandardField = standardField({

@@ -30,12 +30,12 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { storeFile } from "../files/store-file.ts";
+import { task } from "../reads/task.ts";
 import { resolve } from "../records/names.ts";
 import { resolveAnyLot, resolveUnit, type UnitPreference } from "../records/production-names.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { FieldContext } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { channelClientOf, channelField, mainChainOf, memberField } from "./channel-field.ts";
 import type { ChannelClients } from "./relayer.ts";

@@ -20,11 +20,11 @@ import {
   SINGLETON_KEY,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { PeerList } from "../records/node-access.ts";
 import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import type { ChannelGenesis } from "./invitation.ts";
 import { requireChannelHost, requireMainChainIdentity } from "./request.ts";
 

@@ -15,9 +15,9 @@ import {
 import { field } from "../fields/field.ts";
 import { type MembershipChange, supportAction } from "../governance/admission.ts";
 import type { ResultKinds } from "../reads/output-kinds.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../reads/task.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 import { channelClientOf, channelField, mainChainOf, memberField } from "./channel-field.ts";
 import { FAULT_TOLERANT_MEMBERS_MIN } from "./join.ts";

@@ -15,13 +15,13 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
+import { task } from "../reads/task.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { splitAmount } from "../runtime/input.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { AnchoredSet } from "./anchored-set.ts";
 import { channelClientOf, channelField, mainChainOf, memberField, onlyCurrencyOf } from "./channel-field.ts";

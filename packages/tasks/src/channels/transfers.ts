@@ -15,11 +15,11 @@ import {
 import { field } from "../fields/field.ts";
 import { MONEY_FIELDS, requireFunds } from "../payments/payments.ts";
 import type { ResultKinds } from "../reads/output-kinds.ts";
+import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field, type Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 import { channelClientOf, channelField, clientsOf, mainChainOf } from "./channel-field.ts";
 import { requireChannelStatus } from "./closing.ts";

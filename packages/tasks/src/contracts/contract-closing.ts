@@ -6,12 +6,12 @@ import { Amount, type Digest, type Id } from "@touchmark/core";
 import { awardLimit, type Contract, contracts, periodEnd } from "@touchmark/state/contracts";
 import { field } from "../fields/field.ts";
 import { storeDocuments, textFile } from "../files/order-documents.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { unitSerial } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { BuildStep, Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import {
   acceptedAccount,
   type ContractParty,

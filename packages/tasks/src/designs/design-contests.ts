@@ -13,13 +13,13 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
+import { task } from "../reads/task.ts";
 import { ownerOf, quotedTitle } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { designField, isOwner, versionReport } from "./design-fields.ts";
 

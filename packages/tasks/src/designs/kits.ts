@@ -9,10 +9,10 @@ import { field } from "../fields/field.ts";
 import { documentDigest } from "../files/documents.ts";
 import type { HashedFile } from "../files/order-documents.ts";
 import { checkStorable, storeFile } from "../files/store-file.ts";
+import { task } from "../reads/task.ts";
 import { quotedTitle } from "../records/design-lookup.ts";
 import { resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 const SETTINGS = field.file("Settings", "The settings file that the test job was started with");

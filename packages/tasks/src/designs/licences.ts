@@ -13,12 +13,12 @@ import {
   orders,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { viewerHasRole } from "../records/checks.ts";
 import { ownerOf, quotedTitle } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { designField, ownDesignField } from "./design-fields.ts";
 import { OWN_KIT } from "./kits.ts";

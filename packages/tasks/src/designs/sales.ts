@@ -11,12 +11,12 @@ import {
   requireReadableFiles,
   versionsOf,
 } from "../files/rekey.ts";
+import { task } from "../reads/task.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { pendingDesignOffer, quotedTitle, requireOwnDesign } from "../records/design-lookup.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { designField, isOwner, versionReport } from "./design-fields.ts";

@@ -14,12 +14,12 @@ import {
   standards,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { linkedRecords } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { task } from "../reads/task.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 import { liveFile } from "./fetch-file.ts";
 import { type FileRef, fileOwnerOf, requireMayDisclose } from "./file-access.ts";

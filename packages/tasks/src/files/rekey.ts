@@ -16,12 +16,12 @@ import {
   type Version,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { pendingDesignOffer } from "../records/design-lookup.ts";
 import type { Found } from "../records/names.ts";
 import { findMine, linkedRecords } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { type Custodians, currentCustodians, custodiansFor, shareKey } from "./custodians.ts";
 import { verifyKey, withPlaintext } from "./fetch-file.ts";

@@ -6,10 +6,10 @@ import { shortId } from "@touchmark/client/text";
 import { bytesToHex, type Id } from "@touchmark/core";
 import { awaitsRelease, fileRequests, files, isRequestAccepted } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { task } from "../reads/task.ts";
 import { bindingOf, keyFromOwnCopy, noOwnCopyError } from "./file-key.ts";
 import { isOwnEncrypted, ownEncryptedFile } from "./manage-file.ts";
 

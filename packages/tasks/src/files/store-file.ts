@@ -26,10 +26,10 @@ import {
   storageUsage,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { custodiansFor, shareKey } from "./custodians.ts";
 import { bindingOf, decryptionKeyOf, keyFromOwnCopy, unlockKey } from "./file-key.ts";

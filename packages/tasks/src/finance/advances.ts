@@ -13,10 +13,10 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { describeProposal } from "../trade/order-disputes.ts";

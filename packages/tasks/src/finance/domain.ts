@@ -1,5 +1,5 @@
-import type { Domain, InboxTexts } from "../runtime/domain.ts";
 import { tasksIn } from "../reads/task.ts";
+import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 export const financeDomain: Domain = {
   name: "finance",

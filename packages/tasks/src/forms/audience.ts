@@ -1,5 +1,5 @@
 /** Which tasks to offer to a user. This only shortens lists: the ledger decides what is allowed. */
-import { registry, ROLES, type Role, roleCovers, type StaffRole } from "@touchmark/state";
+import { ROLES, type Role, registry, roleCovers, type StaffRole } from "@touchmark/state";
 import type { AnyTask } from "../runtime/task.ts";
 
 /** A company that has only these roles oversees the trade of others. */

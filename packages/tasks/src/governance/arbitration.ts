@@ -13,12 +13,12 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
+import { task } from "../reads/task.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 
 const CASE_HINT = "The contested design, or the id of the file request, core deposit or warranty claim";
 

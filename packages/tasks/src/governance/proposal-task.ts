@@ -3,9 +3,9 @@
 import type { Id } from "@touchmark/core";
 import type { Action } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Field, Fields, Values } from "../runtime/field.ts";
-import { task } from "../reads/task.ts";
 import type { AnyTask, Task } from "../runtime/task.ts";
 import { submitProposal } from "./proposals.ts";
 import { proposalOutput, reportProposal, WAIT_FIELD } from "./reads.ts";

@@ -1,6 +1,7 @@
 /** Deciding the requests of a company's staff (I-22). */
 
 import { InputError, op } from "@touchmark/client";
+import { operationPurpose, shownJson } from "@touchmark/client/text";
 import { decode, equalBytes, type Id, idToText, isRejection, toJson } from "@touchmark/core";
 import {
   type ApprovalRequest,
@@ -18,6 +19,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { purchasingLines } from "../purchasing/approval-lines.ts";
+import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
@@ -25,9 +27,7 @@ import { type Summary, TaskClient } from "../runtime/client.ts";
 import { shortId } from "../runtime/ids.ts";
 import { isAccessDenied } from "../runtime/ledger-reads.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { describeProposal } from "../trade/order-disputes.ts";
-import { operationPurpose, shownJson } from "@touchmark/client/text";
 
 /** Undefined if the requester has stored something else than a list of operations. */
 export function operationsOf({ operations }: ApprovalRequest): readonly Op[] | undefined {

@@ -11,10 +11,10 @@ import {
   companyAuditors,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { formatDeadline } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 const AREA_TEXTS: Readonly<Record<AuditArea, string>> = {

@@ -5,9 +5,9 @@ import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Delegation, delegations, participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { shareOrderKeys } from "../messages/staff.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { buildScope, describeScope, scopeFields } from "./scopes.ts";
 

@@ -12,11 +12,11 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { roleField } from "../fields/roles.ts";
+import { task } from "../reads/task.ts";
 import { viewerHasRole } from "../records/checks.ts";
 import { participantName, resolveParticipant } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { requireRegistrar, requireTradingRoles } from "./checks.ts";
 

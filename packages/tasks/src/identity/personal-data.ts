@@ -2,10 +2,10 @@
 import { InputError } from "@touchmark/client";
 import { type Json, toJson } from "@touchmark/core";
 import { hasRole, participants, SINGLETON_KEY, servers } from "@touchmark/state";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { ListedServer } from "../records/servers.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../reads/task.ts";
 import {
   callRegistrarAs,
   type PersonalData,

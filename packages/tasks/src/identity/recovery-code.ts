@@ -4,9 +4,9 @@ import { keyFromSeed, signerOf } from "@touchmark/client/keys";
 import { bytesToHex, equalBytes, type Id, portableHasher, utf8ToBytes } from "@touchmark/core";
 import { knownPayers, participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 
 /** Its public key is on the ledger, so a code must withstand an offline search. */
 const CODE_BYTES = 16;

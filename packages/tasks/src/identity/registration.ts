@@ -8,10 +8,10 @@ import { hasRole, nameKey, participantNames, participants, type Role, TRADING_RO
 import { field } from "../fields/field.ts";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { roleField } from "../fields/roles.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { requireRegistrar, requireTradingRoles, requireUnusedKey } from "./checks.ts";
 

@@ -8,9 +8,9 @@ import { keys, type StaffRole } from "@touchmark/state";
 import { type KeyRequestOf, keyRequestField, verifyKeyRequest } from "../fields/key-requests.ts";
 import { sharePartnersWith } from "../files/partner-list.ts";
 import { shareOrderKeys } from "../messages/staff.ts";
+import { task } from "../reads/task.ts";
 import { type StaffMember, staffMember } from "../records/staff.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../reads/task.ts";
 import { confirmStaffTerms, DEFAULT_PERIOD, periodField, STAFF_FIELDS } from "./staff.ts";
 
 const { roles: _, ...TERM_FIELDS } = STAFF_FIELDS;

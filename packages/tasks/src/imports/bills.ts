@@ -14,8 +14,8 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { boundsOf } from "../parts/bill.ts";
-import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../reads/task.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Change } from "./changes.ts";
 import {
   detailsOf,

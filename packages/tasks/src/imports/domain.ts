@@ -1,5 +1,5 @@
-import type { Domain } from "../runtime/domain.ts";
 import { tasksIn } from "../reads/task.ts";
+import type { Domain } from "../runtime/domain.ts";
 
 export const importsDomain: Domain = {
   name: "imports",

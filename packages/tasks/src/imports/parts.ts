@@ -15,8 +15,8 @@ import {
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
 import { defaultCurrency } from "../parts/registration.ts";
-import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../reads/task.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Change } from "./changes.ts";
 import { detailsOf, IMPORT_INPUT, importFile, importOutput, importReport, type Plan } from "./import-file.ts";
 import { type FoundPart, follow, memberPartIn, nameIn, OwnParts, supplierIn } from "./lookup.ts";

@@ -24,8 +24,8 @@ import {
 } from "@touchmark/state";
 import { PartnerList } from "../files/partner-list.ts";
 import { formatUnitPrice, parseUnitPrice, purchaseCurrency } from "../purchasing/prices.ts";
-import type { TaskClient } from "../runtime/client.ts";
 import { task } from "../reads/task.ts";
+import type { TaskClient } from "../runtime/client.ts";
 import type { Change } from "./changes.ts";
 import {
   detailsOf,

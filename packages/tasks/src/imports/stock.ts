@@ -4,9 +4,9 @@ import { formatMeasurement, parseMeasurement, quantityIn } from "@touchmark/clie
 import { LOT_REFERENCE_BYTES_MAX } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { PartnerList } from "../files/partner-list.ts";
+import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Run, storageName } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import type { Change } from "./changes.ts";
 import {
   detailsOf,

@@ -18,7 +18,7 @@ const CURRENCY_SIGNS: Readonly<Record<string, string>> = { "€": "EUR", "£": "
 
 /** "Qty per 100" and "Qty/100 kg" give the output of a bill. */
 const PER_OUTPUT = /(?:[ _(](?:per|pro|je|for)[ _]|\/ ?)(\d[\d.,]{0,12})[ _]?(\p{L}{0,16}[23]?)\)?$/iu;
-const SCALED = /%|percent|thousand|million|tsd|(?:[(\['x×]|in )\s?(?:100|1[,.]?000|000)/i;
+const SCALED = /%|percent|thousand|million|tsd|(?:[(['x×]|in )\s?(?:100|1[,.]?000|000)/i;
 
 type UnitOf = (spelling: string) => string;
 

@@ -2,10 +2,10 @@ import { op } from "@touchmark/client";
 import { Amount, idToText } from "@touchmark/core";
 import { amountDue, type Invoice, invoices } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 export function isOwed({ status }: Invoice): boolean {

@@ -5,13 +5,13 @@ import { op } from "@touchmark/client";
 import { equalBytes, type Id, idToText } from "@touchmark/core";
 import { type Invoice, invoices, type Receivable, receivables } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 /** For example "the invoice to cy for Wheel hub". */

@@ -2,9 +2,9 @@
 import { InputError } from "@touchmark/client";
 import { bytesToHex, equalBytes, type Id } from "@touchmark/core";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { ensureMessageKey } from "./keys.ts";
 import { postMessage, readHeaders, timeAfter } from "./mailbox.ts";
 

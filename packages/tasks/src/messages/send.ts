@@ -1,8 +1,8 @@
 import { InputError } from "@touchmark/client";
 import { orders, rfqs } from "@touchmark/state";
 import { field } from "../fields/field.ts";
-import { participantName } from "../records/names.ts";
 import { task } from "../reads/task.ts";
+import { participantName } from "../records/names.ts";
 import { MESSAGE_TEXT_BYTES_MAX } from "./content.ts";
 import { chosenSubject, defaultRecipient } from "./conversations.ts";
 import { ensureMessageKey } from "./keys.ts";

@@ -5,12 +5,12 @@ import { recipientOfSigningKey } from "@touchmark/client/files";
 import type { Id } from "@touchmark/core";
 import { currentDelegation, managedAccounts, participants } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { listStaff } from "../records/staff.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
-import { task } from "../reads/task.ts";
 import { activeMessageKey, ensureMessageKey, findKeyring } from "./keys.ts";
 import { postMessage, readHeaders, timeAfter } from "./mailbox.ts";
 

@@ -17,11 +17,11 @@ import {
 import { field } from "../fields/field.ts";
 import { correctionReasonField } from "../fields/production.ts";
 import { readConfidential, storeConfidential } from "../files/confidential.ts";
+import { task } from "../reads/task.ts";
 import { quotedTitle, requireOwnDesign } from "../records/design-lookup.ts";
 import { batchesOf, OPERATION_BYTES_MAX } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { type Run, storageName } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { OWN_PART, ownPartField, partReport, partTextField } from "./part-fields.ts";
 import { readPartPage, requirePart } from "./part-page.ts";
 

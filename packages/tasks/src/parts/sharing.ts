@@ -10,10 +10,10 @@ import {
 import { field } from "../fields/field.ts";
 import { partField } from "../fields/version.ts";
 import { partnerNamed } from "../files/partner-list.ts";
+import { task } from "../reads/task.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { OWN_PART, ownPartField, partReport, partTextField } from "./part-fields.ts";
 import { describeSource } from "./part-page.ts";
 

@@ -5,9 +5,9 @@ import { bytesToHex, DIGEST_BYTES, type Digest, Duration, hexToBytes, must, toDi
 import { currencies, supplies } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { hashFile, storeDocuments } from "../files/order-documents.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { payInReference } from "./bank-protocol.ts";
 import { MONEY_FIELDS } from "./payments.ts";

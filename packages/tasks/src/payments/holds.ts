@@ -4,11 +4,11 @@ import { InputError, op } from "@touchmark/client";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
 import { type Hold, holds } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { MONEY_FIELDS, requireFunds } from "./payments.ts";
 

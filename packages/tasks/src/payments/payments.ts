@@ -4,12 +4,12 @@ import { InputError, op } from "@touchmark/client";
 import { bytesToHex } from "@touchmark/core";
 import { balances } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { isAccessDenied } from "../runtime/ledger-reads.ts";
 import { missingFunds } from "../runtime/refusals.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 /** The arguments of a command that takes money, such as `12.50 EUR`. */

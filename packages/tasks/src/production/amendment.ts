@@ -22,12 +22,12 @@ import {
 import { field } from "../fields/field.ts";
 import { correctionReasonField, type Wanted, wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
+import { task } from "../reads/task.ts";
 import type { Found } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import {
   allocate,
   coveredInputs,

@@ -2,9 +2,9 @@ import { ignoreDenial } from "@touchmark/client";
 import { formatMeasurement } from "@touchmark/client/text";
 import { type Id, toId } from "@touchmark/core";
 import { batches, deliveredLots, lots, publicLots } from "@touchmark/state";
+import { tasksIn } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
-import { tasksIn } from "../reads/task.ts";
 
 async function lotTitle(client: TaskClient, id: Id<"lot">): Promise<string | undefined> {
   const stock = await client.get(lots, id).catch(ignoreDenial);

@@ -22,6 +22,7 @@ import { isAtRest, selectedUnits, unitsFields } from "../fields/units.ts";
 import { findConfidential, storeConfidential } from "../files/confidential.ts";
 import { type DocumentResult, documentDigest, storeDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
+import { task } from "../reads/task.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
@@ -30,7 +31,6 @@ import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { type Run, storageName } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 export const INSPECTOR_FIELDS = {

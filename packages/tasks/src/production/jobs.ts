@@ -12,10 +12,10 @@ import {
   orders,
   unitOfVersion,
 } from "@touchmark/state";
+import { task } from "../reads/task.ts";
 import { versionFiles, versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { licenseOrder } from "../trade/orders.ts";
 import { digestField } from "./digest-field.ts";

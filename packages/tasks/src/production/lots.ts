@@ -1,38 +1,37 @@
 /** Lots of material. */
 
-import { batchesOf } from "../runtime/batches.ts";
 import { InputError, op } from "@touchmark/client";
 import {
   entityOfId,
-  type Measurement,
   formatMeasurement,
+  type Measurement,
   quantityIn,
   shortId,
   storageUnitOf,
   timeFromText,
 } from "@touchmark/client/text";
 import {
-  toId,
-  Quantity,
-  utf8ToBytes,
   addNanos,
   equalBytes,
   type Id,
   idToText,
   must,
   type Nanos,
+  Quantity,
+  toId,
+  utf8ToBytes,
 } from "@touchmark/core";
 import {
-  countPositions,
-  parseToken,
-  tokenToText,
   batches,
+  countPositions,
   type Lot,
   lots,
   type PublicLot,
+  parseToken,
   programmes,
   recallCounts,
   standards,
+  tokenToText,
   usedCapacity,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
@@ -43,6 +42,7 @@ import { acknowledgeWarningsField } from "../fields/warnings.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
 import { confirmPurchase } from "../payments/sales.ts";
+import { task } from "../reads/task.ts";
 import { viewerHasRole } from "../records/checks.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
@@ -50,10 +50,10 @@ import { namedLots, resolveAnyLot } from "../records/production-names.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
 import { findMine, onlyChoice } from "../records/related.ts";
 import { checkedWarningLines } from "../records/warnings.ts";
+import { batchesOf } from "../runtime/batches.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { acknowledgeReceivedLots, isLotMarked } from "./lot-recalls.ts";
 import { findPieces, positionsOf, serialsField } from "./pieces.ts";

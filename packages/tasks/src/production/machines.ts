@@ -22,11 +22,11 @@ import { type KeyRequestOf, keyRequestFile, verifyKeyRequest } from "../fields/k
 import { machineField } from "../fields/production.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
+import { task } from "../reads/task.ts";
 import { requireActingAs, viewerHasRole } from "../records/checks.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 /** Returns an unregistered key that is already stored durably. It is called after the request is checked. */

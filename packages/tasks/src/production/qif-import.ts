@@ -15,12 +15,12 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { documentDigest, storeDocument } from "../files/documents.ts";
+import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName, resolve } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import {
   formatFailures,

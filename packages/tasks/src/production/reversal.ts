@@ -19,10 +19,10 @@ import {
 import { field } from "../fields/field.ts";
 import { correctionReasonField, measurementField, wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY } from "../fields/structures.ts";
+import { task } from "../reads/task.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { positionsOf, serialsField } from "./pieces.ts";
 import { allocate, coveredInputs, recordedLotField, totalOf } from "./stock-changes.ts";
 

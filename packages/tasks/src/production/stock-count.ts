@@ -22,12 +22,12 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { correctionReasonField, measurementField } from "../fields/production.ts";
+import { task } from "../reads/task.ts";
 import type { Found } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { agreeTerms } from "./batches.ts";
 import { serialsField, serialsOfBatch } from "./pieces.ts";

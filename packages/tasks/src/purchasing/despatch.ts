@@ -33,12 +33,12 @@ import { partField } from "../fields/version.ts";
 import { storeDocument } from "../files/documents.ts";
 import { serialsField } from "../production/pieces.ts";
 import { batchStockField, isOpenLot } from "../production/stock-changes.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { warningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { describeContent, type Goods, packByRows, packBySize, parsePackingFile } from "./packing.ts";
 import {

@@ -1,9 +1,9 @@
 import { ignoreDenial } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { deliveredLots, isEvent, type Named } from "@touchmark/state";
+import { tasksIn } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
-import { tasksIn } from "../reads/task.ts";
 
 const DELIVERED = "Delivered outside the network";
 

@@ -18,6 +18,7 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { PARTNER_NAME_BYTES_MAX, partnerNamed } from "../files/partner-list.ts";
+import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import { hasPartConsent } from "../records/part-lookup.ts";
@@ -25,7 +26,6 @@ import type { Summary, TaskClient } from "../runtime/client.ts";
 import type { Field, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { describeCredit } from "../trade/order-summary.ts";

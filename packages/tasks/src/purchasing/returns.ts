@@ -15,11 +15,11 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { ITEM_QUANTITY } from "../fields/structures.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values, Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { adjustmentSummary, creditSummary } from "./credit-page.ts";
 import { parseUnitPrice, purchaseCurrency } from "./prices.ts";

@@ -1,13 +1,13 @@
 /** Runs one task on several records. */
 import { InputError, TransactionError } from "@touchmark/client";
 import { type Id, type IdKind, must } from "@touchmark/core";
-import { performTask, type TaskResult } from "./task-result.ts";
+import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { keyText, shortIdText } from "../runtime/ids.ts";
 import type { Entries } from "../runtime/input.ts";
 import { APPROVAL_PENDING } from "../runtime/run.ts";
 import { type AnyTask, recordFieldOf } from "../runtime/task.ts";
-import { recordName } from "../records/record-names.ts";
+import { performTask, type TaskResult } from "./task-result.ts";
 
 /** After these errors the user has stopped, or the outcome is unknown. */
 const STOPPING_CODES: readonly string[] = ["CANCELLED", "OUTCOME_PENDING"];

@@ -5,7 +5,6 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Fields } from "../runtime/field.ts";
 import { type Entries, TaskInput } from "../runtime/input.ts";
 import { withSavedNames } from "../runtime/saved-names.ts";
-import { declarationOf } from "./task.ts";
 import {
   type AnyTask,
   recordFieldOf,
@@ -17,6 +16,7 @@ import {
 } from "../runtime/task.ts";
 import { jsonOf, type Outputs, partsIn, valueText } from "./output.ts";
 import { OutputKinds } from "./output-kinds.ts";
+import { declarationOf } from "./task.ts";
 
 /** A report with the values of the task's outputs. */
 export interface TaskResult extends TaskReport {

@@ -32,6 +32,7 @@ import {
   readSupplyChain,
   type SupplyChain,
 } from "../production/supply-chain.ts";
+import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
 import { batchesOf } from "../runtime/batches.ts";
@@ -40,7 +41,6 @@ import type { Values } from "../runtime/field.ts";
 import { viewerOf } from "../runtime/input.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { withoutProof } from "./proven-contents.ts";
 import { describeRecallSource, recallReasonField, requireRecallReason } from "./recalls.ts";

@@ -8,12 +8,12 @@ import { publicUnits, type Remedy, recallFunds, recalls, remedyOffers, units } f
 import { field } from "../fields/field.ts";
 import { unitField, unitFields, wherePrivate } from "../fields/units.ts";
 import { documentDigest } from "../files/documents.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import { onlyChoice } from "../records/related.ts";
 import { readWarnings } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { OWN_RECALL } from "./recalls.ts";

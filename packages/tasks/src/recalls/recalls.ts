@@ -27,6 +27,7 @@ import { makerField, unitField } from "../fields/units.ts";
 import { partField, versionField } from "../fields/version.ts";
 import { documentDigest } from "../files/documents.ts";
 import { batchNumbersOf, isProducerOf } from "../production/trace.ts";
+import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { resolveAnyLot } from "../records/production-names.ts";
 import { waitForSpread } from "../records/recall-spread.ts";
@@ -34,7 +35,6 @@ import { recordName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { unlessUnreadable } from "../runtime/refusals.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 const NAMED_BATCHES_MAX = 4;

@@ -4,11 +4,11 @@ import { InputError, op } from "@touchmark/client";
 import { equalBytes, ID_BYTES, type Id, toId } from "@touchmark/core";
 import { lots, recallCounts, recalls } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { collectPages } from "../records/pages.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { counted, describeStock } from "./affected-goods.ts";
 
 const LISTED_LOTS_MAX = 2_000;

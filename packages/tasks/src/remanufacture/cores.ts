@@ -8,13 +8,13 @@ import { field } from "../fields/field.ts";
 import { unitField } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
+import { task } from "../reads/task.ts";
 import { requireLive } from "../records/live-units.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { unitSerial } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { resolveByUnit, rulingFields } from "../service/unit-cases.ts";
 

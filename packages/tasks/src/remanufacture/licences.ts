@@ -3,8 +3,8 @@ import { durationToText, idToText } from "@touchmark/core";
 import { ownDesignField } from "../designs/design-fields.ts";
 import { licenceReport, submitLicence, unitsField, VALID_FOR } from "../designs/licence-terms.ts";
 import { field } from "../fields/field.ts";
-import { requireOwnVersion } from "../records/design-lookup.ts";
 import { task } from "../reads/task.ts";
+import { requireOwnVersion } from "../records/design-lookup.ts";
 
 /** RM-1. */
 export const grantRemanufacture = task({

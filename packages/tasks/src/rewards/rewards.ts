@@ -14,6 +14,7 @@ import {
 import { field } from "../fields/field.ts";
 import { lookUpId } from "../fields/records.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { task } from "../reads/task.ts";
 import { requireStatus } from "../records/checks.ts";
 import { resolveVersion } from "../records/design-lookup.ts";
 import { type Found, participantName, resolve, resolvePreferred } from "../records/names.ts";
@@ -23,7 +24,6 @@ import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { FieldContext } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { describeRewardTerms, describeWork, REWARD_ACTIVITY_NAMES, rewardRateLines } from "./reward-page.ts";
 

@@ -60,13 +60,13 @@ import {
   parameters,
   pausedUpTo,
   pauses,
+  QUOTA_PERIOD,
   SINGLETON_KEY,
   sessions,
   storeKey,
   type VersionSchedule,
   versionSchedule,
   versions,
-  QUOTA_PERIOD,
 } from "@touchmark/state";
 import { costIn, submitForCompany } from "./approvals.ts";
 import { batchesOf } from "./batches.ts";

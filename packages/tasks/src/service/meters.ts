@@ -25,13 +25,13 @@ import { NAMED_VALUE } from "../fields/structures.ts";
 import { isInService, unitFields } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
+import { task } from "../reads/task.ts";
 import { requireOwnRole, viewerHasRole } from "../records/checks.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { readUnitUsage, unitSerial } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 /** N-303: a reading with its device's signature. Anyone can carry it to a node. */

@@ -39,13 +39,13 @@ import {
 import { versionField } from "../fields/version.ts";
 import { documentDigest, storeDocument, submitWithDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
+import { task } from "../reads/task.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findMine, findRelated } from "../records/related.ts";
 import { confirmRemoval, readUnitUsage } from "../records/unit-usage.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { FieldContext, Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import {
   checkedReading,

@@ -16,10 +16,10 @@ import { priceField } from "../fields/transfer.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
+import { task } from "../reads/task.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { resolveByUnit, rulingFields } from "./unit-cases.ts";
 

@@ -24,12 +24,12 @@ import {
   sendPartDetails,
 } from "../messages/order-details.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDay, moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { orderOutput, orderReport } from "../trade/order-checks.ts";
 import { describeOwnGoods, designGoods, type Goods, type OwnGoods, ownGoods } from "./goods.ts";

@@ -22,12 +22,12 @@ import { requireFunds } from "../payments/payments.ts";
 import { JOB_OPTIONS } from "../production/job-plans.ts";
 import { acknowledgeLots } from "../production/lot-recalls.ts";
 import { nextSerials, serialPrefixOf } from "../production/serials.ts";
+import { task } from "../reads/task.ts";
 import { versionFiles, versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import {

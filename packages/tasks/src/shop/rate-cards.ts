@@ -9,13 +9,13 @@ import { field } from "../fields/field.ts";
 import { ROWS } from "../fields/rows.ts";
 import { CARD_MATERIAL, SHIPPING_ZONE } from "../fields/structures.ts";
 import { ensureMessageKey } from "../messages/keys.ts";
+import { task } from "../reads/task.ts";
 import { requireOwnRole } from "../records/checks.ts";
 import { type Found, resolve } from "../records/names.ts";
 import { findMine } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { chooseArbiters } from "../trade/arbiters.ts";
 import {

@@ -32,12 +32,12 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { storeFile } from "../files/store-file.ts";
+import { task } from "../reads/task.ts";
 import { indexesInPeriod } from "../records/pages.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 
 /** JSON needs up to six characters for one byte, so the file always fits `REVIEW_FILE_BYTES_MAX`. */
 const TEXT_BYTES_MAX = 2_000;

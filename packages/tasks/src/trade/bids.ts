@@ -35,6 +35,7 @@ import {
 import { field } from "../fields/field.ts";
 import { keepSecret, keptSecret } from "../messages/secrets.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { task } from "../reads/task.ts";
 import { viewerHasRole } from "../records/checks.ts";
 import { type Found, preferring, resolve } from "../records/names.ts";
 import { findRelated } from "../records/related.ts";
@@ -43,7 +44,6 @@ import type { FieldContext, Viewer } from "../runtime/field.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest, type TaskReport } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { rfqBonusNotes } from "./bid-bonus.ts";

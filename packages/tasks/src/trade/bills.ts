@@ -34,6 +34,7 @@ import {
   versionsOfLine,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { addRevisions, type NamedLine, nameLines, readBillLines } from "../records/bill-lines.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import type { Found } from "../records/names.ts";
@@ -42,7 +43,6 @@ import { findMine } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import {
   ORDER_ACTIONS,

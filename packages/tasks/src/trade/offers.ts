@@ -15,12 +15,12 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { storeDocuments } from "../files/order-documents.ts";
+import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { findMine, findRelated } from "../records/related.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import {

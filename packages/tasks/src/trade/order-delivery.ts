@@ -17,13 +17,13 @@ import {
 import { chipOf, scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
+import { task } from "../reads/task.ts";
 import { type Found, participantName } from "../records/names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { requireAssembled } from "./bills.ts";

@@ -26,6 +26,7 @@ import {
 import { field } from "../fields/field.ts";
 import { storeDocuments } from "../files/order-documents.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { task } from "../reads/task.ts";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import { hasPartConsent } from "../records/part-lookup.ts";
@@ -36,7 +37,6 @@ import { type Entries, readEntries } from "../runtime/input.ts";
 import { withProvenState } from "../runtime/proven-state.ts";
 import type { Run } from "../runtime/run.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { checkSubOrder } from "./bills.ts";

@@ -18,13 +18,13 @@ import {
 import { field } from "../fields/field.ts";
 import { storeDocuments } from "../files/order-documents.ts";
 import { requireFunds } from "../payments/payments.ts";
+import { task } from "../reads/task.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { type Found, participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDeadline, moneyLine } from "../runtime/summary.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
 import { checkSubOrder } from "./bills.ts";

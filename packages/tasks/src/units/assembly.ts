@@ -7,11 +7,11 @@ import { type Unit, units } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { isAtRest, isLoose, isSellable, unitField, unitFields, wherePrivate } from "../fields/units.ts";
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
+import { task } from "../reads/task.ts";
 import { requireLive } from "../records/live-units.ts";
 import { confirmRemoval } from "../records/unit-usage.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 const isRemovable = wherePrivate(async ({ parent }, { client, isMe }) => {

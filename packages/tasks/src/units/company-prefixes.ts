@@ -5,9 +5,9 @@ import { requirePrefixFormat } from "@touchmark/client/text";
 import { equalBytes, type Id } from "@touchmark/core";
 import { companyPrefixes } from "@touchmark/state";
 import { field } from "../fields/field.ts";
+import { task } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../reads/task.ts";
 
 const PREFIX_FIELD = field.text("Company prefix", "The digits of the GS1 Company Prefix").positional();
 

@@ -18,13 +18,13 @@ import { field } from "../fields/field.ts";
 import { isAtRest, isInService, topUnitOf, unitFields, wherePrivate } from "../fields/units.ts";
 import { submitWithDocument } from "../files/documents.ts";
 import { fileOutput, noteDocument, noteFields } from "../files/notes.ts";
+import { task } from "../reads/task.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { ownerOf } from "../records/design-lookup.ts";
 import { readOutermost } from "../records/live-units.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 /** The design's owner, the maker and the buyer, who decide about a unit that failed inspection. */

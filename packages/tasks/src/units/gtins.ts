@@ -8,13 +8,13 @@ import { gtinAuthorizations, JOB_UNITS_MAX, jobs, type Lot, lots, units } from "
 import { field } from "../fields/field.ts";
 import type { RecordOptions } from "../fields/records.ts";
 import { isInService, selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
+import { task } from "../reads/task.ts";
 import { participantName, resolve } from "../records/names.ts";
 import { namedUnits, resolveAnyLot } from "../records/production-names.ts";
 import { findRelated } from "../records/related.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 const gtinText = field.text("GTIN", "8, 12, 13 or 14 digits").positional();

@@ -16,12 +16,12 @@ import {
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { selectedUnits, unitFields, unitsFields, wherePrivate } from "../fields/units.ts";
+import { task } from "../reads/task.ts";
 import { requireActingAs } from "../records/checks.ts";
 import { namedUnits } from "../records/production-names.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { isSealable } from "./seal-fields.ts";
 

@@ -8,11 +8,11 @@ import { field } from "../fields/field.ts";
 import { isAtRest, topUnitOf } from "../fields/units.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
+import { task } from "../reads/task.ts";
 import { requireOwnRole, requireStatus, viewerHasRole } from "../records/checks.ts";
 import { namedSeals } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { sealFields } from "./seal-fields.ts";
 

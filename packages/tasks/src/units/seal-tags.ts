@@ -7,11 +7,11 @@ import { orders, type ProofPurpose, publicSeals, sealUids, units } from "@touchm
 import { submitTap } from "../chips/submit-tap.ts";
 import { field } from "../fields/field.ts";
 import { unitFields, wherePrivate } from "../fields/units.ts";
+import { task } from "../reads/task.ts";
 import { requireStatus } from "../records/checks.ts";
 import { namedSeals, namedUnits } from "../records/production-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { ORDER_ACTIONS, requireOrderFor } from "../trade/order-checks.ts";
 import { confirmRelease } from "../trade/order-delivery.ts";

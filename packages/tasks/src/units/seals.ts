@@ -13,10 +13,10 @@ import { orders, publicSeals, sealSlots, units } from "@touchmark/state";
 import { scanSeals, sealsOnUnits } from "../chips/seal-scans.ts";
 import { field } from "../fields/field.ts";
 import { selectedUnits, unitsFields, wherePrivate } from "../fields/units.ts";
+import { task } from "../reads/task.ts";
 import { requireActingAs, requireOwnRole } from "../records/checks.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 import { isSealable, SLOT_FIELD } from "./seal-fields.ts";
 

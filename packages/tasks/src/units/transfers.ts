@@ -8,9 +8,9 @@ import { priceField, TRANSFER_FIELDS, transferTerms } from "../fields/transfer.t
 import { isAtRest, isLoose, isSellable, unitFields, wherePrivate } from "../fields/units.ts";
 import { acknowledgementFor, acknowledgeWarningsField } from "../fields/warnings.ts";
 import { confirmPurchase, dueLines } from "../payments/sales.ts";
+import { task } from "../reads/task.ts";
 import { requireLive } from "../records/live-units.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
-import { task } from "../reads/task.ts";
 import { suggest } from "../runtime/task.ts";
 
 const whereOwned = (fits: (unit: Unit) => boolean) =>

@@ -1,11 +1,12 @@
 /** The check boxes of a list, and the actions on the selected rows. */
-import { useIsPermitted } from "../tasks/permission.ts";
+
 import { type IdKind, idToText } from "@touchmark/core";
 import { kindOf, performForEach, recordFieldOf, type TaskClient, viewerOf } from "@touchmark/tasks/internal";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useMe } from "../account/account.ts";
 import { useRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
+import { useIsPermitted } from "../tasks/permission.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import type { AllRows } from "../ui/tables/download-csv.tsx";

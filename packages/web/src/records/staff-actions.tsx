@@ -1,16 +1,17 @@
 /** I-23: who acted for a company. */
-import { operationPurpose } from "@touchmark/client/text";
+
 import { ignoreDenial } from "@touchmark/client";
+import { operationPurpose } from "@touchmark/client/text";
 import { bytesToHex } from "@touchmark/core";
 import { type StaffAction, staffActions } from "@touchmark/state";
 import { operationName } from "@touchmark/tasks/internal";
+import { tasksOfOperation } from "@touchmark/tasks/internal/domains";
 import { useLiveRead } from "../account/reads.tsx";
 import { valueOfLoad } from "../network/use-load.ts";
 import { Card } from "../ui/card.tsx";
 import { Time } from "../ui/time.tsx";
-import { ParticipantName } from "./links.tsx";
-import { tasksOfOperation } from "@touchmark/tasks/internal/domains";
 import { useCached } from "./cache.ts";
+import { ParticipantName } from "./links.tsx";
 
 /** If several tasks share the operation, the log cannot tell which one ran. */
 export function ActionTitle({ action }: { readonly action: StaffAction }) {

@@ -1,6 +1,5 @@
 /** The ways to start a task: its form, a button, and the buttons of all tasks that fit a record. */
 
-import { useIsPermitted } from "./permission.ts";
 import { toJson } from "@touchmark/core";
 import type { Entity } from "@touchmark/state";
 import {
@@ -23,6 +22,7 @@ import { Button, type ButtonStyle } from "../ui/button.tsx";
 import { Dialog } from "../ui/dialog.tsx";
 import { RadioGroup } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
+import { useIsPermitted } from "./permission.ts";
 import { isShown, type TaskFieldsOptions, useTaskFields } from "./task-fields.tsx";
 
 interface StartOptions {

@@ -1,6 +1,5 @@
 /** A company's serialised items. Pieces and units have the same rows and the same page. */
-import { CSV_PAGE_ROWS } from "../lists/list-reader.ts";
-import { useClient } from "../account/account.ts";
+
 import { idToText } from "@touchmark/core";
 import type { TaskClient } from "@touchmark/tasks";
 import { findSerials, serialReference } from "@touchmark/tasks/internal";
@@ -15,8 +14,10 @@ import {
 import { Package, SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
 import { useLocation } from "preact-iso";
+import { useClient } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { SignedIn } from "../account/signed-in.tsx";
+import { CSV_PAGE_ROWS } from "../lists/list-reader.ts";
 import { factsOf } from "../reads/read-view.tsx";
 import { webColumns } from "../reads/values.tsx";
 import { ListingNote } from "../records/own-records.tsx";

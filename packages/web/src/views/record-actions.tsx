@@ -1,4 +1,3 @@
-import { useIsPermitted } from "../tasks/permission.ts";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
 import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
 import { tasksForRecord } from "@touchmark/tasks/internal/views";
@@ -8,6 +7,7 @@ import { useLiveRead } from "../account/reads.tsx";
 import type { RecordView } from "../declarations/record-view.ts";
 import { declaredKind, isEnabled } from "../declarations/registry.ts";
 import { valueOfLoad } from "../network/use-load.ts";
+import { useIsPermitted } from "../tasks/permission.ts";
 import { TaskButton } from "../tasks/task-controls.tsx";
 import { Button } from "../ui/button.tsx";
 import { Loaded } from "../ui/states.tsx";

@@ -1,4 +1,3 @@
-import { useIsPermitted } from "../tasks/permission.ts";
 import type { AnyTask } from "@touchmark/tasks";
 import { DOMAINS } from "@touchmark/tasks/internal/domains";
 import { bestMatches, isTaskFor } from "@touchmark/tasks/internal/forms";
@@ -6,6 +5,7 @@ import { useMe } from "../account/account.ts";
 import { findDeclared, isEnabled } from "../declarations/registry.ts";
 import { useLoad, valueOfLoad } from "../network/use-load.ts";
 import { useCached } from "../records/cache.ts";
+import { useIsPermitted } from "../tasks/permission.ts";
 
 /** Undefined if the task has the default form. */
 export function ownPageOf(task: string): string | undefined {

@@ -1,13 +1,14 @@
 /** PC-10: lists and finds serialised items. The search reads only the company's rows, so rivals cannot crowd it. */
-import { createdIn, eventRange } from "../../indexer/event-range.ts";
+
 import { listSerialStock, SEARCH_PAGE_MAX, type SerialItem, searchSerials } from "@touchmark/api";
-import { equalBytes, type Id, must, idToText } from "@touchmark/core";
+import { equalBytes, type Id, idToText, must } from "@touchmark/core";
 import { lots, PIECES_MAX, patternSerial, pieceSeeds } from "@touchmark/state";
 import type { Viewer } from "../../access/viewer.ts";
 import { currentIndex } from "../../api/index-access.ts";
 import { type Route, route } from "../../api/router.ts";
 import type { Service } from "../../api/service.ts";
 import { type Condition, type Row, textIn, unionOf } from "../../indexer/database.ts";
+import { createdIn, eventRange } from "../../indexer/event-range.ts";
 import { accountText, storedId, versionText } from "../../indexer/ids.ts";
 import { supplierParts } from "../../indexer/mapped-parts.ts";
 import { nameKey } from "../../indexer/terms.ts";

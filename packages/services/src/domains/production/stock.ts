@@ -1,9 +1,10 @@
 /** The lots that a company has in stock. */
-import { type EventRange, recordFilter } from "../../indexer/event-range.ts";
+
 import type { Page } from "@touchmark/api";
 import { type Id, idToText } from "@touchmark/core";
 import { designVersions, ownerOfVersion, type StateView } from "@touchmark/state";
 import { allOf, marks, type Sql, textIn } from "../../indexer/database.ts";
+import { type EventRange, recordFilter } from "../../indexer/event-range.ts";
 import { accountText, storedId } from "../../indexer/ids.ts";
 import { nameKey } from "../../indexer/terms.ts";
 

@@ -179,6 +179,17 @@ test("QU-2 goods that are restored from the original lot get all its later failu
   expect(it.decisionsOn(idIn(receipt, "lot.restored", "lot", "into"))).toBe("undecided undecided");
 });
 
+test("BA-6 attack: the number of a failure's events does not show a laboratory that the first lot is used up", () => {
+  const [withStock, withoutStock] = [1, 0].map((kept) => {
+    const batch = it.imported();
+    const sampleLot = it.pass(it.split(batch, 1), "Mia", "Otto");
+    it.split(batch, it.lot(batch).left - kept);
+    const sample = it.sampleOp(batch, 0, { standard: it.standard, sampleLot });
+    return it.mustSend("Otto", { ...sample, result: { kind: "stated", verdict: "FAIL" } }).events.length;
+  });
+  expect(withoutStock).toBe(withStock);
+});
+
 test("BA-6 attack: a pass does not show a laboratory that the first lot is used up", () => {
   const batch = it.imported();
   const sampleLot = it.pass(it.split(batch, 1), "Mia", "Otto");

@@ -235,7 +235,10 @@ export const inspectBatch = operation({
       sample: counted,
       digest,
     });
-    if (verdict === "FAIL" && status !== "QUARANTINED" && status !== "EXHAUSTED") quarantineLot(ctx, id);
+    if (verdict === "PASS") return;
+    if (status !== "QUARANTINED" && status !== "EXHAUSTED") quarantineLot(ctx, id);
+    // A laboratory can count its receipt's hidden events, so their number must not depend on the maker's stock.
+    else if (role === "lab") ctx.emit(lotQuarantined, { lot: id, owner: maker, reason: undefined });
   },
 });
 
