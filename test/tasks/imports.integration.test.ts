@@ -99,6 +99,42 @@ async function checkUntidyFiles(story: Story): Promise<void> {
   expect(await story.run("purchase show PO-2 --as mia")).toMatch(/closed/i);
 }
 
+async function checkUnitCorrections(story: Story): Promise<void> {
+  const command = (kind: string, text: string, flags = "") => {
+    writeFileSync("units.csv", text);
+    return `import ${kind} units.csv ${flags}--as mia`;
+  };
+  const correct = "--default partUnits=correct ";
+  await story.run(command("parts", "number\nENAMEL\nTUBE\nWAX\n", "--default unit=pcs "));
+  const bills = "part,component,quantity,unit\nFORK,ENAMEL,8,OZ\nFORK,TUBE,20,IN\nSTEM,TUBE,1,FT\n";
+  expect(await story.failure(command("bills", bills))).toMatch(
+    /ENAMEL from pcs to oz, TUBE from pcs to in\?.*--default .?partUnits=correct/s,
+  );
+  expect(await story.json(command("bills", bills, "--skip-invalid --default partUnits=keep "))).toMatchObject(
+    {
+      needs: { transactions: 0 },
+      skipped: Array(3).fill({ reason: expect.stringContaining("partUnits=correct") }),
+    },
+  );
+  for (const unit of ["EA", "OZ", ""])
+    expect(await story.failure(command("bills", `${bills}SEAT,TUBE,2,${unit}\n`, correct))).toContain(
+      "TUBE has the unit pcs, and row 5 does not agree",
+    );
+  // WAX keeps its unit, because its only bill is skipped.
+  const invalid = `${bills}SEAT,WAX,1,l\nSEAT,NUT,some,EA\n`;
+  expect(await story.run(command("bills", invalid, `--skip-invalid ${correct}`))).toContain(
+    "TUBE from pcs to in",
+  );
+  expect(await story.run("part bill show STEM --as mia")).toMatch(/TUBE +12\s?in/);
+  expect(await story.json(command("bills", bills))).toMatchObject({ unchanged: 3 });
+  const stock = "part,quantity\nWAX,2 kg\nTUBE,3 kg\n";
+  expect(await story.json(command("stock", stock, `--skip-invalid ${correct}`))).toMatchObject({
+    imported: 1,
+    notes: [{ reason: expect.stringContaining("WAX from pcs to kg") }],
+    skipped: [{ reason: expect.stringContaining("new revision") }],
+  });
+}
+
 taskStories("imports", {
   async "interrupted imports resume, repeated ones change nothing, and changed rows are errors"(story) {
     for (const [kind, text] of Object.entries(FILES)) writeFileSync(`${kind}.csv`, text);
@@ -161,6 +197,7 @@ taskStories("imports", {
     expect(await story.json("import bills bills.csv --replace --as mia")).toMatchObject({ imported: 1 });
 
     await checkUntidyFiles(story);
+    await checkUnitCorrections(story);
 
     writeFileSync("many.csv", ["number", ...Array.from({ length: 260 }, (_, at) => `P-${at}`)].join("\n"));
     expect(await story.failure("import parts many.csv --as mia")).toMatch(/--default .?unit=pcs/);

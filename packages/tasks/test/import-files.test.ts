@@ -103,6 +103,13 @@ test.each([
   );
 });
 
+test("a long header or cell is shortened, because every row can repeat the work on it", async () => {
+  const long = "a".repeat(10_000);
+  const { table, rows } = await readRows(LAYOUT, { file: fileOf(`part,unit,${long}\n${long},m,\n`) });
+  expect([table.header[2]?.length, rows[0]?.raw("part").length]).toEqual([256, 2_049]);
+  expect(() => rows[0]?.text("part")).toThrow("more than 2048 bytes");
+});
+
 test("other work runs between the rows of a large file, and no character is split", async () => {
   const part = "a😀".repeat(20_000);
   const order: string[] = [];

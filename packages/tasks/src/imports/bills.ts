@@ -39,6 +39,7 @@ import type { Layout } from "./mapping.ts";
 import type { PartFields } from "./new-parts.ts";
 import { previewOf, rounded, skipEmptyRows } from "./quantities.ts";
 import { areValid, checkEach, groupsOf, type Row } from "./row.ts";
+import { planUnitCorrections } from "./unit-corrections.ts";
 
 export const BILLS: Layout = {
   kind: "bills",
@@ -230,6 +231,7 @@ async function planBills(
     rows.flatMap((it) => [nameIn(it), nameIn(it, "component"), ...substituteNames(it)]),
   );
   const newParts = options.knownPartsOnly ? [] : await parts.addMissing(rows, BILL_PARTS);
+  const corrections = await planUnitCorrections(rows, BILL_PARTS, parts);
   const uses = Map.groupBy(rows, (it) => parts.keyOf(it, "component"));
   const found = await readBills(client, rows, parts);
   const changes = await checkEach(found, async ({ group, version, known, isFixed, isUnapproved }) => {
@@ -267,12 +269,12 @@ async function planBills(
     );
     return { ...billChange(first, group, version, lines), preview };
   });
-  return { changes, newParts, emptyRows, groups: groupsOf(all, (it) => parts.keyOf(it)) };
+  return { changes, newParts, corrections, emptyRows, groups: groupsOf(all, (it) => parts.keyOf(it)) };
 }
 
 export const importBills = task({
   name: "import.bills",
-  operations: ["part.setBill", "part.register"],
+  operations: ["part.setBill", "part.register", "part.correct"],
   audience: ["designer", "maker", "supplier"],
   title: "Import bills",
   summary: "Set the bills of your parts from a CSV or XLSX file",

@@ -8,6 +8,8 @@ export const PREAMBLE_ROWS_MAX = 50;
 /** The first column of a file of refused rows. */
 export const REASON_COLUMN = "Refused because";
 export const COLUMNS_MAX = 1_000;
+/** Every row searches the names of its columns for a unit, a scale and a currency. */
+const COLUMN_NAME_LENGTH_MAX = 256;
 /** A later row with a few more known names is the header of a second table. */
 const HEADER_SHARE_MIN = 0.6;
 
@@ -74,7 +76,8 @@ function withoutTemplate(rows: readonly SheetRow[]): readonly SheetRow[] {
   if (names === undefined || start === undefined) return rows;
   let suffix = "";
   const cells = names.cells.map((name, at) => {
-    if (name === "~") suffix = ` (${types?.cells[at + 2] || types?.cells[at + 1]})`;
+    if (name === "~")
+      suffix = ` (${types?.cells[at + 2] || types?.cells[at + 1]})`.slice(0, COLUMN_NAME_LENGTH_MAX);
     return name === "~" || at === 0 ? "" : name + suffix;
   });
   const data = rows
@@ -92,7 +95,11 @@ function unescaped(rows: readonly SheetRow[]): readonly SheetRow[] {
 function uniqueNames(names: readonly string[], count: number): readonly string[] {
   const used = new Set<string>();
   for (let at = 0; at < count; at++) {
-    let name = names[at]?.replaceAll(/[\s|]+/g, " ").trim() || `Column ${at + 1}`;
+    let name =
+      names[at]
+        ?.slice(0, COLUMN_NAME_LENGTH_MAX)
+        .replaceAll(/[\s|]+/g, " ")
+        .trim() || `Column ${at + 1}`;
     while (used.has(name)) name += ` (column ${at + 1})`;
     used.add(name);
   }

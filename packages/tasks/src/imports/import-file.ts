@@ -28,6 +28,7 @@ import { askAll, defaultQuestion, type Question, UNIT_CHOICES } from "./question
 import { readRows } from "./read-rows.ts";
 import { describeFinding, refusedRowsCsv } from "./refused-rows.ts";
 import { areValid, type Finding, groupsOf, type Row } from "./row.ts";
+import { correctionQuestions, describeCorrections, type UnitCorrection } from "./unit-corrections.ts";
 
 const LISTED_PROBLEMS_MAX = 50;
 const PREVIEW_ROWS_MAX = 1_000;
@@ -104,6 +105,8 @@ type ImportInput = Source & { readonly skipInvalid: boolean; readonly layout: La
 export interface Plan {
   /** The changes refer to these parts by placeholder ids. */
   readonly newParts?: readonly NewPart[];
+  /** The changes already use the corrected units. */
+  readonly corrections?: readonly UnitCorrection[];
   readonly changes: readonly Change[];
   /** Has the outside suppliers that the file adds. */
   readonly partners?: PartnerList;
@@ -149,8 +152,11 @@ function requireNoProblems(name: string, rows: readonly Row[]): void {
   );
 }
 
-/** Leaves out each record that has an invalid row, and the new parts that only such records need. */
-function withoutInvalid(rows: readonly Row[], { groups = [], newParts = [], emptyRows, ...plan }: Plan) {
+/** Leaves out each record that has an invalid row, and the new parts and corrections that only such records need. */
+function withoutInvalid(
+  rows: readonly Row[],
+  { groups = [], newParts = [], corrections = [], emptyRows, ...plan }: Plan,
+) {
   const invalid = rows.filter((it) => it.problem !== undefined && !emptyRows?.has(it));
   const refused = new Set(invalid);
   for (const group of groups) {
@@ -163,8 +169,16 @@ function withoutInvalid(rows: readonly Row[], { groups = [], newParts = [], empt
   }
   const changes = plan.changes.filter((it) => areValid(it.rows));
   const written = new Set(changes.flatMap((it) => it.rows));
-  const needed = newParts.filter((it) => it.rows.some((row) => written.has(row)));
-  return { ...plan, changes, invalid, refused: [...refused], imported: written.size, newParts: needed };
+  const isNeeded = (it: NewPart | UnitCorrection) => it.rows.some((row) => written.has(row));
+  return {
+    ...plan,
+    changes,
+    invalid,
+    refused: [...refused],
+    imported: written.size,
+    newParts: newParts.filter(isNeeded),
+    corrections: corrections.filter(isNeeded),
+  };
 }
 
 function describeNewParts(parts: ImportResult["newParts"]): string | undefined {
@@ -219,8 +233,12 @@ async function checkFile(
       continue;
     }
     const unreadable = new Set(reading.rows.filter((it) => it.problem !== undefined));
-    const checked = withoutInvalid(reading.rows, await plan(reading.rows));
-    const open = planQuestions(checked.invalid, answers);
+    const planned = await plan(reading.rows);
+    const checked = withoutInvalid(reading.rows, planned);
+    const open = [
+      ...planQuestions(checked.invalid, answers),
+      ...correctionQuestions(planned.corrections ?? []),
+    ];
     // A caller that cannot be asked finds these rows among the skipped ones.
     if (open.length === 0 || (input.skipInvalid && client.options.ask === undefined))
       return { ...reading, unreadable, checked };
@@ -250,7 +268,7 @@ export async function importFile(
   const refusedCsv = checked.refused[0] && refusedRowsCsv({ table, heads, rows }, checked.refused);
   const currency = await defaultCurrency(client);
   const registrations = checked.newParts.map((it) => registrationOf(it, currency));
-  const changes = [...registrations, ...checked.changes];
+  const changes = [...registrations, ...checked.corrections, ...checked.changes];
   const newParts = changes
     .flatMap(({ op }) => (op.kind === "part.register" ? op.parts : []))
     .map((it) => ({ partNumber: partLabel(it), name: it.name, unit: formatUnit(it.unit) }));
@@ -275,6 +293,7 @@ export async function importFile(
       }).flatMap(([label, value]) => (value ? [{ label, value: `${value}` }] : [])),
       notes: Object.entries({
         "New parts": describeNewParts(newParts),
+        "Corrected units": describeCorrections(checked.corrections),
         "Unused columns": unusedColumns.join(", "),
       }).flatMap(([label, list]) => (list ? [`${label}: ${list}.`] : [])),
     });
@@ -293,7 +312,7 @@ export async function importFile(
           "Repeat the import.",
         );
     }
-    await submit(final.changes);
+    await submit([...final.corrections, ...final.changes]);
     [firstAssembly] = final.changes.flatMap(({ op }) => (op.kind === "part.setBill" ? [op.version] : []));
   }
   return {

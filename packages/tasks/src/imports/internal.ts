@@ -5,3 +5,4 @@ export { describeNeeds } from "./needs.ts";
 export { UNIT_MISSING } from "./new-parts.ts";
 export { type Proposal, proposeImport } from "./proposal.ts";
 export { type Question, withAnswer } from "./questions.ts";
+export { UNIT_DIFFERS } from "./unit-corrections.ts";

@@ -1,5 +1,5 @@
 /** Finds the records that a file names, with one request for many rows. */
-import { ID_BYTES, type Id, must, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
+import { bytesToKey, ID_BYTES, type Id, must, portableHasher, toId, utf8ToBytes } from "@touchmark/core";
 import { designVersions, type Keyspace, type Part, partNumbers } from "@touchmark/state";
 import { PARTNER_NAME_BYTES_MAX, type Partner, type PartnerList } from "../files/partner-list.ts";
 import { resolveParticipant } from "../records/names.ts";
@@ -19,6 +19,7 @@ export interface FoundPart extends Part {
   readonly version: Id<"vers">;
   readonly isRetired: boolean;
   readonly isNew?: boolean;
+  readonly isUnused?: boolean;
 }
 
 type PartName = readonly [number: string, revision: string];
@@ -56,6 +57,8 @@ function candidatesOf([number, revision]: PartName) {
 /** The caller's parts that a file names. */
 export class OwnParts {
   private readonly found = new Map<string, FoundPart>();
+  /** By id, because a file can name one part in several ways. */
+  private readonly corrected = new Map<string, FoundPart>();
 
   static async read(client: TaskClient, names: readonly PartName[]): Promise<OwnParts> {
     const [parts, owner] = [new OwnParts(), await client.me()];
@@ -67,7 +70,12 @@ export class OwnParts {
       for (const [at, [name, candidates]] of pending.entries()) {
         const [version, record] = [ids[at], records[at]];
         if (version && record?.part)
-          parts.found.set(name, { ...record.part, version, isRetired: record.status === "RETIRED" });
+          parts.found.set(name, {
+            ...record.part,
+            version,
+            isRetired: record.status === "RETIRED",
+            isUnused: record.isUnused === true,
+          });
         candidates.shift();
       }
       pending = pending.filter(([name, candidates]) => candidates.length > 0 && !parts.found.has(name));
@@ -111,11 +119,20 @@ export class OwnParts {
     return part === undefined ? name : `${part.number}\n${part.revision}`;
   }
 
+  setUnit(part: FoundPart, unit: string): void {
+    this.corrected.set(bytesToKey(part.version), { ...part, unit });
+  }
+
+  find(row: Row, field: string, name = nameIn(row, field)): FoundPart | undefined {
+    const part = this.found.get(name.join("\n"));
+    return part && (this.corrected.get(bytesToKey(part.version)) ?? part);
+  }
+
   named(row: Row, field = "part", name = nameIn(row, field)): FoundPart {
     row.required(field);
     const label = JSON.stringify(name.filter(Boolean).join("@"));
     return (
-      this.found.get(name.join("\n")) ??
+      this.find(row, field, name) ??
       row.fail(field, `you have no part ${label}. Check its spelling and case, or import it first.`)
     );
   }

@@ -6,12 +6,12 @@ import { parseConditions } from "./filters.ts";
 import { type Table, tableOf, widthProblem } from "./header.ts";
 import { DATE_ORDERS, DECIMAL_MARKS } from "./notation.ts";
 import type { Answers } from "./questions.ts";
-import type { Cell, Row } from "./row.ts";
+import { type Cell, type Row, VALUE_BYTES_MAX } from "./row.ts";
 import { KINDS, type Kind } from "./synonyms.ts";
 import { readSheets } from "./table.ts";
 
 /** Fields that have no column. Their defaults are the answers to questions. */
-const ANSWER_FIELDS = ["hiddenRows", "extraStock"];
+const ANSWER_FIELDS = ["hiddenRows", "extraStock", "partUnits"];
 const BOARD_FIELDS = ["designators", "value", "footprint"];
 /** Fields that only determine other fields, or whether a row is imported. */
 const READER_FIELDS: Partial<Record<Kind, readonly string[]>> = {
@@ -34,6 +34,8 @@ const READER_FIELDS: Partial<Record<Kind, readonly string[]>> = {
 const JOINS_MAX = 16;
 const ALTERNATIVES_MAX = 16;
 const JOINED_CHARACTERS_MAX = 2_048;
+/** Only these fields hold lists, which can be long. No other row inherits them. */
+const LIST_FIELDS = ["designators", "substitutes"];
 const FORMULA_ERROR = /^#(N\/A|NV|[A-Z/0]{3,12}[!?])$/;
 
 export interface Layout {
@@ -196,13 +198,15 @@ function assignmentsIn(texts: readonly string[], fields: readonly string[]): Rea
 
 export function cellReader(columns: Columns, field: string, { from = [], ...rule }: Rule) {
   const readers = from.map((column) => ({ column: columns.headerOf(column), read: columns.reader(column) }));
+  // Many rows can inherit one cell. The extra character keeps a shortened value over the limit.
+  const lengthMax = LIST_FIELDS.includes(field) ? undefined : VALUE_BYTES_MAX + 1;
   return (row: Row): Cell => {
     for (const [at, { column, read }] of readers.entries()) {
       const cell = read(row.source, row);
       // The ledger stores single lines.
       const written = cell.text.trim().replaceAll(/[\t\r\n]+/g, " ");
       const extracted = rule.extract?.(written) ?? written;
-      const text = (rule.values?.get(extracted) ?? extracted).trim();
+      const text = (rule.values?.get(extracted) ?? extracted).trim().slice(0, lengthMax);
       if (EMPTY.test(text) || (at < from.length - 1 && PLACEHOLDER.test(text))) continue;
       if (FORMULA_ERROR.test(text) && !/name$/i.test(field))
         row.reject(column, `the formula has no result (${text}). Recalculate the sheet, and save it again.`);

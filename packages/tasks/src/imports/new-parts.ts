@@ -69,7 +69,7 @@ export function partNameIn(row: Row, field: string): string {
   return truncate(name, PART_NAME_BYTES_MAX);
 }
 
-function unitIn({ row, fields: { quantity, unit } }: Mention): string | undefined {
+export function unitIn({ row, fields: { quantity, unit } }: Mention): string | undefined {
   if (!row.has(quantity) && row.has(unit)) return row.parse(unit, partUnitOf);
   const amount = row.has(quantity)
     ? row.parse(quantity, () => parseMeasurement(row.amount(quantity, unit)))
@@ -79,11 +79,15 @@ function unitIn({ row, fields: { quantity, unit } }: Mention): string | undefine
   return row.parse(unit, () => partUnitOf(amount.unit, hasFraction));
 }
 
+/** Pieces are divisible if any row has a fraction. */
+export function firstUnit(units: readonly string[]): string | undefined {
+  const divisible = partUnitOf("pcs", true);
+  return units[0] === "pcs" && units.includes(divisible) ? divisible : units[0];
+}
+
 /** Takes the first name and unit that the rows give. Rejects the rows if none has a unit. */
 export async function describePart(mentions: readonly Mention[]) {
-  const units = await checkEach(mentions, unitIn);
-  const divisible = partUnitOf("pcs", true);
-  const stated = units[0] === "pcs" && units.includes(divisible) ? divisible : units[0];
+  const stated = firstUnit(await checkEach(mentions, unitIn));
   // A subassembly that is used in fractions is probably a mixture.
   const fractions = await checkEach(mentions, ({ row, fields }) =>
     stated === undefined && !fields.isAssembly && row.has(fields.quantity)

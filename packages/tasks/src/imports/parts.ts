@@ -23,13 +23,13 @@ import { type FoundPart, follow, memberPartIn, nameIn, OwnParts, supplierIn } fr
 import type { Layout } from "./mapping.ts";
 import { newNumberIn, partNameIn, registrationOf, UNIT_MISSING } from "./new-parts.ts";
 import { checkEach, groupsOf, type Row, uniqueIn } from "./row.ts";
+import { partCorrection } from "./unit-corrections.ts";
 
 export const PARTS: Layout = {
   kind: "parts",
   required: ["number"],
   optional: ["revision", "name", "unit", "divisible"],
 };
-const CORRECTION_COST = { stateBytes: 0, eventBytes: 200, quotaUnits: 1 };
 
 /** CO-18, CO-19: an empty cell leaves the name or the unit as it is. */
 function correctionOf(
@@ -58,17 +58,7 @@ function correctionOf(
     .filter(Boolean)
     .join(", and ");
   row.note("number", details);
-  return {
-    rows: [row],
-    op: op("part.correct", {
-      version,
-      reason: "Corrected by an import",
-      name,
-      unit,
-      hiddenName: known.hiddenName,
-    }),
-    cost: CORRECTION_COST,
-  };
+  return partCorrection([row], version, { ...known, name, unit });
 }
 
 async function planParts(client: TaskClient, rows: readonly Row[]): Promise<Plan> {

@@ -23,7 +23,7 @@ import {
   type Source,
 } from "./mapping.ts";
 import { defaultQuestion, type Question } from "./questions.ts";
-import { checkEach, type Finding, Row } from "./row.ts";
+import { checkEach, type Finding, Row, VALUE_BYTES_MAX } from "./row.ts";
 import { readSheets } from "./table.ts";
 import {
   applyHeaderScale,
@@ -131,7 +131,10 @@ async function applyConditions(
     await checkEach(rows, (row) => {
       const cell = read(((isShared && heads.get(row)) || row).source, row);
       const isKept = row.parse(column, () =>
-        matches(cell.text.trim(), cell.isNumber ? { decimal: "point" } : row.notation),
+        matches(
+          cell.text.slice(0, VALUE_BYTES_MAX).trim(),
+          cell.isNumber ? { decimal: "point" } : row.notation,
+        ),
       );
       if (!isKept) row.exclude(column, `the row does not match ${text}`);
     });

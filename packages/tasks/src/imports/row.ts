@@ -25,7 +25,7 @@ export interface Finding {
   readonly reason: string;
 }
 
-const VALUE_BYTES_MAX = 2_048;
+export const VALUE_BYTES_MAX = 2_048;
 const ROWS_PER_TURN = 1_000;
 
 /** Ends the checks of a row whose problem has been recorded. */
@@ -91,8 +91,7 @@ export class Row {
 
   text(field: string, bytesMax = VALUE_BYTES_MAX): string {
     const text = this.raw(field);
-    const bytes = utf8Length(text);
-    if (bytes > bytesMax) this.fail(field, `the value has ${bytes} bytes, and the limit is ${bytesMax}`);
+    if (utf8Length(text) > bytesMax) this.fail(field, `the value has more than ${bytesMax} bytes`);
     if (/[\p{Cc}\uFFFD]/u.test(text)) this.fail(field, "the value has an unreadable character");
     return text;
   }

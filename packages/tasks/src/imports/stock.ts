@@ -32,6 +32,7 @@ import {
   type Stock,
   stockIn,
 } from "./stock-lots.ts";
+import { planUnitCorrections } from "./unit-corrections.ts";
 
 const LOT_FIELDS = ["revision", "name", "batch", "supplier", "madeOn", "bestBefore", "status", "installedIn"];
 export const STOCK: Layout = {
@@ -40,7 +41,7 @@ export const STOCK: Layout = {
   optional: ["reference", "location", "unit", "packSize", "serial", ...LOT_FIELDS],
 };
 export const SERIALS: Layout = { kind: "serials", required: ["part", "serial"], optional: LOT_FIELDS };
-const LOT_COST = { stateBytes: 1_070, eventBytes: 100, quotaUnits: 2.3, openObjects: 1 };
+const LOT_COST = { stateBytes: 1_210, eventBytes: 100, quotaUnits: 2.3, openObjects: 1 };
 
 function keyOf(row: Row): string {
   return [...nameIn(row), row.raw("batch"), row.raw("location")].join("\n");
@@ -119,6 +120,11 @@ async function planStock(
   );
   const emptyRows = await skipEmptyRows(rows, keyOf);
   const newParts = knownPartsOnly ? [] : await parts.addMissing(rows, [PART_FIELDS]);
+  const corrections = await planUnitCorrections(
+    rows.filter((it) => !emptyRows.has(it)),
+    [PART_FIELDS],
+    parts,
+  );
   // These rows are identified by their position in the group, which the file of refused rows must preserve.
   const groups = groupsOf(
     rows.filter((it) => !it.has("reference") && !it.has("serial")),
@@ -142,6 +148,7 @@ async function planStock(
   return {
     changes: [...pieces, ...lots],
     newParts,
+    corrections,
     groups,
     emptyRows: new Set([...emptyRows, ...declined]),
     partners,
@@ -159,7 +166,7 @@ const STOCK_INPUT = {
 
 export const importOpeningStock = task({
   name: "import.stock",
-  operations: ["lot.import", "part.register"],
+  operations: ["lot.import", "part.register", "part.correct"],
   audience: ["designer", "maker", "supplier"],
   title: "Import opening stock",
   summary: "Record your opening stock from a CSV or XLSX file",

@@ -27,10 +27,16 @@ export async function parseCsv(text: string, options: Options): Promise<readonly
   if (text === "") return [];
   const { Parser } = await import("csv-parse/browser/esm");
   const records: CsvRecord[] = [];
-  const parser = new Parser({
+  const parser: InstanceType<typeof Parser> = new Parser({
     ...options,
     // Records that wait in the stream would make it queue the slices, and then parse them all at once.
-    on_record: (cells, { lines }) => void records.push({ cells, line: lines }),
+    on_record: (cells, { lines }) => {
+      records.push({ cells, line: lines });
+      // The parser builds a costly error for each record whose length differs from the first, even if that is allowed.
+      // With its count at zero, it treats every record as the first.
+      if (options.relax_column_count) Object.assign(parser.info, { records: 0 });
+      return undefined;
+    },
   });
   const ended = new Promise<Error | undefined>((resolve) => {
     parser
@@ -44,6 +50,6 @@ export async function parseCsv(text: string, options: Options): Promise<readonly
   }
   parser.end();
   const error = await ended;
-  if (error !== undefined) throw error;
+  if (error !== undefined) throw Object.assign(error, { records: records.length });
   return records;
 }

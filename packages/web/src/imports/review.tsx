@@ -2,7 +2,13 @@
 import { idToText } from "@touchmark/core";
 import { TaskClient } from "@touchmark/tasks";
 import type { ImportResult } from "@touchmark/tasks/imports";
-import { describeNeeds, EXTRA_STOCK, type Importer, UNIT_MISSING } from "@touchmark/tasks/internal/imports";
+import {
+  describeNeeds,
+  EXTRA_STOCK,
+  type Importer,
+  UNIT_DIFFERS,
+  UNIT_MISSING,
+} from "@touchmark/tasks/internal/imports";
 import { useEffect, useState } from "preact/hooks";
 import { useAction } from "../account/action.tsx";
 import { ActionButton } from "../account/action-button.tsx";
@@ -87,6 +93,7 @@ export function Review({
         {skipped}
       </>
     );
+  const answer = (value: string) => onPreview({ ...input, defaults: [...(input.defaults ?? []), value] });
   const actions = (
     <>
       <Button onClick={onBack}>Back</Button>
@@ -109,10 +116,7 @@ export function Review({
       <Card title={titleOf(result)} description={summaryOf(result)} actions={actions}>
         {result.skipped.some((it) => it.reason === UNIT_MISSING) && (
           <Notice tone="warning" title="Some new parts have no unit. Are they all counted in pieces?">
-            <Button
-              small
-              onClick={() => onPreview({ ...input, defaults: [...(input.defaults ?? []), "unit=pcs"] })}
-            >
+            <Button small onClick={() => answer("unit=pcs")}>
               Yes, use pieces
             </Button>
             <p class="small">If not, go back and choose the column of units, or add one to the file.</p>
@@ -120,15 +124,20 @@ export function Review({
         )}
         {result.skipped.some((it) => it.reason === EXTRA_STOCK) && (
           <Notice tone="warning" title="Some parts already have stock. Are these rows additional stock?">
-            <Button
-              small
-              onClick={() => onPreview({ ...input, defaults: [...(input.defaults ?? []), "extraStock=add"] })}
-            >
+            <Button small onClick={() => answer("extraStock=add")}>
               Yes, add them
             </Button>
             <p class="small">
               If you only renamed a location or a batch, adding them counts the stock twice.
             </p>
+          </Notice>
+        )}
+        {result.skipped.some((it) => it.reason.startsWith(UNIT_DIFFERS)) && (
+          <Notice tone="warning" title="The file has other units for some unused parts. Correct these parts?">
+            <Button small onClick={() => answer("partUnits=correct")}>
+              Yes, correct the units
+            </Button>
+            <p class="small">The skipped rows below name each part and its new unit.</p>
           </Notice>
         )}
         {result.unusedColumns.length > 0 && (
