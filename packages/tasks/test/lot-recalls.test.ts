@@ -31,7 +31,7 @@ test.each([
   async (counts, expected) => {
     const client = {
       api: { call: () => Promise.resolve({ items: [] }) },
-      getMany: () => Promise.resolve([counts]),
+      getMany: (space: object) => Promise.resolve(space === recallCounts ? [counts] : []),
     };
     const lot = idToText("lot", toId("lot", bytesOf(0)));
     expect(await checkedWarningLines(client as never, [lot])).toHaveLength(expected);

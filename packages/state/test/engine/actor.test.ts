@@ -215,7 +215,8 @@ test("L-8 key, permission, governance and currency operations cannot be delegate
   const delegated = registry.operations
     .filter(({ by }) => by === undefined || by.includes("session") || by.includes("delegation"))
     .map((it) => it.name);
-  expect(delegated.filter((it) => !isDelegable(it))).toEqual(["session.revoke"]);
+  // I-22: only a company's server registers a machine for its owner, and it needs an approval.
+  expect(delegated.filter((it) => !isDelegable(it))).toEqual(["machine.register", "session.revoke"]);
   const ledger = fundedLedger({ Iss: 10 });
   plantSession(ledger, "Iss", scopeOf(ledger, { ops: [502] }));
   const burn = { kind: "currency.burn", currency: "EUR", amount: amount(1) };

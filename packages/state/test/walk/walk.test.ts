@@ -41,12 +41,15 @@ test.each([
   expect(missing).toEqual([]);
 });
 
-test("RT-1 RT-5 RT-7 invariants hold in a short walk that returns and credits goods", () => {
-  const result = walk(1, { ops: 400, focus: "returns" });
-  summary.add(result);
-  expect(lines(result)).toEqual([]);
-  for (const kind of ["shipment.adjust", "credit.issue"])
-    expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(0);
+test("RT-1 RT-5 RT-7 invariants hold in short walks that return and credit goods", () => {
+  let missing = ["shipment.adjust", "credit.issue"];
+  for (let seed = 1; missing.length > 0 && seed <= FOCUSED_WALKS_MAX; seed++) {
+    const result = walk(seed, { ops: 400, focus: "returns" });
+    summary.add(result);
+    expect(lines(result)).toEqual([]);
+    missing = missing.filter((it) => timesOf(result.coverage, it, "ok") === 0);
+  }
+  expect(missing).toEqual([]);
 });
 
 const FOCUSED_WALKS_MIN = sampleSize({ quick: 1, full: 8 });
