@@ -253,6 +253,17 @@ test("CO-20 attack: a bill that staff wrote lets them consume no certified mater
   expect(mia.code("Max", declare(lot))).toBe("ok");
 });
 
+test("CO-20 attack: staff cannot make units under their own bill, because a batch would make the inputs final", () => {
+  const [version, mia] = [it.part(), hire()];
+  expect(mia.code("Max", billOp(version))).toBe("ok");
+  const job = it.running({ ...it.stock(), version }, { lot: wrong, reserve: 100, quantity: 4 });
+  it.mustSend("Mia", it.produceOp(job, 1));
+  const codes = [it.produceOp(job, 1), it.produceBatchOp(job)].map((op) => mia.code("Max", op));
+  it.mustSend("Mia", { kind: "job.close", job });
+  expect(amendUnits(job, { returned: of(wrong, 5) })).toBe("MASS_OUT_OF_BOUNDS");
+  expect(codes).toEqual(["APPROVAL_NEEDED", "ok"]);
+});
+
 test("CO-20 staff write first bills from the top level down, but need an approval to change one", () => {
   const [top, child, mia] = [it.part(), it.part(), hire()];
   const ops = [{ ...billOp(top), lines: [partLine(child, 1)] }, billOp(child), billOp(child, 9_999)];

@@ -87,7 +87,9 @@ function countUnapprovedBill(ctx: Context, output: JobOutput, inputs: Returnable
   const { version } = ctx.require(jobs, output.job);
   if (!isOwnPart(ctx, version) || ctx.get(bills, version)?.isUnapproved !== true) return;
   const isStrict = strictReason(ctx, { ...output, quantity: 0 }) !== undefined;
-  if (isStrict || inputs.some((it) => isClaimedInput(ctx, it.lot))) ctx.countTrade();
+  // DV-4: units can no longer deviate once their job has made a batch, or too many units.
+  const mayBecomeStrict = output.batch === undefined;
+  if (isStrict || inputs.some((it) => isClaimedInput(ctx, it.lot)) || mayBecomeStrict) ctx.countTrade();
 }
 
 function recordInputs(ctx: Context, output: JobOutput, inputs: Returnable): void {
