@@ -33,7 +33,7 @@ export const STAFF_STORIES: Readonly<Record<string, (story: Story) => Promise<vo
     // The command line would otherwise open files with the companies' keys.
     for (const company of ["max", "mia"]) rmSync(join(story.home, "keys", `${company}.json`));
 
-    writeFileSync("parts.csv", "number,name\nPIN,Pin\nWIRE,Wire\n");
+    writeFileSync("parts.csv", "number,name,unit\nPIN,Pin,pcs\nWIRE,Wire,pcs\n");
     writeFileSync("stock.csv", "part,quantity,batch\nWIRE,500,W1\n");
     for (const kind of ["parts", "stock"]) await seller(`import ${kind} ${kind}.csv`);
     await seller("part bill set PIN WIRE=1");
