@@ -3,7 +3,7 @@
  * records the responses that the scenario uses. Then run the scenario under each of `attacks()`.
  */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import { text } from "node:stream/consumers";
+import { buffer } from "node:stream/consumers";
 import { nodeFetch } from "@touchmark/client/native";
 import { type Json, must } from "@touchmark/core";
 
@@ -183,13 +183,23 @@ export class ByzantineProxy {
     const { active } = this;
     const chunks: Uint8Array[] = [];
     for await (const chunk of request) chunks.push(chunk);
-    const forward = async (): Promise<ProxyReply> => {
+    const send = async () => {
       const { authorization, "content-type": type = "" } = request.headers;
       const headers = { "content-type": type, ...(authorization && { authorization }) };
       const { signal } = new AbortController();
       const init = { method, headers, signal, ...(method !== "GET" && { body: Buffer.concat(chunks) }) };
       const honest = await nodeFetch(`${this.target}${url}`, init);
-      return { status: honest.status, json: JSON.parse(await text(must(honest.chunks?.(), "a body"))) };
+      return { honest, body: await buffer(must(honest.chunks?.(), "a body")) };
+    };
+    // A file's content is not JSON, so it has no fields to attack.
+    if (method === "GET" && url.endsWith("/content")) {
+      const { honest, body } = await send();
+      response.writeHead(honest.status, { "content-type": honest.headers.get("content-type") ?? "" });
+      return void response.end(body);
+    }
+    const forward = async (): Promise<ProxyReply> => {
+      const { honest, body } = await send();
+      return { status: honest.status, json: JSON.parse(body.toString()) };
     };
     const route = routeOf(method, url);
     const isAttacked = active?.attack.route === route;
