@@ -3,6 +3,7 @@ import { parseMeasurement } from "@touchmark/client/text";
 import { toId, utf8ToBytes } from "@touchmark/core";
 import { PIECES_MAX, ssccOf, toPositions } from "@touchmark/state";
 import { numbered, parser, type Target } from "../../../test/support/fuzz/target.ts";
+import { STOCK_SHEET, workbook } from "../../../test/support/workbook.ts";
 import { parseEmail } from "../src/identity/registrar-api.ts";
 import { BILLS } from "../src/imports/bills.ts";
 import type { Layout } from "../src/imports/mapping.ts";
@@ -15,7 +16,6 @@ import { type Goods, packByRows, packBySize, parsePackingFile } from "../src/pur
 import { checkPackingList, decodePackingList, encodePackingList } from "../src/purchasing/packing-list.ts";
 import { parseSscc } from "../src/purchasing/sscc.ts";
 import { parseTermsFile } from "../src/trade/terms-file.ts";
-import { STOCK_SHEET, workbook } from "./workbook.ts";
 
 const code = (number: number) => ssccOf("095299990000000", number);
 const goods: readonly Goods[] = [

@@ -1,12 +1,12 @@
 import { bytesSource } from "@touchmark/client/files";
 import { measurementIn, parseMeasurement, partUnitOf } from "@touchmark/client/text";
 import { expect, test } from "vitest";
+import { STOCK_SHEET, workbook } from "../../../test/support/workbook.ts";
 import { BILLS } from "../src/imports/bills.ts";
 import type { Layout, Source } from "../src/imports/mapping.ts";
 import { readRows } from "../src/imports/read-rows.ts";
 import { refusedRowsCsv } from "../src/imports/refused-rows.ts";
 import { STOCK } from "../src/imports/stock.ts";
-import { STOCK_SHEET, workbook } from "./workbook.ts";
 
 const TOP = { defaults: ["part=TOP"] };
 

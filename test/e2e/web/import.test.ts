@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { workbook } from "../../support/workbook.ts";
 import { checkLayout, VIEWS } from "./support/accessibility.ts";
 import { visit } from "./support/browser.ts";
 import { button, card, press, savedText, upload } from "./support/controls.ts";
@@ -11,7 +12,7 @@ LAMP-1,LAMP-SCREW,Screw M3,4,pcs
 LAMP-2,=SHADE,Shade,some,pcs
 `;
 
-await webDevnet();
+const devnet = await webDevnet();
 
 test("a dropped bill is mapped, previewed and imported with its parts, and its refused row can be saved", async () => {
   const page = await visit("/import", "max");
@@ -31,4 +32,20 @@ test("a dropped bill is mapped, previewed and imported with its parts, and its r
     .getByRole("link", { name: /LAMP-CABLE/ })
     .first()
     .waitFor();
+});
+
+test("a workbook is imported after the user agrees to correct an unused part's unit", async () => {
+  await devnet.json("part create LAMP-PAINT --name Paint --unit pcs --as max");
+  const rows = [
+    ["Parent", "Component", "Quantity", "Unit"],
+    ["LAMP-3", "LAMP-PAINT", "25", "g"],
+  ].map((cells) => `<row>${cells.map((it) => `<c t="str"><v>${it}</v></c>`).join("")}</row>`);
+  const page = await visit("/import", "max");
+  await page.getByLabel("File to import").setInputFiles(upload("paint.xlsx", workbook(rows.join(""))));
+  await press(page, "Preview");
+  await press(page, "Yes, correct the units");
+  await button(page, "Import 1 row").waitFor();
+  expect(await card(page, "Quantities").innerText()).toMatch(/LAMP-PAINT.*25\sg/s);
+  await press(page, "Import 1 row");
+  await page.getByRole("link", { name: "Open LAMP-3" }).waitFor();
 });

@@ -35,7 +35,7 @@ async function search(client: TaskClient, serial: string, pagesMax: number) {
   return { items: [...items.values()], isComplete: isComplete && after === undefined };
 }
 
-/** A text that names only this item. */
+/** A string that names only this item. */
 export function serialReference({ record, serial }: SerialItem): string {
   return `${shortIdText(record)}/${serial}`;
 }

@@ -10,7 +10,7 @@ import { type TaskInput, unwrapId } from "./input.ts";
 import { unlessUnreadable } from "./refusals.ts";
 import type { Run } from "./run.ts";
 
-/** What a user is told when a task has finished. */
+/** The report that a user sees when a task has finished. */
 export interface TaskReport {
   /** One or two sentences, such as "Sent 2.50 EUR to ben." */
   readonly message: string;

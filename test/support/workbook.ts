@@ -1,4 +1,4 @@
-import { zip } from "../../../test/support/zip.ts";
+import { zip } from "./zip.ts";
 
 const STYLES = `<styleSheet><numFmts><numFmt numFmtId="164" formatCode="00000"/><numFmt numFmtId="165" formatCode="0.0\\ &quot;yd&quot;"/><numFmt numFmtId="166" formatCode="0 &quot;fl oz&quot;_)"/></numFmts>
 <cellXfs><xf numFmtId="0"/><xf numFmtId="14"/><xf numFmtId="164"/><xf numFmtId="165"/><xf numFmtId="166"/></cellXfs></styleSheet>`;
