@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 
 const ROOT = join(import.meta.dirname, "../..");
-const LOST_FINALS = join(ROOT, "packages/simulator/test/scenarios/traces/i-lost-finals.scenario");
+const LOST_FINALS = join(ROOT, "packages/simulator/scenarios/traces/i-lost-finals.scenario");
 
 function scenario(...args: readonly string[]): { status: number | null; stdout: string; stderr: string } {
   const script = join(ROOT, "scripts/sim.ts");

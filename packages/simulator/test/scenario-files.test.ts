@@ -9,7 +9,7 @@ import { runScenario } from "../src/scenario/run.ts";
 import type { Scenario } from "../src/scenario/scenario.ts";
 import { ScenarioError } from "../src/scenario/tokens.ts";
 
-const DIRECTORY = join(import.meta.dirname, "scenarios");
+const DIRECTORY = join(import.meta.dirname, "../scenarios");
 const ENDING = ".scenario";
 const NAMES = globSync(`**/*${ENDING}`, { cwd: DIRECTORY })
   .map((file) => file.slice(0, -ENDING.length))

@@ -31,6 +31,19 @@ export function isSameSet(a: readonly ValidatorKey[], b: readonly ValidatorKey[]
   return a.length === b.length && a.every((key, i) => equalBytes(key, b[i] ?? key));
 }
 
+/** The input of an election, which all correct nodes agree on. */
+export type Electorate = Pick<Committee, "epoch" | "keys" | "n" | "f">;
+
+/**
+ * P-20: returns the leader of a view, as an index into `keys`. Views start at 0 in each epoch.
+ * - The result must depend only on the arguments.
+ * - It must be defined and fast for every view, because a peer can name any view.
+ * - Successive views must soon have f + 1 different leaders, or faulty ones could lead forever.
+ */
+export type Election = (electorate: Electorate, view: number) => number;
+
+export const roundRobin: Election = ({ n }, view) => view % n;
+
 /** The validators of one epoch, with the fault and quorum thresholds for their number. */
 export class Committee {
   readonly epoch: Epoch;
@@ -41,14 +54,19 @@ export class Committee {
   /** The quorum size: ⌈(n + f + 1) / 2⌉. Any two quorums share f + 1 validators, and so a correct one. */
   readonly quorum: number;
   private readonly indexByKey: ReadonlyMap<string, ValidatorIndex>;
+  private readonly election: Election;
+  /** A replica asks for its view's leader many times in each step, and an election may be costly. */
+  private lastElected: { readonly view: number; readonly leader: ValidatorIndex } | undefined;
 
-  constructor(epoch: Epoch, keys: readonly ValidatorKey[]) {
+  /** Certificates do not depend on the leader, so a caller that verifies only those can omit `election`. */
+  constructor(epoch: Epoch, keys: readonly ValidatorKey[], election = roundRobin) {
     assert(
       isValidatorSet(keys),
       `a validator set must have 1 to ${VALIDATORS_MAX} distinct keys in ascending order`,
     );
     this.epoch = epoch;
     this.keys = keys;
+    this.election = election;
     this.n = keys.length;
     this.f = Math.floor((this.n - 1) / 3);
     this.quorum = Math.ceil((this.n + this.f + 1) / 2);
@@ -73,8 +91,13 @@ export class Committee {
 
   /** P-5: the leader changes only with the view. */
   leaderOf(view: number): ValidatorIndex {
-    const index = view % this.n;
-    assert(this.isIndex(index), "the leader must be a committee member");
-    return index;
+    if (this.lastElected?.view === view) return this.lastElected.leader;
+    const leader = this.election(this, view);
+    assert(
+      this.isIndex(leader),
+      `P-20: the election must return an index from 0 to ${this.n - 1}, got ${leader} for view ${view}`,
+    );
+    this.lastElected = { view, leader };
+    return leader;
   }
 }

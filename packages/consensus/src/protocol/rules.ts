@@ -4,7 +4,7 @@
  * is eligible for the block. TTL (`ttl`) is the longest time for which a transaction may be valid.
  */
 import type { View } from "@touchmark/core";
-import type { Committee } from "./committee.ts";
+import { type Committee, type Election, roundRobin } from "./committee.ts";
 import type { Message, PrepareCertificate } from "./messages.ts";
 import type { Params } from "./params.ts";
 import { maxTime } from "./time.ts";
@@ -183,6 +183,12 @@ export interface Rules {
   readonly lanes: LaneRules;
   readonly order: OrderRules;
   readonly agreement: AgreementRules;
+  readonly election: Election;
 }
 
-export const RULES: Rules = { lanes: LANE_RULES, order: FAIR_ORDER, agreement: AGREEMENT_RULES };
+export const RULES: Rules = {
+  lanes: LANE_RULES,
+  order: FAIR_ORDER,
+  agreement: AGREEMENT_RULES,
+  election: roundRobin,
+};

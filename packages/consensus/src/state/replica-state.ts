@@ -78,7 +78,7 @@ export class ReplicaState {
     const { publicKey } = config.signer;
     assert(isValidatorKey(publicKey), "a replica's key must be 32 bytes");
     this.ownKey = publicKey;
-    this.members = new Committee(Epoch.of(0), genesis.validators);
+    this.members = new Committee(Epoch.of(0), genesis.validators, this.rules.election);
     this.selfIndex = this.members.indexOf(config.signer.publicKey);
     this.epochEnd = Height.of(params.epochHeights);
     this.delivered = {
@@ -94,7 +94,7 @@ export class ReplicaState {
   /** Y-1: starts from a checkpoint. The first `executed` input will be for the checkpoint's height. */
   startFrom({ data, finality }: Pick<Checkpoint, "data" | "finality">): void {
     const { epoch, height, digest, blockHash, horizon } = data.order;
-    this.members = new Committee(epoch, data.validators);
+    this.members = new Committee(epoch, data.validators, this.rules.election);
     this.selfIndex = this.members.indexOf(this.signer.publicKey);
     this.epochEnd = data.epochEnd;
     this.validatorsSince = finality.validatorsSince;
@@ -180,7 +180,7 @@ export class ReplicaState {
 
   /** E-1: installs the next committee after the epoch's last height. */
   startEpoch(keys: readonly ValidatorKey[]): void {
-    this.members = new Committee(Epoch.of(this.committee.epoch + 1), keys);
+    this.members = new Committee(Epoch.of(this.committee.epoch + 1), keys, this.rules.election);
     this.selfIndex = this.members.indexOf(this.signer.publicKey);
     this.epochEnd = Height.of(this.finalHeight + this.params.epochHeights);
     // A joiner that is not yet in the new committee keeps its lane without interruption.
