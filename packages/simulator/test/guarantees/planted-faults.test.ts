@@ -24,7 +24,7 @@ const BY_SEARCH = [
   ["no-deduplication", "at-most-once"],
 ] as const;
 
-const SCENARIOS = join(import.meta.dirname, "../scenarios");
+const SCENARIOS = join(import.meta.dirname, "../../scenarios");
 const SPEC = join(import.meta.dirname, "../../../../docs/spec/agreement.md");
 
 /** The faults that a scenario declares with `fails with`. scenario-files.test.ts runs those scenarios. */
