@@ -36,6 +36,7 @@ const FORWARDED = [
   "node recover",
   "node verify",
   "node repair",
+  "node migrate",
   "node rollback",
   "node backup",
   "node restore",

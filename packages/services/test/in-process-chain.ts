@@ -193,6 +193,7 @@ export class InProcessChain {
     );
     const connection = {
       address: "",
+      wireVersion: 1,
       direction: "outbound",
       since: Date.now(),
       score: 0,

@@ -136,6 +136,8 @@ const peer = tuple({
   key: publicKey,
   address: text(0, 512),
   direction: choice(["inbound", "outbound"]),
+  /** The highest version of the peer protocol that both nodes speak. */
+  wireVersion: integer(1, 0xffff),
   since: Nanos.schema,
   bytesIn: countSchema,
   bytesOut: countSchema,

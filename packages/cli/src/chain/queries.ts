@@ -133,7 +133,17 @@ const peersCommand = command("chain peers", {
   const members = rowsOf(toJson(validatorsResponse, await api.call(listValidators)));
   const roleOf = (key: unknown) => (members.some((it) => it["key"] === key) ? "validator" : "follower");
   const rows = rowsOf({ items }).map((it) => ({ ...it, role: roleOf(it["key"]) }));
-  const columns = ["key", "role", "address", "direction", "bytesIn", "bytesOut", "queuedBytes", "score"];
+  const columns = [
+    "key",
+    "role",
+    "address",
+    "direction",
+    "wireVersion",
+    "bytesIn",
+    "bytesOut",
+    "queuedBytes",
+    "score",
+  ];
   out.list(columns, rows, "No peers connected.", { table: "peers" });
   const banned = rowsOf({ items: bans });
   if (banned.length > 0 || isCsv)

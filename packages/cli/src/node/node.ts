@@ -20,6 +20,7 @@ const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
   config: "Change a setting in a node's config.toml",
   verify: "Re-execute a stopped node's blocks, and compare the results and the search index",
   repair: "Rebuild a stopped node's damaged data from its blocks and its peers",
+  migrate: "Migrate a stopped node's data to this release's disk format",
   rollback: "Roll a stopped node's chain back to an earlier height",
   backup: "Write an encrypted backup of a node, without its validator key",
   restore: "Create a node's home directory from a backup",

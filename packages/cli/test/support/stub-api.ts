@@ -250,7 +250,7 @@ export const ACCOUNT = "acct1qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqmy2f2x";
 /** The address contains a terminal escape sequence, as a malicious node might send. */
 const PEER = {
   ...{ key: ZERO, address: "\u001b[2Jgone", direction: "inbound", since: "1", bytesIn: 1, bytesOut: 2 },
-  ...{ framesIn: 3, framesOut: 4, queuedBytes: 5, framesDropped: 6, score: 60 },
+  ...{ framesIn: 3, framesOut: 4, queuedBytes: 5, framesDropped: 6, wireVersion: 1, score: 60 },
 };
 
 function sse(cursor: string): string {

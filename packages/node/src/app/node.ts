@@ -456,8 +456,14 @@ export class TouchmarkNode {
       keyChanges: () => this.membership.configured,
       followersMax: config["p2p.max-followers"],
       isListed: (key) => this.membership.isPermitted(key),
-      onRejection: ({ code, by, address }) =>
-        this.log.warn("connection rejected", { code, by, address, ...REJECTION_FIXES[code] }),
+      onRejection: ({ code, by, address, detail }) =>
+        this.log.warn("connection rejected", {
+          code,
+          by,
+          address,
+          ...(detail && { detail }),
+          ...REJECTION_FIXES[code],
+        }),
       onUnreachable: (address, error) => this.log.info("peer unreachable", { address, error }),
       onEveryRejection: (notice) => this.peerManager.connectionRejected(notice),
       isBarred: (address) => this.peerManager.isBarred(address),

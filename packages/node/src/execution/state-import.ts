@@ -16,6 +16,7 @@ import {
 import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { BufferedStore } from "../storage/buffered-store.ts";
 import { localDisk } from "../storage/disk.ts";
+import { isOtherFormat } from "../storage/disk-format.ts";
 import { LevelStore, requireState } from "../storage/level-store.ts";
 import { PageFiles } from "../storage/page-files.ts";
 import { WriteBuffer } from "../storage/write-buffer.ts";
@@ -152,7 +153,12 @@ export class StateImport {
 
 /** T-15: each flush first makes the new pages durable. */
 async function openStorage(path: string): Promise<ImportStorage> {
-  const database = await LevelStore.open({ path });
+  const database = await LevelStore.open({ path }).catch((error: unknown) => {
+    if (!isOtherFormat(error)) throw error;
+    // N-1045: another release began this import.
+    rmSync(path, { recursive: true });
+    return LevelStore.open({ path });
+  });
   const pages = await PageFiles.open(database.path, { disk: localDisk, sync: true });
   const store = new BufferedStore(database, WriteBuffer.create(), [
     { prepareFlush: () => ({ paths: pages.takeUnsynced(), writes: [] }), completeFlush: () => undefined },

@@ -42,6 +42,7 @@ const SEEN_MS = 30_000;
 /** Short, because a restarted peer has forgotten its backoff and would be penalised for ignoring it. */
 const PRUNE_BACKOFF_MS = 10_000;
 
+/** N-1041: a message is relayed unchanged, so the topic names its format, whatever the wire version. */
 function topicName(topic: Topic): string {
   return `touchmark/${topic}/1`;
 }

@@ -34,11 +34,12 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
+import { highestCommonVersion, type VersionRange, versionMismatch } from "../runtime/version-range.ts";
 import { FrameStream } from "./frame-stream.ts";
 import type { Peer, Session } from "./peer.ts";
 import type { ConnectionRejection, RejectionCode, StreamName, TransportLimits } from "./transport.ts";
 
-/** The libp2p protocol name of a stream. */
+/** The libp2p protocol name of a stream. N-1040: it is the same in every wire version. */
 export function protocolOf(streamName: StreamName): string {
   return `/touchmark/stream/${streamName}/1`;
 }
@@ -68,6 +69,7 @@ export interface HandshakeHost {
 interface InboundHandshake {
   readonly peer: Peer;
   readonly hello: Hello;
+  readonly wireVersion: number;
   readonly remoteHello: Uint8Array;
   readonly localHello: Uint8Array;
   readonly consensus: FrameStream;
@@ -130,16 +132,30 @@ export class Handshaker {
       if (result.kind === "rejected") return this.close(connection, result.code, "them", peer.key);
       if (!equalBytes(result.hello.key, peer.key))
         return await this.onWrongKey(connection, peer.key, result.hello.key, signal);
+      const wireVersion = highestCommonVersion(signer.versions, result.hello.versions);
+      if (wireVersion === undefined) return this.onWrongVersion(connection, result.hello);
       const localProof = signer.createProof(remoteHello, localHello);
       const [content, proof] = await this.exchange(connection, "content", localProof, signal);
       const rejection = signer.verifyProof(proof, { key: peer.key, remoteHello, localHello });
       if (rejection !== undefined) return this.reject(connection, content, rejection.code);
       if (peer.outboundHandshake !== connection)
         throw new ConnectionAborted("superseded by another connection");
-      this.host.connected(peer, { connection, hello: result.hello, streams: { consensus, content } });
+      this.host.connected(peer, {
+        connection,
+        hello: result.hello,
+        wireVersion,
+        streams: { consensus, content },
+      });
     } finally {
       if (peer.outboundHandshake === connection) peer.outboundHandshake = undefined;
     }
+  }
+
+  private async onWrongVersion(connection: Connection, { key, versions }: Hello): Promise<void> {
+    const detail = versionMismatch(this.host.signer.versions, versions, "peer");
+    const address = connection.remoteAddr.toString();
+    this.host.rejected({ code: "WRONG_VERSION", by: "us", address, key, detail });
+    await closeGracefully(connection);
   }
 
   private async onWrongKey(
@@ -173,6 +189,12 @@ export class Handshaker {
       return this.reject(connection, consensus, "HELLO_MALFORMED");
     }
     const { hello } = result;
+    const wireVersion = highestCommonVersion(signer.versions, hello.versions);
+    if (wireVersion === undefined) {
+      // N-1040: unlike a rejection, a hello proves to the dialler which side needs an upgrade.
+      consensus.write(signer.createHello(id));
+      return this.onWrongVersion(connection, hello);
+    }
     const peer = this.host.peerOf(hello.key);
     if (!this.mayConnect(peer, hello)) return this.reject(connection, consensus, "DUPLICATE");
     if (peer.outboundHandshake !== undefined)
@@ -182,7 +204,7 @@ export class Handshaker {
       abortConnection(peer.inboundHandshake, "superseded by a newer connection");
     peer.inboundHandshake = connection;
     const localHello = signer.createHello(id);
-    this.inbound.set(connection, { peer, hello, remoteHello, localHello, consensus });
+    this.inbound.set(connection, { peer, hello, wireVersion, remoteHello, localHello, consensus });
     consensus.write(localHello);
   }
 
@@ -191,7 +213,7 @@ export class Handshaker {
     const proof = await this.readFirstFrame(content);
     const inbound = this.inbound.get(connection);
     if (inbound === undefined) return this.reject(connection, content, "HELLO_MALFORMED");
-    const { peer, hello, remoteHello, localHello, consensus } = inbound;
+    const { peer, hello, wireVersion, remoteHello, localHello, consensus } = inbound;
     const request = decode(handshakeMessage, proof);
     if (!isRejection(request) && request.kind === "changes" && peer.inboundHandshake === connection) {
       // This ends the handshake, so one hello permits one request.
@@ -204,7 +226,7 @@ export class Handshaker {
       throw new ConnectionAborted("this connection has no handshake in progress");
     peer.inboundHandshake = undefined;
     content.write(this.host.signer.createProof(remoteHello, localHello));
-    this.host.connected(peer, { connection, hello, streams: { consensus, content } });
+    this.host.connected(peer, { connection, hello, wireVersion, streams: { consensus, content } });
   }
 
   private readFirstFrame(stream: FrameStream): Promise<Uint8Array> {
@@ -252,23 +274,25 @@ export class Handshaker {
   }
 }
 
+const CHAIN_ID_BYTES_MAX = 255;
+const EXTENSION_BYTES_MAX = 1_024;
+const versionNumber = integer(1, 0xffff);
+
 /**
  * N-51: the handshake messages. libp2p authenticates its own identity key (the node key), and the hello binds
  * a validator key to it. The hello's signature covers both nodes' libp2p ids, so it cannot be replayed to a
  * third node or to its sender. An attacker with a stolen node key and recorded hellos cannot sign the proof.
  */
-const PROTOCOL_VERSION = 1;
-
-const CHAIN_ID_BYTES_MAX = 255;
-
 const helloSchema = tuple({
   chainId: text(1, CHAIN_ID_BYTES_MAX),
-  version: integer(0, 0xffff),
+  versions: tuple({ min: versionNumber, max: versionNumber }),
   key: validatorKey,
   /** Random for each start, so a new session shows that the peer has restarted. */
   session: u64,
   /** Increases with each hello of a session, to order them. */
   number: integer(0, Number.MAX_SAFE_INTEGER),
+  /** N-1040: signed, and otherwise ignored. A hello precedes the negotiation, so later releases add to it here. */
+  extension: binary(0, EXTENSION_BYTES_MAX),
   signature: binary(SIGNATURE_BYTES),
 });
 export type Hello = ValueOf<typeof helloSchema>;
@@ -287,8 +311,8 @@ const WIRE_CODES: readonly RejectionCode[] = [
 /** The first frame in each direction: a hello on the consensus stream, a proof on the content stream. */
 const handshakeMessage = variant({
   hello: [1, { hello: helloSchema }],
-  /** `code` is an index into `WIRE_CODES`. */
-  rejection: [2, { code: integer(0, WIRE_CODES.length - 1) }],
+  /** `code` is an index into `WIRE_CODES`, which a later release may extend. */
+  rejection: [2, { code: integer(0, 0xff) }],
   proof: [3, { signature: binary(SIGNATURE_BYTES) }],
   /** K-8: sent instead of a proof. */
   changes: [4, { from: Epoch.schema }],
@@ -305,18 +329,21 @@ export interface HandshakeSignerOptions {
   /** This node's libp2p peer id. */
   readonly nodeId: string;
   readonly session: bigint;
+  readonly versions: VersionRange;
 }
 
 const NO_EPOCH = Epoch.of(0);
 
 function helloDigest(hasher: Hasher, it: Omit<Hello, "signature">, fromId: string, toId: string): Digest {
   const fields = concatBytes(
-    u32ToBytes(it.version),
+    u32ToBytes(it.versions.min),
+    u32ToBytes(it.versions.max),
     it.key,
     u64ToBytes(it.session),
     u64ToBytes(BigInt(it.number)),
     lengthPrefixed(fromId),
     lengthPrefixed(toId),
+    it.extension,
   );
   return domainDigest(hasher, { type: "hello", chainId: it.chainId, epoch: NO_EPOCH }, fields);
 }
@@ -357,12 +384,16 @@ export class HandshakeSigner {
     this.options = options;
   }
 
+  get versions(): VersionRange {
+    return this.options.versions;
+  }
+
   createHello(toId: string): Uint8Array {
-    const { chainId, session, signer, hasher, nodeId } = this.options;
+    const { chainId, session, signer, hasher, nodeId, versions } = this.options;
     this.count += 1;
     const key = signer.publicKey;
     assert(isValidatorKey(key), "a validator key must be an Ed25519 key");
-    const fields = { chainId, version: PROTOCOL_VERSION, key, session, number: this.count };
+    const fields = { chainId, versions, key, session, number: this.count, extension: new Uint8Array() };
     const signature = signer.sign(helloDigest(hasher, fields, nodeId, toId));
     return encode(handshakeMessage, { kind: "hello", hello: { ...fields, signature } });
   }
@@ -398,11 +429,10 @@ export class HandshakeSigner {
     const decoded = decode(handshakeMessage, bytes);
     if (isRejection(decoded)) return reject("HELLO_MALFORMED");
     if (decoded.kind === "rejection")
-      return { kind: "rejected", code: WIRE_CODES[decoded.code] ?? "HELLO_MALFORMED" };
+      return { kind: "rejected", code: WIRE_CODES[decoded.code] ?? "UNKNOWN_REASON" };
     if (decoded.kind !== "hello") return reject("HELLO_MALFORMED");
     const { hello } = decoded;
     if (hello.chainId !== chainId) return reject("WRONG_CHAIN");
-    if (hello.version !== PROTOCOL_VERSION) return reject("WRONG_VERSION");
     if (equalBytes(hello.key, signer.publicKey)) return reject("OWN_KEY");
     if (!isKnown(hello.key)) return reject("UNKNOWN_KEY");
     const message = helloDigest(hasher, hello, fromId, nodeId);

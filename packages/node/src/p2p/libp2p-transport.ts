@@ -44,6 +44,7 @@ import {
   type TransportHandlers,
   type TransportLimits,
 } from "./transport.ts";
+import { WIRE_PROTOCOL, type WireProtocol, wireVersionsOf } from "./wire-versions.ts";
 
 export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits" | "isBarred"> {
   readonly chainId: string;
@@ -68,6 +69,7 @@ export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits"
   readonly followersMax?: number;
   readonly keyChanges?: HandshakeHost["keyChanges"];
   readonly limits?: Partial<TransportLimits>;
+  readonly wire?: WireProtocol;
 }
 
 /** N-65: the list can be longer than the connection limit, and members must still be able to connect. */
@@ -94,6 +96,7 @@ function isSyncRequest(streamName: StreamName, bytes: Uint8Array): boolean {
 export class Libp2pTransport implements Transport {
   private readonly options: Libp2pTransportOptions;
   private readonly limits: TransportLimits;
+  private readonly wire: WireProtocol;
   private readonly ownKey: PeerKey;
   private readonly byKey = new Map<string, Peer>();
   private readonly established = new Map<Connection, Peer>();
@@ -113,6 +116,7 @@ export class Libp2pTransport implements Transport {
     assert(isValidatorKey(key), "N-51: a validator key must be an Ed25519 key");
     this.options = options;
     this.ownKey = key;
+    this.wire = options.wire ?? WIRE_PROTOCOL;
     this.limits = { ...DEFAULT_LIMITS, ...options.limits };
     checkLimits(this.limits);
     this.rejections = new RejectionLog(options);
@@ -221,7 +225,8 @@ export class Libp2pTransport implements Transport {
     );
     const peer = this.byKey.get(bytesToKey(to));
     if (peer?.isSource === true && !isSyncRequest(streamName, bytes)) return false;
-    if (peer?.link === undefined || !peer.queue.push(streamName, bytes)) return false;
+    const frame = peer?.link?.wire.downgrade(streamName, bytes);
+    if (peer === undefined || frame === undefined || !peer.queue.push(streamName, frame)) return false;
     // N-52: one flush for all frames of this event loop iteration.
     if (this.unflushed.size === 0) setImmediate(() => this.flush());
     this.unflushed.add(peer);
@@ -271,17 +276,19 @@ export class Libp2pTransport implements Transport {
     const { chainId, hasher, verifier, signer } = this.options;
     const session = randomBytes(8).readBigUInt64BE();
     const nodeId = node.peerId.toString();
+    const versions = wireVersionsOf(this.wire);
     return {
       ownKey: this.ownKey,
       limits: this.limits,
-      signer: new HandshakeSigner({ chainId, hasher, verifier, signer, nodeId, session }),
+      signer: new HandshakeSigner({ chainId, hasher, verifier, signer, nodeId, session, versions }),
       keyChanges: () => this.options.keyChanges?.(),
       isAllowed: (key) => this.byKey.has(bytesToKey(key)) || this.acceptsFollower(key),
       peerOf: (key) => this.byKey.get(bytesToKey(key)) ?? this.newFollower(key),
       connected: (peer, established) => this.up(peer, established),
       rejected: (notice) => {
         const peer = notice.key && this.byKey.get(bytesToKey(notice.key));
-        if (peer !== undefined) peer.failure = notice.code;
+        const { code, detail } = notice;
+        if (peer !== undefined) peer.failure = detail === undefined ? code : `${code}: ${detail}`;
         this.rejections.report(notice);
       },
     };
@@ -424,7 +431,7 @@ export class Libp2pTransport implements Transport {
     if (peer.link !== undefined) this.down(peer, peer.link);
     this.untrack(connection);
     this.established.set(connection, peer);
-    const link = new Link(session, peer.queue);
+    const link = new Link(session, peer.queue, this.wire);
     peer.link = link;
     this.rejections.forget(peer.key);
     peer.isReportedUnreachable = false;
@@ -441,7 +448,8 @@ export class Libp2pTransport implements Transport {
     stream.attach(
       {
         frame: (bytes) => {
-          if (peer.link === link) this.handlers?.frame(peer.key, streamName, bytes);
+          if (peer.link === link)
+            this.handlers?.frame(peer.key, streamName, link.wire.upgrade(streamName, bytes));
         },
         failed: (code) => {
           const { key } = peer;

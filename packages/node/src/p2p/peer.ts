@@ -6,25 +6,30 @@ import type { FrameStream } from "./frame-stream.ts";
 import type { Hello } from "./handshake.ts";
 import { FrameChunker, SendQueue } from "./send-queue.ts";
 import type { PeerStatus, StreamName, TransportLimits } from "./transport.ts";
+import { changesSince, type WireChange, type WireProtocol } from "./wire-versions.ts";
 
 /** The result of a completed handshake. */
 export interface Session {
   readonly connection: Connection;
   readonly hello: Hello;
+  readonly wireVersion: number;
   readonly streams: Readonly<Record<StreamName, FrameStream>>;
 }
 
 /** The established connection to a peer. */
 export class Link {
   readonly session: Session;
+  /** N-1041: converts frames to and from the wire version of the session. */
+  readonly wire: WireChange;
   readonly chunkers: Readonly<Record<StreamName, FrameChunker>>;
   /** N-54: pending requests from the peer and to the peer. */
   requestsIn = 0;
   requestsOut = 0;
   private readonly since = Date.now();
 
-  constructor(session: Session, queue: SendQueue) {
+  constructor(session: Session, queue: SendQueue, protocol: WireProtocol) {
     this.session = session;
+    this.wire = changesSince(protocol, session.wireVersion);
     this.chunkers = {
       consensus: new FrameChunker(queue, "consensus"),
       content: new FrameChunker(queue, "content"),
@@ -36,12 +41,13 @@ export class Link {
   }
 
   status(key: PeerKey, queue: SendQueue): PeerStatus {
-    const { connection, streams } = this.session;
+    const { connection, streams, wireVersion } = this.session;
     const { chunkers } = this;
     return {
       key,
       address: connection.remoteAddr.toString(),
       direction: connection.direction,
+      wireVersion,
       since: this.since,
       bytesIn: streams.consensus.bytesIn + streams.content.bytesIn,
       bytesOut: chunkers.consensus.bytesOut + chunkers.content.bytesOut,
@@ -64,7 +70,7 @@ export class Peer {
   readonly paused = new Set<StreamName>();
   /** Whether a failed dial was reported since the last connection. */
   isReportedUnreachable = false;
-  /** Why the latest dial failed: a rejection code of the peer, or a network error. */
+  /** Why the latest dial failed: a rejection code and any detail, or a network error. */
   failure: string | undefined;
   addresses: readonly string[];
   link: Link | undefined;

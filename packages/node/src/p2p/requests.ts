@@ -10,7 +10,7 @@ import type { TransportHandlers, TransportLimits } from "./transport.ts";
 /** N-54: the first byte of a response. */
 const RESPONSE_STATUS = { ok: 0, busy: 1, failed: 2 } as const;
 
-/** The libp2p protocol name of a request. */
+/** The libp2p protocol name of a request. N-1040: it is the same in every wire version. */
 export function requestProtocolOf(name: string): string {
   return `/touchmark/${name}/1`;
 }
@@ -39,7 +39,9 @@ export class Requests {
   async send(link: Link, name: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const { requestsMax, requestBytesMax, responseBytesMax } = this.limits;
     const at = link.session.connection.remoteAddr.toString();
-    if (body.length > requestBytesMax) throw new NodeError("REQUEST_FAILED", { at });
+    const request = link.wire.downgrade(`request:${name}`, body);
+    if (request === undefined || request.length > requestBytesMax)
+      throw new NodeError("REQUEST_FAILED", { at });
     if (link.requestsOut >= requestsMax) throw new NodeError("REQUEST_BUSY", { at });
     link.requestsOut += 1;
     const signal = AbortSignal.timeout(timeoutMs);
@@ -49,10 +51,10 @@ export class Requests {
         await link.session.connection.newStream([requestProtocolOf(name)], { signal }),
       );
       // The leading zero keeps the frame non-empty when the body is empty.
-      stream.write(concatBytes(Uint8Array.of(0), body));
+      stream.write(concatBytes(Uint8Array.of(0), request));
       const response = await stream.next(1 + responseBytesMax, signal);
       await stream.close(signal);
-      if (response[0] === RESPONSE_STATUS.ok) return response.slice(1);
+      if (response[0] === RESPONSE_STATUS.ok) return link.wire.upgrade(`response:${name}`, response.slice(1));
       throw new NodeError(response[0] === RESPONSE_STATUS.busy ? "REQUEST_BUSY" : "REQUEST_FAILED", { at });
     } catch (cause) {
       if (cause instanceof NodeError) throw cause;
@@ -86,15 +88,17 @@ export class Requests {
   }
 
   private async respond(
-    { key: from, isFollower }: Requester,
+    { key: from, isFollower, link }: Requester,
     name: string,
     body: Uint8Array,
   ): Promise<Uint8Array> {
     const budgets = isFollower ? this.budgets.followers : this.budgets.admitted;
     if (budgets.isExhausted(from)) return Uint8Array.of(RESPONSE_STATUS.busy);
     try {
-      const response = await budgets.charge(from, () => this.handlers.request(from, name, body));
-      if (response.length > this.limits.responseBytesMax) return Uint8Array.of(RESPONSE_STATUS.failed);
+      const handle = () => this.handlers.request(from, name, link.wire.upgrade(`request:${name}`, body));
+      const response = link.wire.downgrade(`response:${name}`, await budgets.charge(from, handle));
+      if (response === undefined || response.length > this.limits.responseBytesMax)
+        return Uint8Array.of(RESPONSE_STATUS.failed);
       return concatBytes(Uint8Array.of(RESPONSE_STATUS.ok), response);
     } catch {
       return Uint8Array.of(RESPONSE_STATUS.failed);

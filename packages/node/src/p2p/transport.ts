@@ -16,7 +16,7 @@ export interface Transport {
   start(handlers: TransportHandlers): Promise<void>;
   /**
    * N-52: queues a frame, to be written at the end of this event loop iteration. Returns false, and sends
-   * nothing, if the peer is not connected or its queue is full.
+   * nothing, if the peer is not connected, its queue is full, or its wire version lacks the frame (N-1041).
    */
   send(to: PeerKey, streamName: StreamName, bytes: Uint8Array): boolean;
   /** N-54: sends a request to a connected peer. Rejects with a `NodeError` on failure. */
@@ -56,6 +56,8 @@ export interface PeerStatus {
   readonly key: PeerKey;
   readonly address: string;
   readonly direction: "inbound" | "outbound";
+  /** N-1040: the highest version that both sides speak. */
+  readonly wireVersion: number;
   /** When the connection was established, in milliseconds since the Unix epoch. */
   readonly since: number;
   /** This counter and the next three start at zero with each connection. */
@@ -83,6 +85,8 @@ export type RejectionCode =
   | "HELLO_LATE"
   /** Another connection to the same peer takes precedence. */
   | "DUPLICATE"
+  /** The remote node sent a code of a later release. */
+  | "UNKNOWN_REASON"
   | "FRAME_TOO_LONG"
   | "FRAME_EMPTY"
   | "FRAME_LATE"
@@ -96,6 +100,7 @@ export const REJECTION_FIXES: Readonly<Partial<Record<RejectionCode, { readonly 
   WRONG_KEY: {
     fix: "The node at this address has another key. This is normal while a validator replaces its key. Otherwise, correct the key or the address in its [[peer]] table.",
   },
+  WRONG_VERSION: { fix: "Upgrade the older node. See docs/guide/upgrading.md." },
   WRONG_CHAIN: { fix: "The nodes have different genesis files. Compare the chain ids in their logs." },
 };
 
@@ -106,6 +111,7 @@ export interface ConnectionRejection {
   readonly by: "us" | "them";
   readonly address: string;
   readonly key?: PeerKey;
+  readonly detail?: string;
 }
 
 const KIB = 1_024;

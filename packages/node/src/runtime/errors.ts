@@ -17,6 +17,12 @@ const SETUP_ERRORS = {
     "Cannot read the API key file. Delete it, then issue new keys with `touchmark node admin api-key issue`.",
   FORMAT_UNSUPPORTED:
     "Unsupported format. Use the version of Touchmark that created it, or start a new chain in a new directory.",
+  STORE_TOO_NEW:
+    "A later release has written this data. Run that release or a newer one. Migrations cannot be undone; see docs/guide/upgrading.md.",
+  MIGRATION_REQUIRED:
+    "The data needs a migration. Start the node, or run `touchmark-node migrate`. To back up or repair the data before its migration starts, use the earlier release.",
+  MIGRATION_FAILED:
+    "A disk migration failed. Fix the cause, or report it as a bug. The next start continues from the failed step.",
   GENESIS_REFUSED:
     "Invalid genesis file. Use an unedited copy of the genesis file that the validators signed. `touchmark node genesis show FILE` explains the error.",
   GENESIS_MISMATCH:

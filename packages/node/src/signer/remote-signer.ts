@@ -37,14 +37,14 @@ const REASONS: ReadonlyMap<string, string> = new Map([
     "it does not allow this node; pass the output of `touchmark node signer key` to its --allow",
   ],
   ["WRONG_SIGNER", "its connection key differs from the key in signer.address"],
-  ["WRONG_VERSION", "it uses another version of the protocol"],
+  ["MALFORMED", "it sent a malformed response"],
   ["KEY_UNAVAILABLE", "its HSM cannot sign"],
   ["CLOSED", "the connection was closed"],
   ["TIMEOUT", "it did not respond in time"],
 ]);
 
 function unavailable(at: string, reason: string): NodeError {
-  // Any other reason is a system error's code, such as ECONNREFUSED.
+  // Any other reason is already a text, or is a system error's code, such as ECONNREFUSED.
   return new NodeError("SIGNER_UNAVAILABLE", { at, detail: REASONS.get(reason) ?? reason });
 }
 

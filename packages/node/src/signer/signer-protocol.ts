@@ -2,17 +2,37 @@ import type { Socket } from "node:net";
 import { laneBatchBody } from "@touchmark/consensus";
 import { concatBytes, isRejection, packList, u32ToBytes } from "@touchmark/core";
 import { FrameReader } from "../p2p/frames.ts";
+import { highestCommonVersion, type VersionRange, versionMismatch } from "../runtime/version-range.ts";
 import { waitForChange } from "../runtime/wait-for-change.ts";
 import type { SignerEndpoint } from "./signer-endpoint.ts";
 
 /**
  * N-102: The protocol between a node and its signer. Messages are frames (N-50) whose first byte is the kind.
- * The signer first sends the protocol version and its public key, or the reason for rejecting the connection.
+ * The signer first sends its range of versions and its public key, or the reason for rejecting the connection.
  * It then responds to signing requests in order.
  */
-export const PROTOCOL_VERSION = 1;
-export const REQUEST = { sign: 1, persist: 2, ping: 3 } as const;
+export const REQUEST = { sign: 1, persist: 2, ping: 3, version: 4 } as const;
 export const RESPONSE = { key: 0, signed: 1, refused: 2, persisted: 3, pong: 4, rejected: 5 } as const;
+
+/** N-1042: A connection uses the signer's lowest version until the node selects one. */
+export const SIGNER_VERSIONS: VersionRange = { min: 1, max: 1 };
+const [RANGE_BYTES, KEY_BYTES] = [2, 32];
+
+export function keyFrame(publicKey: Uint8Array): Uint8Array {
+  const { min, max } = SIGNER_VERSIONS;
+  return frameOf(RESPONSE.key, concatBytes(Uint8Array.of(min, max), publicKey));
+}
+
+/** Returns the reason if there is no common version. Ignores what a later release adds after the key. */
+export function readKeyFrame(
+  body: Uint8Array,
+): { readonly version: number; readonly key: Uint8Array } | string {
+  const [min = 0, max = 0] = body;
+  if (body.length < RANGE_BYTES + KEY_BYTES) return "MALFORMED";
+  const version = highestCommonVersion(SIGNER_VERSIONS, { min, max });
+  if (version === undefined) return versionMismatch(SIGNER_VERSIONS, { min, max }, "signer");
+  return { version, key: body.slice(RANGE_BYTES, RANGE_BYTES + KEY_BYTES) };
+}
 
 /** N-576: Each side closes a connection that has been silent for `IDLE_TIMEOUT_MS`. */
 export const PING_INTERVAL_MS = 1_000;

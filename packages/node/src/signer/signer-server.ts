@@ -5,7 +5,7 @@ import { connect, createServer, type Server, type Socket } from "node:net";
 import { join, resolve } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { KeyFileError, openSigner, probeSigner } from "@touchmark/client/native";
-import { bytesToHex, concatBytes, type Signer } from "@touchmark/core";
+import { bytesToHex, type Signer } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { NodeError } from "../runtime/errors.ts";
 import { hasReserve, isOutOfSpace, MIB } from "../storage/disk-space.ts";
@@ -13,14 +13,15 @@ import type { Log } from "../telemetry/log.ts";
 import { ensureConnectionKey, type HostAndPort, readConnectionKey } from "./signer-endpoint.ts";
 import {
   frameOf,
+  keyFrame,
   numberFrame,
   numberOf,
   PERSIST_FRAME_BYTES,
-  PROTOCOL_VERSION,
   REQUEST,
   RESPONSE,
   readFrames,
   rejectConnection,
+  SIGNER_VERSIONS,
 } from "./signer-protocol.ts";
 import { parseSigningPayload, SigningState } from "./signing-state.ts";
 import { TlsListener } from "./tls-listener.ts";
@@ -82,7 +83,7 @@ class SignerService {
 
   private serve(socket: Socket): void {
     const { signer, state, onFailure } = this.options;
-    socket.write(frameOf(RESPONSE.key, concatBytes(Uint8Array.of(PROTOCOL_VERSION), signer.publicKey)));
+    socket.write(keyFrame(signer.publicKey));
     let requestNumber = 0;
     readFrames(socket, (frame) => {
       if (socket.writableLength > UNREAD_BYTES_MAX) socket.destroy();
@@ -95,7 +96,7 @@ class SignerService {
           .persist(number)
           .then(() => void socket.write(numberFrame(RESPONSE.persisted, number)), onFailure);
       } else if (frame[0] === REQUEST.ping) socket.write(frameOf(RESPONSE.pong));
-      else socket.destroy();
+      else if (!selectsKnownVersion(frame)) socket.destroy();
     });
   }
 
@@ -126,6 +127,10 @@ class SignerService {
       return false;
     }
   }
+}
+
+function selectsKnownVersion([kind, version = 0]: Uint8Array): boolean {
+  return kind === REQUEST.version && version >= SIGNER_VERSIONS.min && version <= SIGNER_VERSIONS.max;
 }
 
 function listen(server: Server, at: string, address: HostAndPort | { readonly path: string }): Promise<void> {

@@ -11,11 +11,11 @@ import {
   OUTCOME,
   PERSIST_FRAME_BYTES,
   PING_INTERVAL_MS,
-  PROTOCOL_VERSION,
   REQUEST,
   RESPONSE,
   ResponseBuffer,
   readFrames,
+  readKeyFrame,
   type SignerHostMethods,
   type SignerWorkerData,
   type SignerWorkerMethods,
@@ -47,19 +47,27 @@ function send(frame: Uint8Array): void {
   else socket.write(frame);
 }
 
+function selectVersion(body: Uint8Array): void {
+  const offer = readKeyFrame(body);
+  if (typeof offer === "string") disconnect(offer);
+  else {
+    send(frameOf(REQUEST.version, Uint8Array.of(offer.version)));
+    rpc.notify("connected", [offer.key]);
+  }
+}
+
 function serve(): void {
   const pings = setInterval(() => send(frameOf(REQUEST.ping)), PING_INTERVAL_MS);
   socket.once("close", () => clearInterval(pings));
   readFrames(socket, (frame) => {
     const [kind, body] = [frame[0], frame.slice(1)];
-    if (kind === RESPONSE.key && body[0] !== PROTOCOL_VERSION) disconnect("WRONG_VERSION");
-    else if (kind === RESPONSE.key) rpc.notify("connected", [body.slice(1)]);
+    if (kind === RESPONSE.key) selectVersion(body);
     else if (kind === RESPONSE.signed) responses.respond(OUTCOME.signed, body);
     else if (kind === RESPONSE.refused) responses.respond(OUTCOME.refused, body);
     else if (kind === RESPONSE.persisted && frame.length === PERSIST_FRAME_BYTES)
       rpc.notify("persisted", [numberOf(body)]);
     else if (kind === RESPONSE.rejected) disconnect(Buffer.from(body).toString("latin1"));
-    else if (kind !== RESPONSE.pong) disconnect("WRONG_VERSION");
+    else if (kind !== RESPONSE.pong) disconnect("MALFORMED");
   });
 }
 

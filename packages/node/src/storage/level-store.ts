@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { assert, isRejection, must, utf8ToBytes } from "@touchmark/core";
+import { assert, isRejection, must } from "@touchmark/core";
 import {
   type BuildListener,
   type OpenOptions,
@@ -49,15 +49,13 @@ const NUMBER_MAX = 0xffff;
 /** The directory for the pages of a tree that a tool builds. The database's lock protects it. */
 const TEMPORARY_PAGES = "tree.tmp";
 
-const FORMAT = utf8ToBytes("touchmark store 2");
-
 /**
  * Opens a database that other threads will use. Call it before they open the database, and close it after
  * they do. LevelDB's block cache belongs to the first opener, and a read after that one has closed crashes
  * the process.
  */
 export function openSharedDatabase(path: string): Promise<Database> {
-  return openLevel({ path, format: FORMAT, cacheBytes: BLOCK_CACHE_BYTES });
+  return openLevel({ path, cacheBytes: BLOCK_CACHE_BYTES });
 }
 
 /** LevelDB's lock only excludes other processes, so this set rejects a second store in the same process. */
@@ -131,7 +129,7 @@ export class LevelStore implements SnapshotStore {
     openPaths.add(path);
     let db: Database | undefined;
     try {
-      db = await openLevel({ path, format: FORMAT, cacheBytes });
+      db = await openLevel({ path, cacheBytes });
       rmSync(join(path, TEMPORARY_PAGES), { recursive: true, force: true });
       const wasEmpty = await isEmptyDatabase(db, path);
       const client = await BlockingLevelClient.start({ path, sync, scrubs });

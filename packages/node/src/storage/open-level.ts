@@ -5,15 +5,24 @@ import { equalBytes } from "@touchmark/core";
 import { ClassicLevel } from "classic-level";
 import { syncPath } from "../runtime/durable-file.ts";
 import { NodeError } from "../runtime/errors.ts";
+import {
+  DISK_FORMAT,
+  decodeMarker,
+  encodeMarker,
+  FORMAT_KEY,
+  type FormatMarker,
+  requireFormat,
+} from "./disk-format.ts";
 import { checkBeforeOpening } from "./level-files/check-files.ts";
+import { RangeChecker } from "./level-files/range-checker.ts";
 import { levelCodes, toStoreError } from "./level-protocol.ts";
 
 export type Database = ClassicLevel<Uint8Array, Uint8Array>;
 
 export interface OpenLevelOptions {
   readonly path: string;
-  /** The expected format marker. A database with a different one is rejected. */
-  readonly format: Uint8Array;
+  /** N-1043: only a migration may open a database whose format is not that of this release. */
+  readonly acceptsAnyFormat?: boolean;
   /** The size of LevelDB's block cache. */
   readonly cacheBytes: number;
 }
@@ -32,8 +41,7 @@ const MEMTABLE_BYTES = { min: 4 * MIB, max: 16 * MIB };
 /** A table has about 2 MiB. */
 const MEMTABLE_BYTES_PER_TABLE = MIB / 2;
 
-/** Sorts before all other keys, so no iteration reaches it. */
-const FORMAT_KEY = Uint8Array.of(0);
+const CURRENT_MARKER = encodeMarker({ format: DISK_FORMAT });
 /** The lowest key after the format marker. */
 export const FIRST_DATA_KEY = Uint8Array.of(0, 0);
 
@@ -61,13 +69,18 @@ async function databaseExists(path: string): Promise<boolean> {
   throw new NodeError(isDamaged ? "STORE_CORRUPT" : "STORE_FORMAT_UNKNOWN", { at: path });
 }
 
-async function checkFormat(db: Database, { path, format }: OpenLevelOptions): Promise<void> {
+export function readMarker(db: Database): FormatMarker {
   const found = db.getSync(FORMAT_KEY);
-  if (found === undefined) {
-    const [firstKey] = await db.keys({ limit: 1 }).all();
-    if (firstKey !== undefined) throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
-    await db.put(FORMAT_KEY, format, { sync: true });
-  } else if (!equalBytes(found, format)) throw new NodeError("STORE_FORMAT_UNKNOWN", { at: path });
+  // The marker has no checksum of its own, and a damaged one must not start a migration.
+  if (found !== undefined && !equalBytes(found, CURRENT_MARKER))
+    new RangeChecker(db.location).check(FORMAT_KEY, FORMAT_KEY);
+  return decodeMarker(found, db.location);
+}
+
+async function checkFormat(db: Database, { path, acceptsAnyFormat }: OpenLevelOptions): Promise<void> {
+  if (db.getSync(FORMAT_KEY) === undefined && (await db.keys({ limit: 1 }).all()).length === 0)
+    await db.put(FORMAT_KEY, CURRENT_MARKER, { sync: true });
+  else if (acceptsAnyFormat !== true) requireFormat(readMarker(db), path);
 }
 
 /**

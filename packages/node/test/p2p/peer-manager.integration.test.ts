@@ -59,7 +59,7 @@ class Rig {
   connect(key: PeerAddress["key"], host: string): void {
     const counters = { since: 0, bytesIn: 0, bytesOut: 0, framesIn: 0, framesOut: 0, queuedBytes: 0 };
     const address = `/ip4/${host}/tcp/40000`;
-    this.peers.push({ key, address, direction: "inbound", ...counters, framesDropped: 0 });
+    this.peers.push({ key, address, wireVersion: 1, direction: "inbound", ...counters, framesDropped: 0 });
   }
 
   faults(key: (typeof ALL)[number]["key"], fault: PeerFault, times: number): void {

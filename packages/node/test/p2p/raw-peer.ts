@@ -25,16 +25,17 @@ import { createLibp2p } from "libp2p";
 import { turns, until } from "./nodes.ts";
 
 /** N-51: an independent implementation of the handshake messages, written from the spec. */
-const handshakeMessage = variant({
+export const handshakeMessage = variant({
   hello: [
     1,
     {
       hello: tuple({
         chainId: text(1, 255),
-        version: integer(0, 65_535),
+        versions: tuple({ min: integer(1, 65_535), max: integer(1, 65_535) }),
         key: binary(32),
         session: u64,
         number: integer(0, Number.MAX_SAFE_INTEGER),
+        extension: binary(0, 1_024),
         signature: binary(64),
       }),
     },
@@ -55,12 +56,19 @@ const CODES = [
 
 export interface HelloFields {
   readonly chainId: string;
-  readonly version: number;
+  readonly versions: { readonly min: number; readonly max: number };
+  readonly extension: Uint8Array;
   readonly session: bigint;
   readonly number: number;
 }
 
-const DEFAULT_HELLO: HelloFields = { chainId: "touchmark-test", version: 1, session: 77n, number: 1 };
+const DEFAULT_HELLO: HelloFields = {
+  chainId: "touchmark-test",
+  versions: { min: 1, max: 1 },
+  extension: new Uint8Array(),
+  session: 77n,
+  number: 1,
+};
 
 function lengthPrefixed(value: string): Uint8Array {
   const bytes = new TextEncoder().encode(value);
@@ -81,11 +89,13 @@ export function makeHello(
   );
   const numbers = concatBytes(u64ToBytes(it.session), u64ToBytes(BigInt(it.number)));
   const fields = concatBytes(
-    u32ToBytes(it.version),
+    u32ToBytes(it.versions.min),
+    u32ToBytes(it.versions.max),
     signer.publicKey,
     numbers,
     lengthPrefixed(fromId),
     lengthPrefixed(toId),
+    it.extension,
   );
   const signature = signer.sign(nativeHasher.sha256(concatBytes(domain, fields)));
   return encode(handshakeMessage, { kind: "hello", hello: { ...it, key: signer.publicKey, signature } });

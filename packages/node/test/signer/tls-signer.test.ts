@@ -18,6 +18,7 @@ import {
   numberFrame,
   REQUEST,
   RESPONSE,
+  readFrames,
 } from "../../src/signer/signer-protocol.ts";
 import { runSigner } from "../../src/signer/signer-server.ts";
 import {
@@ -158,7 +159,7 @@ test("N-574 a node rejects an impostor, and accepts the signer whose key it has"
   const secureContext = secureContextOf(ATTACKER);
   const impostor = await listen((connection) => {
     const socket = track(new TLSSocket(connection, { isServer: true, secureContext }));
-    socket.write(frameOf(RESPONSE.key, concatBytes(Uint8Array.of(1), nativeSigner(VALIDATOR).publicKey)));
+    socket.write(frameOf(RESPONSE.key, concatBytes(Uint8Array.of(1, 1), nativeSigner(VALIDATOR).publicKey)));
   });
   const tls = { host: HOST, signerKey: await ensureConnectionKey(home), ownKey: NODE };
   expect(await RemoteSigner.connect({ at: "impostor", tls: { ...tls, port: impostor } })).toBe(
@@ -167,6 +168,26 @@ test("N-574 a node rejects an impostor, and accepts the signer whose key it has"
   const signer = await RemoteSigner.open({ at: "signer", tls: { ...tls, port } });
   await signer.close();
   expect(bytesToHex(signer.publicKey)).toBe(publicOf(VALIDATOR));
+});
+
+test("N-1042 a node selects the highest common version, and otherwise names the side to upgrade", async () => {
+  const [secureContext, { publicKey }] = [secureContextOf(ATTACKER), nativeSigner(VALIDATOR)];
+  const received: number[][] = [];
+  const open = async (min: number, max: number) => {
+    const later = await listen((connection) => {
+      const socket = track(new TLSSocket(connection, { isServer: true, secureContext }));
+      readFrames(socket, (frame) => received.push([...frame]));
+      socket.write(frameOf(RESPONSE.key, concatBytes(Uint8Array.of(min, max), publicKey, Uint8Array.of(9))));
+    });
+    const tls = { host: HOST, port: later, signerKey: publicOf(ATTACKER), ownKey: NODE };
+    return await RemoteSigner.connect({ at: "signer", tls });
+  };
+  const signer = await open(1, 3);
+  if (typeof signer === "string") throw new Error(signer);
+  await expect.poll(() => received).toContainEqual([REQUEST.version, 1]);
+  await signer.close();
+  expect(signer.publicKey).toEqual(publicKey);
+  expect(await open(2, 3)).toMatch(/versions 2 to 3 .* this node needs an upgrade/);
 });
 
 test("N-574 a recorded connection reveals no payload, and cannot be replayed or resumed", async () => {
@@ -256,6 +277,7 @@ test.each([
   ["an oversized frame", u32ToBytes(0x7fff_ffff)],
   ["an empty frame", u32ToBytes(0)],
   ["an unknown request", frameOf(99, new Uint8Array(32))],
+  ["a version that it did not offer", frameOf(REQUEST.version, Uint8Array.of(2))],
   ["a short persist request", frameOf(REQUEST.persist)],
 ])("N-102 %s closes the connection, and later requests are not served", async (_, frame) => {
   const later = concatBytes(frameOf(REQUEST.sign, payloads.batch(1, 1n)), numberFrame(REQUEST.persist, 1));

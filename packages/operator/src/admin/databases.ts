@@ -12,10 +12,11 @@ import { installImport } from "@touchmark/node/execution/state-import";
 import type { RecordSource } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
+import { requireFormat } from "@touchmark/node/storage/disk-format";
 import { toStoreError } from "@touchmark/node/storage/level-protocol";
 import { LevelReader } from "@touchmark/node/storage/level-reader";
 import { LevelStore, openSharedDatabase } from "@touchmark/node/storage/level-store";
-import { attachLevel, type Database, LEVEL_OPTIONS } from "@touchmark/node/storage/open-level";
+import { attachLevel, type Database, LEVEL_OPTIONS, readMarker } from "@touchmark/node/storage/open-level";
 import { createWal, readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { chainSpace, diffStores, type Reader, SINGLETON_KEY, viewOf, type Write } from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
@@ -36,7 +37,14 @@ export class DatabaseSnapshot implements RecordSource {
 
   /** The database may be open in another thread of this process, but not in another process. */
   static async open(path: string): Promise<DatabaseSnapshot> {
-    return new DatabaseSnapshot(path, await attachLevel(path));
+    const db = await attachLevel(path);
+    try {
+      requireFormat(readMarker(db), path);
+      return new DatabaseSnapshot(path, db);
+    } catch (error) {
+      await db.close();
+      throw toStoreError(path, error);
+    }
   }
 
   get(key: Uint8Array): Uint8Array | undefined {

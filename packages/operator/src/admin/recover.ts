@@ -11,6 +11,7 @@ import { installImport } from "@touchmark/node/execution/state-import";
 import { syncDirectoryOf } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { usesRemoteSigner } from "@touchmark/node/signer/signer-endpoint";
+import { isOtherFormat } from "@touchmark/node/storage/disk-format";
 import { requireUnlocked } from "@touchmark/node/storage/open-level";
 import { createCheckpointWal, latestCheckpoint, readHomeGenesis, readStoppedChain } from "./databases.ts";
 
@@ -47,7 +48,9 @@ interface Salvage {
 
 async function salvage(path: string, chain: Chain, walPaths: readonly string[]): Promise<Salvage> {
   const empty = { checkpoint: undefined, isStranded: false };
-  const reader = await readStoppedChain(path).catch(() => undefined);
+  const reader = await readStoppedChain(path).catch((error: unknown) =>
+    isOtherFormat(error) ? Promise.reject(error) : undefined,
+  );
   if (reader === undefined) return empty;
   try {
     const checkpoint = await findCheckpoint(reader, chain, walPaths);

@@ -14,6 +14,7 @@ import {
 } from "@touchmark/node/config/home";
 import { syncDirectoryOf, syncTree } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
+import { migrateData } from "../admin/migrate.ts";
 import { type Decryption, invalidBackup } from "./archive.ts";
 import { type Manifest, TLS_FILES, unpackBackup } from "./contents.ts";
 
@@ -79,6 +80,7 @@ async function build(options: RestoreOptions, from: HomePaths, to: HomePaths): P
     if (!existsSync(target)) renameSync(join(dirname(from.config), name), target);
   }
   renameSync(from.data, to.data);
+  await migrateData(to.chain);
   const missingFiles = [settings["api.tls-cert"], settings["api.tls-key"]].flatMap((it) =>
     it === undefined || existsSync(resolve(to.home, it)) ? [] : [resolve(home, it)],
   );

@@ -69,7 +69,7 @@ const REJECTIONS: Readonly<Record<string, readonly [reason: string, advice: stri
     "it has another genesis",
     "Compare the chain id with its operator, and use the same genesis file.",
   ],
-  WRONG_VERSION: ["it speaks another protocol version", `Run compatible releases. ${UPGRADE}`],
+  WRONG_VERSION: ["it has no wire version in common with this node", `Upgrade the older node. ${UPGRADE}`],
   OWN_KEY: [
     "the node at its address has this node's key",
     "Correct the address. Never run two nodes with one key.",
@@ -98,8 +98,9 @@ function whyAbsent(
       "If this node's data is older than a quorum recovery or a key replacement, it normally verifies the new key within a minute. Otherwise get the current key and address from that operator, and put them in the [[peer]] table. After a fork, also copy a validator's config/forks.txt.";
     return ["the node at its address has another key", shell.andRestart(advice, shell.edit(paths.config))];
   }
-  const known = failure === undefined ? undefined : REJECTIONS[failure];
-  if (known !== undefined) return [known[0], fix(known[1])];
+  const [code = "", detail] = failure?.split(": ") ?? [];
+  const known = REJECTIONS[code];
+  if (known !== undefined) return [detail ?? known[0], fix(known[1])];
   const reason = `${addresses.join(" or ")} does not accept a connection${failure === undefined ? "" : ` (${failure})`}`;
   return [
     reason,

@@ -16,6 +16,7 @@ import { parsePeerFlag } from "@touchmark/node/config/config";
 import {
   createHome,
   generateKeyFile,
+  homePaths,
   openHome,
   requireHomeAccess,
   resolveHome,
@@ -29,6 +30,7 @@ import { onParentExit } from "@touchmark/node/runtime/parent-exit";
 import { setProgressListener } from "@touchmark/node/runtime/progress";
 import { stackWithSources } from "@touchmark/node/runtime/source-maps";
 import { usesRemoteSigner } from "@touchmark/node/signer/signer-endpoint";
+import { DISK_FORMAT } from "@touchmark/node/storage/disk-format";
 import { Log } from "@touchmark/node/telemetry/log";
 import { logWriter } from "@touchmark/node/telemetry/standard-output";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
@@ -36,6 +38,7 @@ import { pino } from "pino";
 import { callRunningNode } from "../admin/admin-server.ts";
 import { issueOperatorKey } from "../admin/api-keys.ts";
 import { diffNodes, dumpStoppedNode, formatDiff } from "../admin/debug.ts";
+import { migrateData } from "../admin/migrate.ts";
 import { auditHome, formatAuditSummary } from "../admin/order-audit.ts";
 import { recoverHome } from "../admin/recover.ts";
 import { rollback } from "../admin/rollback.ts";
@@ -374,6 +377,15 @@ function addChainCommands(run: Invocation): void {
       );
       run.print(summary, formatAuditSummary(summary));
       if (summary.mismatches > 0) run.exitCode = EXIT.mismatch;
+    });
+  program
+    .command("migrate")
+    .description("migrate the data of a stopped node to this release's disk format, as a start does")
+    .action(async () => {
+      const { config, chain } = homePaths(run.home);
+      if (!existsSync(config)) throw new NodeError("HOME_MISSING", { at: run.home });
+      await migrateData(chain);
+      run.print({ diskFormat: DISK_FORMAT }, `The data has disk format ${DISK_FORMAT}.`);
     });
   program
     .command("rollback")

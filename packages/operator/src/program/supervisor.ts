@@ -4,9 +4,11 @@ import { type NodeOptions, TouchmarkNode } from "@touchmark/node/app/node";
 import type { OpenedHome } from "@touchmark/node/config/home";
 import { causeOf, NodeError } from "@touchmark/node/runtime/errors";
 import { isOutOfSpace } from "@touchmark/node/storage/disk-space";
+import { MIGRATIONS } from "@touchmark/node/storage/migrations";
 import { requireUnlocked } from "@touchmark/node/storage/open-level";
 import type { Log } from "@touchmark/node/telemetry/log";
 import { HostMonitor } from "../admin/host-monitor.ts";
+import { migrateData } from "../admin/migrate.ts";
 import { startServices } from "./services.ts";
 import { servePausedNode } from "./standby.ts";
 
@@ -82,6 +84,7 @@ export class Supervisor {
     const { home, log, host } = this;
     this.shortage = undefined;
     try {
+      if (!(await this.migrate())) return this.shortage;
       this.node = await TouchmarkNode.start(home, log, {
         ...this.options,
         previous: this.node,
@@ -97,6 +100,19 @@ export class Supervisor {
     } catch (error) {
       return await this.reasonToPause(error);
     }
+  }
+
+  /** N-1044: resolves to false if a signal or a nearly full disk has interrupted a migration. */
+  private async migrate(): Promise<boolean> {
+    // Otherwise the database would be opened twice for nothing. The node checks the format itself.
+    if (MIGRATIONS.length === 0 || this.node !== undefined) return true;
+    return await migrateData(this.home.paths.chain, {
+      report: (line) => this.log.info(line),
+      shouldStop: () => {
+        this.shortage ??= this.host.disks.shortage("pause");
+        return this.isStopping || this.shortage !== undefined;
+      },
+    });
   }
 
   /** Rethrows an error that free space would not fix. */

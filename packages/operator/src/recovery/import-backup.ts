@@ -15,6 +15,7 @@ import {
   openStoppedChain,
   type StoppedChain,
 } from "../admin/databases.ts";
+import { migrateData } from "../admin/migrate.ts";
 import { rollback } from "../admin/rollback.ts";
 import { formatVerifySummary, type VerifySummary, verifyChain } from "../admin/verify.ts";
 import type { Decryption } from "../backup/archive.ts";
@@ -102,6 +103,7 @@ export async function importBackup(options: ImportOptions): Promise<Height> {
           throw invalidBackup(backup, `it belongs to the chain ${manifest.chainId}, not ${chainId}`);
       },
     });
+    await migrateData(copy.chain);
     const height = await verifyCopy(copy, options);
     syncTree(copy.data);
     if (existsSync(paths.data) && readdirSync(paths.data).length > 0)

@@ -29,9 +29,9 @@ export async function connectToPeers(
     verifier: nativeVerifier,
     signer: holder.signer,
     requests: [],
-    onRejection: ({ code, address }) =>
+    onRejection: ({ code, address, detail = code }) =>
       warn(
-        `the connection to ${address} was rejected: ${code}. ${REJECTION_FIXES[code]?.fix ?? ""}`.trimEnd(),
+        `the connection to ${address} was rejected: ${detail}. ${REJECTION_FIXES[code]?.fix ?? ""}`.trimEnd(),
       ),
     onUnreachable: (address, reason) => warn(`cannot reach ${address}: ${reason}`),
   });

@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import type { FinalityCertificate } from "@touchmark/consensus";
-import { bytesToKey, concatBytes, Height } from "@touchmark/core";
+import { bytesToKey, concatBytes, equalBytes, Height } from "@touchmark/core";
 import { BlockHistory } from "@touchmark/node/execution/block-history";
 import { LaneHistory } from "@touchmark/node/execution/lane-history";
 import { LOG_INDEXES } from "@touchmark/node/execution/segment-reader";
@@ -12,6 +12,7 @@ import {
   tables,
 } from "@touchmark/node/execution/tables";
 import { unlessDamaged } from "@touchmark/node/storage/damage-reports";
+import { decodeMarker, FORMAT_KEY, requireFormat } from "@touchmark/node/storage/disk-format";
 import { checkedValue } from "@touchmark/node/storage/level-checksum";
 import { viewOfBytes } from "@touchmark/node/storage/level-files/encoding";
 import { salvageFiles } from "@touchmark/node/storage/level-files/salvage";
@@ -63,7 +64,14 @@ export class SalvagedChain implements RecordSource {
     rmSync(directory, { recursive: true, force: true });
     const chain = new SalvagedChain(path, await LevelStore.open({ path: directory, sync: false }));
     try {
-      for (const versions of salvageFiles(path)) chain.keepNewest(versions);
+      let marker: EntryVersion | undefined;
+      for (const versions of salvageFiles(path)) {
+        chain.keepNewest(versions);
+        for (const it of versions)
+          if (equalBytes(it.key, FORMAT_KEY) && it.sequence >= (marker?.sequence ?? 0)) marker = it;
+      }
+      // N-1045: the records of another format would look damaged. The marker itself may be lost.
+      if (marker?.value !== undefined) requireFormat(decodeMarker(marker.value, path), path);
       chain.addScannedHeights("blocks");
       chain.addScannedHeights("lanes");
       return chain;

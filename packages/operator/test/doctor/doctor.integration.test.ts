@@ -299,6 +299,18 @@ test("the peers check does not ask a restored node to connect to the key that it
   expect([await codesWith("Acme"), await codesWith("Echo")]).toEqual([["ok"], ["PEER_DISCONNECTED"]]);
 });
 
+test("N-1040 the peers check names the node whose wire version is too old", async () => {
+  const { report, ...rest } = must(nodeWith([]).node, "a node");
+  const absentPeers = toValidatorKeys([signerOf(1).publicKey]).map((key) => ({
+    key,
+    addresses: ["/ip4/192.0.2.7/tcp/7701"],
+    failure: "WRONG_VERSION: this node needs an upgrade",
+  }));
+  const node = { ...rest, report: { ...report, absentPeers } };
+  const results = await runChecks({ ...(await examine(home, { flags: {}, env: {} })), node });
+  expect(JSON.stringify(results)).toMatch(/not connected: this node needs an upgrade.*upgrading\.md/);
+});
+
 test("if all peers have new keys, the advice names a recovery and not stopped validators", async () => {
   const { overview, report, ...rest } = must(nodeWith([], { time: Nanos.of(600n * SECOND) }).node, "a node");
   const absentPeers = toValidatorKeys([signerOf(1).publicKey]).map((key) => ({

@@ -114,6 +114,7 @@ const handshakeOf = (seed: number) =>
     signer: signerOf(seed),
     nodeId,
     session: 7n,
+    versions: { min: 1, max: 1 },
   });
 const [initiator, responder] = [handshakeOf(1), handshakeOf(2)];
 

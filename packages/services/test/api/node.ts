@@ -115,6 +115,7 @@ export class TestLoop implements NodeLink {
           {
             key: must(validators[0], "a validator"),
             address: "/ip4/127.0.0.1/tcp/7711",
+            wireVersion: 1,
             direction: "outbound",
             since: 1_790_000_000_000.5,
             score: 60,

@@ -33,6 +33,8 @@ function readChecked({ disk, chainId, path }: WalLocation, number: number, file:
   const header = decodeSegmentHeader(number, bytes);
   if (header === undefined)
     throw corruptionAt(file, 0, "the header is invalid or belongs to another segment");
+  // N-1045: the advice for a corrupt WAL would make the operator give up a usable key.
+  if (header === "OTHER_FORMAT") throw new NodeError("STORE_FORMAT_UNKNOWN", { at: file });
   if (header.chainId !== chainId) {
     const detail = `it belongs to chain ${header.chainId}, expected ${chainId}`;
     throw new NodeError("WAL_CHAIN_MISMATCH", { at: path, detail });

@@ -52,10 +52,15 @@ export function encodeSegmentHeader(segment: number, { chainId, size }: SegmentH
   return sector;
 }
 
-export function decodeSegmentHeader(segment: number, file: Uint8Array): SegmentHeader | undefined {
+/** Undefined if the header is damaged. */
+export function decodeSegmentHeader(
+  segment: number,
+  file: Uint8Array,
+): SegmentHeader | "OTHER_FORMAT" | undefined {
   const payload = readFrame(file, 0, seedOf(segment, 0));
   const text = payload && bytesToUtf8(payload.subarray(4, payload.indexOf(0, 4)));
-  if (payload === undefined || text?.startsWith(FORMAT) !== true) return undefined;
+  if (payload === undefined || text === undefined) return undefined;
+  if (!text.startsWith(FORMAT)) return "OTHER_FORMAT";
   return { chainId: text.slice(FORMAT.length), size: readUint32(payload, 0) };
 }
 
