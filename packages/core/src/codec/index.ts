@@ -3,7 +3,7 @@
  * untrusted values. The output is plain MessagePack (W-8), but the decoder accepts only one encoding of each
  * value: the shortest, called canonical.
  */
-import { AssertionFailed, type Result } from "../util/errors.ts";
+import { AssertionFailed, isRejection, type Result } from "../util/errors.ts";
 import { type CodecCode, Failure, fail, failureToRejection } from "./failure.ts";
 import { Reader } from "./reader.ts";
 import type { Schema } from "./schema.ts";
@@ -22,6 +22,7 @@ export {
   refine,
   type Schema,
   type Shape,
+  schemaAt,
   shaped,
   text,
   u64,
@@ -83,9 +84,10 @@ export function withEncoded<T, R>(schema: Schema<T>, value: T, use: (bytes: Uint
 /** W-31: the first format version that can represent a trusted value. */
 export function versionOf<T>(schema: Schema<T>, value: T): number {
   if (schema.maxVersion === 1) return 1;
-  return withWriter((writer) => {
-    encodeTo(writer, schema, value);
-    return writer.version;
+  return withEncoded(schema, value, (bytes) => {
+    let format: Schema<unknown> = schema;
+    while (format.previous !== undefined && !isRejection(decode(format.previous, bytes))) format = format.previous;
+    return format.maxVersion;
   });
 }
 

@@ -33,6 +33,8 @@ export interface Schema<T> {
   readonly maxBytes: number;
   /** W-31: the newest format version that any value can need. 1 unless the schema has an `extended` part. */
   readonly maxVersion: number;
+  /** W-31: the format before `maxVersion`, if there was one. It can lack predicates that all versions share. */
+  readonly previous: Schema<unknown> | undefined;
   /** A description of the schema as data. It does not include `refine` predicates. */
   readonly shape: Shape;
   /** Reads one value or throws a `Failure`. */
@@ -42,6 +44,12 @@ export interface Schema<T> {
 }
 
 export type ValueOf<S> = S extends Schema<infer T> ? T : never;
+
+/** W-31: the format in a version. A field that a later version added gives its first format. */
+export function schemaAt(schema: Schema<unknown>, version: number): Schema<unknown> {
+  const { maxVersion, previous } = schema;
+  return previous !== undefined && maxVersion > version ? schemaAt(previous, version) : schema;
+}
 
 /** W-1: the maximum size of any encoding. */
 export const ENCODED_BYTES_MAX = 64 * 1024 * 1024;
@@ -66,6 +74,7 @@ export function integer(min: number, max: number): Schema<number> {
   return {
     maxBytes: Math.max(integerBytes(min), integerBytes(max)),
     maxVersion: 1,
+    previous: undefined,
     shape: { kind: "integer", min, max },
     read(reader) {
       const value = reader.integer();
@@ -84,6 +93,7 @@ export function integer(min: number, max: number): Schema<number> {
 export const u64: Schema<bigint> = {
   maxBytes: 9,
   maxVersion: 1,
+  previous: undefined,
   shape: { kind: "u64" },
   read: (reader) => reader.u64(),
   write(writer, value) {
@@ -95,6 +105,7 @@ export const u64: Schema<bigint> = {
 export const boolean: Schema<boolean> = {
   maxBytes: 1,
   maxVersion: 1,
+  previous: undefined,
   shape: { kind: "boolean" },
   read: (reader) => reader.boolean(),
   write(writer, value) {
@@ -109,6 +120,7 @@ export function binary(min: number, max: number = min): Schema<Uint8Array> {
   return bounded({
     maxBytes: HEADER_BYTES_MAX + max,
     maxVersion: 1,
+    previous: undefined,
     shape: { kind: "binary", min, max },
     read: (reader) => reader.binary(min, max),
     write(writer, value) {
@@ -126,6 +138,7 @@ export function text(min: number, max: number): Schema<string> {
   return bounded({
     maxBytes: HEADER_BYTES_MAX + max,
     maxVersion: 1,
+    previous: undefined,
     shape: { kind: "text", min, max },
     read: (reader) => reader.text(min, max),
     write(writer, value) {
@@ -140,6 +153,7 @@ export function list<T>(item: Schema<T>, min: number, max: number): Schema<reado
   return bounded({
     maxBytes: HEADER_BYTES_MAX + max * item.maxBytes,
     maxVersion: item.maxVersion,
+previous: item.previous && list(item.previous, min, max),
     shape: { kind: "list", of: item.shape, min, max },
     read(reader) {
       const length = reader.listLength();
@@ -180,6 +194,7 @@ export function optional<T>(schema: Schema<T>): Schema<T | undefined> {
   return {
     maxBytes: Math.max(1, schema.maxBytes),
     maxVersion: schema.maxVersion,
+previous: schema.previous && optional(schema.previous),
     shape: { kind: "optional", of: schema.shape },
     read: (reader) => (reader.nil() ? undefined : schema.read(reader)),
     write(writer, value) {
@@ -197,6 +212,7 @@ export function refine<T, Narrow extends T>(
   return {
     maxBytes: schema.maxBytes,
     maxVersion: schema.maxVersion,
+previous: schema.previous,
     shape: schema.shape,
     read(reader) {
       const value = schema.read(reader);
@@ -227,6 +243,7 @@ export function shaped<T>(schema: Schema<T>, shape: Shape): Schema<T> {
   return {
     maxBytes: schema.maxBytes,
     maxVersion: schema.maxVersion,
+previous: schema.previous && shaped(schema.previous, shape),
     shape,
     read: schema.read,
     write: schema.write,

@@ -18,8 +18,6 @@ export class Writer {
   offset = 0;
   /** Set by `validate`: the value is untrusted, so schemas apply the stricter checks in `untrusted.ts`. */
   isUntrusted = false;
-  /** W-31: the first format version that can represent everything written since the last reset. */
-  version = 1;
   /** Views of the start of `bytes`, by length. Creating one costs as much as encoding a small record. */
   private views: (Uint8Array | undefined)[] | undefined;
 
@@ -43,7 +41,6 @@ export class Writer {
   reset(): void {
     this.offset = 0;
     this.isUntrusted = false;
-    this.version = 1;
     if (this.bytes.length > RETAINED_BYTES_MAX) this.useBuffer(new Uint8Array(INITIAL_BYTES));
   }
 

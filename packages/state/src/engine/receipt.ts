@@ -44,6 +44,7 @@ const allCodeNames = derived(() => [...new Set(REFUSALS.flatMap(({ code }) => [c
 export const codeSchema: Schema<RefusalCode> = {
   maxBytes: codeNumber.maxBytes,
   maxVersion: 1,
+  previous: undefined,
   shape: {
     kind: "choice",
     get names() {
