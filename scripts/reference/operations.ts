@@ -1,15 +1,16 @@
 /** Generates docs/reference/operations.md from the modules and their manifests. */
-import { type Duration, durationToText, type Fields } from "@touchmark/core";
+import { type Duration, durationToText, type Fields, type ValuesAt, valuesAt } from "@touchmark/core";
 import {
   DEFAULT_VIA,
   type EventDefinition,
-  MANIFESTS,
   type Manifest,
-  MODULES,
+  MANIFESTS,
   type Module,
+  MODULES,
   type Operation,
   PARAMETERS,
   registry,
+  SUPPORTED_VERSION,
   type TimerDefinition,
 } from "@touchmark/state";
 
@@ -45,7 +46,7 @@ function fieldsOf({ fields }: { readonly fields: Fields }): string {
   return names.join(", ") || "–";
 }
 
-function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed, isDisposal }: Operation): string {
+function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed, isDisposal }: ValuesAt<Operation>): string {
   const notes = [
     ...(by === DEFAULT_VIA ? [] : [`via ${by.join(", ")}`]),
     ...(alwaysAllowed ? ["always allowed"] : []),
@@ -54,7 +55,7 @@ function senderOf({ who, by = DEFAULT_VIA, alwaysAllowed, isDisposal }: Operatio
   return notes.length === 0 ? who : `${who} (${notes.join("; ")})`;
 }
 
-function rightsOf({ rights: { staff, withApproval = [], session, essential } }: Operation): Row {
+function rightsOf({ rights: { staff, withApproval = [], session, essential } }: ValuesAt<Operation>): Row {
   const roles = [...staff, ...withApproval.map((it) => `${it} (with approval)`)];
   return [roles.join(", ") || "–", session, essential === true ? "yes" : essential || "–"];
 }
@@ -95,8 +96,8 @@ function sectionOf({ name, refusals }: Manifest): readonly string[] {
         code(it.name),
         it.number,
         fieldsOf(it),
-        senderOf(it),
-        ...rightsOf(it),
+        senderOf(valuesAt(it, SUPPORTED_VERSION)),
+        ...rightsOf(valuesAt(it, SUPPORTED_VERSION)),
         ...outcomeOf(it),
       ]),
     ),
@@ -129,7 +130,7 @@ export function operationsReference(): string {
       .map(([name, it]) => [
         code(name),
         it.number,
-        ...[it.defaultValue, it.min, it.max].map(formatValue),
+        ...(["defaultValue", "min", "max"] as const).map((key) => formatValue(it.at(SUPPORTED_VERSION)[key])),
         it.by,
       ]),
   );

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { LOCAL_REASONS, taskAndReadRoutes } from "@touchmark/integrations";
-import { registry, roleCovers } from "@touchmark/state";
+import { registry, roleCovers, SUPPORTED_VERSION } from "@touchmark/state";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";
 import { expect, test } from "vitest";
 import { checkedText, takeResponseErrors } from "../support/http-responses.ts";
@@ -30,7 +30,8 @@ test("no task with a route needs a local value, or a chip or a key that the comp
         name !== "destination" &&
         (options.isRequired || name.startsWith("chip")),
     );
-    if (needsValue || main === undefined || roleCovers(["integration"], main)) return needsValue;
+    if (needsValue || main === undefined || roleCovers(["integration"], main, SUPPORTED_VERSION))
+      return needsValue;
     const { by, carriesFileKey } = registry.operation(main);
     return carriesFileKey || by?.includes("key") === false;
   });

@@ -105,6 +105,7 @@ export class InProcessChain {
       params: defaultParams(validators.length),
       ledger: {
         allowanceOf: (sender) => allowanceOfSender(reader.view, sender),
+        activeVersion: () => SUPPORTED_VERSION,
         refundedBytes: (budget) => refundedBytes(reader.view, budget),
         budgetLevel: (budget) => budgetLevel(reader.view, budget, this.time),
       },

@@ -289,3 +289,4 @@ export {
 } from "./store/staff-roles.ts";
 export * from "./store/store.ts";
 export { allows, allowsListing, audienceOf, listAudienceOf } from "./store/visibility.ts";
+export { parameterNamesAt } from "./engine/limits/parameter-versions.ts";

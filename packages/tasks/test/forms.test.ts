@@ -1,6 +1,6 @@
 import { ClientError, InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
-import { registry, roleCovers, STAFF_ROLES, type StaffRole } from "@touchmark/state";
+import { registry, roleCovers, STAFF_ROLES, type StaffRole, SUPPORTED_VERSION } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { loadAllTasks } from "../src/domains.ts";
 import { ROWS } from "../src/fields/rows.ts";
@@ -65,7 +65,7 @@ test.each<[string, StaffRole | undefined, string, string]>([
 ])("a %s with the staff role %s is offered %s, but not %s", (traits, role, ...names) => {
   const offered = names
     .map(taskNamed)
-    .map((it) => isTaskFor(it, traits.split(" ")) && isTaskForStaff(it, role && [role]));
+    .map((it) => isTaskFor(it, traits.split(" ")) && isTaskForStaff(it, role && [role], SUPPORTED_VERSION));
   expect(offered).toEqual([true, false]);
 });
 
@@ -73,7 +73,7 @@ test("each operation of a staff role has a task, unless the runtime or a server 
   const roles = STAFF_ROLES.filter((it) => it !== "integration");
   const declared = new Set<string>(tasks.flatMap((it) => it.operations));
   const names = registry.operations.map((it) => it.name);
-  expect(names.filter((it) => roleCovers(roles, it) && !declared.has(it))).toEqual([
+  expect(names.filter((it) => roleCovers(roles, it, SUPPORTED_VERSION) && !declared.has(it))).toEqual([
     "approval.request",
     "delegation.addDevice",
     "delegation.removeDevice",
@@ -95,5 +95,5 @@ test.each([
 test("I-5 a suspended company is offered the tasks that end its deals, but none that start one", () => {
   const allowed = ["order.ship", "order.dispute", "order.note", "order.receive"];
   const names = [...allowed, "order.accept", "production.lot.split", "finance.advance.create"];
-  expect(names.filter((it) => isTaskForSuspended(taskNamed(it)))).toEqual(allowed);
+  expect(names.filter((it) => isTaskForSuspended(taskNamed(it), SUPPORTED_VERSION))).toEqual(allowed);
 });

@@ -8,6 +8,7 @@ import {
   type Named,
   refundedBytes,
   registry,
+  SUPPORTED_VERSION,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { Company } from "../../../packages/state/test/modules/identity/staff-world.ts";
@@ -45,6 +46,7 @@ class Network {
       params: defaultParams(4),
       ledger: {
         allowanceOf: (sender) => allowanceOfSender(ledger.view, sender),
+        activeVersion: () => SUPPORTED_VERSION,
         refundedBytes: (budget) => refundedBytes(ledger.view, budget),
         budgetLevel: (it) => budgetLevel(ledger.view, it, ledger.now),
       },

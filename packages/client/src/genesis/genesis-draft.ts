@@ -41,12 +41,12 @@ import {
   currencies,
   domainListSchema,
   findTradeGaps,
+  genesisChannel,
   type GenesisChannel,
   type GenesisCode,
-  type GenesisParticipant,
-  genesisChannel,
   genesisEntryDigest,
   genesisParticipant,
+  type GenesisParticipant,
   genesisSchema,
   genesisValidator,
   type InitialState,
@@ -56,9 +56,9 @@ import {
   ledgerSecretDigest,
   MemoryStore,
   OPTIONAL_DOMAIN_NAMES,
-  type Participant,
   parameterOf,
   parameterValueSchema,
+  type Participant,
   participants,
   readAll,
   SUPPORTED_VERSION,
@@ -356,7 +356,7 @@ export function genesisParameter(
   text: string,
   isFast = false,
 ): DraftBody["parameters"][number] {
-  const parsed = parseParameter(name, text, isFast);
+  const parsed = parseParameter(name, text, isFast, SUPPORTED_VERSION);
   if (typeof parsed === "string") throw invalid(parsed);
   return { number: parameterOf(parsed.name).number, value: parsed.value };
 }

@@ -10,18 +10,19 @@ import {
   type Envelope,
   isSharedByCustomers,
   keys,
-  PARAMETERS,
   parameters,
+  PARAMETERS,
   participants,
   payerOf,
   raisedLimits,
   registry,
   reserveShareOf,
   SINGLETON_KEY,
-  type StateView,
   stateUsage,
+  type StateView,
   storageLimitOf,
   storeKey,
+  SUPPORTED_VERSION,
   validatorSet,
   viewOf,
 } from "@touchmark/state";
@@ -111,7 +112,7 @@ function storageOf(state: StateView, { sender, ops }: Request): SenderStorage | 
     it.id.payer === undefined || isSharedByCustomers(it) ? 0n : budgetLevel(state, it, now);
   const reserveShare = () => {
     const bytes = ops.reduce((sum, it) => sum + encode(registry.operationSchema, it).length, 0);
-    return reserveShareOf(registry, { ops, bytes });
+    return reserveShareOf(registry, { ops, bytes }, SUPPORTED_VERSION);
   };
   const wait = budgetWait(allowance, { levelMax: CLIENT_LEVEL_MAX, levelOf, reserveShare });
   return {

@@ -5,7 +5,7 @@ import {
   PARAMETER_NAMES,
   type ParameterName,
   parameterMin,
-  parameterOf,
+  parameterAt,
   type StoredParameter,
 } from "@touchmark/state";
 
@@ -21,6 +21,7 @@ export function parseParameter(
   name: string,
   text: string,
   isFast: boolean,
+  version: number,
 ): { readonly name: ParameterName; readonly value: StoredParameter } | string {
   if (!isParameterName(name)) {
     const suggestion = closestMatch(name, PARAMETER_NAMES);
@@ -31,7 +32,8 @@ export function parseParameter(
     duration === undefined
       ? { kind: "number", value: /^\d{1,15}$/.test(text) ? Number(text) : -1 }
       : { kind: "duration", value: duration };
-  if (isParameterValue(name, value, isFast)) return { name, value };
-  const { unit, max } = parameterOf(name);
-  return `${name} must be a ${unit} from ${formatParameter(parameterMin(name, isFast))} to ${formatParameter(max)}, got ${text}`;
+  const parameter = parameterAt(name, version);
+  if (isParameterValue(parameter, value, isFast)) return { name, value };
+  const { unit, max } = parameter;
+  return `${name} must be a ${unit} from ${formatParameter(parameterMin(parameter, isFast))} to ${formatParameter(max)}, got ${text}`;
 }

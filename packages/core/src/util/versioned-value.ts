@@ -31,3 +31,12 @@ export function valueAt<T>(declared: Versioned<T>, version: number): T {
   for (const change of declared.changes) if (change.from <= version) value = change.value;
   return value;
 }
+
+type Plain<T> = T extends VersionedValue<infer Value> ? Value : T;
+export type ValuesAt<T> = { readonly [Name in keyof T]: Plain<T[Name]> };
+
+/** A copy in which each property has its value of this version. */
+export function valuesAt<T extends object>(declared: T, version: number): ValuesAt<T>;
+export function valuesAt(declared: object, version: number): object {
+  return Object.fromEntries(Object.entries(declared).map(([name, it]) => [name, valueAt(it, version)]));
+}

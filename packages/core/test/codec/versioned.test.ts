@@ -4,11 +4,13 @@ import {
   decode,
   encode,
   extended,
+  type Fields,
   fromJson,
   integer,
   isRejection,
   list,
   optional,
+  schemaAt,
   shaped,
   toJson,
   tuple,
@@ -61,7 +63,7 @@ test.each([
 });
 
 test("W-31 the version of a value is the highest version of any nested value", () => {
-  const items = extended(2, list(schema, 0, 4), (it) => it.length > 2);
+  const items = extended(2, list(schema, 0, 2), list(schema, 0, 4));
   const old = { a: 1, b: 2 };
   expect(versionOf(items, [old, old])).toBe(1);
   expect(versionOf(items, [old, old, old])).toBe(2);
@@ -71,10 +73,7 @@ test("W-31 the version of a value is the highest version of any nested value", (
 
 test("W-31 an extension is found inside every kind of schema", () => {
   const inner = shaped(
-    where(
-      extended(2, small, (it) => it > 50),
-      (it) => it !== 0,
-    ),
+    where(extended(2, integer(0, 50), small), (it) => it !== 0),
     small.shape,
   );
   const outer = variant({ plain: [1, {}], nested: [2, { items: list(optional(tuple({ inner })), 0, 1) }] });
@@ -82,6 +81,15 @@ test("W-31 an extension is found inside every kind of schema", () => {
   expect(versions).toEqual([1, 2]);
 });
 
+test("W-31 a schema has the size and the shape of each earlier version", () => {
+  const nested = (fields: Fields) => variant({ one: [1, { items: list(optional(tuple(fields)), 0, 9) }] });
+  for (const [at, fields] of [original, { ...original, c: current.c }, current].entries()) {
+    const { maxBytes, shape } = schemaAt(nested(current), at + 1);
+    expect([maxBytes, shape]).toEqual([nested(fields).maxBytes, nested(fields).shape]);
+  }
+});
+
 test("W-31 an added field before an original field is a programming error", () => {
   expect(() => tuple({ c: added(2, small), a: small })).toThrow("trailing fields must come last");
+  expect(() => tuple({ d: current.d, c: current.c })).toThrow("all fields of earlier versions");
 });

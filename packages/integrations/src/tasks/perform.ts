@@ -39,8 +39,9 @@ function notServed(): HttpError {
 }
 
 /** The server may also be an administrator, but callers must not get that role's rights. */
-function needsCompanyKey(ops: readonly Op[]): boolean {
-  return !ops.every((it) => roleCovers(["integration"], it.kind));
+async function needsCompanyKey(client: TaskClient, ops: readonly Op[]): Promise<boolean> {
+  const version = await client.activeVersion();
+  return !ops.every((it) => roleCovers(["integration"], it.kind, version));
 }
 
 async function companyKey(client: TaskClient): Promise<Uint8Array> {
@@ -69,14 +70,15 @@ function restricted(client: TaskClient): TaskClientOptions {
     // The computer that runs the server may have other keys, including the company's.
     ...{ localKey: undefined, clientOn: undefined, chips: undefined, alias: undefined },
     async externalSender(ops, isLast) {
-      if (!needsCompanyKey(ops)) return undefined;
+      if (!(await needsCompanyKey(client, ops))) return undefined;
       // A dry run stops before `review`.
       if (isLast === false) throw cannotFinish();
       return await companyKey(client);
     },
     async review(step) {
       if (step.isAuthorization) throw notServed();
-      if (needsCompanyKey(step.ops)) throw step.isLast ? new SignatureRequired(step) : cannotFinish();
+      if (await needsCompanyKey(client, step.ops))
+        throw step.isLast ? new SignatureRequired(step) : cannotFinish();
       return await client.options.review?.(step);
     },
   };
@@ -110,7 +112,7 @@ async function readFile(stream: AsyncIterable<Uint8Array>): Promise<Uint8Array> 
   return Buffer.concat(chunks);
 }
 
-function describeStop({ ops, preview: result, refusal }: DryRunStop) {
+async function describeStop(client: TaskClient, { ops, preview: result, refusal }: DryRunStop) {
   if (refusal?.code === "APPROVAL_NEEDED")
     return { message: "An approver must agree. Without dryRun, the server requests that.", isChecked: false };
   if (refusal !== undefined) throw refusal;
@@ -118,7 +120,9 @@ function describeStop({ ops, preview: result, refusal }: DryRunStop) {
     result.kind === "unknown"
       ? `The result cannot be predicted, because ${result.reason}.`
       : "The ledger would accept the transaction.";
-  const message = needsCompanyKey(ops) ? `The company's key must sign. ${prediction}` : prediction;
+  const message = (await needsCompanyKey(client, ops))
+    ? `The company's key must sign. ${prediction}`
+    : prediction;
   return { message, isChecked: result.kind === "ok" };
 }
 
@@ -130,7 +134,7 @@ async function describeUnsigned(client: TaskClient, { ops }: StepToSign) {
     account: idToText("acct", await client.me()),
     operations: ops.map((it) => toJson(registry.operationSchema, it)),
   };
-  return { ...describeStop(await DryRunStop.after(client, ops, result)), unsigned };
+  return { ...(await describeStop(client, await DryRunStop.after(client, ops, result))), unsigned };
 }
 
 function savesFile({ input }: AnyTask): boolean {
@@ -182,7 +186,7 @@ export async function perform(base: TaskClient, uploads: Uploads, call: TaskCall
       );
     // A dry run is not in the audit log, so it must not return the operations, which can hold keys of files.
     if (error instanceof DryRunStop)
-      return { ...describeStop(error), ...(terms && { terms }), summary, warnings };
+      return { ...(await describeStop(client, error)), ...(terms && { terms }), summary, warnings };
     if (error instanceof SignatureRequired)
       return { ...(await describeUnsigned(client, error.step)), summary, warnings };
     throw error;

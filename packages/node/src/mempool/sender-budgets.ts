@@ -25,6 +25,7 @@ import {
 
 /** The latest executed state. */
 export interface BudgetLedger {
+  activeVersion(): number;
   /** Undefined if the state does not accept the sender. */
   allowanceOf(sender: Uint8Array): Allowance | undefined;
   /** The budget's level at the time of the latest block. */
@@ -129,7 +130,7 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
     const budgets = selectBudgets(allowance, {
       levelMax,
       levelOf: (it) => levelAt(this.bucketOf(it, now), now),
-      reserveShare: () => reserveShareOfBody(registry, envelope, body),
+      reserveShare: () => reserveShareOfBody(registry, envelope, body, this.options.ledger.activeVersion()),
     });
     const bytes = body.length + allowance.overhead;
     return (

@@ -185,6 +185,7 @@ export class CountedValidator {
       stages: { begin: ignore, passed: ignore, forget: ignore },
       ledger: {
         allowanceOf: (sender) => this.senders.allowanceOf(sender),
+        activeVersion: () => SUPPORTED_VERSION,
         refundedBytes: (budget) => refundedBytes(viewOf(store.state.store), budget),
         budgetLevel: (budget) => budgetLevel(viewOf(store.state.store), budget, clock.now()),
       },

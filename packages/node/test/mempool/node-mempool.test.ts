@@ -25,6 +25,7 @@ import {
   registry,
   signedItemOf,
   signTransaction,
+  SUPPORTED_VERSION,
   toMetadata,
 } from "@touchmark/state";
 import { expect, test } from "vitest";
@@ -116,7 +117,12 @@ class Rig {
         passed: (_, stage) => this.stages.push(stage),
         forget: () => this.stages.push("forget"),
       },
-      ledger: { allowanceOf: () => ALLOWANCE, budgetLevel: () => 0n, refundedBytes: () => 0 },
+      ledger: {
+        allowanceOf: () => ALLOWANCE,
+        budgetLevel: () => 0n,
+        activeVersion: () => SUPPORTED_VERSION,
+        refundedBytes: () => 0,
+      },
       isReplicaRunning: () => this.isReplicaRunning,
       step: (input) => {
         this.inputs.push(input);

@@ -29,16 +29,17 @@ import {
   hasRole,
   isCustomer,
   isMessageKeyActive,
-  type MessageKey,
   managedAccounts,
+  type MessageKey,
   messageKeyAt,
   messageKeys,
   orderOutcomes,
   orders,
   participants,
-  type Role,
   rfqs,
+  type Role,
   type StateView,
+  SUPPORTED_VERSION,
 } from "@touchmark/state";
 
 export const REFUSALS = [
@@ -88,7 +89,12 @@ function isSignedBy(
 function handlesOrders({ state, now }: RuleContext, from: Id<"acct">, to: Id<"acct">): boolean {
   const scope = currentDelegation(state, from, to);
   const isSuspended = state.get(participants, to)?.status === "SUSPENDED";
-  return scope?.accepted === true && now <= scope.until && coversOrderMessages(scope) && !isSuspended;
+  return (
+    scope?.accepted === true &&
+    now <= scope.until &&
+    coversOrderMessages(scope, SUPPORTED_VERSION) &&
+    !isSuspended
+  );
 }
 
 function signingKeyOf(context: RuleContext, header: MessageHeader, arrival: Arrival): MessageKey | undefined {

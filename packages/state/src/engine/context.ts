@@ -39,7 +39,7 @@ import { encodePooled } from "../store/pooled-encoding.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
-import { isPricedBySize, meteredChain, STEPS_PER_POINT, WORK, WorkMeter } from "./limits/work-meter.ts";
+import { meteredChain, WorkMeter } from "./limits/work-meter.ts";
 import {
   type Chain,
   type Context,
@@ -55,12 +55,12 @@ import {
 } from "./module.ts";
 import { EVENTS_MAX, refusalSchema, toRefusalRecord } from "./receipt.ts";
 import { COMMON_CODES, catchRefusal, Refusal, refuse } from "./refusal.ts";
-import { domainOperations, type Named, type Registry, type TimerEntry, type TimerKey } from "./registry.ts";
+import { domainVersion, type Named, type Registry, type TimerEntry, type TimerKey } from "./registry.ts";
 import { type StaffEffect, TRACKED_ID_KINDS } from "./staff.ts";
 import { pausedUpTo, pauseScopeOf, pauses, totalPaused } from "./timers/outages.ts";
 import { parkedTimers, removeTimer } from "./timers/parked-timers.ts";
 import type { Transaction } from "./transaction.ts";
-import { latestVersion, versionOfNumber } from "./version-numbers.ts";
+import { type VersionStart, versionOfNumber } from "./version-numbers.ts";
 
 /** A change reaches the timer queue only if its transaction or timer succeeds, so a preview never reads the queue. */
 interface TimerChange {
@@ -77,7 +77,6 @@ export class RunContext implements Context {
   height: Height = Height.of(0);
   epoch: Epoch = Epoch.of(0);
   blockHash: Digest = toDigest(new Uint8Array(DIGEST_BYTES));
-  version = 1;
   now: Nanos = Nanos.of(0n);
   /** The later of the block's time and its last transaction's. Zero in a preview. */
   blockClock: Nanos = Nanos.of(0n);
@@ -102,6 +101,9 @@ export class RunContext implements Context {
   private declaredEvents: readonly EventDefinition[] = [];
   /** W-10: the signature of the transaction. Undefined in a timer or a preview. */
   private signature: Uint8Array | undefined;
+  private activeVersion = 0;
+  /** Undefined at the latest version, which skips the checks of L-42. They encode each value a second time. */
+  private nextVersion: VersionStart | undefined;
   private idCount = 0;
   private isDryRun = false;
   private lateBy: Duration | undefined;
@@ -112,6 +114,18 @@ export class RunContext implements Context {
     this.chain = meteredChain(chain, this.work);
     this.salts = this.chain;
     this.parameters = new ParameterCache(overlay);
+    this.version = 1;
+  }
+
+  get version(): number {
+    return this.activeVersion;
+  }
+
+  set version(version: number) {
+    if (version === this.activeVersion) return;
+    this.activeVersion = version;
+    this.nextVersion = this.registry.laterVersions.find((it) => it.version > version);
+    this.work.setVersion(version);
   }
 
   /** Resets the context for a new transaction, or for a timer if `actor` is undefined. `lateBy` marks a retry. */
@@ -154,7 +168,7 @@ export class RunContext implements Context {
       const isDeclared = codes.includes(code) || common.includes(code);
       if (!isDeclared) throw new AssertionFailed(`${name} refused with ${code}, which it does not declare`);
       if (this.validatesOutput) encode(refusalSchema, toRefusalRecord(refusal, undefined));
-      if (this.isBeforeLatestVersion) {
+      if (this.nextVersion !== undefined) {
         const { number } = must(
           REFUSALS.find((it) => it.code === code),
           "the number of a refusal code",
@@ -210,8 +224,12 @@ export class RunContext implements Context {
   }
 
   get<K, V>(keyspace: Keyspace<K, V>, key: K): V | undefined {
+    if (this.isLater("record", keyspace.number)) return undefined;
     const value = this.overlay.get(keyspace, key);
-    this.work.chargeRecord("read", isPricedBySize(keyspace.value) ? this.overlay.sizeOf(keyspace, key) : 0);
+    this.work.chargeRecord(
+      "read",
+      this.work.isPricedBySize(keyspace.value) ? this.overlay.sizeOf(keyspace, key) : 0,
+    );
     return value;
   }
 
@@ -221,10 +239,10 @@ export class RunContext implements Context {
   }
 
   put<K, V>(keyspace: Keyspace<K, V>, key: K, value: V): void {
-    const bytes = isPricedBySize(keyspace.value) ? encodePooled(keyspace.value, value) : undefined;
+    const bytes = this.work.isPricedBySize(keyspace.value) ? encodePooled(keyspace.value, value) : undefined;
     this.work.chargeRecord("write", bytes?.length ?? 0);
-    if (keyspace.projections !== undefined) this.work.charge(WORK.projection);
-    if (this.isBeforeLatestVersion) {
+    if (keyspace.projections !== undefined) this.work.charge(this.work.prices.projection);
+    if (this.nextVersion !== undefined) {
       const format = Math.max(versionOf(keyspace.key, key), versionOf(keyspace.value, value));
       this.assertActive(keyspace.name, "record", keyspace.number, format);
     }
@@ -236,7 +254,8 @@ export class RunContext implements Context {
   }
 
   remove<K>(keyspace: Keyspace<K, unknown>, key: K): void {
-    this.work.charge(WORK.write);
+    if (this.isLater("record", keyspace.number)) return;
+    this.work.charge(this.work.prices.write);
     this.overlay.remove(keyspace, key);
   }
 
@@ -256,9 +275,9 @@ export class RunContext implements Context {
       );
     // L-15: refuse here, because exceeding the limit would otherwise fail later when the receipt is encoded.
     if (this.events.length === EVENTS_MAX) refuse("OVERFLOW", { events: EVENTS_MAX });
-    this.work.charge(WORK.event);
+    this.work.charge(this.work.prices.event);
     const value = { kind: event.name, ...fields };
-    if (this.isBeforeLatestVersion) {
+    if (this.nextVersion !== undefined) {
       const format = versionOf(event.schema(), value);
       this.assertActive(event.name, "handler", event.number, format);
     }
@@ -273,7 +292,7 @@ export class RunContext implements Context {
     const value = { kind: timer.name, ...fields };
     const definition = this.registry.timer(timer.name);
     const { number, postpone } = definition;
-    if (this.isBeforeLatestVersion)
+    if (this.nextVersion !== undefined)
       this.assertActive(timer.name, "handler", number, versionOf(this.registry.timerSchema, value));
     this.addTimer(due, {
       timer: value,
@@ -294,7 +313,7 @@ export class RunContext implements Context {
   }
 
   private addTimer(due: Nanos, entry: TimerEntry): void {
-    this.work.charge(WORK.timer);
+    this.work.charge(this.work.prices.timer);
     const key = this.timerKey(entry.timer, due);
     if (this.overlay.get(this.registry.timerSpace, key) !== undefined) return;
     this.overlay.put(this.registry.timerSpace, key, entry);
@@ -302,7 +321,8 @@ export class RunContext implements Context {
   }
 
   cancelTimer<const F extends Fields>(timer: TimerName<F>, due: Nanos, fields: TupleOf<F>): void {
-    this.work.charge(WORK.write);
+    if (this.isLater("handler", this.registry.timer(timer.name).number)) return;
+    this.work.charge(this.work.prices.write);
     const key = this.timerKey({ kind: timer.name, ...fields }, due);
     if (this.overlay.get(this.registry.timerSpace, key) === undefined) return;
     this.timerChanges.push({ kind: "cancelled", key, entry: removeTimer(this.overlay, this.registry, key) });
@@ -322,7 +342,7 @@ export class RunContext implements Context {
   }
 
   chargeSteps(steps: number): void {
-    this.work.charge(Math.floor(steps / STEPS_PER_POINT));
+    this.work.charge(Math.floor(steps / this.work.prices.searchSteps));
   }
 
   parameter<Name extends ParameterName>(name: Name): ParameterValue<Name> {
@@ -397,13 +417,12 @@ export class RunContext implements Context {
   }
 
   optionalDomain(name: string): Domain | undefined {
-    return this.registry.optionalDomains.find(
-      (it) => it.name === name && domainOperations(it).some(({ since }) => since <= this.version),
-    );
+    return this.registry.optionalDomains.find((it) => it.name === name && domainVersion(it) <= this.version);
   }
 
   notifyReversal(batch: Id<"lot">, quantity: number): void {
-    for (const hook of this.registry.reversalHooks) hook(this, batch, quantity);
+    for (const { since, run } of this.registry.reversalHooks)
+      if (since <= this.version) run(this, batch, quantity);
   }
 
   leaseOf(unit: Unit): Lease | undefined {
@@ -411,13 +430,13 @@ export class RunContext implements Context {
   }
 
   parameterNameOf(number: number): ParameterName | undefined {
-    if (versionOfNumber("record", number, this.registry.laterVersions) > this.version) return undefined;
+    if (this.isLater("record", number)) return undefined;
     return PARAMETER_NAMES.find((it) => parameterOf(it).number === number);
   }
 
-  /** The checks of L-42 encode each value a second time, so a chain at the latest version skips them. */
-  private get isBeforeLatestVersion(): boolean {
-    return this.version < latestVersion(this.registry.laterVersions);
+  /** L-1021: a keyspace or timer of a later version has no entries yet, and an older binary pays nothing for it. */
+  private isLater(range: "handler" | "record", number: number): boolean {
+    return this.nextVersion !== undefined && number >= this.nextVersion[range] && !isCustomNumber(number);
   }
 
   /** L-42: older binaries would compute another state root, so stopping is safer than continuing. */

@@ -11,12 +11,12 @@ import {
   bytesToKey,
   compareBytes,
   copyBytes,
-  type Digest,
-  type Duration,
   deriveId,
+  type Digest,
   digestSchema,
-  Epoch,
+  type Duration,
   encode,
+  Epoch,
   equalBytes,
   type Hasher,
   Height,
@@ -26,13 +26,14 @@ import {
   must,
   Nanos,
   optional,
-  type Result,
   reject,
+  type Result,
   SIGNATURE_BYTES,
   text,
   trailing,
   tuple,
   type ValueOf,
+  versionOf,
 } from "@touchmark/core";
 import { type LedgerSecret, ZERO_SECRET } from "../merkle/ledger-secret.ts";
 import { channelAnchors, channelLink } from "../records/channels.ts";
@@ -56,10 +57,11 @@ import {
   findParameterConflict,
   isParameterValue,
   PARAMETER_NAMES,
-  PARAMETERS,
-  type ParameterValue,
+  parameterAt,
   parameterOf,
   parameters,
+  PARAMETERS,
+  type ParameterValue,
 } from "../records/parameters.ts";
 import { createAccount, createCurrency, newCurrency } from "../records/payments.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA } from "../store/keyspace.ts";
@@ -74,6 +76,7 @@ import {
   isAscending,
   registrationOf,
 } from "./channel-genesis.ts";
+import { parameterNamesAt, updateDefaults } from "./limits/parameter-versions.ts";
 import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
@@ -259,6 +262,7 @@ function trustPeriodOf({ parameters: overrides }: GenesisBody): Duration {
 
 function validateGenesis(ports: GenesisPorts, genesis: Genesis): GenesisCode | undefined {
   const { body } = genesis;
+  if (versionOf(genesisBody, body) > body.ledgerVersion) return "GENESIS_MALFORMED";
   const participantKeys = body.participants.flatMap((it) =>
     it.recoveryKey === undefined ? [it.key] : [it.key, it.recoveryKey],
   );
@@ -330,12 +334,13 @@ function validateParameters(body: GenesisBody): GenesisCode | undefined {
   if (!isUnique(body.parameters.map((it) => `${it.number}`))) return "GENESIS_DUPLICATE";
   const overrides = new Map(body.parameters.map((it) => [it.number, it.value.value]));
   const isFast = overrides.get(parameterOf("fastPeriods").number) === 1;
+  const names = parameterNamesAt(body.ledgerVersion);
   const areValid = body.parameters.every(({ number, value }) => {
-    const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === number);
-    return name !== undefined && isParameterValue(name, value, isFast);
+    const name = names.find((it) => parameterOf(it).number === number);
+    return name !== undefined && isParameterValue(parameterAt(name, body.ledgerVersion), value, isFast);
   });
   const conflict = findParameterConflict((name) => {
-    const { number, defaultValue } = parameterOf(name);
+    const { number, defaultValue } = parameterAt(name, body.ledgerVersion);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: a good value has its parameter's unit
     return (overrides.get(number) ?? defaultValue) as ParameterValue<typeof name>;
   });
@@ -396,6 +401,7 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
   for (const { code, issuer, attestor, decimals } of body.currencies) {
     createCurrency(overlay, code, newCurrency(idOf(issuer), idOf(attestor), decimals));
   }
+  updateDefaults(overlay, 1, body.ledgerVersion);
   for (const { number, value } of body.parameters) overlay.put(parameters, number, value);
   overlay.put(enabledDomains, SINGLETON_KEY, body.domains);
   if (body.ledgerVersion > 1)

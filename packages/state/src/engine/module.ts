@@ -7,9 +7,9 @@
  */
 import {
   type Digest,
-  type Duration,
   domainDigest,
   domainDigestOfParts,
+  type Duration,
   Epoch,
   type Fields,
   type Hasher,
@@ -21,6 +21,7 @@ import {
   type Schema,
   type SignatureVerifier,
   type TupleOf,
+  type Versioned,
 } from "@touchmark/core";
 import type { LedgerSecret } from "../merkle/ledger-secret.ts";
 import type { RefusalCode } from "../records/all.ts";
@@ -227,25 +228,25 @@ export interface Operation<F extends Fields = Fields, E extends EventDefinition 
   /** Who may send the operation, in prose, for docs/reference/operations.md. */
   readonly who: string;
   /** The keys that may sign the operation. Defaults to DEFAULT_VIA. */
-  readonly by?: readonly Via[];
-  readonly rights: Rights;
+  readonly by?: Versioned<readonly Via[]>;
+  readonly rights: Versioned<Rights>;
   /** I-21: it gives away, destroys or promises goods, so it never runs under a cost cap. */
-  readonly isDisposal?: boolean;
+  readonly isDisposal?: Versioned<boolean>;
   /** I-23: it costs nothing, and many requests or sign-ins must not push payments out of the staff log. */
-  readonly isUnlogged?: boolean;
+  readonly isUnlogged?: Versioned<boolean>;
   /** Its fields hold a file's key, which the recipient could use even if the operation is never signed. */
   readonly carriesFileKey?: boolean;
   /** L-18: suspended participants can run the operation, and governance cannot disable it. */
-  readonly alwaysAllowed?: boolean;
+  readonly alwaysAllowed?: Versioned<boolean>;
   /** L-18: the first ledger version that supports the operation. Defaults to 1. */
   readonly since: number;
   /**
    * L-24: `run` verifies a seal chip's signature and writes nothing before that, so the engine can find the
    * signature with a dry run and have it verified in parallel. L-9: the operation costs at least 10.
    */
-  readonly verifiesChip?: boolean;
+  readonly verifiesChip?: Versioned<boolean>;
   /** L-8: the ids that the operation touches. A scope that restricts `objects` must list all of them. */
-  objects?(fields: TupleOf<F>): readonly Uint8Array[];
+  objects?(fields: TupleOf<F>, version: number): readonly Uint8Array[];
   run(ctx: Context, fields: TupleOf<F>): void;
 }
 

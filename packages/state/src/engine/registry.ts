@@ -4,24 +4,26 @@
  */
 
 import {
-  AssertionFailed,
   assert,
+  AssertionFailed,
   type Digest,
-  Duration,
   digestSchema,
+  Duration,
   type Fields,
   type Kinds,
   Nanos,
   optional,
   type Schema,
   tuple,
+  valueAt,
   variant,
 } from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { countSchema } from "../records/fields.ts";
 import { assertUnique } from "../records/manifest.ts";
 import { type Keyspace, keyspace } from "../store/keyspace.ts";
-import type { Domain, EventDefinition, Module, Operation, TimerDefinition } from "./module.ts";
+import type { Rights } from "../store/rights.ts";
+import type { Domain, EventDefinition, Module, Operation, TimerDefinition, Via } from "./module.ts";
 import { LATER_VERSIONS, type VersionStart } from "./version-numbers.ts";
 
 /** A decoded operation, timer or event: its name in `kind`, plus its fields. */
@@ -60,7 +62,10 @@ export interface Registry {
   /** L-10: timers are state entries, so the state root commits to them. */
   readonly timerSpace: Keyspace<TimerKey, TimerEntry>;
   readonly leaseOf: Module["leaseOf"];
-  readonly reversalHooks: readonly NonNullable<Module["onReversal"]>[];
+  readonly reversalHooks: readonly {
+    readonly since: number;
+    readonly run: NonNullable<Module["onReversal"]>;
+  }[];
   readonly optionalDomains: readonly Domain[];
   /** L-60: by operation name, the optional domain that must be enabled. Other operations have no entry. */
   readonly neededDomains: ReadonlyMap<string, string>;
@@ -110,7 +115,7 @@ function isExtended({ fields }: Entry): boolean {
 }
 
 /** `by` decides which keys may sign, so rights that contradict it would mislead. */
-function assertRights({ name, by, rights }: Operation): void {
+function assertRights(name: string, by: readonly Via[] | undefined, rights: Rights): void {
   const { staff, withApproval = [], session } = rights;
   assert(
     (by?.includes("session") ?? true) === (session !== "never"),
@@ -125,12 +130,20 @@ function assertRights({ name, by, rights }: Operation): void {
 function operationsOf(module: Module): readonly Operation[] {
   return Object.entries(module.operations).map(([name, operation]) => {
     assert(name === operation.name, `operation ${operation.name} must be listed under its own name`);
-    assertRights(operation);
     return operation;
   });
 }
 
-export function domainOperations({ modules }: Domain): readonly Operation[] {
+function moduleVersion({ operations }: Module): number {
+  return Math.min(...Object.values(operations).map((it) => it.since));
+}
+
+/** L-1021: a domain exists from the version of its first operation. */
+export function domainVersion({ modules }: Domain): number {
+  return Math.min(...modules.map(moduleVersion));
+}
+
+function domainOperations({ modules }: Domain): readonly Operation[] {
   return modules.flatMap((it) => Object.values(it.operations));
 }
 
@@ -142,6 +155,9 @@ export function createRegistry(
   const operations = modules.flatMap(operationsOf).sort(byNumber);
   const timers = modules.flatMap((it) => it.timers).sort(byNumber);
   const events = [...new Set([...operations, ...timers].flatMap((it) => it.events))].sort(byNumber);
+  for (const { version } of [{ version: 1 }, ...laterVersions])
+    for (const { name, by, rights } of operations)
+      assertRights(name, valueAt(by, version), valueAt(rights, version));
   assertDistinct(operations, "operation");
   assertDistinct(timers, "timer");
   assertDistinct(events, "event");
@@ -167,7 +183,9 @@ export function createRegistry(
     eventSchema: schemaOf(events),
     timerSpace: keyspace("timers", ENGINE_KEYSPACES.timers, timerKey, timerEntry, "operator"),
     leaseOf,
-    reversalHooks: modules.flatMap((it) => it.onReversal ?? []),
+    reversalHooks: modules.flatMap((it) =>
+      it.onReversal === undefined ? [] : { since: moduleVersion(it), run: it.onReversal },
+    ),
     optionalDomains,
     neededDomains: new Map(
       optionalDomains.flatMap((it) => domainOperations(it).map(({ name }) => [name, it.name])),

@@ -10,6 +10,7 @@ import {
   type Nanos,
   type SignedItem,
   subtractNanos,
+  valueAt,
 } from "@touchmark/core";
 import { hasOptionalDomain } from "../records/enabled-domains.ts";
 import { keys, type Participant, participants } from "../records/identity.ts";
@@ -29,7 +30,6 @@ import {
   workAllowance,
 } from "./limits/quota.ts";
 import { StorageMeter } from "./limits/storage-meter.ts";
-import { costOfBytes } from "./limits/work-meter.ts";
 import type { Chain, Operation } from "./module.ts";
 import { type Receipt, toRefusalRecord } from "./receipt.ts";
 import { COST_MAX, type RecentTransactions } from "./recent-transactions.ts";
@@ -65,9 +65,6 @@ interface Admission {
   /** L-99: it is stopped earlier if this is lower. */
   readonly blockAllowance: number;
 }
-
-/** L-24: the dry run and the verification happen ahead of execution, even if the operation is never reached. */
-const CHIP_OPERATION_COST_MIN = 10;
 
 /** L-9: a transaction that cannot start for these reasons uses no quota, because its sender must try again. */
 const FREE_REFUSALS: ReadonlySet<string> = new Set(["QUOTA", "BLOCK_FULL", "RESUMING"]);
@@ -185,7 +182,9 @@ export class Runner {
   ): readonly SignedItem[] {
     const { context, overlay, registry } = this.deps;
     const { ops, sender, chainId } = transaction;
-    const verifiesChip = ops.some((op) => registry.operation(op.kind).verifiesChip === true);
+    const verifiesChip = ops.some(
+      (op) => valueAt(registry.operation(op.kind).verifiesChip, context.version) === true,
+    );
     if (!verifiesChip || chainId !== context.chain.chainId) return NO_SIGNATURES;
     // A sender that is over its quota must not be able to cause signature verifications.
     const charged = payerOf(overlay, sender);
@@ -202,7 +201,7 @@ export class Runner {
     return ops.flatMap((op, opIndex) => {
       const operation = registry.operation(op.kind);
       const isPermitted = () => checkOperation(this.deps, operation, op, actor) === undefined;
-      return operation.verifiesChip === true
+      return valueAt(operation.verifiesChip, context.version) === true
         ? this.collector.collect(operation, op, opIndex, isPermitted)
         : NO_SIGNATURES;
     });
@@ -231,7 +230,7 @@ export class Runner {
     const group = groupOf(participant);
     const usage = this.usageOf(charged, participant, group, sender);
     // L-9: an essential operation must complete at any size, however small the quota is.
-    const isEssential = isSingleEssential(registry, ops);
+    const isEssential = isSingleEssential(registry, ops, context.version);
     const minCost = this.minCostOf(transaction);
     if (usage.used + (isEssential ? 1 : minCost) > usage.max) return new Refusal("QUOTA", usage);
     const company = companyOf(charged, participant);
@@ -271,10 +270,14 @@ export class Runner {
 
   /** L-9: the cost that is known before the operations run. */
   private minCostOf({ ops, bytes }: Transaction): number {
+    const { context, registry } = this.deps;
     let cost = 0;
     for (const { kind } of ops)
-      cost += this.deps.registry.operation(kind).verifiesChip === true ? CHIP_OPERATION_COST_MIN : 1;
-    return Math.max(cost, costOfBytes(bytes));
+      cost +=
+        valueAt(registry.operation(kind).verifiesChip, context.version) === true
+          ? context.work.prices.chipOperationUnits
+          : 1;
+    return Math.max(cost, context.work.costOfBytes(bytes));
   }
 
   /** L-5: runs all operations atomically. */
@@ -363,9 +366,9 @@ function checkOperation(
   if (domain !== undefined && !hasOptionalDomain(overlay, domain))
     return new Refusal("DOMAIN_DISABLED", { domain });
   // L-18: a vote cannot disable the always-allowed operations, which let participants recover their money.
-  if (operation.alwaysAllowed !== true && isWithdrawn(overlay, operation.number))
+  if (valueAt(operation.alwaysAllowed, context.version) !== true && isWithdrawn(overlay, operation.number))
     return new Refusal("KIND_WITHDRAWN", {});
-  const code = checkPermission(overlay, actor, operation, op);
+  const code = checkPermission(overlay, actor, operation, op, context.version);
   return code === undefined ? undefined : new Refusal(code, {});
 }
 

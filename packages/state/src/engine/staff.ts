@@ -3,8 +3,8 @@
  * outside the handlers, so a handler that catches a refusal cannot mistake a limit for a failure of its own step.
  */
 import {
-  Amount,
   addNanos,
+  Amount,
   encode,
   equalBytes,
   type Id,
@@ -12,6 +12,7 @@ import {
   must,
   Nanos,
   type Schema,
+  valueAt,
 } from "@touchmark/core";
 import { delegations, SPENDING_STEPS, type Staff } from "../records/identity.ts";
 import {
@@ -62,10 +63,15 @@ export function finishStaffTransaction(
   const cost = totalOutflow(effects);
   const roles = must(staffRoles, "the roles of a staff member");
   const operations = ops.map((it) => registry.operation(it.kind));
-  const needsApproval = operations.some((it) => staffAccess(roles, it.rights) === "withApproval");
+  const needsApproval = operations.some(
+    (it) => staffAccess(roles, valueAt(it.rights, ctx.version)) === "withApproval",
+  );
   for (const cap of effects.filter((it) => it.kind === "cap")) {
     const all = effects.map((it) => (it.kind === "onlyUnderCap" ? it.effect : it));
-    check(!needsApproval && isMeasured(all) && !operations.some((it) => it.isDisposal), "COST_UNKNOWN");
+    check(
+      !needsApproval && isMeasured(all) && !operations.some((it) => valueAt(it.isDisposal, ctx.version)),
+      "COST_UNKNOWN",
+    );
     const total = totalOutflow(all);
     check(isWithin(total, cap.cost), "COST_ABOVE_CAP", { ...total });
   }
@@ -84,10 +90,10 @@ export function finishStaffTransaction(
   for (const [opIndex, op] of ops.entries()) {
     const { number: operation, objects } = registry.operation(op.kind);
     const created = effects.flatMap((it) => (it.kind === "created" && it.opIndex === opIndex ? [it.id] : []));
-    for (const record of [...(objects?.(op) ?? []), ...created])
+    for (const record of [...(objects?.(op, ctx.version) ?? []), ...created])
       addAction(ctx, record, { ...who, operation });
   }
-  const last = operations.findLast((it) => it.isUnlogged !== true);
+  const last = operations.findLast((it) => valueAt(it.isUnlogged, ctx.version) !== true);
   if (last === undefined) return;
   const entry = { ...who, operation: last.number, cost, txid: ctx.cause };
   ctx.put(staffLog, ctx.acting, [...(ctx.get(staffLog, ctx.acting) ?? []), entry].slice(-STAFF_LOG_MAX));

@@ -1,9 +1,14 @@
 /** L-60: the domains that a network may leave out. */
 import { DOMAINS } from "../domains.ts";
 import type { Domain } from "../engine/module.ts";
+import { domainVersion } from "../engine/registry.ts";
 
 export const OPTIONAL_DOMAINS: readonly Domain[] = DOMAINS.filter((it) => it.isOptional);
 export const OPTIONAL_DOMAIN_NAMES: readonly string[] = OPTIONAL_DOMAINS.map((it) => it.name);
+
+export function optionalDomainsAt(version: number): readonly Domain[] {
+  return OPTIONAL_DOMAINS.filter((it) => domainVersion(it) <= version);
+}
 
 /** `enabled` is the entry of `enabledDomains`. A required domain is always enabled, as is one without ledger rules. */
 export function isDomainEnabled(enabled: readonly string[], name: string): boolean {

@@ -1,4 +1,5 @@
 /** Answers questions about rights from the declarations of the ledger's operations and manifests. */
+import { valueAt } from "@touchmark/core";
 import { derived, MANIFESTS } from "../records/all.ts";
 import { type Rights, staffAccess } from "../store/rights.ts";
 import {
@@ -12,13 +13,16 @@ import {
 import { registry } from "./all.ts";
 
 /** Whether any of the roles may send the operation, alone or with an approval. */
-export function roleCovers(roles: readonly StaffRole[], operation: string): boolean {
-  return staffAccess(roles, registry.operation(operation).rights) !== "denied";
+export function roleCovers(roles: readonly StaffRole[], operation: string, version: number): boolean {
+  const { since, rights } = registry.operation(operation);
+  return since <= version && staffAccess(roles, valueAt(rights, version)) !== "denied";
 }
 
 /** The names of the operations in a session class. */
-export function sessionOperations(session: Rights["session"]): readonly string[] {
-  return registry.operations.filter((it) => it.rights.session === session).map((it) => it.name);
+export function sessionOperations(session: Rights["session"], version: number): readonly string[] {
+  return registry.operations
+    .filter((it) => it.since <= version && valueAt(it.rights, version).session === session)
+    .map((it) => it.name);
 }
 
 function combined(parts: readonly (Partial<RoleRights> | undefined)[]): RoleRights {

@@ -1,16 +1,33 @@
-import { DAY, Duration, HOUR, integer, MINUTE, SECOND, type ValueOf, variant } from "@touchmark/core";
+import {
+  DAY,
+  Duration,
+  HOUR,
+  integer,
+  MINUTE,
+  SECOND,
+  valueAt,
+  type ValueOf,
+  valuesAt,
+  variant,
+  type Versioned,
+} from "@touchmark/core";
 import { countSchema } from "./fields.ts";
+
+interface ParameterValues<Value> {
+  readonly defaultValue: Value;
+  readonly min: Value;
+  readonly max: Value;
+}
 
 /**
  * L-17: the governance parameters. Each has a permanent number, a default, hard bounds, and the kind of
  * proposal that changes it. Any other constant can only be changed by a new ledger version.
  */
-interface ParameterOf<Unit, Value> {
+interface ParameterOf<Unit, Value> extends ParameterValues<Value> {
   readonly number: number;
   readonly unit: Unit;
-  readonly defaultValue: Value;
-  readonly min: Value;
-  readonly max: Value;
+  /** L-1022: the inherited values are those of version 1. A parameter without an entry always has that default. */
+  at(version: number): ParameterValues<Value>;
   readonly by: ChangedBy;
   readonly isWaitingPeriod?: true;
 }
@@ -24,21 +41,26 @@ type ChangedBy = "params.set" | "fundBps" | "genesis";
 
 export function count(
   number: number,
-  defaultValue: number,
-  [min, max]: readonly [number, number],
+  defaultValue: Versioned<number>,
+  [min, max]: readonly [Versioned<number>, Versioned<number>],
   by: ChangedBy = "params.set",
 ): NumberParameter {
-  return { number, unit: "number", defaultValue, min, max, by };
+  const at = (version: number) => valuesAt({ defaultValue, min, max }, version);
+  return { number, unit: "number", ...at(1), at, by };
 }
 
 export function duration(
   number: number,
-  defaultValue: bigint,
-  [min, max]: readonly [bigint, bigint],
+  defaultValue: Versioned<bigint>,
+  [min, max]: readonly [Versioned<bigint>, Versioned<bigint>],
   by: ChangedBy = "params.set",
 ): DurationParameter {
-  const bounds = { min: Duration.of(min), max: Duration.of(max) };
-  return { number, unit: "duration", defaultValue: Duration.of(defaultValue), ...bounds, by };
+  const at = (version: number) => ({
+    defaultValue: Duration.of(valueAt(defaultValue, version)),
+    min: Duration.of(valueAt(min, version)),
+    max: Duration.of(valueAt(max, version)),
+  });
+  return { number, unit: "duration", ...at(1), at, by };
 }
 
 /**
@@ -47,8 +69,8 @@ export function duration(
  */
 export function waitingPeriod(
   number: number,
-  defaultValue: bigint,
-  bounds: readonly [bigint, bigint],
+  defaultValue: Versioned<bigint>,
+  bounds: readonly [Versioned<bigint>, Versioned<bigint>],
 ): DurationParameter {
   return { ...duration(number, defaultValue, bounds), isWaitingPeriod: true };
 }

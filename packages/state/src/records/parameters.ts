@@ -35,6 +35,12 @@ export function parameterOf(name: ParameterName): Parameter {
   return PARAMETERS[name];
 }
 
+/** L-1022: the parameter with the default and the bounds of a ledger version. */
+export function parameterAt(name: ParameterName, version: number): Parameter {
+  const parameter = parameterOf(name);
+  return Object.assign({ ...parameter }, parameter.at(version));
+}
+
 /** Keyed by parameter number. A parameter without an entry has its default value. */
 export const parameters = keyspace(
   "parameters",
@@ -58,15 +64,14 @@ export function joiningPeriod(state: Pick<StateView, "get">): Duration {
 }
 
 /** The parameter's lowest value on a chain with or without `fastPeriods`. */
-export function parameterMin(name: ParameterName, isFast: boolean): number | Duration {
-  const { min, isWaitingPeriod } = parameterOf(name);
+export function parameterMin({ min, isWaitingPeriod }: Parameter, isFast: boolean): number | Duration {
   return isFast && isWaitingPeriod === true ? FAST_PERIOD_MIN : min;
 }
 
 /** Whether the value has the parameter's unit and is within its bounds. */
-export function isParameterValue(name: ParameterName, stored: StoredParameter, isFast = false): boolean {
-  const { unit, max } = parameterOf(name);
-  return stored.kind === unit && stored.value >= parameterMin(name, isFast) && stored.value <= max;
+export function isParameterValue(parameter: Parameter, stored: StoredParameter, isFast = false): boolean {
+  const { unit, max } = parameter;
+  return stored.kind === unit && stored.value >= parameterMin(parameter, isFast) && stored.value <= max;
 }
 
 const NUMBERS = new Set(PARAMETER_NAMES.map((name) => parameterOf(name).number));

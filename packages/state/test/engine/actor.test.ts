@@ -1,4 +1,5 @@
-import { addNanos, Duration, type Id, must, type Nanos, SECOND, toId } from "@touchmark/core";
+import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
+import { addNanos, Duration, type Id, must, type Nanos, SECOND, toId, valueAt } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { registry } from "../../src/modules/all.ts";
 import {
@@ -113,7 +114,11 @@ test("L-7 an active machine's key can sign only the machine operations", () => {
   expect(codeOf(ledger.sendAny({ by: "machine", ops: [op], for: ledger.id("Cy") }))).toBe("NOT_DELEGATED");
   ledger.plant(machines, id, { ...machine, status: "SUSPENDED" });
   expect(codeOf(ledger.sendAny({ by: "machine", ops: [op] }))).toBe("UNKNOWN_SENDER");
-  expect(registry.operations.filter((it) => it.by?.includes("machine")).map((it) => it.name)).toEqual([
+  expect(
+    registry.operations
+      .filter((it) => valueAt(it.by, SUPPORTED_VERSION)?.includes("machine"))
+      .map((it) => it.name),
+  ).toEqual([
     "job.start",
     "job.step",
     "job.produce",

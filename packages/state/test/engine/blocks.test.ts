@@ -89,14 +89,18 @@ test("L-17 defaults are within bounds and not stored, and values out of bounds o
     const { unit, defaultValue, min, max } = parameterOf(name);
     expect(defaultValue >= min && defaultValue <= max).toBe(true);
     if (unit === "number") {
-      expect(isParameterValue(name, { kind: "number", value: Number(max) })).toBe(true);
+      expect(isParameterValue(parameterOf(name), { kind: "number", value: Number(max) })).toBe(true);
       if (Number(min) > 0)
-        expect(isParameterValue(name, { kind: "number", value: Number(min) - 1 })).toBe(false);
-      expect(isParameterValue(name, { kind: "duration", value: Duration.of(BigInt(max)) })).toBe(false);
+        expect(isParameterValue(parameterOf(name), { kind: "number", value: Number(min) - 1 })).toBe(false);
+      expect(isParameterValue(parameterOf(name), { kind: "duration", value: Duration.of(BigInt(max)) })).toBe(
+        false,
+      );
     } else {
       const above = Duration.of(BigInt(max) + 1n);
-      expect(isParameterValue(name, { kind: "duration", value: Duration.of(BigInt(min)) })).toBe(true);
-      expect(isParameterValue(name, { kind: "duration", value: above })).toBe(false);
+      expect(isParameterValue(parameterOf(name), { kind: "duration", value: Duration.of(BigInt(min)) })).toBe(
+        true,
+      );
+      expect(isParameterValue(parameterOf(name), { kind: "duration", value: above })).toBe(false);
     }
   }
   // The test genesis overrides only this one.

@@ -1,4 +1,5 @@
-import { DAY, HOUR, MILLISECOND, MINUTE, must, toId } from "@touchmark/core";
+import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
+import { DAY, HOUR, MILLISECOND, MINUTE, must, toId, valueAt } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { budgetUsage, raisedLimits, stateUsage } from "../../src/engine/limits/budgets.ts";
 import { type Op, registry } from "../../src/modules/all.ts";
@@ -257,7 +258,9 @@ describe("the state quota", () => {
 
 describe("essential transactions", () => {
   test("L-57 an always-allowed operation is essential, unless programs send it routinely", () => {
-    const routine = registry.operations.filter((it) => it.alwaysAllowed && it.rights.essential !== true);
+    const routine = registry.operations.filter(
+      (it) => it.alwaysAllowed && valueAt(it.rights, SUPPORTED_VERSION).essential !== true,
+    );
     expect(routine.map((it) => it.name)).toEqual([
       "file.reportMissing",
       "meter.submit",

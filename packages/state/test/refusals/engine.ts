@@ -1,4 +1,4 @@
-import { DAY, MINUTE, must, Nanos, toId } from "@touchmark/core";
+import { DAY, MINUTE, must, Nanos, toId, valueAt } from "@touchmark/core";
 import { budgetUsage, stateUsage } from "../../src/engine/limits/budgets.ts";
 import { DEFAULT_VIA, type Module, type Operation, type Via } from "../../src/engine/module.ts";
 import { createRegistry, type Named } from "../../src/engine/registry.ts";
@@ -82,7 +82,7 @@ function sampleOf({ name }: Operation): Named {
 }
 
 function allowsVia(operation: Operation, via: Via): boolean {
-  return (operation.by ?? DEFAULT_VIA).includes(via);
+  return (valueAt(operation.by, SUPPORTED_VERSION) ?? DEFAULT_VIA).includes(via);
 }
 
 /** L-8: whether a session can run the operation. */

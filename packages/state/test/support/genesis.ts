@@ -8,7 +8,7 @@ import {
 } from "../../src/engine/genesis.ts";
 import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { toLedgerSecret } from "../../src/merkle/ledger-secret.ts";
-import { OPTIONAL_DOMAIN_NAMES } from "../../src/modules/optional-domains.ts";
+import { optionalDomainsAt } from "../../src/modules/optional-domains.ts";
 import type { Role } from "../../src/records/identity.ts";
 import { PARAMETERS } from "../../src/records/parameters.ts";
 import { digestOf, keyOf, signerOf } from "./parties.ts";
@@ -82,7 +82,7 @@ export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {
     arbiters: [keyOf("Arb"), keyOf("Backup")],
     secretDigest: undefined,
     ledgerVersion: SUPPORTED_VERSION,
-    domains: OPTIONAL_DOMAIN_NAMES,
+    domains: optionalDomainsAt(changes.ledgerVersion ?? SUPPORTED_VERSION).map((it) => it.name),
     ...changes,
     parameters: testParameters(changes.parameters),
   };

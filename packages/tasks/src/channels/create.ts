@@ -160,7 +160,9 @@ async function anchorTimeoutOf(main: TaskClient, { anchorTimeout }: ChannelPlan)
 async function parametersOf(main: TaskClient, plan: ChannelPlan): Promise<GenesisBody["parameters"]> {
   const texts: Record<string, string> = { fundBps: "0" };
   const isFast = (await main.parameter("fastPeriods")) === 1;
-  const periods = PARAMETER_NAMES.filter((it) => parameterMin(it, isFast) !== parameterMin(it, false));
+  const periods = PARAMETER_NAMES.filter(
+    (it) => parameterMin(parameterOf(it), isFast) !== parameterMin(parameterOf(it), false),
+  );
   for (const name of isFast ? ["fastPeriods" as const, ...periods] : []) {
     const value = await main.parameter(name);
     if (value !== parameterOf(name).defaultValue) texts[name] = formatParameter(value);

@@ -1,4 +1,5 @@
 /** Which tasks to offer to a user. This only shortens lists: the ledger decides what is allowed. */
+import { valueAt } from "@touchmark/core";
 import { ROLES, type Role, registry, roleCovers, type StaffRole } from "@touchmark/state";
 import type { AnyTask } from "../runtime/task.ts";
 
@@ -24,13 +25,18 @@ export function isTaskFor({ audience }: AnyTask, traits: readonly string[]): boo
 export function isTaskForStaff(
   { operations, offeredWith = operations[0] }: AnyTask,
   roles: readonly (StaffRole | "auditor")[] | undefined,
+  version: number,
 ): boolean {
-  if (roles === undefined) return true;
+  if (roles === undefined)
+    return offeredWith === undefined || registry.operation(offeredWith).since <= version;
   const staffRoles = roles.filter((it) => it !== "auditor");
-  return offeredWith !== undefined && roleCovers(staffRoles, offeredWith);
+  return offeredWith !== undefined && roleCovers(staffRoles, offeredWith, version);
 }
 
 /** I-5: whether a suspended company can do any of the task's work. */
-export function isTaskForSuspended({ operations }: AnyTask): boolean {
-  return operations.length === 0 || operations.some((it) => registry.operation(it).alwaysAllowed === true);
+export function isTaskForSuspended({ operations }: AnyTask, version: number): boolean {
+  return (
+    operations.length === 0 ||
+    operations.some((it) => valueAt(registry.operation(it).alwaysAllowed, version) === true)
+  );
 }

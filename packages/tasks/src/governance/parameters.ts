@@ -5,9 +5,10 @@ import { formatParameter, parseParameter } from "@touchmark/client/text";
 import {
   type Action,
   namesOnlyIn,
-  PARAMETER_NAMES,
-  type ParameterName,
+  parameterAt,
   parameterMin,
+  type ParameterName,
+  parameterNamesAt,
   parameterOf,
 } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
@@ -21,9 +22,9 @@ export interface ParameterRow {
   readonly max: string;
 }
 
-export async function enabledParameters({ light }: TaskClient): Promise<readonly ParameterName[]> {
-  const omitted = namesOnlyIn(await readDisabledDomains(light), "parameter");
-  return PARAMETER_NAMES.filter((it) => !omitted.includes(it));
+export async function enabledParameters(client: TaskClient): Promise<readonly ParameterName[]> {
+  const omitted = namesOnlyIn(await readDisabledDomains(client.light), "parameter");
+  return parameterNamesAt(await client.activeVersion()).filter((it) => !omitted.includes(it));
 }
 
 export async function listParameters(client: TaskClient): Promise<readonly ParameterRow[]> {
@@ -37,13 +38,13 @@ export async function readParameter(client: TaskClient, name: ParameterName): Pr
 }
 
 async function parameterRow(client: TaskClient, name: ParameterName, isFast: boolean): Promise<ParameterRow> {
-  const { defaultValue, max } = parameterOf(name);
+  const parameter = parameterAt(name, await client.activeVersion());
   return {
     name,
     value: formatParameter(await client.parameter(name)),
-    default: formatParameter(defaultValue),
-    min: formatParameter(parameterMin(name, isFast)),
-    max: formatParameter(max),
+    default: formatParameter(parameter.defaultValue),
+    min: formatParameter(parameterMin(parameter, isFast)),
+    max: formatParameter(parameter.max),
   };
 }
 
@@ -52,7 +53,8 @@ export async function parameterAction(
   client: TaskClient,
   text: { readonly name: string; readonly value: string },
 ): Promise<Action> {
-  const parsed = parseParameter(text.name, text.value, (await client.parameter("fastPeriods")) === 1);
+  const isFast = (await client.parameter("fastPeriods")) === 1;
+  const parsed = parseParameter(text.name, text.value, isFast, await client.activeVersion());
   const advice = "The list of parameters shows each name and its bounds.";
   if (typeof parsed === "string") throw new InputError(parsed, advice);
   const { number, by } = parameterOf(parsed.name);

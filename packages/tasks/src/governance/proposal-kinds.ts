@@ -51,7 +51,11 @@ const currencyField = field
 
 const operationField = field
   .parsed<number>("Operation", "The operation's name, such as lot.merge", {
-    control: { kind: "options", load: () => plainOptions(disableableOperations().toSorted()) },
+    control: {
+      kind: "options",
+      load: async ({ client }) =>
+        plainOptions(disableableOperations(await client.activeVersion()).toSorted()),
+    },
     parse: operationNamed,
   })
   .positional();

@@ -36,7 +36,12 @@ export async function shareOrderKeys(
   const shared: Id<"acct">[] = [];
   for (const to of recipients) {
     const scope = await withProvenState(client, (state) => currentDelegation(state, from, to));
-    if (scope === undefined || client.now() > scope.until || !coversOrderMessages(scope)) continue;
+    if (
+      scope === undefined ||
+      client.now() > scope.until ||
+      !coversOrderMessages(scope, await client.activeVersion())
+    )
+      continue;
     // MS-14: a server gets only the address keys.
     const server = coversAddresses(scope) ? await getIfReadable(client, managedAccounts, to) : undefined;
     const deviceKeys = (server?.devices ?? [])

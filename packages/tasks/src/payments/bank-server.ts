@@ -52,7 +52,9 @@ export async function verifyPayInDetails(
   const isSigned =
     session !== undefined &&
     equalBytes(session.grantor, issuer) &&
-    sessionOperations("bank").every((it) => session.ops.includes(registry.operation(it).number)) &&
+    sessionOperations("bank", await client.activeVersion()).every((it) =>
+      session.ops.includes(registry.operation(it).number),
+    ) &&
     portableVerifier.verify({ algorithm: "ed25519", publicKey: session.key, message, signature });
   if (isMine && isCurrent && isSigned) return;
   throw new InputError(

@@ -49,24 +49,25 @@ import {
   currencies,
   type Entity,
   isCurrencyCode,
-  type Keyspace,
   keys,
+  type Keyspace,
   machines,
   type Op,
-  PARAMETERS,
   type ParameterName,
-  type ParameterValue,
-  type Preview,
   parameters,
+  PARAMETERS,
+  type ParameterValue,
   pausedUpTo,
   pauses,
+  type Preview,
   QUOTA_PERIOD,
-  SINGLETON_KEY,
   sessions,
+  SINGLETON_KEY,
   storeKey,
+  SUPPORTED_VERSION,
+  versions,
   type VersionSchedule,
   versionSchedule,
-  versions,
 } from "@touchmark/state";
 import { costIn, submitForCompany } from "./approvals.ts";
 import { batchesOf } from "./batches.ts";
@@ -275,6 +276,7 @@ export class TaskClient {
   readonly hasher: StreamHasher;
   readonly store: RunStore;
   readonly submitter: Submitter;
+  private knownVersion = 1;
   private readonly formats = new Map<string, CurrencyFormat>();
   private readonly questions = new Confirmations();
   private readonly storage = new StorageWatch(this);
@@ -402,6 +404,12 @@ export class TaskClient {
   async ledgerVersions(): Promise<VersionSchedule & { readonly height: number }> {
     const { value, height } = await this.readFresh((it) => this.light.read(versions, SINGLETON_KEY, it));
     return { ...versionSchedule(value, height), height };
+  }
+
+  /** L-1020: the version whose permissions apply. Versions only rise, so the newest one is not read again. */
+  async activeVersion(): Promise<number> {
+    if (this.knownVersion < SUPPORTED_VERSION) this.knownVersion = (await this.ledgerVersions()).active;
+    return this.knownVersion;
   }
 
   /** Looks up a currency code in any case. Without a code, returns the network's only currency. */

@@ -22,6 +22,9 @@ import { devnetSigner, loadDevnetParticipants } from "./devnet-participants.ts";
 import { deleteCheckout, watchCheckout } from "./saved-checkout.ts";
 import { storedKey, storedKeys, watchStoredKeys } from "./stored-keys.ts";
 
+/** L-1020: the ledger version whose permissions decide what the app offers. */
+export const activeVersion = signal(1);
+
 export interface Me {
   readonly id: Id<"acct">;
   /** The id as text, for URLs and for the inputs of `useLoad`. */
@@ -198,7 +201,10 @@ export function useWorkplace(): Workplace | undefined {
 
 /** MS-12: only some roles have the company's order messages. A managed account has no message keys. */
 export function useHasMessages(): boolean {
-  return connection.value?.key.kind !== "device" && (workplace.value?.roles.some(staffHandlesOrders) ?? true);
+  return (
+    connection.value?.key.kind !== "device" &&
+    (workplace.value?.roles.some((it) => staffHandlesOrders(it, activeVersion.value)) ?? true)
+  );
 }
 
 /** Like `useConnection`, but for the company if the participant works for one. */

@@ -91,7 +91,7 @@ export async function signIn(
       const signer = webCryptoSigner(session);
       await createSession(client, {
         ...limits,
-        operations: sessionOperations("daily"),
+        operations: sessionOperations("daily", await client.activeVersion()),
         operationsText: DAILY_WORK,
         signer,
         mayRead: true,

@@ -1,5 +1,6 @@
+import { SUPPORTED_VERSION } from "@touchmark/state";
 import { readDisabledDomains } from "@touchmark/tasks/internal";
-import { currentClient } from "../account/account.ts";
+import { activeVersion, currentClient } from "../account/account.ts";
 import { disabledDomains } from "../declarations/registry.ts";
 import { ledgerRevision, refreshPages } from "../network/updates.ts";
 
@@ -7,8 +8,8 @@ import { ledgerRevision, refreshPages } from "../network/updates.ts";
 const FIRST_READ_WAIT_MS = 5_000;
 
 /**
- * Reads the chain's domains, and again after new blocks until all are enabled. The app offers every domain until a
- * read succeeds, which in a channel needs a sign-in.
+ * Reads the chain's domains and ledger version, and again after new blocks while they can change. The app offers
+ * every domain until a read succeeds, which in a channel needs a sign-in.
  */
 export async function watchDomains(): Promise<void> {
   let needsRead = true;
@@ -20,7 +21,10 @@ export async function watchDomains(): Promise<void> {
       disabledDomains.value = disabled;
       refreshPages();
     }
-    needsRead = disabled?.length !== 0;
+    activeVersion.value = await currentClient()
+      .activeVersion()
+      .catch(() => activeVersion.peek());
+    needsRead = disabled?.length !== 0 || activeVersion.peek() < SUPPORTED_VERSION;
   };
   const first = read();
   ledgerRevision.subscribe(() => void read());

@@ -9,7 +9,7 @@ import {
   recallAffected,
 } from "@touchmark/tasks/internal/recalls";
 import { ShieldAlert, TriangleAlert } from "lucide-preact";
-import { useWorkplace } from "../account/account.ts";
+import { activeVersion, useWorkplace } from "../account/account.ts";
 import { Read } from "../account/reads.tsx";
 import { OverallProgress, Rate } from "../recalls/recall-progress.tsx";
 import { parseId } from "../records/ids.ts";
@@ -32,7 +32,7 @@ interface StepProps {
 
 function useCanSend(operation: string): boolean {
   const roles = useWorkplace()?.roles.filter((it) => it !== "auditor");
-  return roles === undefined || roleCovers(roles, operation);
+  return roles === undefined || roleCovers(roles, operation, activeVersion.value);
 }
 
 function countsText(nodes: readonly ChainNode[]): string {

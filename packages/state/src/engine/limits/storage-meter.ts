@@ -29,9 +29,7 @@ import {
 import { reserveShareOf } from "./essential-operations.ts";
 import { chargeImport, IMPORT_OPERATIONS, importRefunds, refundedBytes } from "./import-allowance.ts";
 import type { Charged } from "./quota.ts";
-
-/** The index stores events and records a second time, as text and with several keys. */
-const INDEXED_BYTES_FACTOR = 8;
+import type { WorkMeter } from "./work-meter.ts";
 
 /**
  * L-94: a number's encoding grows with its value, so a sender could measure another participant's balance or
@@ -43,11 +41,18 @@ const UNCOUNTED: ReadonlySet<number> = new Set(
 
 const writer = new Writer();
 
+interface MeterDependencies {
+  readonly overlay: Overlay;
+  readonly registry: Registry;
+  readonly context: { readonly version: number; readonly work: WorkMeter };
+}
+
 export class StorageMeter {
   private readonly overlay: Overlay;
   private readonly registry: Registry;
   private readonly check: BudgetCheck;
   private readonly payer: Charged;
+  private readonly indexedBytesFactor: number;
   private readonly now: Nanos;
   private readonly allowance: Allowance;
   /** Undefined if the budgets are used up. */
@@ -57,7 +62,7 @@ export class StorageMeter {
   private importer: { readonly account: Id<"acct">; readonly openObjects: number } | undefined;
 
   constructor(
-    { overlay, registry }: { readonly overlay: Overlay; readonly registry: Registry },
+    { overlay, registry, context }: MeterDependencies,
     transaction: Transaction,
     payer: Charged,
     now: Nanos,
@@ -65,12 +70,13 @@ export class StorageMeter {
     this.overlay = overlay;
     this.registry = registry;
     this.payer = payer;
+    this.indexedBytesFactor = context.work.prices.indexedBytesFactor;
     this.now = now;
     this.allowance = allowanceOf(overlay, payer, transaction.sender);
     this.check = {
       levelMax: LEVEL_MAX,
       levelOf: (it) => budgetLevel(overlay, it, now),
-      reserveShare: () => reserveShareOf(registry, transaction),
+      reserveShare: () => reserveShareOf(registry, transaction, context.version),
     };
     this.budgets = selectBudgets(this.allowance, this.check);
     this.bytes = transaction.bytes + this.allowance.overhead;
@@ -110,7 +116,7 @@ export class StorageMeter {
     for (const event of events) encodeTo(writer, registry.eventSchema, event);
     // U-22: the charge for an event also covers its copy in the state.
     const copies = growth > 0 ? overlay.growthSince(mark, (it) => it === unitEvents.number) : 0;
-    const indexed = INDEXED_BYTES_FACTOR * (writer.offset + Math.max(0, growth - copies));
+    const indexed = this.indexedBytesFactor * (writer.offset + Math.max(0, growth - copies));
     const bytes = this.bytes + indexed + timers * this.allowance.overhead;
     if (this.payFromImportAllowance(bytes)) return undefined;
     const shared = overflowBudgetOf(overlay, this.payer, bytes);

@@ -1,13 +1,14 @@
 /** L-9: counts the work of a transaction or timer in the ports that handlers use, so no module can omit it. */
-import type { Hasher, Schema } from "@touchmark/core";
+import { type Hasher, type Schema, schemaAt, valuesAt } from "@touchmark/core";
 import type { Chain } from "../module.ts";
 import { Refusal } from "../refusal.ts";
 
 /**
  * The work of each step, in points. A point takes about a microsecond, including the later encoding and hashing of
  * records and events. These numbers decide receipts. Check them with `pnpm bench costs` (ADR 125).
+ * L-1020: to change one on a running chain, write it as `versioned(OLD, { 2: NEW })`.
  */
-export const WORK = {
+const PRICES = {
   read: 2,
   write: 10,
   /** Deriving, measuring and storing the public copy of a record. */
@@ -20,48 +21,59 @@ export const WORK = {
   signature: 160,
   /** Decoding and hashing a certificate or a validator set. */
   certificate: 64,
-} as const;
-
-/** The bytes that add one point. */
-const BYTES_PER_POINT = { read: 128, write: 32, hash: 128, transaction: 32 } as const;
-
-/** The steps of a search in memory that add one point. */
-export const STEPS_PER_POINT = 8;
-
-/** A transfer takes just under one quota unit. */
-const POINTS_PER_UNIT = 64;
-
-/** A record that cannot exceed this size has a flat price, so a transfer measures no record. */
-const SMALL_RECORD_BYTES_MAX = 4_096;
-
-export function isPricedBySize({ maxBytes }: Schema<unknown>): boolean {
-  return maxBytes > SMALL_RECORD_BYTES_MAX;
-}
-
-/** The quota units for decoding a transaction, which is done even if it never runs. */
-export function costOfBytes(bytes: number): number {
-  return Math.ceil(bytes / (BYTES_PER_POINT.transaction * POINTS_PER_UNIT));
-}
+  /** The bytes that add one point. */
+  readBytes: 128,
+  writeBytes: 32,
+  hashBytes: 128,
+  transactionBytes: 32,
+  /** The steps of a search in memory that add one point. */
+  searchSteps: 8,
+  /** A transfer takes just under one quota unit. */
+  pointsPerUnit: 64,
+  /** L-24: in quota units. The dry run and the verification happen even if the operation is never reached. */
+  chipOperationUnits: 10,
+  /** A record that cannot exceed this size has a flat price, so a transfer measures no record. */
+  smallRecordBytes: 4_096,
+  /** L-55: the index stores events and records a second time, as text and with several keys. */
+  indexedBytesFactor: 8,
+};
 
 export class WorkMeter {
+  prices = valuesAt(PRICES, 1);
+  private version = 1;
   private points = 0;
   private allowance = Number.POSITIVE_INFINITY;
+
+  setVersion(version: number): void {
+    this.version = version;
+    this.prices = valuesAt(PRICES, version);
+  }
+
+  /** L-1021: a field of a later version does not count. */
+  isPricedBySize(schema: Schema<unknown>): boolean {
+    return schemaAt(schema, this.version).maxBytes > this.prices.smallRecordBytes;
+  }
+
+  /** The quota units for decoding a transaction, which is done even if it never runs. */
+  costOfBytes(bytes: number): number {
+    return Math.ceil(bytes / (this.prices.transactionBytes * this.prices.pointsPerUnit));
+  }
 
   /** Starts a transaction of this size, which may use `allowance` quota units. */
   start(allowance = Number.POSITIVE_INFINITY, bytes = 0): void {
     this.allowance = allowance;
-    this.points = Math.floor(bytes / BYTES_PER_POINT.transaction);
+    this.points = Math.floor(bytes / this.prices.transactionBytes);
   }
 
   /** The quota units used so far, including work that was rolled back. */
   get cost(): number {
-    return Math.min(this.allowance, Math.ceil(this.points / POINTS_PER_UNIT));
+    return Math.min(this.allowance, Math.ceil(this.points / this.prices.pointsPerUnit));
   }
 
   /** Defined from the moment that the allowance has ended. */
   get refusal(): Refusal | undefined {
     const { points, allowance } = this;
-    return points > allowance * POINTS_PER_UNIT ? new Refusal("QUOTA", { allowance }) : undefined;
+    return points > allowance * this.prices.pointsPerUnit ? new Refusal("QUOTA", { allowance }) : undefined;
   }
 
   charge(points: number): void {
@@ -72,7 +84,8 @@ export class WorkMeter {
 
   /** `bytes` is 0 for a record with a flat price. */
   chargeRecord(step: "read" | "write", bytes: number): void {
-    this.charge(WORK[step] + Math.floor(bytes / BYTES_PER_POINT[step]));
+    const { prices } = this;
+    this.charge(prices[step] + Math.floor(bytes / (step === "read" ? prices.readBytes : prices.writeBytes)));
   }
 }
 
@@ -84,11 +97,15 @@ export function meteredChain(chain: Chain, meter: WorkMeter): Chain {
     meter.charge(points);
     return chain;
   };
-  const hashWork = ({ length }: Uint8Array) => WORK.hash + Math.floor(length / BYTES_PER_POINT.hash);
+  const hashWork = ({ length }: Uint8Array) =>
+    meter.prices.hash + Math.floor(length / meter.prices.hashBytes);
   const hasher: Hasher = {
     sha256: (bytes) => charged(hashWork(bytes)).hasher.sha256(bytes),
     sha256Pairs: (level, digests) =>
-      charged(WORK.hash * Math.ceil(level.length / HASH_PAIR_BYTES)).hasher.sha256Pairs(level, digests),
+      charged(meter.prices.hash * Math.ceil(level.length / HASH_PAIR_BYTES)).hasher.sha256Pairs(
+        level,
+        digests,
+      ),
   };
   // Each port is named, so that a new one does not compile until it has a price.
   return {
@@ -96,21 +113,21 @@ export function meteredChain(chain: Chain, meter: WorkMeter): Chain {
     secret: chain.secret,
     hasher,
     verifier: {
-      verify: (item) => charged(WORK.signature + hashWork(item.message)).verifier.verify(item),
+      verify: (item) => charged(meter.prices.signature + hashWork(item.message)).verifier.verify(item),
       verifyBatch(items) {
-        for (const { message } of items) meter.charge(WORK.signature + hashWork(message));
+        for (const { message } of items) meter.charge(meter.prices.signature + hashWork(message));
         return chain.verifier.verifyBatch(items);
       },
     },
-    isRegistrableKey: (algorithm, key) => charged(WORK.signature).isRegistrableKey(algorithm, key),
+    isRegistrableKey: (algorithm, key) => charged(meter.prices.signature).isRegistrableKey(algorithm, key),
     certificates: {
       isSigned(set, certificate) {
         const signatures = certificate.signers.length + (certificate.recovery?.keys.length ?? 0);
-        meter.charge(WORK.certificate + WORK.signature * signatures);
+        meter.charge(meter.prices.certificate + meter.prices.signature * signatures);
         return chain.certificates.isSigned(set, certificate);
       },
-      isNextSet: (...args) => charged(WORK.certificate).certificates.isNextSet(...args),
-      omitsParent: (...args) => charged(WORK.certificate).certificates.omitsParent(...args),
+      isNextSet: (...args) => charged(meter.prices.certificate).certificates.isNextSet(...args),
+      omitsParent: (...args) => charged(meter.prices.certificate).certificates.omitsParent(...args),
     },
   };
 }

@@ -4,13 +4,13 @@
  */
 
 import {
-  Amount,
   addNanos,
+  Amount,
   boolean,
   bytesToKey,
   DAY,
-  Duration,
   digestSchema,
+  Duration,
   durationToText,
   equalBytes,
   Height,
@@ -20,6 +20,7 @@ import {
   must,
   Nanos,
   text,
+  valueAt,
 } from "@touchmark/core";
 import { requireDomain, requireWithin } from "../../engine/checks.ts";
 import { raisedLimits } from "../../engine/limits/budgets.ts";
@@ -54,6 +55,7 @@ import {
   findParameterConflict,
   hasFastPeriods,
   isParameterValue,
+  parameterAt,
   type ParameterName,
   parameterOf,
   parameters,
@@ -127,9 +129,12 @@ const fundSpent = event(
 const limitsSet = event("limits.set", 1039, { participant: acct, ...RAISED_LIMIT_FIELDS }, "members");
 
 function putParameter(ctx: Context, name: ParameterName, value: StoredParameter): void {
-  check(isParameterValue(name, value, hasFastPeriods(ctx)), "PARAMETER_OUT_OF_BOUNDS");
+  check(
+    isParameterValue(parameterAt(name, ctx.version), value, hasFastPeriods(ctx)),
+    "PARAMETER_OUT_OF_BOUNDS",
+  );
   const { number, defaultValue } = parameterOf(name);
-  // L-17: a parameter at its default value has no state entry.
+  // L-17: a parameter at its first default has no state entry.
   if (value.value === defaultValue) ctx.remove(parameters, number);
   else ctx.put(parameters, number, value);
   const conflict = findParameterConflict((it) => ctx.parameter(it));
@@ -163,7 +168,7 @@ function activateVersion(ctx: Context, version: number, height: Height): void {
 
 function withdrawKind(ctx: Context, number: number): void {
   const target = ctx.operationOf(number) ?? refuse("NOT_FOUND");
-  check(target.alwaysAllowed !== true, "NOT_WITHDRAWABLE");
+  check(valueAt(target.alwaysAllowed, ctx.version) !== true, "NOT_WITHDRAWABLE");
   check(!isWithdrawn(ctx, number), "WRONG_STATUS", { reason: "the operation is already disabled" });
   const numbers = [...(ctx.get(withdrawn, SINGLETON_KEY) ?? []), number].sort((a, b) => a - b);
   ctx.put(withdrawn, SINGLETON_KEY, numbers);

@@ -1,4 +1,5 @@
-import { DAY } from "@touchmark/core";
+import { SUPPORTED_VERSION } from "../../../src/engine/versions.ts";
+import { DAY, valueAt } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { reserveShareOf } from "../../../src/engine/limits/essential-operations.ts";
 import { DEFAULT_VIA } from "../../../src/engine/module.ts";
@@ -47,9 +48,9 @@ const DENIED = {
 
 test("I-20 each operation that can be delegated is either in the integration role or listed as denied", () => {
   const uncovered = registry.operations
-    .filter(({ by = DEFAULT_VIA }) => by.includes("delegation"))
+    .filter(({ by = DEFAULT_VIA }) => valueAt(by, SUPPORTED_VERSION).includes("delegation"))
     .map((it) => it.name)
-    .filter((it) => !roleCovers(["integration"], it));
+    .filter((it) => !roleCovers(["integration"], it, SUPPORTED_VERSION));
   const denied = Object.entries(DENIED).flatMap(([noun, verbs]) =>
     verbs.split(" ").map((it) => `${noun}.${it}`),
   );
@@ -74,7 +75,10 @@ test("I-21 an integration needs an approval to release money or claims that no l
     "file.restrict",
   ];
   for (const name of unmeasured)
-    expect(staffAccess(["integration"], registry.operation(name).rights), name).toBe("withApproval");
+    expect(
+      staffAccess(["integration"], valueAt(registry.operation(name).rights, SUPPORTED_VERSION)),
+      name,
+    ).toBe("withApproval");
 });
 
 test("I-20 attack: a stolen server key cannot give away or replace the file of a published design", () => {
@@ -117,10 +121,10 @@ test("I-22 attack: a delegate without a role cannot register a machine", () => {
 });
 
 test("I-20 no staff member alone can restore the key of a suspended machine", () => {
-  expect(registry.operation("machine.resume").rights.staff).toEqual([]);
+  expect(valueAt(registry.operation("machine.resume").rights, SUPPORTED_VERSION).staff).toEqual([]);
 });
 
 test("L-57 a recall with a cost cap is still essential", () => {
   const ops = [{ kind: "recall.open" }, { kind: "pay.cap" }];
-  expect(reserveShareOf(registry, { ops, bytes: 500 })).toBe("all");
+  expect(reserveShareOf(registry, { ops, bytes: 500 }, SUPPORTED_VERSION)).toBe("all");
 });

@@ -1,4 +1,5 @@
-import { DAY, Duration, HOUR, MINUTE, must, Nanos, SECOND } from "@touchmark/core";
+import { SUPPORTED_VERSION } from "../../../src/engine/versions.ts";
+import { DAY, Duration, HOUR, MINUTE, must, Nanos, SECOND, valueAt } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { registry } from "../../../src/index.ts";
 import { machines, sessions } from "../../../src/records/identity.ts";
@@ -241,7 +242,8 @@ test("I-6 a thief's machine cannot pay after a rotation, and the new key can ret
 
 test("L-8 the only operation of a machine key that can debit is file.request, which refuses a machine's fee", () => {
   const debiting = registry.operations.filter(
-    (it) => it.by?.includes("machine") && it.codes?.includes("INSUFFICIENT_FUNDS"),
+    (it) =>
+      valueAt(it.by, SUPPORTED_VERSION)?.includes("machine") && it.codes?.includes("INSUFFICIENT_FUNDS"),
   );
   expect(debiting.map((it) => it.name)).toEqual(["file.request"]);
 });

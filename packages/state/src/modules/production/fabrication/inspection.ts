@@ -10,6 +10,7 @@ import {
   text,
   trailing,
   tuple,
+  valueAt,
   type ValueOf,
   variant,
 } from "@touchmark/core";
@@ -245,7 +246,11 @@ export const inspectBatch = operation({
 /** CO-12: the inputs would return with the batch's mark (CO-2), as if each had failed an inspection. */
 function requireRightToFailInputs(ctx: Context, batch: Id<"lot">): void {
   const staff = ctx.delegate && staffOf(ctx, ctx.acting, ctx.delegate, ctx.now);
-  if (staff === undefined || staffAccess(staff.roles, inspectLot.rights) !== "withApproval") return;
+  if (
+    staff === undefined ||
+    staffAccess(staff.roles, valueAt(inspectLot.rights, ctx.version)) !== "withApproval"
+  )
+    return;
   if (consumedBy(ctx, batch).length > 0) ctx.requireApproval();
 }
 
