@@ -14,7 +14,8 @@ export function formatParameter(value: number | Duration): string {
 }
 
 /**
- * L-17: parses a parameter value, which is a number or a duration such as `72h`. `isFast` is `fastPeriods` (L-39).
+ * L-17: parses a parameter value, which is a number, a duration such as `72h`, or `default`.
+ * `isFast` is `fastPeriods` (L-39).
  * Returns a message if the name or the value is invalid.
  */
 export function parseParameter(
@@ -26,6 +27,8 @@ export function parseParameter(
     const suggestion = closestMatch(name, PARAMETER_NAMES);
     return `unknown parameter ${name}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`;
   }
+  if (text === "default")
+    return parseParameter(name, formatParameter(parameterOf(name).defaultValue), isFast);
   const duration = durationFromText(text);
   const value: StoredParameter =
     duration === undefined

@@ -13,6 +13,7 @@ import type { Requests } from "../sync/requests.ts";
 import type { Instance, Instances } from "./instance.ts";
 import { coversBacklog, type OpenChain, type OpenCut } from "./open-chain.ts";
 import { contradicts, isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
+import { isSameSettings } from "../protocol/settings.ts";
 
 /** Y-1: finality certificates are stored this many heights ahead. Of later ones, only the highest is kept. */
 const CERTIFICATES_AHEAD = 64;
@@ -218,12 +219,13 @@ export class Delivery {
   }
 
   /**
-   * E-1: a suspension or a pending validator change ends the epoch `window` heights later. Voting at that
+   * E-1, E-10: a suspension, new validators or new settings end the epoch `window` heights later. Voting at that
    * height requires this execution result (P-2), so no replica votes past the end.
    */
   private setEpochEnd(result: ExecutionResult): void {
     const { state } = this.context;
-    if (!result.suspends && result.nextValidators === undefined) return;
+    const keepsValidators = !result.suspends && result.nextValidators === undefined;
+    if (keepsValidators && isSameSettings(result.nextSettings, state.settings)) return;
     const end = result.height + state.params.window;
     if (end < state.epochEnd) state.epochEnd = Height.of(end);
   }

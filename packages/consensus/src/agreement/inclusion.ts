@@ -91,6 +91,11 @@ export class Inclusion {
     return this.delay / 4n + this.context.state.batching.extension;
   }
 
+  resetDelay(): void {
+    this.version++;
+    this.delay = this.context.state.params.inclusionDelay;
+  }
+
   enterView(): void {
     this.version++;
     this.lastProposalAt = this.context.state.now;

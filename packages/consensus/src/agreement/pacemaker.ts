@@ -123,6 +123,10 @@ export class Pacemaker {
     this.lastTimeoutChangeHeight = this.context.state.delivered.height;
   }
 
+  resetTimeout(): void {
+    this.timeout = this.context.state.params.viewTimeout;
+  }
+
   viewEntered(): void {
     this.deadline = undefined;
     this.nextCheckAt = 0n;

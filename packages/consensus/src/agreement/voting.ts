@@ -33,13 +33,15 @@ interface VotingContext {
  */
 export class Voting {
   private readonly context: VotingContext;
-  private readonly rules: AgreementRules;
   /** P-7: cuts and certificates already written to the WAL, with their heights. */
   private readonly persisted = new Map<string, number>();
 
   constructor(context: VotingContext) {
     this.context = context;
-    this.rules = context.state.rules.agreement;
+  }
+
+  private get rules(): AgreementRules {
+    return this.context.state.rules.agreement;
   }
 
   /** P-6: to bound memory, messages are stored only for the 2 × `window` heights above the final one. */

@@ -56,11 +56,12 @@ export interface OrderOptions {
  * (C-3), an entry per transaction that expired within the last TTL, and the txids ordered within 2 TTL.
  */
 export class OrderEngine {
-  private readonly limits: ExtenderLimits;
-  private readonly rules: OrderRules;
+  private readonly hasher: Hasher;
+  private limits: ExtenderLimits;
+  private rules: OrderRules;
   private readonly stores: OrderStores;
   private readonly cursor: Cursor;
-  private readonly extender: Extender;
+  private extender: Extender;
   private settledPoint: Point;
   /** Lanes of former validators whose sightings cannot be freed yet, because open points refer to them. */
   private leaving: readonly OrderLane[] = [];
@@ -69,6 +70,7 @@ export class OrderEngine {
     const { limits, table, hasher, rules = FAIR_ORDER } = options;
     const sightings = new SightingPool();
     const entries = new Entries(table);
+    this.hasher = hasher;
     this.limits = limits;
     this.rules = rules;
     this.stores = {
@@ -96,6 +98,21 @@ export class OrderEngine {
 
   static fromState(options: OrderOptions, state: OrderState): OrderEngine {
     return new OrderEngine(options, (stores) => importState(stores, options.table, state));
+  }
+
+  /** E-10: orders all later cuts with these limits and rules, and discards what the old ones computed ahead. */
+  startEpoch(limits: ExtenderLimits, rules: OrderRules): void {
+    assert(limits.ttl === this.limits.ttl, "E-12: the TTL must be the same in every epoch");
+    for (const child of [...this.settledPoint.children]) this.drop(child);
+    this.settledPoint.timestamped = undefined;
+    this.limits = limits;
+    this.rules = rules;
+    this.extender = new Extender(
+      limits,
+      rules,
+      this.cursor,
+      new Ranking(this.stores.sightings, rules, this.hasher),
+    );
   }
 
   /** Y-1: the snapshot chunks of recently ordered txids that will not change any more, newest first. */

@@ -103,6 +103,8 @@ export interface Point extends PointResult, OrderPoint {
   /** The link to the parent. Undefined once this point's cut is delivered or discarded. */
   link: PointLink | undefined;
   readonly children: Point[];
+  /** Cleared at the start of an epoch, whose rules may rank the transactions differently. */
+  timestamped: PointResult["timestamped"];
 }
 
 export function createPoint(result: PointResult, link: PointLink | undefined): Point {

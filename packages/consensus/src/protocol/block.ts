@@ -16,6 +16,7 @@ import {
   type LaneBatch,
 } from "./messages.ts";
 import { VALIDATORS_MAX } from "./params.ts";
+import type { EpochSettings } from "./settings.ts";
 
 /** O-4: a transaction with its consensus time. */
 export interface OrderedTransaction {
@@ -74,6 +75,8 @@ export interface ExecutionResult {
   readonly nextTimerDue: Nanos | undefined;
   /** The next validator set, sorted by key, or undefined if it is unchanged. */
   readonly nextValidators: readonly ValidatorKey[] | undefined;
+  /** E-10: the settings that the next epoch would have if it started now. */
+  readonly nextSettings: EpochSettings;
   /** E-1: future validators whose lanes are already admitted. */
   readonly joiners: readonly ValidatorKey[];
   /** E-1: this block suspended a validator, so the epoch ends at most `window` heights later. */

@@ -29,6 +29,7 @@ import {
 } from "./committee.ts";
 import { BATCH_SIGHTINGS_FORMAT_MAX, VALIDATORS_MAX, WINDOW_FORMAT_MAX } from "./params.ts";
 import { chunkEntry, sighting } from "./timed-txid.ts";
+import { epochSettings } from "./settings.ts";
 
 /**
  * The consensus wire messages. Each schema defines the encoding, the bounds and the TypeScript type. See
@@ -148,6 +149,7 @@ export const manifest = tuple({
   horizon: Nanos.schema,
   lastTime: Nanos.schema,
   epochEnd: Height.schema,
+  settings: epochSettings,
   validators: list(validatorKey, 1, VALIDATORS_MAX),
   joiners: list(joinersFrom, 0, WINDOW_FORMAT_MAX + 1),
   lanes: list(tuple({ ...laneEndFields, chunks: list(digestSchema, 0, LANE_CHUNKS_MAX) }), 1, LANES_MAX),

@@ -179,11 +179,43 @@ const AGREEMENT_RULES: AgreementRules = {
   excludesClosedWindow: true,
 };
 
+/**
+ * E-12: what a ledger version changes. It cannot change what outlasts an epoch: the quorum of a certificate, the
+ * lifetime of sightings and replay protection, and the capacity of lanes.
+ */
+export interface Upgrade {
+  readonly version: number;
+  readonly lanes?: Partial<LaneRules>;
+  readonly order?: Partial<Omit<OrderRules, "ignoredUpTo" | "rememberedUntil">>;
+  readonly agreement?: Partial<Omit<AgreementRules, "quorum">>;
+  readonly election?: Election;
+  /** New defaults for `n` validators. The ledger declares the defaults of the parameters that a vote sets. */
+  params?(n: number): Partial<Pick<Params, UpgradableParam>>;
+}
+
+type UpgradableParam =
+  | "batchInterval"
+  | "batchingDelay"
+  | "minValidity"
+  | "fetchAfter"
+  | "inclusionDelayMax"
+  | "viewTimeoutMax"
+  | "backoffDecayHeights"
+  | "resendInterval"
+  | "epochHeights"
+  | "snapshotBytes"
+  | "snapshotTransactions";
+
+/** E-12: a release changes a rule by adding an entry here. Old blocks still need the rules above. */
+const UPGRADES: readonly Upgrade[] = [];
+
 export interface Rules {
   readonly lanes: LaneRules;
   readonly order: OrderRules;
   readonly agreement: AgreementRules;
   readonly election: Election;
+  /** In ascending order of version. The other fields are the rules of version 1. */
+  readonly upgrades: readonly Upgrade[];
 }
 
 export const RULES: Rules = {
@@ -191,4 +223,5 @@ export const RULES: Rules = {
   order: FAIR_ORDER,
   agreement: AGREEMENT_RULES,
   election: roundRobin,
+  upgrades: UPGRADES,
 };

@@ -15,6 +15,7 @@ import {
 } from "./messages.ts";
 import { PackedChunk } from "./packed-chunk.ts";
 import { type Chain, manifestDigest } from "./signing.ts";
+import type { EpochSettings } from "./settings.ts";
 
 /** Y-1: a lane's position and its sightings that are still waiting to be ordered, oldest first. */
 export interface LaneState extends LaneEnd {
@@ -44,6 +45,8 @@ export interface SnapshotData {
   /** The epoch's validators, and its last height as known at this point. */
   readonly validators: readonly ValidatorKey[];
   readonly epochEnd: Height;
+  /** E-10: the settings of this epoch. The ledger state may already hold those of the next. */
+  readonly settings: EpochSettings;
   /** E-1: the joiners whose lanes are part of later cuts. */
   readonly joiners: readonly JoinersFrom[];
   /** E-1: the last positions of former validators' lanes, sorted by key. */
@@ -82,7 +85,7 @@ export class SnapshotMaker {
   }
 
   make(data: SnapshotData): Snapshot {
-    const { order, validators, epochEnd, joiners, past } = data;
+    const { order, validators, epochEnd, settings, joiners, past } = data;
     const { epoch, height, digest, blockHash, horizon, lastTime } = order;
     const chunks: PackedChunk[] = [];
     const lanes = order.lanes.map(({ key, tip, head, dead, live }) => {
@@ -99,6 +102,7 @@ export class SnapshotMaker {
     const manifest: Manifest = {
       ...header,
       epochEnd,
+      settings,
       validators,
       joiners,
       lanes,
@@ -125,8 +129,19 @@ export function snapshotOf(chain: Chain, manifest: Manifest, chunks: readonly Pa
 }
 
 function dataOf(manifest: Manifest, chunks: readonly PackedChunk[]): SnapshotData {
-  const { epoch, height, digest, blockHash, horizon, lastTime, validators, epochEnd, joiners, past } =
-    manifest;
+  const {
+    epoch,
+    height,
+    digest,
+    blockHash,
+    horizon,
+    lastTime,
+    validators,
+    epochEnd,
+    settings,
+    joiners,
+    past,
+  } = manifest;
   let next = 0;
   const take = (): PackedChunk => must(chunks[next++], "chunk");
   const lanes = manifest.lanes.map(({ key, tip, head, dead, chunks: digests }) => {
@@ -139,5 +154,5 @@ function dataOf(manifest: Manifest, chunks: readonly PackedChunk[]): SnapshotDat
   });
   const remembered = manifest.remembered.map(take);
   const order = { epoch, height, digest, blockHash, horizon, lastTime, lanes, remembered };
-  return { order, validators, epochEnd, joiners, past };
+  return { order, validators, epochEnd, settings, joiners, past };
 }

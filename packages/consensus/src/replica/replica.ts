@@ -41,6 +41,7 @@ import {
 import { Inbox } from "./inbox.ts";
 import { initializeFrom, WalRecovery } from "./restore.ts";
 import { screenMessage } from "./screen.ts";
+import type { Params } from "../protocol/params.ts";
 
 /**
  * The consensus protocol as a deterministic state machine with no network, disk or clock: `step` takes an
@@ -90,6 +91,11 @@ export class Replica implements StateMachine<Input, Effect> {
   leadership() {
     const { view, committee } = this.incarnation.state;
     return { view, leader: committee.keyOf(committee.leaderOf(view)) };
+  }
+
+  inForce() {
+    const { settings, params } = this.incarnation.state;
+    return { version: settings.version, params };
   }
 
   *completeChunks(): Iterable<WalChunk> {
@@ -412,7 +418,8 @@ export class Incarnation implements StateMachine<Input, Effect> {
   private advance(): void {
     const { state } = this;
     this.delivery.deliverReady();
-    if (this.epochs.advance()) this.onEpoch();
+    const { params } = state;
+    if (this.epochs.advance()) this.onEpoch(params);
     this.proposer.proposeReady();
     this.voting.voteReady();
     this.finalVoting.advance();
@@ -423,12 +430,19 @@ export class Incarnation implements StateMachine<Input, Effect> {
     if (released.length > 0) state.out.push({ kind: "release", txids: released });
   }
 
-  private onEpoch(): void {
+  private onEpoch(previous: Params): void {
+    const { params, rules } = this.state;
+    // E-11: a backoff outlasts its epoch, unless a vote has replaced the timeout that it started from.
+    if (params.viewTimeout !== previous.viewTimeout) {
+      this.pacemaker.resetTimeout();
+      this.inclusion.resetDelay();
+    }
     this.delivery.epochStarted();
     this.clocks.keepOnly(this.state.committee.keys);
     this.reviewClock();
     this.instances.clear();
     this.open.clear();
+    this.open.engine.startEpoch(params, rules.order);
     this.views.reset();
     this.proposer.enterView();
     this.inclusion.enterView();

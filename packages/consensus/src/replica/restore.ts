@@ -28,6 +28,8 @@ export function initializeFrom(
   state: ReplicaState,
   lanes: LaneSet,
 ): OrderEngine {
+  // E-10: this selects the parameters and rules that the order engine needs.
+  if (checkpoint !== undefined) state.startFrom(checkpoint);
   const { config, params, table, chain, rules } = state;
   const { time, validators } = config.genesis;
   const options = { limits: params, table, hasher: chain.hasher, rules: rules.order };
@@ -36,7 +38,6 @@ export function initializeFrom(
     for (const key of validators) lanes.admit(key, genesisPosition);
     return OrderEngine.atGenesis(options, time, validators);
   }
-  state.startFrom(checkpoint);
   admitLanes(lanes, checkpoint.data, genesisPosition);
   return OrderEngine.fromState(options, checkpoint.data.order);
 }

@@ -94,7 +94,7 @@ export class Epochs {
       const lane = lanes.get(key);
       if (lane !== undefined) lane.dead = true;
     }
-    state.startEpoch(keys);
+    state.startEpoch(keys, executed.nextSettings);
     if (end.changesSet) state.validatorsSince = state.committee.epoch;
     return true;
   }

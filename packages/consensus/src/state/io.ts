@@ -17,6 +17,7 @@ import {
   type WalChunk,
   type WalRecord,
 } from "../wal/records.ts";
+import type { EpochSettings } from "../protocol/settings.ts";
 
 /** The start of the chain: height 0 of epoch 0. */
 export interface Genesis {
@@ -29,10 +30,13 @@ export interface Genesis {
   readonly validators: readonly ValidatorKey[];
   /** V-3: when the earliest timer in the genesis state is due. */
   readonly nextTimerDue?: Nanos;
+  /** E-10: the settings of epoch 0. Defaults to `DEFAULT_SETTINGS`. */
+  readonly settings?: EpochSettings;
 }
 
 export interface ReplicaConfig {
   readonly chain: Chain;
+  /** E-11: the base from which the parameters of each epoch are derived. */
   readonly params: Params;
   readonly genesis: Genesis;
   /** This replica's key. A replica that is neither a validator nor a joiner signs nothing. */
@@ -74,6 +78,8 @@ export interface StateMachine<I, E> {
   completeChunks?(): Iterable<WalChunk>;
   /** For monitoring. Called only after the first step. */
   leadership?(): { readonly view: View; readonly leader: ValidatorKey };
+  /** E-11: the version and the parameters of the current epoch. */
+  inForce?(): { readonly version: number; readonly params: Params };
 }
 
 /**

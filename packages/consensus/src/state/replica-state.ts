@@ -10,6 +10,7 @@ import type { Checkpoint } from "../wal/records.ts";
 import { Batching } from "./batching.ts";
 import { Outbox, type ReplicaConfig } from "./io.ts";
 import { LagMonitor } from "./lag-monitor.ts";
+import { DEFAULT_SETTINGS, epochParams, type EpochSettings, rulesAt } from "../protocol/settings.ts";
 
 /** The last delivered height, on which the next cut builds. */
 export interface Delivered {
@@ -26,8 +27,11 @@ export interface Delivered {
  */
 export class ReplicaState {
   readonly config: ReplicaConfig;
-  readonly params: Params;
-  readonly rules: Rules;
+  private readonly baseRules: Rules;
+  /** E-10: these three change between epochs, so a component must not keep a copy of a value that can change. */
+  settings: EpochSettings;
+  params: Params;
+  rules: Rules;
   readonly chain: Chain;
   readonly signer: DigestSigner;
   readonly ownKey: ValidatorKey;
@@ -69,8 +73,10 @@ export class ReplicaState {
   constructor(config: ReplicaConfig, rules: Rules = RULES, hashSeed = 0) {
     const { genesis, params } = config;
     this.config = config;
-    this.params = params;
-    this.rules = rules;
+    this.baseRules = rules;
+    this.settings = genesis.settings ?? DEFAULT_SETTINGS;
+    this.params = epochParams(config, rules, this.settings, genesis.validators.length);
+    this.rules = rulesAt(rules, this.settings.version);
     this.chain = config.chain;
     this.signer = config.signer;
     this.table = new TransactionTable(hashSeed, params.txidHashBits);
@@ -80,7 +86,7 @@ export class ReplicaState {
     this.ownKey = publicKey;
     this.members = new Committee(Epoch.of(0), genesis.validators, this.rules.election);
     this.selfIndex = this.members.indexOf(config.signer.publicKey);
-    this.epochEnd = Height.of(params.epochHeights);
+    this.epochEnd = Height.of(this.params.epochHeights);
     this.delivered = {
       height: Height.of(0),
       digest: genesis.digest,
@@ -94,8 +100,7 @@ export class ReplicaState {
   /** Y-1: starts from a checkpoint. The first `executed` input will be for the checkpoint's height. */
   startFrom({ data, finality }: Pick<Checkpoint, "data" | "finality">): void {
     const { epoch, height, digest, blockHash, horizon } = data.order;
-    this.members = new Committee(epoch, data.validators, this.rules.election);
-    this.selfIndex = this.members.indexOf(this.signer.publicKey);
+    this.setEpoch(epoch, data.validators, data.settings);
     this.epochEnd = data.epochEnd;
     this.validatorsSince = finality.validatorsSince;
     this.joiners = data.joiners;
@@ -103,6 +108,14 @@ export class ReplicaState {
     this.executedHeight = Height.of(height - 1);
     this.finalHeight = height;
     this.finality = finality;
+  }
+
+  private setEpoch(epoch: Epoch, keys: readonly ValidatorKey[], settings: EpochSettings): void {
+    this.settings = settings;
+    this.params = epochParams(this.config, this.baseRules, settings, keys.length);
+    this.rules = rulesAt(this.baseRules, settings.version);
+    this.members = new Committee(epoch, keys, this.rules.election);
+    this.selfIndex = this.members.indexOf(this.signer.publicKey);
   }
 
   get committee(): Committee {
@@ -179,9 +192,8 @@ export class ReplicaState {
   }
 
   /** E-1: installs the next committee after the epoch's last height. */
-  startEpoch(keys: readonly ValidatorKey[]): void {
-    this.members = new Committee(Epoch.of(this.committee.epoch + 1), keys, this.rules.election);
-    this.selfIndex = this.members.indexOf(this.signer.publicKey);
+  startEpoch(keys: readonly ValidatorKey[], settings = this.settings): void {
+    this.setEpoch(Epoch.of(this.committee.epoch + 1), keys, settings);
     this.epochEnd = Height.of(this.finalHeight + this.params.epochHeights);
     // A joiner that is not yet in the new committee keeps its lane without interruption.
     const admitted =

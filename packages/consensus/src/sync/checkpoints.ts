@@ -68,11 +68,12 @@ export class Checkpoints {
    * result depends only on the chain of cuts, so all correct validators sign snapshots at the same heights.
    */
   isDue({ height, horizon, recovery }: Cut, bytes: number): boolean {
-    const { snapshotEvery, snapshotBytes, snapshotTransactions, retainedHeights, idleInterval } =
-      this.context.state.params;
+    const { snapshotEvery, snapshotBytes, snapshotTransactions, retainedHeights } = this.context.state.params;
     if (height % snapshotEvery === 0 || this.coveredBytes + bytes >= snapshotBytes) return true;
     if (recovery !== undefined) return false;
     if (this.transactions >= snapshotTransactions) return true;
+    // A vote for more frequent empty blocks must not multiply the snapshots.
+    const { idleInterval } = this.context.state.config.params;
     // A host that has restarted can serve no earlier state than its latest, and a quiet chain needs hours to
     // reach the next multiple. No replica needs a snapshot while every host still has all blocks.
     return height > retainedHeights && horizon - this.horizon >= idleInterval;
@@ -118,9 +119,12 @@ export class Checkpoints {
     if (draft === undefined) return;
     this.drafts.delete(height);
     const { state } = this.context;
-    const { epochEnd, committee } = state;
+    const { epochEnd, settings, committee } = state;
     const joiners = state.joinersAfter(height);
-    this.pending.set(height, this.maker.make({ ...draft, validators: committee.keys, epochEnd, joiners }));
+    this.pending.set(
+      height,
+      this.maker.make({ ...draft, validators: committee.keys, epochEnd, settings, joiners }),
+    );
   }
 
   digestAt(height: number): Digest | undefined {

@@ -7,13 +7,19 @@ import { Replica } from "../../src/replica/replica.ts";
 import { keyOf, signerOf } from "../lanes/lane-world.ts";
 import { MS, submitMany } from "../support/cluster-checks.ts";
 import { SmallCluster, T0 } from "../support/small-cluster.ts";
+import { DEFAULT_SETTINGS } from "../../src/protocol/settings.ts";
 
 const KEYS = Array.from({ length: VALIDATORS_MAX + 1 }, (_, i) => keyOf(signerOf(i + 1))).sort(
   core.compareBytes,
 );
 
 function checking(change: Partial<ExecutionResult>): () => void {
-  const defaults = { nextTimerDue: undefined, nextValidators: undefined, suspends: false };
+  const defaults = {
+    nextTimerDue: undefined,
+    nextValidators: undefined,
+    nextSettings: DEFAULT_SETTINGS,
+    suspends: false,
+  };
   const executed = { height: core.Height.of(1), stateRoot: core.ZERO_DIGEST, ...defaults };
   const admission = { accepts: () => true };
   return () => checkExecutionResult({ ...executed, joiners: [], suspended: [], admission, ...change });

@@ -35,6 +35,8 @@ describe("forged snapshots", () => {
     ["last time", { lastTime: core.Nanos.of(manifest.lastTime + 1n) }],
     ["horizon", { horizon: core.Nanos.of(manifest.horizon - 1n) }],
     ["validator set", { validators: KEYS.slice(1) }],
+    ["version", { settings: { ...consensus.DEFAULT_SETTINGS, version: 2 } }],
+    ["block limit", { settings: { ...consensus.DEFAULT_SETTINGS, blockTransactionsMax: 1 } }],
     ["epoch end", { epochEnd: core.Height.of(9_999) }],
     ["joiners", { joiners: [] }],
     ["former lanes", { past: [] }],
@@ -130,6 +132,7 @@ describe("chunks", () => {
     },
     validators: KEYS,
     epochEnd: core.Height.of(10_000),
+    settings: consensus.DEFAULT_SETTINGS,
     joiners: [],
     past: [],
   };

@@ -3,6 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { SignedOnce, SnapshotData, WalEntry } from "../../src/index.ts";
 import { Journal } from "../../src/wal/records.ts";
 import * as world from "../wire/signed-world.ts";
+import { DEFAULT_SETTINGS } from "../../src/protocol/settings.ts";
 
 const { EPOCH, KEYS } = world;
 const OWN = core.must(KEYS[0], "key");
@@ -22,6 +23,7 @@ const data: SnapshotData = {
   },
   validators: KEYS,
   epochEnd: core.Height.of(10_000),
+  settings: DEFAULT_SETTINGS,
   joiners: [],
   past: [{ key: core.must(KEYS[3], "key"), tip, head: world.at(50), dead: false }],
 };

@@ -1,6 +1,7 @@
 import * as core from "@touchmark/core";
 import type * as consensus from "../../src/index.ts";
 import { COMMITTEE, KEYS } from "./signed-world.ts";
+import { DEFAULT_SETTINGS } from "../../src/protocol/settings.ts";
 
 /** Generates random messages that satisfy the wire schemas. Signatures and digests are random bytes. */
 const EDGES = [0, 1, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, 2 ** 32, Number.MAX_SAFE_INTEGER];
@@ -147,7 +148,12 @@ export class RandomMessages {
     const { digest } = this;
     const end = () => ({ key: this.key(), tip: this.tip(), head: this.nanos(), dead: this.prng.chance(0.5) });
     const { epoch, height } = this.point();
-    const times = { horizon: this.nanos(), lastTime: this.nanos(), epochEnd: this.height() };
+    const times = {
+      horizon: this.nanos(),
+      lastTime: this.nanos(),
+      epochEnd: this.height(),
+      settings: DEFAULT_SETTINGS,
+    };
     const joiners = this.some(0, 17, () => ({ from: this.height(), keys: this.some(0, 10, this.key) }));
     const lanes = this.some(1, 41, () => ({ ...end(), chunks: this.some(0, 16, digest) }));
     const [past, remembered] = [this.some(0, 4_096, end), this.some(0, 65_536, digest)];

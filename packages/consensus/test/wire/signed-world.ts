@@ -186,7 +186,7 @@ export function manifest(changed: Partial<consensus.Manifest> = {}): consensus.M
   };
   const joiners = [{ from: height(13), keys: keyOf(8) }];
   const position = { epoch, height: h, digest, blockHash, horizon: at(60), lastTime: at(55) };
-  const sets = { epochEnd: height(10_000), validators: KEYS, joiners };
+  const sets = { epochEnd: height(10_000), settings: consensus.DEFAULT_SETTINGS, validators: KEYS, joiners };
   const ends = keyOf(7).map((key): consensus.LaneEnd => ({ key, tip, head: at(30), dead: false }));
   return {
     ...position,

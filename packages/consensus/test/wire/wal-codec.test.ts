@@ -31,7 +31,14 @@ const order = {
   lanes: [{ ...lane, live: LIVE }],
   remembered: [consensus.PackedChunk.of([{ txid: TXID, at: at(9_000) }])],
 };
-const data = { order, validators: [lane.key], epochEnd: core.Height.of(99), joiners: [], past: [] };
+const data = {
+  order,
+  validators: [lane.key],
+  epochEnd: core.Height.of(99),
+  settings: consensus.DEFAULT_SETTINGS,
+  joiners: [],
+  past: [],
+};
 const snapshot = new consensus.SnapshotMaker(CHAIN).make(data);
 const body = {
   kind: "body",

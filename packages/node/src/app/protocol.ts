@@ -1,5 +1,5 @@
 /** Connects the consensus loop and the mempool to each other, to the WAL and to the network. */
-import type { PeerKey, ReplicaConfig, SubmitResult } from "@touchmark/consensus";
+import type { Params, PeerKey, ReplicaConfig, SubmitResult } from "@touchmark/consensus";
 import { decode, equalBytes, isRejection } from "@touchmark/core";
 import type { Clock } from "../clock/clock.ts";
 import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../consensus/followers.ts";
@@ -66,7 +66,15 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     isStalled: () => follower.isStalled,
   });
   const route = (peer: PeerKey): PeerKey => (loop.committees.hasLane ? peer : fallback.choose(peer));
-  const mempool: NodeMempool = createMempool(options, () => loop, route);
+  // E-11: of the parameters that decide which transactions are admitted, only this one changes between epochs.
+  const params: Params = {
+    ...replica.params,
+    get minValidity() {
+      return (loop.inForce ?? replica).params.minValidity;
+    },
+  };
+  const withEpochParams = { ...options, replica: { ...replica, params } };
+  const mempool: NodeMempool = createMempool(withEpochParams, () => loop, route);
   const loop: ConsensusLoop = new ConsensusLoop({ ...replica, signer: countingSigner(replica.signer) }, key, {
     createReplica: options.createReplica,
     prefersBlocks: options.prefersBlocks,
@@ -132,7 +140,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     peers,
     send: (to, bytes) => void transport.send(to, "consensus", bytes),
   };
-  const follower: Follower = new Follower(options, loop, mempool);
+  const follower: Follower = new Follower(withEpochParams, loop, mempool);
   const submit: Protocol["submit"] = (transactions, client) => {
     // N-64: until the replica runs, an accepted transaction would never enter a lane.
     if (!loop.isRunning) return Promise.resolve(transactions.map(() => ({ status: "busy" })));

@@ -133,6 +133,11 @@ export class ConsensusLoop {
     return this.running ? this.replica.leadership?.() : undefined;
   }
 
+  /** E-11: undefined if the protocol has no epoch settings. */
+  get inForce() {
+    return this.replica.inForce?.();
+  }
+
   start(recovered: LoopStart): void {
     this.running = true;
     this.executedHeight = recovered.stateHeight;

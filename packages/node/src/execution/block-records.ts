@@ -29,12 +29,13 @@ export function indexWrites(block: BlockRecord, receipts: readonly Receipt[]): r
   return locationWrites(block, receipts).concat(linkWrites(receipts));
 }
 
-/** The fields of an outcome record that consensus needs: the next timer and the validator sets. */
+/** The fields of an outcome record that consensus needs: the next timer, the validator sets and the settings. */
 export function consensusFieldsOf(state: ReturnType<Engine["consensusState"]>) {
   return {
     nextTimerDue: state.nextTimerDue,
     validators: toValidatorKeys(state.validators),
     nextValidators: state.nextValidators && toValidatorKeys(state.nextValidators),
+    nextSettings: state.nextSettings,
     joiners: toValidatorKeys(state.joiners),
     suspends: state.suspends,
     suspended: toValidatorKeys(state.suspended),

@@ -6,12 +6,14 @@ import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark
 import {
   type Chain,
   type CustomModuleEntry,
+  genesisSettingsOf,
   initialStateOf,
   isSecretOf,
   MemoryStore,
   readAll,
   registry,
   StateStore,
+  viewOf,
   type Write,
   ZERO_SECRET,
 } from "@touchmark/state";
@@ -49,7 +51,8 @@ export function readChainGenesis(
   const store = new MemoryStore();
   const { root } = StateStore.create(chain, store, writes).head;
   const [first] = readAll(store, registry.timerSpace);
-  const genesis = { digest, time, stateRoot: root, validators: toValidatorKeys(validators) };
+  const settings = genesisSettingsOf(viewOf(store));
+  const genesis = { digest, time, settings, stateRoot: root, validators: toValidatorKeys(validators) };
   return {
     chain,
     genesis: first === undefined ? genesis : { ...genesis, nextTimerDue: first[0].due },

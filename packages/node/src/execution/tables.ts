@@ -1,10 +1,11 @@
 /** The tables of the chain database, apart from the ledger state, and the records of a block. */
 import {
+  epochSettings,
   finalityCertificate,
   keyChanges,
   LANES_MAX,
-  VALIDATORS_MAX,
   validatorKey,
+  VALIDATORS_MAX,
 } from "@touchmark/consensus";
 import {
   assert,
@@ -89,6 +90,7 @@ export const outcomeRecord = tuple({
   nextTimerDue: optional(Nanos.schema),
   validators: keyList,
   nextValidators: optional(keyList),
+  nextSettings: epochSettings,
   joiners: keyList,
   suspends: boolean,
   suspended: keyList,

@@ -35,7 +35,7 @@ import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
 import { isSendersFault } from "../consensus/loop.ts";
 import { GOSSIP_BYTES_MAX, type GossipNetwork, type GossipResult } from "../p2p/gossip.ts";
 
-/** C-2: the default of `blockTransactionsMax`. A larger block is not gossiped. */
+/** L-1040: the upper bound of `blockTransactionsMax`. */
 const TRANSACTIONS_MAX = 10_000;
 /** Y-1: the replica accepts blocks up to this far ahead. Older blocks than this are not forwarded. */
 const HEIGHTS_NEAR = 64;

@@ -1,12 +1,13 @@
-import type {
-  ArchivedBlock,
-  Block,
-  FinalityCertificate,
-  PeerKey,
-  TransactionMetadata,
-  ValidatorKey,
-  WalEntry,
-  WalRecord,
+import {
+  type ArchivedBlock,
+  type Block,
+  DEFAULT_SETTINGS,
+  type FinalityCertificate,
+  type PeerKey,
+  type TransactionMetadata,
+  type ValidatorKey,
+  type WalEntry,
+  type WalRecord,
 } from "@touchmark/consensus";
 import {
   bytesToKey,
@@ -136,6 +137,7 @@ export class HashExecutor implements ExecutorPort {
       const defaults = {
         nextTimerDue: undefined,
         nextValidators: undefined,
+        nextSettings: DEFAULT_SETTINGS,
         joiners: [],
         suspends: false,
         suspended: [],

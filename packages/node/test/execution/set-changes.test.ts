@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { SET_CHANGES_MAX } from "@touchmark/consensus";
+import { DEFAULT_SETTINGS, SET_CHANGES_MAX } from "@touchmark/consensus";
 import { bytesToHex, Epoch, Height, must } from "@touchmark/core";
 import { Engine, registry } from "@touchmark/state";
 import { expect, onTestFinished, test } from "vitest";
@@ -31,7 +31,14 @@ test("N-86 a certificate and the new set are stored for exactly the epochs after
     const { height, stateRoot, receiptsRoot } = applied;
     const outcome = {
       ...{ height, epoch: Epoch.of(epoch), blockHash: block.blockHash, stateRoot, receiptsRoot },
-      ...{ receipts: 0, events: 0, nextTimerDue: undefined, nextValidators: undefined, joiners: [] },
+      ...{
+        receipts: 0,
+        events: 0,
+        nextTimerDue: undefined,
+        nextValidators: undefined,
+        nextSettings: DEFAULT_SETTINGS,
+        joiners: [],
+      },
       ...{ suspends: false, suspended: [], validators: must(sets[epoch], "a set") },
     };
     store.append({ block, bodies, applied, outcome });

@@ -1,12 +1,17 @@
 /** `touchmark-node audit order`: recomputes the transaction order from an archive node's lane batches. */
 import { existsSync } from "node:fs";
 import {
+  type BaseParams,
   batchDigest,
   blockHash,
   Committee,
   type Cut,
   cutDigest,
+  DEFAULT_SETTINGS,
   defaultParams,
+  epochParams,
+  type EpochSettings,
+  isSameSettings,
   type LaneAdvance,
   type LaneBatch,
   MessageVerifier,
@@ -14,6 +19,9 @@ import {
   OrderEngine,
   type OrderPoint,
   type Params,
+  type Rules,
+  RULES,
+  rulesAt,
   TransactionTable,
   type ValidatorKey,
 } from "@touchmark/consensus";
@@ -177,8 +185,13 @@ class OrderAudit {
     this.reader = reader;
     const params: Params = defaultParams(genesis.validators.length);
     this.paths = new LanePaths(start);
-    this.roster = new LaneRoster(params, genesis.validators);
-    const setting = { limits: params, table: this.table, hasher: chain.hasher };
+    this.roster = new LaneRoster(params, genesis.validators, genesis.settings);
+    const setting = {
+      limits: this.roster.params,
+      rules: this.roster.rules.order,
+      table: this.table,
+      hasher: chain.hasher,
+    };
     this.engine = OrderEngine.atGenesis(setting, genesis.time, genesis.validators);
     const committeeOf = () => this.roster.committee;
     this.verifier = new MessageVerifier(chain, committeeOf, nativeVerifier);
@@ -214,6 +227,8 @@ class OrderAudit {
     this.paths.advance(paths);
     this.table.takeForgotten();
     this.roster.executed(stored.outcome);
+    if (this.roster.committee.epoch !== epoch)
+      this.engine.startEpoch(this.roster.params, this.roster.rules.order);
     this.last = { digest, blockHash: stored.block.blockHash };
     return point.transactions.length;
   }
@@ -446,7 +461,10 @@ export interface RosterLane {
 
 /** E-1: Derives the validator set and the lanes of each height from the outcomes of earlier heights. */
 export class LaneRoster {
-  private readonly params: Pick<Params, "window" | "epochHeights">;
+  private readonly base: BaseParams;
+  private settings: EpochSettings;
+  /** E-11: the parameters of the current epoch. */
+  params: Params;
   committee: Committee;
   private epochEnd: number;
   private joiners: readonly Joiners[] = [];
@@ -454,11 +472,17 @@ export class LaneRoster {
   private readonly admitted = new Set<string>();
   private readonly suspendedLanes = new Set<string>();
 
-  constructor(params: Pick<Params, "window" | "epochHeights">, validators: readonly ValidatorKey[]) {
-    this.params = params;
+  constructor(params: Params, validators: readonly ValidatorKey[], settings = DEFAULT_SETTINGS) {
+    this.base = { params, genesis: { validators } };
+    this.settings = settings;
+    this.params = epochParams(this.base, RULES, settings, validators.length);
     this.committee = new Committee(Epoch.of(0), validators);
-    this.epochEnd = params.epochHeights;
+    this.epochEnd = this.params.epochHeights;
     this.admit(validators);
+  }
+
+  get rules(): Rules {
+    return rulesAt(RULES, this.settings.version);
   }
 
   lanesAt(height: number): readonly RosterLane[] {
@@ -483,8 +507,9 @@ export class LaneRoster {
   /** Applies the outcome of the next height. */
   executed(outcome: OutcomeRecord): void {
     const { height, nextValidators, suspends, joiners } = outcome;
-    // A pending validator set change ends the epoch `window` heights later, unless it ends sooner anyway.
-    const isDue = suspends || nextValidators !== undefined;
+    // A pending change ends the epoch `window` heights later, unless it ends sooner anyway.
+    const isDue =
+      suspends || nextValidators !== undefined || !isSameSettings(outcome.nextSettings, this.settings);
     if (isDue) this.epochEnd = Math.min(this.epochEnd, height + this.params.window);
     this.admit(joiners);
     this.join(height, joiners);
@@ -506,12 +531,14 @@ export class LaneRoster {
     return keys.filter((key) => this.committee.indexOf(key) === undefined);
   }
 
-  private startNextEpoch({ height, nextValidators, suspended }: OutcomeRecord): void {
+  private startNextEpoch({ height, nextValidators, nextSettings, suspended }: OutcomeRecord): void {
     const keys = nextValidators ?? this.committee.keys;
     this.admit(keys);
     for (const key of suspended)
       if (this.admitted.has(bytesToKey(key))) this.suspendedLanes.add(bytesToKey(key));
     this.committee = new Committee(Epoch.of(this.committee.epoch + 1), keys);
+    this.settings = nextSettings;
+    this.params = epochParams(this.base, RULES, nextSettings, keys.length);
     this.epochEnd = height + this.params.epochHeights;
     // A validator that is still joining keeps its lane across the epoch boundary.
     const joining = this.nonMembers(this.joiners.at(-1)?.keys ?? []);

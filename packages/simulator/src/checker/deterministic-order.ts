@@ -1,4 +1,4 @@
-import type { Block, LaneBatch, OrderedTransaction, Tip } from "@touchmark/consensus";
+import type { Block, EpochSettings, LaneBatch, OrderedTransaction, Tip } from "@touchmark/consensus";
 import {
   type Digest,
   equalBytes,
@@ -15,6 +15,7 @@ import { atEnd, type Property } from "./property.ts";
 import { countFitting, type Due, ReferenceOrder, sortByRank } from "./reference-order.ts";
 import type { RunLog } from "./run-log.ts";
 import type { ValidatorSet } from "./validator-sets.ts";
+import { differ, settingsOf, withBlockLimits } from "./epoch-settings.ts";
 
 interface Selection {
   readonly horizon: bigint;
@@ -56,6 +57,7 @@ class BlockReplay {
   private epoch = 0;
   /** E-1: the last height of the epoch. */
   private epochEnd: number;
+  private settings: EpochSettings;
   private horizon: bigint;
   private lastTime = 0n;
 
@@ -66,6 +68,7 @@ class BlockReplay {
     this.lanes = new LanePositions(log.batches, params.laneAheadBatches, tip, genesis.time);
     this.order = new ReferenceOrder(params, log.transactions);
     this.epochEnd = params.epochHeights;
+    this.settings = settingsOf(log, 0);
     this.digest = genesis.digest;
     this.blockHash = genesis.digest;
     this.horizon = genesis.time;
@@ -93,16 +96,19 @@ class BlockReplay {
   }
 
   /**
-   * E-1: an epoch lasts `epochHeights` heights. After a suspension or a validator set change, it lasts at
+   * E-1: an epoch lasts `epochHeights` heights. After a suspension, new validators or new settings, it lasts at
    * most `window` more heights.
    */
   private startEpoch(height: number): void {
     const { epochHeights, window } = this.log.setup.params;
     const before = this.log.deliveries.executedAt(height - 1);
-    const isChange = before !== undefined && (before.suspends || before.nextValidators !== undefined);
+    const isChange =
+      before !== undefined &&
+      (before.suspends || before.nextValidators !== undefined || differ(before.nextSettings, this.settings));
     if (isChange && height - 1 + window < this.epochEnd) this.epochEnd = height - 1 + window;
     if (height <= this.epochEnd) return;
     this.epoch++;
+    this.settings = settingsOf(this.log, this.epoch);
     this.epochEnd += epochHeights;
   }
 
@@ -130,7 +136,7 @@ class BlockReplay {
    * that the lanes allow. If they do not fit in a block, lowers the horizon.
    */
   private fit(set: ValidatorSet, head: bigint): Selection {
-    const { params } = this.log.setup;
+    const params = withBlockLimits(this.log.setup.params, this.settings);
     const all = this.order.due(set, head, this.horizon);
     if (countFitting(all, params) === all.length) return { horizon: head, due: this.rank(all) };
     const byTimestamp = [...all].sort((a, b) => compareBigints(a.c, b.c));

@@ -4,6 +4,7 @@ import { nameOfTransaction } from "./helpers.ts";
 import { atEnd, type Property } from "./property.ts";
 import type { RunLog } from "./run-log.ts";
 import { Claims } from "./timestamps.ts";
+import { settingsOf, withBlockLimits } from "./epoch-settings.ts";
 
 /**
  * Censorship resistance: once a block's horizon reaches the upper bound of a transaction's consensus
@@ -38,7 +39,10 @@ function findOmitted(log: RunLog): readonly string[] {
 }
 
 function isFull(log: RunLog, block: Block, claims: Claims): boolean {
-  const { blockTransactionsMax, blockBytesMax } = log.setup.params;
+  const { blockTransactionsMax, blockBytesMax } = withBlockLimits(
+    log.setup.params,
+    settingsOf(log, block.epoch),
+  );
   if (block.transactions.length >= blockTransactionsMax) return true;
   let largest = 0;
   for (const { key, submitted } of log.transactions.all) {

@@ -54,6 +54,7 @@ const IGNORED_CLASSES = [
   TransactionTable,
 ] as const;
 const IGNORED_FIELDS: ReadonlySet<string> = new Set([
+  "baseRules",
   "body",
   "chain",
   "config",

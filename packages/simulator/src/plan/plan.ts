@@ -4,6 +4,7 @@ import type { Bias, LinkQuality } from "../world/network.ts";
 import { MICROS, MILLIS, SECONDS, type SimTime, toSimTime } from "../world/time.ts";
 import type { SenderKind } from "../world/transactions.ts";
 import type { PlannedSetChange } from "../world/world.ts";
+import type { SettingsChange } from "../world/model-state.ts";
 
 /** A scheduled change to hosts, clocks, disks or links. */
 export type Fault = { readonly at: SimTime } & (
@@ -81,6 +82,7 @@ export interface Plan extends Ending {
   readonly hosts: readonly HostTraits[];
   readonly links: LinkQuality;
   readonly setChanges: readonly PlannedSetChange[];
+  readonly settingsChanges?: readonly SettingsChange[];
   readonly faults: readonly Fault[];
   readonly submissions: readonly Submission[];
   /** Whether messages are encoded and decoded in transit. */

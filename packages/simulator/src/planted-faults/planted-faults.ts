@@ -4,7 +4,7 @@
  * transaction is *due* once the horizon has reached its consensus timestamp.
  */
 
-import { type Committee, RULES, type Rules, type WalRecord } from "@touchmark/consensus";
+import { type Committee, DEFAULT_SETTINGS, type Rules, RULES, type WalRecord } from "@touchmark/consensus";
 import { FAIR_ORDER, type OrderRules } from "@touchmark/consensus/internal";
 import { Duration, SECOND } from "@touchmark/core";
 
@@ -95,6 +95,15 @@ function withEmptyCheckpoints(records: readonly WalRecord[]): readonly WalRecord
   return records.map((it) =>
     it.kind === "checkpoint" ? { kind: "checkpoint", checkpoint: { ...it.checkpoint, retained: [] } } : it,
   );
+}
+
+/** Violates E-10, which requires a checkpoint to restore the settings of its epoch. */
+function withDefaultSettings(records: readonly WalRecord[]): readonly WalRecord[] {
+  return records.map((it) => {
+    if (it.kind !== "checkpoint") return it;
+    const data = { ...it.checkpoint.data, settings: DEFAULT_SETTINGS };
+    return { ...it, checkpoint: { ...it.checkpoint, data } };
+  });
 }
 
 function twiceFaulty({ n, f }: Committee): number {
@@ -344,6 +353,13 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map<string,
     {
       description: "K-5: a replica signs FINAL without storing the commit certificate",
       rules: withAgreement({ persistsCommitCertificates: false }),
+    },
+  ],
+  [
+    "checkpoint-drops-settings",
+    {
+      description: "E-10: a replica restarts from a checkpoint with the default settings",
+      hostBehaviour: { recover: withDefaultSettings },
     },
   ],
   [

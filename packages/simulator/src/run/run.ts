@@ -13,6 +13,7 @@ import type { CreateReplica } from "../world/host.ts";
 import { SECONDS, type SimTime, toDuration, toNanos, toSimTime } from "../world/time.ts";
 import { Cluster } from "./cluster.ts";
 import { RunCounter, type RunCounts } from "./counts.ts";
+import { latest } from "../checker/helpers.ts";
 
 /** A consensus protocol to simulate, and the properties that it guarantees. */
 export interface Protocol {
@@ -112,7 +113,12 @@ function checkerSetupOf({ world, hosts }: Cluster, plan: Plan): RunSetup {
     delayMax: toDuration(Math.max(...plan.links.minDelay.flat()) + plan.links.spread),
     clockErrorMax: toDuration(largestClockError(plan, plan.deadline)),
   };
-  return { ...setup, progress: defaultProgress(setup, toDuration(plan.healedAt)) };
+  // E-11: the bound must hold in the epoch with the longest timeout.
+  const voted = (plan.settingsChanges ?? []).flatMap((it) => it.settings.viewTimeout ?? []);
+  const viewTimeout = Duration.of(latest(plan.params.viewTimeout, ...voted));
+  const inclusionDelay = Duration.of(latest(plan.params.inclusionDelay, ...voted.map((it) => it / 4n)));
+  const params = { ...plan.params, viewTimeout, inclusionDelay };
+  return { ...setup, progress: defaultProgress({ ...setup, params }, toDuration(plan.healedAt)) };
 }
 
 /** The failures that the simulator observed directly, as violations. */

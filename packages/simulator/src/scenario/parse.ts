@@ -1,8 +1,11 @@
 /** Parser for the scenario language, which docs/guide/scenarios.md defines. */
 import {
   checkParams,
+  DEFAULT_SETTINGS,
   defaultParams,
+  epochParams,
   type Params,
+  RULES,
   VALIDATORS_MAX,
   WINDOW_FORMAT_MAX,
 } from "@touchmark/consensus";
@@ -16,6 +19,7 @@ import type { PlannedSetChange } from "../world/world.ts";
 import { parseStep } from "./parse-step.ts";
 import type { ExpectedFailure, Range, Scenario, Step, ViolationName } from "./scenario.ts";
 import { ScenarioError, Tokens } from "./tokens.ts";
+import type { SettingsChange } from "../world/model-state.ts";
 
 const LINKS: Range = { min: 5 * MILLIS, max: 5 * MILLIS };
 const EXECUTION: Range = { min: 100 * MICROS, max: 100 * MICROS };
@@ -59,6 +63,7 @@ class ScenarioParser {
       speculation,
       twins,
       setChanges,
+      settingsChanges: [],
       expectedFailures,
       steps,
     };
@@ -95,7 +100,9 @@ class ScenarioParser {
     else if (tokens.accept("set")) {
       const { name, value } = parseParam(tokens);
       this.params.set(name, value);
-    } else if (tokens.accept("fails with")) this.expectedFailures.push(parseExpectedFailure(tokens));
+    } else if (tokens.accept("change"))
+      scenario.settingsChanges = [...scenario.settingsChanges, parseSettingsChange(tokens)];
+    else if (tokens.accept("fails with")) this.expectedFailures.push(parseExpectedFailure(tokens));
     else return false;
     return true;
   }
@@ -177,7 +184,12 @@ class ScenarioParser {
     if (validators === undefined) throw new ScenarioError(1, 'missing "validators N" statement');
     if (repeat !== undefined) throw new ScenarioError(repeat.line, '"repeat" without "end"');
     try {
-      paramsOf({ ...scenario, validators });
+      const base = {
+        params: paramsOf({ ...scenario, validators }),
+        genesis: { validators: { length: validators } },
+      };
+      for (const { settings } of scenario.settingsChanges)
+        epochParams(base, RULES, { ...DEFAULT_SETTINGS, ...settings }, validators);
     } catch (thrown) {
       throw thrown instanceof AssertionFailed ? new ScenarioError(1, thrown.message) : thrown;
     }
@@ -231,6 +243,21 @@ function parseParam(tokens: Tokens): { readonly name: string; readonly value: bi
   if (!known.has(name)) throw tokens.error(`unknown parameter "${name}"`);
   const isDuration = typeof known.get(name) === "bigint";
   return { name, value: isDuration ? BigInt(tokens.duration()) : tokens.number("a parameter value") };
+}
+
+/** E-10: parses `NAME to VALUE at height H`. */
+function parseSettingsChange(tokens: Tokens): SettingsChange {
+  const defaults = new Map(Object.entries(DEFAULT_SETTINGS));
+  const name = tokens.word("a setting name");
+  if (!defaults.has(name))
+    throw tokens.error(`unknown setting "${name}", expected one of ${[...defaults.keys()].join(", ")}`);
+  tokens.expect("to");
+  const isDuration = name === "viewTimeout" || name === "idleInterval";
+  const parseValue = () => (isDuration ? Duration.of(BigInt(tokens.duration())) : tokens.number("a value"));
+  const value = tokens.accept("default") ? defaults.get(name) : parseValue();
+  if (Number(value) === 0) throw tokens.error(`${name} must be greater than 0`);
+  tokens.expect("at height");
+  return { height: tokens.number("a height"), settings: { [name]: value } };
 }
 
 /** The default parameters with the scenario's overrides applied. */

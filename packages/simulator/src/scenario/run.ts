@@ -63,6 +63,7 @@ function planOf(scenario: Scenario): Plan {
     hosts,
     links: { minDelay, spread, loss: 0, duplication, reorders },
     setChanges,
+    settingsChanges: scenario.settingsChanges,
     encodes,
   };
 }

@@ -4,6 +4,7 @@ import type { HostTraits } from "../world/host.ts";
 import type { SimTime } from "../world/time.ts";
 import type { SenderKind } from "../world/transactions.ts";
 import type { PlannedSetChange } from "../world/world.ts";
+import type { SettingsChange } from "../world/model-state.ts";
 
 /** Selects packets. An undefined field matches everything. */
 export interface TrafficFilter {
@@ -122,6 +123,7 @@ export interface Scenario {
   readonly twins: readonly number[];
   readonly joiners: number;
   readonly setChanges: readonly PlannedSetChange[];
+  readonly settingsChanges: readonly SettingsChange[];
   readonly expectedFailures: readonly ExpectedFailure[];
   readonly steps: readonly Step[];
 }

@@ -82,6 +82,13 @@ export class Moves {
     return weights.flatMap(([weight, move]) => Array.from({ length: weight }, () => move));
   }
 
+  /** The lowest limit of any epoch. */
+  private get blockTransactionsMin(): number {
+    const { params, settingsChanges = [] } = this.run.cluster.plan;
+    const voted = settingsChanges.flatMap((it) => it.settings.blockTransactionsMax ?? []);
+    return Math.min(params.blockTransactionsMax, ...voted);
+  }
+
   private get params() {
     return this.run.cluster.plan.params;
   }
@@ -420,7 +427,7 @@ export class Moves {
       "from an unknown sender",
       "with a bad signature",
     ]);
-    const count = prng.between(1, Math.min(20, 3 * this.params.blockTransactionsMax));
+    const count = prng.between(1, Math.min(20, 3 * this.blockTransactionsMin));
     yield `submit ${count} A to ${this.some().join(" ")} every ${prng.pick([1, 100, 5_000])} us ${oddity}`;
   }
 
@@ -486,7 +493,7 @@ export class Moves {
     const { prng, params } = this;
     const canFillLane = params.liveMax <= 2_048;
     // With small blocks or batches, a flood of valid transactions would only test queueing.
-    const hasRoom = params.blockTransactionsMax >= 1_000 && params.batchSightingsMax >= 256;
+    const hasRoom = this.blockTransactionsMin >= 1_000 && params.batchSightingsMax >= 256;
     if (!canFillLane && !hasRoom) return;
     const minValidityMs = toSimTime(params.minValidity) / MILLIS;
     const validity = canFillLane

@@ -102,6 +102,23 @@ function* drawLimits(prng: Prng, window: number, hasShortLanes: boolean, prunes:
   else yield* [...maybe("batchSightingsMax", 2, 16), ...maybe("liveMax", 1_024, 2_048)];
 }
 
+/** E-10: some changes fall within one window, so that a later one replaces or reverts a pending one. */
+function* drawSettingsChanges(prng: Prng, isLong: boolean): Generator<string> {
+  let [height, version] = [0, 1];
+  for (let count = prng.between(1, 4); count > 0; count--) {
+    height += prng.between(1, isLong ? 8 : 3);
+    const [name, value] = prng.pick([
+      ["blockTransactionsMax", prng.between(1, 16)],
+      ["blockBytesMax", defaultParams(1).transactionBytesMax],
+      ["viewTimeout", `${prng.pick([500, 700, 2_000])} ms`],
+      ["idleInterval", `${prng.between(1, 5)} s`],
+    ]);
+    if (prng.chance(0.25)) yield `change version to ${++version} at height ${height}`;
+    else yield `change ${name} to ${value} at height ${height}`;
+    if (prng.chance(0.3)) yield `change ${name} to default at height ${height + prng.between(1, 6)}`;
+  }
+}
+
 export function* drawSettings(
   prng: Prng,
   seed: number,
@@ -134,6 +151,8 @@ export function* drawSettings(
   // S-8: a separate generator, so that this setting does not shift the other draws of a seed.
   const checkpoints = new Prng(seed).fork("checkpoints");
   if (checkpoints.chance(0.2)) yield `set snapshotTransactions ${checkpoints.between(1, 8)}`;
+  const votes = new Prng(seed).fork("votes");
+  if (limits.epochs !== false && votes.chance(0.2)) yield* drawSettingsChanges(votes, isLong);
   // E-2: a joiner waits for one TTL. O-2: expiry and replay protection matter only after one.
   if (hasJoiner || prng.chance(0.15)) yield SHORT_TTL;
   else if (prng.chance(0.2)) yield `set ttl ${prng.between(20, 60)} s`;

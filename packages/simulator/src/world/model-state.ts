@@ -1,4 +1,11 @@
-import type { Block, ExecutionResult, Genesis, ValidatorKey } from "@touchmark/consensus";
+import {
+  type Block,
+  DEFAULT_SETTINGS,
+  type EpochSettings,
+  type ExecutionResult,
+  type Genesis,
+  type ValidatorKey,
+} from "@touchmark/consensus";
 import {
   addNanos,
   bytesToKey,
@@ -29,6 +36,12 @@ export interface SetChange {
   readonly suspends: boolean;
 }
 
+/** E-10: a vote that takes effect in the model state at this height. */
+export interface SettingsChange {
+  readonly height: number;
+  readonly settings: Partial<EpochSettings>;
+}
+
 interface Timer {
   readonly due: Nanos;
   readonly cause: Txid;
@@ -54,6 +67,7 @@ export interface ModelState {
   readonly validators: readonly ValidatorKey[];
   /** The set that the next epoch would have if it started now. */
   readonly nextValidators: readonly ValidatorKey[];
+  readonly nextSettings: EpochSettings;
   readonly joiners: readonly AdmittedJoiner[];
   /** E-2: the joiners that have declared themselves ready. */
   readonly ready: readonly ValidatorKey[];
@@ -96,11 +110,12 @@ export interface ModelTransactions {
 }
 
 /**
- * A minimal application that all simulated executors run. It models only timers and validator set changes.
+ * A minimal application that all simulated executors run. It models only timers, validator sets and settings.
  */
 export class ModelLedger {
   readonly genesis: ModelState;
   private readonly changes: readonly SetChange[];
+  private readonly votes: readonly SettingsChange[];
   private readonly ttl: Duration;
   private readonly transactions: ModelTransactions;
   private readonly byRoot = new Map<string, ModelState>();
@@ -112,7 +127,9 @@ export class ModelLedger {
     changes: readonly SetChange[],
     ttl: Duration,
     transactions: ModelTransactions,
+    votes: readonly SettingsChange[] = [],
   ) {
+    this.votes = votes;
     this.changes = changes;
     this.ttl = ttl;
     this.transactions = transactions;
@@ -124,6 +141,7 @@ export class ModelLedger {
       root: stateRoot,
       blockHash: digest,
       timers: [],
+      nextSettings: genesis.settings ?? DEFAULT_SETTINGS,
       ...set,
     };
     this.genesis = { ...state, executed: toExecuted(state, false) };
@@ -166,6 +184,9 @@ export class ModelLedger {
     const leavers = changes
       .filter((it) => it.joiner === undefined || present.includes(it.joiner))
       .flatMap((it) => (it.leaver === undefined ? [] : [it.leaver]));
+    let { nextSettings } = parent;
+    for (const { height, settings } of this.votes)
+      if (height === block.height) nextSettings = { ...nextSettings, ...settings };
     const state = {
       height: block.height,
       epoch: block.epoch,
@@ -174,6 +195,7 @@ export class ModelLedger {
       timers,
       validators,
       nextValidators: nextValidatorSet(validators, ready, leavers),
+      nextSettings,
       joiners,
       ready,
       suspended,
@@ -228,6 +250,7 @@ function toExecuted(state: Omit<ModelState, "executed">, suspends: boolean): Exe
     stateRoot: state.root,
     nextTimerDue: state.timers[0]?.due,
     nextValidators: state.nextValidators === state.validators ? undefined : state.nextValidators,
+    nextSettings: state.nextSettings,
     joiners: state.joiners.map((it) => it.key),
     suspends,
     suspended: state.suspended,

@@ -30,7 +30,7 @@ import {
 import type { BodyOrigin } from "./body-store.ts";
 import { SimSignatures, simHasher } from "./crypto.ts";
 import { EventBus, NO_HOST } from "./events.ts";
-import { ModelLedger } from "./model-state.ts";
+import { ModelLedger, type SettingsChange } from "./model-state.ts";
 import { type LinkQuality, Network } from "./network.ts";
 import { RUN_EPOCH, Scheduler } from "./time.ts";
 import { accusedKey, readyJoiner, type SimTransaction, TransactionRegistry } from "./transactions.ts";
@@ -126,6 +126,7 @@ export interface WorldSetup {
   readonly hosts: number;
   readonly links: LinkQuality;
   readonly setChanges: readonly PlannedSetChange[];
+  readonly settingsChanges?: readonly SettingsChange[];
   /** Encodes and decodes every message, so that hosts share only bytes. Slower, but closer to a real node. */
   readonly encodes: boolean;
   /** The number of signatures that a certificate needs. A planted fault can lower it. */
@@ -191,10 +192,16 @@ export class World {
     }));
     const senderOf = (txid: Txid): Uint8Array => this.pool.find(txid)?.metadata.sender ?? NO_SENDER;
     const keyOf = (number: number | undefined) => (number === undefined ? undefined : this.keyAt(number));
-    this.ledger = new ModelLedger(this.genesis, changes, setup.params.ttl, {
-      readyBy: (txid) => keyOf(readyJoiner(senderOf(txid))),
-      accusedBy: (txid) => keyOf(accusedKey(senderOf(txid))),
-    });
+    this.ledger = new ModelLedger(
+      this.genesis,
+      changes,
+      setup.params.ttl,
+      {
+        readyBy: (txid) => keyOf(readyJoiner(senderOf(txid))),
+        accusedBy: (txid) => keyOf(accusedKey(senderOf(txid))),
+      },
+      setup.settingsChanges,
+    );
     this.network = new Network(this.scheduler, this.prng.fork("network"), setup.hosts, setup.links);
     this.events = new EventBus(this.scheduler);
   }

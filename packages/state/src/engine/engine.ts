@@ -55,6 +55,8 @@ import {
   suspendedOf,
   suspendsAt,
 } from "./validators.ts";
+import { type ConsensusSettings, consensusSettingsOf } from "./consensus-settings.ts";
+import { versionAt } from "./versions.ts";
 
 /** A block as delivered by consensus, with its transaction bodies. */
 export interface BlockInput {
@@ -84,6 +86,7 @@ export interface ConsensusState {
   readonly validators: readonly Uint8Array[];
   /** Undefined if the next epoch keeps the same validators. */
   readonly nextValidators: readonly Uint8Array[] | undefined;
+  readonly nextSettings: ConsensusSettings;
   readonly joiners: readonly Uint8Array[];
   readonly suspends: boolean;
   readonly suspended: readonly Uint8Array[];
@@ -469,6 +472,7 @@ class Execution {
       nextTimerDue: this.timers.nextDue(overlay.get(ledgerHead, SINGLETON_KEY)?.header.time),
       validators: current,
       nextValidators: isUnchanged ? undefined : next,
+      nextSettings: consensusSettingsOf(versionAt(overlay, height), (name) => this.context.parameter(name)),
       joiners: joinersOf(overlay),
       suspends: suspendsAt(overlay, height),
       suspended: suspendedOf(overlay),

@@ -30,6 +30,8 @@ const UPPER_LIMITS: readonly DurationName[] = [
   "windowMax",
   "proofAge",
   "proposalTerm",
+  "viewTimeout",
+  "idleInterval",
   "contractTermMax",
   "contractReadingAge",
   "paymentPeriodMax",

@@ -73,7 +73,7 @@ export const proposeParameter = proposalTask({
       })
       .positional(),
     value: field
-      .text("New value", "A number, or a duration with its unit")
+      .text("New value", "A number, a duration with its unit, or the word default")
       .inForm((textOf) =>
         PARAMETER_NAMES.some((it) => it === textOf("parameter") && parameterOf(it).unit === "duration")
           ? { kind: "duration" }

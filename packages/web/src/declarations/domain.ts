@@ -20,6 +20,7 @@ export interface ParameterLabel {
     | "accounts"
     | "governance"
     | "transactions"
+    | "consensus"
     | "channels";
   readonly label: string;
   /** Absent for a duration or a plain count. */

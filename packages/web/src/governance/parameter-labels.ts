@@ -15,6 +15,7 @@ export const PARAMETER_GROUPS: Readonly<Record<ParameterLabel["group"], string>>
   accounts: "Accounts and keys",
   governance: "Governance",
   transactions: "Transactions",
+  consensus: "Consensus",
   channels: "Private channels",
 };
 

@@ -40,7 +40,8 @@ function ParameterFields({ fields }: { readonly fields: TaskFields }) {
     .sort((a, b) => a.label.localeCompare(b.label));
   const { unit } = parameterLabel(parameter);
   const bounds =
-    row && `It is now ${parameterValueText(parameter, row.value)}, and can be from ${row.min} to ${row.max}.`;
+    row &&
+    `It is now ${parameterValueText(parameter, row.value)}, and can be from ${row.min} to ${row.max}. The default is ${row.default}.`;
   return (
     <>
       <Select

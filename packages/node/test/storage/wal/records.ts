@@ -1,6 +1,7 @@
 import {
   type Chain,
   Committee,
+  DEFAULT_SETTINGS,
   isValidatorKey,
   PackedChunk,
   SnapshotMaker,
@@ -81,6 +82,7 @@ export function checkpointWith(
     order,
     validators: [KEY],
     epochEnd: Height.of(number),
+    settings: DEFAULT_SETTINGS,
     joiners: [],
     past: [],
   };

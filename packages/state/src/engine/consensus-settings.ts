@@ -1,0 +1,39 @@
+import { Duration } from "@touchmark/core";
+import { PARAMETERS, type ParameterName, parameters } from "../records/parameters.ts";
+import type { StateView } from "../store/keyspace.ts";
+import { versionAt } from "./versions.ts";
+
+/** L-1040: what consensus uses from its next epoch. A parameter at its default value is undefined. */
+export interface ConsensusSettings {
+  readonly version: number;
+  readonly viewTimeout: Duration | undefined;
+  readonly idleInterval: Duration | undefined;
+  readonly blockTransactionsMax: number | undefined;
+  readonly blockBytesMax: number | undefined;
+}
+
+export function consensusSettingsOf(
+  version: number,
+  lookUp: (name: ParameterName) => number | bigint | undefined,
+): ConsensusSettings {
+  const voted = <T>(name: ParameterName, convert: (value: number | bigint) => T) => {
+    const value = lookUp(name);
+    return value === undefined || value === PARAMETERS[name].defaultValue ? undefined : convert(value);
+  };
+  const toDuration = (value: number | bigint) => Duration.of(BigInt(value));
+  return {
+    version,
+    viewTimeout: voted("viewTimeout", toDuration),
+    idleInterval: voted("idleInterval", toDuration),
+    blockTransactionsMax: voted("blockTransactionsMax", Number),
+    blockBytesMax: voted("blockBytesMax", Number),
+  };
+}
+
+/** The settings of epoch 0. */
+export function genesisSettingsOf(state: StateView): ConsensusSettings {
+  return consensusSettingsOf(
+    versionAt(state, 0),
+    (name) => state.get(parameters, PARAMETERS[name].number)?.value,
+  );
+}
