@@ -14,6 +14,7 @@ import { bundle, NATIVE_PACKAGES } from "../bundle.ts";
 import { bundleClient } from "../bundle-client.ts";
 import { writeReference } from "../reference/write.ts";
 import { type Manifest, ROOT, readManifest, run } from "./checkout.ts";
+import { copyResearchFiles } from "./research-files.ts";
 
 export const PACKAGES_DIRECTORY = join(ROOT, "out/packages");
 const TSC = join(ROOT, "node_modules/.bin/tsc");
@@ -41,6 +42,7 @@ type Package = (typeof PACKAGES)[number];
 /** The `bin` entries of each package. */
 const BINARIES: Readonly<Partial<Record<Package, Readonly<Record<string, string>>>>> = {
   cli: { touchmark: "./src/main.js" },
+  simulator: { sim: "./native/main.js" },
   operator: { "touchmark-node": "./src/main.js" },
 };
 /** Packages that are spawned or served rather than imported. Only the published manifest lists them as dependencies. */
@@ -154,6 +156,7 @@ async function buildPackage(name: Package): Promise<void> {
   const parts = new Set(Object.values(manifest.exports ?? {}).map((file) => file.split("/")[1] ?? "src"));
   for (const part of parts) await emit(name, part);
   if (name === "cli") writeReference(to);
+  if (name === "consensus" || name === "simulator") copyResearchFiles(name, to);
   writeManifest(
     to,
     publishedManifest(
@@ -165,7 +168,13 @@ async function buildPackage(name: Package): Promise<void> {
 
 async function buildCodePackages(): Promise<void> {
   // Each package compiles against the declaration files of its dependencies.
-  await run(TSC, ["-b", "--noCheck", "packages/cli/src", "packages/operator/src", "packages/simulator/src"]);
+  await run(TSC, [
+    "-b",
+    "--noCheck",
+    "packages/cli/src",
+    "packages/operator/src",
+    "packages/simulator/native",
+  ]);
   const waiting = PACKAGES.toReversed().values();
   const work = async (): Promise<void> => {
     for (const name of waiting) await buildPackage(name);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 
 export const CONSENSUS_SOURCE = join(import.meta.dirname, "../../packages/consensus/src");
-/** Holds a mutant as JSON, for the test processes that preload this file. */
+/** Holds a mutant as JSON, for the threads and test processes that preload this file. */
 export const MUTANT_VARIABLE = "TOUCHMARK_MUTANT";
 
 export interface Mutant {
@@ -17,7 +17,7 @@ export interface Mutant {
   readonly replacement: string;
 }
 
-export function applyMutant({ file, start, original, replacement }: Mutant): void {
+function applyMutant({ file, start, original, replacement }: Mutant): void {
   const target = pathToFileURL(join(CONSENSUS_SOURCE, file)).href;
   registerHooks({
     load(url, context, nextLoad) {

@@ -4,11 +4,23 @@ import { globSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Prng } from "@touchmark/core";
-import { EXIT_OK, type Flags, integerFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
+import {
+  DEFAULT_SPEC,
+  EXIT_OK,
+  type Flags,
+  integerFlag,
+  parseFlags,
+  search,
+  type SearchRequest,
+  SECONDS_MAX,
+  SEED_MAX,
+  SEEDS_MAX,
+  textFlag,
+  UsageError,
+  WorkerFailure,
+} from "@touchmark/simulator/native";
 import { CONSENSUS_SOURCE, MUTANT_VARIABLE, type Mutant } from "./mutant.ts";
 import { mutantAt, mutantsOf } from "./mutations.ts";
-import { DEFAULT_SPEC, SECONDS_MAX, SEED_MAX, SEEDS_MAX } from "./options.ts";
-import { type SearchRequest, search, WorkerFailure } from "./search.ts";
 
 const FILES = "{agreement/*,protocol/verify,replica/restore,order/*,lanes/*}.ts";
 const COUNT = 100;
@@ -67,7 +79,7 @@ async function searchWith(
 ): Promise<string | undefined> {
   const startedAt = performance.now();
   let runs = 0;
-  const request = { spec: DEFAULT_SPEC, mutant, ...limits };
+  const request = { spec: DEFAULT_SPEC, workerOptions: { env: environmentWith(mutant) }, ...limits };
   const property = await search(request, () => runs++).then(
     (run) => run?.violations[0]?.property,
     (error: unknown) => (error instanceof WorkerFailure ? "crash" : Promise.reject(error)),
@@ -76,9 +88,13 @@ async function searchWith(
   return property && `${property}, run ${runs}, ${elapsed.toFixed(0)} s`;
 }
 
-async function passesTests(mutant: Mutant | undefined): Promise<boolean> {
+function environmentWith(mutant: Mutant | undefined) {
   const preload = { NODE_OPTIONS: `--import=${new URL("./mutant.ts", import.meta.url)}` };
-  const env = { ...process.env, ...(mutant && { ...preload, [MUTANT_VARIABLE]: JSON.stringify(mutant) }) };
+  return { ...process.env, ...(mutant && { ...preload, [MUTANT_VARIABLE]: JSON.stringify(mutant) }) };
+}
+
+async function passesTests(mutant: Mutant | undefined): Promise<boolean> {
+  const env = environmentWith(mutant);
   const args = [join(import.meta.dirname, "../test.ts"), "--bail=1", ...TESTS];
   const child = spawn(process.execPath, args, { env, stdio: "ignore", timeout: TESTS_TIMEOUT_MS });
   const [code] = await once(child, "close");

@@ -9,6 +9,7 @@ const ALL_ENTRIES = [
   "core/native",
   "consensus",
   "simulator",
+  "simulator/native",
   "state",
   "api",
   "client",
@@ -50,6 +51,7 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["core/native", ["core"]],
   ["consensus", ["core"]],
   ["simulator", ["core", "consensus"]],
+  ["simulator/native", ["core", "consensus"]],
   ["state", ["core"]],
   ["api", ["core", "consensus", "state"]],
   ["client", ["core", "consensus", "state", "api"]],
@@ -82,8 +84,8 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["examples", ["core", "consensus", "state"]],
   ["bench", ALL_ENTRIES],
   ["test", ALL_ENTRIES],
-  // The simulator has no IO, so its command line lives in scripts/sim.ts. The reference needs the routes.
-  ["scripts", ["core", "consensus", "simulator", "state", "api", "services"]],
+  // The reference needs the routes.
+  ["scripts", ["core", "consensus", "simulator", "simulator/native", "state", "api", "services"]],
 ]);
 
 /** Packages that run in browsers and in the simulator. They must not use Node APIs. */
@@ -256,7 +258,7 @@ const LOADERS = [
   "packages/client/native/module-loader.ts",
   "packages/node/src/runtime/modules-worker.ts",
   "packages/node/src/consensus/protocol-file.ts",
-  "scripts/sim/protocol.ts",
+  "packages/simulator/native/protocol.ts",
   "test/compatibility/interfaces.ts",
   "test/e2e/business/sdk.test.ts",
   "test/gates/public-sdk.test.ts",

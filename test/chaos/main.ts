@@ -11,7 +11,7 @@ import {
   parseFlags,
   textFlag,
   UsageError,
-} from "../../scripts/sim/flags.ts";
+} from "@touchmark/simulator/native";
 import { DEFAULT_FAULTS, FAULTS_MAX, planOf } from "./plan.ts";
 import { PLANTS } from "./plants.ts";
 import { networkText, planText, resultText, summarise, summaryText } from "./report.ts";

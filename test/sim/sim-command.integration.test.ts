@@ -1,5 +1,5 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { scratchDirectory } from "../support/devnet.ts";
 import { mutateOne, sim } from "./run-sim.ts";
@@ -41,9 +41,7 @@ test("M-2 sim mutate finds a verifier that accepts a certificate with too few si
 
 test("the forking guide's changed rule is found, and the Tendermint example passes", () => {
   const guide = readFileSync(join(ROOT, "docs/guide/forking-consensus.md"), "utf8");
-  // The file must be inside the repository to import its packages.
-  const fork = join(ROOT, "out/guide-fork.ts");
-  mkdirSync(dirname(fork), { recursive: true });
+  const fork = join(scratchDirectory(), "fork.ts");
   writeFileSync(fork, /```ts\n(.*?)```/s.exec(guide)?.[1] ?? "");
   const found = sim(
     "--protocol",
@@ -75,7 +73,10 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
     [["--sedes", "3"], "Did you mean --seeds?"],
     [["--validators", "32"], "--validators must be an integer from 1 to 31"],
     [["--trace"], "require --seed"],
-    [["--protocol", join(ROOT, "scripts/sim/flags.ts")], "must export a function createReplica"],
+    [
+      ["--protocol", join(ROOT, "packages/simulator/native/flags.ts")],
+      "must export rules, a function createReplica",
+    ],
     [
       ["mutate", "--files", "lanes/lane.ts", "--replace", "this", "--with", "that"],
       "must occur exactly once",

@@ -11,7 +11,7 @@ import type { OpenCut } from "../agreement/open-chain.ts";
 import type { Block, ExecutionResult } from "../protocol/block.ts";
 import type { Committee } from "../protocol/committee.ts";
 import type { Cut, FinalBody, PrepareCertificate, Recovery } from "../protocol/messages.ts";
-import { RULES } from "../protocol/rules.ts";
+import { RULES, type Rules } from "../protocol/rules.ts";
 import { MessageVerifier } from "../protocol/verify.ts";
 import { Incarnation } from "../replica/replica.ts";
 import type { Effect, ReplicaConfig } from "../state/io.ts";
@@ -28,6 +28,8 @@ type Result = Omit<ExecutionResult, "admission">;
 
 /** The ledger that an offline replica runs on. */
 export interface OfflineHost {
+  /** The rules of the chain, if it runs a fork. */
+  readonly rules?: Rules | undefined;
   readonly verifier: SignatureVerifier;
   /** Executes a block, or returns the stored result of one that is already executed. */
   execute(block: Block): Result;
@@ -74,7 +76,7 @@ export class OfflineReplica {
     this.host = host;
     const messages = new MessageVerifier(config.chain, () => this.committee, host.verifier);
     this.collected = new CollectedRecords(config.chain, messages, start.records);
-    this.replica = new Incarnation(config, RULES, { ...start, records: [] }, 0);
+    this.replica = new Incarnation(config, host.rules ?? RULES, { ...start, records: [] }, 0);
     const { state } = this.replica;
     const recovered = {
       records: [],

@@ -94,10 +94,10 @@ class BogusTips implements Adversary {
     const own = committee.indexOf(world.key);
     const peers = world.peers();
     if (lastCut === undefined || own === undefined || peers.length === 0) return [];
-    const first = this.view + ((own - (this.view % committee.n) + committee.n) % committee.n);
-    const view = View.of(
-      first + (this.isStealthy || prng.chance(0.6) ? 0 : committee.n * prng.between(1, ROUNDS_MAX)),
-    );
+    const skipped = this.isStealthy || prng.chance(0.6) ? 0 : committee.n * prng.between(1, ROUNDS_MAX);
+    const candidates = Array.from({ length: 2 * committee.n }, (_, at) => View.of(this.view + skipped + at));
+    const view = candidates.find((it) => committee.leaderOf(it) === own);
+    if (view === undefined) return [];
     if (this.isStealthy && (view !== this.view || this.liedIn === view)) return [];
     this.liedIn = view;
     const recipients =

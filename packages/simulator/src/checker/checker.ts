@@ -6,6 +6,7 @@ import { boundedTime } from "./bounded-time.ts";
 import { Checkpoints } from "./checkpoints.ts";
 import { Complaints } from "./complaints.ts";
 import { deterministicOrder } from "./deterministic-order.ts";
+import { ElectionIsFollowed } from "./election.ts";
 import { EvidenceIsReported } from "./evidence.ts";
 import { inclusion } from "./inclusion.ts";
 import { LaneCensorship } from "./lane-censorship.ts";
@@ -79,6 +80,7 @@ function createProperties(log: RunLog): readonly Property[] {
   const properties: readonly Property[] = [
     new Agreement(log),
     new NoDoubleSign(log),
+    new ElectionIsFollowed(log),
     new MessageValidity(log),
     new Voting(log),
     laneIntegrity(log),

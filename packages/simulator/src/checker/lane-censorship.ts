@@ -1,5 +1,5 @@
 import type { Cut } from "@touchmark/consensus";
-import { bytesToKey, SECOND } from "@touchmark/core";
+import { bytesToKey, Epoch, SECOND } from "@touchmark/core";
 import type { RunEvent, RunEventKind } from "../world/events.ts";
 import { latest } from "./helpers.ts";
 import type { Property, PropertyName } from "./property.ts";
@@ -25,6 +25,7 @@ export class LaneCensorship implements Property {
     "replicaEvent",
   ];
   private readonly log: RunLog;
+  private readonly firstLeader: number;
   /** A restart or a step of the clock invalidates the times that a host has measured. */
   private readonly exempt = new Set<number>();
   /** When a host first received a proposal, by host and digest. */
@@ -39,6 +40,9 @@ export class LaneCensorship implements Property {
 
   constructor(log: RunLog) {
     this.log = log;
+    const { election, genesis } = log.setup;
+    const [keys, n] = [genesis.validators, genesis.validators.length];
+    this.firstLeader = election({ epoch: Epoch.min, keys, n, f: Math.floor((n - 1) / 3) }, 0);
   }
 
   observe(event: RunEvent): void {
@@ -57,8 +61,13 @@ export class LaneCensorship implements Property {
       const { epoch, view, validator, digest } = event.message;
       const cut = this.log.statements.cutOf(bytesToKey(digest));
       const arrivedAt = this.arrivals.get(`${host} ${bytesToKey(digest)}`);
-      // Validator 0 leads the first view.
-      if (epoch === 0 && view === 0 && validator > 0 && cut !== undefined && arrivedAt !== undefined)
+      if (
+        epoch === 0 &&
+        view === 0 &&
+        validator !== this.firstLeader &&
+        cut !== undefined &&
+        arrivedAt !== undefined
+      )
         this.check(host, validator, cut, arrivedAt);
     }
   }

@@ -126,7 +126,10 @@ export class Progress implements Property {
     const busyEpochs = new Set<number>();
     for (const { at, block } of deliveries.chain)
       if (at >= since && block.height <= height && block.transactions.length > 0) busyEpochs.add(block.epoch);
-    return BigInt(Math.max(0, busyEpochs.size - 1) * sets.newest.f) * setup.params.viewTimeoutMax;
+    return (
+      BigInt(Math.max(0, busyEpochs.size - 1) * (sets.newest.f + (setup.extraViews ?? 0))) *
+      setup.params.viewTimeoutMax
+    );
   }
 
   /** The host's highest height, counting heights that it skipped by adopting a snapshot. */
@@ -158,14 +161,15 @@ const RESENDS = 5n;
 
 /**
  * The default liveness bound after faults that lasted `outage` in total.
- * - `views` is f + 2: the view in progress, one per faulty leader, and the one that succeeds.
+ * - `views` is f + 2: the view in progress, one per faulty leader, and the one that succeeds. An election
+ *   that repeats leaders adds its `extraViews`.
  * - `within` is the sum of 10 s to recover, the timeouts of those views (P-5), twice the clock error, and the
  *   time for which a Byzantine leader can hold back a transaction (1.25 times the inclusion delay of V-2).
  * - `lag` is five resend intervals (P-6), and at least 5 s.
  */
 export function defaultProgress(setup: RunSetup, outage?: Duration): ProgressBound {
   const { params, genesis, clockErrorMax } = setup;
-  const views = Math.floor((genesis.validators.length - 1) / 3) + 2;
+  const views = Math.floor((genesis.validators.length - 1) / 3) + 2 + (setup.extraViews ?? 0);
   const outageLength = outage ?? params.viewTimeoutMax;
   const delay = inclusionDelayAfter(params, views, outageLength);
   const within = SETTLING + sumOfTimers(params, views, outageLength) + (5n * delay) / 4n + 2n * clockErrorMax;

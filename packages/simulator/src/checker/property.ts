@@ -1,4 +1,4 @@
-import type { Chain, Genesis, Params, ValidatorKey } from "@touchmark/consensus";
+import type { Chain, Election, Genesis, Params, ValidatorKey } from "@touchmark/consensus";
 import type { Duration, Nanos, SignatureVerifier } from "@touchmark/core";
 import type { RunEvent, RunEventKind } from "../world/events.ts";
 
@@ -6,6 +6,7 @@ import type { RunEvent, RunEventKind } from "../world/events.ts";
 export const PROPERTY_NAMES = [
   "agreement",
   "no-double-sign",
+  "election",
   "message-validity",
   "voting",
   "lane-integrity",
@@ -45,6 +46,10 @@ export interface RunSetup {
   readonly genesis: Genesis;
   /** All validator and joiner keys. A key is not correct if an adversary or two hosts run it. */
   readonly validators: readonly { readonly key: ValidatorKey; readonly correct: boolean }[];
+  /** P-20: the election that the protocol declares. */
+  readonly election: Election;
+  /** How many more views than f + 1 the election may need to reach a correct leader. None by default. */
+  readonly extraViews?: number;
   /** Distinguishes signed batches from forged ones (S-5). */
   readonly verifier: SignatureVerifier;
   /** No faults occur after this time. Undefined disables the liveness check. */

@@ -1,5 +1,5 @@
-import type { Message, ValidatorKey } from "@touchmark/consensus";
-import { bytesToKey } from "@touchmark/core";
+import type { Election, Message, ValidatorKey } from "@touchmark/consensus";
+import { bytesToKey, Epoch } from "@touchmark/core";
 import type { RunSetup } from "./property.ts";
 import type { Deliveries } from "./run-log.ts";
 
@@ -16,6 +16,8 @@ export interface ValidatorSet {
   readonly quorum: number;
   /** The actual number of Byzantine validators in this set. */
   readonly byzantine: number;
+  /** P-20: the key that the declared election chooses. */
+  leaderOf(view: number): string | undefined;
 }
 
 function toSet(
@@ -23,6 +25,7 @@ function toSet(
   keys: readonly ValidatorKey[],
   suspended: readonly ValidatorKey[],
   correctKeys: ReadonlySet<string>,
+  election: Election,
 ): ValidatorSet {
   const mapKeys = keys.map(bytesToKey);
   const suspendedKeys = new Set(suspended.map(bytesToKey));
@@ -39,6 +42,7 @@ function toSet(
     f,
     quorum: Math.floor((n + f) / 2) + 1,
     byzantine: n - correct.size,
+    leaderOf: (view) => mapKeys[election({ epoch: Epoch.of(epoch), keys, n, f }, view)],
   };
 }
 
@@ -53,15 +57,15 @@ export class ValidatorSets {
   readonly newest: ValidatorSet;
   readonly correctKeys: ReadonlySet<string>;
 
-  constructor({ genesis, validators }: RunSetup, deliveries: Deliveries) {
+  constructor({ genesis, validators, election }: RunSetup, deliveries: Deliveries) {
     const correctKeys = new Set(validators.filter((it) => it.correct).map((it) => bytesToKey(it.key)));
     let keys = genesis.validators;
-    const first = toSet(0, keys, [], correctKeys);
+    const first = toSet(0, keys, [], correctKeys, election);
     const sets = [first];
     for (const last of lastHeights(deliveries)) {
       const executed = deliveries.executedAt(last);
       keys = executed?.nextValidators ?? keys;
-      sets.push(toSet(sets.length, keys, executed?.suspended ?? [], correctKeys));
+      sets.push(toSet(sets.length, keys, executed?.suspended ?? [], correctKeys, election));
     }
     this.correctKeys = correctKeys;
     this.all = sets;
@@ -79,7 +83,7 @@ export function signerOf(sets: ValidatorSets, message: Message): string | undefi
   if (message.kind === "custom") return undefined;
   const set = "epoch" in message ? sets.of(message.epoch) : undefined;
   if ("validator" in message) return set?.keys[message.validator];
-  return "view" in message ? set?.keys[message.view % set.n] : undefined;
+  return "view" in message ? set?.leaderOf(message.view) : undefined;
 }
 
 /** The last height of each epoch. For the current epoch, the last delivered height. */

@@ -126,7 +126,7 @@ export class ByzantineLeader {
 
   private proposedAt(view: number, height: number, state: readonly LocalState[]): readonly Digest[] {
     if (view === 0) return (height === 1 ? this.cutsAtHeight1 : this.cutsAtHeight2).map((it) => it.digest);
-    const leader = must(state[view], "the view's leader");
+    const leader = must(state[this.fixture.leaderOf(view)], "the view's leader");
     const cuts = proposalsOf(leader, view).filter((it) => it.height === height);
     return cuts.map((it) => cutDigest(this.fixture.chain, EPOCH, it));
   }
@@ -191,7 +191,7 @@ export class ByzantineLeader {
     });
     if (others.length + 1 < this.fixture.committee.quorum) return undefined;
     const own = { validator: this.self, signature: this.sign(voteDigest(this.fixture.chain, "prepare", at)) };
-    return { ...at, signers: [own, ...others] };
+    return { ...at, signers: [own, ...others].sort((a, b) => a.validator - b.validator) };
   }
 }
 
@@ -215,10 +215,11 @@ function proposalsOf(leader: LocalState, view = 0): readonly Cut[] {
  * (C-2).
  */
 function shortenCut(fixture: Fixture, cut: Cut): Cut {
-  const lastLane = cut.tips.length - 1;
+  const last = fixture.keys.length - 1;
+  const lastLane = fixture.committee.indexOf(fixture.key(last));
   const batches = fixture.batches.flat();
   const digestOf = (batch: LaneBatch) => batchDigest(fixture.chain, batch);
-  const firstBatch = fixture.batches[lastLane]?.[0];
+  const firstBatch = fixture.batches[last]?.[0];
   const tips = cut.tips.map((it, at) => {
     return at === lastLane && firstBatch !== undefined
       ? { seq: Seq.of(1), digest: digestOf(firstBatch) }

@@ -3,6 +3,7 @@
  * "deliver the PREPAREs". A *schedule* chooses which messages each replica receives in each phase. Every
  * schedule runs on real replicas. To save work, equivalent states are merged and explored only once.
  */
+import type { Rules } from "@touchmark/consensus";
 import { must, Prng } from "@touchmark/core";
 import type { PlantedFault } from "../planted-faults/planted-faults.ts";
 import { ByzantineLeader } from "./byzantine-leader.ts";
@@ -25,11 +26,7 @@ export interface Exploration {
   readonly lines: readonly string[];
 }
 
-function explorerOf(
-  { heights, hasByzantineLeader, space }: Case,
-  plantedFault: PlantedFault | undefined,
-): Explorer {
-  const fixture = new Fixture(heights, plantedFault);
+function explorerOf({ hasByzantineLeader, space }: Case, fixture: Fixture): Explorer {
   return new Explorer(
     fixture,
     space,
@@ -38,8 +35,13 @@ function explorerOf(
 }
 
 /** Explores a case until the first violation. If there is none, replays `samples` random schedules. */
-export function explore(it: Case, plantedFault: PlantedFault | undefined, samples: number): Exploration {
-  const explorer = explorerOf(it, plantedFault);
+export function explore(
+  it: Case,
+  plantedFault: PlantedFault | undefined,
+  samples: number,
+  rules?: Rules,
+): Exploration {
+  const explorer = explorerOf(it, new Fixture(it.heights, plantedFault, rules));
   explorer.run();
   const { found } = explorer;
   const last = must(explorer.layers.at(-1), "a layer").states;

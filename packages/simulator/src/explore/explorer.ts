@@ -278,7 +278,8 @@ export class Explorer {
     const forged = this.byzantineLeader?.messagesFor(at, state) ?? [];
     return state.map((local) => {
       if (this.isByzantine(local)) return [optionOf(local)];
-      if (!isRecipient(at, local.replica)) return [optionOf(this.localStates.receive(local, phase, now, []))];
+      if (!isRecipient(at, local.replica === this.fixture.leaderOf(at.view)))
+        return [optionOf(this.localStates.receive(local, phase, now, []))];
       const others = sent.filter((it, sender) => it.length > 0 && sender !== local.replica);
       return this.receiveOptions(local, at, phase, others, forged);
     });
@@ -341,8 +342,8 @@ export class Explorer {
   }
 }
 
-function isRecipient({ recipients, view }: DeliveryPhase, replica: number): boolean {
-  return recipients === "all" || (recipients === "leader") === (replica === view % CLUSTER_SIZE);
+function isRecipient({ recipients }: DeliveryPhase, isLeader: boolean): boolean {
+  return recipients === "all" || (recipients === "leader") === isLeader;
 }
 
 function optionOf(next: LocalState): Option {

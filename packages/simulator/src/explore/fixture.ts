@@ -2,8 +2,8 @@ import {
   type Chain,
   Committee,
   type Cut,
-  type DigestSigner,
   defaultParams,
+  type DigestSigner,
   type Genesis,
   type Input,
   type LaneBatch,
@@ -13,7 +13,7 @@ import {
   type Params,
   Replica,
   type ReplicaConfig,
-  RULES,
+  type Rules,
   type TransactionMetadata,
   type ValidatorKey,
 } from "@touchmark/consensus";
@@ -32,8 +32,14 @@ import {
   toDigest,
   toTxid,
 } from "@touchmark/core";
-import { CORRECT_HOST, type HostBehaviour, type PlantedFault } from "../planted-faults/planted-faults.ts";
+import {
+  CORRECT_HOST,
+  type HostBehaviour,
+  type PlantedFault,
+  rulesWith,
+} from "../planted-faults/planted-faults.ts";
 import { SimSignatures, simHasher } from "../world/crypto.ts";
+import { inLeaderOrder } from "../world/leader-order.ts";
 import { RUN_EPOCH } from "../world/time.ts";
 import { CommitteeWithQuorum } from "../world/world.ts";
 import { ACCEPT_ALL, InstantHost } from "./instant-host.ts";
@@ -67,18 +73,20 @@ export class Fixture {
   readonly heights: number;
   /** The time at which the exploration starts. */
   readonly startTime: Nanos;
-  private readonly plantedFault: PlantedFault | undefined;
+  private readonly rules: Rules;
   private readonly signatures = new SimSignatures();
 
-  constructor(heights: number, plantedFault: PlantedFault | undefined) {
+  constructor(heights: number, plantedFault: PlantedFault | undefined, rules?: Rules) {
     const prng = new Prng(1);
-    const keys = Array.from({ length: CLUSTER_SIZE }, () => this.signatures.createKey(prng));
-    this.keys = keys.sort(compareBytes);
-    this.plantedFault = plantedFault;
+    const keys = Array.from({ length: CLUSTER_SIZE }, () => this.signatures.createKey(prng)).sort(
+      compareBytes,
+    );
+    this.rules = rulesWith(plantedFault, rules);
+    this.keys = inLeaderOrder(keys, this.rules.election);
     this.hostBehaviour = { ...CORRECT_HOST, ...plantedFault?.hostBehaviour };
     const digest = toDigest(prng.bytes(ROOT_BYTES));
     const stateRoot = toDigest(prng.bytes(ROOT_BYTES));
-    this.genesis = { digest, time: RUN_EPOCH, stateRoot, validators: this.keys };
+    this.genesis = { digest, time: RUN_EPOCH, stateRoot, validators: keys };
     this.params = {
       ...defaultParams(CLUSTER_SIZE),
       window: 2,
@@ -89,10 +97,11 @@ export class Fixture {
       // The two transactions fill either one block or two.
       blockTransactionsMax: heights === 1 ? TRANSACTIONS : 1,
     };
-    const correctCommittee = new Committee(Epoch.of(0), this.keys);
+    const correctCommittee = new Committee(Epoch.of(0), keys);
     this.committee = new CommitteeWithQuorum(
       Epoch.of(0),
-      this.keys,
+      keys,
+      this.rules.election,
       this.hostBehaviour.quorum(correctCommittee),
     );
     this.verifier = new MessageVerifier(this.chain, () => this.committee, this.signatures);
@@ -120,6 +129,11 @@ export class Fixture {
     return must(this.keys[index], "the key of a replica");
   }
 
+  /** The replica that leads a view. */
+  leaderOf(view: number): number {
+    return this.indexOf(this.committee.keyOf(this.committee.leaderOf(view)));
+  }
+
   signerOf(index: number): DigestSigner {
     return this.signatures.signerOf(this.key(index));
   }
@@ -127,7 +141,7 @@ export class Fixture {
   create(index: number): Replica {
     const { chain, params, genesis } = this;
     const config: ReplicaConfig = { chain, params, genesis, signer: this.signerOf(index) };
-    const rules = this.plantedFault?.rules ?? RULES;
+    const { rules } = this;
     // The explored schedules contain no pings, so no clock would be confirmed.
     return new Replica(config, { ...rules, lanes: { ...rules.lanes, trustsClock: () => true } });
   }

@@ -121,7 +121,7 @@ export class InstantHost {
           break;
         }
         if (effect.message.kind === "complaint" && this.isExploring)
-          queue.push(...echoesOf(effect.message, this.fixture.keys).map((it) => ({ ...it, now })));
+          queue.push(...echoesOf(effect.message, this.fixture.committee.keys).map((it) => ({ ...it, now })));
         outputs.push({ kind: "sent", message: effect.message, to: undefined, recordCount });
         queue.push({
           now,

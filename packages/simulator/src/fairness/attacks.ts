@@ -25,34 +25,33 @@ function isMember(keys: readonly ValidatorKey[], config: ReplicaConfig): boolean
   return keys.some((key) => bytesToKey(key) === own);
 }
 
-/** The attack on a protocol with lanes. The first f validators, including the leader, collude. */
+/** The attack on a protocol with lanes. The first of the colluders is the leader. */
 export function createUnfairReplica(
   replica: AnyReplica,
   config: ReplicaConfig,
-  f: number,
+  colluders: readonly ValidatorKey[],
   pairTracker: PairTracker,
 ): StateMachine<Input, Effect> {
   const { validators } = config.genesis;
-  const colluders = validators.slice(0, f);
   const key = colluders.find((it) => isMember([it], config));
   if (key === undefined) return replica;
   const lane = createUnfairLane({ ...config, key }, pairTracker);
-  const leads = isMember(validators.slice(0, 1), config);
+  const leads = isMember(colluders.slice(0, 1), config);
   const inner = leads ? new UnfairLeader(replica, key, validators, colluders, pairTracker) : replica;
   return { step: (input) => lane.intercept(inner.step(input)) };
 }
 
 /**
- * The attack on a protocol whose leader orders by arrival. Each of the first f validators hides the first
+ * The attack on a protocol whose leader orders by arrival. Each of the colluders hides the first
  * transaction of a pair from its replica, until it can present the second one before it.
  */
 export function createReorderingReplica(
   replica: AnyReplica,
   config: ReplicaConfig,
-  f: number,
+  colluders: readonly ValidatorKey[],
   pairTracker: PairTracker,
 ): AnyReplica {
-  if (!isMember(config.genesis.validators.slice(0, f), config)) return replica;
+  if (!isMember(colluders, config)) return replica;
   const seconds = new Set<string>();
   let held: readonly { readonly body: CheckedBody; readonly key: string; readonly until: bigint }[] = [];
   const step: AnyReplica["step"] = (input) => {

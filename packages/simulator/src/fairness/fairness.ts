@@ -6,6 +6,7 @@
 import type { Protocol } from "../run/run.ts";
 import { maxFaulty } from "../search/set-changes.ts";
 import type { CreateReplica } from "../world/host.ts";
+import { inLeaderOrder } from "../world/leader-order.ts";
 import { createReorderingReplica, createUnfairReplica } from "./attacks.ts";
 import { type Measurement, measurePairs, type PairsRun, recordPairs } from "./measurements.ts";
 import { type OrderedPair, orderedPairs, PairTracker } from "./pairs.ts";
@@ -20,9 +21,10 @@ function pairsRun(protocol: Protocol, leader: Leader, options: PairsOptions): Pa
   const attack = hasLanes ? createUnfairReplica : createReorderingReplica;
   const createReplica: CreateReplica = (config, rules) => {
     const replica = protocol.createReplica(config, rules);
-    return leader === "honest" ? replica : attack(replica, config, byzantine, pairTracker);
+    const colluders = inLeaderOrder(config.genesis.validators, rules.election).slice(0, byzantine);
+    return leader === "honest" ? replica : attack(replica, config, colluders, pairTracker);
   };
-  return { plan: pairsPlan(options), createReplica, pairTracker, byzantine, hasLanes };
+  return { plan: pairsPlan(options), createReplica, rules: protocol.rules, pairTracker, byzantine, hasLanes };
 }
 
 /** Returns how a protocol orders the pairs of one seed under a Byzantine leader. */

@@ -2,7 +2,7 @@
  * Runs a plan (a run description) and measures latency, bandwidth or reordering. Reordering is counted over
  * *pairs*: two transactions submitted shortly after one another.
  */
-import { type Message, message as messageSchema } from "@touchmark/consensus";
+import { type Message, message as messageSchema, type Rules } from "@touchmark/consensus";
 import { bytesToKey, encode } from "@touchmark/core";
 import { arrivalTimestamps, findInversions } from "../checker/ordering-linearizability.ts";
 import type { RunSetup } from "../checker/property.ts";
@@ -58,24 +58,26 @@ function assertClean(cluster: Cluster): void {
 export interface PairsRun {
   readonly plan: Plan;
   readonly createReplica: CreateReplica;
+  readonly rules: Rules | undefined;
   readonly pairTracker: PairTracker;
   /** Validators 0 to `byzantine` − 1 are treated as Byzantine. */
   readonly byzantine: number;
   readonly hasLanes: boolean;
 }
 
-export function recordPairs({ plan, createReplica, pairTracker, byzantine }: PairsRun): {
+export function recordPairs({ plan, createReplica, rules, pairTracker, byzantine }: PairsRun): {
   readonly log: RunLog;
   readonly cluster: Cluster;
   readonly costs: Costs;
 } {
-  const cluster = new Cluster({ plan, createReplica });
+  const cluster = new Cluster({ plan, createReplica, rules });
   const { world } = cluster;
   const setup: RunSetup = {
     chain: world.chain,
     params: plan.params,
     genesis: world.genesis,
     validators: world.keys.map((key, number) => ({ key, correct: number >= byzantine })),
+    election: world.election,
     verifier: world.signatures,
     healedAt: toNanos(0),
     clockErrorMax: toDuration(0),

@@ -110,6 +110,19 @@ function twiceFaulty({ n, f }: Committee): number {
   return Math.min(n, Math.max(1, 2 * f));
 }
 
+/** Applies the changes that a planted fault makes to `RULES` to the rules of a fork. */
+export function rulesWith(fault: PlantedFault | undefined, rules: Rules = RULES): Rules {
+  const planted = fault?.rules;
+  if (planted === undefined) return rules;
+  const merged = <Group extends "lanes" | "order" | "agreement">(group: Group): Rules[Group] => {
+    const changes = Object.entries(planted[group]).filter(
+      ([key, it]) => it !== Reflect.get(RULES[group], key),
+    );
+    return { ...rules[group], ...Object.fromEntries(changes) };
+  };
+  return { ...rules, lanes: merged("lanes"), order: merged("order"), agreement: merged("agreement") };
+}
+
 function withOrder(order: OrderRules): Rules {
   return { ...RULES, order };
 }

@@ -3,10 +3,11 @@
  * *Healing* is the moment at which all faults are repaired. After that, the cluster submits extra *filler*
  * transactions until the chain reaches the plan's target height.
  */
+import type { Rules } from "@touchmark/consensus";
 import { assert, must, type Prng } from "@touchmark/core";
 import { ADVERSARIES } from "../adversaries/registry.ts";
 import { type Ending, type Fault, networkFaultToText, type Plan, type Submission } from "../plan/plan.ts";
-import { CORRECT_HOST, type PlantedFault } from "../planted-faults/planted-faults.ts";
+import { CORRECT_HOST, type PlantedFault, rulesWith } from "../planted-faults/planted-faults.ts";
 import type { CreateAdversary } from "../world/adversary.ts";
 import { NO_HOST, type RunListener } from "../world/events.ts";
 import { type CreateReplica, Host } from "../world/host.ts";
@@ -18,6 +19,8 @@ import { type Failure, World } from "../world/world.ts";
 export interface ClusterSetup {
   readonly plan: Plan;
   readonly createReplica: CreateReplica;
+  /** Defaults to `RULES`. */
+  readonly rules?: Rules | undefined;
   readonly plantedFault?: PlantedFault | undefined;
   /** Resolves the adversary names in the plan. Defaults to `ADVERSARIES`. */
   readonly adversaries?: ReadonlyMap<string, CreateAdversary>;
@@ -60,7 +63,12 @@ export class Cluster {
     this.plan = plan;
     this.ending = plan;
     const quorum = plantedFault?.hostBehaviour?.quorum ?? CORRECT_HOST.quorum;
-    this.world = new World({ ...plan, hosts: plan.hosts.length, quorum });
+    this.world = new World({
+      ...plan,
+      hosts: plan.hosts.length,
+      quorum,
+      rules: rulesWith(plantedFault, setup.rules),
+    });
     this.prng = this.world.prng.fork("cluster");
     this.listen(this.deliveryListener());
     this.world.accuse = (by, accused) => this.submitExtra([by], "accuser", this.world.keys.indexOf(accused));

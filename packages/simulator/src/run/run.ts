@@ -1,4 +1,4 @@
-import { Replica } from "@touchmark/consensus";
+import { type Electorate, Replica, type Rules } from "@touchmark/consensus";
 import { Duration } from "@touchmark/core";
 import { ADVERSARIES } from "../adversaries/registry.ts";
 import { LeaderOrdered } from "../baseline/leader-ordered.ts";
@@ -8,7 +8,7 @@ import { PROPERTY_NAMES, type PropertyName, type RunSetup } from "../checker/pro
 import type { Ending, Plan } from "../plan/plan.ts";
 import type { PlantedFault } from "../planted-faults/planted-faults.ts";
 import type { CreateAdversary } from "../world/adversary.ts";
-import type { RunEvent, RunListener } from "../world/events.ts";
+import { NO_HOST, type RunEvent, type RunListener } from "../world/events.ts";
 import type { CreateReplica } from "../world/host.ts";
 import { SECONDS, type SimTime, toDuration, toNanos, toSimTime } from "../world/time.ts";
 import { Cluster } from "./cluster.ts";
@@ -18,6 +18,8 @@ import { latest } from "../checker/helpers.ts";
 /** A consensus protocol to simulate, and the properties that it guarantees. */
 export interface Protocol {
   readonly createReplica: CreateReplica;
+  /** The rules that `createReplica` receives. The hosts and the checker use their election. */
+  readonly rules?: Rules | undefined;
   readonly properties: readonly PropertyName[];
   /** Whether it supports validator set changes. */
   readonly hasEpochs: boolean;
@@ -108,6 +110,8 @@ function checkerSetupOf({ world, hosts }: Cluster, plan: Plan): RunSetup {
     params: plan.params,
     genesis: world.genesis,
     validators,
+    election: (electorate: Electorate, view: number) => world.election(electorate, view),
+    extraViews: world.extraViews,
     verifier: world.signatures,
     healedAt: toNanos(plan.healedAt),
     delayMax: toDuration(Math.max(...plan.links.minDelay.flat()) + plan.links.spread),
@@ -125,7 +129,7 @@ function checkerSetupOf({ world, hosts }: Cluster, plan: Plan): RunSetup {
 function failuresOf(cluster: Cluster): readonly RunViolation[] {
   return cluster.failures.map(({ host, property, detail, cause }) => ({
     property,
-    detail: `host ${host}: ${detail}`,
+    detail: host === NO_HOST ? detail : `host ${host}: ${detail}`,
     cause,
   }));
 }
@@ -165,7 +169,7 @@ export class RunCheck implements RunListener {
 /** Runs a plan to completion and checks the protocol's properties. */
 export function runPlan(plan: Plan, options: RunOptions): RunResult {
   const { protocol, plantedFault, adversaries = ADVERSARIES } = options;
-  const cluster = new Cluster({ plan, createReplica: protocol.createReplica, adversaries, plantedFault });
+  const cluster = new Cluster({ ...protocol, plan, adversaries, plantedFault });
   const check = new RunCheck(cluster, plan, protocol.properties);
   const counter = new RunCounter();
   for (const listener of [check, counter, ...(options.listeners ?? [])]) cluster.listen(listener);

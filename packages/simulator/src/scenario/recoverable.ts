@@ -28,7 +28,13 @@ export function replayDisks(
     state = ledger.apply(state, block);
     return state.executed;
   };
-  const offline = { verifier: world.signatures, resultAt: () => state.executed, execute, preview: execute };
+  const offline = {
+    rules: world.rules,
+    verifier: world.signatures,
+    resultAt: () => state.executed,
+    execute,
+    preview: execute,
+  };
   const replica = new OfflineReplica(config, { checkpoint, records }, offline);
   return { replica, blocks };
 }

@@ -108,6 +108,7 @@ export class ScenarioRun {
     this.cluster = new Cluster({
       plan: planOf(scenario),
       createReplica: protocol.createReplica,
+      rules: protocol.rules,
       adversaries,
       plantedFault,
     });
@@ -220,7 +221,7 @@ export class ScenarioRun {
     this.gate.heal();
     cluster.apply({ kind: "heal", at: now });
     // P-5: f consecutive faulty leaders may each use up the maximum view timeout.
-    const leadersMax = Math.ceil((plan.validators + plan.joiners) / 3);
+    const leadersMax = Math.ceil((plan.validators + plan.joiners) / 3) + cluster.world.extraViews;
     const deadline = now + Math.max(RECOVERY_TIME_MIN, leadersMax * toSimTime(plan.params.viewTimeoutMax));
     const targetHeight = cluster.newestState.height + heights;
     cluster.runToEnd(this.startCheck({ ...plan, healedAt: now, deadline, targetHeight }).ending);

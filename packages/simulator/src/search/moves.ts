@@ -313,7 +313,9 @@ export class Moves {
   }
 
   private get leader(): number {
-    return this.states.view % this.run.cluster.plan.validators;
+    const { world, newestState } = this.run.cluster;
+    const committee = world.committee(newestState.epoch, newestState.validators);
+    return world.keys.findIndex((key) => committee.indexOf(key) === committee.leaderOf(this.states.view));
   }
 
   /** P-12: complaints arrive one at a time and far apart. The chain resumes after the first, and then stays stalled. */

@@ -8,12 +8,11 @@ import {
   type Message,
   ownMessage,
   type ReplicaConfig,
-  RULES,
   type Rules,
-  type SpeculativeResult,
-  type StateMachine,
   serveFromArchive,
+  type SpeculativeResult,
   startingPoint,
+  type StateMachine,
   type ValidatorKey,
 } from "@touchmark/consensus";
 import { assertNever, Epoch, equalBytes, isRejection, type Nanos, type Prng } from "@touchmark/core";
@@ -156,7 +155,7 @@ export class Host implements Endpoint {
     this.bodies.restore(startingPoint(recovered).records, stateHeight);
     const own = { chain, params, genesis, signer: this.recordingSigner() };
     const config: ReplicaConfig = this.setup.traits.archives === true ? { ...own, archives: true } : own;
-    this.replica = this.setup.createReplica(config, this.setup.plantedFault?.rules ?? RULES);
+    this.replica = this.setup.createReplica(config, this.world.rules);
     this.adversary = this.setup.createAdversary?.(this.adversaryContext());
     const origin = { at: events.at, host: this.number, key: this.key, correct: this.isCorrect };
     events.emit({ ...origin, kind: "started", how });

@@ -2,14 +2,19 @@ import {
   type Chain,
   Committee,
   type DigestSigner,
+  type Election,
+  findElectionDefect,
   type Genesis,
   type Message,
-  MessageVerifier,
   message as messageSchema,
+  MessageVerifier,
   type Params,
+  roundRobin,
+  type Rules,
   type ValidatorKey,
   type Verified,
   type VerifyCode,
+  viewsToCorrectLeader,
 } from "@touchmark/consensus";
 import {
   AssertionFailed,
@@ -30,6 +35,7 @@ import {
 import type { BodyOrigin } from "./body-store.ts";
 import { SimSignatures, simHasher } from "./crypto.ts";
 import { EventBus, NO_HOST } from "./events.ts";
+import { inLeaderOrder } from "./leader-order.ts";
 import { ModelLedger, type SettingsChange } from "./model-state.ts";
 import { type LinkQuality, Network } from "./network.ts";
 import { RUN_EPOCH, Scheduler } from "./time.ts";
@@ -120,7 +126,8 @@ export interface PlannedSetChange {
 export interface WorldSetup {
   readonly seed: number;
   readonly params: Params;
-  /** The size of the initial validator set. Its keys are sorted, and the joiners' keys follow them. */
+  readonly rules: Rules;
+  /** The size of the initial validator set. Its keys are in leader order, and the joiners' keys follow them. */
   readonly validators: number;
   readonly joiners: number;
   readonly hosts: number;
@@ -137,8 +144,8 @@ export interface WorldSetup {
 export class CommitteeWithQuorum extends Committee {
   override readonly quorum: number;
 
-  constructor(epoch: Epoch, keys: readonly ValidatorKey[], quorum: number) {
-    super(epoch, keys);
+  constructor(epoch: Epoch, keys: readonly ValidatorKey[], election: Election, quorum: number) {
+    super(epoch, keys, election);
     this.quorum = quorum;
   }
 }
@@ -154,6 +161,11 @@ export class World {
   readonly chain: Chain = { chainId: "simulation", hasher: simHasher };
   readonly prng: Prng;
   readonly params: Params;
+  readonly rules: Rules;
+  /** The election of `rules`. Round robin replaces a defective one, so that the run can end and report it. */
+  election: Election;
+  /** P-20: how many more views than round robin the election needs to reach a correct leader. */
+  extraViews = 0;
   readonly genesis: Genesis;
   readonly keys: readonly ValidatorKey[];
   readonly network: Network;
@@ -177,12 +189,17 @@ export class World {
   constructor(setup: WorldSetup) {
     this.prng = new Prng(setup.seed);
     this.params = setup.params;
+    this.rules = setup.rules;
+    this.election = setup.rules.election;
     this.encodes = setup.encodes;
     this.quorumOf = setup.quorum;
     const prng = this.prng.fork("keys");
     const createKey = (): ValidatorKey => this.signatures.createKey(prng);
     const validators = Array.from({ length: setup.validators }, createKey).sort(compareBytes);
-    this.keys = [...validators, ...Array.from({ length: setup.joiners }, createKey)];
+    this.keys = [
+      ...inLeaderOrder(validators, this.election),
+      ...Array.from({ length: setup.joiners }, createKey),
+    ];
     const digest = toDigest(prng.bytes(ROOT_BYTES));
     this.genesis = { digest, time: RUN_EPOCH, stateRoot: toDigest(prng.bytes(ROOT_BYTES)), validators };
     const changes = setup.setChanges.map((it) => ({
@@ -240,10 +257,20 @@ export class World {
     const known = this.committees.get(name);
     if (known !== undefined) return known;
     const standard = new Committee(epoch, keys);
-    const quorum = this.quorumOf(standard);
-    const committee = quorum === standard.quorum ? standard : new CommitteeWithQuorum(epoch, keys, quorum);
+    this.checkElection(standard);
+    const committee = new CommitteeWithQuorum(epoch, keys, this.election, this.quorumOf(standard));
     this.committees.set(name, committee);
     return committee;
+  }
+
+  private checkElection(committee: Committee): void {
+    const detail = findElectionDefect(this.election, committee);
+    if (detail !== undefined) {
+      this.failures.push({ host: NO_HOST, property: "election", detail });
+      this.election = roundRobin;
+    }
+    const views = viewsToCorrectLeader(this.election, committee);
+    this.extraViews = Math.max(this.extraViews, views - (committee.f + 1));
   }
 
   /** Memory shared by the hosts that run this key. */

@@ -14,6 +14,7 @@ import {
   type Message,
   type Params,
   type ReplicaEvent,
+  roundRobin,
   type Tip,
   type ValidatorIndex,
   type ValidatorKey,
@@ -193,6 +194,7 @@ export class RunBuilder {
     this.lanes = new LaneWriter(this.keys);
     this.set = hosts.slice(0, n);
     this.setup = {
+      election: roundRobin,
       chain,
       params: { ...defaultParams(n), ...params },
       genesis: {

@@ -5,7 +5,7 @@ import {
   RARE_STATES,
   type RandomRun,
   type RunViolation,
-} from "@touchmark/simulator";
+} from "../src/index.ts";
 
 /** The totals of the runs of one search. */
 export class Summary {

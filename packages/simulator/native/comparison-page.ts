@@ -1,5 +1,5 @@
-/** The HTML report of `pnpm sim compare`: one chart per metric and network. */
-import type { Leader, Measurement } from "@touchmark/simulator";
+/** The HTML report of `sim compare`: one chart per metric and network. */
+import type { Leader, Measurement } from "../src/index.ts";
 
 export interface Row extends Measurement {
   readonly network: string;

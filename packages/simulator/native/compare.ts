@@ -1,20 +1,19 @@
 import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { measureProtocol, NETWORKS, PROTOCOLS, type Protocol } from "@touchmark/simulator";
+import { dirname } from "node:path";
+import { measureProtocol, NETWORKS, PROTOCOLS, type Protocol } from "../src/index.ts";
 import { comparisonPage, METRICS, type Row } from "./comparison-page.ts";
 import { EXIT_OK, integerFlag, parseFlags, textFlag } from "./flags.ts";
 import { SEED_MAX } from "./options.ts";
-import { loadProtocol } from "./protocol.ts";
+import { loadCheckedProtocol } from "./protocol.ts";
 
-const TENDERMINT = join(import.meta.dirname, "../../examples/consensus-fork/src/index.ts");
 const SIZES = [4, 7, 10, 16, 22, 31];
 const PAIRS = 30;
 const PAIRS_MAX = 100;
 const OUT = "out/sim/comparison.html";
 
-const HELP = `Usage: pnpm sim compare [flags]
+const HELP = `Usage: sim compare [flags]
 
-Compares Touchmark, leader-ordered PBFT and the Tendermint example, and writes an HTML report. Each protocol
+Compares Touchmark with other protocols, such as leader-ordered PBFT, and writes an HTML report. Each protocol
 orders pairs of concurrent transactions with 4 to 31 validators, on one host and across five regions. A Byzantine
 leader tries to swap each pair. Results are deterministic. The whole comparison takes a few minutes.
 
@@ -44,8 +43,11 @@ function cellsOf(row: Row): readonly string[] {
   ];
 }
 
-/** `pnpm sim compare`: prints one line per run as it finishes. */
-export async function compare(args: readonly string[]): Promise<number> {
+/** `sim compare`: prints one line per run as it finishes. */
+export async function compare(
+  args: readonly string[],
+  forks: Readonly<Record<string, string>> = {},
+): Promise<number> {
   const flags = parseFlags(args, ["protocol", "validators", "pairs", "seed", "out"], ["json", "help"]);
   if (flags.has("help")) {
     console.log(HELP);
@@ -55,8 +57,9 @@ export async function compare(args: readonly string[]): Promise<number> {
   const pairs = integerFlag(flags, "pairs", 1, PAIRS_MAX) ?? PAIRS;
   const seed = integerFlag(flags, "seed", 0, SEED_MAX) ?? 1;
   const [fork, out = OUT] = [textFlag(flags, "protocol"), textFlag(flags, "out")];
-  const protocols = new Map<string, Protocol>([...PROTOCOLS, ["tendermint", await loadProtocol(TENDERMINT)]]);
-  if (fork !== undefined) protocols.set("your fork", await loadProtocol(fork));
+  const protocols = new Map<string, Protocol>(PROTOCOLS);
+  for (const [name, path] of Object.entries(forks)) protocols.set(name, await loadCheckedProtocol(path));
+  if (fork !== undefined) protocols.set("your fork", await loadCheckedProtocol(fork));
   const cases = [...NETWORKS].flatMap(([network, delays]) =>
     (["honest", "Byzantine"] as const).flatMap((leader) =>
       (size === undefined ? SIZES : [size]).map((validators) => ({ network, delays, leader, validators })),

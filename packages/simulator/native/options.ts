@@ -4,7 +4,7 @@ import {
   PLANTED_FAULTS,
   PROTOCOLS,
   type SearchOptions,
-} from "@touchmark/simulator";
+} from "../src/index.ts";
 import { integerFlag, nameFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
 import { loadProtocol } from "./protocol.ts";
 
@@ -16,10 +16,10 @@ const WINDOW_MAX = 16;
 const JOBS_MAX = 256;
 const SECONDS = 120;
 
-export const HELP = `Usage: pnpm sim [flags]
-       pnpm sim mutate [flags]
-       pnpm sim compare [flags]
-       pnpm sim explore [case ...] [--planted-fault NAME]
+export const HELP = `Usage: sim [flags]
+       sim mutate [flags]  (only in a clone of the repository)
+       sim compare [flags]
+       sim explore [case ...] [flags]
 
 Runs random scenarios, and checks the safety, fairness and liveness of each. It stops at the first violation,
 and writes a short scenario file that reproduces it.
@@ -35,7 +35,8 @@ and writes a short scenario file that reproduces it.
   --no-epochs           never change the epoch or the validator set
   --out FILE            where to write a failing scenario (default out/sim/failure-SEED.scenario)
   --seed N              print and run the scenario that this seed generates
-  --scenario FILE       run a scenario file
+  --scenario PATH       run a scenario file, or every one in a directory
+  --shrink              with --seed or --scenario: shorten a failing run, and write it to --out
   --trace               with --seed or --scenario: print every event
   --timeline FILE       with --seed or --scenario: write the run as an HTML page
   --jobs N              number of worker threads (default: one per core)
@@ -58,8 +59,11 @@ export interface RunSpec extends Pick<SearchOptions, "adversary" | "validators" 
 export const DEFAULT_SPEC: RunSpec = { protocol: DEFAULT_PROTOCOL };
 
 export interface Options {
+  /** How the user starts this program, for the commands that it suggests. */
+  readonly command: string;
   readonly help: boolean;
   readonly json: boolean;
+  readonly shrink: boolean;
   readonly trace: boolean;
   readonly timeline: string | undefined;
   readonly scenario: string | undefined;
@@ -87,9 +91,9 @@ const VALUE_FLAGS = [
   "scenario",
   "jobs",
 ] as const;
-const SWITCHES = ["trace", "json", "help", "no-epochs"] as const;
+const SWITCHES = ["trace", "shrink", "json", "help", "no-epochs"] as const;
 
-export function parseOptions(args: readonly string[]): Options {
+export function parseOptions(args: readonly string[], command: string): Options {
   const flags = parseFlags(args, VALUE_FLAGS, SWITCHES);
   const seed = integerFlag(flags, "seed", 0, SEED_MAX);
   const [timeline, scenario, trace] = [
@@ -97,14 +101,20 @@ export function parseOptions(args: readonly string[]): Options {
     textFlag(flags, "scenario"),
     flags.has("trace"),
   ];
-  if (seed === undefined && scenario === undefined && (trace || timeline !== undefined))
-    throw new UsageError("--trace and --timeline require --seed or --scenario.");
+  if (
+    seed === undefined &&
+    scenario === undefined &&
+    (trace || flags.has("shrink") || timeline !== undefined)
+  )
+    throw new UsageError("--trace, --shrink and --timeline require --seed or --scenario.");
   if (seed !== undefined && scenario !== undefined)
     throw new UsageError("--seed and --scenario cannot be combined.");
   return {
+    command,
     help: flags.has("help"),
     json: flags.has("json"),
     trace,
+    shrink: flags.has("shrink"),
     timeline,
     scenario,
     out: textFlag(flags, "out"),

@@ -1,4 +1,4 @@
-/** Flag parsing and exit codes shared by the `pnpm sim` commands. */
+/** Flag parsing and exit codes shared by the `sim` commands. */
 
 import { parseArgs } from "node:util";
 import { closestMatch } from "@touchmark/core";
@@ -31,8 +31,7 @@ export function parseFlags(
   const known = [...valueFlags, ...switches];
   const flags = new Map<string, string | true>();
   for (const token of tokens) {
-    if (token.kind === "positional")
-      throw new UsageError(`Unexpected argument "${token.value}". Only flags are accepted.`);
+    if (token.kind === "positional") throw new UsageError(`Unexpected argument "${token.value}".`);
     if (token.kind !== "option") continue;
     if (!known.includes(token.name)) {
       throw new UsageError(

@@ -1,11 +1,20 @@
-import { CASES, type Exploration, explore, PLANTED_FAULTS } from "@touchmark/simulator";
-import { EXIT_OK, EXIT_USAGE, EXIT_VIOLATION } from "./flags.ts";
+import {
+  CASES,
+  DEFAULT_PROTOCOL,
+  type Exploration,
+  explore,
+  PLANTED_FAULTS,
+  TOUCHMARK,
+} from "../src/index.ts";
+import { EXIT_OK, EXIT_VIOLATION, nameFlag, parseFlags, textFlag, UsageError } from "./flags.ts";
+import { loadCheckedProtocol } from "./protocol.ts";
 
-const HELP = `Usage: pnpm sim explore [case ...] [--planted-fault NAME]
+const HELP = `Usage: sim explore [case ...] [--planted-fault NAME] [--protocol FILE]
 
 Checks every message schedule of a four-validator cluster. Exits with 1 on a violation.
 Cases: ${[...CASES.keys()].map((name) => JSON.stringify(name)).join(", ")}.
 --planted-fault explores a replica with that bug and stops at the first violation.
+--protocol explores the rules of a fork.
 `;
 /** Schedules per case that are replayed on fresh replicas and then healed. */
 const SAMPLES = 25;
@@ -24,17 +33,22 @@ function row(name: string, it: Exploration, seconds: number): string {
   return name.padEnd(24) + numbers.map((number) => String(number).padStart(11)).join("");
 }
 
-/** `pnpm sim explore`: prints one table row per case. */
-export function exploreCases(args: readonly string[]): number {
-  const at = args.indexOf("--planted-fault");
-  const plantedFault = at < 0 ? undefined : (args[at + 1] ?? "");
-  const names = args.filter((_, index) => at < 0 || (index !== at && index !== at + 1));
-  const isKnown =
-    names.every((it) => CASES.has(it)) && (plantedFault === undefined || PLANTED_FAULTS.has(plantedFault));
-  if (!isKnown) {
+/** `sim explore`: prints one table row per case. */
+export async function exploreCases(args: readonly string[]): Promise<number> {
+  const names = args.filter((it) => CASES.has(it));
+  const flags = parseFlags(
+    args.filter((it) => !CASES.has(it)),
+    ["planted-fault", "protocol"],
+    ["help"],
+  );
+  if (flags.has("help")) {
     console.log(HELP);
-    return args.includes("--help") ? EXIT_OK : EXIT_USAGE;
+    return EXIT_OK;
   }
+  const plantedFault = nameFlag(flags, "planted-fault", PLANTED_FAULTS);
+  const { createReplica, rules } = await loadCheckedProtocol(textFlag(flags, "protocol") ?? DEFAULT_PROTOCOL);
+  if (createReplica !== TOUCHMARK.createReplica)
+    throw new UsageError("Only the standard replica can be explored. Use a fork that exports only rules.");
   const headings = ["states", "schedules", "ends", "healed", "violations", "CPU s"];
   console.log("case".padEnd(24) + headings.map((it) => it.padStart(11)).join(""));
   let violations = 0;
@@ -46,6 +60,7 @@ export function exploreCases(args: readonly string[]): number {
       it,
       plantedFault === undefined ? undefined : PLANTED_FAULTS.get(plantedFault),
       SAMPLES,
+      rules,
     );
     const { user, system } = process.cpuUsage(before);
     console.log(row(name, result, (user + system) / MICROS_PER_SECOND));

@@ -1,8 +1,7 @@
 import { availableParallelism } from "node:os";
 import { inspect } from "node:util";
-import { Worker } from "node:worker_threads";
-import type { RandomRun } from "@touchmark/simulator";
-import type { Mutant } from "./mutant.ts";
+import { Worker, type WorkerOptions } from "node:worker_threads";
+import type { RandomRun } from "../src/index.ts";
 import type { RunSpec } from "./options.ts";
 
 /** Runs allocate many short-lived objects. With the default young generation, GC takes a sixth of the time. */
@@ -12,7 +11,8 @@ const SILENCE_MAX_MS = 120_000;
 
 export interface SearchRequest {
   readonly spec: RunSpec;
-  readonly mutant?: Mutant;
+  /** `sim mutate` uses these to load changed code. */
+  readonly workerOptions?: Pick<WorkerOptions, "env">;
   readonly from: number;
   readonly seeds: number;
   readonly seconds: number;
@@ -20,7 +20,7 @@ export interface SearchRequest {
 }
 
 /** One worker's share of a search: the seeds from `from` up to `end`, in steps of `step`. */
-export interface WorkerTask extends Pick<SearchRequest, "spec" | "mutant" | "from" | "seconds"> {
+export interface WorkerTask extends Pick<SearchRequest, "spec" | "from" | "seconds"> {
   readonly end: number;
   readonly step: number;
 }
@@ -30,7 +30,7 @@ export class WorkerFailure extends Error {}
 
 /** Searches on worker threads until the seeds or the time are used up. Returns the first run that fails. */
 export async function search(
-  { seeds, jobs, ...request }: SearchRequest,
+  { seeds, jobs, workerOptions, ...request }: SearchRequest,
   onRun: (run: RandomRun) => void,
 ): Promise<RandomRun | undefined> {
   const step = Math.min(jobs ?? availableParallelism(), seeds);
@@ -41,7 +41,11 @@ export async function search(
       end: request.from + seeds,
       step,
     };
-    return new Worker(new URL("./worker.ts", import.meta.url), { workerData, resourceLimits });
+    return new Worker(new URL("./worker.ts", import.meta.url), {
+      ...workerOptions,
+      workerData,
+      resourceLimits,
+    });
   });
   const { promise, resolve, reject } = Promise.withResolvers<RandomRun | undefined>();
   let running = workers.length;
