@@ -2,6 +2,7 @@ import {
   type Admission,
   type Block,
   Committee,
+  DEFAULT_SETTINGS,
   type Effect,
   type ExecutionResult,
   type Input,
@@ -120,7 +121,7 @@ export class InstantHost {
           break;
         }
         if (effect.message.kind === "complaint" && this.isExploring)
-          queue.push(...echoesOf(effect.message, this.fixture.keys).map((it) => ({ ...it, now })));
+          queue.push(...echoesOf(effect.message, this.fixture.committee.keys).map((it) => ({ ...it, now })));
         outputs.push({ kind: "sent", message: effect.message, to: undefined, recordCount });
         queue.push({
           now,
@@ -174,6 +175,7 @@ export function executedOf({ height, blockHash }: Pick<Block, "height" | "blockH
     stateRoot: simHasher.sha256(blockHash),
     nextTimerDue: undefined,
     nextValidators: undefined,
+    nextSettings: DEFAULT_SETTINGS,
     joiners: [],
     suspends: false,
     suspended: [],
