@@ -3,6 +3,7 @@ export { payerOf, resolveActor, resolveOwnActor, resolveReader } from "./engine/
 export * from "./engine/admission.ts";
 export * from "./engine/certificates.ts";
 export * from "./engine/chain-format.ts";
+export { genesisSettingsOf } from "./engine/consensus-settings.ts";
 export * from "./engine/channel-genesis.ts";
 export { type CustomModule, isCustomModule } from "./engine/custom-module.ts";
 export * from "./engine/digital-thread.ts";
@@ -289,3 +290,4 @@ export {
 } from "./store/staff-roles.ts";
 export * from "./store/store.ts";
 export { allows, allowsListing, audienceOf, listAudienceOf } from "./store/visibility.ts";
+export { parameterNamesAt } from "./engine/limits/parameter-versions.ts";

@@ -5,7 +5,7 @@ import {
   PARAMETER_NAMES,
   type ParameterName,
   parameterMin,
-  parameterOf,
+  parameterAt,
   type StoredParameter,
 } from "@touchmark/state";
 
@@ -14,24 +14,29 @@ export function formatParameter(value: number | Duration): string {
 }
 
 /**
- * L-17: parses a parameter value, which is a number or a duration such as `72h`. `isFast` is `fastPeriods` (L-39).
+ * L-17: parses a parameter value, which is a number, a duration such as `72h`, or `default`.
+ * `isFast` is `fastPeriods` (L-39).
  * Returns a message if the name or the value is invalid.
  */
 export function parseParameter(
   name: string,
   text: string,
   isFast: boolean,
+  version: number,
 ): { readonly name: ParameterName; readonly value: StoredParameter } | string {
   if (!isParameterName(name)) {
     const suggestion = closestMatch(name, PARAMETER_NAMES);
     return `unknown parameter ${name}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`;
   }
+  if (text === "default")
+    return parseParameter(name, formatParameter(parameterOf(name).defaultValue), isFast);
   const duration = durationFromText(text);
   const value: StoredParameter =
     duration === undefined
       ? { kind: "number", value: /^\d{1,15}$/.test(text) ? Number(text) : -1 }
       : { kind: "duration", value: duration };
-  if (isParameterValue(name, value, isFast)) return { name, value };
-  const { unit, max } = parameterOf(name);
-  return `${name} must be a ${unit} from ${formatParameter(parameterMin(name, isFast))} to ${formatParameter(max)}, got ${text}`;
+  const parameter = parameterAt(name, version);
+  if (isParameterValue(parameter, value, isFast)) return { name, value };
+  const { unit, max } = parameter;
+  return `${name} must be a ${unit} from ${formatParameter(parameterMin(parameter, isFast))} to ${formatParameter(max)}, got ${text}`;
 }

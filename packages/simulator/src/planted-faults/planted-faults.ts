@@ -4,7 +4,7 @@
  * transaction is *due* once the horizon has reached its consensus timestamp.
  */
 
-import { type Committee, RULES, type Rules, type WalRecord } from "@touchmark/consensus";
+import { type Committee, DEFAULT_SETTINGS, type Rules, RULES, type WalRecord } from "@touchmark/consensus";
 import { FAIR_ORDER, type OrderRules } from "@touchmark/consensus/internal";
 import { Duration, SECOND } from "@touchmark/core";
 
@@ -97,8 +97,30 @@ function withEmptyCheckpoints(records: readonly WalRecord[]): readonly WalRecord
   );
 }
 
+/** Violates E-10, which requires a checkpoint to restore the settings of its epoch. */
+function withDefaultSettings(records: readonly WalRecord[]): readonly WalRecord[] {
+  return records.map((it) => {
+    if (it.kind !== "checkpoint") return it;
+    const data = { ...it.checkpoint.data, settings: DEFAULT_SETTINGS };
+    return { ...it, checkpoint: { ...it.checkpoint, data } };
+  });
+}
+
 function twiceFaulty({ n, f }: Committee): number {
   return Math.min(n, Math.max(1, 2 * f));
+}
+
+/** Applies the changes that a planted fault makes to `RULES` to the rules of a fork. */
+export function rulesWith(fault: PlantedFault | undefined, rules: Rules = RULES): Rules {
+  const planted = fault?.rules;
+  if (planted === undefined) return rules;
+  const merged = <Group extends "lanes" | "order" | "agreement">(group: Group): Rules[Group] => {
+    const changes = Object.entries(planted[group]).filter(
+      ([key, it]) => it !== Reflect.get(RULES[group], key),
+    );
+    return { ...rules[group], ...Object.fromEntries(changes) };
+  };
+  return { ...rules, lanes: merged("lanes"), order: merged("order"), agreement: merged("agreement") };
 }
 
 function withOrder(order: OrderRules): Rules {
@@ -344,6 +366,13 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map<string,
     {
       description: "K-5: a replica signs FINAL without storing the commit certificate",
       rules: withAgreement({ persistsCommitCertificates: false }),
+    },
+  ],
+  [
+    "checkpoint-drops-settings",
+    {
+      description: "E-10: a replica restarts from a checkpoint with the default settings",
+      hostBehaviour: { recover: withDefaultSettings },
     },
   ],
   [

@@ -51,7 +51,11 @@ const currencyField = field
 
 const operationField = field
   .parsed<number>("Operation", "The operation's name, such as lot.merge", {
-    control: { kind: "options", load: () => plainOptions(disableableOperations().toSorted()) },
+    control: {
+      kind: "options",
+      load: async ({ client }) =>
+        plainOptions(disableableOperations(await client.activeVersion()).toSorted()),
+    },
     parse: operationNamed,
   })
   .positional();
@@ -73,7 +77,7 @@ export const proposeParameter = proposalTask({
       })
       .positional(),
     value: field
-      .text("New value", "A number, or a duration with its unit")
+      .text("New value", "A number, a duration with its unit, or the word default")
       .inForm((textOf) =>
         PARAMETER_NAMES.some((it) => it === textOf("parameter") && parameterOf(it).unit === "duration")
           ? { kind: "duration" }
