@@ -34,6 +34,7 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
         halted: undefined,
         clockFault: undefined,
         stateSync: undefined,
+        consensus: undefined,
       },
     },
     time: Nanos.of(0n),

@@ -103,6 +103,7 @@ test("N-120 an unknown currency, participant or parameter is rejected and leaves
   expect(() => join(draft, 1, ["issuer"], { issues: ["USD"] })).toThrow("unknown currency USD");
   expect(() => draft.putValidator(signerAt(5).publicKey, signerAt(1).publicKey)).toThrow("participant");
   expect(() => genesisParameter("quotaOp", "5")).toThrow("did you mean quotaOps?");
+  expect(genesisParameter("viewTimeout", "default")).toEqual(genesisParameter("viewTimeout", "1000ms"));
   expect(() => genesisParameter("quotaOps", "5")).toThrow("from 100 to 1000000");
   expect(() => genesisParameter("rotationObjection", "5m")).toThrow("from 1h to 30d");
   expect(() => genesisParameter("rotationObjection", "48")).toThrow("a duration");

@@ -128,7 +128,7 @@ async function payUntilLoss(network: TestNetwork): Promise<readonly SignedTransa
 }
 
 test("K-5 K-8 one of two validators loses its disk under load, and the chain continues with every final payment", async () => {
-  const network = await prepareNetwork({ validators: 2 });
+  const network = await prepareNetwork({ validators: 2, parameters: { blockTransactionsMax: "100" } });
   const { validators } = network;
   const operators = new Operators(network);
   const follower = await network.addNode([0]);
@@ -190,7 +190,7 @@ test("K-5 K-8 one of two validators loses its disk under load, and the chain con
   // Node 0 may still have been at the recovery block, which belongs to the old epoch.
   await expect
     .poll(() => statusIn(network.homeOf(restored.node)), { timeout: 120_000, interval: 500 })
-    .toMatchObject({ key: restored.key, epoch: 1 });
+    .toMatchObject({ key: restored.key, epoch: 1, consensus: { blockTransactionsMax: 100 } });
   const txids = await network.expectOneChain([...validators, follower].map((it) => network.api(it)));
   expect(new Set(txids).size).toBe(txids.length);
   expect(txids).toEqual(expect.arrayContaining(final.map((it) => Buffer.from(it.txid).toString("hex"))));

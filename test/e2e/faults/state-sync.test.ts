@@ -3,9 +3,20 @@ import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { op } from "@touchmark/client";
 import { LightClient, ProofBuilder, proveReceipt, trustGenesis } from "@touchmark/client/light";
-import { Amount, addNanos, Height, MINUTE, must, Nanos, type Signer, toTxid } from "@touchmark/core";
+import {
+  addNanos,
+  Amount,
+  Duration,
+  Height,
+  MINUTE,
+  must,
+  Nanos,
+  SECOND,
+  type Signer,
+  toTxid,
+} from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
-import { envelopeSchema, type Op, registry, signTransaction } from "@touchmark/state";
+import { envelopeSchema, type Op, PARAMETERS, registry, signTransaction } from "@touchmark/state";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
 import { makeUnit, passportAt, UNIT } from "../../support/network-unit.ts";
@@ -20,6 +31,8 @@ import { TEST_PARAMS } from "./support/test-params.ts";
 const STATE_SYNC_HEIGHT = TEST_PARAMS.retainedHeights + 2 * TEST_PARAMS.snapshotEvery;
 const SERVES_FOLLOWERS = ["--p2p-max-followers", "8"];
 const NOT_ARCHIVE = ["--storage-archive", "false"];
+/** The genesis sets the limit, and a vote sets the timeout. */
+const SETTINGS = { blockTransactionsMax: 100, viewTimeout: Duration.of(3n * SECOND) };
 const TWO_DAYS_MS = 2 * 86_400_000;
 
 /** The tests in this file share one validator. The last two tests move its clock. */
@@ -29,13 +42,27 @@ let madeAt: number;
 let archive: number;
 
 beforeAll(async () => {
-  network = await launchNetwork({ validators: 1 }, ...SERVES_FOLLOWERS);
+  network = await launchNetwork(
+    {
+      validators: 1,
+      parameters: { parametersDelay: "1s", blockTransactionsMax: `${SETTINGS.blockTransactionsMax}` },
+    },
+    ...SERVES_FOLLOWERS,
+  );
+  const value = { kind: "duration", value: SETTINGS.viewTimeout } as const;
+  await network.enact({ kind: "params.set", parameter: PARAMETERS.viewTimeout.number, value }, [0]);
   await makeUnit(network);
   madeAt = await network.heightOf(0);
   while ((await network.heightOf(0)) < STATE_SYNC_HEIGHT) await network.pay(0);
 });
 
+async function expectSettings(node: number): Promise<void> {
+  await expect.poll(() => network.api(node).status()).toMatchObject({ epoch: 1, consensus: SETTINGS });
+}
+
 afterAll(() => TestNetwork.stopAll());
+
+test("E-10 a vote changes the timeout of a running validator", () => expectSettings(0));
 
 test("Y-1 state sync bans a peer that sends corrupt chunks, and the synced follower serves one without a validator link", async () => {
   const corrupt = await network.addNode([]);
@@ -61,6 +88,7 @@ test("Y-1 state sync bans a peer that sends corrupt chunks, and the synced follo
   await network.untilLogged(last, "state sync complete");
   await network.pay(0);
   await network.expectAtHead([node, last]);
+  await expectSettings(last);
   for (const it of [node, last]) await network.kill(it);
 });
 
@@ -68,6 +96,7 @@ test("Y-1 an archive follower replays every block", async () => {
   archive = await network.addNode([0]);
   await network.startNodes([archive]);
   await network.expectAtHead([archive]);
+  await expectSettings(archive);
   expect(network.outputOf(archive)).not.toContain("starting state sync");
 });
 
@@ -106,6 +135,7 @@ test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and
     expect(await proveReceipt(api, light, txid)).toMatchObject({ kind: "ok" });
   for (const node of [archive, late]) await network.kill(node, "SIGTERM");
   await nodeCommand("verify", "--home", network.homeOf(archive));
+  expect(await nodeCommand("audit", "order", "--home", network.homeOf(archive))).toContain(" 0 mismatches");
 });
 
 /** A `TransactionBuilder` would keep the later time for all following tests in this process. */

@@ -54,6 +54,19 @@ export const statusResponse = tuple({
   clockFault: optional(text(0, 2_048)),
   /** N-47: the progress of state sync, while it runs. */
   stateSync: optional(text(0, 256)),
+  /** E-11: the values that consensus uses in its current epoch. Absent while consensus is not running. */
+  consensus: optional(
+    tuple({
+      version: integer(1, VERSION_MAX),
+      viewTimeout: Duration.schema,
+      inclusionDelay: Duration.schema,
+      batchInterval: Duration.schema,
+      minValidity: Duration.schema,
+      idleInterval: Duration.schema,
+      blockTransactionsMax: countSchema,
+      blockBytesMax: countSchema,
+    }),
+  ),
 });
 export type StatusResponse = ValueOf<typeof statusResponse>;
 

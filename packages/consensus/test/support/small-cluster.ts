@@ -100,13 +100,18 @@ export interface SmallNode {
   readonly sent: { readonly at: bigint; readonly message: consensus.Message }[];
 }
 
-function createNode(index: number, key: consensus.ValidatorKey, config: consensus.ReplicaConfig): SmallNode {
+function createNode(
+  index: number,
+  key: consensus.ValidatorKey,
+  config: consensus.ReplicaConfig,
+  rules: consensus.Rules,
+): SmallNode {
   const { signer } = config;
   const archive = new MemoryArchive(
     config.chain,
     config.archives === true ? undefined : config.params.retainedHeights,
   );
-  const replica = new consensus.Replica(config);
+  const replica = new consensus.Replica(config, rules);
   const history = { records: [], blocks: new Map(), deliveredAt: new Map(), finalAt: new Map() };
   const execution = { executed: new Map<number, consensus.ExecutionResult>(), adopted: [] };
   const state = { incarnation: 0, isDown: false, wakeAt: undefined, steps: 0, halted: undefined };
@@ -138,6 +143,7 @@ type Event = { readonly to: SmallNode; readonly incarnation: number | undefined 
 
 export interface Options {
   readonly params?: Partial<consensus.Params>;
+  readonly rules?: consensus.Rules;
   /** The message delay, and the time to execute a block. */
   readonly delay?: bigint;
   readonly execution?: bigint;
@@ -160,6 +166,8 @@ export class SmallCluster {
   drops: (from: SmallNode, to: SmallNode, message: consensus.Message) => boolean = () => false;
   /** The execution time of a block on a node. Undefined means that execution never finishes. */
   execution: (node: SmallNode, height: number) => bigint | undefined;
+  /** Replaces fields of the execution result of a height. */
+  resultAt: (height: number) => Partial<consensus.ExecutionResult> = () => ({});
   /** P-11: whether a node executes blocks before they are committed. */
   speculates: (node: SmallNode) => boolean = () => true;
   /** The time for which a node is busy after an input. */
@@ -173,6 +181,7 @@ export class SmallCluster {
   private readonly delay: bigint;
   private readonly wakeDelay: bigint;
   private readonly queueDelay: bigint;
+  private readonly rules: consensus.Rules;
   private refs = 0;
 
   constructor(n: number, options: Options = {}) {
@@ -189,6 +198,7 @@ export class SmallCluster {
     const genesis = { digest, time: T0, stateRoot: core.ZERO_DIGEST, validators: keys };
     const params = { ...consensus.defaultParams(n), ...options.params };
     this.config = { chain: CHAIN, params, genesis };
+    this.rules = options.rules ?? consensus.RULES;
     this.delay = options.delay ?? core.MILLISECOND;
     this.wakeDelay = options.wakeDelay ?? 0n;
     this.queueDelay = options.queueDelay ?? 0n;
@@ -196,11 +206,16 @@ export class SmallCluster {
     const committeeOf = (epoch: core.Epoch) => new consensus.Committee(epoch, keys);
     this.verifier = new consensus.MessageVerifier(CHAIN, committeeOf, simulated ?? nativeVerifier);
     this.nodes = signers.map((signer, index) =>
-      createNode(index, core.must(keys[index], "key"), {
-        ...this.config,
-        signer,
-        ...(options.archives?.includes(index) === true ? { archives: true } : {}),
-      }),
+      createNode(
+        index,
+        core.must(keys[index], "key"),
+        {
+          ...this.config,
+          signer,
+          ...(options.archives?.includes(index) === true ? { archives: true } : {}),
+        },
+        this.rules,
+      ),
     );
     for (const node of this.nodes) this.start(node);
   }
@@ -227,7 +242,7 @@ export class SmallCluster {
     this.crash(node);
     node.isDown = false;
     node.blocks.clear();
-    node.replica = new consensus.Replica(node.config);
+    node.replica = new consensus.Replica(node.config, this.rules);
     this.start(node, observeOnly);
   }
 
@@ -424,7 +439,7 @@ export class SmallCluster {
     if (!node.deliveredAt.has(height)) node.deliveredAt.set(height, this.now);
     const duration = this.execution(node, height);
     if (duration === undefined) return;
-    const executed = executedOf(block);
+    const executed = { ...executedOf(block), ...this.resultAt(height) };
     node.executed.set(height, executed);
     const at = this.now + duration;
     this.put(at > node.installsUntil ? at : node.installsUntil, node, { kind: "executed", executed });

@@ -83,6 +83,8 @@ export interface NodeStatus {
   readonly clockFault: string | undefined;
   /** N-47: the progress of state sync, while it runs. */
   readonly stateSync: string | undefined;
+  /** E-11: the version and the parameters of the current epoch. */
+  readonly consensus?: Protocol["loop"]["inForce"];
 }
 
 /** What a node tells the services that run beside it. It never waits for them. */
@@ -512,6 +514,7 @@ export class TouchmarkNode {
       halted: this.halted,
       clockFault: this.clocks.fault?.message,
       stateSync: this.sync.progress,
+      consensus: this.protocol.loop.inForce,
     };
   }
 

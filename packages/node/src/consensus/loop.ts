@@ -133,9 +133,9 @@ export class ConsensusLoop {
     return this.running ? this.replica.leadership?.() : undefined;
   }
 
-  /** E-11: undefined if the protocol has no epoch settings. */
+  /** E-11: undefined unless the replica runs and reports its settings. */
   get inForce() {
-    return this.replica.inForce?.();
+    return this.running ? this.replica.inForce?.() : undefined;
   }
 
   start(recovered: LoopStart): void {

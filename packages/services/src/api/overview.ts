@@ -36,7 +36,15 @@ export function statusOf({ finality, chain }: Service, status: NodeStatus): Stat
     halted: finality.halted,
     clockFault: status.clockFault,
     stateSync: status.stateSync,
+    consensus: status.consensus && shownSettings(status.consensus),
   };
+}
+
+function shownSettings({ version, params }: NonNullable<NodeStatus["consensus"]>) {
+  const { viewTimeout, inclusionDelay, batchInterval, minValidity, idleInterval } = params;
+  const times = { viewTimeout, inclusionDelay, batchInterval, minValidity, idleInterval };
+  const { blockTransactionsMax, blockBytesMax } = params;
+  return { version, ...times, blockTransactionsMax, blockBytesMax };
 }
 
 /** N-535: the validators' health would show an attacker which of them to target, so only the operator gets it. */

@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { digestOfSource } from "@touchmark/client/files";
-import type { Id } from "@touchmark/core";
+import { type Id, MINUTE } from "@touchmark/core";
 import { Height, hexToBytes, idFromText, isRejection } from "@touchmark/core";
 import {
   currencies,
@@ -78,8 +78,12 @@ export const proposeParameter = proposalTask({
       .positional(),
     value: field
       .text("New value", "A number, a duration with its unit, or the word default")
+      // The control for durations has no unit below a minute.
       .inForm((textOf) =>
-        PARAMETER_NAMES.some((it) => it === textOf("parameter") && parameterOf(it).unit === "duration")
+        PARAMETER_NAMES.some(
+          (it) =>
+            it === textOf("parameter") && parameterOf(it).unit === "duration" && parameterOf(it).max > MINUTE,
+        )
           ? { kind: "duration" }
           : undefined,
       )

@@ -17,6 +17,7 @@ import { Dialog } from "../ui/dialog.tsx";
 import { Select } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { parameterLabel, parameterValueText } from "./parameter-labels.ts";
+import { MINUTE } from "@touchmark/core";
 
 const KINDS = tasksIn(governance)
   .filter((it) => it.name.startsWith("governance.proposal.create."))
@@ -39,6 +40,7 @@ function ParameterFields({ fields }: { readonly fields: TaskFields }) {
     .map((it) => ({ value: it, label: parameterLabel(it).label }))
     .sort((a, b) => a.label.localeCompare(b.label));
   const { unit } = parameterLabel(parameter);
+  const isShortDuration = parameterOf(parameter).unit === "duration" && parameterOf(parameter).max <= MINUTE;
   const bounds =
     row &&
     `It is now ${parameterValueText(parameter, row.value)}, and can be from ${row.min} to ${row.max}. The default is ${row.default}.`;
@@ -55,6 +57,7 @@ function ParameterFields({ fields }: { readonly fields: TaskFields }) {
       />
       {fields.render("value")}
       <p class="muted small">
+        {isShortDuration && "Enter a number and its unit, such as 5s or 1500ms."}
         {unit && UNIT_HINTS[unit]} {bounds && spellDurations(bounds)}
       </p>
     </>

@@ -54,6 +54,7 @@ await runNodeMain({
     let isLeader = false;
     return {
       leadership: () => replica.leadership(),
+      inForce: () => replica.inForce(),
       step(input) {
         if (input.kind === "message") {
           const line = isWitness ? lineFor(input.message) : undefined;
