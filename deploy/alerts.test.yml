@@ -2,6 +2,94 @@
 rule_files: [alerts.yml]
 evaluation_interval: 10m
 tests:
+  - name: TouchmarkChainStalled
+    interval: 1m
+    input_series:
+      - series: 'touchmark_block_age_seconds{instance="a"}'
+        values: 62+0x75 120+0x14
+      - series: 'touchmark_idle_interval_seconds{instance="a"}'
+        values: 60+0x90
+    alert_rule_test:
+      - { alertname: TouchmarkChainStalled, eval_time: 70m, exp_alerts: [] }
+      - alertname: TouchmarkChainStalled
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: { instance: "a", severity: "critical" }
+            exp_annotations:
+              summary: "a has had no new block for 2m 0s"
+              runbook: docs/guide/runbook.md#touchmarkchainstalled
+  - name: TouchmarkQuorumLost
+    interval: 1m
+    input_series:
+      - series: 'touchmark_quorum_margin{instance="a"}'
+        values: 0+0x75 -1+0x14
+    alert_rule_test:
+      - { alertname: TouchmarkQuorumLost, eval_time: 70m, exp_alerts: [] }
+      - alertname: TouchmarkQuorumLost
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: { instance: "a", severity: "critical" }
+            exp_annotations:
+              summary: "a sees too few voting validators to make blocks"
+              runbook: docs/guide/runbook.md#touchmarkquorumlost
+  - name: TouchmarkQuorumAtRisk
+    interval: 1m
+    input_series:
+      - series: 'touchmark_quorum_margin{instance="a"}'
+        values: 0+0x90
+      - series: 'touchmark_validator_voting{instance="a",validator="1f2e3d4c",name="Acme"}'
+        values: 1+0x75 0+0x14
+    alert_rule_test:
+      - { alertname: TouchmarkQuorumAtRisk, eval_time: 70m, exp_alerts: [] }
+      - alertname: TouchmarkQuorumAtRisk
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: { instance: "a", severity: "critical" }
+            exp_annotations:
+              summary: "The chain of a stops if one more validator fails"
+              runbook: docs/guide/runbook.md#touchmarkquorumatrisk
+  - name: TouchmarkValidatorNotVoting
+    interval: 1m
+    input_series:
+      - series: 'touchmark_validator_voting{instance="a",validator="1f2e3d4c",name="Acme"}'
+        values: 1+0x75 0+0x14
+    alert_rule_test:
+      - { alertname: TouchmarkValidatorNotVoting, eval_time: 70m, exp_alerts: [] }
+      - alertname: TouchmarkValidatorNotVoting
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: { instance: "a", validator: "1f2e3d4c", name: "Acme", severity: "warning" }
+            exp_annotations:
+              summary: "The validator of Acme (1f2e3d4c) is not voting, as seen by a"
+              runbook: docs/guide/runbook.md#touchmarkvalidatornotvoting
+  - name: TouchmarkClockWrong
+    interval: 1m
+    input_series:
+      - series: 'touchmark_clock_time_seconds{instance="a",clock="system"}'
+        values: 1+60x75 9000+60x14
+    alert_rule_test:
+      - { alertname: TouchmarkClockWrong, eval_time: 70m, exp_alerts: [] }
+      - alertname: TouchmarkClockWrong
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: { instance: "a", severity: "critical" }
+            exp_annotations:
+              summary: "The clock of a differs from that of the validators or of Prometheus"
+              runbook: docs/guide/runbook.md#touchmarkclockwrong
+  - name: TouchmarkReloadFailed
+    interval: 1m
+    input_series:
+      - series: 'touchmark_config_reload_failed{instance="a"}'
+        values: 0+0x75 1+0x14
+    alert_rule_test:
+      - { alertname: TouchmarkReloadFailed, eval_time: 70m, exp_alerts: [] }
+      - alertname: TouchmarkReloadFailed
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: { instance: "a", severity: "warning" }
+            exp_annotations:
+              summary: "a could not reload its configuration, and may not start again"
+              runbook: docs/guide/runbook.md#touchmarkreloadfailed
   - name: TouchmarkDown
     interval: 1m
     input_series:
@@ -90,7 +178,9 @@ tests:
     interval: 1m
     input_series:
       - series: 'touchmark_height{stage="network",instance="a"}'
-        values: 1500+0x75 1600+0x14
+        values: 1004+0x75 1006+0x14
+      - series: 'touchmark_block_age_seconds{instance="a"}'
+        values: 360+0x90
       - series: 'touchmark_height{stage="final",instance="a"}'
         values: 1000+0x90
     alert_rule_test:
@@ -100,22 +190,8 @@ tests:
         exp_alerts:
           - exp_labels: { instance: "a", severity: "warning" }
             exp_annotations:
-              summary: "a is 600 heights behind the network"
+              summary: "a is 6 heights behind the network"
               runbook: docs/guide/runbook.md#touchmarkbehind
-  - name: TouchmarkNoPeers
-    interval: 1m
-    input_series:
-      - series: 'touchmark_peers{instance="a"}'
-        values: 1+0x75 0+0x14
-    alert_rule_test:
-      - { alertname: TouchmarkNoPeers, eval_time: 70m, exp_alerts: [] }
-      - alertname: TouchmarkNoPeers
-        eval_time: 90m
-        exp_alerts:
-          - exp_labels: { instance: "a", severity: "critical" }
-            exp_annotations:
-              summary: "a has no peers"
-              runbook: docs/guide/runbook.md#touchmarknopeers
   - name: TouchmarkUpgradeRequired
     interval: 1m
     input_series:
@@ -133,31 +209,17 @@ tests:
   - name: TouchmarkClockSkew
     interval: 1m
     input_series:
-      - series: 'touchmark_clock_offset_seconds{validator="2",instance="a"}'
+      - series: 'touchmark_clock_offset_seconds{instance="a",validator="1f2e3d4c",name="Acme"}'
         values: 0.04+0x75 -0.06+0x14
     alert_rule_test:
       - { alertname: TouchmarkClockSkew, eval_time: 70m, exp_alerts: [] }
       - alertname: TouchmarkClockSkew
         eval_time: 90m
         exp_alerts:
-          - exp_labels: { validator: "2", instance: "a", severity: "warning" }
+          - exp_labels: { validator: "1f2e3d4c", name: "Acme", instance: "a", severity: "warning" }
             exp_annotations:
-              summary: "The clocks of a and validator 2 are 0.06 s apart"
+              summary: "The clocks of a and Acme (1f2e3d4c) are 0.06 s apart"
               runbook: docs/guide/runbook.md#touchmarkclockskew
-  - name: TouchmarkClockNotConfirmed
-    interval: 1m
-    input_series:
-      - series: 'touchmark_clock_fault{instance="a"}'
-        values: 0+0x75 1+0x14
-    alert_rule_test:
-      - { alertname: TouchmarkClockNotConfirmed, eval_time: 70m, exp_alerts: [] }
-      - alertname: TouchmarkClockNotConfirmed
-        eval_time: 90m
-        exp_alerts:
-          - exp_labels: { instance: "a", severity: "critical" }
-            exp_annotations:
-              summary: "The validators do not confirm the clock of a. `touchmark chain status` names the clock to correct."
-              runbook: docs/guide/runbook.md#touchmarkclocknotconfirmed
   - name: TouchmarkLaneInFuture
     interval: 1m
     input_series:
@@ -336,22 +398,6 @@ tests:
             exp_annotations:
               summary: "Half of the anchor timeout of channel supply has passed on a. Check its validators and relayer."
               runbook: docs/guide/runbook.md#touchmarkchannelanchorold
-  - name: TouchmarkChannelNotAnchored
-    interval: 1m
-    input_series:
-      - series: 'touchmark_relay_anchor_age_seconds{channel="supply",chain="main",instance="a"}'
-        values: 400+0x75 600+0x14
-      - series: 'touchmark_relay_anchor_timeout_seconds{channel="supply",instance="a"}'
-        values: 1000+0x90
-    alert_rule_test:
-      - { alertname: TouchmarkChannelNotAnchored, eval_time: 70m, exp_alerts: [] }
-      - alertname: TouchmarkChannelNotAnchored
-        eval_time: 90m
-        exp_alerts:
-          - exp_labels: { channel: "supply", instance: "a", severity: "warning" }
-            exp_annotations:
-              summary: "The main chain has no recent block of channel supply. See the relayer's output."
-              runbook: docs/guide/runbook.md#touchmarkchannelnotanchored
   - name: TouchmarkChannelClosing
     interval: 1m
     input_series:

@@ -3,8 +3,41 @@
 groups:
   - name: touchmark
     rules:
+      - alert: TouchmarkChainStalled
+        expr: touchmark_block_age_seconds > touchmark_idle_interval_seconds + 30 unless touchmark_height{stage="network"} - ignoring (stage) touchmark_height{stage="final"} > 4
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has had no new block for {{ $value | humanizeDuration }}"
+          runbook: docs/guide/runbook.md#touchmarkchainstalled
+      - alert: TouchmarkQuorumLost
+        expr: touchmark_quorum_margin < 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} sees too few voting validators to make blocks"
+          runbook: docs/guide/runbook.md#touchmarkquorumlost
+      - alert: TouchmarkQuorumAtRisk
+        expr: touchmark_quorum_margin == 0 and on (instance) touchmark_validator_voting == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The chain of {{ $labels.instance }} stops if one more validator fails"
+          runbook: docs/guide/runbook.md#touchmarkquorumatrisk
+      - alert: TouchmarkValidatorNotVoting
+        expr: touchmark_validator_voting == 0 or touchmark_validator_voting and changes(touchmark_validator_voting[10m]) >= 10
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The validator of {{ $labels.name }} ({{ $labels.validator }}) is not voting, as seen by {{ $labels.instance }}"
+          runbook: docs/guide/runbook.md#touchmarkvalidatornotvoting
+      # Kubernetes removes the target of a pod that is gone, and its series with it.
       - alert: TouchmarkDown
-        expr: up{job="touchmark"} == 0
+        expr: up{job="touchmark"} == 0 or max_over_time(up{job="touchmark"}[1h]) unless up
         for: 2m
         labels:
           severity: critical
@@ -12,7 +45,7 @@ groups:
           summary: "{{ $labels.instance }} is not responding"
           runbook: docs/guide/runbook.md#touchmarkdown
       - alert: TouchmarkHalted
-        expr: touchmark_halted == 1
+        expr: touchmark_halted == 1 unless touchmark_signer_unavailable == 1
         labels:
           severity: critical
         annotations:
@@ -47,21 +80,13 @@ groups:
           summary: "{{ $value }} timers are parked and may hold money. Run `touchmark governance timer list`."
           runbook: docs/guide/runbook.md#touchmarktimersparked
       - alert: TouchmarkBehind
-        expr: touchmark_height{stage="network"} - on (instance) touchmark_height{stage="final"} > 500
-        for: 10m
+        expr: touchmark_height{stage="network"} - ignoring (stage) touchmark_height{stage="final"} > 4 and touchmark_block_age_seconds > 30
+        for: 5m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} heights behind the network"
           runbook: docs/guide/runbook.md#touchmarkbehind
-      - alert: TouchmarkNoPeers
-        expr: touchmark_peers == 0
-        for: 5m
-        labels:
-          severity: critical
-        annotations:
-          summary: "{{ $labels.instance }} has no peers"
-          runbook: docs/guide/runbook.md#touchmarknopeers
       - alert: TouchmarkUpgradeRequired
         expr: touchmark_upgrade_height > 0
         labels:
@@ -70,21 +95,21 @@ groups:
           summary: "{{ $labels.instance }} must be upgraded before height {{ $value }}"
           runbook: docs/guide/runbook.md#touchmarkupgraderequired
       - alert: TouchmarkClockSkew
-        expr: abs(touchmark_clock_offset_seconds) > 0.05
+        expr: abs(touchmark_clock_offset_seconds) > 0.05 unless on (instance) touchmark_clock_fault == 1
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "The clocks of {{ $labels.instance }} and validator {{ $labels.validator }} are {{ $value }} s apart"
+          summary: "The clocks of {{ $labels.instance }} and {{ $labels.name }} ({{ $labels.validator }}) are {{ $value }} s apart"
           runbook: docs/guide/runbook.md#touchmarkclockskew
-      - alert: TouchmarkClockNotConfirmed
-        expr: touchmark_clock_fault == 1
+      - alert: TouchmarkClockWrong
+        expr: touchmark_clock_fault == 1 or max without (clock) (abs(touchmark_clock_time_seconds - timestamp(touchmark_clock_time_seconds))) > 15
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "The validators do not confirm the clock of {{ $labels.instance }}. `touchmark chain status` names the clock to correct."
-          runbook: docs/guide/runbook.md#touchmarkclocknotconfirmed
+          summary: "The clock of {{ $labels.instance }} differs from that of the validators or of Prometheus"
+          runbook: docs/guide/runbook.md#touchmarkclockwrong
       - alert: TouchmarkLaneInFuture
         expr: touchmark_future_lanes > 0
         labels:
@@ -133,7 +158,7 @@ groups:
           runbook: docs/guide/runbook.md#touchmarkdiskspacelow
       - alert: TouchmarkDiskFillingUp
         expr: touchmark_disk_days_until_full < 14
-        for: 1h
+        for: 10m
         labels:
           severity: warning
         annotations:
@@ -154,6 +179,13 @@ groups:
         annotations:
           summary: "The {{ $labels.listener }} certificate of {{ $labels.instance }} expires within 14 days, or has expired"
           runbook: docs/guide/runbook.md#touchmarkcertificateexpiring
+      - alert: TouchmarkReloadFailed
+        expr: touchmark_config_reload_failed == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} could not reload its configuration, and may not start again"
+          runbook: docs/guide/runbook.md#touchmarkreloadfailed
       - alert: TouchmarkBackupOld
         expr: time() - (touchmark_last_backup_timestamp_seconds > 0) > 2 * 86400
         labels:
@@ -173,21 +205,13 @@ groups:
   - name: touchmark-channels
     rules:
       - alert: TouchmarkChannelAnchorOld
-        expr: touchmark_channel_anchor_age_seconds > touchmark_channel_anchor_timeout_seconds / 2
+        expr: touchmark_channel_anchor_age_seconds > touchmark_channel_anchor_timeout_seconds / 2 or touchmark_relay_anchor_age_seconds{chain="main"} > ignoring (chain) touchmark_relay_anchor_timeout_seconds / 2
         for: 2m
         labels:
           severity: warning
         annotations:
-          summary: "Half of the anchor timeout of channel {{ $labels.name }} has passed on {{ $labels.instance }}. Check its validators and relayer."
+          summary: "Half of the anchor timeout of channel {{ or $labels.name $labels.channel }} has passed on {{ $labels.instance }}. Check its validators and relayer."
           runbook: docs/guide/runbook.md#touchmarkchannelanchorold
-      - alert: TouchmarkChannelNotAnchored
-        expr: touchmark_relay_anchor_age_seconds{chain="main"} > ignoring (chain) touchmark_relay_anchor_timeout_seconds / 2
-        for: 2m
-        labels:
-          severity: warning
-        annotations:
-          summary: "The main chain has no recent block of channel {{ $labels.channel }}. See the relayer's output."
-          runbook: docs/guide/runbook.md#touchmarkchannelnotanchored
       - alert: TouchmarkChannelClosing
         expr: touchmark_channel_status{status="CLOSING"} == 1 or touchmark_relay_channel_closing == 1
         labels:

@@ -1,5 +1,8 @@
 # Prometheus scrape configuration. Add the metrics address of each node to targets.
 # If a target is a host name, list that name in the node's api.hosts.
+global:
+  evaluation_interval: 10s
+rule_files: [alerts.yml]
 scrape_configs:
   - job_name: touchmark
     scrape_interval: 10s

@@ -29,6 +29,7 @@ export async function runCliMain(nodeBinary: string): Promise<void> {
     confirm: (question) => confirm(question, process.stdin, process.stderr),
     openScreen: hasScreen ? (listener) => openScreen(process.stdin, process.stdout, listener) : undefined,
     isRoot: process.geteuid?.() === 0,
+    onHangUp: (reload) => void process.on("SIGHUP", reload),
     nodeBinary,
     interrupted: interrupted.signal,
   });

@@ -33,6 +33,7 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
         fastPeriods: undefined,
         halted: undefined,
         clockFault: undefined,
+        stalled: undefined,
         stateSync: undefined,
         consensus: undefined,
       },
@@ -52,7 +53,7 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
         hasRecoveryKey: true,
         nextSecret: undefined,
       },
-      health: { isConnected: at < 2, release, supported: 1, ping },
+      health: { isConnected: at < 2, release, supported: 1, ping, absence: undefined },
     })),
   };
   const checks = [{ check: "peers", status: "warning", message: `${names[1]} is not connected.` }];

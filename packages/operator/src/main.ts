@@ -2,6 +2,8 @@
 /** The entry point from which `touchmark-node` is bundled. */
 import { limitMainHeap } from "@touchmark/node/runtime/heaps";
 
+// N-1005: a request to reload must not end a server that is still loading.
+if (process.argv.some((it) => ["start", "signer"].includes(it))) process.on("SIGHUP", () => undefined);
 if (process.argv.includes("start")) limitMainHeap();
 // Imported only now, so that the program is not loaded twice.
 const { runNodeMain } = await import("./program/program.ts");

@@ -3,6 +3,7 @@
  * the file storage and the key custody are real, and use the settings and the data of node homes. Each submission
  * gets its block at once, at the time `Date.now()`.
  */
+import { HEALTHY_LIVENESS } from "./healthy-liveness.ts";
 import { mkdirSync } from "node:fs";
 import {
   defaultParams,
@@ -243,6 +244,7 @@ export class InProcessChain {
       halted: undefined,
       clockFault: undefined,
       stateSync: undefined,
+      liveness: HEALTHY_LIVENESS,
     };
   }
 

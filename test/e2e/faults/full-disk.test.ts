@@ -1,5 +1,6 @@
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { NODES, TestNetwork } from "../../support/network.ts";
+import { expectAlerts } from "./support/alerts.ts";
 import { prepareNetwork } from "./support/fault-network.ts";
 import { expectNoLoss } from "./support/kills.ts";
 import type { Load } from "./support/load.ts";
@@ -11,7 +12,7 @@ const INDEXING = 1;
 
 afterEach(() => TestNetwork.stopAll());
 
-test("N-552 N-553 N-554 N-555 validators on a full disk pause, report why, and resume without a loss", async () => {
+test("N-552 N-553 N-554 N-555 validators on a full disk pause, report why, and resume without a loss; N-1002 Prometheus alerts on each fault", async () => {
   const network = await prepareNetwork({ validators: NODES });
   const disk = await SmallDisk.mount(network);
   onTestFinished(() => disk.unmount());
@@ -57,5 +58,6 @@ test("N-552 N-553 N-554 N-555 validators on a full disk pause, report why, and r
   };
   await expectNoLoss(network, { clients: 2, start, injectFaults });
   expect(await disk.page(CAREFUL, "/metrics")).toMatch(/^touchmark_disk_paused 0$/m);
+  await expectAlerts(network, disk, false);
   await disk.verify(INDEXING);
 });

@@ -50,6 +50,8 @@ export const statusResponse = tuple({
   fastPeriods: optional(boolean),
   /** The reason the node halted, if it has. */
   halted: optional(text(0, 1_024)),
+  /** N-1000: present while this node has no recent block. */
+  stalled: optional(text(0, 256)),
   /** S-7: why the node's clock cannot be used, and what to do. */
   clockFault: optional(text(0, 2_048)),
   /** N-47: the progress of state sync, while it runs. */
@@ -211,6 +213,8 @@ const validatorHealth = tuple({
   supported: optional(ledgerVersion),
   /** Absent for this node, and for a validator that has not answered a recent ping. */
   ping: optional(tuple({ clockOffset, roundTrip: Duration.schema, blocksBehind: optional(countSchema) })),
+  /** N-1002: why it does not vote. Only a validator can know this. */
+  absence: optional(text(1, 32)),
 });
 export type ValidatorHealth = ValueOf<typeof validatorHealth>;
 

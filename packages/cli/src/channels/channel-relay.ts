@@ -1,5 +1,6 @@
 /** Runs a channel's relayer. */
 
+import { ignoreHangUp } from "../session/hang-up.ts";
 import { timeToText } from "@touchmark/client/text";
 import { Duration, MILLISECOND, MINUTE } from "@touchmark/core";
 import { acceptsClaims } from "@touchmark/state";
@@ -171,6 +172,7 @@ export const addChannelRelayCommands = onMainChain(
       ["--as <key>", "A member's key or session key (env: TOUCHMARK_AS)"],
     ],
   }).onSession((session, name: string, flags: RelayFlags) => {
+    ignoreHangUp(session);
     // An invocation would read --once as an idempotency key.
     const { once: _, ...shared } = flags;
     return withInvocation(session, shared, (main) =>

@@ -1,3 +1,4 @@
+import { ignoreHangUp } from "../session/hang-up.ts";
 import { appendFileSync, existsSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { systemTimer } from "@touchmark/client";
@@ -225,6 +226,7 @@ async function startDevnet(
   const { io, out } = session;
   if (protocol !== undefined) out.note(`  Use the consensus protocol in ${protocol}`);
   out.note(`  Start ${devnet.validators} ${devnet.validators === 1 ? "validator" : "validators"}`);
+  ignoreHangUp(session);
   const nodes = new NodeProcesses(nodeIo, devnet);
   const actors = new Actors(devnet, AbortSignal.any([io.interrupted, nodes.failed]));
   const channel = new DevnetChannel(io, actors);

@@ -33,7 +33,15 @@ const serveCommand = command("integrations serve", {
   const key =
     keyFile === undefined ? client.options.key : nativeSignerOf(await session.keys.readFile(keyFile));
   const options = { apis, trusted, crypto, key, spool, timeoutMs, onWarning: log.warn };
-  const server = await library.startServer(plan, options, log);
+  const starting = library.startServer(plan, options, log);
+  session.io.onHangUp?.(
+    () =>
+      void starting.then(
+        (it) => it.reloadCertificate(),
+        () => undefined,
+      ),
+  );
+  const server = await starting;
   log.info(`The integration server is running at ${plan.settings.publicUrl}. Press Ctrl-C to stop it.`);
   if (!session.io.interrupted.aborted) await once(session.io.interrupted, "abort");
   await server.stop();

@@ -131,7 +131,13 @@ function healthCells({ key, health, isInSet }: OverviewValidator, { status }: Ov
   const offset = `${clockOffset < 0 ? "-" : "+"}${duration(clockOffset)}`;
   const isSkewed = Math.abs(clockOffset) - Number(roundTrip) / 2 > CLOCK_WARNING_MS * NANOS_PER_MS;
   const lag = blocksBehind === undefined ? "-" : count(blocksBehind);
-  return [["up", "green"], lag, isSkewed ? [offset, "yellow"] : offset, duration(roundTrip), version];
+  return [
+    health.absence === undefined ? ["up", "green"] : ["absent", "red"],
+    lag,
+    isSkewed ? [offset, "yellow"] : offset,
+    duration(roundTrip),
+    version,
+  ];
 }
 
 function partsOf(span: Span): readonly [text: string, style?: Style] {
@@ -156,10 +162,12 @@ function validatorLine(validator: OverviewValidator, overview: Overview): Line {
 }
 
 function warningLines({ reading, checks }: TopState): readonly Line[] {
-  const { halted, clockFault } = reading?.overview.status ?? {};
-  // The doctor reports these two as well.
+  const { halted, stalled, clockFault } = reading?.overview.status ?? {};
+  // The doctor reports these as well.
   if (checks === undefined)
-    return [halted && `Halted: ${halted}`, clockFault].flatMap((it): Line[] => (it ? [[[it, "red"]]] : []));
+    return [halted && `Halted: ${halted}`, stalled && `Stalled: ${stalled}`, clockFault].flatMap(
+      (it): Line[] => (it ? [[[it, "red"]]] : []),
+    );
   return (["critical", "warning", "unknown"] as const).flatMap((severity) =>
     [
       ...Map.groupBy(

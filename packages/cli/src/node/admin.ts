@@ -34,6 +34,18 @@ const logLevelCommand = command("node admin log-level", {
   argument: new Argument("<level>", "The new level").choices(LOG_LEVELS),
 }).onSession((session, level: string) => send(session, { kind: "logLevel", level }));
 
+const reloadCommand = command("node admin reload", {
+  summary: "Read the certificate, peers, log level and API limits again, without a restart",
+  examples: ["node admin reload --home net/node-0"],
+}).onSession(async (session) => {
+  const { ok: _, ...result } = await callAdmin(
+    session,
+    { kind: "reload" },
+    "Reload again when the files are correct.",
+  );
+  session.out.record(session.isJson ? result : { message: result["message"] });
+});
+
 const dialCommand = command("node admin dial <key> [address]", {
   summary: "Connect to a peer now, trying the given address first",
   examples: ["node admin dial KEY /ip4/192.0.2.7/tcp/7701 --home net/node-0"],
@@ -56,20 +68,26 @@ const reindexCommand = command("node admin reindex", {
 
 const statusCommand = command("node admin status", {
   summary:
-    "Show whether the node is running or paused, its free disk space and the days until each disk is full",
+    "Show whether the node is running or paused, which validators do not vote, its free disk space and the days until each disk is full",
   examples: ["node admin status --home net/node-0"],
 }).onSession(async (session) => {
   const { ok: _, ...status } = await callAdmin(session, { kind: "status" }, "Check the node's log.");
   const { out } = session;
   if (session.isJson) return out.record(status);
   const { paused, halted, stateSync, finalHeight, peers, disks = [] } = status;
+  const { stalled, blockAgeSeconds, quorumMargin, notVoting, reloadFailure } = status;
   out.record({
     state: paused === undefined && halted === undefined ? "running" : undefined,
     paused,
     halted,
     stateSync,
+    stalled,
     finalHeight,
+    blockAgeSeconds,
     peers,
+    quorumMargin,
+    notVoting: (Array.isArray(notVoting) && notVoting.join("; ")) || undefined,
+    reloadFailure,
   });
   const rows = rowsOf({ items: disks }).map((it) => ({
     volume: it["name"],
@@ -158,6 +176,7 @@ function digestCommand(verb: string, kind: string, summary: string) {
 export const addAdminCommands = commands(
   commands(
     statusCommand,
+    reloadCommand,
     logLevelCommand,
     dialCommand,
     profileCommand,

@@ -29,6 +29,9 @@ const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
   debug: "Collect or compare diagnostic dumps",
 };
 
+/** A child handles SIGHUP before it prints anything. If its log is silent, this time must be enough. */
+const CHILD_START_MS = 10_000;
+
 type SetExit = (code: number) => void;
 
 function forward(parent: Command, name: string, sessionOf: SessionOf, setExit: SetExit): Command {
@@ -77,6 +80,13 @@ export function runNodeBinary(io: Io, args: readonly string[]): Promise<number> 
     });
     child.stdout.setEncoding("utf8").on("data", (text: string) => io.out(text));
     child.stderr.setEncoding("utf8").on("data", (text: string) => io.err(text));
+    if (args[0] === "start" || args[0] === "signer") {
+      const started = new Promise((onStarted) => {
+        child.stdout.once("data", onStarted);
+        setTimeout(onStarted, CHILD_START_MS).unref();
+      });
+      io.onHangUp?.(() => void started.then(() => child.kill("SIGHUP")));
+    }
     const stop = () => void child.kill(stopSignal(io));
     io.interrupted.addEventListener("abort", stop);
     child.once("error", (error) => {

@@ -1,5 +1,6 @@
 /** Runs a maker unattended. */
 
+import { ignoreHangUp } from "../session/hang-up.ts";
 import { Journal } from "@touchmark/client/native";
 import { shortIdText } from "@touchmark/client/text";
 import { Duration, HOUR, MILLISECOND, type Signer } from "@touchmark/core";
@@ -81,6 +82,7 @@ export const addAgentCommands = command("production agent [policy]", {
   ],
 }).onRead(async (cli, path: string | undefined, flags: AgentFlags) => {
   const { client, session } = cli;
+  ignoreHangUp(session);
   const interval = parseDuration("--interval", flags.interval, INTERVAL_MIN, Duration.of(HOUR));
   const policy =
     path === undefined ? undefined : await readPolicy(client, path, await readText(session.io, path));

@@ -1,5 +1,6 @@
 /** Runs the machine gateway, and manages its buffer. */
 
+import { ignoreHangUp } from "../session/hang-up.ts";
 import { ClientError } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { formatSize, timeToText } from "@touchmark/client/text";
@@ -63,6 +64,7 @@ async function checkKey({ client }: Invocation): Promise<string> {
 
 async function run(cli: Invocation, flags: GatewayFlags): Promise<void> {
   const { session, client } = cli;
+  ignoreHangUp(session);
   const { readGatewayConfig, readBufferStatus, runGateway } = await loadPackage();
   const config = await readGatewayConfig(flags.config, await readText(session.io, flags.config));
   // Keys are unlocked at the start, because nobody is there to type a passphrase later.

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
-import { createSecureContext } from "node:tls";
+import { tlsProblem } from "@touchmark/client/native";
 import { checkHost } from "../session/node-address.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
@@ -33,14 +33,12 @@ export async function readTls(io: Io, flags: TlsFlags, host: string): Promise<Ap
     throw usageError("TLS needs a certificate and its key", "Pass both --tls-cert and --tls-key.");
   checkHost(name, "--tls-name");
   const [cert, key] = [await readText(io, tlsCert), await readText(io, tlsKey)];
-  let certificate: X509Certificate;
-  try {
-    certificate = new X509Certificate(cert);
-    createSecureContext({ cert, key });
-  } catch (cause) {
+  const problem = tlsProblem({ cert, key });
+  if (problem !== undefined) {
     const advice = "Pass a PEM certificate chain, and the unencrypted key of its first certificate.";
-    throw usageError(`${tlsCert} and ${tlsKey} are not a certificate and its key`, advice, cause);
+    throw usageError(`${tlsCert} and ${tlsKey} are not a certificate and its key: ${problem}`, advice);
   }
+  const certificate = new X509Certificate(cert);
   if ((isIP(name) === 0 ? certificate.checkHost(name) : certificate.checkIP(name)) === undefined)
     throw usageError(
       `${tlsCert} is for ${certificate.subjectAltName ?? certificate.subject}, not for ${name}`,

@@ -65,6 +65,7 @@ const HEADER =
   "# Written by `touchmark node service install`. Put your changes in a drop-in, with `systemctl edit`.";
 
 export function nodeUnit(options: UnitOptions): string {
+  const reload = [...options.program, "reload", "--home", homeOf(NODE)].map(quote).join(" ");
   return `${HEADER}
 [Unit]
 Description=Touchmark node
@@ -75,6 +76,8 @@ After=network-online.target chronyd.service ${SIGNER.name}.service
 # The node ignores clock steps after startup (N-20), so wait up to a minute for chrony to synchronise.
 ExecStartPre=-/usr/bin/chronyc waitsync 60 0.05 0 1
 ${commonLines(NODE, "start", options)}
+# Unlike SIGHUP, this command waits for the result, and fails if a file is invalid.
+ExecReload=${reload}
 RestartSec=2
 # A restart does not fix usage errors (2), setup errors (3) or a halt (6).
 RestartPreventExitStatus=2 3 6

@@ -24,6 +24,8 @@ export interface Io extends NodeHost {
   confirm(question: string): Promise<boolean | undefined>;
   /** Reads one line, which is empty if the user cancels. Resolves to undefined if there is no terminal. */
   prompt?(question: string): Promise<string | undefined>;
+  /** Registers a callback for SIGHUP, which then no longer ends the process. */
+  onHangUp?(reload: () => void): void;
   /** Whether the process was started as root. A command may then change the user of the whole process. */
   readonly isRoot?: boolean;
   /** Takes over the terminal. Absent unless standard input and output are one. */

@@ -1,8 +1,9 @@
 /** The HTTP listener. It checks a route's access before it reads the body. */
 import { readFileSync } from "node:fs";
 import { finished } from "node:stream";
-import { inputErrorFrom } from "@touchmark/client";
-import { type WebApp, webFileOf } from "@touchmark/client/native";
+import { Server as TlsServer } from "node:tls";
+import { InputError, inputErrorFrom } from "@touchmark/client";
+import { type TlsFiles, tlsProblem, type WebApp, webFileOf } from "@touchmark/client/native";
 import type { TaskClient } from "@touchmark/tasks";
 import Fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from "fastify";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
@@ -44,16 +45,23 @@ export interface HttpOptions {
   readonly organisation: TaskClient;
 }
 
-function readPem(path: string): Buffer {
+const TLS_ADVICE = "Check tls-cert and tls-key in the configuration file.";
+
+function readPem(path: string): string {
   try {
-    return readFileSync(path);
+    return readFileSync(path, "utf8");
   } catch (cause) {
-    throw inputErrorFrom(
-      cause,
-      `cannot read ${path}`,
-      "Check tls-cert and tls-key in the configuration file.",
-    );
+    throw inputErrorFrom(cause, `cannot read ${path}`, TLS_ADVICE);
   }
+}
+
+function readTlsFiles({ tls }: ServerSettings, current?: TlsFiles): TlsFiles | undefined {
+  if (tls === undefined) return undefined;
+  const files = { cert: readPem(tls.certificateFile), key: readPem(tls.keyFile) };
+  const problem = tlsProblem(files, current);
+  if (problem !== undefined)
+    throw new InputError(`cannot use ${tls.certificateFile}: ${problem}`, TLS_ADVICE);
+  return files;
 }
 
 function callOf(
@@ -82,14 +90,16 @@ export class HttpServer {
   private readonly publicRequests = new Set<FastifyRequest>();
   private readonly publicPaths = new Set<string | undefined>();
   private readonly transfers = new ConcurrencyLimit("uploads and downloads");
+  private tls: TlsFiles | undefined;
   private webApp: WebApp | undefined;
 
   constructor(options: HttpOptions) {
-    const { tls, trustedProxies, requestsPerMinute } = options.settings;
+    const { trustedProxies, requestsPerMinute } = options.settings;
     this.options = options;
     this.rateLimit = new RateLimit(requestsPerMinute);
+    this.tls = readTlsFiles(options.settings);
     this.app = Fastify({
-      https: tls === undefined ? null : { cert: readPem(tls.certificateFile), key: readPem(tls.keyFile) },
+      https: this.tls ?? null,
       trustProxy: [...trustedProxies],
       requestTimeout: REQUEST_TIMEOUT_MS,
       connectionTimeout: IDLE_TIMEOUT_MS,
@@ -159,6 +169,21 @@ export class HttpServer {
     } catch (error) {
       if (!(error instanceof Error && "syscall" in error)) throw error;
       throw inputErrorFrom(error, error.message, "Set another `port` or `host` in the configuration file.");
+    }
+  }
+
+  /** N-1005: open connections keep the certificate with which they started. */
+  reloadCertificate(): void {
+    const { settings, log } = this.options;
+    const { server } = this.app;
+    try {
+      this.tls = readTlsFiles(settings, this.tls);
+      if (server instanceof TlsServer && this.tls !== undefined) server.setSecureContext(this.tls);
+      log.info(
+        `${this.tls ? "Reloaded the TLS certificate" : "There is no TLS certificate to reload"}. Other settings need a restart.`,
+      );
+    } catch (error) {
+      log.warn(`The server keeps its previous certificate: ${reasonOf(error)}`);
     }
   }
 

@@ -24,6 +24,7 @@ export interface ServerPlan {
 
 interface RunningServer {
   stop(): Promise<void>;
+  reloadCertificate(): void;
 }
 
 const EVENTS_TASK = "ledger events";
@@ -143,7 +144,7 @@ export async function startServer(
     if (eventRetentionMs !== undefined)
       background.start("event retention", (signal) => pruneEvents(context.events, eventRetentionMs, signal));
     await http.listen();
-    return { stop };
+    return { stop, reloadCertificate: () => http.reloadCertificate() };
   } catch (error) {
     await stop();
     throw error;

@@ -9,7 +9,7 @@ import {
   startingPoint,
   type ValidatorKey,
 } from "@touchmark/consensus";
-import { bytesToHex, Epoch, equalBytes, type Height } from "@touchmark/core";
+import { bytesToHex, Epoch, equalBytes, Height } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { deadlinesToMove, parkingOf } from "@touchmark/state";
 import { NodeClock } from "../clock/clock.ts";
@@ -24,6 +24,7 @@ import { FinalHeights } from "../execution/final-heights.ts";
 import { pruningOf } from "../execution/pruner.ts";
 import { reconcileWithWal } from "../execution/restart.ts";
 import { interruptedImport } from "../execution/state-import.ts";
+import { type Liveness, LivenessMonitor, namedValidators, shortKey } from "../membership/liveness.ts";
 import { MEMBER_REQUESTS, Membership } from "../membership/membership.ts";
 import { membersIn } from "../membership/peer-set.ts";
 import { listenAddress } from "../p2p/addresses.ts";
@@ -83,6 +84,7 @@ export interface NodeStatus {
   readonly clockFault: string | undefined;
   /** N-47: the progress of state sync, while it runs. */
   readonly stateSync: string | undefined;
+  readonly liveness: Liveness;
   /** E-11: the version and the parameters of the current epoch. */
   readonly consensus?: Protocol["loop"]["inForce"];
 }
@@ -92,6 +94,7 @@ export interface NodeServices extends PeerRequestServer {
   final(height: Height, finality: FinalityCertificate): void;
   /** The peers or the epoch have changed, or the node has halted. */
   statusChanged(): void;
+  reconfigure(home: OpenedHome): Promise<void>;
 }
 
 interface StartOptions extends NodeOptions {
@@ -147,7 +150,8 @@ async function openStorage(home: OpenedHome, log: Log, lifecycle: Lifecycle, par
 
 /** N-3: everything that a vote depends on. Start-up runs from `start` down to `startConsensus`. */
 export class TouchmarkNode {
-  readonly home: OpenedHome;
+  /** With the settings of the latest reload. */
+  home: OpenedHome;
   readonly log: Log;
   readonly lifecycle: Lifecycle;
   readonly params: Params;
@@ -166,6 +170,7 @@ export class TouchmarkNode {
   private readonly metrics: NodeMetrics;
   private readonly finalHeights: FinalHeights;
   private readonly listener: LoopListener;
+  private readonly liveness: LivenessMonitor;
   private readonly sync: StateSync;
   /** Set if no peer served the snapshot. The next start then looks for a newer one instead of resuming. */
   private hasSyncFailed = false;
@@ -211,6 +216,7 @@ export class TouchmarkNode {
     this.epoch = head?.epoch ?? Epoch.of(0);
     this.finalHeights = new FinalHeights(executor.height, (height, finality) => {
       metrics.final(height);
+      this.liveness.final(height);
       this.services?.final(height, finality);
     });
     lifecycle.add(watchLedgerVersion(executor.reader.view, log));
@@ -306,10 +312,40 @@ export class TouchmarkNode {
       log: (message) => this.log.info(message),
     });
     lifecycle.add(this.membership);
+    this.liveness = this.createLivenessMonitor();
+  }
+
+  private createLivenessMonitor(): LivenessMonitor {
+    const { key, clocks, executor, protocol } = this;
+    const isStopped = () =>
+      this.halted !== undefined || this.sync.targetHeight !== undefined || executor.hasWaitedForTree;
+    return new LivenessMonitor({
+      key,
+      clocks,
+      validators: () => namedValidators(executor.reader.view),
+      horizonOf: (height) =>
+        height === 0 ? executor.genesis.time : executor.reader.block(Height.of(height))?.horizon,
+      sample: () => ({
+        finalHeight: this.finalHeights.latest,
+        networkHeight: this.networkHeight,
+        peers: this.transport.connections.map((it) => it.key),
+        replica: isStopped() ? "stopped" : protocol.loop.isRunning ? "running" : "starting",
+        params: this.params,
+      }),
+    });
+  }
+
+  /** N-1004: applies the reloadable settings, which the caller has validated. */
+  async reconfigure(home: OpenedHome): Promise<void> {
+    this.home = home;
+    this.peerManager.allowed = splitList(home.config["p2p.allow-list"]);
+    this.membership.setConfiguredPeers(home.config.peers);
+    await this.services?.reconfigure(home);
   }
 
   private async run(records: LoopStart["records"], { startServices, previous }: StartOptions): Promise<void> {
     await this.finalHeights.restore(this.executor);
+    this.lifecycle.add(this.liveness).start();
     await this.startNetwork();
     this.services = await startServices(this);
     const { executor, log, protocol } = this;
@@ -324,7 +360,7 @@ export class TouchmarkNode {
     const handlers = createPeerHandlers(protocol, this.executor, this.listener, (message, key) => {
       this.log.info(message, { peers: transport.peers.length });
       if (message === "peer up") follower.peerUp(key);
-      else follower.peerDown(key);
+      else for (const it of [follower, this.liveness]) it.peerDown(key);
       this.services?.statusChanged();
     });
     await transport.start(membership.handlers(withApiRequests(handlers, transport, () => this.services)));
@@ -422,6 +458,7 @@ export class TouchmarkNode {
         if (event.kind === "snapshotUnavailable")
           this.log.warn(SNAPSHOT_UNAVAILABLE_WARNING, { height: event.height });
       },
+      observed: (from, message) => this.liveness.record(from, message),
       pong: (from, pong) => this.clocks.recordPong(from, pong),
       sighted: (batch) => metrics.stages.sighted(batch),
       delivered: (block) => metrics.delivered(block),
@@ -475,11 +512,19 @@ export class TouchmarkNode {
 
   renderMetrics(): Promise<string> {
     const { executor, metrics, clocks } = this;
-    const { loop, follower } = this.protocol;
-    const sample = { ...clocks.report, futureLanes: clocks.futureLaneCount };
-    metrics.updateClocks(sample, (key) => loop.committees.current.indexOf(key));
+    const { follower } = this.protocol;
+    const status = this.status();
+    const labelsOf = (key: Uint8Array) => ({ validator: shortKey(key), name: this.liveness.nameOf(key) });
+    const sample = {
+      ...clocks.report,
+      lanes: clocks.fresh,
+      futureLanes: clocks.futureLaneCount,
+      time: this.clock.now(),
+    };
+    metrics.updateClocks(sample, labelsOf);
+    metrics.updateLiveness(status.liveness, this.params.idleInterval, labelsOf);
     const { first, versions } = executor.reader;
-    metrics.updateStatus(this.status(), first);
+    metrics.updateStatus(status, first);
     metrics.stateFetchProgress(this.sync.share);
     metrics.updateVersions(versions);
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
@@ -514,6 +559,7 @@ export class TouchmarkNode {
       halted: this.halted,
       clockFault: this.clocks.fault?.message,
       stateSync: this.sync.progress,
+      liveness: this.liveness.report,
       consensus: this.protocol.loop.inForce,
     };
   }

@@ -167,13 +167,40 @@ export class ClockMonitor {
     return keys.filter((key) => (this.futureLanes.get(bytesToKey(key)) ?? 0n) > now).length;
   }
 
-  private findFault(committee: Committee): ClockFault | undefined {
-    const { key: ownKey, params } = this.options;
+  /** The samples that are recent enough to use. */
+  get fresh(): readonly Measurement[] {
     const now = this.options.now();
-    const fresh = this.lanes.filter((it) => now - it.measuredAt <= params.clockSampleTtl);
-    const tolerance = (it: Measurement) => params.clockAheadMax + it.roundTrip / 2n;
-    const ahead = fresh.filter((it) => it.exactOffset > tolerance(it));
-    const behind = fresh.filter((it) => it.exactOffset < -tolerance(it));
+    return this.lanes.filter((it) => now - it.measuredAt <= this.options.params.clockSampleTtl);
+  }
+
+  /** N-1000: this node's time, corrected by as much as f + 1 validators agree that it is wrong. */
+  get networkTime(): bigint {
+    const now = this.options.now();
+    if (this.fault?.isWrong !== true) return now;
+    const f = this.options.committee()?.f ?? 0;
+    const offsets = this.fresh.map((it) => it.exactOffset).sort((a, b) => Number(a - b));
+    const [low = 0n, high = 0n] = [offsets[f], offsets.at(-1 - f)];
+    return now + (low < 0n ? low : 0n) + (high > 0n ? high : 0n);
+  }
+
+  /** S-7: whether a validator's timestamps cannot count. A node with a wrong clock blames only itself. */
+  isUnusable(key: PeerKey): boolean {
+    if ((this.futureLanes.get(bytesToKey(key)) ?? 0n) > this.options.now()) return true;
+    if (this.fault?.isWrong === true) return equalBytes(key, this.options.key);
+    const clock = this.clocks.get(bytesToKey(key));
+    return clock !== undefined && Math.abs(clock.offset) > this.toleranceOf(clock);
+  }
+
+  private toleranceOf({ roundTrip }: Measurement): bigint {
+    return this.options.params.clockAheadMax + roundTrip / 2n;
+  }
+
+  private findFault(committee: Committee): ClockFault | undefined {
+    const { key: ownKey } = this.options;
+    const now = this.options.now();
+    const { fresh } = this;
+    const ahead = fresh.filter((it) => it.exactOffset > this.toleranceOf(it));
+    const behind = fresh.filter((it) => it.exactOffset < -this.toleranceOf(it));
     const isValidator = committee.indexOf(ownKey) !== undefined;
     const isAgreed = fresh.length - ahead.length - behind.length + Number(isValidator) >= committee.quorum;
     const others = [ahead, behind].find((it) => it.length > committee.f);

@@ -5,6 +5,7 @@ import { bytesToHex, closestMatch, hexToBytes } from "@touchmark/core";
 import { parse, TomlError } from "smol-toml";
 import { NodeError } from "../runtime/errors.ts";
 import {
+  descriptionOf,
   flagOf,
   SETTING_NAMES,
   SETTINGS,
@@ -259,7 +260,11 @@ export function tomlValue(kind: SettingKind["kind"], value: string): string {
 
 /** Renders config.toml with a description of every setting. Defaults are commented out. */
 export function renderConfig({ settings, peers }: ConfigOverrides): string {
-  const lines = ["# Uncomment a setting to override its default.", ""];
+  const lines = [
+    "# Uncomment a setting to override its default.",
+    "# `touchmark node admin reload` applies the reloadable settings and the peers. Others need a restart.",
+    "",
+  ];
   let section = "";
   for (const name of SETTING_NAMES) {
     const setting: Setting = SETTINGS[name];
@@ -271,7 +276,7 @@ export function renderConfig({ settings, peers }: ConfigOverrides): string {
     const override = settings[name];
     const defaultValue = setting.kind === "port" ? "" : String(setting.defaultValue);
     const value = override ?? defaultValue;
-    lines.push(`# ${setting.description}`);
+    lines.push(`# ${descriptionOf(name)}`);
     if (override !== undefined || value !== "") {
       lines.push(
         `${override === undefined ? "# " : ""}${second ?? first} = ${tomlValue(setting.kind, value)}`,

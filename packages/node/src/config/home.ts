@@ -28,6 +28,7 @@ import {
   readPublicKey,
   writeEncryptionKeys,
   writeKeyFile,
+  type TlsFiles,
 } from "@touchmark/client/native";
 import {
   bytesToHex,
@@ -57,7 +58,7 @@ import {
   writeSecretFile,
 } from "./secret-file.ts";
 import type { Settings } from "./settings.ts";
-import { checkTransport, readTlsFiles, type TlsFiles } from "./tls.ts";
+import { checkTransport, readTlsFiles } from "./tls.ts";
 
 /** The layout of a node's home directory. */
 export interface HomePaths {
@@ -324,6 +325,18 @@ export interface OpenHomeOptions extends Omit<ConfigSources, "path"> {
   passphrase(): Promise<string>;
 }
 
+/** Throws if a node of this chain cannot run with these settings. */
+export function checkConfig({
+  paths,
+  config,
+  genesis,
+  secrets,
+}: Pick<OpenedHome, "paths" | "config" | "genesis" | "secrets">): void {
+  requireSecretForMembers(config, secrets, paths.genesis);
+  requireMembersMode(config, genesis, paths.config);
+  checkTransport(config);
+}
+
 /** Loads the configuration, genesis, ledger secret and keys that a node needs to start. */
 export async function openHome(
   home: string,
@@ -335,9 +348,7 @@ export async function openHome(
   const genesis = readGenesis(paths.genesis);
   const secrets = readSecretFile(paths.secret, genesis);
   requireOwnerOnly(paths.secret);
-  requireSecretForMembers(config, secrets, paths.genesis);
-  requireMembersMode(config, genesis, paths.config);
-  checkTransport(config);
+  checkConfig({ paths, config, genesis, secrets });
   const tls = readTlsFiles(home, config);
   const nodeKey = await readKeyFile(paths.nodeKey, passphrase);
   // N-590: The two key derivations run in parallel, so the second does not delay the start.

@@ -383,6 +383,26 @@ export type Settings = { readonly [Name in SettingName]: ValueOfKind<(typeof SET
 // biome-ignore lint/nursery/noUnsafeTypeAssertion: Object.keys of a literal object returns exactly its keys
 export const SETTING_NAMES = Object.keys(SETTINGS) as readonly SettingName[];
 
+const RELOADABLE: readonly SettingName[] = [
+  "p2p.allow-list",
+  "api.hosts",
+  "api.tls-cert",
+  "api.tls-key",
+  "api.client-time-percent",
+  "api.transactions-per-second",
+  "api.trusted-proxies",
+  "log.level",
+];
+
+/** N-1004: whether a running node can adopt a new value. */
+export function isReloadable(name: string): boolean {
+  return name.startsWith("doctor.") || RELOADABLE.some((it) => it === name);
+}
+
+export function descriptionOf(name: SettingName): string {
+  return `${SETTINGS[name].description}${RELOADABLE.includes(name) ? " (reloadable)" : ""}`;
+}
+
 export function flagOf(name: SettingName): string {
   return `--${name.replaceAll(".", "-")}`;
 }

@@ -1,16 +1,10 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { createSecureContext } from "node:tls";
+import { type TlsFiles, tlsProblem } from "@touchmark/client/native";
 import { isLoopback } from "../p2p/addresses.ts";
 import { NodeError } from "../runtime/errors.ts";
 import { splitList } from "./config.ts";
 import type { Settings } from "./settings.ts";
-
-/** A certificate chain and its private key, in PEM format. */
-export interface TlsFiles {
-  readonly cert: string;
-  readonly key: string;
-}
 
 /** N-143: Tokens and private records must not cross a network unencrypted by accident. */
 export function checkTransport(settings: Settings): void {
@@ -23,7 +17,7 @@ export function checkTransport(settings: Settings): void {
 }
 
 /** N-143: Reads and validates the API's TLS files. Returns undefined if TLS is not configured. */
-export function readTlsFiles(home: string, settings: Settings): TlsFiles | undefined {
+export function readTlsFiles(home: string, settings: Settings, current?: TlsFiles): TlsFiles | undefined {
   if (settings["api.tls-cert"] === "") return undefined;
   const read = (name: "api.tls-cert" | "api.tls-key"): string => {
     const path = resolve(home, settings[name]);
@@ -34,10 +28,8 @@ export function readTlsFiles(home: string, settings: Settings): TlsFiles | undef
     }
   };
   const files = { cert: read("api.tls-cert"), key: read("api.tls-key") };
-  try {
-    createSecureContext(files);
-  } catch (cause) {
-    throw new NodeError("TLS_INVALID", { at: resolve(home, settings["api.tls-cert"]), cause });
-  }
+  const detail = tlsProblem(files, current);
+  if (detail !== undefined)
+    throw new NodeError("TLS_INVALID", { at: resolve(home, settings["api.tls-cert"]), detail });
   return files;
 }

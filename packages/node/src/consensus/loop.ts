@@ -184,6 +184,7 @@ export class ConsensusLoop {
       if (decoded.code !== "CODEC_UNKNOWN_KIND") this.options.listener.fault(from, "MALFORMED");
       return;
     }
+    this.options.listener.observed?.(from, decoded);
     const message = this.replica.screen === undefined ? decoded : this.replica.screen(decoded);
     if (message === undefined || (message.kind === "snapshot" && this.options.prefersBlocks?.())) return;
     if (message.kind === "block") void this.verifyBlock(from, message, bytes);
@@ -431,6 +432,7 @@ export class ConsensusLoop {
   private broadcast(message: Message): void {
     if (!this.running) return;
     this.send(this.committees.others, message);
+    this.options.listener.observed?.(this.ownKey, message);
     if (message.kind === "batch") this.options.listener.sighted(message.batch);
     // P-7: the node's own message takes the same path as a peer's, once it is durable.
     this.step({ kind: "message", from: this.ownKey, message: ownMessage(message) });

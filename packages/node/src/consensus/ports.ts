@@ -97,6 +97,8 @@ export interface AsyncMessageVerifier {
 
 /** Notifications for metrics, logs and the API. */
 export interface LoopListener {
+  /** A message that this node broadcasts, or that a peer has sent and nobody has verified yet. */
+  observed?(from: PeerKey, message: Message): void;
   event(event: ReplicaEvent): void;
   /** S-7: a validator's signed response to a ping. */
   pong(from: PeerKey, pong: MessageOf<"pong">): void;

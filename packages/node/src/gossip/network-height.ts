@@ -3,8 +3,8 @@ import { Height, type Nanos, SECOND } from "@touchmark/core";
 
 /** Validators reply to a ping every 3 s, and followers announce a certificate every 2 s. */
 const SILENCE_MAX = 10n * SECOND;
-/** How late the block of an idle chain (V-3) may be before this node assumes that it is cut off. */
-const IDLE_MARGIN = 30n * SECOND;
+/** How late the block of an idle chain (V-3) may be. TouchmarkChainStalled in deploy/alerts.yml has the same value. */
+export const IDLE_MARGIN = 30n * SECOND;
 
 /** This node's latest final block. */
 export interface Head {

@@ -48,13 +48,20 @@ function readNewKeys(path: string): NewKeys {
  */
 export class ConfiguredPeers implements KeyChangeHandler {
   private readonly options: ConfiguredPeersOptions;
+  private peers: readonly ConfiguredPeer[] = [];
   private newKeys: NewKeys;
   /** The set after the last full page of changes. A handshake permits one request, so the next dial continues here. */
   private traced: TrustPoint | undefined;
 
   constructor(options: ConfiguredPeersOptions) {
     this.options = options;
-    this.newKeys = readNewKeys(options.path).filter((it) => this.find(it.configured) && !this.find(it.key));
+    this.newKeys = readNewKeys(options.path);
+    this.replace(options.peers);
+  }
+
+  replace(peers: readonly ConfiguredPeer[]): void {
+    this.peers = peers;
+    this.newKeys = this.newKeys.filter((it) => this.find(it.configured) && !this.find(it.key));
   }
 
   get all(): readonly ConfiguredPeer[] {
@@ -62,7 +69,7 @@ export class ConfiguredPeers implements KeyChangeHandler {
       key: it.key,
       addresses: this.find(it.configured)?.addresses ?? [],
     }));
-    return [...this.options.peers, ...added];
+    return [...this.peers, ...added];
   }
 
   async serve(from: Epoch): Promise<Uint8Array> {
@@ -95,6 +102,6 @@ export class ConfiguredPeers implements KeyChangeHandler {
   }
 
   private find(key: PeerKey): ConfiguredPeer | undefined {
-    return this.options.peers.find((it) => equalBytes(it.key, key));
+    return this.peers.find((it) => equalBytes(it.key, key));
   }
 }

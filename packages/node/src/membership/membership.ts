@@ -9,6 +9,7 @@ import { assert, bytesToHex, equalBytes, type Hasher, hexToBytes, must, type Sig
 import { nativeVerifier } from "@touchmark/core/native";
 import { laterSecretDigest, SINGLETON_KEY, validatorSet } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
+import type { ConfiguredPeer } from "../config/config.ts";
 import { type OpenedHome, readForks } from "../config/home.ts";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
@@ -170,6 +171,11 @@ export class Membership {
         this.members.admit();
       },
     });
+  }
+
+  setConfiguredPeers(peers: readonly ConfiguredPeer[]): void {
+    this.configured.replace(peers);
+    this.members.admit();
   }
 
   /** Publishes this node's addresses to its peers. Call once the transport is listening. */

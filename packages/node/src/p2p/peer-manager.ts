@@ -47,11 +47,14 @@ export interface PeerReport {
 export class PeerManager {
   private readonly options: PeerManagerOptions;
   private readonly scores: PeerScores;
+  /** Call `admit` after a change. */
+  allowed: readonly Offender[];
   private admitted: readonly PeerAddress[] = [];
   private trusted: ReadonlySet<Offender> = new Set();
 
   constructor(options: PeerManagerOptions) {
     this.options = options;
+    this.allowed = options.allowed;
     this.scores = new PeerScores({
       now: options.now,
       mayBan: (target, fault) => this.mayBan(target, fault),
@@ -69,10 +72,7 @@ export class PeerManager {
   /** Like `Transport.admit`, but leaves out banned peers. */
   admit(peers: readonly PeerAddress[]): void {
     this.admitted = peers;
-    this.trusted = new Set([
-      ...peers.map(({ key }) => bytesToHex(key)),
-      ...this.options.allowed.map(normalise),
-    ]);
+    this.trusted = new Set([...peers.map(({ key }) => bytesToHex(key)), ...this.allowed.map(normalise)]);
     this.apply();
   }
 
@@ -161,7 +161,7 @@ export class PeerManager {
   }
 
   private mayBan(target: Offender, fault: PeerFault): boolean {
-    if (this.options.allowed.some((it) => normalise(it) === target)) return false;
+    if (this.allowed.some((it) => normalise(it) === target)) return false;
     if (!isKey(target)) return !this.hostsAdmittedPeer(target);
     const committee = this.options.committee();
     if (committee === undefined || !committee.keys.some((key) => bytesToHex(key) === target)) return true;

@@ -10,13 +10,28 @@ import { type DeliveredBlock, StageTimes } from "./stages.ts";
 interface StatusSample {
   readonly peers: number;
   readonly halted: string | undefined;
-  readonly clockFault: string | undefined;
   readonly finalHeight: Height;
   readonly networkHeight: Height | undefined;
 }
 
+interface LivenessSample {
+  readonly blockAgeSeconds: number;
+  readonly isClockWrong: boolean;
+  readonly quorumMargin: number | undefined;
+  readonly validators: readonly {
+    readonly key: Uint8Array;
+    readonly absence: string | undefined;
+    readonly missedVotes: number;
+  }[];
+}
+
+/** The first digits of a validator's key, and the name of its operator. */
+const VALIDATOR_LABELS = ["validator", "name"] as const;
+type LabelsOf = (key: Uint8Array) => Record<(typeof VALIDATOR_LABELS)[number], string>;
+
 /** N-23: Clock measurements, in nanoseconds. */
 interface ClockSample {
+  readonly time: bigint;
   readonly uncertainty: number | undefined;
   readonly futureLanes: number;
   readonly lanes: readonly { readonly key: Uint8Array; readonly offset: number }[];
@@ -47,14 +62,30 @@ export class NodeMetrics {
   private readonly bannedPeers = this.metrics.gauge("banned_peers", "Currently banned keys and addresses");
   private readonly offsets = this.metrics.gauge(
     "clock_offset_seconds",
-    "Clock of each validator minus the local clock, by index in the set",
-    ["validator"],
+    "Clock of each validator minus the local clock",
+    VALIDATOR_LABELS,
+  );
+  private readonly times = this.metrics.gauge("clock_time_seconds", "Unix time of the node and of its host", [
+    "clock",
+  ]);
+  private readonly blockAge = this.metrics.gauge("block_age_seconds", "Age of the latest final block");
+  private readonly idleInterval = this.metrics.gauge(
+    "idle_interval_seconds",
+    "Time between the blocks of an idle chain",
+  );
+  private readonly quorumMargin = this.metrics.gauge("quorum_margin", "Voting validators minus the quorum");
+  private readonly voting = this.metrics.gauge(
+    "validator_voting",
+    "1 if the validator takes part in consensus",
+    VALIDATOR_LABELS,
+  );
+  private readonly missedVotes = this.metrics.counter(
+    "validator_missed_votes_total",
+    "Final blocks for which the validator's vote did not arrive",
+    VALIDATOR_LABELS,
   );
   private readonly uncertainty = this.metrics.gauge("clock_uncertainty_seconds", "Error bound from chrony");
-  private readonly clockFault = this.metrics.gauge(
-    "clock_fault",
-    "1 if the validators do not confirm the clock",
-  );
+  private readonly clockFault = this.metrics.gauge("clock_fault", "1 if the validators contradict the clock");
   private readonly futureLanes = this.metrics.gauge(
     "future_lanes",
     "Validators whose lanes are in the future",
@@ -150,22 +181,36 @@ export class NodeMetrics {
     this.rejections.inc({ code });
   }
 
-  updateClocks(sample: ClockSample, indexOf: (key: Uint8Array) => number | undefined): void {
+  updateLiveness(sample: LivenessSample, idleInterval: bigint, labelsOf: LabelsOf): void {
+    this.blockAge.set(sample.blockAgeSeconds);
+    this.idleInterval.set(Number(idleInterval) / NANOS_PER_SECOND);
+    this.clockFault.set(Number(sample.isClockWrong));
+    setOrRemove(this.quorumMargin, sample.quorumMargin);
+    this.voting.reset();
+    this.missedVotes.reset();
+    for (const { key, absence, missedVotes } of sample.validators) {
+      this.voting.set(labelsOf(key), Number(absence === undefined));
+      this.missedVotes.inc(labelsOf(key), missedVotes);
+    }
+  }
+
+  updateClocks(sample: ClockSample, labelsOf: LabelsOf): void {
+    this.times.set({ clock: "node" }, Number(sample.time) / NANOS_PER_SECOND);
+    this.times.set({ clock: "system" }, (Date.now() * NANOS_PER_MS) / NANOS_PER_SECOND);
     const { uncertainty, lanes, futureLanes } = sample;
     this.futureLanes.set(futureLanes);
     this.offsets.reset();
-    for (const { key, offset } of lanes)
-      this.offsets.set({ validator: `${indexOf(key)}` }, offset / NANOS_PER_SECOND);
+    for (const { key, offset } of lanes) this.offsets.set(labelsOf(key), offset / NANOS_PER_SECOND);
     setOrRemove(this.uncertainty, uncertainty && uncertainty / NANOS_PER_SECOND);
   }
 
   updateStatus(status: StatusSample, earliestHeight: Height): void {
     this.peers.set(status.peers);
     this.halted.set(status.halted === undefined ? 0 : 1);
-    this.clockFault.set(status.clockFault === undefined ? 0 : 1);
     this.heights.set({ stage: "earliest" }, earliestHeight);
     this.heights.set({ stage: "final" }, status.finalHeight);
-    if (status.networkHeight !== undefined) this.heights.set({ stage: "network" }, status.networkHeight);
+    if (status.networkHeight === undefined) this.heights.remove({ stage: "network" });
+    else this.heights.set({ stage: "network" }, status.networkHeight);
   }
 
   updateVersions({ active, scheduled }: VersionSchedule): void {

@@ -2,6 +2,8 @@
  * The operator's connection to a running node: a Unix socket in the home directory. File permissions are the only
  * authentication, so no other user, web page or remote host can reach it.
  */
+import { describeAbsences, describeStall } from "@touchmark/node/membership/liveness";
+import type { Reloader } from "./reloader.ts";
 import { chmodSync, rmSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { Session } from "node:inspector/promises";
@@ -143,9 +145,13 @@ async function discard(worker: Worker, to: string): Promise<void> {
 
 /** What the admin socket reports about a running node. A paused node reports only `paused` and `disks`. */
 function statusOf(node: TouchmarkNode, host: HostMonitor) {
-  const { key, genesis, ...rest } = node.status();
+  const { key, genesis, liveness, ...rest } = node.status();
   return {
     ...rest,
+    blockAgeSeconds: Math.floor(liveness.blockAgeSeconds),
+    stalled: describeStall(liveness),
+    quorumMargin: liveness.quorumMargin,
+    notVoting: describeAbsences(liveness),
     key: bytesToHex(key),
     genesis: bytesToHex(genesis),
     disks: host.disks.disks,
@@ -165,6 +171,7 @@ export async function startAdminServer(
   api: ApiThread,
   apiKeys: ApiKeyStore,
   host: HostMonitor,
+  reloader: Reloader,
 ): Promise<AdminListener> {
   const { home, executor, log, peerManager, lifecycle } = node;
   const { paths, config } = home;
@@ -227,6 +234,7 @@ export async function startAdminServer(
   }
 
   async function handle(request: AdminRequest, progress: ProgressListener): Promise<unknown> {
+    if (request.kind === "reload") return await reloader.reload();
     if (request.kind === "overview") return toJson(overviewResponse, await api.overview());
     if (request.kind === "report") return toJson(nodeReport, await reportOf(node, await api.tradeGaps()));
     if (request.kind === "apiKeyIssue" || request.kind === "apiKeyList" || request.kind === "apiKeyRevoke")
@@ -240,7 +248,8 @@ export async function startAdminServer(
       return (await api.reindex())
         ? success("The index is being rebuilt. Searches fail until it has caught up.")
         : failure("This node has no index.");
-    if (request.kind === "status") return { ok: true, ...statusOf(node, host) };
+    if (request.kind === "status")
+      return { ok: true, ...statusOf(node, host), reloadFailure: reloader.failure };
     if (request.kind !== "dump") {
       const result = admin.execute(request);
       api.statusChanged();
@@ -285,6 +294,7 @@ export const adminRequest = variant({
   snapshot: [8, { to: text(1, PATH_BYTES_MAX) }],
   dump: [9, {}],
   status: [45, {}],
+  reload: [46, {}],
   reindex: [30, {}],
   addresses: [31, {}],
   allowReplacement: [32, { key: binary(32), replaces: binary(32) }],
@@ -297,7 +307,9 @@ type AdminRequest = ValueOf<typeof adminRequest>;
 type MemberRequest = Extract<AdminRequest, { readonly kind: "addresses" | "allowReplacement" }>;
 export type AdminCommand = Exclude<
   AdminRequest,
-  | { readonly kind: "backup" | "snapshot" | "dump" | "status" | "reindex" | "overview" | "report" }
+  | {
+      readonly kind: "backup" | "snapshot" | "dump" | "status" | "reindex" | "overview" | "report" | "reload";
+    }
   | MemberRequest
   | ApiKeyRequest
   | FileAdminRequest

@@ -1,5 +1,5 @@
 /** What a node reports about its host. It outlives the node's services, so a paused node reports it too. */
-import { X509Certificate } from "node:crypto";
+import { validityOf } from "@touchmark/client/native";
 import { dirname } from "node:path";
 import type { TouchmarkNode } from "@touchmark/node/app/node";
 import type { HomePaths, OpenedHome } from "@touchmark/node/config/home";
@@ -29,6 +29,11 @@ export interface Restarts {
   readonly cause: string;
 }
 
+interface LoadedConfig {
+  readonly home: Pick<OpenedHome, "paths" | "config" | "tls">;
+  readonly failure: string | undefined;
+}
+
 export class HostMonitor {
   readonly restarts: Partial<Record<ServiceName, Restarts>> = {};
   readonly disks: DiskMonitor;
@@ -36,7 +41,8 @@ export class HostMonitor {
   private readonly pauses = this.metrics.counter("disk_pauses_total", "Pauses for lack of disk space");
   private isPaused = false;
 
-  constructor({ paths, config, tls }: Pick<OpenedHome, "paths" | "config" | "tls">, log: Log) {
+  constructor(loaded: LoadedConfig, log: Log) {
+    const { paths, config } = loaded.home;
     const { metrics } = this;
     this.disks = new DiskMonitor({
       volumes: volumesOf(paths),
@@ -60,8 +66,13 @@ export class HostMonitor {
       () => (readLastBackup(paths.home)?.time ?? 0) / MS_PER_SECOND,
     );
     const expiry = metrics.gauge("certificate_expiry_timestamp_seconds", "Unix time of expiry", ["listener"]);
-    if (tls !== undefined)
-      expiry.set({ listener: "api" }, Date.parse(new X509Certificate(tls.cert).validTo) / MS_PER_SECOND);
+    metrics.beforeScrape(() => {
+      const { tls } = loaded.home;
+      if (tls !== undefined) expiry.set({ listener: "api" }, validityOf(tls.cert).to / MS_PER_SECOND);
+    });
+    metrics.sampledGauge("config_reload_failed", "1 if the latest reload failed", () =>
+      Number(loaded.failure !== undefined),
+    );
   }
 
   setPaused(isPaused: boolean): void {

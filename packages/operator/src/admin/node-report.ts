@@ -33,7 +33,7 @@ export const nodeReport = tuple({
   user: optional(tuple({ uid: anyInteger, gid: anyInteger })),
   /** The settings in effect, which include the flags and variables of the node's process. */
   settings: list(tuple({ name: shortText, value: longText }), 0, SETTINGS_MAX),
-  /** The certificate chain that the node loaded when it started. */
+  /** The certificate chain that the node serves. */
   certificate: optional(text(0, 1_048_576)),
   genesisTime: Nanos.schema,
   tradeGaps: list(tradeGap, 0, TRADE_GAP_CODES.length),

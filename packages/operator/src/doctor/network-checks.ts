@@ -86,7 +86,7 @@ function whyAbsent(
   if (addresses.length === 0)
     return [
       "this node has no address for it",
-      shell.andRestart(`Add a [[peer]] table with the key ${key} and its address.`, shell.edit(paths.config)),
+      shell.andReload(`Add a [[peer]] table with the key ${key} and its address.`, shell.edit(paths.config)),
     ];
   if (failure === "UNKNOWN_KEY") {
     const advice = `Ask the validators to vote for the follower ${bytesToHex(status.key)}, or ask the operator of that node to lift its ban.`;
@@ -138,19 +138,16 @@ function absentPeers({ overview, report }: RunningNode, subject: Subject): reado
       );
       return warning("PEER_BANNED", `This node has banned the validator ${labelOf(it)}.`, unban);
     });
-  const silent = validators
-    .filter(
-      ({ health }) =>
-        isValidator && report.isConsensusRunning && health?.isConnected && health.ping === undefined,
-    )
+  const notVoting = overview.validators
+    .filter(({ health }) => report.isConsensusRunning && health?.isConnected && health.absence !== undefined)
     .map((it) =>
       warning(
-        "PEER_SILENT",
-        `${labelOf(it)} is connected, but has not answered a recent ping.`,
-        fix(ASK_OPERATOR),
+        "VALIDATOR_NOT_VOTING",
+        `${labelOf(it)} does not vote: ${it.health?.absence}.`,
+        fix(it === own ? "See the other findings, and the node's log." : ASK_OPERATOR),
       ),
     );
-  return [...absent, ...banned, ...silent];
+  return [...absent, ...banned, ...notVoting];
 }
 
 export const checkPeers = withNode((node, subject) => {
@@ -159,17 +156,23 @@ export const checkPeers = withNode((node, subject) => {
   const others = otherValidators(overview);
   const connected = others.filter((it) => it.health?.isConnected).length;
   const problems = absentPeers(node, subject);
+  const voting = others.filter(({ health }) => health?.isConnected && health.absence === undefined).length;
   const needed = node.report.quorum - 1;
   const remedy =
     problems.length > 0
       ? fix("")
-      : subject.shell.andRestart("Add a [[peer]] table.", subject.shell.edit(subject.paths.config));
-  if (status.isValidator && connected < needed)
+      : subject.shell.andReload("Add a [[peer]] table.", subject.shell.edit(subject.paths.config));
+  if (status.isValidator && voting < needed)
     return [
-      critical(
-        "NO_QUORUM",
-        `This validator needs ${needed} others, but is connected to ${connected}.`,
-        remedy,
+      critical("NO_QUORUM", `This validator needs ${needed} others that vote, but has ${voting}.`, remedy),
+      ...problems,
+    ];
+  if (status.isValidator && voting === needed && voting < others.length)
+    return [
+      warning(
+        "QUORUM_AT_RISK",
+        "The chain stops if one more validator fails.",
+        fix("Postpone any maintenance until all validators vote."),
       ),
       ...problems,
     ];

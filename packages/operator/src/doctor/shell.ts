@@ -71,6 +71,14 @@ export class Shell {
     return this.isService ? [this.asRoot("journalctl -u touchmark -n 50 --no-pager")] : [];
   }
 
+  andReload(advice: string, ...commands: readonly string[]): Fix {
+    return fix(
+      advice === "" ? "Reload the node." : `${advice} Then reload the node.`,
+      ...commands,
+      this.admin("reload"),
+    );
+  }
+
   /** A fix that takes effect when the node starts. */
   andRestart(advice: string, ...commands: readonly string[]): Fix {
     const restart = this.isService ? [this.asRoot("systemctl restart touchmark")] : [];

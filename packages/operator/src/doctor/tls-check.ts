@@ -1,3 +1,4 @@
+import { validityOf } from "@touchmark/client/native";
 import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
@@ -9,7 +10,8 @@ import { critical, type Finding, type Fix, fix, orOk, roughly, skipped, warning 
 import { type Subject, withSettings } from "./subject.ts";
 
 const DAY_MS = 86_400_000;
-const PEM_CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
+
+type Validity = ReturnType<typeof validityOf>;
 
 /** The names by which clients reach the API. Empty if they are unknown, or if they belong to a proxy. */
 function namesOf(settings: Settings): readonly string[] {
@@ -25,17 +27,16 @@ function renewal(settings: Settings, { shell, paths }: Subject, leaf: X509Certif
   const names = namesOf(settings).map((it) => `${isIP(it) === 0 ? "DNS" : "IP"}:${it}`);
   const wanted = names.join(",") || (leaf.subjectAltName ?? "DNS:localhost").replaceAll("IP Address:", "IP:");
   const request = `openssl req -new -key ${shellQuote(`${key}`)} -subj /CN=touchmark -addext ${shellQuote(`subjectAltName=${wanted}`)}`;
-  const advice = `Send this request to your certificate authority, save the new certificate as ${cert}, and restart the node.`;
+  const advice = `Send this request to your certificate authority, save the new certificate as ${cert}, and reload the node.`;
   return fix(advice, shell.withAccess(request));
 }
 
 function validityProblems(
-  chain: readonly X509Certificate[],
+  { from: start, to }: Validity,
   { now, limits }: Subject,
   renew: Fix,
 ): readonly Finding[] {
-  const start = Math.max(...chain.map((it) => Date.parse(it.validFrom)));
-  const leftMs = expiryOf(chain) - now;
+  const leftMs = to - now;
   if (start > now)
     return [
       critical("TLS_NOT_YET_VALID", `The TLS certificate becomes valid in ${roughly(start - now)}.`, renew),
@@ -46,11 +47,6 @@ function validityProblems(
   return [warning("TLS_EXPIRING", `The TLS certificate expires in ${roughly(leftMs)}.`, renew)];
 }
 
-/** An intermediate certificate can expire before the node's own. */
-function expiryOf(chain: readonly X509Certificate[]): number {
-  return Math.min(...chain.map((it) => Date.parse(it.validTo)));
-}
-
 export const checkTls = withSettings((settings, subject) => {
   const { paths, shell, node, now } = subject;
   if (settings["api.tls-cert"] === "") return [skipped("The API does not use TLS.")];
@@ -58,12 +54,12 @@ export const checkTls = withSettings((settings, subject) => {
   const keyPath = resolve(paths.home, settings["api.tls-key"]);
   let pem: string;
   let leaf: X509Certificate;
-  let chain: readonly X509Certificate[];
+  let validity: Validity;
   let key: KeyObject;
   try {
     pem = readFileSync(certPath, "utf8");
     leaf = new X509Certificate(pem);
-    chain = (pem.match(PEM_CERTIFICATE) ?? []).map((it) => new X509Certificate(it));
+    validity = validityOf(pem);
     key = createPrivateKey(readFileSync(keyPath));
   } catch (error) {
     const message = `The node cannot start. It cannot load ${certPath} and ${keyPath}: ${error}.`;
@@ -71,7 +67,7 @@ export const checkTls = withSettings((settings, subject) => {
     return [critical("TLS_INVALID", message, fix(advice, shell.edit(paths.config)))];
   }
   const renew = renewal(settings, subject, leaf);
-  const findings = [...validityProblems(chain, subject, renew)];
+  const findings = [...validityProblems(validity, subject, renew)];
   if (!leaf.checkPrivateKey(key))
     findings.push(
       critical(
@@ -91,8 +87,8 @@ export const checkTls = withSettings((settings, subject) => {
       warning(
         "TLS_NOT_LOADED",
         `${certPath} has changed, but the node still serves the old certificate.`,
-        shell.andRestart(""),
+        shell.andReload(""),
       ),
     );
-  return orOk(findings, `The TLS certificate expires in ${roughly(expiryOf(chain) - now)}.`);
+  return orOk(findings, `The TLS certificate expires in ${roughly(validity.to - now)}.`);
 });

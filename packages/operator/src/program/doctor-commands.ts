@@ -1,4 +1,5 @@
 /** `doctor`, and the `config set` command that its fixes use. */
+import { isReloadable } from "@touchmark/node/config/settings";
 import { findNodeHome } from "@touchmark/client/native";
 import { setSetting } from "@touchmark/node/config/edit";
 import type { Command } from "commander";
@@ -33,7 +34,8 @@ export function addDoctorCommands(run: Invocation): void {
     .description("set one setting, such as api.port")
     .action((name: string, value: string) => {
       setSetting(run.home, name, value);
-      const next = name.startsWith("doctor.") ? "" : " It takes effect when the node starts.";
+      const when = isReloadable(name) ? "after `touchmark node admin reload`" : "when the node starts";
+      const next = name.startsWith("doctor.") ? "" : ` It takes effect ${when}.`;
       run.print({ name, value }, `Set ${name}.${next}`);
     });
 }

@@ -23,7 +23,7 @@ import {
   toHomeError,
 } from "@touchmark/node/config/home";
 import { loadHomeModules, requireHomeFormat } from "@touchmark/node/config/home-modules";
-import { flagOf, SETTING_NAMES, SETTINGS, type SettingName } from "@touchmark/node/config/settings";
+import { descriptionOf, flagOf, SETTING_NAMES, type SettingName } from "@touchmark/node/config/settings";
 import { categoryOf, causeOf, NodeError } from "@touchmark/node/runtime/errors";
 import { limitHeapGrowth } from "@touchmark/node/runtime/heaps";
 import { onParentExit } from "@touchmark/node/runtime/parent-exit";
@@ -64,6 +64,8 @@ export interface ProgramIo {
   log?(line: string): void;
   /** Registers a callback for SIGINT, SIGTERM and the end of the parent process. */
   onSignal(stop: () => void): void;
+  /** Registers a callback for SIGHUP, which then no longer ends the process. */
+  onHangUp?(reload: () => void): void;
   /** Present if the process runs as root. */
   becomeUser?(user: User): void;
   /** True on macOS, where LevelDB's compactions do not flush the drive. */
@@ -81,7 +83,7 @@ const BASE_SNAPSHOT = [
 /** N-597: These commands use no home, or only read it. Root may run them as itself. */
 const SAFE_AS_ROOT = ["hsm", "diff", "new-key", "doctor"];
 /** These commands do not read the chain in the home directory, so they do not need its custom modules. */
-const WITHOUT_OWN_CHAIN = [...SAFE_AS_ROOT, "init", "signer", "restore", "set", "secret"];
+const WITHOUT_OWN_CHAIN = [...SAFE_AS_ROOT, "init", "signer", "restore", "set", "secret", "reload"];
 
 type GlobalFlags = { readonly home?: string; readonly json?: true; readonly passphraseFile?: string };
 
@@ -200,7 +202,7 @@ function parseHeight(text: string): Height {
 }
 
 function withSettings(command: Command): Command {
-  for (const name of SETTING_NAMES) command.option(`${flagOf(name)} <value>`, SETTINGS[name].description);
+  for (const name of SETTING_NAMES) command.option(`${flagOf(name)} <value>`, descriptionOf(name));
   return command;
 }
 
@@ -232,10 +234,15 @@ async function start(run: Invocation, command: Command, options: NodeOptions): P
       "on macOS, a power failure can damage the node's database. Run the node on Linux, or pass --unsafe-storage for a test network.",
     );
   const passphrase = () => run.requirePassphrase();
-  const home = await openHome(run.home, { flags: settingsOf(command), env: io.env, passphrase });
+  const overrides = { flags: settingsOf(command), env: io.env };
+  // Unlocking the keys takes a while, and the files may change after they have been read.
+  const created = Promise.withResolvers<Supervisor>();
+  io.onHangUp?.(() => void created.promise.then((it) => it.reload()));
+  const home = await openHome(run.home, { ...overrides, passphrase });
   const { "log.level": level, "log.format": format } = home.config;
   const log = new Log({ level, format, write: io.log ?? io.out, now: Date.now });
-  const supervisor = new Supervisor(home, log, options);
+  const supervisor = new Supervisor(home, overrides, log, options);
+  created.resolve(supervisor);
   io.onSignal(() => supervisor.stop());
   await supervisor.run();
   log.info("stopped");
@@ -257,6 +264,16 @@ function addNodeCommands(run: Invocation, options: NodeOptions): void {
     .description("run the node in the foreground; flags override TOUCHMARK_* variables and config.toml")
     .option("--unsafe-storage", "run a test node on macOS, where a power failure can damage its database")
     .action((_: object, command: Command) => start(run, command, options));
+  program
+    .command("reload")
+    .description("make a running node read its certificate, peers, log level and API limits again")
+    .action(async () => {
+      const result = await callRunningNode(run.home, { kind: "reload" });
+      if (result === undefined) throw new NodeError("NODE_STOPPED", { at: run.home });
+      const { ok, message } = Object(result);
+      run.print(result, message);
+      if (ok !== true) run.exitCode = EXIT.setup;
+    });
 }
 
 interface QuorumFlags extends NewKeyFlags {
@@ -542,6 +559,7 @@ export async function runNodeMain(options: NodeOptions = {}): Promise<void> {
     hasUnsafeStorage: process.platform === "darwin",
     ...(process.geteuid?.() === 0 && { becomeUser }),
     err: (text) => void process.stderr.write(text),
+    onHangUp: (reload) => void process.on("SIGHUP", reload),
     onSignal: (stop) => {
       // The handlers stay installed, so a second signal does not interrupt a clean shutdown.
       process.on("SIGINT", stop);

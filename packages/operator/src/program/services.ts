@@ -1,3 +1,4 @@
+import type { Reloader } from "../admin/reloader.ts";
 import type { TouchmarkNode } from "@touchmark/node/app/node";
 import { publishApiUrl } from "@touchmark/node/config/api-url";
 import { apiConfigOf } from "@touchmark/services/api/api-config";
@@ -10,7 +11,11 @@ import type { HostMonitor } from "../admin/host-monitor.ts";
 import { serveStandbyMetrics } from "./standby.ts";
 
 /** N-3: connects the API thread and the admin socket to a node. They close before the node does. */
-export async function startServices(node: TouchmarkNode, host: HostMonitor): Promise<ApiThread> {
+export async function startServices(
+  node: TouchmarkNode,
+  host: HostMonitor,
+  reloader: Reloader,
+): Promise<ApiThread> {
   const { home, log, lifecycle, executor, transport, replayHeight } = node;
   const metrics = () => host.renderMetrics(node);
   const apiHost: ApiHost = {
@@ -32,7 +37,7 @@ export async function startServices(node: TouchmarkNode, host: HostMonitor): Pro
     },
     async whileApiIsDown(delay) {
       // If another program has taken the port, the next start of the API reports it.
-      const close = await serveStandbyMetrics(home.config, metrics, () => "the API is restarting").catch(
+      const close = await serveStandbyMetrics(node.home.config, metrics, () => "the API is restarting").catch(
         () => undefined,
       );
       await delay;
@@ -45,7 +50,7 @@ export async function startServices(node: TouchmarkNode, host: HostMonitor): Pro
   publishApiUrl(home);
   const config = { ...apiConfigOf(home, process.env), finalHeight, replayHeight, apiKeys: apiKeys.digests };
   const api = lifecycle.add(await ApiThread.start(config, apiHost));
-  lifecycle.add(await startAdminServer(node, api, apiKeys, host));
+  lifecycle.add(await startAdminServer(node, api, apiKeys, host, reloader));
   log.info("started", { chain: executor.chainId, height: executor.height, api: api.ports.api });
   return api;
 }

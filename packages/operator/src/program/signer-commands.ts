@@ -16,7 +16,12 @@ import { type Command, InvalidArgumentError } from "commander";
 /** The parts of one run of `touchmark-node` that these commands use. */
 interface Invocation {
   readonly program: Command;
-  readonly io: { out(text: string): void; log?(line: string): void; onSignal(stop: () => void): void };
+  readonly io: {
+    out(text: string): void;
+    log?(line: string): void;
+    onSignal(stop: () => void): void;
+    onHangUp?(reload: () => void): void;
+  };
   readonly flags: { readonly home?: string };
   readonly home: string;
   usageError(message: string): never;
@@ -55,13 +60,17 @@ function signer(run: Invocation, { listen, allow, chain, ...flags }: SignerFlags
       "--listen needs --chain, and --allow with the key that `touchmark node signer key` prints on the node.",
     );
   if (listen === undefined && allow !== undefined) run.usageError("--allow needs --listen.");
+  const log = new Log({ level: "info", format: "json", write: run.io.log ?? run.io.out, now: Date.now });
+  run.io.onHangUp?.(() =>
+    log.info("ignored SIGHUP; a signer has no configuration file or certificate to reload"),
+  );
   return runSigner({
     home: run.flags.home ?? run.usageError("the signer needs its own directory. Pass --home."),
     isNew: flags.new === true,
     chainId: chain,
     socket: flags.socket,
     tcp: listen && { ...listen, allowed: allow ?? [] },
-    log: new Log({ level: "info", format: "json", write: run.io.log ?? run.io.out, now: Date.now }),
+    log,
     passphrase: () => run.requirePassphrase(),
     onSignal: run.io.onSignal,
   });

@@ -12,10 +12,12 @@ export interface PausedNodeOptions extends Pick<OpenedHome, "paths" | "config"> 
   readonly host: HostMonitor;
   reason(): string;
   stop(): void;
+  reload(): Promise<unknown>;
 }
 
 const CONNECTIONS_MAX = 64;
 const IDLE_TIMEOUT_MS = 5_000;
+const FAILING_PROBES = ["/ready", "/consensus", "/safe-to-stop"];
 const PLAIN = "text/plain; charset=utf-8";
 
 /** Serves the metrics port in place of the API thread. Resolves to a function that closes it. */
@@ -32,11 +34,11 @@ export async function serveStandbyMetrics(
     const hosts = new OwnHosts(splitList(config["api.hosts"]));
     if (!hosts.includes(hostNameOf(headers.host ?? ""), socket.localAddress))
       return [421, PLAIN, "the host name is not listed in api.hosts\n"];
-    const [path] = url.split("?");
+    const [path = ""] = url.split("?");
     if (path === "/metrics") return [200, METRICS_TYPE, await scrape()];
     // A failing liveness probe would restart the process, which would fix nothing.
     if (path === "/health") return [200, PLAIN, `${state()}\n`];
-    return path === "/ready" ? [503, PLAIN, `${state()}\n`] : [404, PLAIN, "not found\n"];
+    return FAILING_PROBES.includes(path) ? [503, PLAIN, `${state()}\n`] : [404, PLAIN, "not found\n"];
   }
 
   const scrape = sharedScrapes(metrics);
@@ -68,6 +70,7 @@ export async function servePausedNode(options: PausedNodeOptions): Promise<() =>
   );
   const admin = await listenOnAdminSocket(paths.adminSocket, ({ kind }) => {
     if (kind === "status") return Promise.resolve({ ok: true, paused: reason(), disks: host.disks.disks });
+    if (kind === "reload") return options.reload();
     if (kind !== "stop") throw new NodeError("NODE_PAUSED", { at: paths.home, detail: reason() });
     setImmediate(stop);
     return Promise.resolve({ ok: true, message: "The node is stopping." });

@@ -1,4 +1,7 @@
 /** Runs a node until it is stopped. Restarts its services in this process, and pauses them on a full disk. */
+import { publishApiUrl } from "@touchmark/node/config/api-url";
+import type { Overrides } from "@touchmark/node/config/reload";
+import { Reloader } from "../admin/reloader.ts";
 import { setTimeout } from "node:timers/promises";
 import { type NodeOptions, TouchmarkNode } from "@touchmark/node/app/node";
 import type { OpenedHome } from "@touchmark/node/config/home";
@@ -18,7 +21,7 @@ const PAUSE_MS = { min: 1_000, max: 60_000 };
 const SHORT_RUN_MS = 15_000;
 
 export class Supervisor {
-  private readonly home: OpenedHome;
+  private readonly reloader: Reloader;
   private readonly log: Log;
   private readonly options: NodeOptions;
   private readonly host: HostMonitor;
@@ -31,11 +34,11 @@ export class Supervisor {
   /** True from a pause until the services have started again. */
   private isResuming = false;
 
-  constructor(home: OpenedHome, log: Log, options: NodeOptions) {
-    this.home = home;
+  constructor(home: OpenedHome, overrides: Overrides, log: Log, options: NodeOptions) {
+    this.reloader = new Reloader(home, overrides, log, () => this.applySettings());
     this.log = log;
     this.options = options;
-    this.host = new HostMonitor(home, log);
+    this.host = new HostMonitor(this.reloader, log);
   }
 
   /** Resolves when the node has stopped. Throws the error that stopped it, unless that was a full disk. */
@@ -57,6 +60,25 @@ export class Supervisor {
   stop(): void {
     this.stopping.abort();
     this.node?.lifecycle.stop();
+  }
+
+  reload(): void {
+    if (!this.isStopping) void this.reloader.reload();
+  }
+
+  private get home(): OpenedHome {
+    return this.reloader.home;
+  }
+
+  private async applySettings(): Promise<void> {
+    const { home, node } = this;
+    if (node?.lifecycle.isRunning !== true || node.home === home) return;
+    await node.reconfigure(home);
+    try {
+      publishApiUrl(this.home);
+    } catch (error) {
+      this.log.warn("cannot save the API's address for local commands", { error: `${error}` });
+    }
   }
 
   private get isStopping(): boolean {
@@ -88,12 +110,13 @@ export class Supervisor {
       this.node = await TouchmarkNode.start(home, log, {
         ...this.options,
         previous: this.node,
-        startServices: (node) => startServices(node, host),
+        startServices: (node) => startServices(node, host, this.reloader),
       });
       this.isResuming = false;
       host.setPaused(false);
       // A signal may have arrived during startup.
       if (this.isStopping) this.node.lifecycle.stop();
+      await this.applySettings();
       const error = await this.node.lifecycle.ended;
       if (error !== undefined) throw error;
       return this.shortage;
@@ -138,7 +161,13 @@ export class Supervisor {
     log.warn("paused until disk space is available; see docs/guide/runbook.md", { reason: cause });
     host.setPaused(true);
     const reason = () => host.disks.shortage("resume") ?? cause;
-    const close = await servePausedNode({ ...home, host, reason, stop: () => this.stop() });
+    const close = await servePausedNode({
+      ...home,
+      host,
+      reason,
+      stop: () => this.stop(),
+      reload: () => this.reloader.reload(),
+    });
     await this.sleep(this.pauseMs);
     while (!this.isStopping && host.disks.shortage("resume") !== undefined)
       await this.sleep(CHECK_INTERVAL_MS);

@@ -250,7 +250,12 @@ test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
     nodeWith([{ isConnected: false }, { isConnected: false }]),
     ["NO_QUORUM"],
   ],
-  ["peers", "a validator answers no ping", nodeWith([{ ping: undefined }]), ["PEER_SILENT"]],
+  [
+    "peers",
+    "a validator answers no ping",
+    nodeWith([{ absence: "silent" }]),
+    ["QUORUM_AT_RISK", "VALIDATOR_NOT_VOTING"],
+  ],
   ["ports", "no peer responds", nodeWith([]), ["DIAL_BACK_UNANSWERED"]],
   ["lag", "the network is far ahead", nodeWith([], { networkHeight: Height.of(500) }), ["NODE_BEHIND"]],
   ["lag", "the latest block is old", nodeWith([], { time: Nanos.of(600n * SECOND) }), ["CHAIN_STALLED"]],

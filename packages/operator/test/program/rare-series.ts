@@ -32,7 +32,7 @@ export async function rareSeries(): Promise<string> {
   const config = readConfig({ path: paths.config, flags: {}, env: {} });
   const tls = { cert: readFileSync(issueCertificate(home).cert, "utf8"), key: "" };
   const log = new Log({ level: "silent", format: "json", write: () => undefined, now: Date.now });
-  const host = new HostMonitor({ paths, config, tls }, log);
+  const host = new HostMonitor({ home: { paths, config, tls }, failure: undefined }, log);
   await host.disks.update();
   const files = new Metrics();
   const { corrupt, transferred } = new FileTelemetry(files, () => undefined);

@@ -1,3 +1,4 @@
+import { reloadableSettingsOf } from "./node-link.ts";
 import { splitList } from "@touchmark/node/config/config";
 import type { OpenedHome } from "@touchmark/node/config/home";
 import { thresholdsOf } from "@touchmark/node/storage/disk-space";
@@ -8,7 +9,7 @@ import { webSettingsOf } from "./http/web-app.ts";
 
 /** The settings of the API that come from a node's home. */
 export function apiConfigOf(home: OpenedHome, env: NodeJS.ProcessEnv): Omit<ApiConfig, "finalHeight"> {
-  const { paths, config, genesis, secrets, tls, encryptionKeys } = home;
+  const { paths, config, genesis, secrets, encryptionKeys } = home;
   return {
     path: paths.chain,
     api: { host: config["api.host"], port: config["api.port"] },
@@ -28,11 +29,7 @@ export function apiConfigOf(home: OpenedHome, env: NodeJS.ProcessEnv): Omit<ApiC
     files: fileSettingsOf({ paths, config, genesis }, env),
     messages: messageSettingsOf({ paths, config }),
     web: webSettingsOf({ config, genesis, paths }),
-    clientTimePercent: config["api.client-time-percent"],
-    transactionsPerSecond: config["api.transactions-per-second"],
-    tls,
-    hosts: splitList(config["api.hosts"]),
-    proxies: splitList(config["api.trusted-proxies"]),
+    ...reloadableSettingsOf(home),
     origins: splitList(config["api.cors-origins"]),
   };
 }

@@ -1,3 +1,4 @@
+import type { OpenedHome } from "@touchmark/node/config/home";
 import type { MessagePort } from "node:worker_threads";
 import type { Overview } from "@touchmark/api";
 import { type FinalityCertificate, finalityCertificate, type PeerKey } from "@touchmark/consensus";
@@ -16,6 +17,8 @@ import {
   type ListenAddress,
   type NodeLink,
   type NodeMethods,
+  type ReloadableSettings,
+  reloadableSettingsOf,
 } from "./node-link.ts";
 import type { NodeView } from "./node-view.ts";
 import type { ApiSettings } from "./server.ts";
@@ -56,6 +59,7 @@ export class ApiThread implements NodeServices {
   private readonly thread: SupervisedThread<ApiMethods, NodeMethods>;
   /** The parts of the configuration that change. A new thread starts from them. */
   private readonly latest: { finalHeight: Height; apiKeys: readonly string[] };
+  private reloaded: ReloadableSettings | undefined;
   private publisher: NodeJS.Timeout | undefined;
   private silentIntervals = 0;
 
@@ -64,7 +68,12 @@ export class ApiThread implements NodeServices {
     this.latest = { finalHeight: config.finalHeight, apiKeys: config.apiKeys ?? [] };
     this.thread = new SupervisedThread<ApiMethods, NodeMethods>({
       createWorker: () => {
-        const data: ApiThreadData = { ...config, ...this.latest, proofPort: host.openProofPort() };
+        const data: ApiThreadData = {
+          ...config,
+          ...this.latest,
+          ...this.reloaded,
+          proofPort: host.openProofPort(),
+        };
         return startWorker(new URL("./api-worker.ts", import.meta.url), "api", data, [data.proofPort]);
       },
       handlers: {
@@ -129,6 +138,12 @@ export class ApiThread implements NodeServices {
     this.latest.apiKeys = digests;
     // The call fails only if the thread has ended, and the next thread starts with these keys.
     await this.thread.rpc.call("setApiKeys", [digests]).catch(() => undefined);
+  }
+
+  async reconfigure(home: OpenedHome): Promise<void> {
+    this.reloaded = reloadableSettingsOf(home);
+    // The call fails only if the thread has ended, and the next thread starts with these settings.
+    await this.thread.rpc.call("reconfigure", [this.reloaded]).catch(() => undefined);
   }
 
   servePeer(from: PeerKey, name: ApiRequestName, body: Uint8Array): Promise<Uint8Array | undefined> {

@@ -86,6 +86,11 @@ const link = connectToNode(workerPort(), connectToProver(proofPort), limits.link
   async setApiKeys(digests) {
     (await started).server.setApiKeys(digests);
   },
+  async reconfigure(settings) {
+    const { server, metricsServer } = await started;
+    server.reconfigure(settings);
+    metricsServer.reconfigure({ ...settings, proxies: [] });
+  },
   servePeer: async (from, name, body) => servePeer((await started).server.service, from, name, body),
   tradeGaps: async () => tradeGapsOf((await started).server.service),
   overview: async () => overviewOf((await started).server.service, true),

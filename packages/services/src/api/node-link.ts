@@ -1,4 +1,6 @@
 /** N-70: The calls between the API thread and the threads of the node. */
+import { splitList } from "@touchmark/node/config/config";
+import type { OpenedHome } from "@touchmark/node/config/home";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
 import { type Overview, Problem, RETRY_AFTER } from "@touchmark/api";
@@ -60,12 +62,25 @@ export interface NodeMethods
   indexFailed(cause: string): void;
 }
 
+/** N-1004: the settings that a running API thread can adopt. */
+export function reloadableSettingsOf({ config, tls }: OpenedHome) {
+  return {
+    clientTimePercent: config["api.client-time-percent"],
+    transactionsPerSecond: config["api.transactions-per-second"],
+    tls,
+    hosts: splitList(config["api.hosts"]),
+    proxies: splitList(config["api.trusted-proxies"]),
+  };
+}
+export type ReloadableSettings = ReturnType<typeof reloadableSettingsOf>;
+
 /** Served by the API thread. */
 export interface ApiMethods extends PeerRequestServer {
   start(): Promise<{ readonly api: number; readonly metrics: number }>;
   final(height: Height, encodedCertificate: Uint8Array): void;
   publish(view: NodeView): void;
   setApiKeys(digests: readonly string[]): void;
+  reconfigure(settings: ReloadableSettings): void;
   tradeGaps(): Promise<readonly TradeGap[]>;
   overview(): Promise<Overview>;
   reindex(): Promise<boolean>;

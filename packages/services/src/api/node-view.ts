@@ -34,6 +34,8 @@ export function nodeViewOf(node: TouchmarkNode): NodeView {
   const fresh = lanes.filter((it) => time - it.measuredAt <= params.clockSampleTtl);
   const samples = new Map(fresh.map((it) => [bytesToKey(it.key), it]));
   const connected = new Set([node, ...transport.connections].map((it) => bytesToKey(it.key)));
+  const status = node.status();
+  const absences = new Map(status.liveness.validators.map((it) => [bytesToKey(it.key), it.absence]));
   const healthOf = (key: PeerKey): ValidatorHealth => {
     const isConnected = connected.has(bytesToKey(key));
     const version = isConnected ? membership.versionOf(key) : undefined;
@@ -43,10 +45,16 @@ export function nodeViewOf(node: TouchmarkNode): NodeView {
       roundTrip: sample.roundTrip,
       blocksBehind: sample.blocksBehind,
     };
-    return { isConnected, release: version?.release, supported: version?.supported, ping };
+    return {
+      isConnected,
+      release: version?.release,
+      supported: version?.supported,
+      ping,
+      absence: absences.get(bytesToKey(key)),
+    };
   };
   return {
-    status: node.status(),
+    status,
     peers: node.peerManager.report,
     clocks: { uncertainty, lanes },
     versions: loop.committees.current.keys.map((key) => ({ key, supported: healthOf(key).supported })),

@@ -1,3 +1,4 @@
+import { describeStall } from "@touchmark/node/membership/liveness";
 import type { Overview, OverviewValidator, StatusResponse } from "@touchmark/api";
 import { equalBytes, must, toDigest } from "@touchmark/core";
 import type { NodeStatus } from "@touchmark/node/app/node";
@@ -34,6 +35,7 @@ export function statusOf({ finality, chain }: Service, status: NodeStatus): Stat
     peers,
     fastPeriods: hasFastPeriods(chain.view) || undefined,
     halted: finality.halted,
+    stalled: describeStall(status.liveness),
     clockFault: status.clockFault,
     stateSync: status.stateSync,
     consensus: status.consensus && shownSettings(status.consensus),

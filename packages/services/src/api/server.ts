@@ -37,7 +37,7 @@ import { allowUnlistedOrigin } from "./http/passport-cors.ts";
 import { TransactionRateLimiter } from "./http/rate-limit.ts";
 import type { WebSettings } from "./http/web-app.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
-import type { ListenAddress, NodeLink } from "./node-link.ts";
+import type { ListenAddress, NodeLink, ReloadableSettings } from "./node-link.ts";
 import { parameterTexts, type Route } from "./router.ts";
 import { loadRoutes } from "./routes/table.ts";
 import { Service } from "./service.ts";
@@ -197,6 +197,12 @@ export class ApiServer {
     server.metrics.beforeScrape(() => channels.update(wallClock()).catch(ignoreDamage));
     await http.listen(options.listen);
     return server;
+  }
+
+  reconfigure(settings: ReloadableSettings): void {
+    this.http.reconfigure(settings);
+    this.rateLimiter.perSecond = settings.transactionsPerSecond;
+    this.service.scheduler.clientShare = settings.clientTimePercent / 100;
   }
 
   setApiKeys(digests: readonly string[]): void {

@@ -87,7 +87,7 @@ function precedes(a: Queue, b: Queue): boolean {
 
 export class Scheduler {
   private readonly clock: SchedulerClock;
-  private readonly clientShare: number;
+  clientShare: number;
   private readonly budgets = new Map<string, Budget>();
   private readonly queues = new Map<string, Queue>();
   private readonly busySlots = new Set<string>();

@@ -1,3 +1,4 @@
+import { HEALTHY_LIVENESS } from "../healthy-liveness.ts";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { SubmitResult } from "@touchmark/consensus";
@@ -91,7 +92,7 @@ export class TestLoop implements NodeLink {
     const { chain, genesis } = this.builder.start;
     const { validators } = genesis;
     const counts = { bytesIn: 1, bytesOut: 2, framesIn: 3, framesOut: 4, queuedBytes: 0, framesDropped: 0 };
-    const health = { isConnected: true, release: "7.0.0", supported: 1, ping: undefined };
+    const health = { isConnected: true, release: "7.0.0", supported: 1, ping: undefined, absence: undefined };
     const members = this.builder.start.genesis.validators.map((key) => ({ key, health }));
     return {
       status: {
@@ -108,6 +109,7 @@ export class TestLoop implements NodeLink {
         halted: undefined,
         clockFault: undefined,
         stateSync: undefined,
+        liveness: HEALTHY_LIVENESS,
         ...this.statusOverrides,
       },
       peers: {

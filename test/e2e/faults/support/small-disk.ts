@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { appendFileSync, mkdirSync, rmSync, statfsSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { homePaths } from "@touchmark/node/config/home";
 import { callRunningNode } from "@touchmark/operator";
 import { expect } from "vitest";
 import type { TestNetwork } from "../../../support/network.ts";
@@ -55,6 +56,30 @@ export class SmallDisk {
   /** Runs a command inside the namespace. */
   get wrapper(): readonly string[] {
     return ["nsenter", `--target=${this.holder.pid}`, "--user", "--mount", "--preserve-credentials"];
+  }
+
+  async resize(mib: number): Promise<void> {
+    const [program = "", ...args] = [
+      ...this.wrapper,
+      "mount",
+      "--options-mode=ignore",
+      "-o",
+      `remount,size=${mib}m,nr_inodes=100000`,
+    ];
+    await promisify(execFile)(program, [...args, join(this.network.directory, "disk")]);
+  }
+
+  /** Gives a stopped node a history in which this disk has grown by 100 MiB an hour. */
+  recordGrowth(node: number): void {
+    const data = [6, 5, 4, 3, 2, 1].map((it) => ({
+      time: Date.now() - it * 3_600_000,
+      bytes: -it * 100 * MIB,
+      inodes: 0,
+    }));
+    writeFileSync(
+      homePaths(join(this.root, `${node}`)).diskUsage,
+      JSON.stringify({ version: 1, volumes: { data } }),
+    );
   }
 
   /** Takes all free space but this much. */

@@ -40,7 +40,7 @@ function isBusy({ response }: Connection): boolean {
  */
 export class ConnectionLimiter {
   private readonly limits: ApiLimits;
-  private readonly budgets: ReceiveBudgets;
+  readonly budgets: ReceiveBudgets;
   private readonly isProxy: (address: string) => boolean;
   private readonly byEndpoints = new Map<string, Connection>();
   private readonly bySource = new Map<string, Set<Connection>>();

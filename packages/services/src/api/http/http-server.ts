@@ -2,18 +2,18 @@
 
 import { constants } from "node:crypto";
 import type { RequestListener, Server } from "node:http";
-import { createServer as createTlsServer } from "node:https";
+import { Server as TlsServer } from "node:https";
 import { isIP, type Socket } from "node:net";
 import cors from "@fastify/cors";
 import { Problem, problemText, SubmitRejection, submitTransaction } from "@touchmark/api";
-import type { TlsFiles } from "@touchmark/node/config/tls";
+import type { TlsFiles } from "@touchmark/client/native";
 import { isLoopback, normalizeAddress, sourceOf } from "@touchmark/node/p2p/addresses";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { isDamage, reportDamage } from "@touchmark/node/storage/damage-reports";
 import { errorCodes, type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from "fastify";
 import type { SchedulerSettings } from "../../scheduling/scheduler.ts";
 import type { ApiLimits } from "../limits.ts";
-import type { ListenAddress } from "../node-link.ts";
+import type { ListenAddress, ReloadableSettings } from "../node-link.ts";
 import { ConnectionLimiter } from "./connections.ts";
 import { INCOMPLETE_HEADER } from "./csv.ts";
 import { hostNameOf, OwnHosts } from "./hosts.ts";
@@ -62,6 +62,7 @@ function refuseJsonSchema(): never {
   throw new Error("routes must not declare a JSON Schema");
 }
 
+const TLS_OPTIONS = { secureOptions: constants.SSL_OP_NO_RENEGOTIATION };
 const TIMEOUT_CHECK_MS = 1_000;
 const HEADERS_COUNT_MAX = 100;
 const PREFLIGHT_MAX_AGE_SECONDS = 86_400;
@@ -76,13 +77,14 @@ export class HttpServer {
   readonly connections: ConnectionLimiter;
   /** Reports damaged data and bugs, and returns the problem for the client. */
   readonly reportError: (error: unknown) => Problem;
-  private readonly hosts: OwnHosts;
+  private hosts: OwnHosts;
+  private proxies: ReadonlySet<string>;
   private readonly isProxy: (address: string) => boolean;
 
   private constructor(options: HttpServerOptions) {
     const { limits, onFailure } = options;
-    const proxies = new Set(options.proxies?.map(normalizeAddress));
-    this.isProxy = (address) => proxies.has(normalizeAddress(address));
+    this.proxies = new Set(options.proxies?.map(normalizeAddress));
+    this.isProxy = (address) => this.proxies.has(normalizeAddress(address));
     this.hosts = new OwnHosts(options.hosts ?? []);
     this.connections = new ConnectionLimiter(limits, this.isProxy, options.clientTimePercent);
     this.reportError = (error) => {
@@ -156,6 +158,15 @@ export class HttpServer {
     }
   }
 
+  /** N-1004: open connections keep the certificate with which they started. */
+  reconfigure({ hosts, proxies, clientTimePercent, tls }: ReloadableSettings): void {
+    const { server } = this.app;
+    if (server instanceof TlsServer && tls !== undefined) server.setSecureContext({ ...tls, ...TLS_OPTIONS });
+    this.hosts = new OwnHosts(hosts);
+    this.proxies = new Set(proxies.map(normalizeAddress));
+    this.connections.budgets.setShare(clientTimePercent / 100);
+  }
+
   get port(): number {
     const bound = this.app.server.address();
     return typeof bound === "object" && bound !== null ? bound.port : 0;
@@ -202,11 +213,11 @@ export class HttpServer {
     const server =
       tls === undefined
         ? createServer(options)
-        : createTlsServer({
+        : new TlsServer({
             ...options,
             ...tls,
             handshakeTimeout: limits.receiveMs,
-            secureOptions: constants.SSL_OP_NO_RENEGOTIATION,
+            ...TLS_OPTIONS,
           });
     server.maxHeadersCount = HEADERS_COUNT_MAX;
     // Closes the connection of a client that stops reading a response.

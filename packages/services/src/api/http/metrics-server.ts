@@ -1,4 +1,6 @@
+import { equalBytes } from "@touchmark/core";
 import type { NodeStatus } from "@touchmark/node/app/node";
+import { describeAbsences, describeStall } from "@touchmark/node/membership/liveness";
 import { METRICS_TYPE, type Metrics } from "@touchmark/node/telemetry/metrics";
 import type { ApiLimits } from "../limits.ts";
 import type { ListenAddress, NodeLink } from "../node-link.ts";
@@ -31,21 +33,50 @@ function health({ halted }: NodeStatus): Page {
 
 /** P-2: Consensus works on up to this many heights at once, so a node that lags by no more is caught up. */
 const LAG_MAX = 4;
+/** A set up to this size needs every vote, so the chain cannot advance without an isolated validator. */
+const UNANIMOUS_VALIDATORS_MAX = 2;
 
 const NO_RECENT_BLOCK = "the network's height is unknown: no peer has confirmed a recent block";
 
-/** A node is not ready if it is an isolated validator, or if it lags and would serve stale data. */
-function readiness(status: NodeStatus): Page {
-  const { halted, clockFault, isValidator, validators, peers, finalHeight, networkHeight } = status;
-  if (halted !== undefined) return statusPage(false, `halted: ${halted}`);
-  if (isValidator && validators > 1 && peers === 0) return statusPage(false, "no validator is connected");
-  if (clockFault !== undefined) return statusPage(false, `clock not confirmed: ${clockFault}`);
-  if (networkHeight === undefined)
-    return statusPage(false, isValidator ? "too few validators have reported their height" : NO_RECENT_BLOCK);
-  return finalHeight + LAG_MAX < networkHeight
-    ? statusPage(false, `behind: height ${finalHeight} of ${networkHeight}`)
-    : statusPage(true, "ready");
+/** Why another node would serve clients better. A stalled chain is no such reason, because all nodes share it. */
+function whyNotReady(status: NodeStatus): string | undefined {
+  const { halted, clockFault, isValidator, validators, peers, finalHeight, networkHeight, liveness } = status;
+  if (halted !== undefined) return `halted: ${halted}`;
+  if (liveness.isClockWrong) return `wrong clock: ${clockFault}`;
+  if (finalHeight + LAG_MAX < (networkHeight ?? 0))
+    return `behind: height ${finalHeight} of ${networkHeight}`;
+  if (isValidator && validators > UNANIMOUS_VALIDATORS_MAX && peers === 0) return "no validator is connected";
+  if (networkHeight !== undefined || liveness.isWaitingForChain) return undefined;
+  return isValidator ? "too few validators have reported their height" : NO_RECENT_BLOCK;
 }
+
+function isVoting({ key, liveness }: NodeStatus): boolean {
+  return liveness.validators.some((it) => equalBytes(it.key, key) && it.absence === undefined);
+}
+
+function whyNotAdvancing(status: NodeStatus): string | undefined {
+  const { liveness, isValidator } = status;
+  if ((liveness.quorumMargin ?? 0) < 0) return "no quorum";
+  const reason = whyNotReady(status) ?? describeStall(liveness);
+  return reason ?? (isValidator && !isVoting(status) ? "this validator is not voting" : undefined);
+}
+
+/** A validator that does not vote itself cannot see whether the others do, so it never reports that a stop is safe. */
+function whyNotSafeToStop(status: NodeStatus): string | undefined {
+  const { quorumMargin } = status.liveness;
+  if (!status.isValidator && quorumMargin === undefined) return undefined;
+  return (
+    whyNotAdvancing(status) ??
+    (quorumMargin === 0 ? "the chain would stop without this validator" : undefined)
+  );
+}
+
+/** N-1003: each probe's path, its text on success, and its reason to fail. */
+const PROBES = [
+  ["/ready", "ready", whyNotReady],
+  ["/consensus", "the chain advances", whyNotAdvancing],
+  ["/safe-to-stop", "safe to stop", whyNotSafeToStop],
+] as const;
 
 /** N-74: Serves metrics and health checks on a separate port. They fail if the consensus thread stalls. */
 export async function startMetricsServer(options: MetricsServerOptions): Promise<HttpServer> {
@@ -61,7 +92,15 @@ export async function startMetricsServer(options: MetricsServerOptions): Promise
     return { status: 200, type: METRICS_TYPE, text: `${await link.metrics()}${await metrics.toText()}` };
   });
   serve("/health", async () => health((await link.view()).status));
-  serve("/ready", async () => readiness((await link.view()).status));
+  for (const [path, success, whyNot] of PROBES)
+    serve(path, async () => {
+      const { status } = await link.view();
+      const reason = whyNot(status);
+      return statusPage(
+        reason === undefined,
+        reason === undefined ? success : [reason, ...describeAbsences(status.liveness)].join("\n"),
+      );
+    });
   await server.listen(options.listen);
   return server;
 }

@@ -6,7 +6,7 @@ const ADDRESSES_MAX = 32_768;
 
 /** N-100: counts each address's transactions, because the scheduler cannot measure their cost to consensus. */
 export class TransactionRateLimiter {
-  private readonly perSecond: number;
+  perSecond: number;
   private readonly counters = new Map<string, { readonly windowEnd: number; used: number }>();
 
   /** 0 disables the limit. */

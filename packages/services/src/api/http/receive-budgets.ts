@@ -11,7 +11,7 @@ const CONNECTIONS_PART = 0.9;
 const ADDRESSES_MAX = 32_768;
 
 export class ReceiveBudgets {
-  private readonly share: number;
+  private share: number;
   private readonly burstMs: number;
   /** When the time that each address has used is paid off. */
   private readonly paidAt = new Map<string, number>();
@@ -20,6 +20,12 @@ export class ReceiveBudgets {
   constructor(share: number, burstMs: number) {
     this.share = share;
     this.burstMs = burstMs;
+  }
+
+  setShare(share: number): void {
+    // Debts are stored as times, so a larger share would multiply them and close open connections.
+    if (share !== this.share) this.paidAt.clear();
+    this.share = share;
   }
 
   /** Charges for a new connection, or returns false if the address cannot afford one. */
