@@ -304,7 +304,7 @@ function parse(args: readonly string[], suites: Suites, parts: readonly Part[]):
   const command = commandOf(values, positionals, suites, parts);
   const { html, protocol } = values;
   if (protocol !== undefined && (typeof protocol !== "string" || !existsSync(protocol)))
-    throw new UsageError("--protocol requires an existing file that exports createReplica.");
+    throw new UsageError("--protocol requires an existing file that exports rules or createReplica.");
   if (html !== undefined && (typeof html !== "string" || html === ""))
     throw new UsageError("--html requires a file name.");
   return {

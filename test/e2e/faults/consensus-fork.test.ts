@@ -1,10 +1,14 @@
 import { join } from "node:path";
-import { expect, inject, test } from "vitest";
+import { bytesToHex, compareBytes, concatBytes, must, u32ToBytes } from "@touchmark/core";
+import { nativeHasher } from "@touchmark/core/native";
+import { expect, inject, onTestFinished, test } from "vitest";
 import { type RunOptions, TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { scratchDirectory } from "../../support/devnet.ts";
+import { TestNetwork } from "../../support/network.ts";
 import { claimPorts } from "../../support/ports.ts";
 
 const TENDERMINT = join(import.meta.dirname, "../../../examples/consensus-fork/src/index.ts");
+const SHUFFLED = join(TENDERMINT, "../shuffled-leaders.ts");
 
 async function devnet(options: RunOptions, ...flags: readonly string[]) {
   const network = ["--validators", "2", "--home", scratchDirectory(), "--port-base", `${await claimPorts()}`];
@@ -23,4 +27,31 @@ test("a devnet whose nodes halt at startup reports the diagnosis, and names --pr
   const { err } = await devnet({ env: { STUB_HALTED: diagnosis } });
   expect(err).toContain(diagnosis);
   expect(err).toContain("Use the same --protocol");
+});
+
+test("P-20 P-21 nodes follow a fork's election, replace a killed leader, and refuse it without the fork", async () => {
+  const network = await TestNetwork.create({ flags: ["--index-enabled", "false"] });
+  onTestFinished(() => TestNetwork.stopAll());
+  await network.startNodes(network.validators, "--consensus-protocol", SHUFFLED);
+  const sortedBy = (rank: (key: Uint8Array) => Uint8Array) =>
+    network.validators.toSorted((a, b) =>
+      compareBytes(rank(network.signerOf(a).publicKey), rank(network.signerOf(b).publicKey)),
+    );
+  const order = sortedBy((key) => nativeHasher.sha256(concatBytes(u32ToBytes(0), key)));
+  expect(order.slice(0, 2)).not.toEqual(sortedBy((key) => key).slice(0, 2));
+  const checkedLeader = async (node: number) => {
+    const { view, leader } = must((await network.api(node).overview()).consensus, "a view");
+    const elected = must(order[view % order.length], "a leader");
+    expect(bytesToHex(leader)).toBe(network.keyOf(elected));
+    return elected;
+  };
+  await network.mint();
+  const first = await checkedLeader(0);
+  const other = (first + 1) % order.length;
+  await network.kill(first);
+  await network.pay(other);
+  expect(await checkedLeader(other)).not.toBe(first);
+
+  network.start(first);
+  for (const node of [first, other]) await network.untilLogged(node, "different consensus protocols");
 });

@@ -11,7 +11,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { Spec, Validation } from "@cyclonedx/cyclonedx-library";
 import { Api, readEvents } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
@@ -120,6 +120,26 @@ export const status: Promise<StatusResponse> = new Api({ url: "http://127.0.0.1:
   expect(checked.stdout).toBe("");
 });
 
+test("the installed sim command runs a fork on a seed and on a shipped scenario", async () => {
+  const simulator = join(directory, "node_modules/@touchmark/simulator");
+  cpSync(join(simulator, "examples/consensus-fork/src/shuffled-leaders.ts"), join(directory, "fork.ts"));
+  const command = [join(directory, "node_modules/.bin/sim"), "--protocol", "fork.ts"];
+  const sim = async (...args: readonly string[]) =>
+    (await run(process.execPath, [...command, ...args], { cwd: directory })).stdout;
+  expect(await sim("--seeds", "1")).toContain("No violation found.");
+  expect(await sim("--scenario", join(simulator, "scenarios/faults/twins.scenario"))).toContain("passed");
+});
+
+test.each(["consensus", "simulator"])(
+  "every link in the README of the installed %s package works",
+  (name) => {
+    const readme = join(directory, "node_modules/@touchmark", name, "README.md");
+    const links = readFileSync(readme, "utf8").match(/(?<=\]\()[^):#]+(?=[)#])/g) ?? [];
+    expect(links).toContain("docs/guide/forking-consensus.md");
+    expect(links.filter((it) => !existsSync(join(dirname(readme), it)))).toEqual([]);
+  },
+);
+
 describe("the archive", () => {
   const read = (path: string) => readFileSync(join(archive, path), "utf8");
 
@@ -211,13 +231,14 @@ describe("the archive", () => {
       .toBe(read("lib/web/dist/index.html"));
   });
 
-  test("the image's command runs a node that becomes healthy, and SIGTERM stops it cleanly", async () => {
+  test("the image's command runs a node with a fork that becomes healthy, and SIGTERM stops it cleanly", async () => {
     const image = readImage(archive);
     const healthCheck = shellLine(image.healthCheck);
     const page = "fetch('http://127.0.0.1:7702').then((it) => it.text()).then(console.log)";
     const script = `set -e
       touchmark node testnet network 127.0.0.1
       mv network/node-0 "$TOUCHMARK_HOME"
+      export TOUCHMARK_CONSENSUS_PROTOCOL=/opt/touchmark/examples/consensus-fork/src/shuffled-leaders.ts
       ${healthCheck} 2> /dev/null || echo "unhealthy before the start"
       TINI_SUBREAPER=1 ${shellLine([...image.entrypoint, ...image.command])} &
       until ${healthCheck} 2> /dev/null; do kill -0 $!; sleep 0.5; done
@@ -226,6 +247,7 @@ describe("the archive", () => {
       wait $!`;
     const { stdout } = await run("bwrap", [...image.sandbox(scratchDirectory()), "sh", "-c", script]);
     expect(stdout).toMatch(/unhealthy before the start.*^ok$.*<title>Touchmark<\/title>.*"stopped"/ms);
+    expect(stdout).toContain("running a consensus fork");
   });
 });
 

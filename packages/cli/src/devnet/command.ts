@@ -81,7 +81,7 @@ export function addDevnetCommand(
     )
     .option(...DOMAINS_FLAG)
     .option("--demo [names...]", `Run the manufacturing demo, or those named: ${DEMO_NAMES}`)
-    .option("--protocol <file>", "Run a consensus fork: a file that exports createReplica")
+    .option("--protocol <file>", "Run a consensus fork: a file that exports rules or createReplica")
     .option("--no-servers", "Do not start the servers of the registrar, the issuer and the demo's maker")
     .option("--exit", "Stop after startup and any demo")
     .action(async (options: DevnetOptions, command: Command) => {
@@ -149,7 +149,7 @@ function parsePortBase(text: string | undefined): number | undefined {
 function withProtocol(io: Session["io"], file: string | undefined): Session["io"] {
   if (file === undefined) return io;
   if (!existsSync(file))
-    throw usageError(`no such file: ${file}`, "Pass --protocol a file that exports createReplica.");
+    throw usageError(`no such file: ${file}`, "Pass --protocol a file that exports rules or createReplica.");
   return { ...io, env: { ...io.env, TOUCHMARK_CONSENSUS_PROTOCOL: resolve(file) } };
 }
 

@@ -54,7 +54,7 @@ export class Committee {
   /** The quorum size: ⌈(n + f + 1) / 2⌉. Any two quorums share f + 1 validators, and so a correct one. */
   readonly quorum: number;
   private readonly indexByKey: ReadonlyMap<string, ValidatorIndex>;
-  private readonly election: Election;
+  readonly election: Election;
   /** A replica asks for its view's leader many times in each step, and an election may be costly. */
   private lastElected: { readonly view: number; readonly leader: ValidatorIndex } | undefined;
 

@@ -52,7 +52,7 @@ import type { Params } from "../protocol/params.ts";
  */
 export class Replica implements StateMachine<Input, Effect> {
   private readonly config: ReplicaConfig;
-  private readonly rules: Rules;
+  readonly rules: Rules;
   private incarnation: Incarnation;
   private isObserver = false;
   /** S-2 (b): the latest sender check from the host, passed on to the next incarnation. */

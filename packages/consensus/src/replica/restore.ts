@@ -111,7 +111,7 @@ export class WalRecovery {
     const { finality, data, epochEnds } = checkpoint;
     epochs.restore(epochEnds);
     checkpoints.serveRestored(checkpoint);
-    state.out.push({ kind: "adopt", finality, validators: data.validators });
+    state.out.push({ kind: "adopt", finality, validators: data.validators, version: data.settings.version });
   }
 
   /** S-2, S-4: rebuilds the record of which lanes have sighted each pending transaction. */

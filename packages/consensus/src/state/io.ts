@@ -117,8 +117,9 @@ export type Effect =
   | {
       readonly kind: "adopt";
       readonly finality: FinalityCertificate;
-      /** The validators of that height's epoch. */
+      /** The validators and the ledger version of that height's epoch. */
       readonly validators: readonly ValidatorKey[];
+      readonly version: number;
     }
   /** Execute this committed block and respond with an `executed` input. */
   | { readonly kind: "deliver"; readonly block: Block }

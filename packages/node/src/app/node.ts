@@ -18,7 +18,7 @@ import { splitList } from "../config/config.ts";
 import { type OpenedHome, readForks } from "../config/home.ts";
 import type { LoopStart, ReplicaFactory } from "../consensus/loop.ts";
 import type { LoopListener } from "../consensus/ports.ts";
-import { loadProtocol } from "../consensus/protocol-file.ts";
+import { type LoadedFork, loadFork } from "../consensus/protocol-file.ts";
 import { ExecutorThread } from "../execution/executor-thread.ts";
 import { FinalHeights } from "../execution/final-heights.ts";
 import { pruningOf } from "../execution/pruner.ts";
@@ -179,9 +179,10 @@ export class TouchmarkNode {
     return lifecycle.start(async () => {
       const params = { ...defaultParams(home.genesis.validators.length), ...options.params };
       checkParams(params);
-      const createReplica = options.createReplica ?? (await loadProtocol(home.config["consensus.protocol"]));
+      const loaded = await loadFork(home.config["consensus.protocol"]);
+      const fork = { ...loaded, createReplica: options.createReplica ?? loaded.createReplica };
       const storage = await openStorage(home, log, lifecycle, params);
-      const node = new TouchmarkNode(home, log, lifecycle, storage, { ...options, createReplica });
+      const node = new TouchmarkNode(home, log, lifecycle, storage, { ...options, fork });
       await node.run(storage.records, options);
       return node;
     });
@@ -193,7 +194,7 @@ export class TouchmarkNode {
     log: Log,
     lifecycle: Lifecycle,
     storage: Storage,
-    { createReplica, previous }: StartOptions,
+    { fork, previous }: StartOptions & { readonly fork: LoadedFork },
   ) {
     const { config } = home;
     const { holder, key, executor, metrics, chain, params, guard } = storage;
@@ -228,7 +229,8 @@ export class TouchmarkNode {
     executor.onStateMissing = (height, needs) => this.watchSync(this.syncState(height, needs));
     this.sync = lifecycle.add(this.createSync());
 
-    this.transport = this.createTransport(chain);
+    if (fork.forkId !== "") log.info("running a consensus fork", { forkId: fork.forkId });
+    this.transport = this.createTransport({ ...chain, forkId: fork.forkId });
     this.listener = this.createListener();
     const { clock, transport, listener } = this;
     this.protocol = createProtocol({
@@ -239,7 +241,7 @@ export class TouchmarkNode {
         signer,
         ...(config["storage.archive"] && { archives: true }),
       },
-      createReplica,
+      fork,
       key,
       wal: storage.wal,
       guardedWal: holder.guard(guard),
@@ -446,7 +448,7 @@ export class TouchmarkNode {
     };
   }
 
-  private createTransport(chain: Chain): Libp2pTransport {
+  private createTransport(chain: Chain & Pick<LoadedFork, "forkId">): Libp2pTransport {
     const { config, nodeKey } = this.home;
     return new Libp2pTransport({
       nodeSeed: nodeKey.bytes,

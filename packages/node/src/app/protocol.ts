@@ -1,9 +1,9 @@
 /** Connects the consensus loop and the mempool to each other, to the WAL and to the network. */
-import type { Params, PeerKey, ReplicaConfig, SubmitResult } from "@touchmark/consensus";
+import type { Fork, Params, PeerKey, ReplicaConfig, SubmitResult } from "@touchmark/consensus";
 import { decode, equalBytes, isRejection } from "@touchmark/core";
 import type { Clock } from "../clock/clock.ts";
 import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../consensus/followers.ts";
-import { ConsensusLoop, type ReplicaFactory } from "../consensus/loop.ts";
+import { ConsensusLoop } from "../consensus/loop.ts";
 import type { LoopListener, WalPort } from "../consensus/ports.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
 import { SUBMIT_REQUEST, serveSubmit } from "../mempool/forwarder.ts";
@@ -29,7 +29,7 @@ export const REQUESTS = [BODIES_REQUEST, STATE_REQUEST, SUBMIT_REQUEST];
 export interface ProtocolOptions extends Pick<FollowerOptions, "transport" | "outboxPath" | "log"> {
   readonly metrics: NodeMetrics;
   readonly replica: ReplicaConfig;
-  readonly createReplica: ReplicaFactory | undefined;
+  readonly fork: Fork;
   readonly key: PeerKey;
   readonly clock: Clock;
   /** S-7: whether the validators contradict `clock`. */
@@ -76,7 +76,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   const withEpochParams = { ...options, replica: { ...replica, params } };
   const mempool: NodeMempool = createMempool(withEpochParams, () => loop, route);
   const loop: ConsensusLoop = new ConsensusLoop({ ...replica, signer: countingSigner(replica.signer) }, key, {
-    createReplica: options.createReplica,
+    ...options.fork,
     prefersBlocks: options.prefersBlocks,
     clock,
     wal: guardedWal,

@@ -1,4 +1,13 @@
-import { Committee, type PeerKey, type ValidatorKey } from "@touchmark/consensus";
+import {
+  Committee,
+  EpochElections,
+  type Genesis,
+  type Message,
+  type PeerKey,
+  type Rules,
+  type ValidatorIndex,
+  type ValidatorKey,
+} from "@touchmark/consensus";
 import { bytesToKey, Epoch, equalBytes, Height, must } from "@touchmark/core";
 import type { ExecutedReport } from "./ports.ts";
 
@@ -8,6 +17,7 @@ const EPOCHS_RETAINED = 130;
 /** The validator sets that this node knows, and the recipients of broadcasts. */
 export class CommitteeRegistry {
   private readonly ownKey: ValidatorKey;
+  private readonly elections: EpochElections;
   private readonly committees = new Map<number, Committee>();
   /** The committee of the latest executed height. */
   current: Committee;
@@ -16,8 +26,9 @@ export class CommitteeRegistry {
   /** Whether this node is a validator or a joiner. */
   hasLane = false;
 
-  constructor(ownKey: ValidatorKey, validators: readonly ValidatorKey[]) {
+  constructor(ownKey: ValidatorKey, { validators, settings }: Genesis, rules: Rules) {
     this.ownKey = ownKey;
+    this.elections = new EpochElections(rules, settings);
     this.current = this.register(Epoch.of(0), validators);
     this.setLaneOwners(validators);
   }
@@ -26,13 +37,20 @@ export class CommitteeRegistry {
     return this.committees.get(epoch);
   }
 
+  /** P-20: the validator that must have signed the message, if only a leader may sign its kind. */
+  leaderFor(message: Message): ValidatorIndex | undefined {
+    if (message.kind !== "preprepare" && message.kind !== "newView") return undefined;
+    return this.committeeOf(message.epoch)?.leaderOf(message.view);
+  }
+
   /** All known committees, for the verifier threads. */
   get known(): readonly Committee[] {
     return [...this.committees.values()];
   }
 
-  update({ epoch, validators, nextValidators, joiners }: ExecutedReport): void {
+  update({ epoch, validators, nextValidators, nextSettings, joiners }: ExecutedReport): void {
     this.current = this.register(epoch, validators);
+    this.elections.predict(epoch + 1, nextSettings.version);
     this.register(Epoch.of(epoch + 1), nextValidators ?? validators);
     // K-2: after a recovery, the next validators have never been joiners.
     const all = new Map(
@@ -41,10 +59,17 @@ export class CommitteeRegistry {
     this.setLaneOwners([...all.values()]);
   }
 
-  register(epoch: Epoch, validators: readonly ValidatorKey[]): Committee {
+  /** Y-1: the replica continues from a checkpoint of this epoch. */
+  adopt(epoch: Epoch, validators: readonly ValidatorKey[], version: number): void {
+    this.elections.startFrom(epoch, version);
+    this.register(epoch, validators);
+  }
+
+  private register(epoch: Epoch, validators: readonly ValidatorKey[]): Committee {
     const known = this.committees.get(epoch);
-    if (known !== undefined && equalKeyLists(known.keys, validators)) return known;
-    const committee = new Committee(epoch, validators);
+    const election = this.elections.of(epoch);
+    if (known?.election === election && equalKeyLists(known.keys, validators)) return known;
+    const committee = new Committee(epoch, validators, election);
     this.committees.set(epoch, committee);
     this.committees.delete(epoch - EPOCHS_RETAINED);
     return committee;
@@ -52,7 +77,7 @@ export class CommitteeRegistry {
 
   /** Y-1: forgets no committee, because this node is still in an earlier epoch. */
   registerAhead(epoch: Epoch, validators: readonly ValidatorKey[]): void {
-    this.committees.set(epoch, new Committee(epoch, validators));
+    this.committees.set(epoch, new Committee(epoch, validators, this.elections.of(epoch)));
   }
 
   private setLaneOwners(keys: readonly ValidatorKey[]): void {

@@ -9,17 +9,19 @@ import {
   type Block,
   type Effect,
   type FinalityCertificate,
+  type Fork,
   type Input,
   type Message,
+  message as messageSchema,
   type MessageOf,
   MessageVerifier,
-  message as messageSchema,
   ownMessage,
   type PeerKey,
   Replica,
   type ReplicaConfig,
-  type StateMachine,
+  RULES,
   startingPoint,
+  type StateMachine,
   type Verified,
   type WalRecord,
 } from "@touchmark/consensus";
@@ -50,16 +52,15 @@ import type {
   PeersPort,
   WalPort,
 } from "./ports.ts";
+import { checkElections } from "./protocol-file.ts";
 
 /**
  * Creates the consensus state machine that the node runs. A fork of this project can supply a different
  * factory to replace the consensus protocol.
  */
-export type ReplicaFactory = (config: ReplicaConfig) => StateMachine<Input, Effect>;
+export type ReplicaFactory = NonNullable<Fork["createReplica"]>;
 
-export interface ConsensusLoopOptions {
-  /** Defaults to the standard `Replica`. */
-  readonly createReplica?: ReplicaFactory | undefined;
+export interface ConsensusLoopOptions extends Fork {
   readonly clock: Clock;
   readonly wal: WalPort;
   readonly executor: ExecutorPort;
@@ -114,8 +115,10 @@ export class ConsensusLoop {
   constructor(config: ReplicaConfig, ownKey: PeerKey, options: ConsensusLoopOptions) {
     this.options = options;
     this.ownKey = ownKey;
-    this.replica = options.createReplica?.(config) ?? new Replica(config);
-    this.committees = new CommitteeRegistry(ownKey, config.genesis.validators);
+    const { rules = RULES } = options;
+    this.replica = options.createReplica?.(config, rules) ?? new Replica(config, rules);
+    this.committees = new CommitteeRegistry(ownKey, config.genesis, rules);
+    checkElections(rules, this.replica, this.committees.current);
     this.messages = new MessageVerifier(
       config.chain,
       (epoch) => this.committees.committeeOf(epoch),
@@ -217,7 +220,11 @@ export class ConsensusLoop {
 
   private async verifyOffThread(from: PeerKey, message: Message, bytes: Uint8Array): Promise<boolean> {
     const currentEpoch = this.committees.current.epoch;
-    const code = await this.options.verifierPool.verifyMessage(bytes, this.committees.known);
+    const code = await this.options.verifierPool.verifyMessage(
+      bytes,
+      this.committees.known,
+      this.committees.leaderFor(message),
+    );
     if (code !== undefined) this.reject(from, message, code, currentEpoch);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: the verifier thread has checked its signatures
     else this.accept(from, message as Verified);
@@ -282,7 +289,7 @@ export class ConsensusLoop {
         this.committees.registerAhead(effect.epoch, effect.validators);
         break;
       case "adopt":
-        this.committees.register(effect.finality.epoch, effect.validators);
+        this.committees.adopt(effect.finality.epoch, effect.validators, effect.version);
         this.whenDurable(() => executor.adopt(effect.finality));
         break;
       case "deliver":

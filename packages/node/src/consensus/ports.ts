@@ -92,7 +92,11 @@ export interface PeersPort {
 
 /** N-2: verifies a message on another thread. Resolves to the rejection code, or undefined if it is valid. */
 export interface AsyncMessageVerifier {
-  verifyMessage(bytes: Uint8Array, committees: readonly Committee[]): Promise<string | undefined>;
+  verifyMessage(
+    bytes: Uint8Array,
+    committees: readonly Committee[],
+    leader?: number,
+  ): Promise<string | undefined>;
 }
 
 /** Notifications for metrics, logs and the API. */

@@ -275,6 +275,7 @@ export class Handshaker {
 }
 
 const CHAIN_ID_BYTES_MAX = 255;
+const FORK_ID_BYTES_MAX = 32;
 const EXTENSION_BYTES_MAX = 1_024;
 const versionNumber = integer(1, 0xffff);
 
@@ -285,6 +286,8 @@ const versionNumber = integer(1, 0xffff);
  */
 const helloSchema = tuple({
   chainId: text(1, CHAIN_ID_BYTES_MAX),
+  /** P-21: empty for the standard consensus protocol. */
+  forkId: text(0, FORK_ID_BYTES_MAX),
   versions: tuple({ min: versionNumber, max: versionNumber }),
   key: validatorKey,
   /** Random for each start, so a new session shows that the peer has restarted. */
@@ -306,6 +309,7 @@ const WIRE_CODES: readonly RejectionCode[] = [
   "HELLO_MALFORMED",
   "HELLO_LATE",
   "DUPLICATE",
+  "WRONG_CONSENSUS",
 ];
 
 /** The first frame in each direction: a hello on the consensus stream, a proof on the content stream. */
@@ -322,6 +326,7 @@ const HANDSHAKE_BYTES_MAX: number = handshakeMessage.maxBytes;
 
 export interface HandshakeSignerOptions {
   readonly chainId: string;
+  readonly forkId?: string | undefined;
   readonly hasher: Hasher;
   readonly verifier: SignatureVerifier;
   /** Signs with the validator key. */
@@ -343,6 +348,7 @@ function helloDigest(hasher: Hasher, it: Omit<Hello, "signature">, fromId: strin
     u64ToBytes(BigInt(it.number)),
     lengthPrefixed(fromId),
     lengthPrefixed(toId),
+    lengthPrefixed(it.forkId),
     it.extension,
   );
   return domainDigest(hasher, { type: "hello", chainId: it.chainId, epoch: NO_EPOCH }, fields);
@@ -389,11 +395,19 @@ export class HandshakeSigner {
   }
 
   createHello(toId: string): Uint8Array {
-    const { chainId, session, signer, hasher, nodeId, versions } = this.options;
+    const { chainId, session, signer, hasher, nodeId, versions, forkId = "" } = this.options;
     this.count += 1;
     const key = signer.publicKey;
     assert(isValidatorKey(key), "a validator key must be an Ed25519 key");
-    const fields = { chainId, versions, key, session, number: this.count, extension: new Uint8Array() };
+    const fields = {
+      chainId,
+      forkId,
+      versions,
+      key,
+      session,
+      number: this.count,
+      extension: new Uint8Array(),
+    };
     const signature = signer.sign(helloDigest(hasher, fields, nodeId, toId));
     return encode(handshakeMessage, { kind: "hello", hello: { ...fields, signature } });
   }
@@ -438,6 +452,9 @@ export class HandshakeSigner {
     const message = helloDigest(hasher, hello, fromId, nodeId);
     const { key: publicKey, signature } = hello;
     const isValid = verifier.verify({ algorithm: "ed25519", publicKey, message, signature });
-    return isValid ? { kind: "hello", hello } : reject("BAD_SIGNATURE");
+    if (!isValid) return reject("BAD_SIGNATURE");
+    return hello.forkId === (this.options.forkId ?? "")
+      ? { kind: "hello", hello }
+      : reject("WRONG_CONSENSUS");
   }
 }

@@ -48,6 +48,8 @@ import { WIRE_PROTOCOL, type WireProtocol, wireVersionsOf } from "./wire-version
 
 export interface Libp2pTransportOptions extends Omit<Libp2pNodeOptions, "limits" | "isBarred"> {
   readonly chainId: string;
+  /** P-21: identifies the consensus fork that this node runs, if any. */
+  readonly forkId?: string;
   readonly hasher: Hasher;
   readonly verifier: SignatureVerifier;
   /** Signs with the validator key, by which peers identify this node. */
@@ -280,7 +282,16 @@ export class Libp2pTransport implements Transport {
     return {
       ownKey: this.ownKey,
       limits: this.limits,
-      signer: new HandshakeSigner({ chainId, hasher, verifier, signer, nodeId, session, versions }),
+      signer: new HandshakeSigner({
+        chainId,
+        forkId: this.options.forkId,
+        hasher,
+        verifier,
+        signer,
+        nodeId,
+        session,
+        versions,
+      }),
       keyChanges: () => this.options.keyChanges?.(),
       isAllowed: (key) => this.byKey.has(bytesToKey(key)) || this.acceptsFollower(key),
       peerOf: (key) => this.byKey.get(bytesToKey(key)) ?? this.newFollower(key),

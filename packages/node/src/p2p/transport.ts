@@ -75,6 +75,7 @@ export interface PeerStatus {
 export type RejectionCode =
   | "WRONG_CHAIN"
   | "WRONG_VERSION"
+  | "WRONG_CONSENSUS"
   | "UNKNOWN_KEY"
   /** This node dialled a peer's address, and a node with another key responded. */
   | "WRONG_KEY"
@@ -101,6 +102,9 @@ export const REJECTION_FIXES: Readonly<Partial<Record<RejectionCode, { readonly 
     fix: "The node at this address has another key. This is normal while a validator replaces its key. Otherwise, correct the key or the address in its [[peer]] table.",
   },
   WRONG_VERSION: { fix: "Upgrade the older node. See docs/guide/upgrading.md." },
+  WRONG_CONSENSUS: {
+    fix: "The nodes run different consensus protocols. Give both the same file in consensus.protocol, and restart them.",
+  },
   WRONG_CHAIN: { fix: "The nodes have different genesis files. Compare the chain ids in their logs." },
 };
 

@@ -88,10 +88,19 @@ export class VerifierPool {
     return (await Promise.all(batches)).flat();
   }
 
-  /** M-2: resolves to the rejection code of a consensus message, or to undefined if it is valid. */
-  verifyMessage(bytes: Uint8Array, committees: readonly Committee[]): Promise<string | undefined> {
+  /**
+   * M-2: resolves to the rejection code of a consensus message, or to undefined if it is valid.
+   * P-20: the threads do not load forks, so the caller supplies the `leader` of a proposal or a NEW-VIEW.
+   */
+  verifyMessage(
+    bytes: Uint8Array,
+    committees: readonly Committee[],
+    leader?: number,
+  ): Promise<string | undefined> {
     const sets = committees.map(({ epoch, keys }) => ({ epoch, keys }));
-    return new Promise((resolve) => this.run(1, (rpc) => rpc.call("verifyMessage", [bytes, sets]), resolve));
+    return new Promise((resolve) =>
+      this.run(1, (rpc) => rpc.call("verifyMessage", [bytes, sets, leader]), resolve),
+    );
   }
 
   async close(): Promise<void> {

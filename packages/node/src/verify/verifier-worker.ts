@@ -37,8 +37,12 @@ function verifyTransactions(packed: Uint8Array, activeVersion: number): Verified
 function verifyMessage(
   bytes: Uint8Array,
   committees: readonly { readonly epoch: number; readonly keys: readonly ValidatorKey[] }[],
+  leader: number | undefined,
 ): string | undefined {
-  const byEpoch = new Map(committees.map(({ epoch, keys }) => [epoch, new Committee(Epoch.of(epoch), keys)]));
+  const election = () => must(leader, "the leader of the message's view");
+  const byEpoch = new Map(
+    committees.map(({ epoch, keys }) => [epoch, new Committee(Epoch.of(epoch), keys, election)]),
+  );
   const chain = { chainId, forks, hasher: nativeHasher };
   const verifier = new MessageVerifier(chain, (epoch) => byEpoch.get(epoch), countingVerifier);
   const verified = verifier.verify(decodeTrusted(messageSchema, bytes));

@@ -36,6 +36,7 @@ test("N-51 an invalid hello is rejected with its code, and the connection is clo
   flipped[flipped.length - 1] = (flipped.at(-1) ?? 0) ^ 1;
   const cases: readonly (readonly [code: string, hello: Uint8Array])[] = [
     ["WRONG_CHAIN", makeHello(signerOf(2), evil.id, nodeId, { chainId: "another" })],
+    ["WRONG_CONSENSUS", makeHello(signerOf(2), evil.id, nodeId, { forkId: "another" })],
     ["UNKNOWN_KEY", makeHello(signerOf(9), evil.id, nodeId)],
     ["OWN_KEY", makeHello(signerOf(1), evil.id, nodeId)],
     ["BAD_SIGNATURE", flipped],

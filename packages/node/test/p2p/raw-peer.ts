@@ -31,6 +31,7 @@ export const handshakeMessage = variant({
     {
       hello: tuple({
         chainId: text(1, 255),
+        forkId: text(0, 32),
         versions: tuple({ min: integer(1, 65_535), max: integer(1, 65_535) }),
         key: binary(32),
         session: u64,
@@ -52,10 +53,12 @@ const CODES = [
   "HELLO_MALFORMED",
   "HELLO_LATE",
   "DUPLICATE",
+  "WRONG_CONSENSUS",
 ];
 
 export interface HelloFields {
   readonly chainId: string;
+  readonly forkId: string;
   readonly versions: { readonly min: number; readonly max: number };
   readonly extension: Uint8Array;
   readonly session: bigint;
@@ -64,6 +67,7 @@ export interface HelloFields {
 
 const DEFAULT_HELLO: HelloFields = {
   chainId: "touchmark-test",
+  forkId: "",
   versions: { min: 1, max: 1 },
   extension: new Uint8Array(),
   session: 77n,
@@ -95,6 +99,7 @@ export function makeHello(
     numbers,
     lengthPrefixed(fromId),
     lengthPrefixed(toId),
+    lengthPrefixed(it.forkId),
     it.extension,
   );
   const signature = signer.sign(nativeHasher.sha256(concatBytes(domain, fields)));

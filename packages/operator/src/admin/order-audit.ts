@@ -1,4 +1,6 @@
 /** `touchmark-node audit order`: recomputes the transaction order from an archive node's lane batches. */
+import { readConfig } from "@touchmark/node/config/config";
+import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import { existsSync } from "node:fs";
 import {
   type BaseParams,
@@ -60,6 +62,8 @@ export interface AuditOptions {
   /** The directory of the chain database. */
   readonly path: string;
   readonly start: ChainGenesis;
+  /** The rules of the fork that the chain runs, if any. */
+  readonly rules?: Rules | undefined;
   /** Mismatches below this height are reported only if they stop the audit. */
   readonly from: Height;
   /** Defaults to the latest archived height. */
@@ -88,7 +92,9 @@ export async function auditHome(
 ): Promise<AuditSummary> {
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  return await auditOrder({ path: paths.chain, start: readHomeGenesis(paths), ...range }, onMismatch);
+  const config = readConfig({ path: paths.config, flags: {}, env: {} });
+  const { rules } = await loadFork(config["consensus.protocol"]);
+  return await auditOrder({ rules, path: paths.chain, start: readHomeGenesis(paths), ...range }, onMismatch);
 }
 
 export function formatAuditSummary(summary: AuditSummary): string {
@@ -126,7 +132,7 @@ async function auditRange(
   // A certificate signs only the last of the heights that it covers, so extend the audit to that height.
   const certified = reader.archived(last)?.finality?.height ?? last;
   const to = Height.of(Math.min(Math.max(certified, last), latest));
-  const audit = new OrderAudit(start, reader);
+  const audit = new OrderAudit(start, reader, options.rules ?? RULES);
   let mismatches = 0;
   let transactions = 0;
   let computed = Height.of(0);
@@ -179,13 +185,13 @@ class OrderAudit {
   private verifiedCertificateHeight = 0;
   private mismatches: string[] = [];
 
-  constructor(start: ChainGenesis, reader: ChainReader) {
+  constructor(start: ChainGenesis, reader: ChainReader, rules: Rules) {
     const { chain, genesis } = start;
     this.start = start;
     this.reader = reader;
     const params: Params = defaultParams(genesis.validators.length);
     this.paths = new LanePaths(start);
-    this.roster = new LaneRoster(params, genesis.validators, genesis.settings);
+    this.roster = new LaneRoster(rules, params, genesis.validators, genesis.settings);
     const setting = {
       limits: this.roster.params,
       rules: this.roster.rules.order,
@@ -471,18 +477,25 @@ export class LaneRoster {
   /** Every validator that has ever had a lane. */
   private readonly admitted = new Set<string>();
   private readonly suspendedLanes = new Set<string>();
+  private readonly baseRules: Rules;
 
-  constructor(params: Params, validators: readonly ValidatorKey[], settings = DEFAULT_SETTINGS) {
+  constructor(
+    rules: Rules,
+    params: Params,
+    validators: readonly ValidatorKey[],
+    settings = DEFAULT_SETTINGS,
+  ) {
+    this.baseRules = rules;
     this.base = { params, genesis: { validators } };
     this.settings = settings;
-    this.params = epochParams(this.base, RULES, settings, validators.length);
+    this.params = epochParams(this.base, rules, settings, validators.length);
     this.committee = new Committee(Epoch.of(0), validators);
     this.epochEnd = this.params.epochHeights;
     this.admit(validators);
   }
 
   get rules(): Rules {
-    return rulesAt(RULES, this.settings.version);
+    return rulesAt(this.baseRules, this.settings.version);
   }
 
   lanesAt(height: number): readonly RosterLane[] {
@@ -538,7 +551,7 @@ export class LaneRoster {
       if (this.admitted.has(bytesToKey(key))) this.suspendedLanes.add(bytesToKey(key));
     this.committee = new Committee(Epoch.of(this.committee.epoch + 1), keys);
     this.settings = nextSettings;
-    this.params = epochParams(this.base, RULES, nextSettings, keys.length);
+    this.params = epochParams(this.base, this.baseRules, nextSettings, keys.length);
     this.epochEnd = height + this.params.epochHeights;
     // A validator that is still joining keeps its lane across the epoch boundary.
     const joining = this.nonMembers(this.joiners.at(-1)?.keys ?? []);

@@ -70,6 +70,10 @@ const REJECTIONS: Readonly<Record<string, readonly [reason: string, advice: stri
     "Compare the chain id with its operator, and use the same genesis file.",
   ],
   WRONG_VERSION: ["it has no wire version in common with this node", `Upgrade the older node. ${UPGRADE}`],
+  WRONG_CONSENSUS: [
+    "it runs another consensus protocol",
+    "Give both nodes the same file in consensus.protocol, and restart them.",
+  ],
   OWN_KEY: [
     "the node at its address has this node's key",
     "Correct the address. Never run two nodes with one key.",

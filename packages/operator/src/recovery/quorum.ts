@@ -2,6 +2,7 @@
  * K-4, K-5: `touchmark-node recover quorum`. Every operator runs it several times on a shared directory. Each run
  * does every step that has become possible, and reports what is known, what could be lost and what to do next.
  */
+import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { readPublicKey, writeKeyFile } from "@touchmark/client/native";
@@ -101,8 +102,9 @@ export async function recoverQuorum(options: QuorumOptions): Promise<RecoveryRep
     throw refused(
       "a remote signer holds this home's key. Run the command without --key to supply the node's data. Then delete the signer's key, and continue in a new home, as after a lost disk.",
     );
+  const { rules } = await loadFork(config["consensus.protocol"]);
   for (;;) {
-    const node = await StoppedNode.open(paths, config["storage.history"], options);
+    const node = await StoppedNode.open(paths, config["storage.history"], { ...options, rules });
     try {
       const run = new RecoveryRun(options, paths, node);
       if ((await run.advance()) !== "repeat") return run.finish();

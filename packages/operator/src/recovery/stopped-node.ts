@@ -11,6 +11,7 @@ import {
   OfflineReplica,
   type Params,
   type Position,
+  type Rules,
   startingPoint,
   type WalEntry,
 } from "@touchmark/consensus";
@@ -73,6 +74,8 @@ export function refused(detail: string, at = "recovery"): NodeError {
 export interface ReplayOptions {
   /** Replaces default consensus parameters, as for a running node. */
   readonly params?: Partial<Params>;
+  /** The rules of the fork that the chain runs, if any. */
+  readonly rules?: Rules | undefined;
   /** N-732: if a long chain has no checkpoint, derive one from all of its blocks. */
   readonly fromGenesis?: boolean;
 }
@@ -81,6 +84,7 @@ export class StoppedNode {
   readonly start: ChainGenesis;
   readonly params: Params;
   private readonly fromGenesis: boolean;
+  private readonly rules: Rules | undefined;
   private readonly paths: HomePaths;
   private readonly executor: BlockExecutor;
   private readonly wal: RecoveredWal;
@@ -93,6 +97,7 @@ export class StoppedNode {
 
   private constructor(paths: HomePaths, executor: BlockExecutor, wal: RecoveredWal, options: ReplayOptions) {
     this.fromGenesis = options.fromGenesis === true;
+    this.rules = options.rules;
     this.paths = paths;
     this.executor = executor;
     this.previewed = new PreviewState(executor);
@@ -268,6 +273,7 @@ export class StoppedNode {
         // No certificate covers the unordered bodies of an imported export.
         return body && equalBytes(body.transaction.txid, txid) ? body : undefined;
       },
+      rules: this.rules,
       execute: (block: Block) => this.execute(block),
       preview: (block: Block) =>
         block.height <= this.height

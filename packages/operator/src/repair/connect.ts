@@ -1,3 +1,4 @@
+import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import { setTimeout } from "node:timers/promises";
 import { nativeVerifier } from "@touchmark/core/native";
 import type { ConfiguredPeer } from "@touchmark/node/config/config";
@@ -19,12 +20,14 @@ export async function connectToPeers(
   peers: readonly ConfiguredPeer[],
   warn: (message: string) => void,
 ): Promise<PeerConnections> {
+  const { forkId } = await loadFork(home.config["consensus.protocol"]);
   const holder = await openKeyHolder(home.validatorKey);
   const ignore = (): void => undefined;
   const transport = new Libp2pTransport({
     nodeSeed: home.nodeKey.bytes,
     listen: [],
     chainId: home.genesis.chainId,
+    forkId,
     hasher: holder.hasher,
     verifier: nativeVerifier,
     signer: holder.signer,

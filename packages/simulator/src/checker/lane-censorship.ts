@@ -40,7 +40,8 @@ export class LaneCensorship implements Property {
 
   constructor(log: RunLog) {
     this.log = log;
-    const { election, genesis } = log.setup;
+    const { electionAt, genesis } = log.setup;
+    const election = electionAt(genesis.settings?.version ?? 1);
     const [keys, n] = [genesis.validators, genesis.validators.length];
     this.firstLeader = election({ epoch: Epoch.min, keys, n, f: Math.floor((n - 1) / 3) }, 0);
   }

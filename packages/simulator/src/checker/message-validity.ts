@@ -44,7 +44,7 @@ export class MessageValidity implements Property {
   /** The messages of Byzantine hosts that were accepted, each with the first host that did so. */
   private readonly accepted = new Map<Message, number>();
   private readonly rejections: string[] = [];
-  /** If the set can change, a host may check a message against a next committee that never takes office. */
+  /** If the set or its election can change, a host may check a message against a committee that never takes office. */
   private hasSetChanges = false;
 
   constructor(log: RunLog) {
@@ -55,11 +55,17 @@ export class MessageValidity implements Property {
     const key = this.log.hosts.correct(event.host)?.key;
     if (key === undefined) return;
     if (event.kind === "received") this.received(event);
-    else if (event.kind === "executed") this.hasSetChanges ||= event.executed.nextValidators !== undefined;
+    else if (event.kind === "executed") this.executed(event);
     else if (event.kind === "signed") {
       const statement = this.log.statements.of(event.message);
       if (statement !== undefined) this.signed.add(key + textOf(statement));
     }
+  }
+
+  private executed({ executed }: RunEventOf<"executed">): void {
+    const { electionAt } = this.log.setup;
+    this.hasSetChanges ||=
+      executed.nextValidators !== undefined || electionAt(executed.nextSettings.version) !== electionAt(1);
   }
 
   private received({ host, from, message, rejection }: RunEventOf<"received">): void {

@@ -46,8 +46,8 @@ export interface RunSetup {
   readonly genesis: Genesis;
   /** All validator and joiner keys. A key is not correct if an adversary or two hosts run it. */
   readonly validators: readonly { readonly key: ValidatorKey; readonly correct: boolean }[];
-  /** P-20: the election that the protocol declares. */
-  readonly election: Election;
+  /** P-20: the election that the protocol declares for a ledger version. */
+  readonly electionAt: (version: number) => Election;
   /** How many more views than f + 1 the election may need to reach a correct leader. None by default. */
   readonly extraViews?: number;
   /** Distinguishes signed batches from forged ones (S-5). */

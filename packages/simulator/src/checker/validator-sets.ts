@@ -57,14 +57,16 @@ export class ValidatorSets {
   readonly newest: ValidatorSet;
   readonly correctKeys: ReadonlySet<string>;
 
-  constructor({ genesis, validators, election }: RunSetup, deliveries: Deliveries) {
+  constructor({ genesis, validators, electionAt }: RunSetup, deliveries: Deliveries) {
     const correctKeys = new Set(validators.filter((it) => it.correct).map((it) => bytesToKey(it.key)));
     let keys = genesis.validators;
+    let election = electionAt(genesis.settings?.version ?? 1);
     const first = toSet(0, keys, [], correctKeys, election);
     const sets = [first];
     for (const last of lastHeights(deliveries)) {
       const executed = deliveries.executedAt(last);
       keys = executed?.nextValidators ?? keys;
+      if (executed !== undefined) election = electionAt(executed.nextSettings.version);
       sets.push(toSet(sets.length, keys, executed?.suspended ?? [], correctKeys, election));
     }
     this.correctKeys = correctKeys;

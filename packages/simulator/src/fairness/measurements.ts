@@ -77,7 +77,7 @@ export function recordPairs({ plan, createReplica, rules, pairTracker, byzantine
     params: plan.params,
     genesis: world.genesis,
     validators: world.keys.map((key, number) => ({ key, correct: number >= byzantine })),
-    election: world.election,
+    electionAt: (version) => world.electionAt(version),
     verifier: world.signatures,
     healedAt: toNanos(0),
     clockErrorMax: toDuration(0),

@@ -1,4 +1,4 @@
-import { type Electorate, Replica, type Rules } from "@touchmark/consensus";
+import { Replica, type Rules } from "@touchmark/consensus";
 import { Duration } from "@touchmark/core";
 import { ADVERSARIES } from "../adversaries/registry.ts";
 import { LeaderOrdered } from "../baseline/leader-ordered.ts";
@@ -110,7 +110,7 @@ function checkerSetupOf({ world, hosts }: Cluster, plan: Plan): RunSetup {
     params: plan.params,
     genesis: world.genesis,
     validators,
-    election: (electorate: Electorate, view: number) => world.election(electorate, view),
+    electionAt: (version: number) => world.electionAt(version),
     extraViews: world.extraViews,
     verifier: world.signatures,
     healedAt: toNanos(plan.healedAt),

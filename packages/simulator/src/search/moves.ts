@@ -313,8 +313,10 @@ export class Moves {
   }
 
   private get leader(): number {
-    const { world, newestState } = this.run.cluster;
-    const committee = world.committee(newestState.epoch, newestState.validators);
+    const { world, hosts } = this.run.cluster;
+    const committee = hosts
+      .map((it) => it.committees.committee)
+      .reduce((a, b) => (b.epoch > a.epoch ? b : a));
     return world.keys.findIndex((key) => committee.indexOf(key) === committee.leaderOf(this.states.view));
   }
 

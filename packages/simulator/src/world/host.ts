@@ -3,6 +3,7 @@ import {
   type Committee,
   type DigestSigner,
   type Effect,
+  EpochElections,
   type FinalityCertificate,
   type Input,
   type Message,
@@ -75,7 +76,7 @@ export class Host implements Endpoint {
   private readonly prng: Prng;
   private readonly wake: WakeTimer;
   private readonly truncation: WalTruncator;
-  private readonly committees: CommitteeHistory;
+  readonly committees: CommitteeHistory;
   private replica: StateMachine<Input, Effect> | undefined;
   private adversary: Adversary | undefined;
   private status: "down" | "up" | "halted" = "down";
@@ -274,6 +275,7 @@ export class Host implements Endpoint {
         this.committees.learnSet(effect.epoch, effect.validators);
         break;
       case "adopt":
+        this.committees.elections.startFrom(effect.finality.epoch, effect.version);
         this.committees.learnSet(effect.finality.epoch, effect.validators);
         disk.whenDurable(() => this.adopt(effect.finality));
         break;
@@ -501,12 +503,14 @@ export class Host implements Endpoint {
 export class CommitteeHistory {
   private readonly world: World;
   private readonly committees = new Map<number, Committee>();
+  readonly elections: EpochElections;
   private current: Committee;
   /** Broadcast recipients: all other keys, including non-validators, which follow the chain (E-2). */
   readonly others: readonly ValidatorKey[];
 
   constructor(world: World, own: ValidatorKey) {
     this.world = world;
+    this.elections = new EpochElections(world.rules, world.genesis.settings);
     this.current = this.learnSet(Epoch.of(0), world.genesis.validators);
     this.learn(world.ledger.genesis);
     this.others = world.keys.filter((key) => key !== own);
@@ -523,12 +527,13 @@ export class CommitteeHistory {
 
   learn(state: ModelState): void {
     this.current = this.learnSet(state.epoch, state.validators);
+    this.elections.predict(state.epoch + 1, state.nextSettings.version);
     this.learnSet(Epoch.of(state.epoch + 1), state.nextValidators);
   }
 
   /** Y-1: records the committee of an epoch, which may be ahead of this host's state. */
   learnSet(epoch: Epoch, keys: readonly ValidatorKey[]): Committee {
-    const committee = this.world.committee(epoch, keys);
+    const committee = this.world.committee(epoch, keys, this.elections.of(epoch));
     this.committees.set(epoch, committee);
     return committee;
   }

@@ -11,6 +11,7 @@ import {
   type Params,
   roundRobin,
   type Rules,
+  rulesAt,
   type ValidatorKey,
   type Verified,
   type VerifyCode,
@@ -162,8 +163,6 @@ export class World {
   readonly prng: Prng;
   readonly params: Params;
   readonly rules: Rules;
-  /** The election of `rules`. Round robin replaces a defective one, so that the run can end and report it. */
-  election: Election;
   /** P-20: how many more views than round robin the election needs to reach a correct leader. */
   extraViews = 0;
   readonly genesis: Genesis;
@@ -179,7 +178,8 @@ export class World {
   accuse: (by: number, accused: ValidatorKey) => void = () => undefined;
   private readonly encodes: boolean;
   private readonly quorumOf: WorldSetup["quorum"];
-  private readonly committees = new Map<string, Committee>();
+  private readonly committees = new Map<string, readonly Committee[]>();
+  private readonly defectiveElections = new Set<Election>();
   private readonly endpoints: Endpoint[] = [];
   private readonly shared = new Map<string, Map<string, string>>();
   private readonly endpointsByKey = new Map<string, readonly Endpoint[]>();
@@ -190,14 +190,13 @@ export class World {
     this.prng = new Prng(setup.seed);
     this.params = setup.params;
     this.rules = setup.rules;
-    this.election = setup.rules.election;
     this.encodes = setup.encodes;
     this.quorumOf = setup.quorum;
     const prng = this.prng.fork("keys");
     const createKey = (): ValidatorKey => this.signatures.createKey(prng);
     const validators = Array.from({ length: setup.validators }, createKey).sort(compareBytes);
     this.keys = [
-      ...inLeaderOrder(validators, this.election),
+      ...inLeaderOrder(validators, setup.rules.election),
       ...Array.from({ length: setup.joiners }, createKey),
     ];
     const digest = toDigest(prng.bytes(ROOT_BYTES));
@@ -252,24 +251,34 @@ export class World {
   }
 
   /** Interns committees so that they can be compared by identity. */
-  committee(epoch: Epoch, keys: readonly ValidatorKey[]): Committee {
+  committee(epoch: Epoch, keys: readonly ValidatorKey[], election: Election): Committee {
     const name = `${epoch} ${keys.map(bytesToKey).join("")}`;
-    const known = this.committees.get(name);
+    const variants = this.committees.get(name) ?? [];
+    const known = variants.find((it) => it.election === this.usable(election));
     if (known !== undefined) return known;
     const standard = new Committee(epoch, keys);
-    this.checkElection(standard);
-    const committee = new CommitteeWithQuorum(epoch, keys, this.election, this.quorumOf(standard));
-    this.committees.set(name, committee);
+    this.checkElection(this.usable(election), standard);
+    const committee = new CommitteeWithQuorum(epoch, keys, this.usable(election), this.quorumOf(standard));
+    this.committees.set(name, [...variants, committee]);
     return committee;
   }
 
-  private checkElection(committee: Committee): void {
-    const detail = findElectionDefect(this.election, committee);
+  /** Round robin replaces a defective election, so that the run can end and report the defect. */
+  private usable(election: Election): Election {
+    return this.defectiveElections.has(election) ? roundRobin : election;
+  }
+
+  electionAt(version: number): Election {
+    return this.usable(rulesAt(this.rules, version).election);
+  }
+
+  private checkElection(election: Election, committee: Committee): void {
+    const detail = findElectionDefect(election, committee);
     if (detail !== undefined) {
       this.failures.push({ host: NO_HOST, property: "election", detail });
-      this.election = roundRobin;
+      this.defectiveElections.add(election);
     }
-    const views = viewsToCorrectLeader(this.election, committee);
+    const views = viewsToCorrectLeader(this.usable(election), committee);
     this.extraViews = Math.max(this.extraViews, views - (committee.f + 1));
   }
 

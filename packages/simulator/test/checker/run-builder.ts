@@ -194,7 +194,7 @@ export class RunBuilder {
     this.lanes = new LaneWriter(this.keys);
     this.set = hosts.slice(0, n);
     this.setup = {
-      election: roundRobin,
+      electionAt: () => roundRobin,
       chain,
       params: { ...defaultParams(n), ...params },
       genesis: {

@@ -3,7 +3,7 @@ import type { OutcomeRecord } from "@touchmark/node/execution/tables";
 import { expect, test } from "vitest";
 import { batchOf, digestOf } from "../../../../node/test/execution/test-chain.ts";
 import { LaneRoster } from "../../../src/admin/order-audit.ts";
-import { DEFAULT_SETTINGS, defaultParams } from "@touchmark/consensus";
+import { DEFAULT_SETTINGS, defaultParams, RULES } from "@touchmark/consensus";
 
 const WINDOW = 4;
 const EPOCH = 20;
@@ -46,7 +46,7 @@ function executeHeights(
 }
 
 function start(): LaneRoster {
-  return new LaneRoster({ ...defaultParams(set.length), window: WINDOW, epochHeights: EPOCH }, set);
+  return new LaneRoster(RULES, { ...defaultParams(set.length), window: WINDOW, epochHeights: EPOCH }, set);
 }
 
 test("N-45, E-1 a joining validator gets a lane W heights after admission, which counts from the next epoch", () => {
