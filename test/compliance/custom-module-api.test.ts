@@ -22,7 +22,7 @@ const KINDS = ["note.posted", "pay.transferred"];
 /** A node whose last block has a note, a refused note and a transfer. */
 async function startWithNotes() {
   const modules = [readModulePackage(writeModulePackage())];
-  await loadModules(modules);
+  loadModules(modules);
   const provable = await ProvableNode.start({ genesis });
   const { loop, url } = provable.node;
   const ops = [1, 0]
@@ -37,12 +37,12 @@ async function startWithNotes() {
     new Api({
       url,
       async fetch(target, init) {
-        await loadModules(modules);
+        loadModules(modules);
         const response = await fetch(target, init);
         const text = await (target.includes("/v1/events")
           ? textUntil(response, "pay.transferred")
           : response.text());
-        await loadModules([]);
+        loadModules([]);
         return new Response(edit(text), response);
       },
     });

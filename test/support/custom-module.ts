@@ -32,7 +32,7 @@ export function writeModulePackage(code = NOTES_MODULE, name = "notes"): string 
   const parent = mkdtempSync(join(tmpdir(), "touchmark-module-"));
   onTestFinished(async () => {
     rmSync(parent, { recursive: true, force: true });
-    await loadModules([]);
+    loadModules([]);
   });
   const directory = join(parent, "package");
   mkdirSync(directory);

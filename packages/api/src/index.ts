@@ -69,3 +69,4 @@ export * from "./recalls/endpoints.ts";
 export * from "./service/endpoints.ts";
 export * from "./trade/endpoints.ts";
 export * from "./units/endpoints.ts";
+export * from "./upgrade-text.ts";

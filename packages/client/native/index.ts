@@ -18,7 +18,7 @@ export * from "./key-file.ts";
 export { NATIVE_CRYPTO } from "./light-crypto.ts";
 export { moduleLabel, readSavedModules, requireListed, saveModule } from "./module-directory.ts";
 export { ModuleError } from "./module-error.ts";
-export { loadedModules, loadModules } from "./module-loader.ts";
+export { checkModuleChange, loadedModules, loadModules } from "./module-loader.ts";
 export { type ModulePackage, readModulePackage } from "./module-package.ts";
 export { isHost, listenHostOf, peerAddressOf } from "./node-address.ts";
 export { nodeFetch } from "./node-fetch.ts";

@@ -2,9 +2,15 @@
  * N-474: runs custom modules from the bytes whose digest was checked. A module's one import is linked to this
  * thread's own copy of the API, whether the program runs from source files or from a bundle.
  */
-import { registerHooks } from "node:module";
+import { createRequire, registerHooks } from "node:module";
 import { bytesToHex } from "@touchmark/core";
-import { type CustomModule, isCustomModule, setCustomModules } from "@touchmark/state";
+import {
+  type CustomModule,
+  findIncompatibility,
+  isCustomModule,
+  setCustomModules,
+  withModule,
+} from "@touchmark/state";
 import * as api from "@touchmark/state/module";
 import { moduleLabel } from "./module-directory.ts";
 import { ModuleError } from "./module-error.ts";
@@ -36,20 +42,21 @@ function addHooks(): void {
 function importSource(url: string, source: string) {
   if (sources.size === 0) addHooks();
   sources.set(url, source);
-  return import(url);
+  // N-1020: a thread changes its modules between two blocks, so it cannot wait for `import()`.
+  return createRequire(import.meta.url)(url);
 }
 
-async function linkApi(): Promise<void> {
+function linkApi(): void {
   const names = Object.keys(api).join(", ");
   const source = `export let ${names}; export default (api) => { ({ ${names} } = api); };`;
-  (await importSource(API_URL, source)).default(api);
+  importSource(API_URL, source).default(api);
 }
 
-async function evaluate(module: ModulePackage): Promise<CustomModule> {
-  await linkApi();
+function evaluate(module: ModulePackage): CustomModule {
+  linkApi();
   try {
-    const url = `${SCHEME}${module.name}/${bytesToHex(module.digest)}`;
-    const exported: unknown = (await importSource(url, new TextDecoder().decode(module.code))).default;
+    const url = `${SCHEME}${encodeURIComponent(module.name)}/${bytesToHex(module.digest)}`;
+    const exported: unknown = importSource(url, new TextDecoder().decode(module.code)).default;
     if (isCustomModule(exported)) return exported;
     throw new Error("its default export must be the result of customModule()");
   } catch (cause) {
@@ -68,10 +75,9 @@ export function loadedModules(): readonly ModulePackage[] {
 }
 
 /** Runs the modules' code, and makes them this thread's only custom modules. */
-export async function loadModules(packages: readonly ModulePackage[]): Promise<void> {
+export function loadModules(packages: readonly ModulePackage[]): void {
   if (packages.length === 0 && loaded.length === 0) return;
-  const modules: CustomModule[] = [];
-  for (const it of packages) modules.push(await evaluate(it));
+  const modules = packages.map(evaluate);
   try {
     setCustomModules(modules);
   } catch (cause) {
@@ -81,4 +87,17 @@ export async function loadModules(packages: readonly ModulePackage[]): Promise<v
     });
   }
   loaded = packages;
+}
+
+/** N-1021: throws unless `next` can join the `current` modules, or replace the one of its name. It runs their code. */
+export function checkModuleChange(current: readonly ModulePackage[], next: ModulePackage): void {
+  const replaced = current.find((it) => it.name === next.name);
+  const change = replaced && findIncompatibility(evaluate(replaced), evaluate(next));
+  if (replaced !== undefined && change !== undefined)
+    throw new ModuleError("MODULE_INVALID", {
+      message: `${moduleLabel(next)} cannot replace ${moduleLabel(replaced)}, because it removes or changes the ${change}`,
+    });
+  const before = loaded;
+  loadModules(withModule(current, next));
+  loadModules(before);
 }

@@ -70,6 +70,6 @@ test("N-474 a module must export the result of customModule", async () => {
 test("N-470 loading replaces the previous modules", async () => {
   await load(NOTES_MODULE);
   expect(hasNotes()).toBe(true);
-  await loadModules([]);
+  loadModules([]);
   expect(hasNotes()).toBe(false);
 });

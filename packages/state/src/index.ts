@@ -5,7 +5,7 @@ export * from "./engine/certificates.ts";
 export * from "./engine/chain-format.ts";
 export { genesisSettingsOf } from "./engine/consensus-settings.ts";
 export * from "./engine/channel-genesis.ts";
-export { type CustomModule, isCustomModule } from "./engine/custom-module.ts";
+export { type CustomModule, findIncompatibility, isCustomModule } from "./engine/custom-module.ts";
 export * from "./engine/digital-thread.ts";
 export * from "./engine/disclosure-keys.ts";
 export {
@@ -66,16 +66,20 @@ export { type BusinessTime, businessTime, pausedUpTo, pauses } from "./engine/ti
 export { type ParkedTimer, parkedTimers, parking, parkingOf } from "./engine/timers/parked-timers.ts";
 export { deadlinesToMove } from "./engine/timers/timer-queue.ts";
 export * from "./engine/transaction.ts";
-export { recoveryCount, validatorSet, validators } from "./engine/validators.ts";
+export { quorumOf, recoveryCount, validatorSet, validators } from "./engine/validators.ts";
 export {
-  ACTIVATIONS_MAX,
-  firstUnsupportedVersion,
+  type BlockTiming,
+  INITIAL_VERSIONS,
+  isSameUpgrade,
   requiredVersion,
   SUPPORTED_VERSION,
   VERSION_MAX,
-  type VersionSchedule,
-  versionAt,
-  versionSchedule,
+  type ScheduledUpgrade,
+  scheduledUpgrade,
+  type Upgrade,
+  type Versions,
+  versionsIn,
+  versionsOf,
   versions,
   withdrawn,
 } from "./engine/versions.ts";
@@ -159,7 +163,8 @@ export { ADVANCE_ORDER_STATUSES } from "./modules/finance/advances.ts";
 export { memberRequestDigest } from "./modules/governance/channel-members.ts";
 export * from "./modules/governance/consensus-messages.ts";
 export { newOperatorDigest } from "./modules/governance/operators.ts";
-export { currentValidators, majorityOf, quorumOf, votersOf } from "./modules/governance/proposals.ts";
+export { currentValidators, votersOf, votesNeeded } from "./modules/governance/proposals.ts";
+export { upgradeOf, WAIVED_NOTICE_MIN } from "./modules/governance/upgrades.ts";
 export { dismissalOf } from "./modules/identity/arbiters.ts";
 export { CREDENTIAL_ISSUER_ROLES } from "./modules/identity/credentials.ts";
 export { recoveryCodeDigest } from "./modules/identity/customer-recovery.ts";
@@ -238,7 +243,15 @@ export {
 export { bindingDigest, deviceAttestationContext } from "./modules/units/seals/module.ts";
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/units/seals/proofs.ts";
 export * from "./records/all.ts";
-export { CUSTOM_EVENT_BYTES_MAX, isCustomNumber, routeOf } from "./records/custom.ts";
+export {
+  CUSTOM_EVENT_BYTES_MAX,
+  CUSTOM_MODULES_MAX,
+  type CustomModuleEntry,
+  customModuleEntry,
+  isCustomNumber,
+  routeOf,
+  withModule,
+} from "./records/custom.ts";
 export { domainListSchema, enabledDomains } from "./records/enabled-domains.ts";
 export * from "./records/fields.ts";
 export * from "./records/manifest.ts";

@@ -267,7 +267,7 @@ const SUBMIT_ADVICE: Readonly<Record<string, Advice>> = {
   ],
   VERSION_NOT_ACTIVE: [
     "The transaction needs a ledger version that is not active on this node yet",
-    "See `touchmark chain status` for the activation height. The transaction can still execute if the version is activated before its `validUntil`.",
+    "See `touchmark chain status` for the scheduled upgrade. The transaction can still execute if the version is activated before its `validUntil`.",
   ],
   BAD_SIGNATURE: [
     "The signature does not match the sender's key",

@@ -17,7 +17,15 @@ import {
   type ValueOf,
   View,
 } from "@touchmark/core";
-import { ACTIVATIONS_MAX, choice, countSchema, VERSION_MAX, validators } from "@touchmark/state";
+import {
+  choice,
+  countSchema,
+  CUSTOM_MODULES_MAX,
+  customModuleEntry,
+  scheduledUpgrade,
+  validators,
+  VERSION_MAX,
+} from "@touchmark/state";
 import { get, jsonResponse } from "../declaration/endpoint.ts";
 import { choiceParameter } from "../declaration/parameters.ts";
 
@@ -65,17 +73,23 @@ export const getStatus = get("/v1/status", {
 });
 
 const ledgerVersion = integer(1, VERSION_MAX);
-/** `supported` is absent if the node has no answer from that validator. */
-const validatorVersion = tuple({ key: publicKey, supported: optional(ledgerVersion) });
+const validatorVersion = tuple({
+  key: publicKey,
+  name: optional(text(1, 64)),
+  /** Absent if the node has no answer from that validator. */
+  supported: optional(ledgerVersion),
+  /** L-1002: whether it counts towards the quorum that the scheduled upgrade needs. */
+  isReady: boolean,
+});
 export type ValidatorVersion = ValueOf<typeof validatorVersion>;
-
-const activations = list(tuple({ version: ledgerVersion, from: Height.schema }), 0, ACTIVATIONS_MAX);
 
 /** N-373. */
 export const versionsResponse = tuple({
   /** The ledger version of the latest executed block. */
   active: ledgerVersion,
-  scheduled: activations,
+  /** The custom modules of a channel. */
+  modules: list(customModuleEntry, 0, CUSTOM_MODULES_MAX),
+  scheduled: optional(scheduledUpgrade),
   /** The newest version that this node can execute. */
   supported: ledgerVersion,
   validators: list(validatorVersion, 0, VALIDATORS_MAX),
@@ -86,7 +100,7 @@ export type LedgerVersions = ValueOf<typeof versionsResponse>;
 export const getLedgerVersions = get("/v1/ledger-versions", {
   visibility: "public",
   description:
-    "Returns the active and scheduled ledger versions, and the newest version that this node and each validator support.",
+    "Returns the active ledger version and custom modules, the scheduled upgrade, which validators are ready for it, and the newest version that this node and each validator support.",
   response: jsonResponse("The ledger versions.", versionsResponse),
   problems: ["NODE_UNRESPONSIVE"],
 });
@@ -229,7 +243,7 @@ export const overviewResponse = tuple({
   mempool: countSchema,
   ledger: tuple({
     active: ledgerVersion,
-    scheduled: activations,
+    scheduled: optional(scheduledUpgrade),
     supported: ledgerVersion,
     /** L-59: the latest rotation of the ledger secret. */
     secret: optional(tuple({ digest: digestSchema, from: Height.schema })),

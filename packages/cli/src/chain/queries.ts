@@ -11,13 +11,16 @@ import {
   listPeers,
   listValidators,
   peersResponse,
+  readinessToText,
+  scheduleToText,
   statusResponse,
+  validatorNames,
   validatorsResponse,
   versionsResponse,
 } from "@touchmark/api";
 import { allItems, eachPage, type FeedOptions, parseCursor, readEvents } from "@touchmark/client";
 import { readVerifiedEvents } from "@touchmark/client/light";
-import { KeyFileError } from "@touchmark/client/native";
+import { KeyFileError, moduleLabel } from "@touchmark/client/native";
 import { bytesToHex, Height, toJson } from "@touchmark/core";
 import { command, commands } from "../session/command.ts";
 import type { Session } from "../session/session.ts";
@@ -78,17 +81,21 @@ const blockCommand = command("chain block [height]", {
   out.unproven();
 });
 
-function versionFields({ active, scheduled, supported, validators }: LedgerVersions): Row {
+function versionFields({ active, modules, scheduled, supported, validators }: LedgerVersions): Row {
   const counts = Map.groupBy(validators, (it) => it.supported ?? "unknown");
-  const warning = (version: number) => (version > supported ? " (upgrade this node before then)" : "");
+  const isOutdated = scheduled?.upgrade.kind === "version" && scheduled.upgrade.version > supported;
   return {
     ledgerVersion: active,
-    scheduledVersion:
-      scheduled.map((it) => `${it.version} from height ${it.from}${warning(it.version)}`).join(", ") ||
-      undefined,
+    modules: modules.map(moduleLabel).join(", ") || undefined,
+    scheduledUpgrade:
+      scheduled && scheduleToText(scheduled) + (isOutdated ? " (upgrade this node before then)" : ""),
+    upgradeReadiness: scheduled && readinessToText(validators),
     supportedVersion: supported,
     validatorVersions: [...counts]
-      .map(([version, items]) => `${version} on ${items.length} of ${validators.length}`)
+      .map(
+        ([version, items]) =>
+          `${version} on ${items.length} of ${validators.length} (${validatorNames(items)})`,
+      )
       .sort((a, b) => a.localeCompare(b))
       .join(", "),
   };

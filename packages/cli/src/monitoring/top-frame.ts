@@ -1,5 +1,5 @@
 /** Lays out one picture of `touchmark top`. All text passes through `printable`, because others choose it. */
-import type { ActivityInterval, Overview, OverviewValidator } from "@touchmark/api";
+import { type ActivityInterval, type Overview, type OverviewValidator, scheduleToText } from "@touchmark/api";
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { printable } from "../terminal/output.ts";
 import type { CheckResult } from "./doctor.ts";
@@ -101,7 +101,7 @@ function chainLines(overview: Overview, columns: number): readonly Line[] {
   const view = consensus
     ? `, view ${consensus.view}, leader ${leader?.name ?? keyText(consensus.leader)}`
     : "";
-  const scheduled = ledger.scheduled.map((it) => `, version ${it.version} from height ${count(it.from)}`);
+  const scheduled = ledger.scheduled === undefined ? "" : `, ${scheduleToText(ledger.scheduled)}`;
   const role = status.isValidator ? "validator" : "follower";
   return [
     field("Height", [count(status.finalHeight), "bold"], age, [
@@ -114,7 +114,7 @@ function chainLines(overview: Overview, columns: number): readonly Line[] {
     field(
       "Node",
       `${role}, ${status.peers} peer${status.peers === 1 ? "" : "s"}, release ${status.version}, ledger version ${ledger.active}`,
-      [scheduled.join(""), "yellow"],
+      [scheduled, "yellow"],
     ),
   ];
 }

@@ -86,8 +86,8 @@ export function modulesForJoin(
 
 /** Loads the modules of the session's channel, and none without one. */
 export async function loadSessionModules(session: Session | undefined): Promise<void> {
-  if (session?.channel === undefined) return await loadModules([]);
+  if (session?.channel === undefined) return loadModules([]);
   const { channel, channels } = session;
   const listed = modulesOfGenesis(channels.get(channel).genesis);
-  await loadModules(readSavedModules(directoryOf(session, channel), listed));
+  loadModules(readSavedModules(directoryOf(session, channel), listed));
 }

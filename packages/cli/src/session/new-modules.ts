@@ -44,11 +44,11 @@ export async function readNewModules(sources: readonly string[]): Promise<Module
       "invalid --module flags",
       `Pass up to ${CUSTOM_MODULES_MAX} packages with different names.`,
     );
-  await loadModules([]);
+  loadModules([]);
   const builtInManifests = MANIFESTS.length;
-  await loadModules(packages);
+  loadModules(packages);
   const [conflict] = conflictsWith(builtInManifests);
-  await loadModules([]);
+  loadModules([]);
   if (conflict === undefined) return packages;
   throw new ModuleError("MODULE_INVALID", {
     message: `a module would add ${conflict}, which touchmark already has`,

@@ -20,7 +20,12 @@ export type Shape =
   | { readonly kind: "list"; readonly of: Shape; readonly min: number; readonly max: number }
   | { readonly kind: "optional"; readonly of: Shape }
   | { readonly kind: "tuple"; readonly fields: FieldShapes }
-  | { readonly kind: "variant"; readonly kinds: Readonly<Record<string, FieldShapes>> };
+  | {
+      readonly kind: "variant";
+      readonly kinds: Readonly<Record<string, FieldShapes>>;
+      /** The wire numbers, in the order of `kinds`. */
+      readonly numbers?: readonly number[];
+    };
 
 export type FieldShapes = Readonly<Record<string, Shape>>;
 
@@ -153,7 +158,7 @@ export function list<T>(item: Schema<T>, min: number, max: number): Schema<reado
   return bounded({
     maxBytes: HEADER_BYTES_MAX + max * item.maxBytes,
     maxVersion: item.maxVersion,
-previous: item.previous && list(item.previous, min, max),
+    previous: item.previous && list(item.previous, min, max),
     shape: { kind: "list", of: item.shape, min, max },
     read(reader) {
       const length = reader.listLength();
@@ -194,7 +199,7 @@ export function optional<T>(schema: Schema<T>): Schema<T | undefined> {
   return {
     maxBytes: Math.max(1, schema.maxBytes),
     maxVersion: schema.maxVersion,
-previous: schema.previous && optional(schema.previous),
+    previous: schema.previous && optional(schema.previous),
     shape: { kind: "optional", of: schema.shape },
     read: (reader) => (reader.nil() ? undefined : schema.read(reader)),
     write(writer, value) {
@@ -212,7 +217,7 @@ export function refine<T, Narrow extends T>(
   return {
     maxBytes: schema.maxBytes,
     maxVersion: schema.maxVersion,
-previous: schema.previous,
+    previous: schema.previous,
     shape: schema.shape,
     read(reader) {
       const value = schema.read(reader);
@@ -243,7 +248,7 @@ export function shaped<T>(schema: Schema<T>, shape: Shape): Schema<T> {
   return {
     maxBytes: schema.maxBytes,
     maxVersion: schema.maxVersion,
-previous: schema.previous && shaped(schema.previous, shape),
+    previous: schema.previous && shaped(schema.previous, shape),
     shape,
     read: schema.read,
     write: schema.write,

@@ -48,6 +48,8 @@ import { Lifecycle } from "./lifecycle.ts";
 import { createPeerHandlers, createProtocol, type Protocol, REQUESTS } from "./protocol.ts";
 import { pauseForTree } from "./tree-pause.ts";
 import { watchLedgerVersion } from "./version-watch.ts";
+import { upgradeObstacle } from "../execution/supported-version.ts";
+import { haveModulesChanged } from "../runtime/chain-modules.ts";
 
 const RETRY_DELAY_MS = 2_000;
 const CHUNK_TIMEOUT_MS = 10_000;
@@ -424,6 +426,11 @@ export class TouchmarkNode {
       sighted: (batch) => metrics.stages.sighted(batch),
       delivered: (block) => metrics.delivered(block),
       executed: ({ height, epoch, writeMs }) => {
+        // N-1020: the other threads build their routes and tables only as they start.
+        if (haveModulesChanged(this.executor.reader.view)) {
+          if (this.lifecycle.isRunning) this.restart("a vote has changed the custom modules; restarting");
+          return;
+        }
         if (epoch > this.epoch) {
           this.epoch = epoch;
           this.services?.statusChanged();
@@ -476,10 +483,10 @@ export class TouchmarkNode {
     const { loop, follower } = this.protocol;
     const sample = { ...clocks.report, futureLanes: clocks.futureLaneCount };
     metrics.updateClocks(sample, (key) => loop.committees.current.indexOf(key));
-    const { first, versions } = executor.reader;
+    const { first } = executor.reader;
     metrics.updateStatus(this.status(), first);
     metrics.stateFetchProgress(this.sync.share);
-    metrics.updateVersions(versions);
+    metrics.updateVersions(executor.reader.view, (it) => upgradeObstacle(it) === undefined);
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
     return metrics.toText();

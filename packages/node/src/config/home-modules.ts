@@ -4,6 +4,7 @@ import { loadModules, readSavedModules } from "@touchmark/client/native";
 import { fromJson, isRejection } from "@touchmark/core";
 import { genesisSchema } from "@touchmark/state";
 import { homePaths, readGenesisJson } from "./home.ts";
+import { setModuleDirectory } from "../runtime/chain-modules.ts";
 
 /** For a command that changes a home without loading its chain. */
 export function requireHomeFormat(home: string): void {
@@ -15,10 +16,11 @@ export function requireHomeFormat(home: string): void {
  * Throws for a home of another format, before a command can change it. A missing or invalid genesis is left to the
  * command, which reports it with more context.
  */
-export async function loadHomeModules(home: string): Promise<void> {
+export function loadHomeModules(home: string): void {
   const paths = homePaths(home);
   if (!existsSync(paths.genesis)) return;
   const genesis = fromJson(genesisSchema, readGenesisJson(paths.genesis));
   if (isRejection(genesis)) return;
-  await loadModules(readSavedModules(paths.modules, genesis.body.channel?.modules ?? []));
+  setModuleDirectory(genesis.body.channel && paths.modules);
+  loadModules(readSavedModules(paths.modules, genesis.body.channel?.modules ?? []));
 }

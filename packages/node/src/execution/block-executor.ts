@@ -4,13 +4,14 @@ import { inspect } from "node:util";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { assert, bytesToHex, type Digest, equalBytes, type Height, must } from "@touchmark/core";
 import {
-  type AppliedBlock,
   admissionChanges,
+  type AppliedBlock,
   type BlockInput,
   Engine,
   proveEntry,
   registry,
   type SaltSource,
+  versionsIn,
   viewOf,
 } from "@touchmark/state";
 import type { LedgerSecrets } from "../config/secret-file.ts";
@@ -26,8 +27,8 @@ import { Pruner, type PruningOptions } from "./pruner.ts";
 import { requireSaltSource } from "./secret-at-height.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
 import { scrubState } from "./state-scrubber.ts";
-import { isSupportedAt, requireSupportedVersion } from "./supported-version.ts";
 import type { BlockRecord, OutcomeRecord } from "./tables.ts";
+import { loadRules } from "./supported-version.ts";
 
 /** The random seed of the engine's in-memory hash tables consists of 32-bit words. */
 const SECRET_WORD_RANGE = 2 ** 32;
@@ -131,7 +132,8 @@ export class BlockExecutor {
       `the block at height ${height} does not extend the previous block`,
     );
     // N-371: this is where an outdated node stops.
-    const { secret } = this.requireExecutable(height);
+    loadRules(this.store.state.store, this.store.path, block);
+    const { secret } = this.requireSalts(height);
     // T-18: the switch discards the old tree, which a restart needs until this block is durable.
     if (!equalBytes(secret, this.store.state.commitment.keying.secret)) this.store.flushWithTree();
     const applied = this.engine.applyBlock(inputOf(block, bodies));
@@ -149,7 +151,8 @@ export class BlockExecutor {
   speculate(block: BlockRecord, bodies: readonly Uint8Array[]): Digest | undefined {
     const { height, parentBlockHash } = block;
     const isNext = height === this.store.height + 1 && equalBytes(this.latestBlockHash(), parentBlockHash);
-    if (!isNext || !isSupportedAt(this.store.state.store, height)) return undefined;
+    // N-371: only a decided block may start an upgrade, which can stop the node or change its modules.
+    if (!isNext || versionsIn(viewOf(this.store.state.store), block).from === height) return undefined;
     return this.engine.speculate(inputOf(block, bodies));
   }
 
@@ -157,7 +160,7 @@ export class BlockExecutor {
   adopt({ height, stateRoot }: FinalityCertificate): BlockResult | undefined {
     this.engine.discardSpeculation();
     // The local state may already show that a download would be useless.
-    if (height > this.store.height) this.requireExecutable(height);
+    if (height > this.store.height) this.requireSalts(height);
     if (height > this.store.height || !this.store.hasOutcome(height)) return undefined;
     const outcome = this.store.outcome(height);
     this.requireMatch(outcome.stateRoot, stateRoot, `height ${height} is final with a different state root`);
@@ -201,10 +204,8 @@ export class BlockExecutor {
     return true;
   }
 
-  private requireExecutable(height: Height): SaltSource {
-    const { state, path } = this.store;
-    requireSupportedVersion(state.store, height, path);
-    return requireSaltSource(this.start.chain, viewOf(state.store), height);
+  private requireSalts(height: Height): SaltSource {
+    return requireSaltSource(this.start.chain, viewOf(this.store.state.store), height);
   }
 
   private latestBlockHash(): Digest {

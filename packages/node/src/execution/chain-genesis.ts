@@ -1,11 +1,9 @@
 import { certificateVerifier } from "@touchmark/client/light";
-import { loadedModules } from "@touchmark/client/native";
 import { type Genesis, isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
-import { assert, equalBytes, isRejection, must } from "@touchmark/core";
+import { assert, isRejection, must } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import {
   type Chain,
-  type CustomModuleEntry,
   genesisSettingsOf,
   initialStateOf,
   isSecretOf,
@@ -43,10 +41,6 @@ export function readChainGenesis(
   if (isRejection(start)) throw new NodeError("GENESIS_REFUSED", { at: "genesis", detail: `${start}` });
   const { chainId, digest, time, validators, writes } = start;
   assert(isSecretOf(nativeHasher, start, secret), "the ledger secret must match the genesis");
-  // N-474: without a module, this thread would reject its transactions and leave its records out of the state root.
-  const isLoaded = (entry: CustomModuleEntry) =>
-    loadedModules().some((it) => equalBytes(it.digest, entry.digest));
-  assert(start.channel?.modules.every(isLoaded) ?? true, "the custom modules of the genesis must be loaded");
   const chain = { ...ports, chainId, secret, laterSecrets, certificates: certificateVerifier(ports) };
   const store = new MemoryStore();
   const { root } = StateStore.create(chain, store, writes).head;

@@ -24,9 +24,8 @@ import {
   type StateHead,
   type StateView,
   type StoredEntry,
-  type VersionSchedule,
-  versionSchedule,
-  versions,
+  type Versions,
+  versionsOf,
   viewOf,
 } from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
@@ -49,6 +48,7 @@ import {
   tables,
 } from "./tables.ts";
 import { readLocation } from "./transaction-index.ts";
+import { loadModulesOf } from "../runtime/chain-modules.ts";
 
 /** A transaction that is in a block. */
 export interface FoundTransaction {
@@ -105,7 +105,14 @@ export class ChainReader {
 
   /** A running node's executor must have been started before this thread (N-391). */
   static async open(directory: string, options?: LevelReaderOptions): Promise<ChainReader> {
-    return new ChainReader(await LiveDatabase.open(resolve(directory), options));
+    const reader = new ChainReader(await LiveDatabase.open(resolve(directory), options));
+    try {
+      loadModulesOf(reader.view);
+      return reader;
+    } catch (error) {
+      await reader.close();
+      throw error;
+    }
   }
 
   get path(): string {
@@ -116,11 +123,9 @@ export class ChainReader {
     return headIn((key) => this.source.get(key), this.source.path).height;
   }
 
-  /** L-18: the ledger version of the latest executed block, and the versions that follow it. */
-  get versions(): VersionSchedule {
-    // The height is read first, so a concurrent block cannot make a version look active too early.
-    const { height } = this;
-    return versionSchedule(this.view.get(versions, SINGLETON_KEY), height);
+  /** L-18: the ledger version of the latest executed block, and the scheduled upgrade. */
+  get versions(): Versions {
+    return versionsOf(this.view);
   }
 
   /** N-49: the lowest stored height. If no block is stored yet, the height of the next block. */

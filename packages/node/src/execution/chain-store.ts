@@ -32,7 +32,6 @@ import { indexWrites, pruneWrites } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
 import { archiveWrites, type LaneHeader, LaneHistory } from "./lane-history.ts";
 import { SegmentWriter } from "./segment-writer.ts";
-import { requireSupportedVersion } from "./supported-version.ts";
 import {
   type BlockRecord,
   blockRecord,
@@ -49,6 +48,7 @@ import {
 } from "./tables.ts";
 import { readLocation } from "./transaction-index.ts";
 import { readUnflushedBlocks } from "./unflushed-blocks.ts";
+import { loadRules } from "./supported-version.ts";
 
 export interface ChainStoreOptions {
   readonly path: string;
@@ -162,7 +162,7 @@ export class ChainStore implements ArchiveStore {
       const blocks = await SegmentWriter.open("blocks", database, { disk, sync, segmentBytes });
       const lanes = await SegmentWriter.open("lanes", database, { disk, sync, segmentBytes });
       const opened = new ChainStore({ database, disk }, { blocks, lanes }, pages, start, options);
-      requireSupportedVersion(database, opened.height, path);
+      loadRules(database, path);
       for (const it of unflushed) opened.unflushed.push(it);
       return opened;
     } catch (error) {

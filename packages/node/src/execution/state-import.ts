@@ -23,7 +23,7 @@ import { WriteBuffer } from "../storage/write-buffer.ts";
 import { type ImportChunk, type ImportNeeds, LISTS_PER_REQUEST_MAX } from "../sync/snapshot-protocol.ts";
 import { consensusFieldsOf } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
-import { requireSupportedVersion, upgradeRequired } from "./supported-version.ts";
+import { loadRules, upgradeRequired } from "./supported-version.ts";
 import { recordWrite, tables } from "./tables.ts";
 
 /** Chunks arrive in the order of the tree, so few pages are needed twice. */
@@ -124,7 +124,7 @@ export class StateImport {
     store.flush();
     const { start, finality } = this.target;
     const { height, epoch, blockHash, stateRoot } = finality;
-    requireSupportedVersion(store, height, this.target.path);
+    loadRules(store, this.target.path);
     const state = requireState(start.chain, store, { paging: { pages, cacheBytes: TREE_CACHE_BYTES } });
     const { commitment, recentList } = state;
     const engine = new Engine({ registry, chain: start.chain, reader: store, commitment, recentList });

@@ -1,18 +1,35 @@
 /** N-372: a binary stops instead of working on a state or a block of a ledger version that it does not know. */
-import { type Reader, SUPPORTED_VERSION, versionAt, viewOf } from "@touchmark/state";
+import {
+  type BlockTiming,
+  type Reader,
+  SUPPORTED_VERSION,
+  type Upgrade,
+  versionsIn,
+  versionsOf,
+  viewOf,
+} from "@touchmark/state";
 import { NodeError } from "../runtime/errors.ts";
+import { loadChainModules, moduleObstacle } from "../runtime/chain-modules.ts";
 
 export function upgradeRequired(at: string, need: string): NodeError {
   const detail = `${need}, but this binary supports up to version ${SUPPORTED_VERSION}`;
   return new NodeError("UPGRADE_REQUIRED", { at, detail });
 }
 
-export function isSupportedAt(store: Pick<Reader, "get">, height: number): boolean {
-  return versionAt(viewOf(store), height) <= SUPPORTED_VERSION;
+/**
+ * L-18, N-1020: prepares this thread for the store's state, or for the block that follows it. Throws if the binary
+ * lacks the ledger version, or the home lacks a custom module.
+ */
+export function loadRules(store: Pick<Reader, "get">, at: string, block?: BlockTiming): void {
+  const view = viewOf(store);
+  const { active, modules, from } = block === undefined ? versionsOf(view) : versionsIn(view, block);
+  if (active > SUPPORTED_VERSION) throw upgradeRequired(at, `height ${from} requires version ${active}`);
+  loadChainModules(modules);
 }
 
-/** L-18: `height` is the height of the store's state, or a later one. */
-export function requireSupportedVersion(store: Pick<Reader, "get">, height: number, at: string): void {
-  const version = versionAt(viewOf(store), height);
-  if (version > SUPPORTED_VERSION) throw upgradeRequired(at, `height ${height} requires version ${version}`);
+/** L-1002: why this node cannot run the upgrade. Undefined if it can. */
+export function upgradeObstacle(upgrade: Upgrade): string | undefined {
+  if (upgrade.kind === "module") return moduleObstacle(upgrade.module);
+  if (upgrade.version <= SUPPORTED_VERSION) return undefined;
+  return `this binary supports up to version ${SUPPORTED_VERSION}`;
 }

@@ -15,22 +15,26 @@ import {
 import {
   encryptionKeys,
   envelopeSchema,
+  isSameUpgrade,
   joiningPeriod,
   missingReports,
   type Op,
-  REPORTED_FILES_MAX,
   registry,
-  SINGLETON_KEY,
-  type StateView,
+  REPORTED_FILES_MAX,
   signedBatch,
   signTransaction,
+  SINGLETON_KEY,
+  type StateView,
   TRANSACTION_BYTES_MAX,
-  validatorSet,
+  type Upgrade,
   validators,
+  validatorSet,
+  versionsOf,
   wasSecretUsed,
 } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
 import { trySign } from "../signer/key-holder.ts";
+import { upgradeObstacle } from "../execution/supported-version.ts";
 
 const schema = envelopeSchema(registry);
 const POLL_INTERVAL_MS = 1_000;
@@ -74,7 +78,7 @@ export interface ValidatorDutiesOptions {
 /**
  * The transactions that a node submits on its own with its validator key: the declaration that it is ready to
  * validate (E-2), its encryption key (N-191), its recovery key (K-1), a new ledger secret (L-59), evidence of
- * equivocation (S-5), and missing files (F-12).
+ * equivocation (S-5), its readiness for an upgrade (L-1002), and missing files (F-12).
  */
 export class ValidatorDuties {
   private readonly options: ValidatorDutiesOptions;
@@ -84,6 +88,7 @@ export class ValidatorDuties {
   private nextKeyAt = 0n;
   private nextRecoveryKeyAt = 0n;
   private nextSecretAt = 0n;
+  private lastReadiness: { upgrade: Upgrade; isReady: boolean; repeatAt: bigint } | undefined;
   private nextReportAt = 0n;
 
   constructor(options: ValidatorDutiesOptions) {
@@ -134,6 +139,7 @@ export class ValidatorDuties {
     if (record.status === "ACTIVE") this.registerEncryptionKey(record.participant, now);
     if (record.recovery === undefined) this.registerRecoveryKey(record.formerRecoveryKey, now);
     this.announceSecret(record.nextSecret, now);
+    this.declareReadiness(now);
     for (const [name, pending] of this.pendingEvidence) this.submitEvidence(name, pending, now);
   }
 
@@ -162,6 +168,24 @@ export class ValidatorDuties {
     if (announced !== undefined && equalBytes(announced, digest)) return;
     this.nextSecretAt = now + RESUBMIT_AFTER;
     this.submitOperation("announced a new ledger secret", { kind: "validator.setNextSecret", digest });
+  }
+
+  /** Also takes a declaration back, after a downgrade or the loss of a module's file. */
+  private declareReadiness(now: Nanos): void {
+    const { view, signer } = this.options;
+    const { scheduled } = versionsOf(view);
+    if (scheduled === undefined) {
+      this.lastReadiness = undefined;
+      return;
+    }
+    const { upgrade, ready } = scheduled;
+    const isReady = upgradeObstacle(upgrade) === undefined;
+    if (ready.some((it) => equalBytes(it, signer.publicKey)) === isReady) return;
+    const last = this.lastReadiness;
+    if (last?.isReady === isReady && isSameUpgrade(last.upgrade, upgrade) && now < last.repeatAt) return;
+    this.lastReadiness = { upgrade, isReady, repeatAt: now + RESUBMIT_AFTER };
+    const message = `declared this validator ${isReady ? "ready" : "not ready"} for the scheduled upgrade`;
+    this.submitOperation(message, { kind: "validator.setUpgradeReady", upgrade, isReady });
   }
 
   private submitEvidence(name: string, pending: PendingEvidence, now: Nanos): void {

@@ -127,6 +127,8 @@ const NETWORK_ERRORS = {
 const HALTED_ERRORS = {
   STATE_DIVERGED:
     "Local execution differs from the agreed result. Keep the data directory and investigate before restarting.",
+  MODULE_REQUIRED:
+    "The channel runs a custom module that this node cannot load. Get its package from another member, install it with `touchmark channel module install`, and start the node again.",
   UPGRADE_REQUIRED:
     "The chain has activated a ledger version that this binary does not support. Upgrade the binary and restart the node.",
 };

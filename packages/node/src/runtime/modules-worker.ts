@@ -7,5 +7,5 @@ import { loadModules } from "@touchmark/client/native";
 import { MODULES_WORKER_KEY, type ModulesWorkerData } from "./worker-rpc.ts";
 
 const { modules, entry }: ModulesWorkerData = Object(getEnvironmentData(MODULES_WORKER_KEY));
-await loadModules(modules);
+loadModules(modules);
 await import(entry);

@@ -10,6 +10,7 @@ import {
   type SnapshotStore,
   StateStore,
   type StoredEntry,
+  viewOf,
   type Write,
 } from "@touchmark/state";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
@@ -21,6 +22,7 @@ import { pack, toStoreError, unpack } from "./level-protocol.ts";
 import { LevelReader } from "./level-reader.ts";
 import { type Database, openLevel } from "./open-level.ts";
 import { DEFAULT_TREE_CACHE_BYTES, PageFiles } from "./page-files.ts";
+import { loadModulesOf } from "../runtime/chain-modules.ts";
 
 export interface LevelStoreOptions {
   /** A directory for this store alone. Created if it does not exist. */
@@ -290,6 +292,7 @@ export function requireState(
   store: SnapshotStore & { readonly path: string },
   options: OpenOptions,
 ): StateStore {
+  loadModulesOf(viewOf(store));
   const state = StateStore.open(chain, store, { ...options, onProgress: options.onProgress ?? reportBuild });
   if (!isRejection(state)) return state;
   throw new NodeError(CODES[state.code], { at: store.path, detail: state.toString() });

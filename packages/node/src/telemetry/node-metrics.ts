@@ -1,7 +1,14 @@
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import type { ReplicaEvent } from "@touchmark/consensus";
-import type { Height } from "@touchmark/core";
-import { SUPPORTED_VERSION, type VersionSchedule } from "@touchmark/state";
+import { bytesToHex, equalBytes, type Height, SECOND } from "@touchmark/core";
+import {
+  participants,
+  type StateView,
+  SUPPORTED_VERSION,
+  type Upgrade,
+  versionsOf,
+  votersOf,
+} from "@touchmark/state";
 import type { Gauge } from "prom-client";
 import { workTotals } from "../runtime/work-counters.ts";
 import { Metrics } from "./metrics.ts";
@@ -86,18 +93,25 @@ export class NodeMetrics {
     "deadlines_to_move",
     "Deadlines to extend before transactions resume",
   );
-  private readonly upgradeHeight = this.metrics.gauge("upgrade_height", "Height that needs a newer binary");
+  private readonly upgradeRequired = this.metrics.gauge(
+    "upgrade_required",
+    "1 if this node cannot run the scheduled upgrade",
+  );
+  private readonly upgradeReady = this.metrics.gauge(
+    "upgrade_ready",
+    "1 if the validator is ready for the scheduled upgrade",
+    ["name"],
+  );
   private readonly ledgerVersion = this.metrics.gauge("ledger_version", "Ledger version by stage", ["stage"]);
-  private readonly activationHeight = this.metrics.gauge(
-    "activation_height",
-    "First height of the scheduled ledger version",
+  private readonly upgradeTime = this.metrics.gauge(
+    "upgrade_timestamp_seconds",
+    "Time of the scheduled upgrade",
   );
   private readonly cpu = this.metrics.counter("cpu_seconds_total", "CPU time of all threads");
   private readonly sent = new Map<string, number>();
 
   constructor() {
-    for (const gauge of [this.uncertainty, this.stateFetched, this.upgradeHeight, this.activationHeight])
-      gauge.remove();
+    for (const gauge of [this.uncertainty, this.stateFetched, this.upgradeTime]) gauge.remove();
     const delay = monitorEventLoopDelay({ resolution: DELAY_SAMPLE_MS });
     delay.enable();
     this.metrics.sampledGauge(
@@ -168,14 +182,21 @@ export class NodeMetrics {
     if (status.networkHeight !== undefined) this.heights.set({ stage: "network" }, status.networkHeight);
   }
 
-  updateVersions({ active, scheduled }: VersionSchedule): void {
-    const [next] = scheduled;
+  updateVersions(view: StateView, canRun: (upgrade: Upgrade) => boolean): void {
+    const { active, scheduled } = versionsOf(view);
     this.ledgerVersion.reset();
     this.ledgerVersion.set({ stage: "active" }, active);
     this.ledgerVersion.set({ stage: "supported" }, SUPPORTED_VERSION);
-    if (next !== undefined) this.ledgerVersion.set({ stage: "scheduled" }, next.version);
-    setOrRemove(this.activationHeight, next?.from);
-    setOrRemove(this.upgradeHeight, scheduled.find((it) => it.version > SUPPORTED_VERSION)?.from);
+    setOrRemove(this.upgradeTime, scheduled && Number(scheduled.time / SECOND));
+    this.upgradeRequired.set(scheduled === undefined || canRun(scheduled.upgrade) ? 0 : 1);
+    this.upgradeReady.reset();
+    if (scheduled === undefined) return;
+    const { upgrade, ready } = scheduled;
+    if (upgrade.kind === "version") this.ledgerVersion.set({ stage: "scheduled" }, upgrade.version);
+    for (const { key, participant } of votersOf(view)) {
+      const name = view.get(participants, participant)?.name ?? bytesToHex(key);
+      this.upgradeReady.set({ name }, ready.some((it) => equalBytes(it, key)) ? 1 : 0);
+    }
   }
 
   updateGossip(peers: number, outboxSize: number): void {

@@ -13,7 +13,7 @@ test("L-50 N-478 the executor reports an exception in a handler once per block, 
     "ctx.emit(posted, { count });",
     'throw new TypeError("a planted bug");',
   );
-  await loadModules([readModulePackage(writeModulePackage(broken))]);
+  loadModules([readModulePackage(writeModulePackage(broken))]);
   const options = { path: join(temporaryDirectory(), "chain"), genesis: genesisOf() };
   const chain = new ChainBuilder(options.genesis);
   const post = () =>

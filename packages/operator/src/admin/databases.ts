@@ -20,6 +20,7 @@ import { attachLevel, type Database, LEVEL_OPTIONS, readMarker } from "@touchmar
 import { createWal, readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { chainSpace, diffStores, type Reader, SINGLETON_KEY, viewOf, type Write } from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
+import { loadModulesOf } from "@touchmark/node/runtime/chain-modules";
 
 const PAGE_ENTRIES = 1_000;
 
@@ -116,6 +117,7 @@ export async function openStoppedChain(home: string): Promise<StoppedChain> {
   const source = await LevelStore.open({ path: paths.chain });
   const origin = viewOf(source).get(chainSpace, SINGLETON_KEY);
   if (origin !== undefined && equalBytes(origin.genesis, start.genesis.digest)) {
+    loadModulesOf(viewOf(source));
     const blocks = new BlockHistory(source);
     const close = (): Promise<void> => {
       blocks.close();

@@ -161,7 +161,7 @@ async function openSource(path: string): Promise<DiffSource> {
     const byHeight = new Map(heights.map((it) => [it.height, it]));
     return { chainId, first: heights[0]?.height ?? height, height, at: (it) => byHeight.get(it) };
   }
-  await loadHomeModules(path);
+  loadHomeModules(path);
   const chain = await openStoppedChain(path);
   const reader = await ChainReader.open(chain.paths.chain);
   return {

@@ -1,5 +1,5 @@
 /** The checks of the node's place in the network. They need a running node. */
-import type { Overview } from "@touchmark/api";
+import { type Overview, scheduleToText } from "@touchmark/api";
 import { bytesToHex, equalBytes, MILLISECOND } from "@touchmark/core";
 import { isNewerRelease, RELEASE } from "@touchmark/node/runtime/release";
 import type { NodeReport } from "../admin/node-report.ts";
@@ -226,20 +226,28 @@ export const checkVersions = withNode(({ overview }, { shell }) => {
   const { status, ledger } = overview;
   const others = otherValidators(overview);
   const findings: Finding[] = [];
-  for (const { version, from } of ledger.scheduled) {
-    const activation = `Ledger version ${version} becomes active at height ${from}`;
-    if (version > ledger.supported) {
-      const message = `${activation}. This node supports only version ${ledger.supported}, and will stop there.`;
+  if (ledger.scheduled !== undefined) {
+    const { upgrade, ready } = ledger.scheduled;
+    const activation = `A vote has scheduled ${scheduleToText(ledger.scheduled)}`;
+    const isReady = (key: Uint8Array) => ready.some((it) => equalBytes(it, key));
+    if (upgrade.kind === "version" && upgrade.version > ledger.supported) {
+      const message = `${activation}. This node supports only version ${ledger.supported}, and will stop then.`;
       findings.push(
         critical("UPGRADE_REQUIRED", message, shell.andRestart(`Install a newer release. ${UPGRADE}`)),
       );
     }
-    const late = others.filter((it) => (it.health?.supported ?? version) < version).map(labelOf);
+    if (upgrade.kind === "module" && status.isValidator && !isReady(status.key)) {
+      const advice = fix("Install its package. If it is installed, the node's log says why it cannot run.");
+      findings.push(
+        critical("UPGRADE_REQUIRED", `${activation}. This node is not ready, and will stop then.`, advice),
+      );
+    }
+    const late = others.filter((it) => !isReady(it.key)).map(labelOf);
     if (late.length > 0)
       findings.push(
         warning(
           "PEER_UPGRADE_REQUIRED",
-          `${activation}, and these validators do not support it: ${late.join(", ")}.`,
+          `${activation}, and these validators are not ready: ${late.join(", ")}.`,
           fix("Ask their operators to upgrade."),
         ),
       );

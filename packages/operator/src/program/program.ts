@@ -124,7 +124,7 @@ class Invocation {
           this.leaveRoot();
           requireHomeAccess(this.home);
         }
-        if (!WITHOUT_OWN_CHAIN.some((it) => names.includes(it))) await loadHomeModules(this.home);
+        if (!WITHOUT_OWN_CHAIN.some((it) => names.includes(it))) loadHomeModules(this.home);
         else if (names.includes("set") || names.includes("signer")) requireHomeFormat(this.home);
       });
   }

@@ -21,7 +21,7 @@ export interface NodeView {
   readonly peers: PeerReport;
   readonly clocks: ValidatorClocks;
   /** N-373: one item for each current validator. */
-  readonly versions: readonly ValidatorVersion[];
+  readonly versions: readonly Pick<ValidatorVersion, "key" | "supported">[];
   readonly network: NetworkView;
 }
 

@@ -67,7 +67,8 @@ export async function overviewOf(service: Service, isOperator: boolean): Promise
     status: statusOf(service, status),
     networkHeight: status.networkHeight,
     ledger: {
-      ...chain.versions,
+      active: chain.versions.active,
+      scheduled: chain.versions.scheduled,
       supported: SUPPORTED_VERSION,
       secret: view.get(secretRotations, SINGLETON_KEY)?.at(-1),
     },

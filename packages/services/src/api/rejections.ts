@@ -1,29 +1,22 @@
 /** What the API adds to the code with which the mempool has rejected a transaction. */
 import { signedEnvelope } from "@touchmark/api";
-import { decode, Height, isRejection, type Nanos } from "@touchmark/core";
+import { decode, isRejection, type Nanos } from "@touchmark/core";
 import {
-  firstUnsupportedVersion,
-  openProposalKey,
   openProposals,
-  PARAMETERS,
   type StateView,
-  SUPPORTED_VERSION,
   TRANSACTION_BYTES_MAX,
+  UPGRADE_PROPOSAL_KEYS,
+  versionsOf,
+  WAIVED_NOTICE_MIN,
 } from "@touchmark/state";
+import { haveModulesChanged } from "@touchmark/node/runtime/chain-modules";
 
-/** All proposals of a version share this key. */
-const VERSION_PROPOSAL = openProposalKey({
-  kind: "version.activate",
-  version: SUPPORTED_VERSION + 1,
-  height: Height.min,
-});
-
-/** N-155: whether a ledger version that this node lacks could be active at `time`. `state` is not older than `horizon`. */
+/** N-155: whether rules that this node lacks could be active at `time`. `state` is not older than `horizon`. */
 export function mayUpgradeBy(state: StateView, horizon: Nanos | undefined, time: Nanos): boolean {
-  if (horizon === undefined || time >= horizon + PARAMETERS.versionDelay.min) return true;
-  return (
-    state.get(openProposals, VERSION_PROPOSAL) !== undefined || firstUnsupportedVersion(state) !== undefined
-  );
+  if (horizon === undefined || time >= horizon + WAIVED_NOTICE_MIN) return true;
+  const { scheduled } = versionsOf(state);
+  const isProposed = UPGRADE_PROPOSAL_KEYS.some((key) => state.get(openProposals, key) !== undefined);
+  return isProposed || scheduled !== undefined || haveModulesChanged(state);
 }
 
 /** The verifier threads return only a code, so this decodes the bytes again. */

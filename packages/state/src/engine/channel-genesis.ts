@@ -10,7 +10,6 @@ import {
   type Id,
   list,
   type Nanos,
-  text,
   tuple,
   type ValueOf,
   ZERO_DIGEST,
@@ -26,12 +25,7 @@ import { VALIDATORS_MAX } from "../records/engine.ts";
 import { chainName } from "../records/fields.ts";
 import { acct, publicKey } from "../records/identity.ts";
 import { type ChainHasher, chainDigest } from "./module.ts";
-
-export const CUSTOM_MODULES_MAX = 8;
-
-/** N-473: an npm package with a module that every node of the channel must run, and the SHA-256 of its code. */
-export const customModuleEntry = tuple({ name: text(1, 214), version: text(1, 64), digest: digestSchema });
-export type CustomModuleEntry = ValueOf<typeof customModuleEntry>;
+import { CUSTOM_MODULES_MAX, customModuleEntry } from "../records/custom.ts";
 
 export const genesisChannel = tuple({
   /** The main chain, and the validator set from which the channel follows it. */

@@ -1,7 +1,7 @@
 import { Duration } from "@touchmark/core";
 import { PARAMETERS, type ParameterName, parameters } from "../records/parameters.ts";
 import type { StateView } from "../store/keyspace.ts";
-import { versionAt } from "./versions.ts";
+import { versionsOf } from "./versions.ts";
 
 /** L-1040: what consensus uses from its next epoch. A parameter at its default value is undefined. */
 export interface ConsensusSettings {
@@ -33,7 +33,7 @@ export function consensusSettingsOf(
 /** The settings of epoch 0. */
 export function genesisSettingsOf(state: StateView): ConsensusSettings {
   return consensusSettingsOf(
-    versionAt(state, 0),
+    versionsOf(state).active,
     (name) => state.get(parameters, PARAMETERS[name].number)?.value,
   );
 }

@@ -1,5 +1,5 @@
 /** N-471: the definition of a custom module, and the rules that only the build enforces for built-in ones. */
-import { assert, valuesAt } from "@touchmark/core";
+import { assert, tuple, valuesAt } from "@touchmark/core";
 import {
   CUSTOM_EVENT_BYTES_MAX,
   CUSTOM_NUMBERS,
@@ -116,4 +116,28 @@ export function checkCustomModules(builtIn: readonly Module[], custom: readonly 
     checkManifest(module.manifest);
     checkBehaviour(module, builtInEvents);
   }
+}
+
+/** By declaration, everything that stored records, timers, blocks and indexes depend on. */
+function formatsOf(module: CustomModule): ReadonlyMap<string, string> {
+  const formats = new Map<string, string>();
+  const add = (label: string, ...parts: readonly unknown[]) => formats.set(label, JSON.stringify(parts));
+  const { keyspaces, refusals } = module.manifest;
+  const spaces: readonly Partial<Entity>[] = keyspaces;
+  for (const { name, number, key, value, position, idKind, linkIndex } of spaces)
+    add(`keyspace ${name}`, number, key?.shape, value?.shape, position, idKind, linkIndex);
+  for (const { name, number, fields } of Object.values(module.operations))
+    add(`operation ${name}`, number, tuple(fields).shape);
+  for (const { name, number, fields, postpone } of module.timers)
+    add(`timer ${name}`, number, tuple(fields).shape, postpone === undefined);
+  for (const { name, number, fields } of eventsOf(module).filter((it) => isCustomNumber(it.number)))
+    add(`event ${name}`, number, tuple(fields).shape);
+  for (const [code, [number]] of Object.entries(refusals)) add(`refusal code ${code}`, number);
+  return formats;
+}
+
+/** N-1021: the first declaration that a replacement removes, or whose number or format it changes. */
+export function findIncompatibility(replaced: CustomModule, next: CustomModule): string | undefined {
+  const formats = formatsOf(next);
+  return [...formatsOf(replaced)].find(([label, format]) => formats.get(label) !== format)?.[0];
 }

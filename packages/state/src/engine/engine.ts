@@ -1,7 +1,7 @@
 /**
  * Executes blocks. For each block the engine:
  *
- * 1. switches to the next validator set if the block starts an epoch (L-19);
+ * 1. starts an upgrade that is due (L-18), and switches to the next validator set if the block starts an epoch (L-19);
  * 2. runs each transaction in order, preceded by the timers due before its timestamp (L-10);
  * 3. runs the remaining timers due up to the block's `timersUntil`;
  * 4. records the block's transaction list (L-4), its hash (L-16) and its ledger header (L-34);
@@ -56,7 +56,8 @@ import {
   suspendsAt,
 } from "./validators.ts";
 import { type ConsensusSettings, consensusSettingsOf } from "./consensus-settings.ts";
-import { versionAt } from "./versions.ts";
+import { blockTimeOf, versions, versionsIn, versionsOf } from "./versions.ts";
+import { retryParkedTimers } from "./timers/parked-timers.ts";
 
 /** A block as delivered by consensus, with its transaction bodies. */
 export interface BlockInput {
@@ -180,7 +181,12 @@ export class Engine {
 
   /** Executes the next block. The writes of the previous block must already be in the store. */
   applyBlock(block: BlockInput): AppliedBlock {
-    const { commitment, reader } = this.options;
+    const { commitment, reader, registry } = this.options;
+    // N-1020: the caches hold the keyspaces and schemas of the previous custom modules.
+    if (this.execution.operations !== registry.operations) {
+      this.discardSpeculation();
+      this.execution = new Execution(this.options);
+    }
     const speculation = this.keepSpeculationOf(block);
     if (speculation === undefined) {
       const output = this.run(block, false);
@@ -278,6 +284,7 @@ function isSameBlock(a: BlockInput, b: BlockInput): boolean {
  */
 class Execution {
   readonly undo = new UndoLog();
+  readonly operations: Registry["operations"];
   /** Has the ledger secret of the last block that was started. Its hasher charges no quota. */
   salts: SaltSource;
   private readonly options: EngineOptions;
@@ -298,6 +305,7 @@ class Execution {
     const { registry, chain, reader, cacheSize = DEFAULT_CACHE_SIZE, hashSecret = NO_SECRET } = options;
     const { undo } = this;
     this.options = options;
+    this.operations = registry.operations;
     this.salts = chain;
     this.overlay = new Overlay(reader, cacheSize, hashSecret, undo);
     this.recent = new RecentTransactions(chain, hashSecret, undo);
@@ -347,14 +355,19 @@ class Execution {
     this.overlay.evict();
     this.salts = must(saltSourceAt(this.options.chain, this.overlay, height), "the ledger secret");
     this.context.salts = { ...this.context.chain, secret: this.salts.secret };
+    const rules = versionsIn(this.overlay, block);
+    if (rules.from === height) {
+      this.overlay.put(versions, SINGLETON_KEY, rules);
+      // L-52: the upgrade may fix the bug that parked them.
+      retryParkedTimers(this.overlay);
+    }
     advanceEpoch(this.overlay, epoch);
     // K-2: the operators checked the new keys against the parent's state, so no timer may run first.
     if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
-    this.runner.beginBlock(height, epoch, block.blockHash);
+    this.runner.beginBlock(height, epoch, block.blockHash, rules.active);
     this.context.validatesOutput = validatesOutput;
     this.timers.beginBlock(block.timersUntil);
-    const lastTime = block.transactions.at(-1)?.time ?? block.timersUntil;
-    this.context.blockClock = lastTime > block.timersUntil ? lastTime : block.timersUntil;
+    this.context.blockClock = blockTimeOf(block);
     let clock = Nanos.of(0n);
     let done = 0;
     const sendersLeft = () =>
@@ -472,7 +485,7 @@ class Execution {
       nextTimerDue: this.timers.nextDue(overlay.get(ledgerHead, SINGLETON_KEY)?.header.time),
       validators: current,
       nextValidators: isUnchanged ? undefined : next,
-      nextSettings: consensusSettingsOf(versionAt(overlay, height), (name) => this.context.parameter(name)),
+      nextSettings: consensusSettingsOf(versionsOf(overlay).active, (name) => this.context.parameter(name)),
       joiners: joinersOf(overlay),
       suspends: suspendsAt(overlay, height),
       suspended: suspendedOf(overlay),

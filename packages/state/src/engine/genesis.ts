@@ -19,7 +19,6 @@ import {
   Epoch,
   equalBytes,
   type Hasher,
-  Height,
   type Id,
   integer,
   list,
@@ -80,7 +79,7 @@ import { parameterNamesAt, updateDefaults } from "./limits/parameter-versions.ts
 import { type Chain, chainDigest } from "./module.ts";
 import { indexName } from "./participant-names.ts";
 import { validatorSet, validators } from "./validators.ts";
-import { SUPPORTED_VERSION, versions } from "./versions.ts";
+import { INITIAL_VERSIONS, SUPPORTED_VERSION, versions } from "./versions.ts";
 
 const PARTICIPANTS_MAX = 1_024;
 const CURRENCIES_MAX = 64;
@@ -404,8 +403,9 @@ function writeState({ hasher }: GenesisPorts, body: GenesisBody, digest: Digest,
   updateDefaults(overlay, 1, body.ledgerVersion);
   for (const { number, value } of body.parameters) overlay.put(parameters, number, value);
   overlay.put(enabledDomains, SINGLETON_KEY, body.domains);
-  if (body.ledgerVersion > 1)
-    overlay.put(versions, SINGLETON_KEY, [{ version: body.ledgerVersion, from: Height.of(0) }]);
+  const modules = body.channel?.modules ?? [];
+  if (body.ledgerVersion > 1 || modules.length > 0)
+    overlay.put(versions, SINGLETON_KEY, { ...INITIAL_VERSIONS, active: body.ledgerVersion, modules });
   for (const { key, participant, encryptionKey } of body.validators) {
     const record = {
       participant: idOf(participant),

@@ -38,7 +38,7 @@ import { Refusal } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
 import { runAll } from "./runner.ts";
 import type { Envelope } from "./transaction.ts";
-import { firstUnsupportedVersion, versionAt } from "./versions.ts";
+import { SUPPORTED_VERSION, versionsOf } from "./versions.ts";
 
 export interface PreviewRequest extends Pick<Envelope, "sender" | "for" | "ops"> {
   readonly registry: Registry;
@@ -80,9 +80,12 @@ function predict(reader: EntryReader, request: PreviewRequest): Preview {
   const state = viewOf(reader);
   const header = state.get(ledgerHead, SINGLETON_KEY)?.header;
   if (header === undefined) return { kind: "unknown", reason: "the chain has no block yet" };
-  if (firstUnsupportedVersion(state) !== undefined)
+  const { active, scheduled } = versionsOf(state);
+  if (active > SUPPORTED_VERSION)
     return { kind: "unknown", reason: "the chain has a ledger version that this client does not support" };
   const time = now > header.time ? now : header.time;
+  if (scheduled !== undefined && scheduled.ready.length > 0 && scheduled.time <= time + validFor)
+    return { kind: "unknown", reason: "an upgrade may start before the transaction executes" };
   const expected = runInBlock(reader, request, header.height + 1, time);
   if (expected.kind !== "refused") return expected;
   const { code, opIndex } = expected.refusal;
@@ -117,7 +120,7 @@ function runInBlock(reader: EntryReader, request: PreviewRequest, height: number
   const context = new PreviewContext(overlay, request, (id) => newIds.push(bytesToHex(id)));
   context.height = Height.of(height);
   context.blockHash = chainDigest(chain, "preview-block", u64ToBytes(time));
-  context.version = versionAt(overlay, height);
+  context.version = versionsOf(overlay).active;
   const actor = resolveActor(overlay, time, sender, request.for);
   if (isRejection(actor)) return refused(new Refusal(actor.code, {}), undefined);
   context.begin(chainDigest(chain, "preview-transaction", u64ToBytes(time)), time, actor);

@@ -38,7 +38,7 @@ import type { Named, Registry } from "./registry.ts";
 import { finishStaffTransaction, STAFF_CHECK } from "./staff.ts";
 import type { TimerRunner } from "./timers/timer-runner.ts";
 import type { Transaction } from "./transaction.ts";
-import { isWithdrawn, requiredVersion, versionAt } from "./versions.ts";
+import { isWithdrawn, requiredVersion } from "./versions.ts";
 
 interface RunnerDependencies {
   readonly overlay: Overlay;
@@ -117,8 +117,8 @@ export class Runner {
     this.collector = new SignatureCollector(deps);
   }
 
-  beginBlock(height: Height, epoch: Epoch, blockHash: Digest): void {
-    const { context, overlay } = this.deps;
+  beginBlock(height: Height, epoch: Epoch, blockHash: Digest, version: number): void {
+    const { context } = this.deps;
     this.work = new BlockWork();
     this.dryRunWork = new BlockWork();
     for (const it of [context, this.collector.context]) {
@@ -127,7 +127,7 @@ export class Runner {
       it.blockHash = blockHash;
       it.faults = [];
       // L-18: the version is fixed for the whole block.
-      it.version = versionAt(overlay, height);
+      it.version = version;
     }
   }
 

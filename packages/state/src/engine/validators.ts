@@ -44,7 +44,7 @@ import { includesId, isSameId, withoutId } from "./checks.ts";
 import { check, refuse } from "./refusal.ts";
 
 /** The maximum number of validators and joiners together. */
-const MEMBERS_MAX = 64;
+export const MEMBERS_MAX = 64;
 
 const validatorRecord = tuple({
   participant: acct,
@@ -119,6 +119,12 @@ export function readMembers(state: StateView): readonly Member[] {
     key,
     ...must(state.get(validators, key), "a member's validator record"),
   }));
+}
+
+/** ⌈(n + f + 1) / 2⌉, the same quorum as in consensus. */
+export function quorumOf(n: number): number {
+  const faulty = Math.floor((n - 1) / 3);
+  return Math.ceil((n + faulty + 1) / 2);
 }
 
 /** The number of validators that may join, and that may leave, in one epoch. */

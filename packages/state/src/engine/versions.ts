@@ -1,12 +1,29 @@
 /**
- * L-18: the ledger version in force at each height, and the operations that a vote has withdrawn (disabled).
+ * L-18: the ledger version and the custom modules in force, the scheduled upgrade, and the operations that a vote
+ * has withdrawn (disabled).
  */
 
-import { Height, integer, list, tuple, type ValueOf, versionOf } from "@touchmark/core";
+import {
+  encode,
+  equalBytes,
+  Height,
+  integer,
+  list,
+  Nanos,
+  optional,
+  tuple,
+  type ValueOf,
+  variant,
+  versionOf,
+} from "@touchmark/core";
 import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../store/keyspace.ts";
 import type { Named, Registry } from "./registry.ts";
 import { LATER_VERSIONS, latestVersion } from "./version-numbers.ts";
+import { CUSTOM_MODULES_MAX, customModuleEntry, withModule } from "../records/custom.ts";
+import { publicKey } from "../records/identity.ts";
+import { includesId } from "./checks.ts";
+import { type KeyChange, MEMBERS_MAX, quorumOf, readValidatorSet, validators } from "./validators.ts";
 
 export const VERSION_MAX = 65_535;
 
@@ -23,21 +40,47 @@ export function requiredVersion(
   return Math.max(since, versionOf(registry.operationSchema, op));
 }
 
-/** The most version activations stored, counting the one in force and the scheduled ones. */
-export const ACTIVATIONS_MAX = 16;
 const WITHDRAWN_MAX = 1_024;
 
-const activation = tuple({ version: integer(1, VERSION_MAX), from: Height.schema });
+export const upgradeSchema = variant({
+  version: [1, { version: integer(2, VERSION_MAX) }],
+  module: [2, { module: customModuleEntry }],
+});
+export type Upgrade = ValueOf<typeof upgradeSchema>;
 
-/**
- * The activation in force and the scheduled ones, in ascending order. Version 1 has no entry. A chain that
- * starts at a later version has an activation from height 0.
- */
+export const scheduledUpgrade = tuple({
+  upgrade: upgradeSchema,
+  time: Nanos.schema,
+  /** L-1002: the validator keys whose nodes have declared that they can run it. */
+  ready: list(publicKey, 0, MEMBERS_MAX),
+});
+export type ScheduledUpgrade = ValueOf<typeof scheduledUpgrade>;
+
+const versionsRecord = tuple({
+  active: integer(1, VERSION_MAX),
+  modules: list(customModuleEntry, 0, CUSTOM_MODULES_MAX),
+  /** The first block of the latest upgrade, or 0. */
+  from: Height.schema,
+  scheduled: optional(scheduledUpgrade),
+  /** L-1001: set when a vote removes a validator that did not agree. */
+  noWaiverUntil: optional(Nanos.schema),
+});
+export type Versions = ValueOf<typeof versionsRecord>;
+
+/** Applies while the state has no entry. */
+export const INITIAL_VERSIONS: Versions = {
+  active: 1,
+  modules: [],
+  from: Height.of(0),
+  scheduled: undefined,
+  noWaiverUntil: undefined,
+};
+
 export const versions = keyspace(
   "versions",
   ENGINE_KEYSPACES.versions,
   SINGLETON_SCHEMA,
-  list(activation, 1, ACTIVATIONS_MAX),
+  versionsRecord,
   "public",
 );
 
@@ -50,33 +93,49 @@ export const withdrawn = keyspace(
   "public",
 );
 
-export type Activation = ValueOf<typeof activation>;
-
-export interface VersionSchedule {
-  /** The version of the block at the state's height. */
-  readonly active: number;
-  readonly scheduled: readonly Activation[];
+export function versionsOf(state: StateView): Versions {
+  return state.get(versions, SINGLETON_KEY) ?? INITIAL_VERSIONS;
 }
 
-/** Splits the `versions` entry of the state at this height. */
-export function versionSchedule(
-  activations: readonly Activation[] | undefined,
-  height: number,
-): VersionSchedule {
-  return {
-    active: activations?.findLast((it) => it.from <= height)?.version ?? 1,
-    scheduled: activations?.filter((it) => it.from > height) ?? [],
-  };
+export function isSameUpgrade(a: Upgrade, b: Upgrade): boolean {
+  return equalBytes(encode(upgradeSchema, a), encode(upgradeSchema, b));
 }
 
-/** Valid only for the current height or a later one, because superseded activations are deleted. */
-export function versionAt(state: StateView, height: number): number {
-  return versionSchedule(state.get(versions, SINGLETON_KEY), height).active;
+/** L-1002: without a quorum that can run it, an upgrade would stop the chain, and no vote could undo it. */
+export function hasReadyQuorum(state: StateView, { ready }: ScheduledUpgrade): boolean {
+  const { current } = readValidatorSet(state);
+  const counted = current.filter(
+    (key) => includesId(ready, key) && state.get(validators, key)?.suspendedAt === undefined,
+  );
+  return counted.length >= quorumOf(current.length);
 }
 
-/** The first activation of a version that this binary does not support. */
-export function firstUnsupportedVersion(state: StateView): Activation | undefined {
-  return state.get(versions, SINGLETON_KEY)?.find((it) => it.version > SUPPORTED_VERSION);
+/** The parts of a block that decide whether it starts an upgrade. */
+export interface BlockTiming {
+  readonly height: Height;
+  readonly timersUntil: Nanos;
+  readonly transactions: readonly { readonly time: Nanos }[];
+  readonly keyChanges?: readonly KeyChange[] | undefined;
+}
+
+/** The time in the block's ledger header. */
+export function blockTimeOf({ transactions, timersUntil }: BlockTiming): Nanos {
+  const last = transactions.at(-1)?.time ?? timersUntil;
+  return last > timersUntil ? last : timersUntil;
+}
+
+/** L-18: the rules under which a block runs. `state` is that of its parent. */
+export function versionsIn(state: StateView, block: BlockTiming): Versions {
+  const before = versionsOf(state);
+  const { scheduled } = before;
+  // K-2: a recovery replaces the nodes that declared themselves ready.
+  if (scheduled === undefined || block.keyChanges !== undefined) return before;
+  if (blockTimeOf(block) < scheduled.time || !hasReadyQuorum(state, scheduled)) return before;
+  const { upgrade } = scheduled;
+  const started = { ...before, from: block.height, scheduled: undefined };
+  return upgrade.kind === "version"
+    ? { ...started, active: upgrade.version }
+    : { ...started, modules: withModule(before.modules, upgrade.module) };
 }
 
 export function isWithdrawn(state: StateView, operation: number): boolean {

@@ -1,5 +1,5 @@
 /** N-471: the numbers and refusal codes of custom modules. */
-import { assert, type Brand } from "@touchmark/core";
+import { assert, type Brand, digestSchema, text, tuple, type ValueOf } from "@touchmark/core";
 import type { Entity, Manifest } from "./manifest.ts";
 
 /**
@@ -10,6 +10,17 @@ export const CUSTOM_NUMBERS = { first: 30_000, last: 31_999 } as const;
 
 /** Keeps the largest page of proven events within the codec's size limit (W-1). */
 export const CUSTOM_EVENT_BYTES_MAX = 2_048;
+
+export const CUSTOM_MODULES_MAX = 8;
+
+/** N-473: an npm package with a module that every node of the channel must run, and the SHA-256 of its code. */
+export const customModuleEntry = tuple({ name: text(1, 214), version: text(1, 64), digest: digestSchema });
+export type CustomModuleEntry = ValueOf<typeof customModuleEntry>;
+
+/** L-1004: replaces the module of the same name, or adds a new one. */
+export function withModule<T extends CustomModuleEntry>(modules: readonly T[], module: T): readonly T[] {
+  return [...modules.filter((it) => it.name !== module.name), module];
+}
 
 export function isCustomNumber(number: number): boolean {
   return Number.isInteger(number) && number >= CUSTOM_NUMBERS.first && number <= CUSTOM_NUMBERS.last;

@@ -13,7 +13,6 @@ import {
   Epoch,
   encode,
   equalBytes,
-  Height,
   ID_BYTES,
   type Id,
   idSchema,
@@ -40,6 +39,7 @@ import { acct, participants, publicKey, roleSchema } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { parameterValueSchema, RAISED_LIMIT_FIELDS } from "./parameter-definitions.ts";
 import type { ParameterName } from "./parameters.ts";
+import { customModuleEntry } from "./custom.ts";
 
 // G-2, G-5: the actions that can be proposed, with the threshold, delay and veto rule of each. Action numbers
 // are part of the wire format: never change or reuse one.
@@ -47,6 +47,8 @@ import type { ParameterName } from "./parameters.ts";
 const participant = { participant: acct } as const;
 const currency = { currency: currencyCode } as const;
 const operation = { operation: integer(1, 65_535) } as const;
+/** L-1001: a proposal that waives the delay needs the vote of every validator. */
+const upgradeTiming = { time: Nanos.schema, waivesDelay: boolean } as const;
 const parkedNumber = integer(1, Number.MAX_SAFE_INTEGER);
 
 /** G-7: an organisation, which may have no account yet, and the key of its validator. */
@@ -73,7 +75,10 @@ export const ACTION_KINDS = {
   "participant.suspend": [9, participant],
   "participant.reinstate": [10, participant],
   "recovery.stop": [11, participant],
-  "version.activate": [12, { version: integer(2, 65_535), height: Height.schema }],
+  "version.activate": [12, { version: integer(2, 65_535), ...upgradeTiming }],
+  /** L-1004: in a channel. Adds a custom module, or replaces the one of the same name. */
+  "module.activate": [4150, { module: customModuleEntry, ...upgradeTiming }],
+  "upgrade.cancel": [4151, {}],
   "kind.withdraw": [13, operation],
   "kind.restore": [14, operation],
   /** `digest` identifies an off-chain document that justifies the payment. */
@@ -150,7 +155,10 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
   "recovery.stop": URGENT_RULE,
   "recall.withdraw": URGENT_RULE,
   "recall.withdrawAll": URGENT_RULE,
-  "version.activate": { threshold: "quorum", delay: "versionDelay", veto: false },
+  // L-1000: the delay comes after the execution, so that a vote can still cancel the upgrade.
+  "version.activate": QUORUM_RULE,
+  "module.activate": QUORUM_RULE,
+  "upgrade.cancel": QUORUM_RULE,
   "kind.withdraw": QUORUM_RULE,
   "kind.restore": QUORUM_RULE,
   "fund.spend": VETOABLE_RULE,
@@ -199,6 +207,8 @@ function targetOf(action: Action): Uint8Array {
     case "timer.pause":
     case "timer.retry":
     case "version.activate":
+    case "module.activate":
+    case "upgrade.cancel":
     case "fundBps":
       return NO_TARGET;
     default:
@@ -209,6 +219,17 @@ function targetOf(action: Action): Uint8Array {
 /** The action's key in `openProposals`. */
 export function openProposalKey(action: Action): { readonly action: number; readonly target: Uint8Array } {
   return { action: ACTION_KINDS[action.kind][0], target: targetOf(action) };
+}
+
+export type UpgradeAction = Extract<Action, { kind: "version.activate" | "module.activate" }>;
+
+/** The keys in `openProposals` of the actions that change the scheduled upgrade. */
+export const UPGRADE_PROPOSAL_KEYS = (["version.activate", "module.activate", "upgrade.cancel"] as const).map(
+  (kind) => ({ action: ACTION_KINDS[kind][0], target: NO_TARGET }),
+);
+
+export function isUpgradeAction(action: Action): action is UpgradeAction {
+  return action.kind === "version.activate" || action.kind === "module.activate";
 }
 
 /** G-1: the only proposal that a participant without a validator can open. */
@@ -334,8 +355,17 @@ export const governanceManifest = {
       "This action cannot change the parameter",
       "See docs/reference/operations.md.",
     ],
-    VERSION_ORDER: [1008, "Versions must be activated in order", "Use a higher version and height."],
-    HEIGHT_PASSED: [1009, "Activation height has passed or is too near", "Choose a later height."],
+    VERSION_ORDER: [1008, "Version is not later than the active one", "Use a higher version."],
+    NOTICE_TOO_SHORT: [
+      1009,
+      "Upgrade would start too soon",
+      "Choose a later time, and leave time for the vote. For a security fix, all validators together can waive the delay.",
+    ],
+    WAIVER_BLOCKED: [
+      4150,
+      "Delay cannot be waived, because a validator was recently removed without its consent",
+      "Schedule the upgrade with the full delay.",
+    ],
     NOT_WITHDRAWABLE: [1010, "Operation is always allowed and cannot be disabled", "Name another operation."],
     EVIDENCE_INVALID: [1011, "Evidence does not prove an offence", "Submit two conflicting messages."],
     EVIDENCE_UNSIGNED: [1012, "A signature in the evidence is invalid", "Submit the messages unaltered."],

@@ -42,6 +42,7 @@ import { derived, KEYSPACE_NUMBERS } from "../records/all.ts";
 import { numberOfKey } from "../store/keyspace.ts";
 import { readAll, type Store, type Write } from "../store/store.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotChunk, snapshotChunk } from "./format.ts";
+import { isCustomNumber } from "../records/custom.ts";
 
 export type ImportCode =
   | ChunkCode
@@ -168,7 +169,9 @@ export class SnapshotImport {
 
   /** T-9: verifies the chunk and advances the sequence. Returns the rejection, if any. */
   private verify({ proof, leaves }: SnapshotChunk, hasher: EntryHasher) {
-    const unknown = leaves.find(({ key }) => !knownNumbers().has(numberOfKey(key)));
+    // N-1020: only the complete state says which custom modules it needs.
+    const isKnown = (number: number) => knownNumbers().has(number) || isCustomNumber(number);
+    const unknown = leaves.find(({ key }) => !isKnown(numberOfKey(key)));
     // The proof comes first, so that a forged entry cannot pass for a newer ledger version (N-372).
     const sequence =
       unknown === undefined

@@ -1,113 +1,84 @@
-/** N-375: chooses the height of a ledger version's activation, and reports whether the validators are ready. */
+/** N-375: chooses the time of an upgrade, and reports whether the validators are ready. */
 
-import { getLedgerVersions, listBlocks } from "@touchmark/api";
-import { ApiError, InputError } from "@touchmark/client";
+import { getLedgerVersions, readinessToText, scheduleToText, validatorNames } from "@touchmark/api";
+import { InputError } from "@touchmark/client";
 import { timeToText } from "@touchmark/client/text";
-import { Duration, Height, SECOND } from "@touchmark/core";
-import { type Action, validators } from "@touchmark/state";
-import { participantName } from "../records/names.ts";
+import { Duration, durationToText, Nanos } from "@touchmark/core";
+import { isSameUpgrade, quorumOf, type UpgradeAction, upgradeOf, WAIVED_NOTICE_MIN } from "@touchmark/state";
+import { field } from "../fields/field.ts";
 import type { TaskClient } from "../runtime/client.ts";
+import type { Values } from "../runtime/field.ts";
 
-export type ActivationAction = Extract<Action, { kind: "version.activate" }>;
+export const TIMING_FIELDS = {
+  startsAt: field.deadline("Activate at", "A time, such as 2030-03-01T09:00Z").optional().flag("at"),
+  notice: field
+    .duration("Activate in", "A period from now. The default is twice the shortest notice")
+    .optional()
+    .flag("in"),
+  waivesDelay: field
+    .flag(
+      "Waive the delay",
+      "For a security fix: shorten the notice to 10 minutes. Every validator must vote yes",
+    )
+    .flag("waive-delay"),
+};
 
-/** V-3: an idle network makes a block this often. */
-const IDLE_INTERVAL = 60n * SECOND;
-/** The block rate is averaged over this many blocks, if the node has them. */
-const RATE_BLOCKS = 1_000_000;
-const RECENT_BLOCKS = 1_000;
-/** Besides one for each vote: the blocks that open and execute the proposal, and a margin. */
-const PROPOSAL_BLOCKS = 4;
-
-/** The average time between blocks, as the node reports it. */
-async function blockInterval({ api }: TaskClient): Promise<bigint> {
-  const { items } = await api.call(listBlocks, { limit: RECENT_BLOCKS });
-  const [latest] = items;
-  if (latest === undefined) return IDLE_INTERVAL;
-  const before = Height.of(Math.max(2, latest.height - RATE_BLOCKS));
-  const old = await api.call(listBlocks, { before, limit: 1 }).catch((error: unknown) => {
-    if (error instanceof ApiError && error.code === "BLOCK_PRUNED") return undefined;
-    throw error;
-  });
-  const first = old?.items[0] ?? items.at(-1) ?? latest;
-  if (first.height >= latest.height) return IDLE_INTERVAL;
-  const interval = (latest.horizon - first.horizon) / BigInt(latest.height - first.height);
-  return interval > 0n && interval < IDLE_INTERVAL ? interval : IDLE_INTERVAL;
+/** The default is twice the shortest notice, which leaves as long again for the vote. */
+export async function upgradeTiming(
+  client: TaskClient,
+  { startsAt, notice, waivesDelay }: Values<typeof TIMING_FIELDS>,
+): Promise<Pick<UpgradeAction, "time" | "waivesDelay">> {
+  if (startsAt !== undefined && notice !== undefined)
+    throw new InputError("both a time and a period are given", "Leave one of them out.");
+  const delay = await client.parameter("versionDelay");
+  const shortest = waivesDelay && WAIVED_NOTICE_MIN < delay ? WAIVED_NOTICE_MIN : delay;
+  return { time: client.after(startsAt ?? notice ?? Duration.of(2n * shortest)), waivesDelay };
 }
 
-/**
- * The height that the chain will reach after `notice` at its average block rate. The default is twice the
- * delay between a proposal's passing and its execution, which leaves as long again for the vote.
- */
-export async function activationHeight(client: TaskClient, notice?: Duration): Promise<Height> {
-  const wait = notice ?? 2n * (await client.parameter("versionDelay"));
-  const [{ height }, status] = await Promise.all([client.ledgerVersions(), client.api.status()]);
-  const blocks = Number(wait / (await blockInterval(client)));
-  return Height.of(height + blocks + status.validators + PROPOSAL_BLOCKS);
-}
-
-/** Throws if the ledger would refuse to open the proposal. */
-export async function checkActivation(client: TaskClient, action: ActivationAction): Promise<void> {
-  const { active, scheduled, height } = await client.ledgerVersions();
-  const latest = scheduled.at(-1);
-  if (action.version <= (latest?.version ?? active))
-    throw new InputError(
-      latest === undefined
-        ? `this network already runs ledger version ${active}`
-        : `ledger version ${latest.version} is already scheduled for block ${latest.from}`,
-      "Only a later version can be activated.",
-      "VERSION_ORDER",
-    );
-  if (action.height <= height)
-    throw new InputError(
-      `the chain is at height ${height}, so it has passed height ${action.height}`,
-      "Choose a later height, or leave the height out to have one chosen.",
-      "HEIGHT_PASSED",
-    );
+/** Catches a mistyped version before anyone votes on it. */
+export async function requireSupport(client: TaskClient, version: number): Promise<void> {
+  const { validators } = await client.api.call(getLedgerVersions);
+  const lacking = validators.filter((it) => (it.supported ?? 0) < version);
+  const [count, needed] = [validators.length - lacking.length, quorumOf(validators.length)];
+  if (count >= needed) return;
+  throw new InputError(
+    `${count} of ${validators.length} validators are known to support ledger version ${version}, and ${needed} must`,
+    `Check the number, or wait until these validators have upgraded: ${validatorNames(lacking)}. You can also allow an unsupported version, which then waits for them.`,
+  );
 }
 
 export interface ActivationOutlook {
-  /** For example "in 120 blocks, about 2027-01-31 12:00". */
   readonly expected: string;
-  /** For example "3 of 4 validators support version 2". */
-  readonly support: string;
+  /** Absent for a module that is not scheduled yet, because nodes do not report what is installed. */
+  readonly support: string | undefined;
   readonly warnings: readonly string[];
 }
 
 /** N-373: uses the reports of the node and the validators, which are not proven. */
 export async function activationOutlook(
   client: TaskClient,
-  { version, height }: Pick<ActivationAction, "version" | "height">,
-  hasPassed: boolean,
+  action: UpgradeAction,
 ): Promise<ActivationOutlook> {
-  const [status, { validators: reports }] = await Promise.all([
-    client.api.status(),
-    client.api.call(getLedgerVersions),
-  ]);
-  const blocks = Math.max(0, height - status.finalHeight);
-  const wait = Duration.of(BigInt(blocks) * (await blockInterval(client)));
-  const namesOf = async (items: typeof reports) => {
-    const records = await Promise.all(items.map(({ key }) => client.get(validators, key)));
-    const names = records.flatMap((it) =>
-      it === undefined ? [] : [participantName(client, it.participant)],
-    );
-    return (await Promise.all(names)).sort().join(", ");
-  };
-  const outdated = reports.filter((it) => it.supported !== undefined && it.supported < version);
-  const unknown = reports.filter((it) => it.supported === undefined);
-  const ready = reports.length - outdated.length - unknown.length;
-  const faultsMax = Math.floor((status.validators - 1) / 3);
+  const { scheduled, validators } = await client.api.call(getLedgerVersions);
+  const upgrade = upgradeOf(action);
+  const isScheduled = scheduled !== undefined && isSameUpgrade(scheduled.upgrade, upgrade);
+  const reports =
+    upgrade.kind === "version" && !isScheduled
+      ? validators.map((it) => ({ ...it, isReady: (it.supported ?? 0) >= upgrade.version }))
+      : validators;
+  const delay = await client.parameter("versionDelay");
+  const needsNotice = !action.waivesDelay && !(isScheduled && action.time >= scheduled.time);
   const warnings = [
-    outdated.length > 0 &&
-      `These validators must upgrade before block ${height}: ${await namesOf(outdated)}.`,
-    outdated.length > faultsMax && "Unless they do, the whole network stops at that block.",
-    unknown.length > 0 && `These validators did not report their version: ${await namesOf(unknown)}.`,
-    !hasPassed &&
-      wait <= (await client.parameter("versionDelay")) &&
-      `At the average block rate, block ${height} comes before the proposal can execute. The proposal then fails.`,
+    scheduled !== undefined && !isScheduled && `This replaces the scheduled ${scheduleToText(scheduled)}.`,
+    action.waivesDelay &&
+      `This waives the notice of ${durationToText(delay)}. Followers and clients may not be ready.`,
+    needsNotice &&
+      action.time > delay &&
+      `The proposal fails unless it passes by ${timeToText(Nanos.of(action.time - delay))}.`,
   ];
   return {
-    expected: `in ${blocks} blocks, around ${timeToText(client.after(wait))} at the average block rate`,
-    support: `${ready} of ${status.validators} validators are known to support version ${version}`,
+    expected: `${timeToText(action.time)}, or later if too few validators are ready`,
+    support: isScheduled || upgrade.kind === "version" ? readinessToText(reports) : undefined,
     warnings: warnings.filter((it) => it !== false),
   };
 }

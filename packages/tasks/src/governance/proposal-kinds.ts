@@ -3,7 +3,7 @@
 import { InputError } from "@touchmark/client";
 import { digestOfSource } from "@touchmark/client/files";
 import type { Id } from "@touchmark/core";
-import { Height, hexToBytes, idFromText, isRejection } from "@touchmark/core";
+import { hexToBytes, idFromText, isRejection } from "@touchmark/core";
 import {
   currencies,
   type LimitName,
@@ -24,12 +24,12 @@ import { disableableOperations, operationNamed } from "../identity/scopes.ts";
 import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
-import { activationHeight } from "./activation.ts";
 import { enabledParameters, parameterAction } from "./parameters.ts";
 import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
 import { proposalTask, VOTING_FIELDS } from "./proposal-task.ts";
 import { isVoter, submitProposal } from "./proposals.ts";
 import { proposalOutput, reportProposal } from "./reads.ts";
+import { requireSupport, TIMING_FIELDS, upgradeTiming } from "./activation.ts";
 
 const DECIMALS_MAX = 9;
 
@@ -421,43 +421,36 @@ export const proposeDomain = proposalTask({
   action: ({ domain }) => ({ kind: "domain.enable", domain }),
 });
 
-/** Parses "1200", or "+50" for 50 blocks from now. */
-async function parseHeight(client: TaskClient, text: string): Promise<Height> {
-  const base = text.startsWith("+") ? (await client.ledgerVersions()).height : 0;
-  const blocks = /^\+?\d{1,15}$/.test(text) ? Number(text) : 0;
-  if (blocks >= 1 && blocks <= Height.max - base) return Height.of(base + blocks);
-  throw new InputError(
-    `invalid first block ${JSON.stringify(text)}`,
-    "Expected a height such as 1200, or +50.",
-  );
-}
-
 export const proposeVersion = proposalTask({
   verb: "activate-version",
   title: "Activate a ledger version",
-  summary: "Activate a ledger version. Nodes that do not support it stop at its first block",
-  example: "2 --in 21d",
+  summary: "Schedule a ledger version, or change its time. Nodes that do not support it stop when it starts",
+  example: "2 --in 21d --allow-unsupported",
   input: {
     version: field.integer("Ledger version", undefined, 2, VERSION_MAX).positional(),
-    notice: field
-      .duration(
-        "Activate in",
-        "When to activate it, at the average block rate. The default is twice the parameter versionDelay",
-      )
-      .optional()
-      .flag("in"),
-    height: field
-      .text("First block", "The first block of the new version, or +N for N blocks from now")
-      .optional(),
+    ...TIMING_FIELDS,
+    allowUnsupported: field.flag(
+      "Allow an unsupported version",
+      "Propose it although too few validators support it yet",
+    ),
   },
-  action: async ({ version, notice, height }, client) => {
-    if (notice !== undefined && height !== undefined)
-      throw new InputError("both a time and a first block are given", "Leave one of them out.");
-    const first = await (height === undefined
-      ? activationHeight(client, notice)
-      : parseHeight(client, height));
-    return { kind: "version.activate", version, height: first };
+  action: async ({ version, allowUnsupported, ...input }, client) => {
+    const timing = await upgradeTiming(client, input);
+    const upgrade = (await client.ledgerVersions()).scheduled?.upgrade;
+    // Missing support is the usual reason for a postponement.
+    const isScheduled = upgrade?.kind === "version" && upgrade.version === version;
+    if (!allowUnsupported && !isScheduled) await requireSupport(client, version);
+    return { kind: "version.activate", version, ...timing };
   },
+});
+
+export const proposeUpgradeCancellation = proposalTask({
+  verb: "cancel-upgrade",
+  title: "Cancel the scheduled upgrade",
+  summary: "Cancel the scheduled ledger version or custom module, as soon as the vote passes",
+  example: "",
+  input: {},
+  action: () => ({ kind: "upgrade.cancel" }),
 });
 
 export const proposeDeadlinePause = proposalTask({

@@ -8,12 +8,14 @@ import {
   type ParameterName,
   parameterOf,
   parkedTimers,
+  upgradeOf,
 } from "@touchmark/state";
 import { participantName } from "../records/names.ts";
 import { operationName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { parkedSubjects } from "./parked-timers.ts";
+import { scheduleToText } from "@touchmark/api";
 
 /** Undefined unless the action sets a known parameter. */
 export function parameterChangeOf(
@@ -50,6 +52,10 @@ export async function subjectOf(client: TaskClient, action: Action): Promise<str
       return idToText("hold", action.hold);
     case "version.activate":
       return `${action.version}`;
+    case "module.activate":
+      return action.module.name;
+    case "upgrade.cancel":
+      return "upgrade";
     case "timer.retry":
       return "timers";
     case "timer.pause":
@@ -122,7 +128,10 @@ export async function describeAction(client: TaskClient, action: Action): Promis
     case "redemption.release":
       return `Refund the locked withdrawal ${subject}`;
     case "version.activate":
-      return `Activate ledger version ${subject} at height ${action.height}`;
+    case "module.activate":
+      return `Activate ${scheduleToText({ upgrade: upgradeOf(action), time: action.time })}${action.waivesDelay ? ", and waive the delay" : ""}`;
+    case "upgrade.cancel":
+      return "Cancel the scheduled upgrade";
     case "kind.withdraw":
       return `Disable the operation ${subject}`;
     case "kind.restore":

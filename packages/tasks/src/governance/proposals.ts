@@ -5,26 +5,26 @@ import type { AsyncSigner } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
 import { Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
-  ACTION_RULES,
   type Action,
+  ACTION_RULES,
   isLimitRequest,
   isReplaceable,
-  majorityOf,
+  isUpgradeAction,
   openProposalKey,
   openProposals,
   type Proposal,
   proposals,
-  quorumOf,
   SINGLETON_KEY,
-  validatorSet,
   validators,
+  validatorSet,
+  votesNeeded,
 } from "@touchmark/state";
 import type { KeyRequestOf } from "../fields/key-requests.ts";
 import { type Found, participantName, resolve } from "../records/names.ts";
 import type { Deadline, TaskClient } from "../runtime/client.ts";
 import type { Run, StepOptions } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
-import { activationOutlook, checkActivation } from "./activation.ts";
+import { activationOutlook } from "./activation.ts";
 import { describeAction, subjectOf } from "./proposal-text.ts";
 
 const PAGE_SIZE = 1_000;
@@ -72,10 +72,10 @@ export interface Tally {
 /** Counts against the current validator set, as the ledger does. */
 export async function tallyProposal(client: TaskClient, { action, votes }: Proposal): Promise<Tally> {
   const { size, voters } = await electorate(client);
-  const { threshold, veto } = ACTION_RULES[action.kind];
+  const { veto } = ACTION_RULES[action.kind];
   const withVote = (approves: boolean | undefined) =>
     voters.filter((voter) => votes.find((it) => equalBytes(it.participant, voter))?.approves === approves);
-  const needed = threshold === "quorum" ? quorumOf(size) : majorityOf(size);
+  const needed = votesNeeded(action, size, voters.length);
   return {
     needed,
     inFavour: withVote(true),
@@ -177,7 +177,6 @@ export async function submitProposal(
       // The period stays below the limit, in case this clock is ahead of the validators' clocks.
       const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
       const closesAt = client.after(votingPeriod ?? Duration.of(longest));
-      if (action.kind === "version.activate") await checkActivation(client, action);
       const title = `Propose: ${await describeAction(client, action)}`;
       await client.confirm({ title, ...(await outlookOf(client, action)) });
       return op("proposal.open", { action, closesAt });
@@ -188,12 +187,12 @@ export async function submitProposal(
 }
 
 /** N-375: what a validator should know before it supports an activation. */
-export async function outlookOf(client: TaskClient, action: Action, isPassed = false) {
-  if (action.kind !== "version.activate") return { lines: [], notes: [] };
-  const { expected, support, warnings } = await activationOutlook(client, action, isPassed);
+export async function outlookOf(client: TaskClient, action: Action) {
+  if (!isUpgradeAction(action)) return { lines: [], notes: [] };
+  const { expected, support, warnings } = await activationOutlook(client, action);
   const lines = [
     { label: "Activation", value: expected },
-    { label: "Support", value: support },
+    ...(support === undefined ? [] : [{ label: "Support", value: support }]),
   ];
   return { lines, notes: warnings };
 }

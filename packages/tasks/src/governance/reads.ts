@@ -1,6 +1,14 @@
 import { isInPeriod } from "@touchmark/api";
 import { bytesToHex, type Id, idToText } from "@touchmark/core";
-import { followerRoster, type Proposal, proposals, SINGLETON_KEY } from "@touchmark/state";
+import {
+  followerRoster,
+  isSameUpgrade,
+  isUpgradeAction,
+  type Proposal,
+  proposals,
+  SINGLETON_KEY,
+  upgradeOf,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { describeCustodyImpact } from "../files/custodians.ts";
 import type { Badges } from "../reads/output.ts";
@@ -32,13 +40,16 @@ export const PROPOSAL_STATUSES: Badges<Proposal["status"]> = {
   FAILED: ["Failed", "danger"],
 };
 
-/** N-375: shown until the version is active. */
+/** N-375: shown until the upgrade starts, or is cancelled or replaced. */
 async function readActivation(client: TaskClient, record: Proposal) {
   const { action, status } = record;
-  const isAhead = isPendingProposal(record) || status === "EXECUTED";
-  if (action.kind !== "version.activate" || !isAhead) return undefined;
-  if ((await client.ledgerVersions()).active >= action.version) return undefined;
-  return await activationOutlook(client, action, status !== "OPEN");
+  if (!isUpgradeAction(action)) return undefined;
+  const { scheduled } = await client.ledgerVersions();
+  const isScheduled =
+    status === "EXECUTED" &&
+    scheduled?.time === action.time &&
+    isSameUpgrade(scheduled.upgrade, upgradeOf(action));
+  return isScheduled || isPendingProposal(record) ? await activationOutlook(client, action) : undefined;
 }
 
 /** Waiting does not change the request, so a retry may leave it out. */

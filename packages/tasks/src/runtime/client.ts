@@ -48,6 +48,7 @@ import {
   type BusinessTime,
   currencies,
   type Entity,
+  INITIAL_VERSIONS,
   isCurrencyCode,
   keys,
   type Keyspace,
@@ -66,8 +67,7 @@ import {
   storeKey,
   SUPPORTED_VERSION,
   versions,
-  type VersionSchedule,
-  versionSchedule,
+  type Versions,
 } from "@touchmark/state";
 import { costIn, submitForCompany } from "./approvals.ts";
 import { batchesOf } from "./batches.ts";
@@ -400,10 +400,9 @@ export class TaskClient {
     return (await this.get(parameters, number))?.value ?? defaultValue;
   }
 
-  /** L-18: the proven ledger versions, and the height of the state that has them. */
-  async ledgerVersions(): Promise<VersionSchedule & { readonly height: number }> {
-    const { value, height } = await this.readFresh((it) => this.light.read(versions, SINGLETON_KEY, it));
-    return { ...versionSchedule(value, height), height };
+  /** L-18: the proven ledger version, custom modules and scheduled upgrade. */
+  async ledgerVersions(): Promise<Versions> {
+    return (await this.get(versions, SINGLETON_KEY)) ?? INITIAL_VERSIONS;
   }
 
   /** L-1020: the version whose permissions apply. Versions only rise, so the newest one is not read again. */

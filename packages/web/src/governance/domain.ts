@@ -34,7 +34,7 @@ export const governanceDomain: Domain = {
     proposalTerm: { group: "governance", label: "Longest voting period" },
     parametersDelay: { group: "governance", label: "Delay before a parameter changes" },
     roleDelay: { group: "governance", label: "Delay before a role or currency changes" },
-    versionDelay: { group: "governance", label: "Delay before a ledger version is scheduled" },
+    versionDelay: { group: "governance", label: "Notice before an upgrade starts" },
     fundDelay: { group: "governance", label: "Delay before a decision that members can veto" },
     viewTimeout: { group: "consensus", label: "Time before a silent leader is replaced" },
     idleInterval: { group: "consensus", label: "Time between blocks on an idle network" },

@@ -10,8 +10,8 @@ import {
   Problem,
   SET_CHANGES_PAGE,
 } from "@touchmark/api";
-import { bytesToHex, Duration, Epoch, MILLISECOND, must, Nanos } from "@touchmark/core";
-import { SINGLETON_KEY, SUPPORTED_VERSION, validatorSet, validators } from "@touchmark/state";
+import { bytesToHex, Duration, Epoch, equalBytes, MILLISECOND, must, Nanos } from "@touchmark/core";
+import { participants, SINGLETON_KEY, SUPPORTED_VERSION, validators, validatorSet } from "@touchmark/state";
 import { inTurn } from "../../scheduling/scheduler.ts";
 import { overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";
@@ -25,11 +25,14 @@ export const NODE_ROUTES: readonly Route[] = [
   route(getOverview, (service, { viewer }) => overviewOf(service, viewer.seesEverything)),
   route(getLedgerVersions, async ({ link, chain }) => {
     const { versions } = await link.view();
-    return {
-      ...chain.versions,
-      supported: SUPPORTED_VERSION,
-      validators: versions,
-    };
+    const { active, modules, scheduled } = chain.versions;
+    const items = versions.map(({ key, supported }) => {
+      const record = chain.view.get(validators, key);
+      const name = record && chain.view.get(participants, record.participant)?.name;
+      const hasDeclared = scheduled?.ready.some((it) => equalBytes(it, key)) === true;
+      return { key, name, supported, isReady: hasDeclared && record?.suspendedAt === undefined };
+    });
+    return { active, modules, scheduled, supported: SUPPORTED_VERSION, validators: items };
   }),
   route(getActivity, ({ finality }, { query }) => finality.activity.report(query.period)),
   route(listValidators, ({ chain: { view } }) => {

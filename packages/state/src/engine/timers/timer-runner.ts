@@ -6,10 +6,10 @@ import type { RunContext } from "../context.ts";
 import { ledgerHead } from "../ledger-header.ts";
 import { type Receipt, toRefusalRecord } from "../receipt.ts";
 import type { Registry, TimerEntry, TimerKey } from "../registry.ts";
-import { versions } from "../versions.ts";
 import { pauseScopeOf, recordPause, totalPaused } from "./outages.ts";
-import { isRetrying, park, removeTimer, retryParkedTimers, takeNextRetry } from "./parked-timers.ts";
+import { isRetrying, park, removeTimer, takeNextRetry } from "./parked-timers.ts";
 import { pausingTimerCount, TimerQueue } from "./timer-queue.ts";
+import { hasReadyQuorum, versionsOf } from "../versions.ts";
 
 /** L-93: a low estimate, because nobody can respond until the moves are done. */
 const MOVES_PER_SECOND = 1_000n;
@@ -47,8 +47,6 @@ export class TimerRunner {
       recordPause(overlay, "business", previous, Nanos.of(time + timeToMove));
       recordPause(overlay, "governance", previous, time);
     }
-    if (overlay.get(versions, SINGLETON_KEY)?.some((it) => it.from === context.height))
-      retryParkedTimers(overlay);
     overlay.commit();
   }
 
@@ -69,7 +67,13 @@ export class TimerRunner {
 
   /** The time at which consensus must produce a block. `blockTime` has passed, so it means at once. */
   nextDue(blockTime: Nanos | undefined): Nanos | undefined {
-    return this.movesLeft > 0 || isRetrying(this.deps.overlay) ? blockTime : this.queue.front.key?.due;
+    const { overlay } = this.deps;
+    if (this.movesLeft > 0 || isRetrying(overlay)) return blockTime;
+    const due = this.queue.front.key?.due;
+    // L-18: an idle chain also starts an upgrade on time.
+    const { scheduled } = versionsOf(overlay);
+    if (scheduled === undefined || (due !== undefined && due <= scheduled.time)) return due;
+    return hasReadyQuorum(overlay, scheduled) ? scheduled.time : due;
   }
 
   /** Postponements come first, then retries, then due timers. Undefined if nothing is left to do. */

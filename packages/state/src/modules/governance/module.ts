@@ -10,6 +10,7 @@ import {
   setRecoveryKey,
   submitEvidence,
 } from "./validators.ts";
+import { setUpgradeReady } from "./upgrades.ts";
 
 /** Proposals and votes, changes to the validator set, and evidence of misbehaviour. */
 export const governanceModule = {
@@ -22,6 +23,7 @@ export const governanceModule = {
     "validator.rotate": rotateValidatorKey,
     "validator.setRecoveryKey": setRecoveryKey,
     "validator.setNextSecret": setNextSecret,
+    "validator.setUpgradeReady": setUpgradeReady,
     "evidence.deposit": depositEvidence,
     "evidence.submit": submitEvidence,
   },

@@ -13,7 +13,6 @@ import {
   Duration,
   durationToText,
   equalBytes,
-  Height,
   type Id,
   idSchema,
   integer,
@@ -27,22 +26,24 @@ import { raisedLimits } from "../../engine/limits/budgets.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { recordPause } from "../../engine/timers/outages.ts";
-import { type Member, readMembers, readValidatorSet } from "../../engine/validators.ts";
-import { ACTIVATIONS_MAX, isWithdrawn, versions, withdrawn } from "../../engine/versions.ts";
+import { type Member, quorumOf, readMembers, readValidatorSet } from "../../engine/validators.ts";
+import { isWithdrawn, withdrawn } from "../../engine/versions.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { enabledDomains } from "../../records/enabled-domains.ts";
 import { currencyCode } from "../../records/fields.ts";
 import {
-  ACTION_RULES,
   type Action,
+  ACTION_RULES,
   actionSchema,
   isLimitRequest,
   isReplaceable,
+  isUpgradeAction,
   memberVotes,
   openProposalKey,
   openProposals,
   type Proposal,
   proposals,
+  UPGRADE_PROPOSAL_KEYS,
   type Vote,
 } from "../../records/governance.ts";
 import { acct, participants } from "../../records/identity.ts";
@@ -103,6 +104,13 @@ import {
   validatorDropped,
   validatorLeaving,
 } from "./validators.ts";
+import {
+  blockWaivers,
+  cancelUpgrade,
+  scheduleUpgrade,
+  upgradeCancelled,
+  upgradeScheduled,
+} from "./upgrades.ts";
 
 // G-5: executes the action of a passed proposal, validating it against the state at execution time.
 
@@ -110,12 +118,6 @@ const parameterSet = event(
   "parameter.set",
   1020,
   { parameter: integer(1, 65_535), value: parameterValueSchema },
-  "public",
-);
-const versionActivated = event(
-  "version.activated",
-  1021,
-  { version: integer(1, 65_535), height: Height.schema },
   "public",
 );
 const kindWithdrawn = event("kind.withdrawn", 1022, { operation: integer(1, 65_535) }, "public");
@@ -147,23 +149,6 @@ function setParameter(ctx: Context, number: number, value: StoredParameter): voi
   const name = ctx.parameterNameOf(number) ?? refuse("NOT_FOUND");
   check(parameterOf(name).by === "params.set", "PARAMETER_NOT_SETTABLE");
   putParameter(ctx, name, value);
-}
-
-/**
- * L-18: each activation needs a higher version and a later height. This deliberately does not check that the
- * running binary supports the version, because old and new binaries must reach the same result.
- */
-function activateVersion(ctx: Context, version: number, height: Height): void {
-  const activations = ctx.get(versions, SINGLETON_KEY) ?? [];
-  const last = activations.at(-1) ?? { version: 1, from: 0 };
-  check(version > last.version && height > last.from, "VERSION_ORDER");
-  check(height > ctx.height, "HEIGHT_PASSED");
-  // Prune superseded activations so that the list never fills up.
-  const inForce = activations.findLastIndex((it) => it.from <= ctx.height);
-  const retained = activations.slice(Math.max(inForce, 0));
-  check(retained.length < ACTIVATIONS_MAX, "TOO_MANY_OPEN");
-  ctx.put(versions, SINGLETON_KEY, [...retained, { version, from: height }]);
-  ctx.emit(versionActivated, { version, height });
 }
 
 function withdrawKind(ctx: Context, number: number): void {
@@ -241,7 +226,8 @@ const EXECUTION_EVENTS = [
   followerRemoved,
   parameterSet,
   limitsSet,
-  versionActivated,
+  upgradeScheduled,
+  upgradeCancelled,
   kindWithdrawn,
   kindRestored,
   fundSpent,
@@ -271,7 +257,8 @@ const EXECUTION_CODES: readonly RefusalCode[] = [
   "PARAMETERS_CONFLICT",
   "PARAMETER_NOT_SETTABLE",
   "VERSION_ORDER",
-  "HEIGHT_PASSED",
+  "NOTICE_TOO_SHORT",
+  "WAIVER_BLOCKED",
   "NOT_WITHDRAWABLE",
   "CHANNEL_ONLY",
   "MAIN_CHAIN_ONLY",
@@ -282,7 +269,7 @@ const EXECUTION_CODES: readonly RefusalCode[] = [
   "LOCK_TOO_RECENT",
 ];
 
-function execute(ctx: Context, action: Action): void {
+function execute(ctx: Context, action: Action, openedAt: Nanos): void {
   switch (action.kind) {
     case "validator.add":
       return executeValidatorAdd(ctx, action);
@@ -325,7 +312,10 @@ function execute(ctx: Context, action: Action): void {
     case "recall.withdrawAll":
       return withdrawAllRecalls(ctx, action.participant);
     case "version.activate":
-      return activateVersion(ctx, action.version, action.height);
+    case "module.activate":
+      return scheduleUpgrade(ctx, action, openedAt);
+    case "upgrade.cancel":
+      return cancelUpgrade(ctx);
     case "kind.withdraw":
       return withdrawKind(ctx, action.operation);
     case "kind.restore":
@@ -437,6 +427,25 @@ function rejectProposal(ctx: Context, id: ProposalId, proposal: Proposal): void 
   ctx.emit(proposalRejected, { proposal: id });
 }
 
+/** L-1003: the votes on these proposals were cast with another schedule in mind. */
+function rejectSuperseded(ctx: Context, executed: ProposalId, action: Action): void {
+  if (!isUpgradeAction(action) && action.kind !== "upgrade.cancel") return;
+  for (const key of UPGRADE_PROPOSAL_KEYS) {
+    const id = ctx.get(openProposals, key);
+    if (id === undefined || equalBytes(id, executed)) continue;
+    const proposal = ctx.require(proposals, id);
+    if (proposal.executesAt !== undefined)
+      ctx.cancelTimer(proposalExecutes, proposal.executesAt, { proposal: id });
+    rejectProposal(ctx, id, proposal);
+  }
+}
+
+function removesWithoutConsent(ctx: Context, { action, votes }: Proposal): boolean {
+  if (action.kind !== "validator.remove" && action.kind !== "member.remove") return false;
+  const isRemoved = (it: Member | Vote) => equalBytes(it.participant, action.participant);
+  return votersOf(ctx).some(isRemoved) && votes.find(isRemoved)?.approves !== true;
+}
+
 export const proposalCloses = timer({
   name: "proposal.closes",
   number: 1000,
@@ -461,7 +470,7 @@ export const proposalExecutes = timer({
   fields: { proposal: proposalId },
   description:
     "Execute a passed proposal. Nothing changes if the member vote vetoed it, it no longer has enough validator votes, or its action is now refused.",
-  events: [...EXECUTION_EVENTS, proposalExecuted, proposalFailed, proposalVetoed],
+  events: [...EXECUTION_EVENTS, proposalExecuted, proposalFailed, proposalVetoed, proposalRejected],
   run(ctx, { proposal: id }) {
     const proposal = ctx.require(proposals, id);
     if (isVetoed(proposal)) {
@@ -471,7 +480,9 @@ export const proposalExecutes = timer({
     }
     const refusal = ctx.attempt(() => {
       check(tallyOf(ctx, proposal).isPassed, "NOT_ENOUGH_VOTES");
-      execute(ctx, proposal.action);
+      if (removesWithoutConsent(ctx, proposal)) blockWaivers(ctx);
+      execute(ctx, proposal.action, proposal.openedAt);
+      rejectSuperseded(ctx, id, proposal.action);
     }, "apply");
     finishProposal(ctx, id, proposal, refusal === undefined ? "EXECUTED" : "FAILED");
     if (refusal === undefined) ctx.emit(proposalExecuted, { proposal: id });
@@ -509,7 +520,7 @@ export const openProposal = operation({
     }
     check(closesAt > ctx.now, "DEADLINE_PASSED");
     requireWithin(ctx, closesAt, "proposalTerm");
-    const refusal = ctx.attempt(() => execute(ctx, action), "dryRun");
+    const refusal = ctx.attempt(() => execute(ctx, action, ctx.now), "dryRun");
     if (refusal !== undefined) refuse(refusal.code, refusal.data);
     const proposer = ctx.acting;
     openObject(ctx, proposer, ESSENTIAL_OBJECTS);
@@ -609,14 +620,18 @@ export const memberVote = operation({
 // G-2: vote counting. Validators suspended for misbehaviour cannot vote, but the threshold is still computed
 // over all n validators. With up to f suspended, the rest can still reach a quorum.
 
-/** ⌈(n + f + 1) / 2⌉, the same quorum as in consensus. */
-export function quorumOf(n: number): number {
-  const faulty = Math.floor((n - 1) / 3);
-  return Math.ceil((n + faulty + 1) / 2);
-}
-
 export function majorityOf(n: number): number {
   return Math.floor(n / 2) + 1;
+}
+
+/** `voters` counts those of the `n` validators that are not suspended. L-1001: a waiver needs them all. */
+export function votesNeeded(action: Action, n: number, voters: number): number {
+  if (needsAllVotes(action)) return Math.max(voters, quorumOf(n));
+  return ACTION_RULES[action.kind].threshold === "quorum" ? quorumOf(n) : majorityOf(n);
+}
+
+function needsAllVotes(action: Action): boolean {
+  return isUpgradeAction(action) && action.waivesDelay;
 }
 
 /** The current validator set, including suspended validators. */
@@ -642,11 +657,15 @@ interface Tally {
 }
 
 export function tallyOf(state: StateView, { action, votes }: Pick<Proposal, "action" | "votes">): Tally {
-  const n = currentValidators(state).length;
-  const needed = ACTION_RULES[action.kind].threshold === "quorum" ? quorumOf(n) : majorityOf(n);
+  const current = currentValidators(state);
+  const n = current.length;
+  const needed = votesNeeded(action, n, current.filter((it) => it.suspendedAt === undefined).length);
   const counted = countedVotes(state, votes);
   const against = counted.filter((it) => !it.approves).length;
-  return { isPassed: counted.length - against >= needed, cannotPass: n - against < needed };
+  return {
+    isPassed: counted.length - against >= needed,
+    cannotPass: needsAllVotes(action) ? against > 0 : n - against < needed,
+  };
 }
 
 /** G-3: whether more verified participants (`proposal.memberVote`) voted against the proposal than for it. */

@@ -1,0 +1,32 @@
+/** N-373: describes upgrades in the same words in logs, commands and pages. */
+import { bytesToHex, MILLISECOND } from "@touchmark/core";
+import { quorumOf, type ScheduledUpgrade, type Upgrade } from "@touchmark/state";
+import type { ValidatorVersion } from "./endpoints/node.ts";
+
+export function upgradeToText(upgrade: Upgrade): string {
+  if (upgrade.kind === "version") return `ledger version ${upgrade.version}`;
+  const { name, version, digest } = upgrade.module;
+  return `module ${name}@${version} (${bytesToHex(digest)})`;
+}
+
+/** The time is in UTC, because operators in several countries must agree on it. */
+export function scheduleToText({ upgrade, time }: Pick<ScheduledUpgrade, "upgrade" | "time">): string {
+  const utc = new Date(Number(time / MILLISECOND)).toISOString().replace(/\.\d+/, "");
+  return `${upgradeToText(upgrade)} at ${utc}`;
+}
+
+export function validatorNames(validators: readonly ValidatorVersion[]): string {
+  return validators
+    .map((it) => it.name ?? bytesToHex(it.key))
+    .sort((a, b) => a.localeCompare(b))
+    .join(", ");
+}
+
+/** For example "2 of 4 ready (Acme, Globex), 3 needed. Not ready: Hooli, Initech". */
+export function readinessToText(validators: readonly ValidatorVersion[]): string {
+  const ready = validators.filter((it) => it.isReady);
+  const others = validators.filter((it) => !it.isReady);
+  const names = ready.length === 0 ? "" : ` (${validatorNames(ready)})`;
+  const count = `${ready.length} of ${validators.length} ready${names}, ${quorumOf(validators.length)} needed`;
+  return others.length === 0 ? count : `${count}. Not ready: ${validatorNames(others)}`;
+}
