@@ -2,8 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import { digestOfSource } from "@touchmark/client/files";
-import type { Id } from "@touchmark/core";
-import { hexToBytes, idFromText, isRejection } from "@touchmark/core";
+import { hexToBytes, type Id, idFromText, isRejection, MINUTE } from "@touchmark/core";
 import {
   currencies,
   type LimitName,
@@ -78,8 +77,12 @@ export const proposeParameter = proposalTask({
       .positional(),
     value: field
       .text("New value", "A number, a duration with its unit, or the word default")
+      // The control for durations has no unit below a minute.
       .inForm((textOf) =>
-        PARAMETER_NAMES.some((it) => it === textOf("parameter") && parameterOf(it).unit === "duration")
+        PARAMETER_NAMES.some(
+          (it) =>
+            it === textOf("parameter") && parameterOf(it).unit === "duration" && parameterOf(it).max > MINUTE,
+        )
           ? { kind: "duration" }
           : undefined,
       )
