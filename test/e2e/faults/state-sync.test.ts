@@ -50,9 +50,13 @@ beforeAll(async () => {
     ...SERVES_FOLLOWERS,
   );
   const value = { kind: "duration", value: SETTINGS.viewTimeout } as const;
-  await network.enact({ kind: "params.set", parameter: PARAMETERS.viewTimeout.number, value }, [0]);
+  await network.enact({ kind: "params.set", parameter: PARAMETERS.viewTimeout.number, value }, []);
   await makeUnit(network);
   madeAt = await network.heightOf(0);
+  await network.until("the epoch after the vote", async () => {
+    await network.pay(0);
+    return (await network.api(0).status()).epoch === 1;
+  });
   while ((await network.heightOf(0)) < STATE_SYNC_HEIGHT) await network.pay(0);
 });
 

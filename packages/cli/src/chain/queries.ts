@@ -107,7 +107,9 @@ const statusCommand = command("chain status", {
 }).onSession(async ({ api, out, isJson }) => {
   const [nodeStatus, versions] = await Promise.all([api.status(), api.call(getLedgerVersions)]);
   const details = isJson ? { versions: toJson(versionsResponse, versions) } : versionFields(versions);
-  out.record({ ...objectOf(toJson(statusResponse, nodeStatus)), ...details });
+  const status = objectOf(toJson(statusResponse, nodeStatus));
+  const consensus = Object.entries(objectOf(status["consensus"])).map(([name, value]) => `${name} ${value}`);
+  out.record({ ...status, ...(!isJson && { consensus }), ...details });
 });
 
 const validatorsCommand = command("chain validators", {

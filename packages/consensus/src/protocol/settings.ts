@@ -1,6 +1,6 @@
 /** E-10: the settings that the ledger chooses for an epoch, and the parameters and rules that follow from them. */
 import { Duration, integer, optional, tuple, type ValueOf } from "@touchmark/core";
-import { checkParams, defaultParams, type Params } from "./params.ts";
+import { defaultParams, type Params } from "./params.ts";
 import type { Rules } from "./rules.ts";
 import { minTime } from "./time.ts";
 
@@ -67,15 +67,13 @@ export function epochParams(
 ): Params {
   const defaults = resized(base, n);
   for (const it of upgrades) if (it.version <= settings.version) Object.assign(defaults, it.params?.(n));
-  const params: Params = {
+  return {
     ...defaults,
     ...(settings.viewTimeout !== undefined && delaysFor(settings.viewTimeout, defaults)),
     idleInterval: settings.idleInterval ?? defaults.idleInterval,
     blockTransactionsMax: settings.blockTransactionsMax ?? defaults.blockTransactionsMax,
     blockBytesMax: settings.blockBytesMax ?? defaults.blockBytesMax,
   };
-  checkParams(params);
-  return params;
 }
 
 /** The defaults for `n` validators, with the values that the host has overridden. */

@@ -1,10 +1,11 @@
-import { isRejection, must, Prng } from "@touchmark/core";
+import { Duration, isRejection, must, Prng } from "@touchmark/core";
 import { JOINER_LANE_RESET } from "@touchmark/simulator";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import type { OrderPoint } from "../../src/order/point.ts";
 import { plain } from "./fixtures.ts";
 import { allLanes, HandChain, type HandCut } from "./hand-chain.ts";
+import { FAIR_ORDER } from "../../src/protocol/rules.ts";
 
 /** Random cuts in which each lane sights each transaction at most once, at a random time. */
 function drawCuts(prng: Prng, lanes: number, cuts: number, names: readonly string[]): readonly HandCut[] {
@@ -341,4 +342,14 @@ test("S-3 the engine holds one reference while a record is live or in an open cu
   expect(refCounts()).toEqual(before.map((it) => it + 2));
   chain.engine.settle(left);
   expect(refCounts()).toEqual(before.map((it) => it + 1));
+});
+
+test("E-10 attack: a cut that a leader showed before the epoch's end is ordered again under the new limits", () => {
+  const chain = chainOf(4);
+  const cut = allLanes(4, 10n, () => NAMES.slice(0, 3).map((name, i) => [name, BigInt(i + 1)] as const));
+  expect(chain.extend(chain.engine.settled, cut).transactions).toHaveLength(3);
+  const limits = { ttl: Duration.of(chain.limits.ttl), blockTransactionsMax: 2, blockBytesMax: 100 };
+  chain.engine.startEpoch(limits, FAIR_ORDER);
+  expect(chain.deliver(cut).transactions).toHaveLength(2);
+  expect(chain.deliver(allLanes(4, 20n, () => [])).transactions).toHaveLength(1);
 });

@@ -1,5 +1,6 @@
 /** The ledger bounds the settings and consensus uses them, but neither package can import the other. */
 import {
+  checkParams,
   DEFAULT_SETTINGS,
   defaultParams,
   epochParams,
@@ -28,7 +29,7 @@ test("L-1040 E-11 every combination of extreme votes is valid in every version a
   }
   for (const settings of all) {
     expect(decode(epochSettings, encode(epochSettings, settings))).toEqual(settings);
-    expect(() => SIZES.map((n) => epochParams(BASE, RULES, settings, n))).not.toThrow();
+    expect(() => SIZES.map((n) => checkParams(epochParams(BASE, RULES, settings, n)))).not.toThrow();
   }
 });
 

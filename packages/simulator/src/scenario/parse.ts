@@ -189,7 +189,7 @@ class ScenarioParser {
         genesis: { validators: { length: validators } },
       };
       for (const { settings } of scenario.settingsChanges)
-        epochParams(base, RULES, { ...DEFAULT_SETTINGS, ...settings }, validators);
+        checkParams(epochParams(base, RULES, { ...DEFAULT_SETTINGS, ...settings }, validators));
     } catch (thrown) {
       throw thrown instanceof AssertionFailed ? new ScenarioError(1, thrown.message) : thrown;
     }

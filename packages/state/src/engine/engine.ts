@@ -55,7 +55,7 @@ import {
   suspendedOf,
   suspendsAt,
 } from "./validators.ts";
-import { type ConsensusSettings, consensusSettingsOf } from "./consensus-settings.ts";
+import { type ConsensusSettings, consensusSettingsOf } from "./limits/consensus-settings.ts";
 import { blockTimeOf, versions, versionsIn, versionsOf } from "./versions.ts";
 import { retryParkedTimers } from "./timers/parked-timers.ts";
 

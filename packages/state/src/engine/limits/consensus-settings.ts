@@ -1,7 +1,7 @@
 import { Duration } from "@touchmark/core";
-import { PARAMETERS, type ParameterName, parameters } from "../records/parameters.ts";
-import type { StateView } from "../store/keyspace.ts";
-import { versionsOf } from "./versions.ts";
+import { PARAMETERS, type ParameterName, parameters } from "../../records/parameters.ts";
+import type { StateView } from "../../store/keyspace.ts";
+import { versionsOf } from "../versions.ts";
 
 /** L-1040: what consensus uses from its next epoch. A parameter at its default value is undefined. */
 export interface ConsensusSettings {
