@@ -18,7 +18,7 @@ import { splitList } from "../config/config.ts";
 import { type OpenedHome, readForks } from "../config/home.ts";
 import type { LoopStart, ReplicaFactory } from "../consensus/loop.ts";
 import type { LoopListener } from "../consensus/ports.ts";
-import { loadProtocol } from "../consensus/protocol-file.ts";
+import { type LoadedFork, loadFork } from "../consensus/protocol-file.ts";
 import { ExecutorThread } from "../execution/executor-thread.ts";
 import { FinalHeights } from "../execution/final-heights.ts";
 import { pruningOf } from "../execution/pruner.ts";
@@ -49,6 +49,8 @@ import { Lifecycle } from "./lifecycle.ts";
 import { createPeerHandlers, createProtocol, type Protocol, REQUESTS } from "./protocol.ts";
 import { pauseForTree } from "./tree-pause.ts";
 import { watchLedgerVersion } from "./version-watch.ts";
+import { upgradeObstacle } from "../execution/supported-version.ts";
+import { haveModulesChanged } from "../runtime/chain-modules.ts";
 
 const RETRY_DELAY_MS = 2_000;
 const CHUNK_TIMEOUT_MS = 10_000;
@@ -184,9 +186,10 @@ export class TouchmarkNode {
     return lifecycle.start(async () => {
       const params = { ...defaultParams(home.genesis.validators.length), ...options.params };
       checkParams(params);
-      const createReplica = options.createReplica ?? (await loadProtocol(home.config["consensus.protocol"]));
+      const loaded = await loadFork(home.config["consensus.protocol"]);
+      const fork = { ...loaded, createReplica: options.createReplica ?? loaded.createReplica };
       const storage = await openStorage(home, log, lifecycle, params);
-      const node = new TouchmarkNode(home, log, lifecycle, storage, { ...options, createReplica });
+      const node = new TouchmarkNode(home, log, lifecycle, storage, { ...options, fork });
       await node.run(storage.records, options);
       return node;
     });
@@ -198,7 +201,7 @@ export class TouchmarkNode {
     log: Log,
     lifecycle: Lifecycle,
     storage: Storage,
-    { createReplica, previous }: StartOptions,
+    { fork, previous }: StartOptions & { readonly fork: LoadedFork },
   ) {
     const { config } = home;
     const { holder, key, executor, metrics, chain, params, guard } = storage;
@@ -234,7 +237,8 @@ export class TouchmarkNode {
     executor.onStateMissing = (height, needs) => this.watchSync(this.syncState(height, needs));
     this.sync = lifecycle.add(this.createSync());
 
-    this.transport = this.createTransport(chain);
+    if (fork.forkId !== "") log.info("running a consensus fork", { forkId: fork.forkId });
+    this.transport = this.createTransport({ ...chain, forkId: fork.forkId });
     this.listener = this.createListener();
     const { clock, transport, listener } = this;
     this.protocol = createProtocol({
@@ -245,7 +249,7 @@ export class TouchmarkNode {
         signer,
         ...(config["storage.archive"] && { archives: true }),
       },
-      createReplica,
+      fork,
       key,
       wal: storage.wal,
       guardedWal: holder.guard(guard),
@@ -463,6 +467,11 @@ export class TouchmarkNode {
       sighted: (batch) => metrics.stages.sighted(batch),
       delivered: (block) => metrics.delivered(block),
       executed: ({ height, epoch, writeMs }) => {
+        // N-1020: the other threads build their routes and tables only as they start.
+        if (haveModulesChanged(this.executor.reader.view)) {
+          if (this.lifecycle.isRunning) this.restart("a vote has changed the custom modules; restarting");
+          return;
+        }
         if (epoch > this.epoch) {
           this.epoch = epoch;
           this.services?.statusChanged();
@@ -483,7 +492,7 @@ export class TouchmarkNode {
     };
   }
 
-  private createTransport(chain: Chain): Libp2pTransport {
+  private createTransport(chain: Chain & Pick<LoadedFork, "forkId">): Libp2pTransport {
     const { config, nodeKey } = this.home;
     return new Libp2pTransport({
       nodeSeed: nodeKey.bytes,
@@ -523,10 +532,10 @@ export class TouchmarkNode {
     };
     metrics.updateClocks(sample, labelsOf);
     metrics.updateLiveness(status.liveness, this.params.idleInterval, labelsOf);
-    const { first, versions } = executor.reader;
+    const { first } = executor.reader;
     metrics.updateStatus(status, first);
     metrics.stateFetchProgress(this.sync.share);
-    metrics.updateVersions(versions);
+    metrics.updateVersions(executor.reader.view, (it) => upgradeObstacle(it) === undefined);
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
     return metrics.toText();
