@@ -20,6 +20,7 @@ passphraseSecret: ""
 api:
   # A Secret of type kubernetes.io/tls. Without it, api.trusted-proxies or api.allow-insecure in
   # `settings`, the API listens only inside the pod.
+  # After a renewal, run `touchmark-node reload` in the pod.
   tlsSecret: ""
   # The names that clients use. The names of the chart's Services are always accepted.
   hosts: []

@@ -1,6 +1,9 @@
 /** A node process that serves TLS to other hosts, and its behaviour under a connection flood. */
+import { once } from "node:events";
+import { connect } from "node:tls";
+import { setSetting } from "@touchmark/node/config/edit";
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { issueCertificate } from "../../../packages/node/test/config/certificate.ts";
@@ -29,7 +32,18 @@ const customerStatus = () =>
 beforeAll(async () => {
   network = await TestNetwork.create({ validators: 1, parties: 1 });
   files = issueCertificate(network.directory);
-  network.start(0, "--api-host", "0.0.0.0", "--api-tls-cert", files.cert, "--api-tls-key", files.key);
+  // Through the CLI, which must pass signals on.
+  const wrapper = ["sh", "-c", 'node=$1; shift 2; exec "$node" "$0" node "$@"', CLI];
+  network.startWith(
+    0,
+    { wrapper },
+    "--api-host",
+    "0.0.0.0",
+    "--api-tls-cert",
+    files.cert,
+    "--api-tls-key",
+    files.key,
+  );
   await vi.waitFor(customerStatus, EVENTUALLY);
 });
 
@@ -71,4 +85,40 @@ test("with 1,000 byte-by-byte TLS handshakes from one address, requests from ano
   await expect.poll(() => open().length, EVENTUALLY).toBeLessThanOrEqual(CONNECTIONS_PER_ADDRESS);
   expect(await customerStatus()).toBe(200);
   expect(network.errorsOf(0)).toEqual([]);
+});
+
+test("N-1004 N-1005 a reload applies all changes or none, and keeps flags and open connections", async () => {
+  const home = network.homeOf(0);
+  const reload = () => network.run("reload", "--home", home);
+  const oldCa = readFileSync(files.ca);
+  issueCertificate(network.directory);
+  const key = readFileSync(files.key);
+  setSetting(home, "api.hosts", "api.example.com");
+  setSetting(home, "api.tls-cert", "overridden-by-the-flag.pem");
+  setSetting(home, "threads.verifiers", "2");
+  const address = `/ip4/127.0.0.1/tcp/${network.portOf(0) + 9}`;
+  appendFileSync(
+    join(home, "config", "config.toml"),
+    `[[peer]]\nkey = "${"ab".repeat(32)}"\naddresses = ["${address}"]\n`,
+  );
+  const byName = () =>
+    statusOf(`http://127.0.0.1:${network.portOf(0) + 3}/health`, { headers: { host: "api.example.com" } });
+
+  writeFileSync(files.key, readFileSync(files.caKey));
+  await expect(reload()).rejects.toThrow(/keeps its previous settings.*does not match/);
+  expect([await network.metric(0, /reload_failed/), await byName()]).toEqual([1, 421]);
+  const feed = connect({ host: "127.0.0.1", port: network.portOf(0) + 2, ca: oldCa });
+  feed.write("GET /v1/events HTTP/1.1\r\nhost: 127.0.0.1\r\naccept: text/event-stream\r\n\r\n");
+  expect(`${await once(feed, "data")}`).toContain("text/event-stream");
+
+  writeFileSync(files.key, key);
+  network.signal(0, "SIGHUP");
+  await network.untilLogged(0, "api.hosts, TLS certificate, peer abab");
+  expect([await network.metric(0, /reload_failed/), await byName(), await customerStatus()]).toEqual([
+    0, 200, 200,
+  ]);
+  await network.untilLogged(0, "peer unreachable");
+  expect(await reload()).toContain("Changed: nothing. Restart the node to apply: threads.verifiers.");
+  expect(feed.readyState).toBe("open");
+  feed.destroy();
 });

@@ -92,6 +92,7 @@ spec:
             timeoutSeconds: 10
             failureThreshold: 6
           {{- end }}
+          # /ready succeeds on a stalled chain. /consensus would remove every node from the Service at once.
           readinessProbe:
             httpGet: { path: /ready, port: metrics }
             periodSeconds: 5

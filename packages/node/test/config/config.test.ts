@@ -1,7 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tlsProblem } from "@touchmark/client/native";
+import { generateKeyPairSync } from "node:crypto";
+import { mkdtempSync, rmSync, writeFileSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, onTestFinished, vi } from "vitest";
 import { type ConfigSources, readConfig } from "../../src/config/config.ts";
 import { flagOf, SETTING_NAMES, variableOf } from "../../src/config/settings.ts";
 import { checkTransport, readTlsFiles } from "../../src/config/tls.ts";
@@ -127,6 +129,19 @@ describe("transport", () => {
     expect(withKey("key.pem")?.cert).toContain("BEGIN CERTIFICATE");
     expect(() => withKey("none.pem")).toThrow("none.pem: api.tls-key");
     expect(() => withKey("ca-key.pem")).toThrow("Cannot use the TLS certificate");
+  });
+
+  test("N-1004 a truncated chain or a key of another algorithm is refused, and so is a new certificate that has expired", () => {
+    const paths = issueCertificate(directory);
+    const files = { cert: readFileSync(paths.cert, "utf8"), key: readFileSync(paths.key, "utf8") };
+    for (const cert of ["", files.cert + files.cert.slice(0, 200)])
+      expect(tlsProblem({ ...files, cert })).toContain("incomplete");
+    const key = `${generateKeyPairSync("ed25519").privateKey.export({ format: "pem", type: "pkcs8" })}`;
+    expect(tlsProblem({ ...files, key })).toContain("does not match");
+    vi.setSystemTime(Date.now() + 3 * 86_400_000);
+    onTestFinished(() => void vi.useRealTimers());
+    expect(tlsProblem(files)).toBeUndefined();
+    expect(tlsProblem(files, { cert: "previous", key })).toContain("expired");
   });
 
   test("N-140 api.hosts takes names and addresses, but no URLs or ports", () => {

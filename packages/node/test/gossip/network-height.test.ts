@@ -25,7 +25,7 @@ test("N-426 the network height is unknown until a peer confirms it, and again wh
   expect(estimateAt(12n)).toBe(22);
 });
 
-test("N-426 peers that only repeat an old certificate cannot keep a follower ready", () => {
+test("N-426 peers that only repeat an old certificate do not confirm the network height", () => {
   const { heights, estimateAt } = create();
   estimateAt(85n);
   heights.recordCertificate(HEAD.height);

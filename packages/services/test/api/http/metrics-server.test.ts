@@ -1,7 +1,10 @@
+import { toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
+import type { Liveness } from "@touchmark/node/membership/liveness";
 import { MessageChannel } from "node:worker_threads";
 import { Height } from "@touchmark/core";
 import { expect, onTestFinished, test } from "vitest";
 import { connectToNode } from "../../../src/api/node-link.ts";
+import { HEALTHY_LIVENESS } from "../../healthy-liveness.ts";
 import { call, problem, startNode } from "../node.ts";
 
 async function page(url: string): Promise<readonly [status: number, text: string]> {
@@ -36,6 +39,32 @@ test("N-74 a node is healthy unless halted, and ready when it has peers and is c
   loop.statusOverrides = { halted: "state root mismatch" };
   expect(await page(`${metricsUrl}/health`)).toEqual([503, "halted: state root mismatch\n"]);
   expect(await page(`${metricsUrl}/ready`)).toEqual([503, "halted: state root mismatch\n"]);
+});
+
+test("N-1003 a stalled node stays ready, and a validator may stop only if the chain can spare it", async () => {
+  const { loop, metricsUrl } = await startNode();
+  const key = new Uint8Array(32);
+  const validators = toValidatorKeys([key]).map((it) => ({
+    key: it,
+    name: "Acme",
+    absence: undefined,
+    missedVotes: 0,
+  }));
+  const probes = (liveness: Partial<Liveness>, status: typeof loop.statusOverrides = {}) => {
+    loop.statusOverrides = { key, ...status, liveness: { ...HEALTHY_LIVENESS, validators, ...liveness } };
+    return Promise.all(
+      ["ready", "consensus", "safe-to-stop"].map(async (it) => (await page(`${metricsUrl}/${it}`))[0]),
+    );
+  };
+  expect(await probes({})).toEqual([200, 200, 200]);
+  expect(await probes({ quorumMargin: 0 })).toEqual([200, 200, 503]);
+  expect(await probes({ isStalled: true })).toEqual([200, 503, 503]);
+  expect(await probes({ quorumMargin: -1 }, { clockFault: "unconfirmed" })).toEqual([200, 503, 503]);
+  expect(await probes({ isClockWrong: true })).toEqual([503, 503, 503]);
+  const follower = { isValidator: false, networkHeight: undefined };
+  expect(
+    await probes({ quorumMargin: undefined, isStalled: true, isWaitingForChain: true }, follower),
+  ).toEqual([200, 503, 200]);
 });
 
 test("N-74 health checks and status time out when the consensus thread is stalled", async () => {

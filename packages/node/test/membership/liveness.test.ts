@@ -1,0 +1,113 @@
+import { defaultParams, type Message } from "@touchmark/consensus";
+import { must, Nanos, SECOND } from "@touchmark/core";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
+import { LivenessMonitor } from "../../src/membership/liveness.ts";
+
+const ALL = [0, 1, 2, 3];
+const QUORUM = [0, 1, 2];
+const keyOf = (at: number) => must(toValidatorKeys([new Uint8Array(32).fill(at)])[0], "a key");
+
+/** The monitor of node 0, which starts at height 10. */
+function start(set = ALL) {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const world = { set, height: 10, networkTime: 0n, fault: undefined, isUnusable: () => false };
+  const monitor = new LivenessMonitor({
+    key: keyOf(0),
+    clocks: world,
+    horizonOf: (height) => Nanos.of(BigInt(height - 10)),
+    validators: () => world.set.map((it) => ({ key: keyOf(it), name: `${it}` })),
+    sample: () => ({
+      finalHeight: world.height,
+      networkHeight: world.height,
+      peers: ALL.map(keyOf),
+      replica: "running",
+      params: defaultParams(4),
+    }),
+  });
+  monitor.start();
+  const send = (kind: "ping" | "final", senders: readonly number[], height = world.height) => {
+    for (const it of senders) monitor.record(keyOf(it), { kind, height } as Message);
+  };
+  const wait = (seconds: number, pinging = ALL) => {
+    for (let i = 0; i < seconds; i++) {
+      send("ping", pinging);
+      vi.advanceTimersByTime(1_000);
+    }
+  };
+  const block = (voters: readonly number[]) => {
+    monitor.final(++world.height);
+    send("final", voters);
+  };
+  const last = () => {
+    const { quorumMargin, validators } = monitor.report;
+    return [quorumMargin, validators[3]?.absence, validators[3]?.missedVotes];
+  };
+  return { world, monitor, send, wait, block, last };
+}
+
+test("N-1001 a vote after the certificate counts, and a ping does not replace it", () => {
+  const { send, wait, block, last } = start();
+  wait(1);
+  block(QUORUM);
+  wait(4);
+  send("final", [3]);
+  wait(60);
+  expect(last()).toEqual([1, undefined, 0]);
+  block(QUORUM);
+  wait(6);
+  expect(last()).toEqual([0, "missing votes", 1]);
+  block(ALL);
+  expect(last()).toEqual([1, undefined, 1]);
+});
+
+test("N-1001 a vote for a distant height does not cover later blocks", () => {
+  const { send, wait, block, last } = start();
+  send("final", [3], 1_000_000);
+  for (let i = 0; i < 10; i++) block(QUORUM);
+  wait(6);
+  expect(last()).toEqual([0, "missing votes", 2]);
+});
+
+test("N-1001 a node that only downloads blocks blames itself", () => {
+  const { monitor, wait, block } = start();
+  block([]);
+  wait(6);
+  expect(monitor.report.validators.map((it) => it.missedVotes)).toEqual([1, 0, 0, 0]);
+});
+
+test("N-1002 on an idle chain, a silent validator counts again as soon as it has caught up", () => {
+  const { send, wait, block, last } = start();
+  wait(1);
+  wait(11, QUORUM);
+  expect(last()).toEqual([0, "silent", 0]);
+  block(QUORUM);
+  wait(6, QUORUM);
+  send("ping", [3], 10);
+  expect(last()).toEqual([0, "behind", 1]);
+  wait(1);
+  expect(last()).toEqual([1, undefined, 1]);
+});
+
+test("N-1002 removed validators disappear, and a follower has no margin", () => {
+  const { world, monitor, wait } = start();
+  world.set = [0];
+  wait(1);
+  expect(monitor.report).toMatchObject({ quorumMargin: 0, validators: [{ name: "0", absence: undefined }] });
+  world.set = [1];
+  wait(1);
+  expect(monitor.report).toMatchObject({ quorumMargin: undefined, validators: [] });
+});
+
+test("N-1000 neither a restart, a clock that is behind nor the peers' claims hide a stall", () => {
+  const { world, monitor, send, wait } = start();
+  world.networkTime = 600n * SECOND;
+  expect(monitor.report).toMatchObject({ blockAgeSeconds: 600, isStalled: true });
+  world.networkTime = 0n;
+  wait(90);
+  expect(monitor.report.isStalled).toBe(false);
+  send("final", ALL, 11);
+  wait(1);
+  expect(monitor.report.isStalled).toBe(true);
+});
