@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { SUPPORTED_VERSION } from "@touchmark/state";
 import { recordChains } from "../../packages/state/test/replay/record.ts";
+import { recordDeclarations } from "./declarations/recording.ts";
 import { recordRelease } from "./record-release.ts";
 import { CURRENT_RELEASE, RELEASES_DIRECTORY, releasedFixtures } from "./releases.ts";
 
@@ -9,7 +10,7 @@ const HELP = `Usage: pnpm record [PART...]
 
 Records the test fixtures again, except those of release 1.0 or later. The default is every part:
   vectors   the golden.json files, Vitest snapshots and the cost record
-  chains    the random walks and the stories' state roots
+  chains    the random walks, the stories' results and the declarations of the latest ledger version
   release   the interface names, and a node's home, backup and snapshot (needs age and tar)`;
 
 /** Filters for the test files that call `expectGolden` or have a Vitest snapshot. */
@@ -30,12 +31,14 @@ function recordVectors(): void {
 /** `release` is last, because its recording marks the other parts as released. */
 const PARTS: Readonly<Record<string, () => void | Promise<void>>> = {
   vectors: recordVectors,
-  chains: () =>
-    released.chains
-      ? console.log(
-          `  Skipped: ledger version ${SUPPORTED_VERSION} is released. A changed rule needs a new one.`,
-        )
-      : recordChains(),
+  chains() {
+if (released.chains) {
+console.log(`  Skipped: ledger version ${SUPPORTED_VERSION} is released. A changed rule needs a new one.`);
+return;
+}
+recordChains();
+recordDeclarations();
+},
   release: () =>
     released.release
       ? console.log(`  Skipped: ${CURRENT_RELEASE} is released. Raise the version in the manifests first.`)

@@ -291,3 +291,4 @@ export {
 export * from "./store/store.ts";
 export { allows, allowsListing, audienceOf, listAudienceOf } from "./store/visibility.ts";
 export { parameterNamesAt } from "./engine/limits/parameter-versions.ts";
+export { declarationLine, ledgerDeclarations } from "./modules/declarations.ts";

@@ -2,11 +2,11 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { load, STORIES } from "../stories/files.ts";
-import { playStory } from "../stories/run.ts";
+import { lastVersionOf } from "../stories/setup.ts";
 import { SERIES_SEED } from "../walk/generator.ts";
 import { recordWalk } from "./record-walk.ts";
 import { writeRecording } from "./recording.ts";
-import { STORY_ROOTS_FILE, storyRoot } from "./story-roots.ts";
+import { replayStory, storyResultsFile } from "./story-roots.ts";
 
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, SERIES_SEED];
 const OPS_PER_WALK = 2_000;
@@ -14,11 +14,12 @@ const OPS_PER_WALK = 2_000;
 /** Replaces the random walks and the stories' roots of the latest ledger version. */
 export function recordChains(): void {
   // Everything runs before the first write, so that a failure leaves the fixtures as they were.
-  const roots = Object.fromEntries(STORIES.map((it) => [it, storyRoot(playStory(load(it), load).ledger)]));
+const stories = STORIES.filter((it) => lastVersionOf(load(it)) === SUPPORTED_VERSION);
+  const roots = Object.fromEntries(stories.map((it) => [it, replayStory(it, SUPPORTED_VERSION)]));
   const walks = SEEDS.map((seed) => [`walk-${seed}.br`, recordWalk(seed, OPS_PER_WALK)] as const);
   const directory = join(import.meta.dirname, `fixtures/version-${SUPPORTED_VERSION}`);
   rmSync(directory, { recursive: true, force: true });
   mkdirSync(directory, { recursive: true });
-  writeFileSync(join(directory, STORY_ROOTS_FILE), `${JSON.stringify(roots, undefined, 2)}\n`);
+  writeFileSync(storyResultsFile(SUPPORTED_VERSION), `${JSON.stringify(roots, undefined, 2)}\n`);
   for (const [name, walk] of walks) writeRecording(join(directory, name), walk);
 }

@@ -1,21 +1,36 @@
-import { globSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bytesToHex } from "@touchmark/core";
-import type { Ledger } from "../support/ledger.ts";
+import { load } from "../stories/files.ts";
+import { playStory } from "../stories/run.ts";
+import { Ledger, type LedgerOptions } from "../support/ledger.ts";
+import { probePermissions } from "./permission-probe.ts";
 import { ROOT_PREFIX_BYTES } from "./recording.ts";
 
-/** Maps each story to `storyRoot`. Unlike random walks, the stories run every operation and timer. */
-export const STORY_ROOTS_FILE = "stories.json";
-
-/** The start of a story's final state root, which also commits to all of its receipts (L-34). */
-export function storyRoot(ledger: Ledger): string {
-  return bytesToHex(ledger.commitment.root.subarray(0, ROOT_PREFIX_BYTES));
+interface StoryResult {
+  /** The start of the final state root, which also commits to all receipts (L-34). */
+  readonly root: string;
+  readonly permissions: string;
 }
 
-/** The recorded roots of every ledger version. */
-export function recordedStoryRoots(): readonly (readonly [story: string, root: string])[] {
-  const cwd = join(import.meta.dirname, "fixtures");
-  return globSync(`*/${STORY_ROOTS_FILE}`, { cwd }).flatMap((file) =>
-    Object.entries<string>(JSON.parse(readFileSync(join(cwd, file), "utf8"))),
-  );
+/** Maps each story to its result. Unlike random walks, the stories run every operation and timer. */
+export function storyResultsFile(version: number): string {
+  return join(import.meta.dirname, `fixtures/version-${version}/stories.json`);
+}
+
+export function recordedStories(version: number): Readonly<Record<string, StoryResult>> {
+  const file = storyResultsFile(version);
+  return existsSync(file) ? JSON.parse(readFileSync(file, "utf8")) : {};
+}
+
+/** L-1024: runs a story, which must pass, on a chain of this version. */
+export function replayStory(file: string, ledgerVersion: number, create = (options: LedgerOptions) => new Ledger(options)): StoryResult {
+  let endProbe = () => "";
+  const { ledger } = playStory(load(file), load, {
+    create: (options) => create({ ...options, genesis: { ...options.genesis, ledgerVersion } }),
+    beforeLast(it) {
+      endProbe = probePermissions(it, ledgerVersion);
+    },
+  });
+  return { root: bytesToHex(ledger.commitment.root.subarray(0, ROOT_PREFIX_BYTES)), permissions: endProbe() };
 }

@@ -54,9 +54,9 @@ export interface Story {
   readonly steps: readonly Step[];
 }
 
-const HEADERS = ["rules", "after", "participants", "balances", "parameters", "times", "validators", "chain"];
+const HEADERS = ["rules", "after", "participants", "balances", "parameters", "times", "validators", "chain", "until"];
 /** The headers allowed together with `after`. The others are inherited. */
-const HEADERS_AFTER = ["rules", "after", "times"];
+const HEADERS_AFTER = ["rules", "after", "times", "until"];
 const COLUMNS = ["when", "who", "action", "result"];
 const OPERATION = /^(?:(\d+) x )?([a-z]\w*(?:\.[A-Za-z]\w*)?)$/;
 

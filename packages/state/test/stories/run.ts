@@ -241,11 +241,18 @@ export function runStory(
   return undefined;
 }
 
+interface PlayOptions {
+create?(options: LedgerOptions): Ledger;
+/** Called after the stories that this one continues. */
+beforeLast?(ledger: Ledger): void;
+}
+
 /** Runs a story that must pass, and returns its ledger and names for further checks. */
-export function playStory(story: Story, load: Load): Setup {
+export function playStory(story: Story, load: Load, { create, beforeLast }: PlayOptions = {}): Setup {
   const stories = chainOf(story, load);
-  const setup = setUpStory(stories);
+  const setup = setUpStory(stories, undefined, create);
   for (const it of stories) {
+if (it === story) beforeLast?.(setup.ledger);
     const mismatch = new Run(it, setup).run();
     if (mismatch !== undefined) throw new Error(mismatch);
   }

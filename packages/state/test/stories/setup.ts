@@ -1,6 +1,7 @@
 /** Builds a story's initial state from its headers: participants, balances, parameters and named times. */
 import { Amount, addNanos, DAY, Duration, must, NANOSECOND } from "@touchmark/core";
 import type { GenesisBody } from "../../src/engine/genesis.ts";
+import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { ROLES } from "../../src/records/identity.ts";
 import type { StoredParameter } from "../../src/records/parameter-definitions.ts";
 import { isParameterName, parameterOf } from "../../src/records/parameters.ts";
@@ -44,6 +45,13 @@ function itemsOf({ file, headers }: Story, header: string): readonly Item[] {
         return { name, value, fail };
       }),
     );
+}
+
+/** L-1024: the newest ledger version under which the story holds. */
+export function lastVersionOf(story: Story): number {
+const [until] = itemsOf(story, "until");
+if (until === undefined) return SUPPORTED_VERSION;
+return until.name === "version" && /^[1-9]\d*$/.test(until.value) ? Math.min(Number(until.value), SUPPORTED_VERSION) : until.fail('expected a ledger version, as in "until: version 1"');
 }
 
 function participantsOf(declared: readonly Item[]): GenesisBody["participants"] {
@@ -138,7 +146,7 @@ export function setUpStory(
   const story = must(stories[0], "a story");
   const declared = itemsOf(story, "participants");
   if (declared.length === 0) throw new StoryError(story.file, 1, "missing participants header");
-  const genesis = genesisFor(story, declared);
+  const genesis = { ...genesisFor(story, declared), ledgerVersion: Math.min(...stories.map(lastVersionOf)) };
   const ledger = create(coverage === undefined ? { genesis } : { genesis, coverage });
   const names = new Names(ledger);
   for (const { name, value, fail } of declared)

@@ -2,13 +2,16 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
+import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { registry } from "../../src/modules/all.ts";
-import { recordedStoryRoots, storyRoot } from "../replay/story-roots.ts";
+import { recordedStories, replayStory } from "../replay/story-roots.ts";
+import type { LedgerOptions } from "../support/ledger.ts";
 import { StoryLedger } from "../walk/oracle/story-ledger.ts";
 import { load, readStoryText, STORIES } from "./files.ts";
 import { headAndFields } from "./literals.ts";
 import { type Outcome, parseStory, type Row, type Step, type Story } from "./parse.ts";
 import { runStory } from "./run.ts";
+import { lastVersionOf } from "./setup.ts";
 
 const SPEC_DIRECTORY = join(import.meta.dirname, "../../../../docs/spec");
 const SPEC = readdirSync(SPEC_DIRECTORY, { recursive: true, encoding: "utf8" })
@@ -81,24 +84,28 @@ test("a story fails at the right row when any one expectation is changed", () =>
   }
 });
 
-const RECORDED_ROOTS = recordedStoryRoots();
+const VERSIONS = Array.from({ length: SUPPORTED_VERSION }, (_, at) => ({ version: at + 1, recorded: recordedStories(at + 1) }));
+const ADVICE = 'A rule or a permission of this version changed. See "Changing a running chain" in docs/guide/writing-a-module.md';
 
 test("L-18 every story with a recorded state root still exists", () => {
-  expect(RECORDED_ROOTS).not.toEqual([]);
-  expect(RECORDED_ROOTS.filter(([story]) => !STORIES.includes(story))).toEqual([]);
+  const names = VERSIONS.flatMap((it) => Object.keys(it.recorded));
+  expect(names).not.toEqual([]);
+  expect(names.filter((it) => !STORIES.includes(it))).toEqual([]);
 });
 
 describe.each(STORIES)("%s", (file) => {
-  test("A-9 L-18 L-22 passes, agrees with the oracle, and ends at its recorded state root", () => {
-    let ledger: StoryLedger | undefined;
-    const failure = runStory(load(file), load, undefined, (options) => {
-      ledger = new StoryLedger(options);
+  const versions = VERSIONS.filter((it) => file in it.recorded || it.version === lastVersionOf(load(file)));
+  test.each(versions)("A-9 L-22 L-1024 passes under version $version, with its recorded results", ({ version, recorded }) => {
+    let violations: readonly string[] = [];
+    const withOracle = (options: LedgerOptions) => {
+      const ledger = new StoryLedger(options);
+      violations = ledger.violations;
       return ledger;
-    });
-    expect(failure).toBeUndefined();
-    expect(ledger?.violations).toEqual([]);
-    for (const [, root] of RECORDED_ROOTS.filter(([story]) => story === file))
-      expect(ledger && storyRoot(ledger), "the root in replay/fixtures").toBe(root);
+    };
+    // The oracle models only the latest version.
+    const result = replayStory(file, version, version === SUPPORTED_VERSION ? withOracle : undefined);
+    expect(violations).toEqual([]);
+    if (file in recorded) expect(result, ADVICE).toEqual(recorded[file]);
   });
 
   test("cites only rules that exist in docs/spec", () => {
