@@ -83,6 +83,8 @@ export interface NodeStatus {
   readonly clockFault: string | undefined;
   /** N-47: the progress of state sync, while it runs. */
   readonly stateSync: string | undefined;
+  /** E-11: the version and the parameters of the current epoch. */
+  readonly consensus?: Protocol["loop"]["inForce"];
 }
 
 /** What a node tells the services that run beside it. It never waits for them. */
@@ -456,8 +458,14 @@ export class TouchmarkNode {
       keyChanges: () => this.membership.configured,
       followersMax: config["p2p.max-followers"],
       isListed: (key) => this.membership.isPermitted(key),
-      onRejection: ({ code, by, address }) =>
-        this.log.warn("connection rejected", { code, by, address, ...REJECTION_FIXES[code] }),
+      onRejection: ({ code, by, address, detail }) =>
+        this.log.warn("connection rejected", {
+          code,
+          by,
+          address,
+          ...(detail && { detail }),
+          ...REJECTION_FIXES[code],
+        }),
       onUnreachable: (address, error) => this.log.info("peer unreachable", { address, error }),
       onEveryRejection: (notice) => this.peerManager.connectionRejected(notice),
       isBarred: (address) => this.peerManager.isBarred(address),
@@ -506,6 +514,7 @@ export class TouchmarkNode {
       halted: this.halted,
       clockFault: this.clocks.fault?.message,
       stateSync: this.sync.progress,
+      consensus: this.protocol.loop.inForce,
     };
   }
 
