@@ -32,13 +32,15 @@ function recordVectors(): void {
 const PARTS: Readonly<Record<string, () => void | Promise<void>>> = {
   vectors: recordVectors,
   chains() {
-if (released.chains) {
-console.log(`  Skipped: ledger version ${SUPPORTED_VERSION} is released. A changed rule needs a new one.`);
-return;
-}
-recordChains();
-recordDeclarations();
-},
+    if (released.chains) {
+      console.log(
+        `  Skipped: ledger version ${SUPPORTED_VERSION} is released. A changed rule needs a new one.`,
+      );
+      return;
+    }
+    recordChains();
+    recordDeclarations();
+  },
   release: () =>
     released.release
       ? console.log(`  Skipped: ${CURRENT_RELEASE} is released. Raise the version in the manifests first.`)

@@ -25,7 +25,9 @@ test("L-1023 each ledger version has its recorded declarations and constants", (
       else lost.push(line);
     }
     // A new constant can belong to a later version.
-    const changed = unmatched.filter((it) => !it.startsWith("constant ") || lost.some((old) => old.split(":")[0] === it.split(":")[0]));
+    const changed = unmatched.filter(
+      (it) => !it.startsWith("constant ") || lost.some((old) => old.split(":")[0] === it.split(":")[0]),
+    );
     expect(changed, adviceFor(at + 1)).toEqual(lost);
   }
 });

@@ -7,7 +7,9 @@ const OUTPUT_BYTES_MAX = 64 * 1024 * 1024;
 /** The lines of each ledger version, starting with version 1. */
 export function currentDeclarations(): readonly (readonly string[])[] {
   const script = join(import.meta.dirname, "print.ts");
-  return JSON.parse(execFileSync(process.execPath, [script], { encoding: "utf8", maxBuffer: OUTPUT_BYTES_MAX }));
+  return JSON.parse(
+    execFileSync(process.execPath, [script], { encoding: "utf8", maxBuffer: OUTPUT_BYTES_MAX }),
+  );
 }
 
 export function declarationsFile(version: number): string {

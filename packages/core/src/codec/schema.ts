@@ -153,7 +153,7 @@ export function list<T>(item: Schema<T>, min: number, max: number): Schema<reado
   return bounded({
     maxBytes: HEADER_BYTES_MAX + max * item.maxBytes,
     maxVersion: item.maxVersion,
-previous: item.previous && list(item.previous, min, max),
+    previous: item.previous && list(item.previous, min, max),
     shape: { kind: "list", of: item.shape, min, max },
     read(reader) {
       const length = reader.listLength();
@@ -194,7 +194,7 @@ export function optional<T>(schema: Schema<T>): Schema<T | undefined> {
   return {
     maxBytes: Math.max(1, schema.maxBytes),
     maxVersion: schema.maxVersion,
-previous: schema.previous && optional(schema.previous),
+    previous: schema.previous && optional(schema.previous),
     shape: { kind: "optional", of: schema.shape },
     read: (reader) => (reader.nil() ? undefined : schema.read(reader)),
     write(writer, value) {
@@ -212,7 +212,7 @@ export function refine<T, Narrow extends T>(
   return {
     maxBytes: schema.maxBytes,
     maxVersion: schema.maxVersion,
-previous: schema.previous,
+    previous: schema.previous,
     shape: schema.shape,
     read(reader) {
       const value = schema.read(reader);
@@ -243,7 +243,7 @@ export function shaped<T>(schema: Schema<T>, shape: Shape): Schema<T> {
   return {
     maxBytes: schema.maxBytes,
     maxVersion: schema.maxVersion,
-previous: schema.previous && shaped(schema.previous, shape),
+    previous: schema.previous && shaped(schema.previous, shape),
     shape,
     read: schema.read,
     write: schema.write,

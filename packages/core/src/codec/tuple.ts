@@ -2,7 +2,15 @@
 import { assert, must } from "../util/errors.ts";
 import { fail, failAt } from "./failure.ts";
 import type { Reader } from "./reader.ts";
-import { bounded, type FieldShapes, HEADER_BYTES_MAX, integerBytes, type Schema, schemaAt, type ValueOf } from "./schema.ts";
+import {
+  bounded,
+  type FieldShapes,
+  HEADER_BYTES_MAX,
+  integerBytes,
+  type Schema,
+  schemaAt,
+  type ValueOf,
+} from "./schema.ts";
 import { isPlain, ownField, rejectUnknownFields } from "./untrusted.ts";
 import type { Writer } from "./writer.ts";
 
@@ -128,7 +136,10 @@ class FieldList {
 function fieldsAt(fields: Fields, version: number): Fields {
   const all = Object.entries(fields).map(([name, it]) => [name, schemaAt(it, version)] as const);
   const known = all.filter(([, it]) => it.maxVersion <= version);
-  assert(known.every((it, at) => it === all[at]), "a field must follow all fields of earlier versions");
+  assert(
+    known.every((it, at) => it === all[at]),
+    "a field must follow all fields of earlier versions",
+  );
   return Object.fromEntries(known);
 }
 
@@ -138,7 +149,7 @@ export function tuple<const F extends Fields>(fields: F): Schema<TupleOf<F>> {
   return bounded({
     maxBytes: HEADER_BYTES_MAX + list.maxBytes,
     maxVersion: list.maxVersion,
-previous: list.maxVersion > 1 ? tuple(fieldsAt(fields, list.maxVersion - 1)) : undefined,
+    previous: list.maxVersion > 1 ? tuple(fieldsAt(fields, list.maxVersion - 1)) : undefined,
     shape: { kind: "tuple", fields: list.shapes },
     read(reader) {
       const value = list.createTarget();
@@ -167,7 +178,12 @@ export type VariantOf<K extends Kinds> = {
 export const KIND_NUMBER_MAX = 65_535;
 
 function kindsAt(kinds: Kinds, version: number): Kinds {
-  return Object.fromEntries(Object.entries(kinds).map(([name, [number, fields]]) => [name, [number, fieldsAt(fields, version)] as const]));
+  return Object.fromEntries(
+    Object.entries(kinds).map(([name, [number, fields]]) => [
+      name,
+      [number, fieldsAt(fields, version)] as const,
+    ]),
+  );
 }
 
 /** A union discriminated by `kind`, encoded as a list of the kind's number followed by its fields. */
@@ -187,11 +203,11 @@ export function variant<const K extends Kinds>(kinds: K): Schema<VariantOf<K>> {
     byNumber[number] = { name, list };
     maxBytes = Math.max(maxBytes, integerBytes(number) + list.maxBytes);
   }
-const maxVersion = Math.max(1, ...[...byName.values()].map((kind) => kind.list.maxVersion));
+  const maxVersion = Math.max(1, ...[...byName.values()].map((kind) => kind.list.maxVersion));
   return bounded({
     maxBytes: HEADER_BYTES_MAX + maxBytes,
     maxVersion,
-previous: maxVersion > 1 ? variant(kindsAt(kinds, maxVersion - 1)) : undefined,
+    previous: maxVersion > 1 ? variant(kindsAt(kinds, maxVersion - 1)) : undefined,
     shape: {
       kind: "variant",
       kinds: Object.fromEntries([...byName].map(([name, kind]) => [name, kind.list.shapes])),

@@ -15,8 +15,15 @@ export function versionDeclarations(version: number): readonly string[] {
   });
   return [
     ...ledgerDeclarations(nativeHasher, version),
-    ...[...Map.groupBy(defaults, ([name]) => name)].map(([name, all]) => declarationLine(`consensus default ${name}`, all.map(([, it]) => it))),
-    ...Object.entries(rulesAt(RULES, version)).filter(([name]) => name !== "upgrades").map(([name, it]) => declarationLine(`consensus rules ${name}`, it)),
+    ...[...Map.groupBy(defaults, ([name]) => name)].map(([name, all]) =>
+      declarationLine(
+        `consensus default ${name}`,
+        all.map(([, it]) => it),
+      ),
+    ),
+    ...Object.entries(rulesAt(RULES, version))
+      .filter(([name]) => name !== "upgrades")
+      .map(([name, it]) => declarationLine(`consensus rules ${name}`, it)),
   ].sort((a, b) => (a < b ? -1 : 1));
 }
 

@@ -14,7 +14,21 @@ import { digestOf, keyOf } from "../support/parties.ts";
 import { ROOT_PREFIX_BYTES } from "./recording.ts";
 
 /** Both lists are fixed, because a new entry would change the recordings of earlier versions. */
-const SENDERS = ["Reg", "Std", "Cert", "Aud", "Iss", "Att", "SealIss", "Arb", "Ada", "Mia", "Max", "Sue", "Cy"];
+const SENDERS = [
+  "Reg",
+  "Std",
+  "Cert",
+  "Aud",
+  "Iss",
+  "Att",
+  "SealIss",
+  "Arb",
+  "Ada",
+  "Mia",
+  "Max",
+  "Sue",
+  "Cy",
+];
 const STAFF: readonly (readonly StaffRole[])[] = [
   ["buyer", "production", "finance", "warehouse", "quality"],
   ["approver", "viewer", "administrator"],
@@ -29,7 +43,9 @@ function otherActors(ledger: Ledger, overlay: Overlay, sent: Sent): readonly Act
       const other = resolveActor(overlay, sent.time, keyOf(name), undefined);
       return isRejection(other) ? [] : [other];
     }),
-    ...STAFF.map((staffRoles): Actor => ({ ...actor, via: "delegation", delegate: ledger.id("Fund"), staffRoles })),
+    ...STAFF.map(
+      (staffRoles): Actor => ({ ...actor, via: "delegation", delegate: ledger.id("Fund"), staffRoles }),
+    ),
     { ...actor, isSuspended: true },
   ];
 }
@@ -45,9 +61,17 @@ function resultsOf(ledger: Ledger, version: number, sent: Sent): readonly unknow
     context.begin(digestOf("probe"), sent.time, actor);
     const failure = runAll({ overlay, registry, context }, sent.ops);
     overlay.revert(mark);
-    return [failure?.refusal.code, context.staffEffects.map((it) => (it.kind === "outflow" ? it.amount : it.kind))];
+    return [
+      failure?.refusal.code,
+      context.staffEffects.map((it) => (it.kind === "outflow" ? it.amount : it.kind)),
+    ];
   });
-  return [results, sent.ops.map((it) => (registry.operation(it.kind).objects?.(it, version) ?? []).map((id) => bytesToHex(id)))];
+  return [
+    results,
+    sent.ops.map((it) =>
+      (registry.operation(it.kind).objects?.(it, version) ?? []).map((id) => bytesToHex(id)),
+    ),
+  ];
 }
 
 /** Probes every later block of the ledger. The returned function ends the probe, and gives its digest. */

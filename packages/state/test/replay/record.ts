@@ -14,7 +14,7 @@ const OPS_PER_WALK = 2_000;
 /** Replaces the random walks and the stories' roots of the latest ledger version. */
 export function recordChains(): void {
   // Everything runs before the first write, so that a failure leaves the fixtures as they were.
-const stories = STORIES.filter((it) => lastVersionOf(load(it)) === SUPPORTED_VERSION);
+  const stories = STORIES.filter((it) => lastVersionOf(load(it)) === SUPPORTED_VERSION);
   const roots = Object.fromEntries(stories.map((it) => [it, replayStory(it, SUPPORTED_VERSION)]));
   const walks = SEEDS.map((seed) => [`walk-${seed}.br`, recordWalk(seed, OPS_PER_WALK)] as const);
   const directory = join(import.meta.dirname, `fixtures/version-${SUPPORTED_VERSION}`);

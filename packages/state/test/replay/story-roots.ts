@@ -24,7 +24,11 @@ export function recordedStories(version: number): Readonly<Record<string, StoryR
 }
 
 /** L-1024: runs a story, which must pass, on a chain of this version. */
-export function replayStory(file: string, ledgerVersion: number, create = (options: LedgerOptions) => new Ledger(options)): StoryResult {
+export function replayStory(
+  file: string,
+  ledgerVersion: number,
+  create = (options: LedgerOptions) => new Ledger(options),
+): StoryResult {
   let endProbe = () => "";
   const { ledger } = playStory(load(file), load, {
     create: (options) => create({ ...options, genesis: { ...options.genesis, ledgerVersion } }),

@@ -54,7 +54,17 @@ export interface Story {
   readonly steps: readonly Step[];
 }
 
-const HEADERS = ["rules", "after", "participants", "balances", "parameters", "times", "validators", "chain", "until"];
+const HEADERS = [
+  "rules",
+  "after",
+  "participants",
+  "balances",
+  "parameters",
+  "times",
+  "validators",
+  "chain",
+  "until",
+];
 /** The headers allowed together with `after`. The others are inherited. */
 const HEADERS_AFTER = ["rules", "after", "times", "until"];
 const COLUMNS = ["when", "who", "action", "result"];

@@ -242,9 +242,9 @@ export function runStory(
 }
 
 interface PlayOptions {
-create?(options: LedgerOptions): Ledger;
-/** Called after the stories that this one continues. */
-beforeLast?(ledger: Ledger): void;
+  create?(options: LedgerOptions): Ledger;
+  /** Called after the stories that this one continues. */
+  beforeLast?(ledger: Ledger): void;
 }
 
 /** Runs a story that must pass, and returns its ledger and names for further checks. */
@@ -252,7 +252,7 @@ export function playStory(story: Story, load: Load, { create, beforeLast }: Play
   const stories = chainOf(story, load);
   const setup = setUpStory(stories, undefined, create);
   for (const it of stories) {
-if (it === story) beforeLast?.(setup.ledger);
+    if (it === story) beforeLast?.(setup.ledger);
     const mismatch = new Run(it, setup).run();
     if (mismatch !== undefined) throw new Error(mismatch);
   }

@@ -49,9 +49,11 @@ function itemsOf({ file, headers }: Story, header: string): readonly Item[] {
 
 /** L-1024: the newest ledger version under which the story holds. */
 export function lastVersionOf(story: Story): number {
-const [until] = itemsOf(story, "until");
-if (until === undefined) return SUPPORTED_VERSION;
-return until.name === "version" && /^[1-9]\d*$/.test(until.value) ? Math.min(Number(until.value), SUPPORTED_VERSION) : until.fail('expected a ledger version, as in "until: version 1"');
+  const [until] = itemsOf(story, "until");
+  if (until === undefined) return SUPPORTED_VERSION;
+  return until.name === "version" && /^[1-9]\d*$/.test(until.value)
+    ? Math.min(Number(until.value), SUPPORTED_VERSION)
+    : until.fail('expected a ledger version, as in "until: version 1"');
 }
 
 function participantsOf(declared: readonly Item[]): GenesisBody["participants"] {

@@ -84,8 +84,12 @@ test("a story fails at the right row when any one expectation is changed", () =>
   }
 });
 
-const VERSIONS = Array.from({ length: SUPPORTED_VERSION }, (_, at) => ({ version: at + 1, recorded: recordedStories(at + 1) }));
-const ADVICE = 'A rule or a permission of this version changed. See "Changing a running chain" in docs/guide/writing-a-module.md';
+const VERSIONS = Array.from({ length: SUPPORTED_VERSION }, (_, at) => ({
+  version: at + 1,
+  recorded: recordedStories(at + 1),
+}));
+const ADVICE =
+  'A rule or a permission of this version changed. See "Changing a running chain" in docs/guide/writing-a-module.md';
 
 test("L-18 every story with a recorded state root still exists", () => {
   const names = VERSIONS.flatMap((it) => Object.keys(it.recorded));
@@ -95,18 +99,21 @@ test("L-18 every story with a recorded state root still exists", () => {
 
 describe.each(STORIES)("%s", (file) => {
   const versions = VERSIONS.filter((it) => file in it.recorded || it.version === lastVersionOf(load(file)));
-  test.each(versions)("A-9 L-22 L-1024 passes under version $version, with its recorded results", ({ version, recorded }) => {
-    let violations: readonly string[] = [];
-    const withOracle = (options: LedgerOptions) => {
-      const ledger = new StoryLedger(options);
-      violations = ledger.violations;
-      return ledger;
-    };
-    // The oracle models only the latest version.
-    const result = replayStory(file, version, version === SUPPORTED_VERSION ? withOracle : undefined);
-    expect(violations).toEqual([]);
-    if (file in recorded) expect(result, ADVICE).toEqual(recorded[file]);
-  });
+  test.each(versions)(
+    "A-9 L-22 L-1024 passes under version $version, with its recorded results",
+    ({ version, recorded }) => {
+      let violations: readonly string[] = [];
+      const withOracle = (options: LedgerOptions) => {
+        const ledger = new StoryLedger(options);
+        violations = ledger.violations;
+        return ledger;
+      };
+      // The oracle models only the latest version.
+      const result = replayStory(file, version, version === SUPPORTED_VERSION ? withOracle : undefined);
+      expect(violations).toEqual([]);
+      if (file in recorded) expect(result, ADVICE).toEqual(recorded[file]);
+    },
+  );
 
   test("cites only rules that exist in docs/spec", () => {
     for (const rule of load(file).rules) expect(SPEC).toContain(`**${rule} `);

@@ -53,8 +53,7 @@ const operationField = field
   .parsed<number>("Operation", "The operation's name, such as lot.merge", {
     control: {
       kind: "options",
-      load: async (client) =>
-        plainOptions(disableableOperations(await client.activeVersion()).toSorted()),
+      load: async (client) => plainOptions(disableableOperations(await client.activeVersion()).toSorted()),
     },
     parse: operationNamed,
   })
