@@ -20,7 +20,12 @@ export type Shape =
   | { readonly kind: "list"; readonly of: Shape; readonly min: number; readonly max: number }
   | { readonly kind: "optional"; readonly of: Shape }
   | { readonly kind: "tuple"; readonly fields: FieldShapes }
-  | { readonly kind: "variant"; readonly kinds: Readonly<Record<string, FieldShapes>> };
+  | {
+      readonly kind: "variant";
+      readonly kinds: Readonly<Record<string, FieldShapes>>;
+      /** The wire numbers, in the order of `kinds`. */
+      readonly numbers?: readonly number[];
+    };
 
 export type FieldShapes = Readonly<Record<string, Shape>>;
 

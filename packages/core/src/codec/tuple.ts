@@ -211,6 +211,7 @@ export function variant<const K extends Kinds>(kinds: K): Schema<VariantOf<K>> {
     shape: {
       kind: "variant",
       kinds: Object.fromEntries([...byName].map(([name, kind]) => [name, kind.list.shapes])),
+      numbers: [...byName.values()].map((kind) => kind.number),
     },
     read(reader) {
       const length = reader.listLength();
