@@ -4,8 +4,8 @@ import { VALIDATORS_MAX } from "@touchmark/consensus";
 import {
   binary,
   boolean,
-  Duration,
   digestSchema,
+  Duration,
   Epoch,
   Height,
   integer,
@@ -13,6 +13,7 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
   tuple,
   type ValueOf,
   View,
@@ -225,6 +226,8 @@ const validatorHealth = tuple({
   supported: optional(ledgerVersion),
   /** Absent for this node, and for a validator that has not answered a recent ping. */
   ping: optional(tuple({ clockOffset, roundTrip: Duration.schema, blocksBehind: optional(countSchema) })),
+  /** L-1023: its build declares the version `supported` differently than this node does. */
+  hasOtherRules: trailing(boolean),
 });
 export type ValidatorHealth = ValueOf<typeof validatorHealth>;
 

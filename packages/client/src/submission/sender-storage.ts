@@ -10,8 +10,8 @@ import {
   type Envelope,
   isSharedByCustomers,
   keys,
-  parameters,
   PARAMETERS,
+  parameters,
   participants,
   payerOf,
   raisedLimits,
@@ -22,8 +22,8 @@ import {
   type StateView,
   storageLimitOf,
   storeKey,
-  SUPPORTED_VERSION,
   validatorSet,
+  versionsOf,
   viewOf,
 } from "@touchmark/state";
 import { ApiError, ClientError, ignoreDenial } from "../errors.ts";
@@ -112,7 +112,7 @@ function storageOf(state: StateView, { sender, ops }: Request): SenderStorage | 
     it.id.payer === undefined || isSharedByCustomers(it) ? 0n : budgetLevel(state, it, now);
   const reserveShare = () => {
     const bytes = ops.reduce((sum, it) => sum + encode(registry.operationSchema, it).length, 0);
-    return reserveShareOf(registry, { ops, bytes }, SUPPORTED_VERSION);
+    return reserveShareOf(registry, { ops, bytes }, versionsOf(state).active);
   };
   const wait = budgetWait(allowance, { levelMax: CLIENT_LEVEL_MAX, levelOf, reserveShare });
   return {

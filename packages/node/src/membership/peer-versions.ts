@@ -1,18 +1,51 @@
 /** N-373: the release that each peer says it runs, and the newest ledger version that it supports. It is advice for operators only. */
 import type { PeerKey } from "@touchmark/consensus";
-import { bytesToKey, decode, encode, integer, isRejection, text, tuple, type ValueOf } from "@touchmark/core";
+import {
+  bytesToKey,
+  decode,
+  digestSchema,
+  encode,
+  equalBytes,
+  integer,
+  isRejection,
+  text,
+  tuple,
+  type ValueOf,
+} from "@touchmark/core";
 import { SUPPORTED_VERSION, VERSION_MAX } from "@touchmark/state";
 import { RELEASE } from "../runtime/release.ts";
+import { versionDigest } from "./version-digest.ts";
 
 export const VERSION_REQUEST = "version";
 const TIMEOUT_MS = 2_000;
-const response = tuple({ supported: integer(1, VERSION_MAX), release: text(1, 64) });
-export type PeerVersion = ValueOf<typeof response>;
+const response = tuple({ supported: integer(1, VERSION_MAX), release: text(1, 64), digest: digestSchema });
 
-export const OWN_VERSION: PeerVersion = { supported: SUPPORTED_VERSION, release: RELEASE };
+export interface PeerVersion {
+  readonly supported: number;
+  readonly release: string;
+  /** L-1023: this binary declares the peer's newest version differently. */
+  readonly hasOtherRules: boolean;
+}
 
-export function encodeVersionResponse(version = OWN_VERSION): Uint8Array {
-  return encode(response, version);
+export const OWN_VERSION: PeerVersion = {
+  supported: SUPPORTED_VERSION,
+  release: RELEASE,
+  hasOtherRules: false,
+};
+
+export function encodeVersionResponse(
+  version = OWN_VERSION,
+  digest = versionDigest(SUPPORTED_VERSION),
+): Uint8Array {
+  return encode(response, { ...version, digest });
+}
+
+function toPeerVersion({ supported, release, digest }: ValueOf<typeof response>): PeerVersion {
+  return {
+    supported,
+    release,
+    hasOtherRules: supported <= SUPPORTED_VERSION && !equalBytes(digest, versionDigest(supported)),
+  };
 }
 
 type Requester = (peer: PeerKey, name: string, body: Uint8Array, timeoutMs: number) => Promise<Uint8Array>;
@@ -40,7 +73,7 @@ export class PeerVersions {
       () => undefined,
     );
     const version = bytes && decode(response, bytes);
-    if (version !== undefined && !isRejection(version)) answer.version = version;
+    if (version !== undefined && !isRejection(version)) answer.version = toPeerVersion(version);
     else if (this.answers.get(bytesToKey(peer)) === answer) this.forget(peer);
   }
 

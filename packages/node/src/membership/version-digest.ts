@@ -27,6 +27,12 @@ export function versionDeclarations(version: number): readonly string[] {
   ].sort((a, b) => (a < b ? -1 : 1));
 }
 
+const digests = new Map<number, Digest>();
+
+/** The version must be supported. */
 export function versionDigest(version: number): Digest {
-  return nativeHasher.sha256(utf8ToBytes(versionDeclarations(version).join("\n")));
+  const digest =
+    digests.get(version) ?? nativeHasher.sha256(utf8ToBytes(versionDeclarations(version).join("\n")));
+  digests.set(version, digest);
+  return digest;
 }

@@ -1,12 +1,12 @@
 import { setImmediate } from "node:timers/promises";
-import { must } from "@touchmark/core";
+import { must, ZERO_DIGEST } from "@touchmark/core";
 import { SUPPORTED_VERSION } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
 import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
 import { encodeVersionResponse, PeerVersions } from "../../src/membership/peer-versions.ts";
 
 const PEER = must(toValidatorKeys([new Uint8Array(32)])[0], "a key");
-const LATER = { supported: 7, release: "7.0.0" };
+const LATER = { supported: 7, release: "7.0.0", hasOtherRules: false };
 
 test("N-373 a peer is asked once per connection", async () => {
   const request = vi.fn<() => Promise<Uint8Array>>().mockResolvedValue(encodeVersionResponse(LATER));
@@ -18,8 +18,13 @@ test("N-373 a peer is asked once per connection", async () => {
   versions.forget(PEER);
   expect(versions.versionOf(PEER)).toBeUndefined();
   await setImmediate();
-  expect(versions.versionOf(PEER)).toMatchObject({ supported: SUPPORTED_VERSION });
+  expect(versions.versionOf(PEER)).toMatchObject({ supported: SUPPORTED_VERSION, hasOtherRules: false });
   expect(request).toHaveBeenCalledTimes(2);
+});
+
+test("L-1023 a peer with another digest for the same version has other rules", async () => {
+  const versions = new PeerVersions(() => Promise.resolve(encodeVersionResponse(undefined, ZERO_DIGEST)));
+  await expect.poll(() => versions.versionOf(PEER)?.hasOtherRules).toBe(true);
 });
 
 test("N-373 after a timeout or a malformed response the version is unknown, and the peer is asked again", async () => {

@@ -256,6 +256,17 @@ export const checkVersions = withNode(({ overview }, { shell }) => {
         ),
       );
   }
+  const differing = others.filter((it) => it.health?.hasOtherRules === true).map(labelOf);
+  if (differing.length > 0)
+    findings.push(
+      warning(
+        "PEER_RULES_DIFFER",
+        `These validators run a build that has other rules for the same ledger version: ${differing.join(", ")}.`,
+        fix(
+          "Agree on one release with their operators, before that version starts. Otherwise the nodes' states can diverge.",
+        ),
+      ),
+    );
   if (status.version !== RELEASE)
     findings.push(
       warning(

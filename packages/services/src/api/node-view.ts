@@ -43,7 +43,13 @@ export function nodeViewOf(node: TouchmarkNode): NodeView {
       roundTrip: sample.roundTrip,
       blocksBehind: sample.blocksBehind,
     };
-    return { isConnected, release: version?.release, supported: version?.supported, ping };
+    return {
+      isConnected,
+      release: version?.release,
+      supported: version?.supported,
+      ping,
+      hasOtherRules: version?.hasOtherRules,
+    };
   };
   return {
     status: node.status(),

@@ -39,7 +39,7 @@ import {
   rfqs,
   type Role,
   type StateView,
-  SUPPORTED_VERSION,
+  versionsOf,
 } from "@touchmark/state";
 
 export const REFUSALS = [
@@ -92,7 +92,7 @@ function handlesOrders({ state, now }: RuleContext, from: Id<"acct">, to: Id<"ac
   return (
     scope?.accepted === true &&
     now <= scope.until &&
-    coversOrderMessages(scope, SUPPORTED_VERSION) &&
+    coversOrderMessages(scope, versionsOf(state).active) &&
     !isSuspended
   );
 }

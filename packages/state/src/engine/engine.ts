@@ -35,6 +35,7 @@ import { RunContext } from "./context.ts";
 import { type HandlerFault, isFatal } from "./fault.ts";
 import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
 import { BlockRing } from "./limits/block-ring.ts";
+import { updateDefaults } from "./limits/parameter-versions.ts";
 import type { Chain, SaltSource } from "./module.ts";
 import { encodeReceipts, type Receipt, type StoredSchemas, storedSchemas } from "./receipt.ts";
 import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
@@ -357,6 +358,7 @@ class Execution {
     this.context.salts = { ...this.context.chain, secret: this.salts.secret };
     const rules = versionsIn(this.overlay, block);
     if (rules.from === height) {
+      updateDefaults(this.overlay, versionsOf(this.overlay).active, rules.active);
       this.overlay.put(versions, SINGLETON_KEY, rules);
       // L-52: the upgrade may fix the bug that parked them.
       retryParkedTimers(this.overlay);

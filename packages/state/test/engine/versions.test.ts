@@ -1,13 +1,31 @@
-import { AssertionFailed, added, Height, integer, Nanos, tuple } from "@touchmark/core";
-import { expect, test } from "vitest";
-import { type Context, event, operation, timer } from "../../src/engine/module.ts";
+import { count, duration } from "../../src/records/parameter-definitions.ts";
+import { plantUpgrade } from "../support/upgrades.ts";
+import {
+  added,
+  AssertionFailed,
+  Height,
+  integer,
+  MINUTE,
+  Nanos,
+  text,
+  tuple,
+  versioned,
+} from "@touchmark/core";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { type Context, event, operation, type Operation, timer } from "../../src/engine/module.ts";
 import { refuse } from "../../src/engine/refusal.ts";
 import { createRegistry } from "../../src/engine/registry.ts";
 import { versionOfNumber } from "../../src/engine/version-numbers.ts";
-import { versions } from "../../src/engine/versions.ts";
+import { SUPPORTED_VERSION, versions } from "../../src/engine/versions.ts";
 import { registry as ledgerRegistry, MODULES } from "../../src/modules/all.ts";
 import { REFUSALS } from "../../src/records/all.ts";
-import { PARAMETER_NAMES, parameterOf } from "../../src/records/parameters.ts";
+import {
+  PARAMETER_NAMES,
+  parameterAt,
+  parameterOf,
+  PARAMETERS,
+  parameters,
+} from "../../src/records/parameters.ts";
 import { keyspace, SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { open } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
@@ -31,7 +49,7 @@ const newTimer = timer({ ...oldTimer, name: "toy.new", number: 1_200 });
 const newCodes = REFUSALS.filter((it) => it.number >= 1_200).map((it) => it.code);
 
 /** A ledger whose only operation, from version 1, runs `body`. */
-function ledgerRunning(body: (ctx: Context) => void) {
+function ledgerRunning(body: (ctx: Context) => void, options: Pick<Operation, "by"> = {}) {
   const run = operation({
     name: "toy.run",
     number: 1,
@@ -42,9 +60,13 @@ function ledgerRunning(body: (ctx: Context) => void) {
     codes: newCodes,
     events: [oldEvent, newEvent],
     run: body,
+    ...options,
   });
   const toy = { name: "toy", operations: { "toy.run": run }, timers: [oldTimer, newTimer] };
-  const ledger = new Ledger({ registry: createRegistry([toy], WITH_VERSION_2) });
+  const ledger = new Ledger({
+    genesis: { ledgerVersion: 1 },
+    registry: createRegistry([toy], WITH_VERSION_2),
+  });
   const send = (box: object = { size: 1 }) =>
     codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.run", box }] }));
   return { ledger, send };
@@ -105,8 +127,76 @@ test("L-40 a parameter of version 2 cannot be set before that version is active"
       ? ({ kind: "number", value: defaultValue } as const)
       : ({ kind: "duration", value: defaultValue } as const);
   const action = { kind: "params.set", parameter: number, value } as const;
-  const ledger = new Ledger({ registry: createRegistry(MODULES, WITH_VERSION_2) });
+  const ledger = new Ledger({
+    genesis: { ledgerVersion: 1 },
+    registry: createRegistry(MODULES, WITH_VERSION_2),
+  });
   expect(codeOf(open(ledger, "Reg", action))).toBe("NOT_FOUND");
   activateVersion2(ledger, 1);
   expect(codeOf(open(ledger, "Reg", action))).toBe("ok");
+});
+
+test("L-1020 a versioned permission applies from the first block of its version", () => {
+  const { ledger, send } = ledgerRunning(() => undefined, {
+    by: versioned(["session", "delegation"], { 2: ["key", "session", "delegation"] }),
+  });
+  expect(send()).toBe("NOT_PERMITTED");
+  plantUpgrade(ledger, 2);
+  expect(send()).toBe("ok");
+});
+
+test("L-1021 a later field, keyspace or timer changes no cost until its version is active", () => {
+  const costsOf = (step: (ctx: Context) => unknown) => {
+    const { ledger, send } = ledgerRunning((ctx) => Array.from({ length: 64 }, () => step(ctx)));
+    send();
+    const before = ledger.lastCost;
+    plantUpgrade(ledger, 2);
+    send();
+    return [before, ledger.lastCost];
+  };
+  const large = keyspace(
+    "lots",
+    40,
+    small,
+    tuple({ name: text(1, 64), note: added(2, text(1, 8_192)) }),
+    "public",
+  );
+  expect(costsOf((ctx) => ctx.put(large, 1, { name: "x".repeat(64) }))).toEqual([11, 13]);
+  expect(costsOf((ctx) => ctx.get(newSpace, 1))).toEqual([1, 3]);
+  expect(costsOf((ctx) => ctx.remove(newSpace, 1))).toEqual([1, 11]);
+  expect(costsOf((ctx) => ctx.cancelTimer(newTimer, soon(ctx), { size: 1 }))[0]).toBe(1);
+});
+
+test("L-1022 an upgrade changes defaults, but keeps voted values and the constraints", () => {
+  onTestFinished(() => void vi.restoreAllMocks());
+  const { quotaOps, window } = PARAMETERS;
+  const quotas = (voted?: number) => {
+    const seen: number[] = [];
+    const { ledger, send } = ledgerRunning((ctx) => seen.push(ctx.parameter("quotaOps")));
+    if (voted !== undefined) ledger.plant(parameters, quotaOps.number, { kind: "number", value: voted });
+    send();
+    plantUpgrade(ledger, 2);
+    send();
+    return seen;
+  };
+  const first = quotaOps.defaultValue;
+  vi.spyOn(quotaOps, "at").mockImplementation(
+    count(quotaOps.number, versioned(first, { 2: 500 }), [1, first]).at,
+  );
+  expect([quotas(), quotas(700)]).toEqual([
+    [first, 500],
+    [700, 700],
+  ]);
+  const tooLong = versioned<bigint>(window.defaultValue, { 2: 9n * MINUTE });
+  vi.spyOn(window, "at").mockImplementation(duration(window.number, tooLong, [window.min, tooLong]).at);
+  expect(quotas()).toEqual([first, first]);
+});
+
+test("L-1022 every default is within its version's bounds, and those that a genesis fixes never change", () => {
+  for (let version = 1; version <= SUPPORTED_VERSION; version++)
+    for (const name of PARAMETER_NAMES) {
+      const { defaultValue, min, max, by } = parameterAt(name, version);
+      expect(min <= defaultValue && defaultValue <= max, name).toBe(true);
+      if (by === "genesis") expect(defaultValue, name).toBe(parameterOf(name).defaultValue);
+    }
 });
