@@ -4,8 +4,8 @@ import { VALIDATORS_MAX } from "@touchmark/consensus";
 import {
   binary,
   boolean,
-  Duration,
   digestSchema,
+  Duration,
   Epoch,
   Height,
   integer,
@@ -13,6 +13,7 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
   tuple,
   type ValueOf,
   View,
@@ -229,6 +230,8 @@ const validatorHealth = tuple({
   ping: optional(tuple({ clockOffset, roundTrip: Duration.schema, blocksBehind: optional(countSchema) })),
   /** N-1002: why it does not vote. Only a validator can know this. */
   absence: optional(text(1, 32)),
+  /** L-1023: its build declares the version `supported` differently than this node does. */
+  hasOtherRules: trailing(boolean),
 });
 export type ValidatorHealth = ValueOf<typeof validatorHealth>;
 

@@ -51,6 +51,7 @@ export function nodeViewOf(node: TouchmarkNode): NodeView {
       supported: version?.supported,
       ping,
       absence: absences.get(bytesToKey(key)),
+      hasOtherRules: version?.hasOtherRules,
     };
   };
   return {
