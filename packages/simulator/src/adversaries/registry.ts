@@ -6,6 +6,7 @@ import { createEquivocatingLeader } from "./equivocating-leader.ts";
 import { createFalseFinals } from "./false-finals.ts";
 import { createJunkTxids, createReplayedTransactions } from "./false-sightings.ts";
 import { createFutureTimestamps, createLyingClocks, createPastTimestamps } from "./false-time.ts";
+import { createForgedSnapshots } from "./forged-snapshots.ts";
 import { createForgedViewChanges } from "./forged-view-changes.ts";
 import { createHiddenOffers } from "./hidden-offers.ts";
 import { createLanePoison } from "./lane-poison.ts";
@@ -29,6 +30,8 @@ export const REPLAYED_TRANSACTIONS = "replayed-transactions";
 
 export const CORRUPTED_MESSAGES = "corrupted-messages";
 
+export const FORGED_SNAPSHOTS = "forged-snapshots";
+
 /** All adversaries by name. The order of this list affects which adversaries a seed produces. */
 export const ADVERSARIES: ReadonlyMap<string, CreateAdversary> = new Map<string, CreateAdversary>([
   ["silent", createSilent],
@@ -51,4 +54,5 @@ export const ADVERSARIES: ReadonlyMap<string, CreateAdversary> = new Map<string,
   ["bogus-tips", createBogusTips],
   ["false-finals", createFalseFinals],
   [CORRUPTED_MESSAGES, createCorruptedMessages],
+[FORGED_SNAPSHOTS, createForgedSnapshots],
 ]);

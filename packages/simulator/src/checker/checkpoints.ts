@@ -1,25 +1,38 @@
 import type { LaneState, OrderState } from "@touchmark/consensus";
 import { bytesToKey } from "@touchmark/core";
 import type { RunEvent, RunEventKind } from "../world/events.ts";
+import { Adoptions } from "./adoptions.ts";
 import { nameOfLane, nameOfTransaction } from "./helpers.ts";
-import type { Property, PropertyName } from "./property.ts";
+import type { Property, PropertyName, RunEventOf } from "./property.ts";
+import { lostRecords } from "./retained-records.ts";
 import type { RunLog } from "./run-log.ts";
 
 /** Each check reads one TTL of history, so only this many of a run's last checkpoints are checked. */
 const CHECKED_MAX = 12;
 
+/** The part of an order state that a snapshot sends in chunks. */
+function chunkedPartOf({ lanes, remembered }: OrderState): string {
+const live = lanes.map((lane) => lane.live.map((it) => bytesToKey(it.txid) + it.timestamp));
+const ordered = remembered.map((chunk) => chunk.entries().map((it) => bytesToKey(it.txid) + it.at));
+return [...live, ...ordered].join("|");
+}
+
 /**
  * O-2, S-6, Y-1: a checkpoint holds the sightings and ordered txids that still matter, and none that have expired.
  * State that is dropped too early seldom changes a block, and state that is kept forever never does.
+ * P-7: it also retains the WAL records and the validator set changes that a restart or a peer may need.
  */
 export class Checkpoints implements Property {
   readonly name: PropertyName = "checkpoints";
-  readonly kinds: readonly RunEventKind[] = ["checkpoint", "replicaEvent"];
+  readonly kinds: readonly RunEventKind[] = ["checkpoint", "replicaEvent", "started", "received", "delivered", "adopted"];
   private readonly log: RunLog;
-  /** One per height is enough, because FINAL signs the checkpoint's digest. */
+  /** One per height is enough, because the others must equal it. */
   private readonly byHeight = new Map<number, OrderState>();
   /** By height, the distinct counts of live sightings per lane that hosts have reported. Nothing signs them. */
   private readonly liveCounts = new Map<number, Set<string>>();
+private readonly written: RunEventOf<"checkpoint">[] = [];
+private readonly adoptions = new Map<number, Adoptions>();
+private readonly violations: string[] = [];
 
   constructor(log: RunLog) {
     this.log = log;
@@ -27,14 +40,43 @@ export class Checkpoints implements Property {
 
   observe(event: RunEvent): void {
     if (this.log.hosts.correct(event.host) === undefined) return;
-    if (event.kind === "checkpoint") this.byHeight.set(event.state.height, event.state);
-    else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "delivered") {
+const adoptions = this.adoptions.get(event.host) ?? new Adoptions();
+this.adoptions.set(event.host, adoptions);
+const violation = adoptions.observe(event);
+if (violation !== undefined) this.violations.push(`host ${event.host} ${violation}`);
+if (event.kind === "checkpoint") {
+this.written.push(event);
+if (!this.byHeight.has(event.state.height)) this.byHeight.set(event.state.height, event.state);
+}    else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "delivered") {
       const { height, live } = event.replicaEvent;
       this.liveCounts.set(height, (this.liveCounts.get(height) ?? new Set<string>()).add(live.join()));
     }
   }
 
   finish(): readonly string[] {
+return [...this.violations, ...this.checkWritten(), ...this.checkStates()];
+}
+
+private *checkWritten(): Generator<string> {
+const { deliveries, hosts, sets } = this.log;
+const orderedAt = new Map(deliveries.chain.flatMap(({ block }) => block.transactions.map((it) => [bytesToKey(it.txid), block.height] as const)));
+for (const event of this.written) {
+const { host, state, epochEnds, at } = event;
+const name = `the checkpoint of host ${host} at height ${state.height}`;
+if (chunkedPartOf(state) !== chunkedPartOf(this.byHeight.get(state.height) ?? state)) yield `${name} differs from the first one at that height`;
+for (const epoch of sets.changesBetween(0, state.epoch))
+if (!epochEnds.some((it) => it.finality.epoch === epoch)) yield `${name} loses the set change of epoch ${epoch}`;
+const key = hosts.get(host)?.key;
+if (key === undefined || hosts.wipedAt(key) !== undefined) continue;
+const isPending = (txid: string) => {
+const height = orderedAt.get(txid);
+return height === undefined ? this.isValidAfter(txid, at + this.log.setup.clockErrorMax) : height > state.height;
+};
+for (const record of lostRecords(event, key, isPending)) yield `${name} loses ${record}`;
+}
+}
+
+private checkStates(): readonly string[] {
     const { chain } = this.log.deliveries;
     const states = [...this.byHeight.values()].filter((it) => it.height <= chain.length);
     return states.slice(-CHECKED_MAX).flatMap((state) => {

@@ -18,8 +18,8 @@ export class Knowledge {
   private readonly voters = new Map<string, Set<number>>();
   /** The statements of proposals, prepare certificates and commit certificates. */
   private readonly statements = new Set<string>();
-  /** The views with a prepare certificate, by height. */
-  private readonly certifiedViews = new Map<number, Set<number>>();
+  /** The cuts with a prepare or commit certificate, by height and view. */
+  private readonly certified = new Map<number, Map<number, string>>();
   /** The views that the FINALs of a height name. A plain FINAL counts as `undefined`. */
   private readonly finalViews = new Map<number, Set<number | undefined>>();
   private readonly committed = new Set<string>();
@@ -41,9 +41,10 @@ export class Knowledge {
     return this.statements.has(textOf(voteStatement("prepare", at, digest)));
   }
 
-  isPreparedAfter({ height, view }: VotePosition): boolean {
-    return [...(this.certifiedViews.get(height) ?? [])].some((it) => it > view);
-  }
+/** Whether a later view has certified another cut at this height. */
+isSuperseded({ height, view }: VotePosition, digest: string): boolean {
+return [...(this.certified.get(height) ?? [])].some(([later, cut]) => later > view && cut !== digest);
+}
 
   isCommitted(at: VotePosition, digest: string): boolean {
     return this.statements.has(textOf(voteStatement("commit", at, digest)));
@@ -120,14 +121,17 @@ export class Knowledge {
 
   private addPrepared(it: Omit<PrepareCertificate, "signers">): void {
     this.statements.add(textOf(voteStatement("prepare", it, bytesToKey(it.digest))));
-    this.certifiedViews.set(
-      it.height,
-      (this.certifiedViews.get(it.height) ?? new Set<number>()).add(it.view),
-    );
-  }
+this.addCertified(it);
+}
+
+private addCertified({ height, view, digest }: Omit<PrepareCertificate, "signers">): void {
+const cuts = this.certified.get(height) ?? new Map<number, string>();
+this.certified.set(height, cuts.set(view, bytesToKey(digest)));
+}
 
   private addCommitted(it: Omit<PrepareCertificate, "signers">): void {
     this.statements.add(textOf(voteStatement("commit", it, bytesToKey(it.digest))));
+this.addCertified(it);
     this.committed.add(bytesToKey(it.digest));
   }
 

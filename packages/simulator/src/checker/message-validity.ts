@@ -43,6 +43,8 @@ export class MessageValidity implements Property {
   private readonly signed = new Set<string>();
   /** The messages of Byzantine hosts that were accepted, each with the first host that did so. */
   private readonly accepted = new Map<Message, number>();
+/** The snapshots that correct hosts have offered, each with its sender. */
+private readonly offered = new Map<Message, number>();
   private readonly rejections: string[] = [];
   /** If the set can change, a host may check a message against a next committee that never takes office. */
   private hasSetChanges = false;
@@ -63,6 +65,7 @@ export class MessageValidity implements Property {
   }
 
   private received({ host, from, message, rejection }: RunEventOf<"received">): void {
+if (message.kind === "snapshot" && this.log.hosts.correct(from) !== undefined) this.offered.set(message, from);
     if (this.log.hosts.correct(from) === undefined) {
       if (rejection === undefined && !this.accepted.has(message)) this.accepted.set(message, host);
     } else if (rejection !== undefined && rejection !== "UNKNOWN_EPOCH")
@@ -76,6 +79,10 @@ export class MessageValidity implements Property {
       const defect = this.signature(message) ?? this.contents(message);
       return defect === undefined ? [] : `host ${host} accepted a ${message.kind} with ${defect}`;
     });
+for (const [message, host] of this.offered) {
+const defect = this.contents(message);
+if (defect !== undefined) invalid.push(`host ${host} offered a snapshot with ${defect}`);
+}
     return this.hasSetChanges ? invalid : [...invalid, ...this.rejections];
   }
 
@@ -114,6 +121,8 @@ export class MessageValidity implements Property {
         return this.block(message);
       case "snapshot":
         return this.snapshot(message);
+case "setChanges":
+return this.setChanges(message, (message.changes.at(-1)?.finality.epoch ?? 0) + 1);
       default:
         return undefined;
     }
@@ -198,13 +207,23 @@ export class MessageValidity implements Property {
     );
   }
 
-  private snapshot({ changes, finality, manifest }: MessageOf<"snapshot">): Defect {
+  private snapshot(message: MessageOf<"snapshot">): Defect {
+const { finality, manifest } = message;
     const { hasher, chainId } = this.log.setup.chain;
     const domain = { type: "manifest", chainId, epoch: manifest.epoch };
     const digest = domainDigest(hasher, domain, encode(manifestSchema, manifest));
     return (
       unless(equalBytes(digest, finality.liveHash ?? new Uint8Array()), "a manifest that is not certified") ??
       this.finality(finality) ??
+this.setChanges(message, finality.epoch));
+}
+
+/** Y-1: the message must hold exactly the changes between its known epoch and the epoch `end`. */
+private setChanges({ knownEpoch, changes }: MessageOf<"snapshot" | "setChanges">, end: number): Defect {
+const expected = this.log.sets.changesBetween(knownEpoch, end).join();
+return (
+unless(knownEpoch <= end, "a certificate from before its known epoch") ??
+unless(changes.map((it) => it.finality.epoch).join() === expected, "missing or surplus set changes") ??
       firstDefect(changes, (it) => {
         const next = this.log.sets.of(it.finality.epoch + 1)?.keys.join("");
         const isNext = next === it.validators.map(bytesToKey).join("");

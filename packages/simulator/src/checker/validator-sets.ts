@@ -68,6 +68,11 @@ export class ValidatorSets {
     this.newest = sets.at(-2) ?? first;
   }
 
+/** The epochs from `first` up to but excluding `end` whose successor has other validators. */
+changesBetween(first: number, end: number): readonly number[] {
+return this.all.slice(first, end).filter((it) => it.keys.join("") !== this.of(it.epoch + 1)?.keys.join("")).map((it) => it.epoch);
+}
+
   /** Undefined for an epoch that no correct host can have reached. */
   of(epoch: number): ValidatorSet | undefined {
     return this.all[epoch];

@@ -298,7 +298,7 @@ class Voter {
     return isEnd(ancestor) ? [] : [ancestor, ...this.ancestorsOf(ancestor, isEnd)];
   }
 
-  /** A later view's certificate supersedes a committed one, even if the host lacks its cut and cannot report it. */
+  /** P-4: a later view's certificate for another cut proves that no quorum shared the COMMIT, which releases it. */
   private omission({ epoch, finality, prepared }: ViewChange): string | undefined {
     const base = finality?.height ?? 0;
     for (const { message } of this.signed.values()) {
@@ -308,7 +308,7 @@ class Voter {
         (it) =>
           !prepared.some(
             ({ certificate }) => certificate.height === it.height && certificate.view >= it.view,
-          ) && !this.knowledge.isPreparedAfter(it),
+          ) && !this.knowledge.isSuperseded(it, it.digest),
       );
       if (omitted !== undefined)
         return `without the certificate for height ${omitted.height}, on which its commit in view ${vote.view} relied`;

@@ -129,6 +129,8 @@ function detailToText(event: RunEvent): string {
     }
     case "checkpoint":
       return `wrote a checkpoint at h${event.state.height}`;
+case "checkpointStored":
+return `checkpoint h${event.height} ${event.stage}`;
     case "adopted":
       return `adopted a snapshot at h${event.height}`;
     case "executed":

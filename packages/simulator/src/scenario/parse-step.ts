@@ -2,6 +2,7 @@
 import { SECONDS } from "../world/time.ts";
 import type { SenderKind } from "../world/transactions.ts";
 import {
+  CHECKPOINT_STAGES,
   type Expectation,
   type ExpectedNumber,
   STAGES,
@@ -52,6 +53,13 @@ function parseWait(tokens: Tokens, maxHost: number): BareStep {
   return { kind: "wait", filter, stage, within: tokens.accept("within") ? tokens.duration() : WAIT };
 }
 
+function parseCheckpointWait(tokens: Tokens, maxHost: number): BareStep {
+const hosts = parseAt(tokens, maxHost);
+const stage = CHECKPOINT_STAGES.find((it) => tokens.accept(`is ${it}`));
+if (stage === undefined) throw tokens.error(`expected "is" and one of ${CHECKPOINT_STAGES.join(", ")}`);
+return { kind: "waitForCheckpoint", hosts, stage, within: tokens.accept("within") ? tokens.duration() : WAIT };
+}
+
 function parseAction(tokens: Tokens, maxHost: number): BareStep {
   if (tokens.hasNumber) return parseHostAction(tokens, maxHost);
   if (tokens.accept("run")) return { kind: "run", length: tokens.duration() };
@@ -63,6 +71,7 @@ function parseAction(tokens: Tokens, maxHost: number): BareStep {
   for (const kind of ["crash", "restart"] as const) {
     if (tokens.accept(kind)) return { kind, hosts: tokens.numbers("a host number", maxHost) };
   }
+if (tokens.accept("wait until checkpoint")) return parseCheckpointWait(tokens, maxHost);
   if (tokens.accept("wait until")) return parseWait(tokens, maxHost);
   if (tokens.accept("slow")) return parseSlowdown(tokens, maxHost);
   if (tokens.accept("wipe")) {

@@ -69,7 +69,7 @@ function planOf(scenario: Scenario): Plan {
 }
 
 /** A message at one stage of its way. A message that is only signed has no recipient yet. */
-export type MessagePacket = Packet & { readonly message: Message };
+type MessagePacket = Packet & { readonly message: Message };
 
 function packetOf(event: RunEvent): MessagePacket | undefined {
   if (event.kind !== "signed" && event.kind !== "sent" && event.kind !== "received") return undefined;
@@ -78,13 +78,18 @@ function packetOf(event: RunEvent): MessagePacket | undefined {
   return { from, to: event.kind === "sent" ? event.to : host, traffic: message.kind, message };
 }
 
+function stageOf(event: RunEvent): string {
+if (event.kind === "checkpointStored") return event.stage;
+return event.kind === "checkpoint" ? "written" : event.kind;
+}
+
 type StepOf<Kind extends Step["kind"]> = Extract<Step, { readonly kind: Kind }>;
 
 /** Executes the steps of a scenario one at a time, and checks the whole run at the end. */
 export class ScenarioRun {
   readonly cluster: Cluster;
-  /** The message that ended the latest `wait` step. Undefined if its time ran out. */
-  awaited: MessagePacket | undefined;
+  /** The host whose message or checkpoint ended the latest `wait` step. Undefined if its time ran out. */
+  awaited: number | undefined;
   private readonly options: RunOptions;
   private readonly observer = new ScenarioObserver();
   private readonly counter = new RunCounter();
@@ -95,7 +100,7 @@ export class ScenarioRun {
   private readonly events: RunEvent[] = [];
   private readonly clockJumps: Extract<Fault, { readonly kind: "clockJump" }>[] = [];
   private readonly unmet: RunViolation[] = [];
-  private waiting: StepOf<"wait"> | undefined;
+  private waiting: StepOf<"wait" | "waitForCheckpoint"> | undefined;
   private check: RunCheck | undefined;
 
   /** Ignores the scenario's steps. */
@@ -130,10 +135,12 @@ export class ScenarioRun {
   private record(event: RunEvent): void {
     if (this.check === undefined) this.events.push(event);
     else this.check.observe(event);
-    if (event.kind !== this.waiting?.stage || this.awaited !== undefined) return;
-    const packet = packetOf(event);
-    if (packet !== undefined && matches(this.waiting.filter, packet, this.options.protocol.messageRoles))
-      this.awaited = packet;
+const { waiting } = this;
+if (waiting === undefined || this.awaited !== undefined || stageOf(event) !== waiting.stage) return;
+if (waiting.kind === "wait") {
+const packet = packetOf(event);
+if (packet !== undefined && matches(waiting.filter, packet, this.options.protocol.messageRoles)) this.awaited = packet.from;
+} else if (waiting.hosts?.includes(event.host) !== false) this.awaited = event.host;
   }
 
   /** Returns false if the step is an unmet expectation. */
@@ -145,6 +152,7 @@ export class ScenarioRun {
         cluster.run(at + step.length);
         break;
       case "wait":
+case "waitForCheckpoint":
         [this.waiting, this.awaited] = [step, undefined];
         cluster.run(at + step.within, () => this.awaited !== undefined);
         this.waiting = undefined;

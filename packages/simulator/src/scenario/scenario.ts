@@ -1,5 +1,6 @@
 import type { Message } from "@touchmark/consensus";
 import type { PropertyName } from "../checker/property.ts";
+import { STORAGE_STAGES } from "../world/events.ts";
 import type { HostTraits } from "../world/host.ts";
 import type { SimTime } from "../world/time.ts";
 import type { SenderKind } from "../world/transactions.ts";
@@ -41,6 +42,9 @@ export type Expectation = { readonly at: readonly number[] | undefined } & (
 export const STAGES = ["signed", "sent", "received"] as const;
 type Stage = (typeof STAGES)[number];
 
+/** Y-1: how far a checkpoint has come. A host adopts one after a download or a restart. */
+export const CHECKPOINT_STAGES = ["written", ...STORAGE_STAGES, "adopted"] as const;
+
 /** The bounds of a duration that is drawn at random. */
 export interface Range {
   readonly min: SimTime;
@@ -66,6 +70,7 @@ export type Step = { readonly line: number; readonly text: string } & (
       readonly stage: Stage;
       readonly within: SimTime;
     }
+| { readonly kind: "waitForCheckpoint"; readonly hosts: readonly number[] | undefined; readonly stage: (typeof CHECKPOINT_STAGES)[number]; readonly within: SimTime }
   | { readonly kind: "ready"; readonly host: number; readonly to: readonly number[] }
   | { readonly kind: "traffic"; readonly rule: TrafficRule }
   | { readonly kind: "release"; readonly filter: TrafficFilter | undefined }

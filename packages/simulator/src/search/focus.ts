@@ -1,5 +1,5 @@
 import { Prng } from "@touchmark/core";
-import { REPLAYED_TRANSACTIONS } from "../adversaries/registry.ts";
+import { FORGED_SNAPSHOTS, REPLAYED_TRANSACTIONS } from "../adversaries/registry.ts";
 import type { PropertyName } from "../checker/property.ts";
 import type { RunOptions } from "../run/run.ts";
 import type { Moves } from "./moves.ts";
@@ -14,6 +14,10 @@ export interface Focus {
 }
 
 const FOCUSED_SHARE = 1 / 3;
+/** The share of the remaining seeds that focus on checkpoints. */
+const CHECKPOINT_SHARE = 1 / 2;
+/** Sets of four to six validators all tolerate one fault. */
+const REMAINING_VALIDATORS = 4;
 const EXPIRING = `${SHORT_TTL}, set snapshotEvery 2`;
 const REPLAYING: Restrictions = { settings: EXPIRING, adversary: REPLAYED_TRANSACTIONS };
 
@@ -40,5 +44,28 @@ export function drawFocus(seed: number, options: RunOptions & Restrictions): Foc
     (name) => options[name] !== undefined && focus.restrictions?.[name] !== undefined,
   );
   const applies = !conflicts && options.protocol.properties.includes(focus.property);
-  return applies && prng.chance(FOCUSED_SHARE) ? focus : undefined;
+  return applies && prng.chance(FOCUSED_SHARE) ? focus : drawCheckpointFocus(seed, options);
+}
+
+/** Y-1: frequent checkpoints and few retained blocks, often with short epochs and a shrinking validator set. */
+function drawCheckpointFocus(seed: number, options: RunOptions & Restrictions): Focus | undefined {
+const prng = new Prng(seed).fork("checkpoint focus");
+const { properties, hasEpochs, hasSnapshots = true } = options.protocol;
+const applies = properties.includes("checkpoints") && hasSnapshots && options.settings === undefined;
+if (!applies || !prng.chance(CHECKPOINT_SHARE)) return undefined;
+const syncs = prng.chance(0.5);
+const window = options.window ?? prng.pick(syncs ? [1, 2] : [2, 3]);
+const every = prng.between(2, 3);
+const settings = [`set snapshotEvery ${every}`, `set retainedHeights ${Math.max(2 * window, every)}`];
+const changesEpoch = hasEpochs && options.epochs !== false && prng.chance(0.6);
+if (changesEpoch) settings.push(`set epochHeights ${window + prng.between(1, 4)}`);
+const removals = changesEpoch && options.validators === undefined ? prng.pick([0, 1, 1, 2]) : 0;
+const validators = options.validators ?? REMAINING_VALIDATORS + removals;
+for (let i = 0; i < removals; i++) settings.push(`remove ${validators - 1 - i} at height ${1 + i * (window + 1)}`);
+const adversary = options.adversary ?? (syncs && prng.chance(0.8) ? FORGED_SNAPSHOTS : undefined);
+return {
+property: "checkpoints",
+restrictions: { validators, window, adversary, epochs: false, settings: settings.join(", ") },
+move: (moves) => (syncs ? moves.syncFromSnapshot() : moves.crashAtCheckpoint()),
+};
 }

@@ -5,6 +5,7 @@
 import { Committee } from "@touchmark/consensus";
 import { Epoch, type Prng } from "@touchmark/core";
 import type { ScenarioRun } from "../scenario/run.ts";
+import { STORAGE_STAGES } from "../world/events.ts";
 import type { Host } from "../world/host.ts";
 import { MILLIS, toSimTime } from "../world/time.ts";
 import type { ProtocolStates } from "./protocol-states.ts";
@@ -37,6 +38,8 @@ const OTHER_TRAFFIC = [
 ];
 /** A host signs a COMMIT when it has a prepare certificate, and a FINAL with it or after the commit (P-11). */
 const SIGNED = ["preprepare", "prepare", "prepare", "commit", "commit", "commit", "final"];
+/** A single move can produce this many heights. */
+const FREQUENT_SNAPSHOTS = 6;
 const PAUSES_MS = [1, 5, 20, 60, 200, 600, 1_100, 2_500];
 
 /** The moves that a run can make, and the state of the run that they choose their targets from. */
@@ -78,6 +81,8 @@ export class Moves {
       [isLong ? 1 : 0, () => this.outage()],
       [isLong ? 1 : 0, () => this.flood()],
       [this.run.cluster.plan.joiners > 0 ? 4 : 0, () => this.declareReady()],
+[this.params.snapshotEvery <= FREQUENT_SNAPSHOTS ? 6 : 0, () => this.crashAtCheckpoint()],
+[this.params.retainedHeights <= FREQUENT_SNAPSHOTS ? 3 : 0, () => this.syncFromSnapshot()],
     ];
     return weights.flatMap(([weight, move]) => Array.from({ length: weight }, () => move));
   }
@@ -183,7 +188,7 @@ export class Moves {
   private *awaitSignature(kind: string, within = "1500 ms"): Generator<string, number | undefined> {
     const from = this.prng.chance(0.5) ? this.correct : this.some(this.correct);
     yield `wait until ${kind} from ${from.join(" ")} is signed within ${within}`;
-    return this.run.awaited?.from;
+    return this.run.awaited;
   }
 
   private *cutLinkAfterSigning(): Statements {
@@ -315,6 +320,64 @@ export class Moves {
   private get leader(): number {
     return this.states.view % this.run.cluster.plan.validators;
   }
+
+/** Y-1, P-7: crashes hosts at one stage of a checkpoint, often with votes for later heights or a new view in the WAL. */
+*crashAtCheckpoint(): Statements {
+const { prng } = this;
+const { snapshotEvery, window } = this.params;
+const host = prng.pick(this.correct);
+if (prng.chance(0.3)) {
+yield `drop preprepare of view ${this.states.view}, submit A to ${host}`;
+yield "wait until newView is received within 4 s, pass preprepare";
+}
+const next = snapshotEvery * (Math.floor(this.run.cluster.newestState.height / snapshotEvery) + 1);
+const finals = `final finality block of height ${next}`;
+yield* prng.pick([
+// The hosts vote on later heights before the checkpoint is final.
+[`delay ${finals} by 300 ms, drop commit committed final of height ${next + 1} to ${this.some().join(" ")}`],
+[`delay ${finals} to ${host} by 150 ms`],
+// The height becomes final only through a later certificate.
+[`drop ${finals} to ${host}`],
+[`slow ${prng.pick(["disk", "execution"])} 10 times at ${host}`],
+]);
+yield* this.load(snapshotEvery + window + 1, prng.pick([40, 100]));
+const stage = prng.pick(["before", "written", ...STORAGE_STAGES]);
+yield stage === "before" ? `wait until final of height ${next} from ${host} is signed within 2 s` : `wait until checkpoint at ${host} is ${stage} within 2 s`;
+const hosts = prng.chance(0.6) ? [host] : this.correct;
+// The second crash interrupts the recovery.
+if (prng.chance(0.3)) yield `crash ${host}, restart ${host}, wait until checkpoint at ${host} is synced within 50 ms`;
+yield* this.crash(hosts);
+}
+
+/** Y-1: a host misses more blocks than its peers keep. Byzantine peers respond first, and the host may crash. */
+*syncFromSnapshot(): Statements {
+const { prng } = this;
+const { cluster } = this.run;
+// Each epoch starts at view 0, so a missing first leader would make the run slow.
+const followers = this.correct.filter((it) => it !== this.leader);
+const host = prng.pick(followers.length > 0 ? followers : this.correct);
+const others = this.others([host]);
+yield* this.load(prng.between(1, 4), 60);
+yield `run ${prng.pick([20, 100, 300])} ms`;
+yield prng.chance(0.5) ? `crash ${host}` : `drop everything to ${host}`;
+const missed = this.params.retainedHeights + prng.between(2, 4);
+const target = cluster.newestState.height + missed;
+for (let i = 0; i < 2 * missed && cluster.newestState.height < target; i++)
+yield `submit A to ${prng.pick(others)}, wait until final of height ${cluster.newestState.height + 1} is sent within 1 s, run 50 ms`;
+const correct = this.correct.join(" ");
+// The peers then serve the snapshots that they have restored.
+if (prng.chance(0.25)) yield `crash ${correct}, restart ${correct}`;
+yield `heal, delay snapshot from ${correct} by ${prng.pick([0, 300, 300, 2_500])} ms, restart ${host}`;
+yield* this.load(1);
+yield `wait until getChunks from ${host} is sent within 12 s`;
+if (prng.chance(0.3)) yield* this.load();
+const stage = prng.pick(["downloading", "written", "adopted", "adopted", "adopted"]);
+if (stage !== "downloading") yield `wait until checkpoint at ${host} is ${stage} within 4 s`;
+if (prng.chance(0.4)) yield* this.pause();
+if (prng.chance(0.5)) yield* this.crash([host]);
+// An idle host believes a false height, and asks for a snapshot that it does not need.
+else if (prng.chance(0.5)) yield "run 10 s";
+}
 
   /** P-12: complaints arrive one at a time and far apart. The chain resumes after the first, and then stays stalled. */
   *spreadComplaints(): Statements {

@@ -1,5 +1,5 @@
 import type { Message } from "@touchmark/consensus";
-import type { RunEvent, RunEventKind, RunListener } from "../world/events.ts";
+import type { RunEvent, RunEventKind, RunListener, StorageStage } from "../world/events.ts";
 
 /** The states that faults at random times seldom produce. A search reports how many runs reached each. */
 export const RARE_STATES = [
@@ -12,6 +12,12 @@ export const RARE_STATES = [
   "new view with conflicting certificates",
   "epoch change with a view change pending",
   "snapshot adopted",
+"snapshot download from an adversary",
+"crash during a snapshot sync",
+"crash before a checkpoint is durable",
+"crash before a checkpoint's state is durable",
+"crash during WAL truncation",
+"checkpoint with votes above it",
 ] as const;
 export type RareState = (typeof RARE_STATES)[number];
 
@@ -31,6 +37,10 @@ class HostState {
   /** For each height, the number of views in which the host has prepared a cut. */
   readonly prepared = new Map<number, number>();
   committed = 0;
+/** The stage of the newest checkpoint since the host started. */
+checkpoint: "written" | StorageStage | undefined;
+/** From the first request for chunks until the snapshot's state is installed. */
+isSyncing = false;
 
   get open(): readonly number[] {
     return [...this.prepared].flatMap(([height, views]) => (height > this.final ? views : []));
@@ -53,6 +63,9 @@ export class ProtocolStates implements RunListener {
     "sent",
     "delivered",
     "adopted",
+"checkpoint",
+"checkpointStored",
+"executed",
     "final",
     "replicaEvent",
   ]);
@@ -92,13 +105,31 @@ export class ProtocolStates implements RunListener {
           "restart after votes in two views",
           host.open.some((views) => views > 1),
         );
+this.reach("crash during a snapshot sync", host.isSyncing);
+this.reach("crash before a checkpoint is durable", host.checkpoint === "written");
+this.reach("crash before a checkpoint's state is durable", host.checkpoint === "synced");
+this.reach("crash during WAL truncation", host.checkpoint === "flushed");
+[host.checkpoint, host.isSyncing] = [undefined, false];
         host.hasRestarted = true;
         return `crashed ${host.unsent?.kind ?? ""}`;
       case "signed":
         return this.signed(host, event.message);
       case "sent":
         if (event.message === host.unsent) host.unsent = undefined;
-        return undefined;
+if (event.message.kind !== "getChunks") return undefined;
+host.isSyncing = true;
+this.reach("snapshot download from an adversary", !this.hosts.has(event.to));
+return "getChunks";
+case "executed":
+host.isSyncing = false;
+return undefined;
+case "checkpoint":
+host.checkpoint = "written";
+this.reach("checkpoint with votes above it", host.committed > event.state.height);
+return undefined;
+case "checkpointStored":
+host.checkpoint = event.stage;
+return undefined;
       case "delivered":
         host.delivered = event.block.height;
         this.enterEpoch(host, event.block.epoch);

@@ -83,9 +83,9 @@ export function runSeed(seed: number, options: SearchOptions): RandomRun {
   const focus = isLong ? undefined : drawFocus(seed, options);
   const restrictions = {
     ...options,
-    ...focus?.restrictions,
     prunes: options.protocol.hasSnapshots,
     epochs: options.epochs !== false && options.protocol.hasEpochs,
+    ...focus?.restrictions,
   };
   return continueRun(prng, [...drawSettings(prng, seed, isLong, restrictions)], isLong, options, focus);
 }

@@ -1,5 +1,6 @@
 import type { Checkpoint, WalRecord } from "@touchmark/consensus";
 import type { Prng } from "@touchmark/core";
+import type { StorageStage } from "./events.ts";
 import type { Executor } from "./executor.ts";
 import { MILLIS, type Scheduler, type SimTime } from "./time.ts";
 
@@ -152,14 +153,15 @@ export class WalTruncator {
   }
 
   /** The checkpoint must be the newest record in the WAL. */
-  onCheckpoint({ finality }: Checkpoint): void {
+  onCheckpoint({ finality }: Checkpoint, onStage: (stage: StorageStage) => void): void {
     const { disk, executor, prng } = this;
     const checkpointIndex = disk.size - 1;
-    disk.whenDurable(() =>
+    disk.whenDurable(() => {
+onStage("synced");
       executor.whenDurable(finality.height, () => {
         disk.deleteBefore(prng.below(checkpointIndex + 1));
-        this.after(prng.below(SECOND_STEP_DELAY_MAX), () => disk.deleteBefore(checkpointIndex));
-      }),
-    );
+onStage("flushed");
+        this.after(prng.below(SECOND_STEP_DELAY_MAX), () => {disk.deleteBefore(checkpointIndex); onStage("truncated");});
+});});
   }
 }

@@ -2,14 +2,22 @@ import type {
   Block,
   ExecutionResult,
   FinalityCertificate,
+  LaneEnd,
   Message,
   OrderState,
   ReplicaEvent,
+  SetChange,
   TransactionMetadata,
   ValidatorKey,
+WalEntry,
+WalRecord,
 } from "@touchmark/consensus";
 import type { Nanos, Txid } from "@touchmark/core";
 import { type Scheduler, type SimTime, toNanos } from "./time.ts";
+
+/** Y-1: a checkpoint becomes durable, then the ledger state at its height does, and then the earlier WAL is deleted. */
+export const STORAGE_STAGES = ["synced", "flushed", "truncated"] as const;
+export type StorageStage = (typeof STORAGE_STAGES)[number];
 
 /**
  * An event of a simulated run, and the only input to the checker and to traces. The simulator records all
@@ -54,7 +62,14 @@ export type RunEvent = {
   /** Y-1: the host adopted a snapshot and continues after this height. */
   | { readonly kind: "adopted"; readonly height: number }
   /** Y-1: the replica wrote a checkpoint with this order state to its WAL. */
-  | { readonly kind: "checkpoint"; readonly state: OrderState }
+  | { readonly kind: "checkpoint"; readonly state: OrderState;
+readonly past: readonly LaneEnd[];
+readonly epochEnds: readonly SetChange[];
+readonly retained: readonly WalEntry[];
+/** The earlier records, which the checkpoint replaces. */
+readonly wal: readonly WalRecord[];
+}
+| { readonly kind: "checkpointStored"; readonly height: number; readonly stage: StorageStage }
   /** E-1: the result of executing a delivered block. */
   | { readonly kind: "executed"; readonly executed: ExecutionResult }
   /** The certificate may be that of a later height. */

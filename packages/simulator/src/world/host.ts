@@ -334,8 +334,11 @@ export class Host implements Endpoint {
 
   private checkpoint(checkpoint: Checkpoint): void {
     const { events } = this.world;
-    events.emit({ at: events.at, host: this.number, kind: "checkpoint", state: checkpoint.data.order });
-    this.truncation.onCheckpoint(checkpoint);
+const { data, epochEnds, retained } = checkpoint;
+const contents = { state: data.order, past: data.past, epochEnds, retained };
+const wal = this.disk.read().slice(0, -1);
+events.emit({ at: events.at, host: this.number, kind: "checkpoint", ...contents, wal });
+this.truncation.onCheckpoint(checkpoint, (stage) => events.emit({ at: events.at, host: this.number, kind: "checkpointStored", height: data.order.height, stage }));
   }
 
   private serve({ to, request }: Extract<Effect, { readonly kind: "serve" }>): void {
