@@ -46,7 +46,7 @@ export class MessageValidity implements Property {
 /** The snapshots that correct hosts have offered, each with its sender. */
 private readonly offered = new Map<Message, number>();
   private readonly rejections: string[] = [];
-  /** If the set can change, a host may check a message against a next committee that never takes office. */
+  /** If the set or its election can change, a host may check a message against a committee that never takes office. */
   private hasSetChanges = false;
 
   constructor(log: RunLog) {
@@ -57,11 +57,17 @@ private readonly offered = new Map<Message, number>();
     const key = this.log.hosts.correct(event.host)?.key;
     if (key === undefined) return;
     if (event.kind === "received") this.received(event);
-    else if (event.kind === "executed") this.hasSetChanges ||= event.executed.nextValidators !== undefined;
+    else if (event.kind === "executed") this.executed(event);
     else if (event.kind === "signed") {
       const statement = this.log.statements.of(event.message);
       if (statement !== undefined) this.signed.add(key + textOf(statement));
     }
+  }
+
+  private executed({ executed }: RunEventOf<"executed">): void {
+    const { electionAt } = this.log.setup;
+    this.hasSetChanges ||=
+      executed.nextValidators !== undefined || electionAt(executed.nextSettings.version) !== electionAt(1);
   }
 
   private received({ host, from, message, rejection }: RunEventOf<"received">): void {

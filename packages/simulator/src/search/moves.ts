@@ -318,7 +318,11 @@ export class Moves {
   }
 
   private get leader(): number {
-    return this.states.view % this.run.cluster.plan.validators;
+    const { world, hosts } = this.run.cluster;
+    const committee = hosts
+      .map((it) => it.committees.committee)
+      .reduce((a, b) => (b.epoch > a.epoch ? b : a));
+    return world.keys.findIndex((key) => committee.indexOf(key) === committee.leaderOf(this.states.view));
   }
 
 /** Y-1, P-7: crashes hosts at one stage of a checkpoint, often with votes for later heights or a new view in the WAL. */

@@ -3,17 +3,17 @@ import {
   type Committee,
   type DigestSigner,
   type Effect,
+  EpochElections,
   type FinalityCertificate,
   type Input,
   type Message,
   ownMessage,
   type ReplicaConfig,
-  RULES,
   type Rules,
-  type SpeculativeResult,
-  type StateMachine,
   serveFromArchive,
+  type SpeculativeResult,
   startingPoint,
+  type StateMachine,
   type ValidatorKey,
 } from "@touchmark/consensus";
 import { assertNever, Epoch, equalBytes, isRejection, type Nanos, type Prng } from "@touchmark/core";
@@ -76,7 +76,7 @@ export class Host implements Endpoint {
   private readonly prng: Prng;
   private readonly wake: WakeTimer;
   private readonly truncation: WalTruncator;
-  private readonly committees: CommitteeHistory;
+  readonly committees: CommitteeHistory;
   private replica: StateMachine<Input, Effect> | undefined;
   private adversary: Adversary | undefined;
   private status: "down" | "up" | "halted" = "down";
@@ -156,7 +156,7 @@ export class Host implements Endpoint {
     this.bodies.restore(startingPoint(recovered).records, stateHeight);
     const own = { chain, params, genesis, signer: this.recordingSigner() };
     const config: ReplicaConfig = this.setup.traits.archives === true ? { ...own, archives: true } : own;
-    this.replica = this.setup.createReplica(config, this.setup.plantedFault?.rules ?? RULES);
+    this.replica = this.setup.createReplica(config, this.world.rules);
     this.adversary = this.setup.createAdversary?.(this.adversaryContext());
     const origin = { at: events.at, host: this.number, key: this.key, correct: this.isCorrect };
     events.emit({ ...origin, kind: "started", how });
@@ -275,6 +275,7 @@ export class Host implements Endpoint {
         this.committees.learnSet(effect.epoch, effect.validators);
         break;
       case "adopt":
+        this.committees.elections.startFrom(effect.finality.epoch, effect.version);
         this.committees.learnSet(effect.finality.epoch, effect.validators);
         disk.whenDurable(() => this.adopt(effect.finality));
         break;
@@ -505,12 +506,14 @@ this.truncation.onCheckpoint(checkpoint, (stage) => events.emit({ at: events.at,
 export class CommitteeHistory {
   private readonly world: World;
   private readonly committees = new Map<number, Committee>();
+  readonly elections: EpochElections;
   private current: Committee;
   /** Broadcast recipients: all other keys, including non-validators, which follow the chain (E-2). */
   readonly others: readonly ValidatorKey[];
 
   constructor(world: World, own: ValidatorKey) {
     this.world = world;
+    this.elections = new EpochElections(world.rules, world.genesis.settings);
     this.current = this.learnSet(Epoch.of(0), world.genesis.validators);
     this.learn(world.ledger.genesis);
     this.others = world.keys.filter((key) => key !== own);
@@ -527,12 +530,13 @@ export class CommitteeHistory {
 
   learn(state: ModelState): void {
     this.current = this.learnSet(state.epoch, state.validators);
+    this.elections.predict(state.epoch + 1, state.nextSettings.version);
     this.learnSet(Epoch.of(state.epoch + 1), state.nextValidators);
   }
 
   /** Y-1: records the committee of an epoch, which may be ahead of this host's state. */
   learnSet(epoch: Epoch, keys: readonly ValidatorKey[]): Committee {
-    const committee = this.world.committee(epoch, keys);
+    const committee = this.world.committee(epoch, keys, this.elections.of(epoch));
     this.committees.set(epoch, committee);
     return committee;
   }

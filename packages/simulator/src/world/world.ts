@@ -2,14 +2,20 @@ import {
   type Chain,
   Committee,
   type DigestSigner,
+  type Election,
+  findElectionDefect,
   type Genesis,
   type Message,
-  MessageVerifier,
   message as messageSchema,
+  MessageVerifier,
   type Params,
+  roundRobin,
+  type Rules,
+  rulesAt,
   type ValidatorKey,
   type Verified,
   type VerifyCode,
+  viewsToCorrectLeader,
 } from "@touchmark/consensus";
 import {
   AssertionFailed,
@@ -30,6 +36,7 @@ import {
 import type { BodyOrigin } from "./body-store.ts";
 import { SimSignatures, simHasher } from "./crypto.ts";
 import { EventBus, NO_HOST } from "./events.ts";
+import { inLeaderOrder } from "./leader-order.ts";
 import { ModelLedger, type SettingsChange } from "./model-state.ts";
 import { type LinkQuality, Network } from "./network.ts";
 import { RUN_EPOCH, Scheduler } from "./time.ts";
@@ -120,7 +127,8 @@ export interface PlannedSetChange {
 export interface WorldSetup {
   readonly seed: number;
   readonly params: Params;
-  /** The size of the initial validator set. Its keys are sorted, and the joiners' keys follow them. */
+  readonly rules: Rules;
+  /** The size of the initial validator set. Its keys are in leader order, and the joiners' keys follow them. */
   readonly validators: number;
   readonly joiners: number;
   readonly hosts: number;
@@ -137,8 +145,8 @@ export interface WorldSetup {
 export class CommitteeWithQuorum extends Committee {
   override readonly quorum: number;
 
-  constructor(epoch: Epoch, keys: readonly ValidatorKey[], quorum: number) {
-    super(epoch, keys);
+  constructor(epoch: Epoch, keys: readonly ValidatorKey[], election: Election, quorum: number) {
+    super(epoch, keys, election);
     this.quorum = quorum;
   }
 }
@@ -154,6 +162,9 @@ export class World {
   readonly chain: Chain = { chainId: "simulation", hasher: simHasher };
   readonly prng: Prng;
   readonly params: Params;
+  readonly rules: Rules;
+  /** P-20: how many more views than round robin the election needs to reach a correct leader. */
+  extraViews = 0;
   readonly genesis: Genesis;
   readonly keys: readonly ValidatorKey[];
   readonly network: Network;
@@ -167,7 +178,8 @@ export class World {
   accuse: (by: number, accused: ValidatorKey) => void = () => undefined;
   private readonly encodes: boolean;
   private readonly quorumOf: WorldSetup["quorum"];
-  private readonly committees = new Map<string, Committee>();
+  private readonly committees = new Map<string, readonly Committee[]>();
+  private readonly defectiveElections = new Set<Election>();
   private readonly endpoints: Endpoint[] = [];
   private readonly shared = new Map<string, Map<string, string>>();
   private readonly endpointsByKey = new Map<string, readonly Endpoint[]>();
@@ -177,12 +189,16 @@ export class World {
   constructor(setup: WorldSetup) {
     this.prng = new Prng(setup.seed);
     this.params = setup.params;
+    this.rules = setup.rules;
     this.encodes = setup.encodes;
     this.quorumOf = setup.quorum;
     const prng = this.prng.fork("keys");
     const createKey = (): ValidatorKey => this.signatures.createKey(prng);
     const validators = Array.from({ length: setup.validators }, createKey).sort(compareBytes);
-    this.keys = [...validators, ...Array.from({ length: setup.joiners }, createKey)];
+    this.keys = [
+      ...inLeaderOrder(validators, setup.rules.election),
+      ...Array.from({ length: setup.joiners }, createKey),
+    ];
     const digest = toDigest(prng.bytes(ROOT_BYTES));
     this.genesis = { digest, time: RUN_EPOCH, stateRoot: toDigest(prng.bytes(ROOT_BYTES)), validators };
     const changes = setup.setChanges.map((it) => ({
@@ -235,15 +251,35 @@ export class World {
   }
 
   /** Interns committees so that they can be compared by identity. */
-  committee(epoch: Epoch, keys: readonly ValidatorKey[]): Committee {
+  committee(epoch: Epoch, keys: readonly ValidatorKey[], election: Election): Committee {
     const name = `${epoch} ${keys.map(bytesToKey).join("")}`;
-    const known = this.committees.get(name);
+    const variants = this.committees.get(name) ?? [];
+    const known = variants.find((it) => it.election === this.usable(election));
     if (known !== undefined) return known;
     const standard = new Committee(epoch, keys);
-    const quorum = this.quorumOf(standard);
-    const committee = quorum === standard.quorum ? standard : new CommitteeWithQuorum(epoch, keys, quorum);
-    this.committees.set(name, committee);
+    this.checkElection(this.usable(election), standard);
+    const committee = new CommitteeWithQuorum(epoch, keys, this.usable(election), this.quorumOf(standard));
+    this.committees.set(name, [...variants, committee]);
     return committee;
+  }
+
+  /** Round robin replaces a defective election, so that the run can end and report the defect. */
+  private usable(election: Election): Election {
+    return this.defectiveElections.has(election) ? roundRobin : election;
+  }
+
+  electionAt(version: number): Election {
+    return this.usable(rulesAt(this.rules, version).election);
+  }
+
+  private checkElection(election: Election, committee: Committee): void {
+    const detail = findElectionDefect(election, committee);
+    if (detail !== undefined) {
+      this.failures.push({ host: NO_HOST, property: "election", detail });
+      this.defectiveElections.add(election);
+    }
+    const views = viewsToCorrectLeader(this.usable(election), committee);
+    this.extraViews = Math.max(this.extraViews, views - (committee.f + 1));
   }
 
   /** Memory shared by the hosts that run this key. */
