@@ -219,7 +219,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
 
     // Messages and WAL records mostly go to the same components.
     const receivers = { state, lanes, instances, open, checkpoints, epochs, delivery, views, resend };
-    this.recovery = new WalRecovery({ ...receivers, sightings, requests, proposer });
+    this.recovery = new WalRecovery({ ...receivers, sightings, complaints, requests, proposer });
     this.inbox = new Inbox({
       ...receivers,
       clocks,

@@ -1,4 +1,5 @@
 import { bytesToKey } from "@touchmark/core";
+import type { Complaints } from "../agreement/complaints.ts";
 import type { Delivery } from "../agreement/delivery.ts";
 import type { Instances } from "../agreement/instance.ts";
 import type { OpenChain } from "../agreement/open-chain.ts";
@@ -57,6 +58,7 @@ interface WalRecoveryContext {
   readonly instances: Instances;
   readonly open: Pick<OpenChain, "add">;
   readonly sightings: Pick<Sightings, "coveredLive" | "onBatchHeld" | "resume" | "sightRecovered">;
+  readonly complaints: Pick<Complaints, "trackDue">;
   readonly requests: Pick<Requests, "sightedBody">;
   readonly checkpoints: Pick<Checkpoints, "serveRestored">;
   readonly epochs: Pick<Epochs, "restore">;
@@ -116,16 +118,18 @@ export class WalRecovery {
 
   /** S-2, S-4: rebuilds the record of which lanes have sighted each pending transaction. */
   private restoreCarriers(laneStates: readonly LaneState[]): void {
-    const { state, lanes, sightings, requests } = this.context;
+    const { state, lanes, sightings, complaints, requests } = this.context;
     for (const { key, live } of laneStates) {
       const lane = lanes.get(key);
       if (lane === undefined) continue;
       if (state.isSelf(key)) sightings.coveredLive = live.length;
       const records = live.map(({ txid }) => state.table.use(txid));
-      sightings.onBatchHeld(lane, {
+      const due = sightings.onBatchHeld(lane, {
         records,
         timestamps: BigUint64Array.from(live, ({ timestamp }) => timestamp),
       });
+      // P-8: the leader must not be able to delay these transactions without a complaint.
+      complaints.trackDue(due);
       // S-2 (d): the batches behind a checkpoint are not replayed, so nothing else would request these bodies.
       for (const record of records) requests.sightedBody(record, key);
       // The order engine holds its own reference to each record.

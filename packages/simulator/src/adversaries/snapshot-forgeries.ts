@@ -20,6 +20,8 @@ type Variants<Value> = Generator<readonly [description: string, value: Value]>;
 function* manifests({ key }: AdversaryContext, it: Manifest): Variants<Manifest> {
   yield ["other validators", { ...it, validators: [key] }];
   yield ["another epoch end", { ...it, epochEnd: Height.of(it.epochEnd + 1) }];
+  yield ["another version", { ...it, settings: { ...it.settings, version: it.settings.version + 1 } }];
+  yield ["another block limit", { ...it, settings: { ...it.settings, blockBytesMax: 1 } }];
   yield ["another horizon", { ...it, horizon: Nanos.of(it.horizon + 1n) }];
   yield ["an invented joiner", { ...it, joiners: [{ from: it.height, keys: [key] }] }];
   yield ["dead lanes", { ...it, lanes: it.lanes.map((lane) => ({ ...lane, dead: true })) }];
@@ -29,7 +31,10 @@ function* manifests({ key }: AdversaryContext, it: Manifest): Variants<Manifest>
 /** The certificate as it would be if the adversary were the only validator. */
 function signedAlone({ chain, key, signer }: AdversaryContext, it: FinalityCertificate): FinalityCertificate {
   const signature = signer.sign(finalVoteDigest(chain, it));
-  return { ...it, signers: new Committee(it.epoch, [key]).indexes.map((validator) => ({ validator, signature })) };
+  return {
+    ...it,
+    signers: new Committee(it.epoch, [key]).indexes.map((validator) => ({ validator, signature })),
+  };
 }
 
 function* certificates(context: AdversaryContext, it: FinalityCertificate): Variants<FinalityCertificate> {
@@ -63,7 +68,12 @@ function* takeovers(context: AdversaryContext, offer: Offer): Variants<Offer> {
   const end = offer.changes[0]?.finality ?? offer.finality;
   const epoch = Epoch.of(end.epoch + 1);
   const manifest = { ...offer.manifest, epoch, validators };
-  const finality = signedAlone(context, { ...offer.finality, epoch, validatorsSince: offer.knownEpoch, liveHash: manifestDigest(chain, manifest) });
+  const finality = signedAlone(context, {
+    ...offer.finality,
+    epoch,
+    validatorsSince: offer.knownEpoch,
+    liveHash: manifestDigest(chain, manifest),
+  });
   const named = { ...end, nextValidatorsHash: validatorsHash(chain, end.epoch, validators) };
   const after = (...ends: readonly FinalityCertificate[]): Offer => ({
     ...offer,
@@ -91,7 +101,8 @@ export function* forgeriesOf(context: AdversaryContext, offer: Offer, stale: Off
     yield [`a snapshot with ${description}`, { ...offer, changes }];
     if (changes.length > 0) yield [`a page with ${description}`, { kind: "setChanges", knownEpoch, changes }];
   }
-  for (const [description, forged] of takeovers(context, offer)) yield [`a takeover with ${description}`, forged];
+  for (const [description, forged] of takeovers(context, offer))
+    yield [`a takeover with ${description}`, forged];
   if (stale.finality === finality) return;
   yield ["the certificate of another snapshot", { ...offer, finality: stale.finality }];
   yield ["a snapshot of an earlier set", { ...stale, knownEpoch, changes: offer.changes }];

@@ -12,9 +12,9 @@ const CHECKED_MAX = 12;
 
 /** The part of an order state that a snapshot sends in chunks. */
 function chunkedPartOf({ lanes, remembered }: OrderState): string {
-const live = lanes.map((lane) => lane.live.map((it) => bytesToKey(it.txid) + it.timestamp));
-const ordered = remembered.map((chunk) => chunk.entries().map((it) => bytesToKey(it.txid) + it.at));
-return [...live, ...ordered].join("|");
+  const live = lanes.map((lane) => lane.live.map((it) => bytesToKey(it.txid) + it.timestamp));
+  const ordered = remembered.map((chunk) => chunk.entries().map((it) => bytesToKey(it.txid) + it.at));
+  return [...live, ...ordered].join("|");
 }
 
 /**
@@ -24,15 +24,22 @@ return [...live, ...ordered].join("|");
  */
 export class Checkpoints implements Property {
   readonly name: PropertyName = "checkpoints";
-  readonly kinds: readonly RunEventKind[] = ["checkpoint", "replicaEvent", "started", "received", "delivered", "adopted"];
+  readonly kinds: readonly RunEventKind[] = [
+    "checkpoint",
+    "replicaEvent",
+    "started",
+    "received",
+    "delivered",
+    "adopted",
+  ];
   private readonly log: RunLog;
   /** One per height is enough, because the others must equal it. */
   private readonly byHeight = new Map<number, OrderState>();
   /** By height, the distinct counts of live sightings per lane that hosts have reported. Nothing signs them. */
   private readonly liveCounts = new Map<number, Set<string>>();
-private readonly written: RunEventOf<"checkpoint">[] = [];
-private readonly adoptions = new Map<number, Adoptions>();
-private readonly violations: string[] = [];
+  private readonly written: RunEventOf<"checkpoint">[] = [];
+  private readonly adoptions = new Map<number, Adoptions>();
+  private readonly violations: string[] = [];
 
   constructor(log: RunLog) {
     this.log = log;
@@ -40,43 +47,52 @@ private readonly violations: string[] = [];
 
   observe(event: RunEvent): void {
     if (this.log.hosts.correct(event.host) === undefined) return;
-const adoptions = this.adoptions.get(event.host) ?? new Adoptions();
-this.adoptions.set(event.host, adoptions);
-const violation = adoptions.observe(event);
-if (violation !== undefined) this.violations.push(`host ${event.host} ${violation}`);
-if (event.kind === "checkpoint") {
-this.written.push(event);
-if (!this.byHeight.has(event.state.height)) this.byHeight.set(event.state.height, event.state);
-}    else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "delivered") {
+    const adoptions = this.adoptions.get(event.host) ?? new Adoptions();
+    this.adoptions.set(event.host, adoptions);
+    const violation = adoptions.observe(event);
+    if (violation !== undefined) this.violations.push(`host ${event.host} ${violation}`);
+    if (event.kind === "checkpoint") {
+      this.written.push(event);
+      if (!this.byHeight.has(event.state.height)) this.byHeight.set(event.state.height, event.state);
+    } else if (event.kind === "replicaEvent" && event.replicaEvent.kind === "delivered") {
       const { height, live } = event.replicaEvent;
       this.liveCounts.set(height, (this.liveCounts.get(height) ?? new Set<string>()).add(live.join()));
     }
   }
 
   finish(): readonly string[] {
-return [...this.violations, ...this.checkWritten(), ...this.checkStates()];
-}
+    return [...this.violations, ...this.checkWritten(), ...this.checkStates()];
+  }
 
-private *checkWritten(): Generator<string> {
-const { deliveries, hosts, sets } = this.log;
-const orderedAt = new Map(deliveries.chain.flatMap(({ block }) => block.transactions.map((it) => [bytesToKey(it.txid), block.height] as const)));
-for (const event of this.written) {
-const { host, state, epochEnds, at } = event;
-const name = `the checkpoint of host ${host} at height ${state.height}`;
-if (chunkedPartOf(state) !== chunkedPartOf(this.byHeight.get(state.height) ?? state)) yield `${name} differs from the first one at that height`;
-for (const epoch of sets.changesBetween(0, state.epoch))
-if (!epochEnds.some((it) => it.finality.epoch === epoch)) yield `${name} loses the set change of epoch ${epoch}`;
-const key = hosts.get(host)?.key;
-if (key === undefined || hosts.wipedAt(key) !== undefined) continue;
-const isPending = (txid: string) => {
-const height = orderedAt.get(txid);
-return height === undefined ? this.isValidAfter(txid, at + this.log.setup.clockErrorMax) : height > state.height;
-};
-for (const record of lostRecords(event, key, isPending)) yield `${name} loses ${record}`;
-}
-}
+  private *checkWritten(): Generator<string> {
+    const { deliveries, hosts, sets } = this.log;
+    const orderedAt = new Map(
+      deliveries.chain.flatMap(({ block }) =>
+        block.transactions.map((it) => [bytesToKey(it.txid), block.height] as const),
+      ),
+    );
+    for (const event of this.written) {
+      const { host, state, certified, epochEnds, at } = event;
+      const name = `the checkpoint of host ${host} at height ${state.height}`;
+      if (certified !== state.height) yield `${name} has the certificate of height ${certified}`;
+      if (chunkedPartOf(state) !== chunkedPartOf(this.byHeight.get(state.height) ?? state))
+        yield `${name} differs from the first one at that height`;
+      for (const epoch of sets.changesBetween(0, state.epoch))
+        if (!epochEnds.some((it) => it.finality.epoch === epoch))
+          yield `${name} loses the set change of epoch ${epoch}`;
+      const key = hosts.get(host)?.key;
+      if (key === undefined || hosts.wipedAt(key) !== undefined) continue;
+      const isPending = (txid: string) => {
+        const height = orderedAt.get(txid);
+        return height === undefined
+          ? this.isValidAfter(txid, at + this.log.setup.clockErrorMax)
+          : height > state.height;
+      };
+      for (const record of lostRecords(event, key, isPending)) yield `${name} loses ${record}`;
+    }
+  }
 
-private checkStates(): readonly string[] {
+  private checkStates(): readonly string[] {
     const { chain } = this.log.deliveries;
     const states = [...this.byHeight.values()].filter((it) => it.height <= chain.length);
     return states.slice(-CHECKED_MAX).flatMap((state) => {

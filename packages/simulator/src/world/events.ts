@@ -9,8 +9,8 @@ import type {
   SetChange,
   TransactionMetadata,
   ValidatorKey,
-WalEntry,
-WalRecord,
+  WalEntry,
+  WalRecord,
 } from "@touchmark/consensus";
 import type { Nanos, Txid } from "@touchmark/core";
 import { type Scheduler, type SimTime, toNanos } from "./time.ts";
@@ -62,14 +62,18 @@ export type RunEvent = {
   /** Y-1: the host adopted a snapshot and continues after this height. */
   | { readonly kind: "adopted"; readonly height: number }
   /** Y-1: the replica wrote a checkpoint with this order state to its WAL. */
-  | { readonly kind: "checkpoint"; readonly state: OrderState;
-readonly past: readonly LaneEnd[];
-readonly epochEnds: readonly SetChange[];
-readonly retained: readonly WalEntry[];
-/** The earlier records, which the checkpoint replaces. */
-readonly wal: readonly WalRecord[];
-}
-| { readonly kind: "checkpointStored"; readonly height: number; readonly stage: StorageStage }
+  | {
+      readonly kind: "checkpoint";
+      readonly state: OrderState;
+      /** The height of its finality certificate. */
+      readonly certified: number;
+      readonly past: readonly LaneEnd[];
+      readonly epochEnds: readonly SetChange[];
+      readonly retained: readonly WalEntry[];
+      /** The earlier records, which the checkpoint replaces. */
+      readonly wal: readonly WalRecord[];
+    }
+  | { readonly kind: "checkpointStored"; readonly height: number; readonly stage: StorageStage }
   /** E-1: the result of executing a delivered block. */
   | { readonly kind: "executed"; readonly executed: ExecutionResult }
   /** The certificate may be that of a later height. */

@@ -335,11 +335,19 @@ export class Host implements Endpoint {
 
   private checkpoint(checkpoint: Checkpoint): void {
     const { events } = this.world;
-const { data, epochEnds, retained } = checkpoint;
-const contents = { state: data.order, past: data.past, epochEnds, retained };
-const wal = this.disk.read().slice(0, -1);
-events.emit({ at: events.at, host: this.number, kind: "checkpoint", ...contents, wal });
-this.truncation.onCheckpoint(checkpoint, (stage) => events.emit({ at: events.at, host: this.number, kind: "checkpointStored", height: data.order.height, stage }));
+    const { data, finality, epochEnds, retained } = checkpoint;
+    const contents = { state: data.order, certified: finality.height, past: data.past, epochEnds, retained };
+    const wal = this.disk.read().slice(0, -1);
+    events.emit({ at: events.at, host: this.number, kind: "checkpoint", ...contents, wal });
+    this.truncation.onCheckpoint(checkpoint, (stage) =>
+      events.emit({
+        at: events.at,
+        host: this.number,
+        kind: "checkpointStored",
+        height: data.order.height,
+        stage,
+      }),
+    );
   }
 
   private serve({ to, request }: Extract<Effect, { readonly kind: "serve" }>): void {

@@ -33,7 +33,15 @@ function check(
       live: live.map((at) => ({ txid: txid("C"), timestamp: ms(at) })),
     })),
   };
-  run.push(ms(horizon), 3, { kind: "checkpoint", state, past: [], epochEnds: [], retained: [], wal: [] });
+  run.push(ms(horizon), 3, {
+    kind: "checkpoint",
+    state,
+    certified: state.height,
+    past: [],
+    epochEnds: [],
+    retained: [],
+    wal: [],
+  });
   const counts = state.lanes.map(() => counted);
   const replicaEvent = { kind: "delivered", height: block.height, transactions: 0, live: counts } as const;
   run.push(ms(horizon), 1, { kind: "replicaEvent", replicaEvent });
