@@ -208,7 +208,11 @@ describe("adversaries", () => {
       observe: (event) => {
         if (event.kind !== "sent" || event.message.kind !== "prepare") return;
         const { message, host } = event;
-        const committee = cluster.world.committee(message.epoch, cluster.world.genesis.validators);
+        const committee = cluster.world.committee(
+          message.epoch,
+          cluster.world.genesis.validators,
+          cluster.world.rules.election,
+        );
         const publicKey = committee.keyOf(message.validator);
         if (!equalBytes(publicKey, cluster.world.keyAt(0))) return;
         const digest = voteDigest(cluster.world.chain, "prepare", message);

@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { getOverview } from "@touchmark/api";
 import { bytesToHex, compareBytes, concatBytes, must, u32ToBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { expect, inject, onTestFinished, test } from "vitest";
@@ -40,7 +41,7 @@ test("P-20 P-21 nodes follow a fork's election, replace a killed leader, and ref
   const order = sortedBy((key) => nativeHasher.sha256(concatBytes(u32ToBytes(0), key)));
   expect(order.slice(0, 2)).not.toEqual(sortedBy((key) => key).slice(0, 2));
   const checkedLeader = async (node: number) => {
-    const { view, leader } = must((await network.api(node).overview()).consensus, "a view");
+    const { view, leader } = must((await network.api(node).call(getOverview, {})).consensus, "a view");
     const elected = must(order[view % order.length], "a leader");
     expect(bytesToHex(leader)).toBe(network.keyOf(elected));
     return elected;

@@ -79,8 +79,8 @@ function packetOf(event: RunEvent): MessagePacket | undefined {
 }
 
 function stageOf(event: RunEvent): string {
-if (event.kind === "checkpointStored") return event.stage;
-return event.kind === "checkpoint" ? "written" : event.kind;
+  if (event.kind === "checkpointStored") return event.stage;
+  return event.kind === "checkpoint" ? "written" : event.kind;
 }
 
 type StepOf<Kind extends Step["kind"]> = Extract<Step, { readonly kind: Kind }>;
@@ -136,12 +136,13 @@ export class ScenarioRun {
   private record(event: RunEvent): void {
     if (this.check === undefined) this.events.push(event);
     else this.check.observe(event);
-const { waiting } = this;
-if (waiting === undefined || this.awaited !== undefined || stageOf(event) !== waiting.stage) return;
-if (waiting.kind === "wait") {
-const packet = packetOf(event);
-if (packet !== undefined && matches(waiting.filter, packet, this.options.protocol.messageRoles)) this.awaited = packet.from;
-} else if (waiting.hosts?.includes(event.host) !== false) this.awaited = event.host;
+    const { waiting } = this;
+    if (waiting === undefined || this.awaited !== undefined || stageOf(event) !== waiting.stage) return;
+    if (waiting.kind === "wait") {
+      const packet = packetOf(event);
+      if (packet !== undefined && matches(waiting.filter, packet, this.options.protocol.messageRoles))
+        this.awaited = packet.from;
+    } else if (waiting.hosts?.includes(event.host) !== false) this.awaited = event.host;
   }
 
   /** Returns false if the step is an unmet expectation. */
@@ -153,7 +154,7 @@ if (packet !== undefined && matches(waiting.filter, packet, this.options.protoco
         cluster.run(at + step.length);
         break;
       case "wait":
-case "waitForCheckpoint":
+      case "waitForCheckpoint":
         [this.waiting, this.awaited] = [step, undefined];
         cluster.run(at + step.within, () => this.awaited !== undefined);
         this.waiting = undefined;
@@ -205,7 +206,10 @@ case "waitForCheckpoint":
     // Without `expect recovery` the faults may never end, so the scenario states its own deadlines.
     const check = this.check ?? this.startCheck(cluster.plan, (it) => it !== "progress");
     const counts = this.counter.counts(cluster.now, cluster.world.scheduler.count);
-    return { seed: cluster.plan.seed, violations: [...this.unmet, ...check.finish()], counts };
+    // A wrong election explains every other failure of its run.
+    const rank = ({ property }: RunViolation) => (property === "election" ? 0 : 1);
+    const violations = [...this.unmet, ...check.finish()].sort((a, b) => rank(a) - rank(b));
+    return { seed: cluster.plan.seed, violations, counts };
   }
 
   private startCheck(plan: Plan, isChecked: (property: string) => boolean = () => true): RunCheck {
