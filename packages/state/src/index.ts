@@ -3,7 +3,7 @@ export { payerOf, resolveActor, resolveOwnActor, resolveReader } from "./engine/
 export * from "./engine/admission.ts";
 export * from "./engine/certificates.ts";
 export * from "./engine/chain-format.ts";
-export { genesisSettingsOf } from "./engine/limits/consensus-settings.ts";
+export { type ConsensusSettings, genesisSettingsOf } from "./engine/limits/consensus-settings.ts";
 export * from "./engine/channel-genesis.ts";
 export { type CustomModule, findIncompatibility, isCustomModule } from "./engine/custom-module.ts";
 export * from "./engine/digital-thread.ts";

@@ -29,7 +29,7 @@ export function parseParameter(
     return `unknown parameter ${name}${suggestion === undefined ? "" : ` (did you mean ${suggestion}?)`}`;
   }
   if (text === "default")
-    return parseParameter(name, formatParameter(parameterOf(name).defaultValue), isFast);
+    return parseParameter(name, formatParameter(parameterAt(name, version).defaultValue), isFast, version);
   const duration = durationFromText(text);
   const value: StoredParameter =
     duration === undefined
