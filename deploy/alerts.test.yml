@@ -195,8 +195,10 @@ tests:
   - name: TouchmarkUpgradeRequired
     interval: 1m
     input_series:
-      - series: 'touchmark_upgrade_height{instance="a"}'
-        values: _x76 9000+0x4
+      - series: 'touchmark_upgrade_timestamp_seconds{instance="a"}'
+        values: 9000+0x80
+      - series: 'touchmark_upgrade_required{instance="a"}'
+        values: 0+0x75 1+0x4
     alert_rule_test:
       - { alertname: TouchmarkUpgradeRequired, eval_time: 70m, exp_alerts: [] }
       - alertname: TouchmarkUpgradeRequired
@@ -204,8 +206,26 @@ tests:
         exp_alerts:
           - exp_labels: { instance: "a", severity: "warning" }
             exp_annotations:
-              summary: "a must be upgraded before height 9000"
+              summary: "a must be upgraded before 1970-01-01 02:30:00 +0000 UTC"
               runbook: docs/guide/runbook.md#touchmarkupgraderequired
+  - name: TouchmarkValidatorNotUpgraded
+    interval: 1m
+    input_series:
+      - series: 'touchmark_upgrade_timestamp_seconds{instance="a"}'
+        values: 90600+0x80
+      - series: 'touchmark_upgrade_ready{instance="a",name="acme"}'
+        values: 1+0x80
+      - series: 'touchmark_upgrade_ready{instance="a",name="globex"}'
+        values: 0+0x80
+    alert_rule_test:
+      - { alertname: TouchmarkValidatorNotUpgraded, eval_time: 70m, exp_alerts: [] }
+      - alertname: TouchmarkValidatorNotUpgraded
+        eval_time: 80m
+        exp_alerts:
+          - exp_labels: { instance: "a", name: "globex", severity: "warning" }
+            exp_annotations:
+              summary: "globex is not ready for an upgrade that is due within a day, or overdue"
+              runbook: docs/guide/runbook.md#touchmarkvalidatornotupgraded
   - name: TouchmarkClockSkew
     interval: 1m
     input_series:

@@ -1,14 +1,14 @@
-import { DAY, Height, Nanos } from "@touchmark/core";
+import { DAY, MINUTE, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { mayUpgradeBy } from "../../packages/services/test/api/handlers.ts";
-import { pass } from "../../packages/state/test/modules/governance/support.ts";
+import { activation, pass } from "../../packages/state/test/modules/governance/support.ts";
 import { Ledger } from "../../packages/state/test/support/ledger.ts";
 
-test("N-155 an unknown ledger version can apply once it is proposed or scheduled, or after seven days", () => {
+test("N-155 an unknown ledger version can apply once it is proposed or scheduled, or after ten minutes", () => {
   const ledger = new Ledger();
-  const mayUpgradeIn = (days: bigint) => mayUpgradeBy(ledger.view, Nanos.min, Nanos.of(days * DAY));
-  expect([mayUpgradeIn(6n), mayUpgradeIn(7n)]).toEqual([false, true]);
-  pass(ledger, { kind: "version.activate", version: 2, height: Height.of(1_000) });
+  const mayUpgradeIn = (minutes: bigint) => mayUpgradeBy(ledger.view, Nanos.min, Nanos.of(minutes * MINUTE));
+  expect([mayUpgradeIn(9n), mayUpgradeIn(10n)]).toEqual([false, true]);
+  pass(ledger, activation(ledger, 8n * DAY));
   expect(mayUpgradeIn(0n)).toBe(true);
   ledger.wait(7n * DAY);
   expect(mayUpgradeIn(0n)).toBe(true);

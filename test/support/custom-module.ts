@@ -30,7 +30,7 @@ export default tm.customModule({ manifest, operations: [post] });
 /** Writes a package and returns its directory. The end of the test removes it and unloads all modules. */
 export function writeModulePackage(code = NOTES_MODULE, name = "notes"): string {
   const parent = mkdtempSync(join(tmpdir(), "touchmark-module-"));
-  onTestFinished(async () => {
+  onTestFinished(() => {
     rmSync(parent, { recursive: true, force: true });
     loadModules([]);
   });

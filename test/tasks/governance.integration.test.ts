@@ -118,9 +118,15 @@ const STORIES: Parameters<typeof taskStories>[1] = {
       "USD with 2 decimals, issued by bank and attested by attestor",
     );
     await enact(story, governance.proposeDeadlinePause, "Pause every period for a response for 10d");
-    expect(await story.example(governance.proposeVersion)).toMatchObject({
-      action: expect.stringContaining("Activate ledger version 2"),
-    });
+    await enact(story, governance.proposeVersion, "Activate ledger version 2");
+    expect(await story.run("chain status")).toMatch(/ledger version 2 at .*Not ready: operator-0/s);
+    const create = (args: string) => story.attempt(`governance proposal create ${args} --as operator-0`);
+    for (const args of ["20", "2 --in 9000000000000d", "2 --at 9999-01-01", "2 --at 2030-02-30"])
+      expect((await create(`activate-version ${args}`)).err).toMatch(/^USAGE/);
+    await enact(story, governance.proposeUpgradeCancellation, "Cancel the scheduled upgrade");
+    // It needs a channel with a module, which test/e2e/install/package.test.ts has.
+    expect((await create(`activate-module notes@1.0.0:${"0".repeat(64)}`)).err).toMatch(/^CHANNEL_ONLY/);
+    story.covered.add(governance.proposeModule.name);
   },
 
   async "an operator refunds a withdrawal that its issuer has abandoned"(story) {

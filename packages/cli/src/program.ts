@@ -130,7 +130,7 @@ export async function runCommand(argv: readonly string[], io: Io): Promise<numbe
     session = it;
   };
   try {
-    await loadSessionModules(channelSessionOf(argv, io));
+    loadSessionModules(channelSessionOf(argv, io));
     const program = await createProgram(argv, io, { err, setExit, onSession });
     await program.parseAsync(withoutHelpIfUnknown(program, argv), { from: "user" });
     const lost = await io.flush();

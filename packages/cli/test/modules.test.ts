@@ -43,7 +43,7 @@ test("N-476 a new channel's module cannot take a command or a flag of the CLI", 
   const builtIn = [...group(await parser(), "chain").commands.map((it) => it.name()), "list"];
   expect(CHAIN_COMMANDS).toEqual(builtIn.toSorted());
   const read = (code: string) => readNewModules([writeModulePackage(code)]);
-  await expect(read(NOTES_MODULE.replaceAll(/\bnote\b/g, "proof"))).rejects.toThrow("the command proof");
-  await expect(read(NOTES_MODULE.replaceAll("count", "once"))).rejects.toThrow("the field once");
-  expect(await read(NOTES_MODULE)).toHaveLength(1);
+  expect(() => read(NOTES_MODULE.replaceAll(/\bnote\b/g, "proof"))).toThrow("the command proof");
+  expect(() => read(NOTES_MODULE.replaceAll("count", "once"))).toThrow("the field once");
+  expect(read(NOTES_MODULE)).toHaveLength(1);
 });

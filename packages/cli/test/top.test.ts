@@ -42,7 +42,7 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
     networkHeight: undefined,
     consensus: { view: View.of(5), leader: keyOf(1) },
     mempool: 7,
-    ledger: { active: 1, scheduled: [], supported: 1, secret: undefined },
+    ledger: { active: 1, scheduled: undefined, supported: 1, secret: undefined },
     activity: { step: Duration.of(5n * SECOND), items: [interval, { ...interval, transactions: 1 }] },
     validators: names.map((name, at) => ({
       ...{

@@ -16,7 +16,13 @@ export { type HsmKeyOrigin, probeSigner } from "./hsm-key.ts";
 export { Journal } from "./journal.ts";
 export * from "./key-file.ts";
 export { NATIVE_CRYPTO } from "./light-crypto.ts";
-export { moduleLabel, readSavedModules, requireListed, saveModule } from "./module-directory.ts";
+export {
+  isModuleSaved,
+  moduleLabel,
+  readSavedModules,
+  requireListed,
+  saveModule,
+} from "./module-directory.ts";
 export { ModuleError } from "./module-error.ts";
 export { checkModuleChange, loadedModules, loadModules } from "./module-loader.ts";
 export { type ModulePackage, readModulePackage } from "./module-package.ts";

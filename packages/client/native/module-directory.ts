@@ -1,5 +1,5 @@
 /** N-473: the directory in which a node or the CLI keeps the code of a channel's custom modules. */
-import { closeSync, fstatSync, openSync, readFileSync } from "node:fs";
+import { closeSync, existsSync, fstatSync, openSync, readFileSync } from "node:fs";
 import { rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { bytesToHex, equalBytes } from "@touchmark/core";
@@ -21,7 +21,7 @@ function requireDigest(expected: CustomModuleEntry, code: Uint8Array, source: st
   const digest = nativeHasher.sha256(code);
   if (equalBytes(digest, expected.digest)) return;
   throw new ModuleError("MODULE_MISMATCH", {
-    message: `${source} has digest ${bytesToHex(digest)}, but the genesis lists ${moduleLabel(expected)} with digest ${bytesToHex(expected.digest)}`,
+    message: `${source} has digest ${bytesToHex(digest)}, but the channel needs ${moduleLabel(expected)} with digest ${bytesToHex(expected.digest)}`,
   });
 }
 
@@ -32,6 +32,10 @@ export function requireListed(listed: readonly CustomModuleEntry[], found: Modul
   if (expected === undefined)
     throw new ModuleError("MODULE_MISMATCH", { message: `the genesis does not list ${source}` });
   requireDigest(expected, found.code, source);
+}
+
+export function isModuleSaved(directory: string, entry: CustomModuleEntry): boolean {
+  return existsSync(pathOf(directory, entry));
 }
 
 export async function saveModule(directory: string, module: ModulePackage): Promise<void> {
@@ -47,7 +51,7 @@ function openCode(path: string, entry: CustomModuleEntry): number {
   try {
     return openSync(path, "r");
   } catch (cause) {
-    const message = `the channel needs the module ${moduleLabel(entry)}, which is not installed`;
+    const message = `the channel needs the module ${moduleLabel(entry)}, which is not installed (digest ${bytesToHex(entry.digest)})`;
     throw new ModuleError("MODULE_MISSING", { message, cause });
   }
 }
@@ -64,7 +68,7 @@ function readCode(path: string, entry: CustomModuleEntry): Uint8Array {
   }
 }
 
-/** Reads the modules that a genesis lists. Throws if one is missing or differs. */
+/** Reads the modules that a genesis or a vote lists. Throws if one is missing or differs. */
 export function readSavedModules(directory: string, listed: readonly CustomModuleEntry[]): ModulePackage[] {
   return listed.map((entry) => {
     const path = pathOf(directory, entry);

@@ -7,6 +7,7 @@ import { bytesToHex } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { NOTES_MODULE, writeModulePackage } from "../../../test/support/custom-module.ts";
 import {
+  checkModuleChange,
   loadModules,
   readModulePackage,
   readSavedModules,
@@ -17,7 +18,6 @@ import { operationTexts } from "../src/text/operation-text.ts";
 
 const load = (code: string) => loadModules([readModulePackage(writeModulePackage(code))]);
 const hasNotes = () => operationTexts().some((it) => it.name === "note.post");
-const failsWith = (code: string, text: string) => ({ code, message: expect.stringContaining(text) });
 
 test("N-473 a directory and its tarball have the digest of their main file, and reading them runs nothing", () => {
   const code = 'throw new Error("the module ran");';
@@ -52,23 +52,48 @@ test("N-473 a missing, modified or unlisted module is rejected", async () => {
   expect(() => requireListed([], found)).toThrow("does not list");
 });
 
-test("N-474 a module cannot import code that its digest does not cover", async () => {
-  for (const specifier of ["./other.js", "node:fs", "@touchmark/core", import.meta.url])
-    for (const line of [`import "${specifier}";`, `await import("${specifier}");`])
-      await expect(load(line + NOTES_MODULE)).rejects.toMatchObject(
-        failsWith("MODULE_INVALID", `imports ${specifier}`),
-      );
+test("N-474 a module cannot import code that its digest does not cover", () => {
+  for (const specifier of ["./other.js", "node:fs", "@touchmark/core", import.meta.url]) {
+    expect(() => load(`import "${specifier}";${NOTES_MODULE}`)).toThrow(`imports ${specifier}`);
+    expect(() => load(`await import("${specifier}");${NOTES_MODULE}`)).toThrow("top-level await");
+  }
   expect(hasNotes()).toBe(false);
 });
 
-test("N-474 a module must export the result of customModule", async () => {
-  await expect(load("export default {};")).rejects.toMatchObject(
-    failsWith("MODULE_INVALID", "default export"),
-  );
+test("N-474 a module must export the result of customModule", () => {
+  expect(() => load("export default {};")).toThrow("default export");
 });
 
-test("N-470 loading replaces the previous modules", async () => {
-  await load(NOTES_MODULE);
+const WITH_RECORDS = NOTES_MODULE.replace(
+  "keyspaces: []",
+  'keyspaces: [tm.keyspace("memos", 30000, tm.acct, tm.variant({ a: [1, {}], b: [2, {}] }), "members")]',
+).replace("[post]", '[post], timers: [tm.timer({ name: "note.ends", number: 30000, fields: {}, run() {} })]');
+
+function change(code: string, name?: string): void {
+  const current = readModulePackage(writeModulePackage(WITH_RECORDS));
+  checkModuleChange([current], readModulePackage(writeModulePackage(code, name)));
+}
+
+test.each([
+  ["operation note.post", "integer(0, 9)", "integer(0, 8)"],
+  ["keyspace memos", "b: [2,", "b: [3,"],
+  ["keyspace memos", '}), "members"', '}), "members", "blinded"'],
+  ["timer note.ends", "timers:", "unused:"],
+  ["timer note.ends", "run() {}", "run() {}, postpone() {}"],
+  ["event note.posted", "[posted]", "[]"],
+  ["refusal code NOTE_EMPTY", "[30000,", "[30001,"],
+])("N-1021 a replacement cannot change the %s from %s to %s", (label, before, after) => {
+  expect(() => change(WITH_RECORDS.replace(before, after))).toThrow(`removes or changes the ${label}`);
+});
+
+test("N-1021 a replacement can change a rule, and a second module cannot take a name in use", () => {
+  change(WITH_RECORDS.replace("count > 0", "count > 1"));
+  expect(() => change(NOTES_MODULE, "other")).toThrow("declared twice");
+  expect(hasNotes()).toBe(false);
+});
+
+test("N-470 loading replaces the previous modules", () => {
+  load(NOTES_MODULE);
   expect(hasNotes()).toBe(true);
   loadModules([]);
   expect(hasNotes()).toBe(false);

@@ -2,7 +2,7 @@
 import { branded, type Shape, shaped, u64 } from "./codec/index.ts";
 import type { Unit } from "./units.ts";
 import type { Brand } from "./util/brand.ts";
-import { AssertionFailed } from "./util/errors.ts";
+import { OutOfRange } from "./util/errors.ts";
 
 const U64_MAX = 0xffff_ffff_ffff_ffffn;
 
@@ -10,7 +10,7 @@ function u64Unit<Name extends string>(name: Name, shape: Shape) {
   type T = Brand<bigint, Name>;
   const is = (value: unknown): value is T => typeof value === "bigint" && value >= 0n && value <= U64_MAX;
   const of = (value: bigint): T => {
-    if (!is(value)) throw new AssertionFailed(`${name} must be an integer from 0 to 2^64 - 1, got ${value}`);
+    if (!is(value)) throw new OutOfRange(`${name} must be an integer from 0 to 2^64 - 1, got ${value}`);
     return value;
   };
   return { name, min: of(0n), max: of(U64_MAX), is, of, schema: shaped(branded(u64, is), shape) };

@@ -1,6 +1,6 @@
 import { branded, integer, type Schema } from "./codec/index.ts";
 import type { Brand } from "./util/brand.ts";
-import { AssertionFailed } from "./util/errors.ts";
+import { OutOfRange } from "./util/errors.ts";
 
 /**
  * A numeric type with a range. `Height.of(7)` asserts a trusted number, `Height.is` tests an untrusted one,
@@ -21,8 +21,7 @@ function integerUnit<Name extends string>(name: Name, min: number, max: number):
     typeof value === "number" && Number.isSafeInteger(value) && value >= min && value <= max;
   const of = (value: number): T => {
     // Not `assert`: this is a hot path, so the message is built only on failure.
-    if (!is(value))
-      throw new AssertionFailed(`${name} must be an integer from ${min} to ${max}, got ${value}`);
+    if (!is(value)) throw new OutOfRange(`${name} must be an integer from ${min} to ${max}, got ${value}`);
     return value;
   };
   return { name, min: of(min), max: of(max), is, of, schema: branded(integer(min, max), is) };

@@ -6,13 +6,13 @@ import {
   cpSync,
   existsSync,
   globSync,
+  mkdirSync,
   readdirSync,
   readFileSync,
   symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { Spec, Validation } from "@cyclonedx/cyclonedx-library";
 import { Api, readEvents } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
 import { readKeyFile } from "@touchmark/client/native";
@@ -308,7 +308,49 @@ runStoryFile(process.argv[2], lending);`;
     await expect(runStory("wrong.story")).rejects.toThrow("status is FORFEITED");
   });
 
-  test("the packed example runs in a channel, and a modified copy is refused", async () => {
+  /** Writes a variant of the compiled example, and returns its directory. */
+  function releaseOf(version: string, code: string): string {
+    const path = join(directory, `lending-${version}`);
+    mkdirSync(path);
+    const manifest = { name: "touchmark-tool-lending", version, main: "index.js" };
+    writeFileSync(join(path, "package.json"), JSON.stringify(manifest));
+    writeFileSync(join(path, "index.js"), code);
+    return path;
+  }
+
+  /** The fix refuses small deposits, so only the old code can replay the first loan. It also adds an operation. */
+  async function fixByVote(mia: Member, max: Member, code: string): Promise<void> {
+    const incompatible = releaseOf("2.0.0", code.replace("tm.text(1, 64)", "tm.text(1, 8)"));
+    await expect(mia.inChannel(`channel module install ${incompatible}`)).rejects.toThrow(
+      "changes the keyspace loans",
+    );
+    const additions = `const notes = tm.keyspace("loanNotes", 30001, loanId, tm.boolean, "members");
+const noted = tm.event("loan.noted", 30001, { loan: loanId }, "members");
+const note = tm.operation({ ...accept, name: "loan.note", number: 30003, events: [noted],
+  run(ctx, { loan }) { ctx.put(notes, loan, true); ctx.emit(noted, { loan }); } });
+manifest.keyspaces.push(notes);
+export default`;
+    const fixed = releaseOf(
+      "1.0.1",
+      code
+        .replace("deposit > 0", "deposit > 3000")
+        .replace("export default", additions)
+        .replace("confirm]", "confirm, note]"),
+    );
+    const { reference } = JSON.parse(await mia.inChannel(`channel module install ${fixed} --json`));
+    await mia.inChannel(
+      `governance proposal create activate-module ${reference} --waive-delay --in 1s --yes`,
+    );
+    await max.inChannel("governance proposal vote touchmark-tool-lending yes --yes");
+    await expect.poll(() => mia.inChannel("chain status"), WAIT).toMatch(/1 of 2 ready.*Not ready: max/);
+    await max.inChannel(`channel module install ${fixed}`);
+    for (const it of [mia, max])
+      await expect
+        .poll(() => it.inChannel("chain status"), WAIT)
+        .toMatch(/^modules +touchmark-tool-lending@1.0.1/im);
+  }
+
+  test("N-1020 N-1022 the packed example runs in a channel, a vote replaces it, and a modified copy is refused", async () => {
     const [mia, max] = [new Member("mia"), new Member("max")];
     const ports = [await claimPorts(), await claimPorts()] as const;
     await run(process.execPath, [TOUCHMARK, "devnet", "fund", "max", "100", "--home", home]);
@@ -318,6 +360,7 @@ runStoryFile(process.argv[2], lending);`;
     const terms = `--member max.json --arbiter arbiter --currency EUR --module ${TARBALL}`;
     await mia.run(`channel create tools ${plain} --port-base ${ports[0]} ${terms}`);
     const accept = "channel join tools --yes --invitation tools-invitation.json";
+    const code = readFileSync(join(source, "dist/index.js"), "utf8");
     appendFileSync(join(source, "dist/index.js"), 'console.log("the modified module ran");');
     await expect(max.run(accept)).rejects.toThrow("runs touchmark-tool-lending@1.0.0");
     await expect(max.run(`${accept} --module ${source}`)).rejects.toThrow("MODULE_MISMATCH");
@@ -336,6 +379,9 @@ runStoryFile(process.argv[2], lending);`;
     await expect(max.inChannel(`chain op loan accept --loan ${mould}`)).rejects.toThrow(
       /LOAN_NOT_OFFERED.*no longer on offer/,
     );
+    await fixByVote(mia, max, code);
+    await expect(mia.inChannel(offer.replace(" --json", ""))).rejects.toThrow("AMOUNT_ZERO");
+    await max.inChannel(`chain op loan note --loan ${mould}`);
     expect(await mia.inChannel("chain loan list --of max --status ACTIVE")).toMatch(/Mould.*30\.00 EUR/);
     await mia.inChannel(`chain op loan confirm --loan ${mould.slice(0, 12)}`);
     expect(await max.inChannel(`chain loan show ${mould}`)).toMatch(/RETURNED.*Record verified/s);
@@ -368,6 +414,9 @@ runStoryFile(process.argv[2], lending);`;
     const refusal = { code: 3, stdout: "", stderr: expect.stringMatching(/^MODULE_MISMATCH/) };
     await expect(max.inChannel("node start")).rejects.toMatchObject(refusal);
     await max.inChannel(`channel module install ${TARBALL}`);
+    const stopped = { code: 6, stderr: expect.stringMatching(/MODULE_REQUIRED.*lending@1\.0\.1/s) };
+    await expect(max.inChannel("node start")).rejects.toMatchObject(stopped);
+    await max.inChannel("channel module install lending-1.0.1");
     await max.inChannel("node verify");
   });
 });

@@ -251,7 +251,7 @@ async function invitationFor({ client, session }: Invocation, plan: ChannelPlan)
 }
 
 async function create(cli: Invocation, name: string, flags: CreateFlags): Promise<void> {
-  const modules = await readNewModules(flags.module ?? []);
+  const modules = readNewModules(flags.module ?? []);
   const entries = modules.map(({ code: _, ...entry }) => entry);
   const json = await invitationFor(cli, { ...(await planOf(cli, name, flags)), modules: entries });
   const { message, fields } = await joinAsMember(cli, parseInvitation(json), true);

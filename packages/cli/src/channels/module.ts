@@ -2,28 +2,30 @@
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { type ModulePackage, readModulePackage, requireListed, saveModule } from "@touchmark/client/native";
+import { type ModulePackage, readModulePackage, saveModule } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { command, commands } from "../session/command.ts";
-import { modulesOfGenesis, nodeModulesDirectory, saveChannelModules } from "../session/modules.ts";
+import {
+  installChannelModule,
+  modulesOfGenesis,
+  nodeModulesDirectory,
+  requireUnmodified,
+} from "../session/modules.ts";
 import type { Session } from "../session/session.ts";
 import { usageError } from "../terminal/errors.ts";
 import { readJson } from "../terminal/files.ts";
 
 function fieldsOf({ name, version, digest }: ModulePackage) {
-  return { name, version, digest: bytesToHex(digest) };
+  return { name, version, digest: bytesToHex(digest), reference: `${name}@${version}:${bytesToHex(digest)}` };
 }
 
 async function install(session: Session, found: ModulePackage): Promise<void> {
-  const { channel, channels, root, io } = session;
-  if (channel !== undefined) {
-    requireListed(modulesOfGenesis(channels.get(channel).genesis), found);
-    return await saveChannelModules(session, channel, [found]);
-  }
+  const { channel, root, io } = session;
+  if (channel !== undefined) return await installChannelModule(session, channel, found);
   const genesis = join(root, "config", "genesis.json");
   if (!existsSync(genesis))
     throw usageError("no channel given", "Pass --channel NAME, or --home with the home of a channel's node.");
-  requireListed(modulesOfGenesis(await readJson(io, genesis)), found);
+  requireUnmodified(modulesOfGenesis(await readJson(io, genesis)), found);
   await saveModule(nodeModulesDirectory(root), found);
 }
 
@@ -34,9 +36,9 @@ const digestCommand = command("channel module digest <package>", {
 }).onSession((session, source: string) => session.out.record(fieldsOf(readModulePackage(source))));
 
 const installCommand = command("channel module install <package>", {
-  summary: "Install a module that the channel's genesis lists",
+  summary: "Install a module that the channel runs, or will run after a vote",
   details:
-    "It is installed for the CLI and the node of --channel, or for the node in --home. `channel join` does this for you.",
+    "It is installed for the CLI and the node of --channel, or for the node in --home. With --channel, it runs the code to check that it is compatible, so review the package first. A running node needs no restart.",
   examples: ["channel module install touchmark-tool-lending-1.0.0.tgz --channel supply"],
 }).onSession(async (session, source: string) => {
   const found = readModulePackage(source);

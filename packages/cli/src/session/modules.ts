@@ -1,21 +1,30 @@
 /** N-473: where the CLI keeps a channel's custom modules. Its node has a copy of its own. */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { requireGenesisFormat } from "@touchmark/client";
 import {
+  checkModuleChange,
+  isModuleSaved,
   loadModules,
   ModuleError,
-  type ModulePackage,
   moduleLabel,
+  type ModulePackage,
   readModulePackage,
   readSavedModules,
   requireListed,
   saveModule,
 } from "@touchmark/client/native";
-import { fromJson, isRejection, type Json } from "@touchmark/core";
-import { type CustomModuleEntry, genesisSchema } from "@touchmark/state";
+import { equalBytes, fromJson, isRejection, type Json, list, toJson } from "@touchmark/core";
+import {
+  CUSTOM_MODULES_MAX,
+  type CustomModuleEntry,
+  customModuleEntry,
+  genesisSchema,
+  withModule,
+} from "@touchmark/state";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import type { Session } from "./session.ts";
+import { requireFreeCommands } from "./new-modules.ts";
 
 export function modulesOfGenesis(json: Json): readonly CustomModuleEntry[] {
   requireGenesisFormat(json);
@@ -84,10 +93,65 @@ export function modulesForJoin(
   }
 }
 
+const selectionSchema = list(customModuleEntry, 0, CUSTOM_MODULES_MAX);
+
+function selectionFile({ channels }: Session, channel: string): string {
+  return join(channels.directoryOf(channel), "modules.json");
+}
+
+/**
+ * N-1022: the package of each name that was installed last. Commands are built before the CLI can sign in to read
+ * the ledger. A replacement keeps every format, so it also works before it starts.
+ */
+function selectedModules(session: Session, channel: string): readonly CustomModuleEntry[] {
+  const file = selectionFile(session, channel);
+  if (!existsSync(file)) return modulesOfGenesis(session.channels.get(channel).genesis);
+  try {
+    const selected = fromJson(selectionSchema, JSON.parse(readFileSync(file, "utf8")));
+    if (!isRejection(selected)) return selected;
+    throw new Error(`${selected}`);
+  } catch (cause) {
+    throw usageError(
+      `cannot read ${file}`,
+      "Delete it, and install the channel's newer modules again.",
+      cause,
+    );
+  }
+}
+
+/** N-1021: runs a package that is new to this channel, to check it against the installed ones. */
+export async function installChannelModule(
+  session: Session,
+  channel: string,
+  found: ModulePackage,
+): Promise<void> {
+  const [directory, selected] = [directoryOf(session, channel), selectedModules(session, channel)];
+  const genesis = modulesOfGenesis(session.channels.get(channel).genesis);
+  requireUnmodified(genesis, found);
+  const isKnown = [...genesis, ...selected].some((it) => equalBytes(it.digest, found.digest));
+  const next = withModule(selected, { name: found.name, version: found.version, digest: found.digest });
+  if (next.length > CUSTOM_MODULES_MAX)
+    throw usageError(`${CUSTOM_MODULES_MAX} modules are already installed`, "Extend one of them instead.");
+  if (!isKnown && !isModuleSaved(directory, found)) {
+    const current = readSavedModules(directory, selected);
+    checkModuleChange(current, found);
+    requireFreeCommands(withModule(current, found));
+  }
+  await saveChannelModules(session, channel, [found]);
+  writeFileSync(selectionFile(session, channel), JSON.stringify(toJson(selectionSchema, next)));
+}
+
+/** Throws for other code under a known name and version. */
+export function requireUnmodified(known: readonly CustomModuleEntry[], found: ModulePackage): void {
+  const same = known.filter((it) => moduleLabel(it) === moduleLabel(found));
+  if (same.length > 0) requireListed(same, found);
+}
+
 /** Loads the modules of the session's channel, and none without one. */
-export async function loadSessionModules(session: Session | undefined): Promise<void> {
-  if (session?.channel === undefined) return loadModules([]);
-  const { channel, channels } = session;
-  const listed = modulesOfGenesis(channels.get(channel).genesis);
-  loadModules(readSavedModules(directoryOf(session, channel), listed));
+export function loadSessionModules(session: Session | undefined): void {
+  if (session?.channel === undefined) loadModules([]);
+  else
+    loadModules(
+      readSavedModules(directoryOf(session, session.channel), selectedModules(session, session.channel)),
+    );
 }

@@ -1,4 +1,4 @@
-/** N-476: the checks that a custom module passes before a genesis lists it. */
+/** N-476: the checks that a custom module passes before a channel runs it. */
 
 import { loadModules, ModuleError, type ModulePackage, readModulePackage } from "@touchmark/client/native";
 import { CUSTOM_MODULES_MAX, isCustomNumber, MANIFESTS, registry } from "@touchmark/state";
@@ -36,20 +36,25 @@ function conflictsWith(builtInManifests: number): readonly string[] {
   ];
 }
 
-/** Reads and runs the modules of a new channel. A genesis cannot change, so any problem must show now. */
-export async function readNewModules(sources: readonly string[]): Promise<ModulePackage[]> {
+/** Reads and runs the modules of a new channel. A problem must show before a genesis lists them. */
+export function readNewModules(sources: readonly string[]): ModulePackage[] {
   const packages = sources.map(readModulePackage);
   if (packages.length > CUSTOM_MODULES_MAX || new Set(packages.map((it) => it.name)).size < packages.length)
     throw usageError(
       "invalid --module flags",
       `Pass up to ${CUSTOM_MODULES_MAX} packages with different names.`,
     );
+  requireFreeCommands(packages);
+  return packages;
+}
+
+export function requireFreeCommands(packages: readonly ModulePackage[]): void {
   loadModules([]);
   const builtInManifests = MANIFESTS.length;
   loadModules(packages);
   const [conflict] = conflictsWith(builtInManifests);
   loadModules([]);
-  if (conflict === undefined) return packages;
+  if (conflict === undefined) return;
   throw new ModuleError("MODULE_INVALID", {
     message: `a module would add ${conflict}, which touchmark already has`,
   });

@@ -1,7 +1,7 @@
 import { getProblem, PROBLEMS, urlOf } from "@touchmark/api";
 import { ApiError, ClientError, type ClientErrorCode, InputError, TransactionError } from "@touchmark/client";
 import { KeyFileError, ModuleError } from "@touchmark/client/native";
-import { closestMatch } from "@touchmark/core";
+import { closestMatch, OutOfRange } from "@touchmark/core";
 import { DevnetError } from "@touchmark/devnet/errors";
 
 /** Exit codes. They are documented in docs/guide/cli.md. */
@@ -219,6 +219,12 @@ export function toCliError(error: unknown): CliError | undefined {
       `See ${urlOf(getProblem, { code: error.code })} on the node for details.`;
     return new CliError(error.code, exitCodeFor(error), error.message, advice);
   }
+  if (error instanceof OutOfRange)
+    return usageError(
+      `a value is out of range: ${error.message}`,
+      "Check the amounts, quantities, durations and dates in the command.",
+      error,
+    );
   if (error instanceof DevnetError)
     return new CliError(error.code, EXIT.network, error.message, error.advice);
   if (error instanceof ModuleError) return new CliError(error.code, EXIT.usage, error.message, error.advice);

@@ -152,7 +152,7 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
         },
       };
     case "ledger-versions":
-      return { active: SUPPORTED_VERSION, scheduled: [], supported: SUPPORTED_VERSION, validators: [] };
+      return { active: SUPPORTED_VERSION, modules: [], supported: SUPPORTED_VERSION, validators: [] };
     case "transactions":
       if (name === "combined") return submitCombined(options, body);
       return body.length > 0 ? submit(options, body) : getTransaction(options, name);

@@ -3,6 +3,9 @@ export class AssertionFailed extends Error {
   override readonly name = "AssertionFailed";
 }
 
+/** A value does not fit its unit. In a client, the cause is usually a sum or product of very large inputs. */
+export class OutOfRange extends AssertionFailed {}
+
 export function assert(condition: unknown, message: string): asserts condition {
   if (!condition) throw new AssertionFailed(message);
 }

@@ -1,5 +1,13 @@
-import { encode, Height } from "@touchmark/core";
-import { MemoryStore, SINGLETON_KEY, SUPPORTED_VERSION, storeKey, versions, viewOf } from "@touchmark/state";
+import { encode, Nanos } from "@touchmark/core";
+import {
+  INITIAL_VERSIONS,
+  MemoryStore,
+  SINGLETON_KEY,
+  storeKey,
+  SUPPORTED_VERSION,
+  versions,
+  viewOf,
+} from "@touchmark/state";
 import { afterEach, expect, test, vi } from "vitest";
 import { watchLedgerVersion } from "../../src/app/version-watch.ts";
 
@@ -12,15 +20,15 @@ test("N-41 a scheduled unsupported version is logged once an hour", () => {
   const watch = watchLedgerVersion(viewOf(store), { warn: (_, fields) => warnings.push(fields) });
   vi.advanceTimersByTime(3_600_000);
   expect(warnings).toEqual([]);
-  const [height, required] = [Height.of(9_000), SUPPORTED_VERSION + 1];
-  const activations = [
-    { version: SUPPORTED_VERSION, from: Height.of(1) },
-    { version: required, from: height },
-  ];
-  store.write([{ key: storeKey(versions, SINGLETON_KEY), value: encode(versions.value, activations) }]);
+  const upgrade = { kind: "version", version: 99 } as const;
+  const record = { ...INITIAL_VERSIONS, scheduled: { upgrade, time: Nanos.min, ready: [] } };
+  store.write([{ key: storeKey(versions, SINGLETON_KEY), value: encode(versions.value, record) }]);
   vi.advanceTimersByTime(2 * 3_600_000);
   expect(warnings).toEqual(
-    Array.from({ length: 2 }, () => ({ height, required, supported: SUPPORTED_VERSION })),
+    Array.from({ length: 2 }, () => ({
+      upgrade: "ledger version 99 at 1970-01-01T00:00:00Z",
+      reason: `this binary supports up to version ${SUPPORTED_VERSION}`,
+    })),
   );
   watch.close();
   expect(vi.getTimerCount()).toBe(0);

@@ -19,9 +19,10 @@ import {
   MemoryStore,
   possessionDigest,
   StateStore,
-  SUPPORTED_VERSION,
   storeKey,
+  SUPPORTED_VERSION,
   toStateRoot,
+  upgradeOf,
   verifyProof,
 } from "@touchmark/state";
 import { expect, test, vi } from "vitest";
@@ -202,13 +203,16 @@ test("N-41 L-18 the executor stops at a height whose version it does not support
   const genesis = genesisOf({ validators: [validator] });
   const builder = new ChainBuilder(genesis);
   const now = builder.nextTime;
-  const action = { kind: "version.activate", version: 99, height: Height.of(4) } as const;
+  const time = addNanos(now, Duration.of(8n * DAY));
+  const action = { kind: "version.activate", version: 99, time, waivesDelay: false } as const;
   const closesAt = addNanos(now, Duration.of(HOUR));
   const opened = builder.block([
     builder.transaction("Ada", [{ kind: "proposal.open", action, closesAt }], now),
   ]);
   const waited = builder.block([], { timersUntil: addNanos(now, Duration.of(7n * DAY)) });
-  const [last, next] = [builder.block([]), builder.block([])];
+  const ready = { kind: "validator.setUpgradeReady", upgrade: upgradeOf(action), isReady: true } as const;
+  const last = builder.block([builder.transaction(validatorName(0), [ready], builder.nextTime)]);
+  const next = builder.block([], { timersUntil: time });
   const path = join(temporaryDirectory(), "chain");
   const driver = await Driver.start({ path, genesis });
   await driver.run([opened, waited, last]);

@@ -1,15 +1,16 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { compareBytes, concatBytes, encode, Height, must } from "@touchmark/core";
+import { compareBytes, concatBytes, encode, Height, must, Nanos } from "@touchmark/core";
 import { BlockExecutor } from "@touchmark/node/execution/block-executor";
 import { ChainStore } from "@touchmark/node/execution/chain-store";
 import { StateImport } from "@touchmark/node/execution/state-import";
 import {
+  INITIAL_VERSIONS,
   MemoryStore,
   positionOf,
   SINGLETON_KEY,
-  StateStore,
   snapshotChunk,
+  StateStore,
   storeKey,
   versions,
 } from "@touchmark/state";
@@ -30,8 +31,17 @@ const first = builder.block([]);
 const UPGRADE_REQUIRED = expect.objectContaining({ code: "UPGRADE_REQUIRED" });
 const UNKNOWN_RECORD: Entry = { key: Uint8Array.of(0x70, 0, 1), value: Uint8Array.of(1) };
 
-function laterVersionFrom(height: number): Entry {
-  const value = encode(versions.value, [{ version: 99, from: Height.of(height) }]);
+/** Version 99 is active, or starts with the next block. */
+function laterVersion(stage: "active" | "due"): Entry {
+  const scheduled = {
+    upgrade: { kind: "version", version: 99 },
+    time: Nanos.min,
+    ready: start.genesis.validators,
+  } as const;
+  const value = encode(versions.value, {
+    ...INITIAL_VERSIONS,
+    ...(stage === "due" ? { scheduled } : { active: 99 }),
+  });
   return { key: storeKey(versions, SINGLETON_KEY), value };
 }
 
@@ -70,7 +80,7 @@ test("N-372, T-19 attack: a blinded entry that is sent under the preimage of its
 });
 
 test("N-372 a snapshot of a later version does not replace the node's state", async () => {
-  const { state, path, accept } = await importWith(laterVersionFrom(1));
+  const { state, path, accept } = await importWith(laterVersion("active"));
   expect(accept()).toBeUndefined();
   await expect(state.finish()).rejects.toEqual(UPGRADE_REQUIRED);
   expect(existsSync(`${path}.next`)).toBe(false);
@@ -78,30 +88,29 @@ test("N-372 a snapshot of a later version does not replace the node's state", as
 
 test("N-372 a database of a later version does not open, and a replay stops at its first block", async () => {
   const directory = temporaryDirectory();
-  const startWith = (height: number) => {
-    const writes = [...start.writes, laterVersionFrom(height)];
+  const startWith = (stage: "active" | "due") => {
+    const writes = [...start.writes, laterVersion(stage)];
     const stateRoot = StateStore.create(start.chain, new MemoryStore(), writes).head.root;
     return { ...start, writes, genesis: { ...start.genesis, stateRoot } };
   };
-  await expect(ChainStore.open({ path: join(directory, "a"), sync: false }, startWith(0))).rejects.toEqual(
-    UPGRADE_REQUIRED,
-  );
-  const replay = await Replay.start(startWith(1), join(directory, "b"), undefined);
+  await expect(
+    ChainStore.open({ path: join(directory, "a"), sync: false }, startWith("active")),
+  ).rejects.toEqual(UPGRADE_REQUIRED);
+  const replay = await Replay.start(startWith("due"), join(directory, "b"), undefined);
   onTestFinished(() => replay.close());
   expect(() => replay.apply(first.block, [])).toThrow(UPGRADE_REQUIRED);
 });
 
-test("N-372 a node that knows of the activation does not download a snapshot from after it", async () => {
+test("N-372 a scheduled version does not stop a state sync, because a vote may have cancelled it", async () => {
   const executor = await BlockExecutor.open({
     path: join(temporaryDirectory(), "chain"),
     genesis: GENESIS,
     sync: false,
   });
   onTestFinished(() => executor.store.close());
-  executor.store.state.store.write([laterVersionFrom(2)]);
+  executor.store.state.store.write([laterVersion("due")]);
   const finality = finalityOf(first, digestOf("root"));
-  expect(executor.adopt(finality)).toBeUndefined();
-  expect(() => executor.adopt({ ...finality, height: Height.of(2) })).toThrow(UPGRADE_REQUIRED);
+  expect(executor.adopt({ ...finality, height: Height.of(2) })).toBeUndefined();
 });
 
 test("N-397 a block of a later version is not speculated", async () => {
@@ -111,6 +120,6 @@ test("N-397 a block of a later version is not speculated", async () => {
     sync: false,
   });
   onTestFinished(() => executor.store.close());
-  executor.store.state.store.write([laterVersionFrom(1)]);
+  executor.store.state.store.write([laterVersion("due")]);
   expect(executor.speculate(first.block, [])).toBeUndefined();
 });

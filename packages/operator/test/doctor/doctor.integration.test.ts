@@ -224,7 +224,7 @@ function nodeWith(others: readonly Health[], overview: Partial<Overview> = {}): 
     files: {},
     overview: {
       ...{ validators, status: { ...status, finalHeight: 10, horizon: 0n }, time: 0n, networkHeight: 10 },
-      ...{ ledger: { active: 1, supported: 1, scheduled: [] }, ...overview },
+      ...{ ledger: { active: 1, supported: 1, scheduled: undefined }, ...overview },
     },
   };
   return { node: node as unknown as RunningNode };
@@ -234,7 +234,7 @@ function pingOf(offsetMs: number, roundTripMs = 1n) {
   return { clockOffset: offsetMs * 1e6, roundTrip: Duration.of(roundTripMs * MILLISECOND), blocksBehind: 0 };
 }
 
-const scheduled = [{ version: 2, from: Height.of(99) }];
+const scheduled = { upgrade: { kind: "version", version: 2 }, time: Nanos.min, ready: [] } as const;
 
 test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
   [
@@ -264,7 +264,12 @@ test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
     "secret",
     "this node lacks the secret in force",
     nodeWith([], {
-      ledger: { active: 1, supported: 1, scheduled: [], secret: { digest: ZERO_DIGEST, from: Height.of(5) } },
+      ledger: {
+        active: 1,
+        supported: 1,
+        scheduled: undefined,
+        secret: { digest: ZERO_DIGEST, from: Height.of(5) },
+      },
     }),
     ["SECRET_OUTDATED"],
   ],

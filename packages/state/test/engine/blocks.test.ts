@@ -4,7 +4,6 @@ import {
   bytesToHex,
   concatBytes,
   Duration,
-  Height,
   MINUTE,
   must,
   type Nanos,
@@ -16,7 +15,7 @@ import {
 import { expect, test } from "vitest";
 import { blocks, RING_BLOCKS } from "../../src/engine/limits/block-ring.ts";
 import { receiptsRoot } from "../../src/engine/receipt-digest.ts";
-import { versions, withdrawn } from "../../src/engine/versions.ts";
+import { withdrawn } from "../../src/engine/versions.ts";
 import {
   isParameterValue,
   PARAMETER_NAMES,
@@ -31,6 +30,7 @@ import { codeOf, Ledger } from "../support/ledger.ts";
 import { amount, fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";
 import { toyRegistry } from "../support/toy.ts";
+import { plantUpgrade } from "../support/upgrades.ts";
 
 function referenceRoot(chainId: string, receipts: readonly Uint8Array[]): string {
   const domain = (type: string) =>
@@ -133,11 +133,11 @@ test("L-17 a stored parameter overrides its default", () => {
   expect(hold(addNanos(later, Duration.of(3_600n * SECOND + 1n)))).toBe("DEADLINE_OUT_OF_BOUNDS");
 });
 
-test("L-18 an operation is refused until the height at which its version activates", () => {
+test("L-18 an operation is refused until its version starts", () => {
   const ledger = new Ledger({ registry: toyRegistry });
   const send = () => codeOf(ledger.sendAny({ by: "Cy", ops: [{ kind: "toy.future" }] }));
-  ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(ledger.engine.height + 2) }]);
   expect(send()).toBe("KIND_NOT_ACTIVE");
+  plantUpgrade(ledger, 2);
   expect(send()).toBe("ok");
 });
 

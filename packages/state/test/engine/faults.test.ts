@@ -1,15 +1,13 @@
-import { Amount, addNanos, DAY, Height, type Id, must, Nanos } from "@touchmark/core";
+import { Amount, addNanos, DAY, type Id, must, Nanos } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
 import type { Context } from "../../src/engine/module.ts";
 import { refuse } from "../../src/engine/refusal.ts";
 import { parkedTimers, parkingOf } from "../../src/engine/timers/parked-timers.ts";
-import { versions } from "../../src/engine/versions.ts";
 import * as tm from "../../src/module-api.ts";
 import { type Op, registry, setCustomModules } from "../../src/modules/all.ts";
 import { balanceOf } from "../../src/modules/payments/money.ts";
 import { transferred } from "../../src/modules/payments/transfers.ts";
 import { balances, holds } from "../../src/records/payments.ts";
-import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import { readAll } from "../../src/store/store.ts";
 import { moneyViolations } from "../invariants/payments.ts";
 import { enact, open, openedBy, pass, statusOf } from "../modules/governance/support.ts";
@@ -18,6 +16,7 @@ import { codeOf, Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { outage } from "../support/outage.ts";
 import { digestOf } from "../support/parties.ts";
 import { TEST_RIGHTS } from "../support/rights.ts";
+import { plantUpgrade } from "../support/upgrades.ts";
 
 afterEach(() => {
   vi.restoreAllMocks();
@@ -196,8 +195,9 @@ test("L-52 a timer that fails its retry is parked again, and then runs at the ti
 test("L-52 the first block of a new ledger version retries the parked timers", () => {
   const { ledger, planted } = withParkedHold();
   planted.mockRestore();
-  ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(ledger.engine.height + 2) }]);
-  expect([1, 2].map(() => ledger.wait(DAY).receipts.map(codeOf))).toEqual([[], ["ok"]]);
+  expect(ledger.wait(DAY).receipts).toEqual([]);
+  plantUpgrade(ledger, 2);
+  expect(ledger.wait(DAY).receipts.map(codeOf)).toEqual(["ok"]);
 });
 
 test("L-52 a parked timer whose record has ended is neither retried nor refunded", () => {

@@ -1,22 +1,12 @@
 import { count, duration } from "../../src/records/parameter-definitions.ts";
 import { plantUpgrade } from "../support/upgrades.ts";
-import {
-  added,
-  AssertionFailed,
-  Height,
-  integer,
-  MINUTE,
-  Nanos,
-  text,
-  tuple,
-  versioned,
-} from "@touchmark/core";
+import { added, AssertionFailed, integer, MINUTE, Nanos, text, tuple, versioned } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type Context, event, operation, type Operation, timer } from "../../src/engine/module.ts";
 import { refuse } from "../../src/engine/refusal.ts";
 import { createRegistry } from "../../src/engine/registry.ts";
 import { versionOfNumber } from "../../src/engine/version-numbers.ts";
-import { SUPPORTED_VERSION, versions } from "../../src/engine/versions.ts";
+import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { registry as ledgerRegistry, MODULES } from "../../src/modules/all.ts";
 import { REFUSALS } from "../../src/records/all.ts";
 import {
@@ -26,17 +16,13 @@ import {
   PARAMETERS,
   parameters,
 } from "../../src/records/parameters.ts";
-import { keyspace, SINGLETON_KEY } from "../../src/store/keyspace.ts";
+import { keyspace } from "../../src/store/keyspace.ts";
 import { open } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { TEST_RIGHTS } from "../support/rights.ts";
 
 /** A version that exists only here. It takes over the higher numbers of the real codes and parameters. */
 const WITH_VERSION_2 = [{ version: 2, handler: 1_200, record: 200 }];
-
-function activateVersion2(ledger: Ledger, from: number): void {
-  ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(from) }]);
-}
 
 const small = integer(0, 100);
 const grown = { size: small, colour: added(2, small) } as const;
@@ -75,12 +61,9 @@ function ledgerRunning(body: (ctx: Context) => void, options: Pick<Operation, "b
 test("L-41 an old operation with a new field is refused until the field's version is active", () => {
   const seen: number[] = [];
   const { ledger, send } = ledgerRunning((ctx) => seen.push(ctx.version));
-  activateVersion2(ledger, 3);
-  expect([send(), send({ size: 1, colour: 0 }), send({ size: 1, colour: 0 })]).toEqual([
-    "ok",
-    "KIND_NOT_ACTIVE",
-    "ok",
-  ]);
+  expect([send(), send({ size: 1, colour: 0 })]).toEqual(["ok", "KIND_NOT_ACTIVE"]);
+  plantUpgrade(ledger, 2);
+  expect(send({ size: 1, colour: 0 })).toBe("ok");
   expect(seen).toEqual([1, 2]);
 });
 
@@ -98,7 +81,7 @@ const NEW_OUTPUTS: Readonly<Record<string, (ctx: Context) => void>> = {
 test.each(Object.entries(NEW_OUTPUTS))("L-42 using %s at version 1 stops the engine", (_, body) => {
   expect(() => ledgerRunning(body).send()).toThrow(AssertionFailed);
   const { ledger, send } = ledgerRunning(body);
-  activateVersion2(ledger, 1);
+  plantUpgrade(ledger, 2);
   expect(send).not.toThrow();
 });
 
@@ -132,7 +115,7 @@ test("L-40 a parameter of version 2 cannot be set before that version is active"
     registry: createRegistry(MODULES, WITH_VERSION_2),
   });
   expect(codeOf(open(ledger, "Reg", action))).toBe("NOT_FOUND");
-  activateVersion2(ledger, 1);
+  plantUpgrade(ledger, 2);
   expect(codeOf(open(ledger, "Reg", action))).toBe("ok");
 });
 

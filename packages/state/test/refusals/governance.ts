@@ -1,18 +1,20 @@
-import { DAY, Duration, Height, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
+import { DAY, Duration, HOUR, type Id, must, Nanos, toId } from "@touchmark/core";
 import { validators } from "../../src/engine/validators.ts";
 import type { SignedBatch } from "../../src/modules/governance/consensus-messages.ts";
 import { type Action, ARBITERS_MAX, arbiterRoster } from "../../src/records/governance.ts";
 import { balances, currencies, type HoldOwner, holds } from "../../src/records/payments.ts";
 import { SINGLETON_KEY } from "../../src/store/keyspace.ts";
 import {
+  activation,
   addValidatorAction,
+  declareReady,
   enact,
   nextSecretOp,
   open,
   openedBy,
   proofOf,
-  READY_AFTER,
   ready,
+  READY_AFTER,
   recoveryKeyOp,
   rotate,
   signedBatch,
@@ -35,6 +37,7 @@ import {
   mergeLegalEntities,
   unverify,
 } from "./cases.ts";
+import { plantUpgrade } from "../support/upgrades.ts";
 
 const NO_PROPOSAL = toId("prop", new Uint8Array(20));
 const REG = "validator of Reg";
@@ -176,10 +179,14 @@ const INVALID_ACTIONS: Partial<Record<BuiltInCode, (ledger: Ledger) => Action>> 
   PARAMETERS_CONFLICT: () => set(90, DAY),
   PARAMETER_NOT_SETTABLE: () => ({ kind: "params.set", parameter: 63, value: { kind: "number", value: 5 } }),
   VERSION_ORDER: (it) => {
-    enact(it, { kind: "version.activate", version: 100, height: Height.of(1_000) });
-    return { kind: "version.activate", version: 100, height: Height.of(2_000) };
+    plantUpgrade(it, 100);
+    return activation(it, 8n * DAY);
   },
-  HEIGHT_PASSED: () => ({ kind: "version.activate", version: 100, height: Height.of(1) }),
+  NOTICE_TOO_SHORT: (it) => activation(it, DAY),
+  WAIVER_BLOCKED: (it) => {
+    enact(it, { kind: "validator.remove", participant: it.id("Cert2") });
+    return activation(it, DAY, { waivesDelay: true });
+  },
   NOT_WITHDRAWABLE: () => ({ kind: "kind.withdraw", operation: 1000 }),
   HOLD_OWNED: (it) => releaseOf(it, { kind: "object", id: it.id("Mia") }),
   REDEMPTION_NOT_LOCKED: (it) => releaseOf(it, redemption(it)),
@@ -307,6 +314,13 @@ const VALIDATORS = casesOf(setup, {
       ["Reg", "Reg2", "Cert", "Cert2", "Reg"].map((by) =>
         code(it, `validator of ${by}`, nextSecretOp(it, 0)),
       ),
+  },
+  "validator.setUpgradeReady": {
+    ok: (it) => {
+      enact(it, activation(it, 8n * DAY));
+      return declareReady(it, "Reg");
+    },
+    NOT_FOUND: (it) => declareReady(it, "Reg"),
   },
   "validator.rotate": {
     ok: (it) => rotate(it, "Reg", "newer"),

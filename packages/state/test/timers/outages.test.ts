@@ -3,7 +3,6 @@ import {
   addNanos,
   DAY,
   Duration,
-  Height,
   HOUR,
   type IdKind,
   MINUTE,
@@ -19,13 +18,14 @@ import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { orderOutcomes, orders } from "../../src/records/orders.ts";
 import { holds } from "../../src/records/payments.ts";
 import { readAll } from "../../src/store/store.ts";
-import { enact, open, pass, statusOf } from "../modules/governance/support.ts";
+import { activation, declareReady, enact, open } from "../modules/governance/support.ts";
 import { load } from "../stories/files.ts";
 import { playStory } from "../stories/run.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";
 import { outage, withOutages } from "../support/outage.ts";
 import { digestOf } from "../support/parties.ts";
 import { violations } from "./violations.ts";
+import { versionsOf } from "../../src/engine/versions.ts";
 
 const GAP = Duration.of(4n * DAY);
 
@@ -190,10 +190,11 @@ test("L-58 a period that starts during a voted pause runs from its end", () => {
 
 test("L-58 a voted pause does not delay the activation of a fix, and lasts at most 30 days", () => {
   const { ledger } = shippedOrder();
-  const fix = pass(ledger, { kind: "version.activate", version: 2, height: Height.of(1_000_000) });
+  enact(ledger, activation(ledger, 8n * DAY));
+  for (const by of ["Reg", "Reg2", "Cert"]) declareReady(ledger, by);
   pause(ledger, 30n * DAY);
-  ledger.wait(7n * DAY);
-  expect(statusOf(ledger, fix)).toBe("EXECUTED");
+  ledger.wait(8n * DAY);
+  expect(versionsOf(ledger.view).active).toBe(100);
   const tooLong = { kind: "timer.pause", duration: Duration.of(31n * DAY) } as const;
   expect(codeOf(open(ledger, "Reg", tooLong))).toBe("DEADLINE_OUT_OF_BOUNDS");
 });

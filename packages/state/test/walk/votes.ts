@@ -15,6 +15,8 @@ const BY_QUORUM: ReadonlySet<string> = new Set([
   "limits.set",
   "params.set",
   "version.activate",
+  "module.activate",
+  "upgrade.cancel",
   "kind.withdraw",
   "kind.restore",
 ]);

@@ -2,16 +2,18 @@
 
 import { InputError } from "@touchmark/client";
 import { digestOfSource } from "@touchmark/client/files";
-import { hexToBytes, type Id, idFromText, isRejection, MINUTE } from "@touchmark/core";
+import { hexToBytes, type Id, idFromText, isRejection, MINUTE, validate } from "@touchmark/core";
 import {
   currencies,
+  type CustomModuleEntry,
+  customModuleEntry,
   type LimitName,
   OPTIONAL_DOMAIN_NAMES,
   PARAMETER_NAMES,
-  PARAMETERS,
   parameterOf,
-  ROLES,
+  PARAMETERS,
   recalls,
+  ROLES,
   TRADING_ROLES,
   VERSION_MAX,
 } from "@touchmark/state";
@@ -29,6 +31,7 @@ import { proposalTask, VOTING_FIELDS } from "./proposal-task.ts";
 import { isVoter, submitProposal } from "./proposals.ts";
 import { proposalOutput, reportProposal } from "./reads.ts";
 import { requireSupport, TIMING_FIELDS, upgradeTiming } from "./activation.ts";
+import { suggest } from "../runtime/task.ts";
 
 const DECIMALS_MAX = 9;
 
@@ -444,6 +447,36 @@ export const proposeVersion = proposalTask({
     if (!allowUnsupported && !isScheduled) await requireSupport(client, version);
     return { kind: "version.activate", version, ...timing };
   },
+});
+
+function parseModule(text: string): CustomModuleEntry {
+  const [, name, version, digest = ""] = /^([@\w./-]+)@([\w.+-]+):(\w+)$/.exec(text) ?? [];
+  const entry = validate(customModuleEntry, { name, version, digest: hexToBytes(digest) });
+  if (!isRejection(entry)) return entry;
+  throw new InputError(
+    `invalid module ${JSON.stringify(text)}`,
+    "Expected NAME@VERSION:DIGEST. Installing the package prints this reference.",
+    "USAGE",
+    {
+      fix: suggest("channel.module.install", "PACKAGE"),
+    },
+  );
+}
+
+export const proposeModule = proposalTask({
+  verb: "activate-module",
+  title: "Activate a custom module",
+  summary: "In a channel, schedule a new custom module, or new code for one that it runs",
+  example: "tool-lending@1.0.1:DIGEST --in 10d --channel supply",
+  input: {
+    module: field.parsed("Module", "Its reference, NAME@VERSION:DIGEST", { parse: parseModule }).positional(),
+    ...TIMING_FIELDS,
+  },
+  action: async ({ module, ...input }, client) => ({
+    kind: "module.activate",
+    module,
+    ...(await upgradeTiming(client, input)),
+  }),
 });
 
 export const proposeUpgradeCancellation = proposalTask({

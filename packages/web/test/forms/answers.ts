@@ -32,6 +32,7 @@ const BY_ARGUMENT: Samples = {
 /** Only the controls whose hint has no usable example. */
 const BY_LABEL: Samples = {
   "Design file": MODEL,
+  Module: `notes@1.0.0:${"0".repeat(64)}`,
   "Device key": bytesToHex(signerOf(newKey()).publicKey),
   "Key request": new File(
     [

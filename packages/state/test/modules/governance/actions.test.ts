@@ -1,7 +1,7 @@
-import { Amount, addNanos, DAY, Duration, Height, HOUR, MINUTE, must } from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration, HOUR, MINUTE, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { createRegistry } from "../../../src/engine/registry.ts";
-import { ACTIVATIONS_MAX, versionAt, versions, withdrawn } from "../../../src/engine/versions.ts";
+import { withdrawn } from "../../../src/engine/versions.ts";
 import { MODULES } from "../../../src/modules/all.ts";
 import { possessionDigest } from "../../../src/modules/identity/key-registry.ts";
 import { type Action, arbiterRoster } from "../../../src/records/governance.ts";
@@ -21,6 +21,7 @@ import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { toyRegistry } from "../../support/toy.ts";
 import { enact, open, pass, proposalOf, READY_AFTER, ready, rotate, statusOf } from "./support.ts";
+import { plantUpgrade } from "../../support/upgrades.ts";
 
 function set(name: ParameterName, value: StoredParameter): Action {
   return { kind: "params.set", parameter: PARAMETERS[name].number, value };
@@ -252,52 +253,7 @@ describe("participants", () => {
   });
 });
 
-describe("versions and withdrawn operations", () => {
-  test("L-18 a version applies from its height, and is scheduled at least seven days after the vote", () => {
-    const ledger = new Ledger();
-    const height = Height.of(40);
-    const id = pass(ledger, { kind: "version.activate", version: 2, height });
-    ledger.wait(7n * DAY - 1n);
-    expect(statusOf(ledger, id)).toBe("PASSED");
-    ledger.wait(1n);
-    expect(ledger.view.get(versions, SINGLETON_KEY)).toEqual([{ version: 2, from: 40 }]);
-    expect([versionAt(ledger.view, 39), versionAt(ledger.view, 40)]).toEqual([1, 2]);
-    expect(PARAMETERS.versionDelay.min).toBe(7n * DAY);
-  });
-
-  test("L-18 old activations are pruned, and the number of pending ones is capped", () => {
-    const ledger = new Ledger();
-    let version = 1;
-    const activate = (height: number): Action => {
-      return { kind: "version.activate", version: ++version, height: Height.of(height) };
-    };
-    for (let i = 0; i < ACTIVATIONS_MAX + 2; i++) {
-      expect(enact(ledger, activate(ledger.engine.height + 6))).toBe("EXECUTED");
-      while (versionAt(ledger.view, ledger.engine.height) !== version) ledger.wait(1n);
-    }
-    expect(ledger.view.get(versions, SINGLETON_KEY)?.length).toBeLessThanOrEqual(2);
-    for (let i = 1; i < ACTIVATIONS_MAX; i++) expect(enact(ledger, activate(1_000 + i))).toBe("EXECUTED");
-    expect(openingCode(ledger, activate(2_000))).toBe("TOO_MANY_OPEN");
-  });
-
-  test("L-18 an activation needs a higher version and a later height that has not passed", () => {
-    const ledger = new Ledger();
-    const activate = (version: number, height: number): Action => ({
-      kind: "version.activate",
-      version,
-      height: Height.of(height),
-    });
-    expect(openingCode(ledger, activate(2, 1))).toBe("HEIGHT_PASSED");
-    expect(enact(ledger, activate(3, 60))).toBe("EXECUTED");
-    expect(openingCode(ledger, activate(3, 70))).toBe("VERSION_ORDER");
-    expect(openingCode(ledger, activate(4, 60))).toBe("VERSION_ORDER");
-    // If the height is reached during the delay, the proposal fails.
-    const id = pass(ledger, activate(4, 61));
-    while (ledger.engine.height < 61) ledger.wait(1n);
-    ledger.wait(7n * DAY);
-    expect(statusOf(ledger, id)).toBe("FAILED");
-  });
-
+describe("withdrawn operations", () => {
   test("L-18 an operation can be withdrawn immediately and restored", () => {
     const ledger = fundedLedger({ Cy: 50 });
     const pay = { kind: "pay.transfer", to: ledger.id("Ada"), currency: "EUR", amount: amount(5) } as const;
@@ -321,7 +277,7 @@ describe("versions and withdrawn operations", () => {
     const ledger = new Ledger({ registry: createRegistry([...MODULES, toy]) });
     const future = ledger.registry.operation("toy.future").number;
     expect(openingCode(ledger, { kind: "kind.withdraw", operation: future })).toBe("NOT_FOUND");
-    ledger.plant(versions, SINGLETON_KEY, [{ version: 2, from: Height.of(1) }]);
+    plantUpgrade(ledger, 2);
     expect(enact(ledger, { kind: "kind.withdraw", operation: future })).toBe("EXECUTED");
   });
 

@@ -183,3 +183,12 @@ export function nextSecretOp(ledger: Ledger, index: number) {
   const digest = laterSecretDigest(ledger.chain, must(LATER_SECRETS[index], "a later secret"));
   return { kind: "validator.setNextSecret", digest } as const;
 }
+
+export function activation(ledger: Ledger, notice: bigint, { version = 100, waivesDelay = false } = {}) {
+  return { kind: "version.activate", version, time: Nanos.of(ledger.now + notice), waivesDelay } as const;
+}
+
+export function declareReady(ledger: Ledger, by: string, { version = 100, isReady = true } = {}): Receipt {
+  const upgrade = { kind: "version", version } as const;
+  return ledger.send(`validator of ${by}`, { kind: "validator.setUpgradeReady", upgrade, isReady });
+}

@@ -1,7 +1,7 @@
 import { Epoch, Height, type Id, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { validatorSet, validators } from "../../../src/engine/validators.ts";
-import { majorityOf, quorumOf, tallyOf } from "../../../src/modules/governance/proposals.ts";
+import { quorumOf, validators, validatorSet } from "../../../src/engine/validators.ts";
+import { majorityOf, tallyOf } from "../../../src/modules/governance/proposals.ts";
 import { ACTION_RULES, type Action, type ActionKind } from "../../../src/records/governance.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";
 import { Overlay } from "../../../src/store/overlay.ts";
@@ -109,6 +109,8 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     "limits.set",
     "params.set",
     "version.activate",
+    "module.activate",
+    "upgrade.cancel",
     "kind.withdraw",
     "kind.restore",
     "domain.enable",
@@ -132,7 +134,6 @@ test("G-2 each action kind has the threshold, delay and veto rule listed in G-5"
     "currency.pause": "roleDelay",
     "currency.resume": "roleDelay",
     "redemption.release": "roleDelay",
-    "version.activate": "versionDelay",
     "fund.spend": "fundDelay",
     fundBps: "fundDelay",
     "arbiter.add": "fundDelay",

@@ -1,14 +1,16 @@
-A vote activates a new ledger version at a future height
+A vote schedules a ledger version, and another vote cancels it
 rules: G-5, L-18
 participants: Reg registrar, Reg2 registrar, Cert certifier
 
-when | who    | action                                                                                 | result
-+1 s | Reg    | proposal.open action={version.activate version=100 height=1} closesAt=+1 d               | HEIGHT_PASSED
-@1 d | Reg    | proposal.open action={version.activate version=100 height=40} closesAt=+1 d -> prop next | ok
-=    | Reg2   | proposal.vote proposal=next approves=yes                                               | ok
-=    | Cert   | proposal.vote proposal=next approves=yes                                               | ok; proposal.passed executesAt=@8 d
-@8 d | clock  | waits
-                ... | runs proposal.executes proposal=next; version.activated version=100 height=40
-     | expect | proposal next status=EXECUTED                                                          |
-+1 s | Reg    | proposal.open action={version.activate version=101 height=40} closesAt=+1 d              | VERSION_ORDER
-+1 s | Reg    | proposal.open action={version.activate version=101 height=41} closesAt=+1 d              | ok
+when | who                | action | result
++1 s | Reg                | proposal.open action={version.activate version=100 time=@6 d waivesDelay=no} closesAt=+1 d | NOTICE_TOO_SHORT
+@1 d | Reg                | proposal.open action={version.activate version=100 time=@9 d waivesDelay=no} closesAt=+1 d -> prop next | ok
+=    | Reg2               | proposal.vote proposal=next approves=yes | ok
+=    | Cert               | proposal.vote proposal=next approves=yes | ok
++1 s | clock              | waits | runs proposal.executes proposal=next; upgrade.scheduled startsAt=@9 d
++1 s | Reg                | validator.rotate key=key(validator of Reg) newKey=key(node2) proof=possession(validator, node2, Reg) | ok
++1 s | Reg with key node2 | validator.setUpgradeReady upgrade={version version=100} isReady=yes | ok; validator.upgradeReadySet participant=Reg
++1 s | Reg                | proposal.open action={upgrade.cancel} closesAt=+1 d -> prop cancel | ok
+=    | Reg2               | proposal.vote proposal=cancel approves=yes | ok
+=    | Cert               | proposal.vote proposal=cancel approves=yes | ok
++1 s | clock              | waits | runs proposal.executes proposal=cancel; upgrade.cancelled

@@ -36,6 +36,7 @@ import { LATER_SECRETS } from "../../support/genesis.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawProposalAction, members } from "./proposal-actions.ts";
+import { versionsOf } from "../../../src/engine/versions.ts";
 
 /** Participants whose votes count: current validators that are not suspended. */
 function voters(world: World): readonly Id<"acct">[] {
@@ -142,6 +143,15 @@ function setNextSecret(world: World): WalkAction {
   return { sender: key, op: { kind: "validator.setNextSecret", digest } };
 }
 
+/** At most one validator is ready, because a recorded walk must stay at its own ledger version. */
+function setUpgradeReady(world: World): WalkAction {
+  const { scheduled } = versionsOf(world.store.view);
+  const [ready] = scheduled?.ready ?? [];
+  const upgrade = scheduled?.upgrade ?? { kind: "version", version: 2 };
+  const op = { kind: "validator.setUpgradeReady", upgrade, isReady: ready === undefined } as const;
+  return { sender: ready ?? world.pick(members(world)).key, op };
+}
+
 function signedBatch(world: World, lane: Uint8Array, seq: number, isInvalid: boolean): SignedBatch {
   const head = world.now;
   const timestamps = isInvalid ? [2n, 1n] : [1n, 2n];
@@ -225,6 +235,7 @@ export const governanceActions: ActionTable<keyof (typeof governanceModule)["ope
   "validator.rotate": [1, rotateValidator],
   "validator.setRecoveryKey": [1, setRecoveryKey],
   "validator.setNextSecret": [2, setNextSecret],
+  "validator.setUpgradeReady": [1, setUpgradeReady],
   "evidence.deposit": [1, depositEvidence],
   "evidence.submit": [0.7, submitEvidence],
 };

@@ -1,7 +1,7 @@
-import { Amount, DAY, Duration, equalBytes, Height, type Id } from "@touchmark/core";
+import { addNanos, Amount, DAY, Duration, equalBytes, type Id } from "@touchmark/core";
 import { chainSpace } from "../../../src/engine/genesis.ts";
 import { type Member, readMembers } from "../../../src/engine/validators.ts";
-import { versions, withdrawn } from "../../../src/engine/versions.ts";
+import { versionsOf, withdrawn } from "../../../src/engine/versions.ts";
 import { registry } from "../../../src/modules/all.ts";
 import { newOperatorDigest } from "../../../src/modules/governance/operators.ts";
 import {
@@ -161,9 +161,9 @@ function participantAction(
 }
 
 function activation(world: World): Action {
-  const { version, from } = (world.find(versions, SINGLETON_KEY) ?? []).at(-1) ?? { version: 1, from: 0 };
-  const height = Height.of(Math.max(from, world.height) + world.pick([0, 1, 20, 60, 200]));
-  return { kind: "version.activate", version: Math.max(2, version + world.pick([1, 1, 2, 0])), height };
+  const time = addNanos(world.now, Duration.of(world.pick([0n, 1n, 8n, 20n, 300n]) * DAY));
+  const version = Math.max(2, versionsOf(world.store.view).active + world.pick([1, 1, 2, 0]));
+  return { kind: "version.activate", version, time, waivesDelay: world.prng.chance(0.2) };
 }
 
 function spending(world: World): Action {
@@ -220,7 +220,8 @@ const ACTIONS: Readonly<Record<WalkedKind, readonly [weight: number, draw: DrawA
   "participant.suspend": [0.7, participantAction("participant.suspend", (it) => it.status !== "CLOSED")],
   "participant.reinstate": [3, participantAction("participant.reinstate", (it) => it.status === "SUSPENDED")],
   "recovery.stop": [1.5, participantAction("recovery.stop", (it) => it.recovery !== undefined)],
-  "version.activate": [0.7, activation],
+  "version.activate": [1.5, activation],
+  "upgrade.cancel": [0.3, () => ({ kind: "upgrade.cancel" })],
   "kind.withdraw": [0.5, (world) => ({ kind: "kind.withdraw", operation: operationNumber(world) })],
   "kind.restore": [
     4,

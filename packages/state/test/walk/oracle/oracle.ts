@@ -128,6 +128,7 @@ const ALWAYS_ALLOWED: ReadonlySet<string> = new Set([
   "validator.rotate",
   "validator.setRecoveryKey",
   "validator.setNextSecret",
+  "validator.setUpgradeReady",
   ...["anchor", "withdraw", "payOut", "receive", "acknowledge", "refund"].map((it) => `channel.${it}`),
   ...["close", "requestClose", "reportFork", "confirmClosure", "settle"].map((it) => `channel.${it}`),
 ]);

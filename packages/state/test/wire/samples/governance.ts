@@ -1,4 +1,4 @@
-import { DAY, Epoch, Height, Seq, toTxid, View } from "@touchmark/core";
+import { DAY, Epoch, Height, Nanos, Seq, toTxid, View } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
 import { SAMPLE_AMOUNT, SAMPLE_TIME, type Samples, sampleDigest, sampleId } from "./sample.ts";
 
@@ -44,7 +44,14 @@ export const ACTION_SAMPLES: readonly Named[] = [
   { kind: "participant.suspend", participant },
   { kind: "participant.reinstate", participant },
   { kind: "recovery.stop", participant },
-  { kind: "version.activate", version: 2, height: Height.of(1_000_000) },
+  { kind: "version.activate", version: 2, time: Nanos.max, waivesDelay: false },
+  {
+    kind: "module.activate",
+    module: { name: "notes", version: "1.0.1", digest },
+    time: Nanos.max,
+    waivesDelay: true,
+  },
+  { kind: "upgrade.cancel" },
   { kind: "kind.withdraw", operation: 520 },
   { kind: "kind.restore", operation: 520 },
   { kind: "fund.spend", currency: "EUR", to: participant, amount: SAMPLE_AMOUNT, digest },
@@ -109,6 +116,7 @@ export const governanceSamples: Samples = {
     { kind: "validator.rotate", key, newKey, proof: signature },
     { kind: "validator.setRecoveryKey", recoveryKey: newKey, endorsement: signature },
     { kind: "validator.setNextSecret", digest },
+    { kind: "validator.setUpgradeReady", upgrade: { kind: "version", version: 2 }, isReady: true },
     { kind: "evidence.deposit", batch },
     { kind: "evidence.submit", proof: { kind: "votes", votes } },
   ],
@@ -135,7 +143,9 @@ export const governanceSamples: Samples = {
     { kind: "validator.nextSecretSet", ...validator, digest },
     { kind: "validator.suspended", ...validator, offence: "doubleVote", height: Height.of(12) },
     { kind: "parameter.set", parameter: 7, value: { kind: "number", value: 500 } },
-    { kind: "version.activated", version: 2, height: Height.of(1_000_000) },
+    { kind: "upgrade.scheduled", upgrade: { kind: "version", version: 2 }, startsAt: Nanos.max },
+    { kind: "upgrade.cancelled", upgrade: { kind: "version", version: 2 } },
+    { kind: "validator.upgradeReadySet", ...validator, isReady: true },
     { kind: "kind.withdrawn", operation: 520 },
     { kind: "kind.restored", operation: 520 },
     { kind: "fund.spent", currency: "EUR", amount: SAMPLE_AMOUNT, to: participant, digest },
