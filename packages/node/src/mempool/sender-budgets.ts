@@ -47,7 +47,7 @@ interface Bucket {
   emptyAt: bigint;
   /** How much has been charged since the ledger's level was read. */
   chargedSinceRead: bigint;
-  /** The ledger's `refundedBytes` at that read. */
+  /** The ledger's `refundedBytes` when they were last applied. */
   refundedBytes?: number;
   readAt?: bigint;
 }
@@ -56,6 +56,11 @@ interface Bucket {
 const LEDGER_READ_INTERVAL = MINUTE;
 /** A full bucket gets no charges, so it is read by time. Otherwise its refunds would not arrive. */
 const FULL_READ_INTERVAL = SECOND;
+/**
+ * Below this level a sender does not need its refunds, which saves a database read. An old refund can therefore
+ * cancel newer charges, but only once, only about this much, and never below the ledger's level.
+ */
+const REFUND_READ_LEVEL = 2n * MINUTE;
 const EVICTION_INTERVAL = MINUTE;
 /** Up to this many buckets are kept even if they are empty, because creating one costs a database read. */
 const BUCKETS_KEPT = 16_384;
@@ -151,16 +156,20 @@ export class SenderBudgets implements BudgetPort<Uint8Array> {
     const isStale =
       levelAt(bucket, now) > CLIENT_LEVEL_MAX && now - (bucket.readAt ?? now) >= FULL_READ_INTERVAL;
     if (isStale || bucket.chargedSinceRead >= LEDGER_READ_INTERVAL) {
-      // Only execution shows whether an import allowance pays, so the charge is returned afterwards.
-      const refunded = this.options.ledger.refundedBytes(budget);
-      bucket.emptyAt -= levelOfBytes(budget, refunded - (bucket.refundedBytes ?? refunded));
-      bucket.refundedBytes = refunded;
+      if (levelAt(bucket, now) > REFUND_READ_LEVEL) this.applyRefunds(bucket, budget);
       const emptyAt = now + this.options.ledger.budgetLevel(budget);
       if (emptyAt > bucket.emptyAt) bucket.emptyAt = emptyAt;
       bucket.chargedSinceRead = 0n;
       bucket.readAt = now;
     }
     return bucket;
+  }
+
+  /** Only execution shows whether an import allowance pays, so the charge is returned afterwards. */
+  private applyRefunds(bucket: Bucket, budget: Budget): void {
+    const refunded = this.options.ledger.refundedBytes(budget);
+    bucket.emptyAt -= levelOfBytes(budget, refunded - (bucket.refundedBytes ?? 0));
+    bucket.refundedBytes = refunded;
   }
 
   private evictEmpty(now: bigint): void {
