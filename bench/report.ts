@@ -79,14 +79,14 @@ function inUnit(value: number, unit: string): string {
   return `${value.toLocaleString("en", { minimumFractionDigits: digits, maximumFractionDigits: digits })} ${unit}`;
 }
 
-export function targetToText(target: Target, unit: string): string {
+function targetToText(target: Target, unit: string): string {
   const [sign, limit] = "max" in target ? ["≤", target.max] : ["≥", target.min];
   return target.of === "ratio"
     ? `${sign} ${limit} × baseline`
     : `${sign} ${limit.toLocaleString("en")} ${unit}`;
 }
 
-export function metToText(met: boolean | undefined): string {
+function metToText(met: boolean | undefined): string {
   if (met === undefined) return "";
   return met ? "met" : "MISSED";
 }

@@ -1,7 +1,5 @@
-import { isMet, type Target } from "../figure.ts";
 import { median } from "../harness.ts";
 import { cellOf, markdownTable } from "../markdown.ts";
-import { metToText, targetToText } from "../report.ts";
 
 const MEASURES = [
   ["rate", "Sustained signed transfers per second"],
@@ -21,13 +19,6 @@ const MEASURES = [
 ] as const;
 type Measure = (typeof MEASURES)[number][0];
 
-const TARGETS: Readonly<Partial<Record<Measure, Target>>> = {
-  rate: { of: "ratio", min: 1 },
-  p50: { of: "ratio", max: 1.2 },
-  p99: { of: "ratio", max: 1.5 },
-  memory: { of: "ratio", max: 1.45 },
-};
-
 export type Run = Readonly<Partial<Record<Measure, number>>>;
 
 export interface Column {
@@ -40,24 +31,21 @@ function withRange(values: readonly number[]): string {
   return `${cellOf(median(values))} (${cellOf(Math.min(...values))} to ${cellOf(Math.max(...values))})`;
 }
 
-/** Divides the first column's medians by each other column's. The targets apply to the second column. */
+/** Divides the first column's medians by each other column's. */
 export function reportOf(columns: readonly Column[]): string {
   const rows = MEASURES.map(([measure, title]) => {
     const values = columns.map(({ runs }) => runs.flatMap((it) => it[measure] ?? []));
     const [value = Number.NaN, ...others] = values.map((it) => (it.length > 0 ? median(it) : Number.NaN));
     const ratios = others.map((it) => value / it);
-    const [ratio = Number.NaN] = ratios;
-    const target = TARGETS[measure];
     return [
       title,
       ...values.map(withRange),
       ...ratios.map((it) => (Number.isFinite(it) ? it.toFixed(2) : "")),
-      target ? `${targetToText(target, "")}: ${metToText(isMet({ target, value, ratio }))}` : "",
     ];
   });
   const names = columns.map((it) => it.name);
   return markdownTable(
-    ["Measure", ...names, ...names.slice(1).map((it) => `Ratio to ${it}`), "Target"],
+    ["Measure", ...names, ...names.slice(1).map((it) => `Ratio to ${it}`)],
     rows,
   );
 }

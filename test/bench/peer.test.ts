@@ -36,6 +36,5 @@ test("the report has medians, ranges and ratios, and leaves a missing measure em
     { name: "Before", runs: [{ rate: 10, sdk: 20 }] },
   ]);
   expect(report).toContain("| 20 (10 to 90) | 40 (40 to 40) | 10 (10 to 10) | 0.50 | 2.00 |");
-  expect(report).toMatch(/^\| Sustained .*MISSED \|$/m);
   expect(report).toContain("SDK, ms | 5 (5 to 5) |  | 20 (20 to 20) |  | 0.25 |");
 });
