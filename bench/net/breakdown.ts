@@ -1,14 +1,12 @@
 /** Splits the latency and the cost of a phase into parts, from the nodes' metrics before and after it. */
+import { NODE_STAGES, parseMetrics } from "@touchmark/cli/load";
 import { must } from "@touchmark/core";
 import { mean } from "../harness.ts";
 import type { Load } from "./load.ts";
 import { threadSecondsOf } from "./node-figures.ts";
 
-const SERIES = /^touchmark_(\S+) (\S+)$/gm;
 const MS_PER_SECOND = 1_000;
 const [NAME_WIDTH, VALUE_WIDTH] = [36, 9];
-/** In the order in which a transaction passes them. */
-const STAGES = ["arrive", "verify", "sight", "cut", "agree", "execute", "durable", "announce"];
 
 /** A node's metrics and CPU seconds per thread group, by series name. */
 type Series = ReadonlyMap<string, number>;
@@ -20,8 +18,7 @@ interface Scrape {
 
 export async function scrape({ network, apis }: Load): Promise<Scrape> {
   const read = async (node: number): Promise<Series> => {
-    const lines = [...(await network.metricsOf(node)).matchAll(SERIES)];
-    const series = new Map(lines.map(([, name = "", value]) => [name, Number(value)]));
+    const series = parseMetrics(await network.metricsOf(node));
     for (const [name, seconds] of threadSecondsOf(network.pidOf(node)))
       series.set(`thread_seconds{kind="${name}"}`, seconds);
     return series;
@@ -52,7 +49,7 @@ export function breakdown(title: string, before: Scrape, after: Scrape): string 
         return kind === undefined ? [] : [[kind.replaceAll("_", " "), (factor * increase(name)) / blocks]];
       })
       .filter(([, value]) => value > 0);
-  const stages = STAGES.map((stage): Row => {
+  const stages = NODE_STAGES.map((stage): Row => {
     const of = (part: string) => increase(`stage_seconds_${part}{stage="${stage}"}`);
     return [stage, (MS_PER_SECOND * of("sum")) / Math.max(of("count"), Number.MIN_VALUE)];
   });

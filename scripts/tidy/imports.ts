@@ -79,7 +79,7 @@ export const ALLOWED_IMPORTS: ReadonlyMap<string, readonly string[]> = new Map<s
   ["devnet", ["core", "state", "api", "client", "client/native", "tasks", "standards", "integrations"]],
   ["web", ["core", "state", "api", "client", "tasks", "standards"]],
   // An example stands for a package outside this repository.
-  ["examples", ["core", "consensus", "state"]],
+  ["examples", ["cli/workload", "client", "core", "consensus", "state"]],
   ["bench", ALL_ENTRIES],
   ["test", ALL_ENTRIES],
   // The simulator has no IO, so its command line lives in scripts/sim.ts. The reference needs the routes.
@@ -250,9 +250,10 @@ function checkPackageImport(tree: Tree, from: Importer, specifier: string): stri
   return `${from.name} must not import ${target}: it may import ${allowed}`;
 }
 
-/** These files load bundles, whose location depends on the sources, custom modules, consensus forks, SDK entries or a guide's examples. */
+/** These files load bundles, whose location depends on the sources, custom modules, workloads, consensus forks, SDK entries or a guide's examples. */
 const LOADERS = [
   "scripts/bundle-cache.ts",
+  "packages/cli/src/load/workload-file.ts",
   "packages/client/native/module-loader.ts",
   "packages/node/src/runtime/modules-worker.ts",
   "packages/node/src/consensus/protocol-file.ts",

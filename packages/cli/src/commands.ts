@@ -1,5 +1,5 @@
 /** Loads the code of one top-level command, so that a command does not pay for the others' start-up. */
-import { domainsOf } from "@touchmark/tasks/internal/domains";
+import { domainsOf, loadTasks } from "@touchmark/tasks/internal/domains";
 import { listsOf, readsOf } from "@touchmark/tasks/internal/reads";
 import type { Command } from "commander";
 import { addRecordCommands } from "./chain/nouns.ts";
@@ -119,7 +119,7 @@ export async function addTopLevelCommands(
   for (const { name, load } of DOMAINS)
     if (domains.some((it) => it.name === name)) (await load?.())?.addCommands(program, sessionOf);
   for (const it of domains) for (const read of await readsOf(it)) readCommand(read)(program, sessionOf);
-  for (const it of domains) addTaskCommands(program, await it.load(), sessionOf);
+  for (const it of domains) addTaskCommands(program, await loadTasks(it), sessionOf);
   for (const [name, add] of Object.entries(OTHER_COMMANDS))
     if (names.includes(name)) await add(program, host);
   const nouns = DOMAINS.flatMap((it) => it.nouns ?? []);
@@ -131,7 +131,7 @@ export async function addTopLevelCommands(
   for (const it of program.commands) if (!LOCAL_COMMANDS.includes(it.name())) addSignInFlag(it);
   for (const it of domains)
     if (host.disabled.includes(it.name))
-      markCommands(program, it.name, [...(await it.load()), ...(await readsOf(it))]);
+      markCommands(program, it.name, [...(await loadTasks(it)), ...(await readsOf(it))]);
 }
 
 /** A domain's commands are its tasks, its reads, and everything in its groups. */

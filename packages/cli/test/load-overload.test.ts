@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from "vitest";
-import { runLoad } from "../src/load/load-run.ts";
+import { runLoad, type Sample } from "../src/load/load-run.ts";
 import { type Stage, steadyStage } from "../src/load/schedule.ts";
 
 const [STEP_MS, RUN_MS, CONCURRENCY] = [100, 500, 300];
@@ -39,4 +39,18 @@ test.each([
   expect(await mostInFlight(stage, 4, undefined)).toBe(CONCURRENCY);
   expect(await mostInFlight(stage, 4, STEP_MS)).toBe(32);
   expect(await mostInFlight(stage, 2, STEP_MS)).toBe(STEP_MS / 2);
+});
+
+test("requests that are queued behind a waiting one count as delayed, and their wait is queue time", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  const samples: Sample[] = [];
+  const stall = new Promise<string>((resolve) => setTimeout(resolve, 205, "ok"));
+  const running = runLoad(
+    { stages: [steadyStage(100, RUN_MS)], concurrency: 1 },
+    () => ({ action: "step", isRead: false, result: stall }),
+    (it) => samples.push(it),
+  );
+  while (samples.length < 50) await vi.advanceTimersByTimeAsync(1);
+  expect(await running).toMatchObject({ delayed: 20, unsent: 0 });
+  expect(samples[1]).toMatchObject({ dueAt: 10, sentAt: 205, endedAt: 205 });
 });

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { ApiError, ClientError } from "@touchmark/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
+import { bottleneckOf } from "../src/load/bottleneck.ts";
 import { htmlReport } from "../src/load/html-report.ts";
 import { Latencies } from "../src/load/latencies.ts";
 import { type RequestResult, runLoad } from "../src/load/load-run.ts";
@@ -12,6 +13,7 @@ import { Measurements } from "../src/load/measurements.ts";
 import { parseMix } from "../src/load/payments.ts";
 import { linePlot } from "../src/load/plot.ts";
 import { actionRows, missedTargets, stageRows } from "../src/load/report.ts";
+import { Resources } from "../src/load/resources.ts";
 import { dueTimeOf, requestCountOf, steadyStage } from "../src/load/schedule.ts";
 import { readSettings } from "../src/load/settings.ts";
 import { chooseIndex } from "../src/load/workload.ts";
@@ -19,7 +21,8 @@ import { UNREGISTERED_SEED } from "./support/stub-api.ts";
 import { TestUser } from "./support/test-io.ts";
 
 const user = new TestUser();
-const AS = ["--as", "alice,bob"] as const;
+/** The port after the stub's may belong to another test. */
+const AS = ["--as", "alice,bob", "--metrics", "none"] as const;
 const LOAD = ["load", ...AS, "--currency", "EUR", "--seconds", "1"] as const;
 const EXAMPLE = readFileSync(join(import.meta.dirname, "../../../examples/load/manufacturing.yaml"), "utf8");
 
@@ -131,6 +134,7 @@ test("a missed target exits with 10", async () => {
   expect(code).toBe(EXIT.missed);
   expect(JSON.parse(out)).toMatchObject({
     results: { BAD_SIGNATURE: 10 },
+    limitedBy: { kind: "refusals" },
     missed: ["100.00% of requests failed (limit 1%)", "no request succeeded"],
   });
 });
@@ -223,6 +227,8 @@ test.each([
   [[...LOAD, "--rate", "0..0"], "rate of 0"],
   [[...LOAD, "--rate", "1,1", "--seconds", "604800"], "7 days"],
   [[...LOAD, "--html", "missing/report.html"], "cannot write"],
+  [[...LOAD, "--metrics", "node:7703"], "http://"],
+  [["load", "missing.ts"], "no workload file"],
   [[...LOAD, "--failed", "200"], "--failed"],
   [[...LOAD, "--html", "alice.json"], ".html"],
 ])("%j is rejected with a hint before anything is sent", async (argv, hint) => {
@@ -252,8 +258,15 @@ test("an interruption after the last response does not fail the run", async () =
 
 test("a request that fails after the run counts in the stage that sent it", () => {
   const run = new Measurements([steadyStage(1, 1_000), steadyStage(1, 1_000)]);
-  run.record({ action: "pay", isRead: false, code: "NODE_TIMEOUT", dueAt: 0, endedAt: 40_000 });
-  run.record({ action: "pay", isRead: false, code: "NODE_UNREACHABLE", dueAt: 1_000, endedAt: 3_000 });
+  run.record({ action: "pay", isRead: false, code: "NODE_TIMEOUT", dueAt: 0, sentAt: 0, endedAt: 40_000 });
+  run.record({
+    action: "pay",
+    isRead: false,
+    code: "NODE_UNREACHABLE",
+    dueAt: 1_000,
+    sentAt: 1_000,
+    endedAt: 3_000,
+  });
   expect(stageRows(run).map((it) => it.failed)).toEqual([1, 1]);
   expect(run.timeline.map((it) => it.failed)).toEqual([1, 1]);
   expect(actionRows(run)).toMatchObject([{ count: 2, failed: 2 }]);
@@ -289,8 +302,8 @@ test("a ramp sends each request when the integral of its rate reaches the reques
 
 test("a stage has the latency of the requests that it sent, and the throughput of those that ended in it", () => {
   const run = new Measurements([steadyStage(1, 1_000), steadyStage(2, 3_000)]);
-  run.record({ action: "pay", isRead: false, code: "ok", dueAt: 500, endedAt: 3_500 });
-  run.record({ action: "read", isRead: true, code: "ok", dueAt: 1_000, endedAt: 1_010 });
+  run.record({ action: "pay", isRead: false, code: "ok", dueAt: 500, sentAt: 500, endedAt: 3_500 });
+  run.record({ action: "read", isRead: true, code: "ok", dueAt: 1_000, sentAt: 1_000, endedAt: 1_010 });
   const stages = run.stagePeriods.map((it) => [
     it.succeeded,
     it.transactions.quantile(1),
@@ -327,13 +340,20 @@ test("several processes together send each request once, and the report is one f
 test("the report counts confirmed orders, and no line turns back when throughput falls under overload", () => {
   const run = new Measurements([4, 8, 16].map((rate) => steadyStage(rate, 1_000)));
   const record = (action: string, dueAt: number) =>
-    run.record({ action, isRead: false, code: "ok", dueAt, endedAt: dueAt + 10 });
+    run.record({ action, isRead: false, code: "ok", dueAt, sentAt: dueAt, endedAt: dueAt + 10 });
   expect(run.orderRate).toBeUndefined();
   record("order.place", 500);
   // The first is in the warm-up, and the last is after the end.
   for (const at of [0, 1_100, 1_200, 1_300, 2_100, 2_995]) record("order.confirm", at);
   expect(run.orderRate).toBeCloseTo(4 / 2.7);
-  const html = htmlReport(run, { about: [], missed: [], warnings: [] });
+  const resources = new Resources([], 1);
+  const html = htmlReport(run, {
+    resources,
+    limitedBy: bottleneckOf(run, resources),
+    about: [],
+    missed: [],
+    warnings: [],
+  });
   for (const text of ["Latency by load", "<td>1.48</td>"]) expect(html).toContain(text);
   for (const [, points = ""] of html.matchAll(/points="(.+?)"/g)) {
     const positions = points.split(" ").map(Number.parseFloat);
@@ -380,3 +400,50 @@ test.each([
     for (const text of [`bad.yaml:${line}: `, error, fix]) expect(err).toContain(text);
   },
 );
+
+let workloadCount = 0;
+
+/** The file is outside the repository, where no package can be resolved. */
+function runWorkload(fields: string, ...flags: readonly string[]) {
+  const file = join(user.directory, `workload-${workloadCount++}.ts`);
+  const imports = 'import { defineWorkload, flows, step } from "@touchmark/cli/workload";';
+  writeFileSync(file, `${imports}\nexport default defineWorkload({ keys: ["alice"], ${fields} });`);
+  return user.run("load", file, "--rate", "10", "--seconds", "1", "--metrics", "none", ...flags);
+}
+
+test.each([
+  ["start: (", /cannot load the workload .*\.ts:2/],
+  ["strat() {}", /default export must be/],
+  ["start() {}, tearDown() {}", /unknown field tearDown/],
+  ['start: await import("@touchmark/tasks/payment")', /did you mean @touchmark.tasks.payments/],
+  ["start() {}, setup: (it) => it", /in setup: .*plain data/],
+  ['start: (it) => it.account("bob")', /in start: bob is not listed.*\.ts:2/],
+  ["start: () => ({ async request() {} })", /must not be async/],
+  ['start: () => flows(function* () { for (;;) yield step("a", async () => {}); })', /must end within/],
+])("a workload with %j is rejected before the test", async (fields, message) => {
+  expect(await runWorkload(fields)).toMatchObject({
+    code: EXIT.usage,
+    out: "",
+    err: expect.stringMatching(message),
+  });
+});
+
+test("a workload that throws stops the test, which still reports and tears down", async () => {
+  const { code, out, err } = await runWorkload(
+    `start: () => ({ request: (seq: number) => step("a", async () => { if (seq > 1) throw new Error("broken"); }) }),
+    setup: () => "data", teardown(_, data) { throw new Error(data); }`,
+  );
+  expect(code).toBe(EXIT.missed);
+  expect(out).toMatch(/ok: 2.*MISSED: the workload threw an error: broken \(\S+\.ts:2\)/s);
+  expect(err).toContain("failed in teardown: data");
+});
+
+test("a seed repeats a workload's choices, and CSV says what limited the run", async () => {
+  const fields = 'start: () => ({ request: (_, random) => step("a" + random.u32(), async () => {}) })';
+  const runs = await Promise.all(["1", "1", "2"].map((seed) => runWorkload(fields, "--seed", seed, "--csv")));
+  const [first, same, other] = runs.map((it) => it.out.match(/^a\d+/gm));
+  expect(new Set(first).size).toBe(10);
+  expect(same).toEqual(first);
+  expect(other).not.toEqual(first);
+  expect(runs[0]?.out).toContain("limited the run");
+});

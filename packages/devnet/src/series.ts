@@ -153,7 +153,7 @@ export interface Delivery {
   readonly pallets: number;
 }
 
-export type DeliverySteps = AsyncGenerator<void, Delivery, void>;
+type DeliverySteps = AsyncGenerator<void, Delivery, void>;
 
 /** Makes, ships and receives one batch. Each call of `next` runs one task. */
 export async function* deliverySteps({ maker, buyer }: Companies, line: ProductionLine): DeliverySteps {

@@ -16,6 +16,7 @@ import { partsDomain } from "./parts/domain.ts";
 import { paymentsDomain } from "./payments/domain.ts";
 import { productionDomain } from "./production/domain.ts";
 import { purchasingDomain } from "./purchasing/domain.ts";
+import { tasksIn } from "./reads/task.ts";
 import { recallsDomain } from "./recalls/domain.ts";
 import { remanufactureDomain } from "./remanufacture/domain.ts";
 import { rewardsDomain } from "./rewards/domain.ts";
@@ -72,13 +73,17 @@ export function inboxText(action: InboxAction): InboxText {
   );
 }
 
+export async function loadTasks(domain: Domain): Promise<readonly AnyTask[]> {
+  return tasksIn(await domain.load());
+}
+
 export async function loadAllTasks(): Promise<readonly AnyTask[]> {
-  return (await Promise.all(Object.values(DOMAINS).map((it) => it.load()))).flat();
+  return (await Promise.all(Object.values(DOMAINS).map(loadTasks))).flat();
 }
 
 /** Undefined if no task has this name. A command that only reads is not a task. */
 export async function findTask(name: string): Promise<AnyTask | undefined> {
-  const tasks = await Promise.all(domainsOf(name.split(".")[0] ?? "").map((it) => it.load()));
+  const tasks = await Promise.all(domainsOf(name.split(".")[0] ?? "").map(loadTasks));
   return tasks.flat().find((it) => it.name === name);
 }
 

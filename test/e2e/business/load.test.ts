@@ -27,6 +27,18 @@ test("the series workload delivers its batches from two processes, and closes it
   expect(await devnet.run("purchase list --as cy")).toContain("CLOSED");
 });
 
+test("the TypeScript example runs in two processes, and the report has the node's resources", async () => {
+  const output = await devnet.run(
+    `load ${join(EXAMPLE, "../holds.ts")} --rate 2 --seconds 3 --processes 2 --json`,
+  );
+  expect(JSON.parse(output.trim().split("\n").at(-1) ?? "")).toMatchObject({
+    results: { ok: 6 },
+    nodes: [{ busiestThread: expect.any(String), memoryMb: expect.any(Number), restarts: 0 }],
+    generators: [{ busiestThread: "main" }, { busiestThread: "main" }],
+  });
+  expect(output).not.toContain("not completed");
+});
+
 test("without --as, payments use only the keys that have a balance", async () => {
   expect(await devnet.run("load --currency EUR --rate 4 --seconds 1")).toContain("ok: 4");
 });

@@ -95,6 +95,7 @@ test("the installed type declarations compile in strict mode", async () => {
   writeFileSync(
     join(directory, "use.ts"),
     `import type { StatusResponse } from "@touchmark/api";
+export { defineWorkload } from "@touchmark/cli/workload";
 import { Api } from "@touchmark/client";
 import type { Input, TaskClient } from "@touchmark/tasks";
 import { transferMoney } from "@touchmark/tasks/payments";
@@ -194,6 +195,18 @@ describe("the archive", () => {
     writeFileSync(join(cwd, "blank.step"), "ISO-10303-21; /* blank */ END-ISO-10303-21;");
     const create = "design create blank.step --price 0 --currency EUR --policy open --yes --as ben";
     expect((await touchmark(create)).stderr).toContain("has no shape");
+  });
+
+  test("the archive and the npm packages run a TypeScript workload in a directory without packages", async () => {
+    const cwd = scratchDirectory();
+    cpSync(join(archive, "examples/load/holds.ts"), join(cwd, "holds.ts"));
+    writeFileSync(join(cwd, "package.json"), '{ "type": "commonjs" }');
+    const args = ["load", "holds.ts", "--rate", "2", "--seconds", "1", "--home", home];
+    const runs = [
+      run(join(archive, "bin/touchmark"), args, { cwd }),
+      run(process.execPath, [TOUCHMARK, ...args], { cwd }),
+    ];
+    for (const { stdout } of await Promise.all(runs)) expect(stdout).toContain("ok: 2");
   });
 
   test("the integration server hosts the web app from the archive's files", async () => {

@@ -5,7 +5,7 @@ import { Amount, bytesToHex, idToText, must, toId } from "@touchmark/core";
 import { DevnetChannel } from "@touchmark/devnet";
 import { linkClients, requestChannelMembership } from "@touchmark/tasks/channels";
 import { createDesign } from "@touchmark/tasks/designs";
-import { DOMAINS } from "@touchmark/tasks/internal/domains";
+import { DOMAINS, loadTasks } from "@touchmark/tasks/internal/domains";
 import { createMachine, finishJob, startJob } from "@touchmark/tasks/production";
 import { activateSeals, attachSeals, createSeals } from "@touchmark/tasks/units";
 import type { Page } from "playwright-core";
@@ -187,6 +187,6 @@ test("the generated forms of the channel tasks produce inputs that their tasks a
     },
   );
   const screen = await Screen.open(linkClients({ main, channel: mia }));
-  for (const task of await DOMAINS.channels.load())
+  for (const task of await loadTasks(DOMAINS.channels))
     if (hasGeneratedForm(task)) await checkGeneratedForm(screen, task, answers);
 });

@@ -6,7 +6,7 @@ import { systemTimer } from "@touchmark/client";
 import { durationFromText, MILLISECOND, must } from "@touchmark/core";
 import { balances, CLAIM_AGE_MIN, type Transaction } from "@touchmark/state";
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
-import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
+import { DOMAINS, type DomainName, loadTasks } from "@touchmark/tasks/internal/domains";
 import {
   type AnyRead,
   type Outputs,
@@ -229,7 +229,7 @@ export function taskStories(
       });
 
     test("the stories run the help example of every task and read", async () => {
-      const tasks = (await Promise.all(names.map((it) => DOMAINS[it].load()))).flat();
+      const tasks = (await Promise.all(names.map((it) => loadTasks(DOMAINS[it])))).flat();
       const reads = (await Promise.all(names.map((it) => readsOf(DOMAINS[it])))).flat();
       if (names.includes("designs")) reads.push(...readsIn(await loadSharedReads()));
       expect([...tasks, ...reads].map((it) => it.name).filter((it) => !covered.has(it))).toEqual([]);

@@ -8,18 +8,23 @@ import { withCsv } from "../terminal/csv.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
 import { readText } from "../terminal/files.ts";
 import { type Flag, withExample, withFlags } from "../terminal/flags.ts";
-import { generate, type WorkloadPlan, workloadOf } from "./generator.ts";
+import { bottleneckOf, METRICS_ADVICE } from "./bottleneck.ts";
+import { tearDownCustom } from "./custom.ts";
+import { generate, randomOf, type WorkloadPlan, workloadOf } from "./generator.ts";
 import { htmlReport, type ReportContext } from "./html-report.ts";
 import { retireRecords } from "./manufacturing-setup.ts";
 import { Measurements } from "./measurements.ts";
+import { type MetricsSource, metricsSources, readMetrics } from "./node-metrics.ts";
 import { checkNodes, prepareWorkload, readerOf } from "./prepare.ts";
-import { missedTargets, printReport, progressOf, type Versions, warningsOf } from "./report.ts";
+import { missedTargets, printReport, progressOf, type RunIdentity, warningsOf } from "./report.ts";
+import { Resources } from "./resources.ts";
 import { durationOf } from "./schedule.ts";
 import { closeLine } from "./series.ts";
 import {
   CONCURRENCY,
   CONCURRENCY_AT_RATE,
   DEFAULT_SECONDS,
+  isWorkloadCode,
   type LoadFlags,
   readSettings,
   type Settings,
@@ -35,6 +40,11 @@ const FLAGS: readonly Flag[] = [
   ],
   ["--seconds <count>", `Duration of each stage (default: as in the file, or ${DEFAULT_SECONDS})`],
   ["--html <file>", "Also write a report with plots"],
+  [
+    "--metrics <urls>",
+    "Comma-separated metrics URLs of the nodes, or none (default: the port after each API port)",
+  ],
+  ["--seed <number>", "Repeats the random choices of a TypeScript workload (default: a new seed)"],
   ["--processes <count>", "Generator processes (default: 1)"],
   [
     "--concurrency <count>",
@@ -67,8 +77,10 @@ function checkReportPath(path: string): void {
   if (isNew) rmSync(path);
 }
 
-function shapeOf(workload: WorkloadPlan): string {
+function shapeOf(workload: WorkloadPlan, seed: number): string {
   switch (workload.kind) {
+    case "custom":
+      return `${workload.path} with seed ${seed}`;
     case "payments":
       return `${workload.parties.length} keys, ${workload.ops} operations per transaction`;
     case "manufacturing":
@@ -79,18 +91,23 @@ function shapeOf(workload: WorkloadPlan): string {
 }
 
 /** Returns how many records of the setup remain. */
-async function cleanUp(workload: WorkloadPlan): Promise<number> {
+async function cleanUp({ io }: Session, workload: WorkloadPlan): Promise<number> {
+  // A failed teardown must not hide the result of the test.
+  if (workload.kind === "custom")
+    await tearDownCustom(workload, io.interrupted).catch((error: Error) =>
+      io.err(`Warning: ${error.message}\n`),
+    );
   if (workload.kind === "series") return await closeLine(workload);
   return workload.kind === "manufacturing" ? await retireRecords(workload) : 0;
 }
 
-function describe(workload: WorkloadPlan, settings: Settings, versions: Versions): ReportContext["about"] {
+function describe(workload: WorkloadPlan, settings: Settings, identity: RunIdentity): ReportContext["about"] {
   const { p50, p99, failedPercent } = settings.targets;
   const limits = Object.entries({ p50, p99 }).filter(([, ms]) => Number.isFinite(ms));
   return [
     ["started", new Date().toISOString()],
-    ["release", `nodes ${versions.nodeVersion}, load generator ${versions.version}`],
-    ["workload", `${workload.kind}: ${shapeOf(workload)}`],
+    ["release", `nodes ${identity.nodeVersion}, load generator ${identity.version}`],
+    ["workload", `${workload.kind}: ${shapeOf(workload, settings.seed)}`],
     ["chain", workload.nodes.chainId],
     ["nodes", workload.nodes.urls.join(", ")],
     ["processes", settings.processes],
@@ -110,15 +127,23 @@ function setupFailure({ io }: Session): (error: unknown) => never {
   };
 }
 
-async function preflight({ io }: Session, plan: WorkloadPlan): Promise<void> {
-  io.err("Trying every action once before the test.\n");
-  const workload = workloadOf(plan, io.interrupted);
-  await workload.preflight().finally(() => workload.finish());
+async function preflight({ io }: Session, plan: WorkloadPlan, seed: number): Promise<void> {
+  io.err("Trying the workload once before the test.\n");
+  const workload = await workloadOf(plan, io.interrupted);
+  await workload.preflight?.(randomOf(seed)).finally(() => workload.finish?.());
+}
+
+/** Warns early, so that the user need not repeat a long test. */
+async function checkMetrics({ io }: Session, sources: readonly MetricsSource[]): Promise<void> {
+  const warnings = (await Promise.all(sources.map(readMetrics))).flatMap((it, at) =>
+    typeof it === "string" ? [`Warning: cannot read ${sources[at]?.url}: ${it}.\n`] : [],
+  );
+  if (warnings.length > 0) io.err(`${warnings.join("")}${METRICS_ADVICE}\n`);
 }
 
 /** Prints a progress line every second. */
-async function measure({ io }: Session, workload: WorkloadPlan, settings: Settings) {
-  const { stages, targets, concurrency, stepMs, processes } = settings;
+async function measure({ io }: Session, workload: WorkloadPlan, settings: Settings, resources: Resources) {
+  const { stages, targets, concurrency, stepMs, seed } = settings;
   const run = new Measurements(stages, [targets.p50, targets.p99]);
   let timer: NodeJS.Timeout | undefined;
   const onStart = () => {
@@ -137,13 +162,16 @@ async function measure({ io }: Session, workload: WorkloadPlan, settings: Settin
   };
   try {
     const { openOrders, errors } = await generate(
-      { workload, concurrency, stepMs, processes, stopped: io.interrupted, onStart },
+      { workload, concurrency, stepMs, seed, interrupted: io.interrupted, onStart },
       run,
+      resources,
     );
     return {
       run,
+      resources,
+      limitedBy: bottleneckOf(run, resources),
       missed: [...missedTargets(run, targets), ...errors],
-      warnings: warningsOf(run, openOrders),
+      warnings: warningsOf(run, resources, openOrders),
     };
   } finally {
     clearInterval(timer);
@@ -156,35 +184,59 @@ export function addLoadCommand(
   sessionOf: SessionOf,
   setExit: (code: number) => void,
 ): void {
-  const load = withCsv(withFlags(program.command("load"), FLAGS), "actions", "stages")
-    .description("Run a load test with orders, batches or payments. It spends the money of your keys")
-    .argument("[file]", "A YAML workload file (default: payments). See docs/guide/load-testing.md")
+  const load = withCsv(
+    withFlags(program.command("load"), FLAGS),
+    "actions",
+    "stages",
+    "times",
+    "resources",
+    "nodes",
+  )
+    .description(
+      "Run a load test with orders, batches, payments or your own workload. It spends the money of your keys",
+    )
+    .argument(
+      "[file]",
+      "A YAML or TypeScript workload file (default: payments). See docs/guide/load-testing.md",
+    )
     .action(async (file: string | undefined, flags: LoadFlags, command: Command) => {
       const session = sessionOf(command);
       const { io, options } = session;
-      const source = file === undefined ? undefined : { name: file, text: await readText(io, file) };
+      const source =
+        file === undefined
+          ? undefined
+          : { name: file, text: isWorkloadCode(file) ? "" : await readText(io, file) };
       const settings = readSettings(source, flags, session.apis.length);
       if (flags.html !== undefined) checkReportPath(flags.html);
+      const urls = session.apis.map((it) => it.url);
+      const sources = metricsSources(settings.metrics, urls, io.env["TOUCHMARK_METRICS_AUTHORIZATION"]);
       // --as can name several keys, but a session signs in with one.
-      const readAs = options.readAs ?? readerOf(session, settings.workload);
+      const readAs = options.readAs ?? (await readerOf(session, settings.workload));
       const reading = readAs === undefined ? session : new Session(io, { ...options, readAs });
       const nodeVersions = await checkNodes(reading).catch(setupFailure(session));
-      const versions = { version: manifest.version, nodeVersion: nodeVersions.join(", ") };
+      await checkMetrics(session, sources);
+      const seed = settings.workload.kind === "custom" ? settings.seed : undefined;
+      const identity = { version: manifest.version, nodeVersion: nodeVersions.join(", "), seed };
       const duration = Duration.of(BigInt(durationOf(settings.stages)) * MILLISECOND);
       io.err(`The test will run for ${durationInWords(duration)}, plus setup and clean-up.\n`);
       const workload = await prepareWorkload(reading, settings.workload).catch(setupFailure(session));
       try {
-        await preflight(session, workload).catch(setupFailure(session));
-        const about = describe(workload, settings, versions);
-        const { run, ...verdict } = await measure(session, workload, settings);
-        printReport(session, run, verdict, versions);
+        await preflight(session, workload, settings.seed).catch(setupFailure(session));
+        const about = describe(workload, settings, identity);
+        const { run, ...findings } = await measure(
+          session,
+          workload,
+          settings,
+          new Resources(sources, settings.processes),
+        );
+        printReport(session, run, findings, identity);
         if (flags.html !== undefined) {
-          writeReport(flags.html, htmlReport(run, { about, ...verdict }), "w");
+          writeReport(flags.html, htmlReport(run, { about, ...findings }), "w");
           session.out.note(`Wrote ${flags.html}.`);
         }
-        if (verdict.missed.length > 0) setExit(EXIT.missed);
+        if (findings.missed.length > 0) setExit(EXIT.missed);
       } finally {
-        const remaining = await cleanUp(workload);
+        const remaining = await cleanUp(session, workload);
         if (remaining > 0) io.err(`Warning: ${remaining} machines or other test records were not retired.\n`);
       }
     });
@@ -192,6 +244,7 @@ export function addLoadCommand(
     load,
     "load examples/load/manufacturing.yaml --html report.html",
     "load examples/load/manufacturing.yaml --rate 10..400 --seconds 300 --processes 2",
+    "load examples/load/holds.ts --rate 20 --seconds 10",
     "load --as alice,bob --currency EUR --rate 200 --seconds 60 --mix pay=8,read=2 --p99 250ms",
   );
 }

@@ -1,14 +1,14 @@
 /** The HTML report of a load test. */
-import { PROBLEMS } from "@touchmark/api";
+import { meaningOf } from "./bottleneck.ts";
 import { type Measurements, NOT_SENT, type Period } from "./measurements.ts";
+import { NODE_STAGES } from "./node-metrics.ts";
 import { escapeHtml, htmlPage, htmlTable, linePlot, type Series } from "./plot.ts";
-import { actionRows, stageRows, summarise, totalsOf } from "./report.ts";
+import { actionRows, type Findings, stageRows, summarise, timeRows, totalsOf, usageRows } from "./report.ts";
+import type { Resources } from "./resources.ts";
 
-export interface ReportContext {
+export interface ReportContext extends Findings {
   /** Pairs of a label and a value that describe the test. */
   readonly about: readonly (readonly [string, string | number])[];
-  readonly missed: readonly string[];
-  readonly warnings: readonly string[];
 }
 
 const MS_PER_SECOND = 1_000;
@@ -20,7 +20,8 @@ const PERCENTILES = [
 ] as const;
 const [TIME, LATENCY] = [{ label: "Time (s)" }, { label: "Latency (ms)", isLog: true }];
 const STYLE = `
-.met, .missed, .warning { padding: 8px 12px; border-left: 4px solid; color: #222 }
+.limit, .met, .missed, .warning { padding: 8px 12px; border-left: 4px solid; color: #222 }
+.limit { background: #e3f2fd; border-color: #0072b2 }
 .met { background: #e8f5e9; border-color: #2e7d32 } .missed { background: #ffebee; border-color: #c62828 }
 .warning { background: #fff8e1; border-color: #e69f00 } .text td, .text th { text-align: left }
 `;
@@ -38,9 +39,12 @@ function latencySeries(run: Measurements, periods: readonly Period[], x: (period
     : [...main, { ...series("reads p99", "reads", 99), colour: 3, isDashed: true }];
 }
 
+function middle({ from, to }: Period): number {
+  return (from + to) / 2 / MS_PER_SECOND;
+}
+
 function plotsOf(run: Measurements): readonly string[] {
   const { timeline } = run;
-  const middle = ({ from, to }: Period) => (from + to) / 2 / MS_PER_SECOND;
   const rates = (of: (period: Period) => number) => timeline.map((it) => ({ x: middle(it), y: of(it) }));
   const throughput = [
     { name: "target", colour: 6, isDashed: true, points: rates((it) => it.target ?? Number.NaN) },
@@ -62,7 +66,15 @@ function plotsOf(run: Measurements): readonly string[] {
       title: "Latency over time",
       x: TIME,
       y: LATENCY,
-      series: latencySeries(run, timeline, middle),
+      series: [
+        ...latencySeries(run, timeline, middle),
+        {
+          name: "generator queue p99",
+          colour: 6,
+          isDashed: true,
+          points: rates((it) => it.queueTimes.quantile(0.99)),
+        },
+      ],
     }),
   ];
 }
@@ -103,7 +115,30 @@ function summaryOf(run: Measurements): string {
   return htmlTable(Object.keys(columns), [Object.values(columns)]);
 }
 
-export function htmlReport(run: Measurements, { about, missed, warnings }: ReportContext): string {
+function resourcesOf(run: Measurements, { nodes, generators }: Resources): string {
+  const all = [...nodes, ...generators];
+  const plot = (title: string, label: string, field: "cpuPercent" | "busyPercent" | "memoryMb") => {
+    const series = all.map((history) => ({
+      name: history.name,
+      points: run.timeline.map((it) => ({ x: middle(it), y: history.usage(it)?.[field] ?? Number.NaN })),
+    }));
+    return linePlot({ title, x: TIME, y: { label }, series });
+  };
+  const rows = usageRows(run, all).map(({ name, cpuPercent, busiestThread, busyPercent, memoryMb }) =>
+    [name, cpuPercent, busiestThread, busyPercent, memoryMb].map((it) => it ?? "-"),
+  );
+  return [
+    htmlTable(["process", "CPU (% of a core)", "busiest thread", "busy (%)", "peak memory (MB)"], rows),
+    plot("CPU over time", "% of a core", "cpuPercent"),
+    plot("Busiest thread over time", "% busy", "busyPercent"),
+    plot("Memory over time", "MB", "memoryMb"),
+  ].join("\n");
+}
+
+export function htmlReport(
+  run: Measurements,
+  { about, resources, limitedBy, missed, warnings }: ReportContext,
+): string {
   const notice = (style: string) => (text: string) => `<p class="${style}">${escapeHtml(text)}</p>`;
   const section = (title: string, table: string, style = "") =>
     table === "" ? "" : `<h2>${title}</h2><div class="${style}">${table}</div>`;
@@ -120,19 +155,27 @@ export function htmlReport(run: Measurements, { about, missed, warnings }: Repor
     ...[p50, p90, p99, max].map((it) => it ?? "-"),
   ]);
   const failures = [...run.failures].flatMap(([action, codes]) =>
-    [...codes].map(([code, count]) => [action, code, count, PROBLEMS.get(code)?.title ?? ""]),
+    [...codes].map(([code, count]) => [action, code, count, meaningOf(code) ?? ""]),
   );
   const unsent = run.results.get(NOT_SENT);
   if (unsent !== undefined)
     failures.push(["any", NOT_SENT, unsent, "Still waiting shortly after the run ended"]);
+  const times = timeRows(run).map(({ time, p50, p90, p99, max }) => [time, p50, p90, p99, max]);
+  const nodeStages = usageRows(run, resources.nodes).flatMap(({ name, stageMs }) =>
+    stageMs === undefined ? [] : [[name, ...NODE_STAGES.map((it) => stageMs[it] ?? "-")]],
+  );
   const parts = [
+    notice("limit")(`${limitedBy.summary} ${limitedBy.advice}`),
     missed.length === 0 ? notice("met")("All targets were met.") : "",
     ...missed.map((it) => notice("missed")(`Missed: ${it}.`)),
     ...warnings.map(notice("warning")),
     summaryOf(run),
     "<p>A transaction's latency runs from the time at which it was due until it was final. Rejected and unsent requests have no latency.</p>",
+    htmlTable(["time", ...latencyHead, "max (ms)"], times),
     ...curvesOf(run),
     ...plotsOf(run),
+    section("Resources", resourcesOf(run, resources)),
+    section("Mean time of a transaction in each node (ms)", htmlTable(["node", ...NODE_STAGES], nodeStages)),
     section(
       "Stages",
       htmlTable(["seconds", "target per second", "successes per second", "failed", ...latencyHead], stages),

@@ -3,5 +3,6 @@ export { type Request, runLoad, type Sample, sendOnSchedule } from "./load-run.t
 export { Manufacturing } from "./manufacturing.ts";
 export { DEFAULT_ORDER, PART_ROLES, type Part, setUpManufacturing } from "./manufacturing-setup.ts";
 export { Measurements } from "./measurements.ts";
+export { NODE_STAGES, parseMetrics } from "./node-metrics.ts";
 export { escapeHtml, formatNumber, htmlPage, htmlTable, linePlot } from "./plot.ts";
 export { type Stage, steadyStage } from "./schedule.ts";

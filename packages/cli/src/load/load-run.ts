@@ -3,12 +3,15 @@
  * In a closed loop, several *senders* each send a request, wait for its response and repeat.
  */
 import { setImmediate } from "node:timers/promises";
-import { ApiError, ClientError, systemTimer } from "@touchmark/client";
+import { ApiError, ClientError, InputError, systemTimer, TransactionError } from "@touchmark/client";
 import { ConcurrencyLimit } from "./concurrency-limit.ts";
 import { dueTimeOf, durationOf, requestCountOf, type Stage } from "./schedule.ts";
 
 /** The result of a request: `ok` or an error code. */
 export type RequestResult = string;
+
+/** The result of a step in a workload file that did not end in time. */
+export const STEP_TIMEOUT = "STEP_TIMEOUT";
 
 /** A request that has been sent. */
 export interface Request {
@@ -22,6 +25,8 @@ export interface Request {
 export interface Sample extends Pick<Request, "action" | "isRead"> {
   readonly code: RequestResult;
   readonly dueAt: number;
+  /** Until then, the request was waiting or being built in the generator. */
+  readonly sentAt: number;
   readonly endedAt: number;
 }
 
@@ -33,13 +38,13 @@ export interface LoadPlan {
   readonly stepMs?: number | undefined;
   /** With several processes, this one sends the requests whose number modulo `count` is `index`. */
   readonly share?: { readonly index: number; readonly count: number };
+  /** Receives the workload's unexpected errors, and must stop the run. By default they are thrown. */
+  readonly onError?: (error: unknown) => void;
 }
 
 export interface RunSummary {
-  /** Requests that the concurrency limit delayed. */
+  /** Requests that waited for the concurrency limit, or behind a request that did. */
   readonly delayed: number;
-  /** Requests that were sent over LATE_MS late, before the concurrency limit had delayed any. */
-  readonly late: number;
   /** Requests that were never sent, because too many others stayed in flight. */
   readonly unsent: number;
   /** If the process's CPU usage is near 100, the load generator is the bottleneck, not the network. */
@@ -48,7 +53,7 @@ export interface RunSummary {
   readonly isInterrupted: boolean;
 }
 
-type Counts = Pick<RunSummary, "delayed" | "late" | "unsent">;
+type Counts = Pick<RunSummary, "delayed" | "unsent">;
 
 /** The retry delay when a node sends no Retry-After. */
 const DEFAULT_RETRY_MS = 100;
@@ -59,7 +64,6 @@ const DEFAULT_RETRY_MS = 100;
 const GRACE_MS = 5_000;
 /** For short runs, the grace period is at most this multiple of the duration. */
 const GRACE_FACTOR = 4;
-export const LATE_MS = 100;
 const MICROSECONDS_IN_A_PERCENT = 10;
 const WHOLE = { index: 0, count: 1 } as const;
 
@@ -78,7 +82,7 @@ export async function sendOnSchedule(
   const inFlight = new Set<Promise<unknown>>();
   const errors: unknown[] = [];
   let onSlotFree: () => void = () => undefined;
-  let [delayed, late, unsent] = [0, 0, 0];
+  let [delayed, unsent, blockedUntil] = [0, 0, 0];
   for (let seq = share.index; errors.length === 0; seq += share.count) {
     const due = dueTimeOf(stages, seq);
     if (due === undefined) break;
@@ -86,17 +90,19 @@ export async function sendOnSchedule(
     // A generator that is late must still read its responses.
     await (waitMs > 0 ? systemTimer.sleep(waitMs, stopped) : setImmediate());
     if (inFlight.size >= (limit?.value ?? concurrency)) {
-      delayed++;
       await new Promise<void>((resolve) => {
         onSlotFree = resolve;
       });
+      blockedUntil = performance.now();
     }
     if (stopped.aborted) break;
+    const isDelayed = startedAt + due < blockedUntil;
     if (performance.now() >= until) {
       unsent = Math.ceil((requestCountOf(stages) - seq) / share.count);
+      if (isDelayed) delayed += unsent;
       break;
     }
-    if (delayed === 0 && performance.now() > startedAt + due + LATE_MS) late++;
+    if (isDelayed) delayed++;
     // Timers can fire a fraction of a millisecond early.
     const sent = send(seq, Math.min(startedAt + due, performance.now()))
       .catch((error: unknown) => errors.push(error))
@@ -108,7 +114,7 @@ export async function sendOnSchedule(
   }
   await Promise.all(inFlight);
   if (errors.length > 0) throw errors[0];
-  return { delayed, late, unsent };
+  return { delayed, unsent };
 }
 
 /** `send` returns how long its sender must wait before the next request. */
@@ -133,7 +139,7 @@ async function sendInClosedLoop(
     }
   };
   await Promise.all(Array.from({ length: concurrency }, (_, sender) => runSender(sender)));
-  return { delayed: 0, late: 0, unsent: 0 };
+  return { delayed: 0, unsent: 0 };
 }
 
 /** Runs a plan, and passes each finished request to `record`. `stopped` must also abort the requests. */
@@ -144,17 +150,24 @@ export async function runLoad(
   stopped: AbortSignal = new AbortController().signal,
 ): Promise<RunSummary> {
   const [startedAt, cpuBefore] = [performance.now(), process.cpuUsage()];
-  const { concurrency, stepMs, share = WHOLE } = plan;
+  const { concurrency, stepMs, onError, share = WHOLE } = plan;
   const limit = stepMs === undefined ? undefined : new ConcurrencyLimit(concurrency, stepMs, share.count);
-  const send = async (seq: number, dueAt: number): Promise<number> => {
+  const measure = async (seq: number, dueAt: number): Promise<number> => {
     const { action, isRead, result } = request(seq);
+    const sentAt = performance.now() - startedAt;
     const { code, retryMs } = await result.then((it) => ({ code: it, retryMs: 0 }), resultOfError);
     const endedAt = performance.now() - startedAt;
     if (code === "ok" && !isRead) limit?.recordFinal(endedAt);
     // An aborted request has no result to count.
-    if (code !== "ABORTED") record({ action, isRead, code, dueAt: dueAt - startedAt, endedAt });
+    if (code !== "ABORTED") record({ action, isRead, code, dueAt: dueAt - startedAt, sentAt, endedAt });
     return retryMs;
   };
+  const send = (seq: number, dueAt: number) =>
+    measure(seq, dueAt).catch((error: unknown) => {
+      if (onError === undefined) throw error;
+      onError(error);
+      return 0;
+    });
   const isOpenLoop = plan.stages.every((it) => it.rates !== undefined);
   const counts = await (isOpenLoop ? sendOnSchedule : sendInClosedLoop)(plan, send, stopped, limit);
   const { user, system } = process.cpuUsage(cpuBefore);
@@ -164,7 +177,7 @@ export async function runLoad(
 }
 
 /**
- * Converts an API or client error to a result. `retryMs` is 0 if a retry cannot succeed. Any other error is a
+ * Converts a refusal or a network error to a result. `retryMs` is 0 if a retry cannot succeed. Any other error is a
  * bug and is rethrown.
  */
 export function resultOfError(error: unknown): { readonly code: RequestResult; readonly retryMs: number } {
@@ -173,5 +186,7 @@ export function resultOfError(error: unknown): { readonly code: RequestResult; r
     return { code: error.code, retryMs: error.isRetryable ? retryMs : 0 };
   }
   if (error instanceof ClientError) return { code: error.code, retryMs: DEFAULT_RETRY_MS };
+  if (error instanceof TransactionError || error instanceof InputError)
+    return { code: error.code, retryMs: 0 };
   throw error;
 }

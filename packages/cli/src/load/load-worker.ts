@@ -1,10 +1,11 @@
 /** A generator process of `touchmark load --processes`. Its parent ends it. */
-import { type ChildMessage, type ParentMessage, runWorkload } from "./generator.ts";
+import { type ChildMessage, type ParentMessage, prepareGenerator } from "./generator.ts";
 import type { Sample } from "./load-run.ts";
 
 const FLUSH_MS = 100;
 
 const stop = new AbortController();
+const started = Promise.withResolvers<void>();
 const samples: Sample[] = [];
 
 function send(message: ChildMessage): void {
@@ -17,7 +18,18 @@ function flush(): void {
 
 async function handle(message: ParentMessage): Promise<void> {
   if (message.kind === "stop") return stop.abort();
-  const result = await runWorkload(message.workload, message.plan, (it) => samples.push(it), stop.signal);
+  if (message.kind === "start") return started.resolve();
+  const run = await prepareGenerator(message.plan, stop.signal, {
+    onSample: (it) => samples.push(it),
+    onReading: (at, values) => send({ kind: "reading", at, values }),
+    onFailure: (text) => {
+      stop.abort();
+      send({ kind: "failure", text });
+    },
+  });
+  send({ kind: "ready" });
+  await started.promise;
+  const result = await run();
   flush();
   send({ kind: "done", result });
 }
@@ -27,4 +39,4 @@ for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => undefined);
 process.on("disconnect", () => process.exit());
 process.on("message", (message: ParentMessage) => void handle(message));
 setInterval(flush, FLUSH_MS);
-send({ kind: "ready" });
+send({ kind: "listening" });

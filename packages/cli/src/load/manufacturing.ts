@@ -13,16 +13,8 @@ import { type Height, must, type SecretKey } from "@touchmark/core";
 import { type Request, type RequestResult, resultOfError } from "./load-run.ts";
 import { type ManufacturingPlan, setupError } from "./manufacturing-setup.ts";
 import { orderSteps, type RecentBlock, type Step, type Steps } from "./order-steps.ts";
-import {
-  afterCleanUpTime,
-  allEnded,
-  apisOf,
-  builderOf,
-  chooseIndex,
-  itemAt,
-  submit,
-  type Workload,
-} from "./workload.ts";
+import { afterCleanUpTime, allEnded, apisOf, builderOf, chooseIndex, itemAt, submit } from "./workload.ts";
+import type { Workload } from "./workload-api.ts";
 
 /** A chip's challenge must cite a block that is at most `proofAge` old, which is at least a minute. */
 const BLOCK_AGE_MAX_MS = 15_000;

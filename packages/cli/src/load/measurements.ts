@@ -1,12 +1,18 @@
 /** Aggregates the samples of a load test. Memory does not grow with the length of the run. */
 import { Latencies } from "./latencies.ts";
-import type { RequestResult, RunSummary, Sample } from "./load-run.ts";
+import { type RequestResult, type RunSummary, type Sample, STEP_TIMEOUT } from "./load-run.ts";
+import type { Window } from "./resources.ts";
 import { durationOf, rateAt, rateOf, type Stage } from "./schedule.ts";
 
 /** The result of a request that was never sent. */
 export const NOT_SENT = "NOT_SENT";
 /** Results that mean a timeout. Omitting their latency would hide the slowest requests. */
-const TIMEOUTS: ReadonlySet<RequestResult> = new Set(["RECEIVED", "NODE_TIMEOUT"]);
+export const TIMEOUTS: ReadonlySet<RequestResult> = new Set([
+  "RECEIVED",
+  "NODE_TIMEOUT",
+  "OUTCOME_PENDING",
+  STEP_TIMEOUT,
+]);
 /** The initial fraction of the run that is excluded from the throughput figure. */
 const WARM_UP = 0.1;
 const MS_PER_SECOND = 1_000;
@@ -28,8 +34,13 @@ export class Period {
   readonly target: number | undefined;
   readonly transactions = new Latencies();
   readonly reads = new Latencies();
+  /** The two parts of a latency: from when a request was due until it was sent, and from then until its result. */
+  readonly queueTimes = new Latencies();
+  readonly networkTimes = new Latencies();
   succeeded = 0;
   failed = 0;
+  /** The failures other than timeouts and unsent requests. */
+  rejected = 0;
   /** The requests that were due in the period and have a result. Only stages count them. */
   due = 0;
 
@@ -47,11 +58,15 @@ export class Period {
   count({ code }: Sample): void {
     if (code === "ok") this.succeeded++;
     else this.failed++;
+    if (code !== "ok" && !TIMEOUTS.has(code)) this.rejected++;
   }
 
   time(sample: Sample): void {
     const ms = latencyOf(sample);
-    if (ms !== undefined) (sample.isRead ? this.reads : this.transactions).add(ms);
+    this.queueTimes.add(sample.sentAt - sample.dueAt);
+    if (ms === undefined) return;
+    (sample.isRead ? this.reads : this.transactions).add(ms);
+    this.networkTimes.add(sample.endedAt - sample.sentAt);
   }
 }
 
@@ -88,15 +103,15 @@ export class Measurements {
   /** The number of finished requests, by action. */
   readonly counts = new Map<string, number>();
   readonly total: Period;
+  /** The length of the timeline's periods. */
+  readonly intervalMs: number;
   isInterrupted = false;
   delayed = 0;
-  late = 0;
   /** The CPU usage of the busiest generator process. */
   clientCpuPercent = 0;
   private readonly limits: readonly number[];
   private readonly periods: readonly Period[];
   private readonly intervals = new Map<number, Period>();
-  private readonly intervalMs: number;
   private recent = new Period(0, 0);
   /** The successes after the warm-up, by action. */
   private readonly steadySuccesses = new Map<string, number>();
@@ -142,10 +157,9 @@ export class Measurements {
   };
 
   /** Adds the summary of one process, after the samples of all processes. */
-  addSummary({ delayed, late, unsent, cpuPercent, isInterrupted }: RunSummary): void {
+  addSummary({ delayed, unsent, cpuPercent, isInterrupted }: RunSummary): void {
     this.isInterrupted ||= isInterrupted;
     this.delayed += delayed;
-    this.late += late;
     this.clientCpuPercent = Math.max(this.clientCpuPercent, cpuPercent);
     if (unsent > 0) increment(this.results, NOT_SENT, unsent);
     // The unsent requests are the last of the schedule.
@@ -167,6 +181,11 @@ export class Measurements {
   /** How long requests were sent. */
   get ms(): number {
     return Math.min(this.total.to, this.stoppedAt);
+  }
+
+  /** The run without its warm-up. */
+  get measured(): Window {
+    return { from: WARM_UP * this.ms, to: this.ms };
   }
 
   get completed(): number {

@@ -13,8 +13,8 @@ import {
   type Nodes,
   type Party,
   submit,
-  type Workload,
 } from "./workload.ts";
+import type { Workload } from "./workload-api.ts";
 
 const ACTIONS = ["pay", "hold", "read"] as const;
 type Action = (typeof ACTIONS)[number];
@@ -81,11 +81,6 @@ export class Payments implements Workload {
     const api = itemAt(apis, chooseIndex(seq, 1, apis.length));
     const result = this.send(api, action, chooseIndex(seq, 0, plan.parties.length));
     return { action, isRead: action === "read", result };
-  }
-
-  /** Holds end by themselves. */
-  finish(): Promise<number> {
-    return Promise.resolve(0);
   }
 
   async preflight(): Promise<void> {

@@ -5,6 +5,7 @@ import { currencies, type Role } from "@touchmark/state";
 import { accountOfKey } from "../session/accounts.ts";
 import type { Session } from "../session/session.ts";
 import { didYouMean, EXIT, notFoundError, toCliError, usageError } from "../terminal/errors.ts";
+import { setUpCustom } from "./custom.ts";
 import type { WorkloadPlan } from "./generator.ts";
 import { PART_ROLES, type Part, setUpManufacturing } from "./manufacturing-setup.ts";
 import { companiesOf, type SeriesPlan } from "./series.ts";
@@ -15,16 +16,25 @@ import type {
   SeriesSettings,
   Settings,
 } from "./settings.ts";
-import { apisOf, itemAt, type Nodes, type Party } from "./workload.ts";
+import { apisOf, itemAt, type Nodes, type Party, type TaskAccess } from "./workload.ts";
+import { importWorkload } from "./workload-file.ts";
 
 /** The series workload orders this many batches, and their raw material, in advance. */
 const SERIES_BATCHES_MAX = 1_000_000;
 const LIST_KEYS = "Run `touchmark key list` to see your keys.";
 
+async function keysOfFile(path: string): Promise<KeyNames> {
+  return { names: (await importWorkload(path)).keys, source: `${path}: keys` };
+}
+
 /** The key that signs in to a node in members mode. Undefined if the workload names no key that exists. */
-export function readerOf(session: Session, workload: Settings["workload"]): string | undefined {
-  const named = workload.kind === "payments" ? workload.keys : workload.keys.buyer;
-  return named?.names.find((it) => session.keys.names().includes(it));
+export async function readerOf(
+  session: Session,
+  workload: Settings["workload"],
+): Promise<string | undefined> {
+  const first = (keys: KeyNames | undefined) => keys?.names.find((it) => session.keys.names().includes(it));
+  if (workload.kind === "custom") return first(await keysOfFile(workload.path));
+  return first(workload.kind === "payments" ? workload.keys : workload.keys.buyer);
 }
 
 /** Undefined if the key has no account on this network. */
@@ -154,21 +164,26 @@ async function prepareManufacturing(session: Session, nodes: Nodes, settings: Ma
   return await setUpManufacturing(options, session.io.interrupted);
 }
 
+async function taskAccessOf(session: Session, nodes: Nodes): Promise<TaskAccess> {
+  const point = await session.trusted();
+  return {
+    nodes,
+    home: session.home,
+    trusted: point && { ...point, store: undefined, readCheckpoint: undefined },
+  };
+}
+
 async function prepareSeries(
   session: Session,
   nodes: Nodes,
   { currency, keys, shape }: SeriesSettings,
 ): Promise<SeriesPlan> {
-  const point = await session.trusted();
-  if (point === undefined)
-    throw usageError("the series workload needs the network's genesis", "Name its file with --trust.");
   const parties = {
     supplier: itemAt(await partiesOf(session, keys.supplier, "supplier"), 0),
     maker: itemAt(await partiesOf(session, keys.maker, "maker"), 0),
     buyer: itemAt(await partiesOf(session, keys.buyer), 0),
   };
-  const trusted = { ...point, store: undefined, readCheckpoint: undefined };
-  const access = { nodes, parties, trusted, home: session.home };
+  const access = { ...(await taskAccessOf(session, nodes)), parties };
   session.io.err("Registering parts, placing purchase orders and delivering raw material.\n");
   const companies = companiesOf(access, session.io.interrupted);
   const line = await setUpLine(companies, shape, { batches: SERIES_BATCHES_MAX, currency });
@@ -199,6 +214,14 @@ export async function prepareWorkload(
 ): Promise<WorkloadPlan> {
   const urls = session.apis.map((it) => it.url);
   const nodes = { urls, chainId: await session.chainId(), timeoutMs: session.timeoutMs };
+  if (workload.kind === "custom") {
+    const { path } = workload;
+    const parties = await partiesOf(session, await keysOfFile(path));
+    return await setUpCustom(
+      { ...(await taskAccessOf(session, nodes)), path, parties },
+      session.io.interrupted,
+    );
+  }
   if (workload.kind === "series") return await prepareSeries(session, nodes, workload);
   return workload.kind === "payments"
     ? await preparePayments(session, nodes, workload)

@@ -1,14 +1,22 @@
 /** The progress lines and the summary of a load test. */
 import type { Session } from "../session/session.ts";
+import type { Row } from "../terminal/output.ts";
+import { type Bottleneck, meaningOf } from "./bottleneck.ts";
 import type { Latencies } from "./latencies.ts";
-import { LATE_MS } from "./load-run.ts";
 import { type Measurements, NOT_SENT, type Period } from "./measurements.ts";
+import { NODE_STAGES } from "./node-metrics.ts";
+import type { History, Resources } from "./resources.ts";
 import { rateAt } from "./schedule.ts";
 import type { Targets } from "./settings.ts";
 
 const MS_PER_SECOND = 1_000;
-/** Above this CPU usage, a generator process probably sends late. */
-const BUSY_CPU_PERCENT = 90;
+
+export interface Findings {
+  readonly resources: Resources;
+  readonly limitedBy: Bottleneck;
+  readonly missed: readonly string[];
+  readonly warnings: readonly string[];
+}
 
 function rounded(value: number): number {
   return Number(value.toFixed(1));
@@ -33,32 +41,23 @@ export function missedTargets(run: Measurements, { p50, p99, failedPercent }: Ta
   ];
 }
 
-/** Reasons why the figures may describe the generator rather than the network, and money that is still held. */
+/** Gaps in the figures, and money that is still held. */
 export function warningsOf(
-  { clientCpuPercent, delayed, late, results }: Measurements,
+  { results }: Measurements,
+  { nodes }: Resources,
   openOrders: number,
 ): readonly string[] {
   return [
-    ...(clientCpuPercent > BUSY_CPU_PERCENT
-      ? [`A generator process used ${clientCpuPercent}% of a core. Raise --processes.`]
-      : []),
-    ...(late > 0
-      ? [`${late} requests were sent over ${LATE_MS} ms late, because the generator or its host was busy.`]
-      : []),
-    ...(delayed > 0
-      ? [
-          `${delayed} requests waited because of the concurrency limit. If the network was not saturated, set a higher --concurrency.`,
-        ]
-      : []),
+    ...nodes.filter((it) => it.restarts > 0).map((it) => `Node ${it.name} restarted during the test.`),
+    ...nodes
+      .filter((it) => it.problem !== undefined)
+      .map((it) => `Readings of the metrics at ${it.name} are missing: ${it.problem}.`),
     ...(results.has(NOT_SENT)
       ? [`${results.get(NOT_SENT)} requests were never sent. The latencies leave them out, and are too low.`]
       : []),
-    ...(results.has("BUDGET_EXCEEDED") || results.has("DAILY_BUDGET")
-      ? [
-          "A storage budget limited the test. Raise it with `touchmark governance proposal create set-limits`.",
-        ]
+    ...(openOrders > 0
+      ? [`Orders or flows not completed: ${openOrders}. Any escrow is held until they expire.`]
       : []),
-    ...(openOrders > 0 ? [`Orders not completed: ${openOrders}. Any escrow is held until they expire.`] : []),
   ];
 }
 
@@ -73,7 +72,14 @@ export function stageRows(run: Measurements) {
     const { count, p50, p90, p99 } = summarise(latencies);
     const seconds = [from, Math.min(to, run.ms)].map((it) => rounded(it / MS_PER_SECOND)).join("-");
     const rate = rounded(run.perSecond(period, succeeded));
-    return { seconds, target: target && rounded(target), rate, failed, ...(count > 0 && { p50, p90, p99 }) };
+    const [queueP99, networkP99] = [summarise(period.queueTimes).p99, summarise(period.networkTimes).p99];
+    return {
+      seconds,
+      target: target && rounded(target),
+      rate,
+      failed,
+      ...(count > 0 && { p50, p90, p99, queueP99, networkP99 }),
+    };
   });
 }
 
@@ -83,6 +89,22 @@ export function actionRows(run: Measurements) {
     const latencies = run.latencies.get(action);
     return { action, failed, ...(latencies && summarise(latencies)), count };
   });
+}
+
+export function timeRows({ total }: Measurements) {
+  return [
+    { time: "in the generator's queue", ...summarise(total.queueTimes) },
+    { time: "in the network", ...summarise(total.networkTimes) },
+  ];
+}
+
+export function usageRows({ measured }: Measurements, histories: readonly History[]) {
+  return histories.map((it) => ({
+    ...it.usage(measured),
+    name: it.name,
+    restarts: it.restarts,
+    problem: it.problem,
+  }));
 }
 
 export function totalsOf(run: Measurements) {
@@ -98,49 +120,73 @@ export function totalsOf(run: Measurements) {
   };
 }
 
-export interface Versions {
+export interface RunIdentity {
   /** The release of the load generator. */
   readonly version: string;
   /** The releases that the nodes report, separated by commas. */
   readonly nodeVersion: string;
+  /** Only a workload file uses it. */
+  readonly seed: number | undefined;
 }
 
 export function printReport(
   { out, isJson }: Session,
   run: Measurements,
-  { missed, warnings }: { readonly missed: readonly string[]; readonly warnings: readonly string[] },
-  versions: Versions,
+  { resources, limitedBy, missed, warnings }: Findings,
+  identity: RunIdentity,
 ): void {
   const [results, stages] = [[...run.results].sort(([, a], [, b]) => b - a), stageRows(run)];
+  const [nodes, generators] = [usageRows(run, resources.nodes), usageRows(run, resources.generators)];
   if (isJson) {
     const latencies = Object.fromEntries(
       [...run.latencies].map(([action, it]) => [action, { ...summarise(it), buckets: it.buckets }]),
     );
     out.record({
-      ...versions,
+      ...identity,
       ...totalsOf(run),
       results: Object.fromEntries(results),
+      limitedBy,
       missed,
       warnings,
+      queueTime: summarise(run.total.queueTimes),
+      networkTime: summarise(run.total.networkTimes),
+      nodes,
+      generators,
       stages,
       latencies,
     });
     return;
   }
-  out.record({ ...versions, ...totalsOf(run) });
-  out.note("");
-  out.list(["seconds", "target", "rate", "failed", "p50", "p90", "p99"], stages, "No stages.", {
-    table: "stages",
-  });
-  out.note("");
-  out.list(["action", "count", "failed", "p50", "p90", "p99", "max"], actionRows(run), "No requests.", {
-    table: "actions",
-  });
-  out.note("Latencies are in milliseconds.", "", ...results.map(([code, count]) => `${code}: ${count}`));
+  out.record({ ...identity, ...totalsOf(run) });
+  const list = (table: string, columns: readonly string[], rows: readonly Row[]) => {
+    out.note("");
+    const all = rows.map((it) => ({ ...it, limitedBy: limitedBy.summary }));
+    out.list(columns, all, `No ${table} were measured.`, { table, csvColumns: ["limitedBy"] });
+  };
+  list(
+    "stages",
+    ["seconds", "target", "rate", "failed", "p50", "p90", "p99", "queueP99", "networkP99"],
+    stages,
+  );
+  list("actions", ["action", "count", "failed", "p50", "p90", "p99", "max"], actionRows(run));
+  list("times", ["time", "p50", "p90", "p99", "max"], timeRows(run));
+  list(
+    "resources",
+    ["name", "cpuPercent", "busiestThread", "busyPercent", "memoryMb"],
+    [...nodes, ...generators],
+  );
+  list(
+    "nodes",
+    ["node", ...NODE_STAGES],
+    nodes.flatMap((it) => (it.stageMs ? [{ node: it.name, ...it.stageMs }] : [])),
+  );
+  out.note("Times are in milliseconds, and CPU use is in percent of one core.", "");
+  out.note(...results.map(([code, count]) => `${code}: ${count}  ${meaningOf(code) ?? ""}`.trimEnd()));
   for (const kind of ["transactions", "reads"] as const)
     if (run.total[kind].count > 0) out.note(`Latency of ${kind}:`, ...run.total[kind].render());
   out.unproven();
   out.note(...warnings.map((it) => `Warning: ${it}`), ...missed.map((it) => `MISSED: ${it}`));
+  out.note("", limitedBy.summary, limitedBy.advice);
 }
 
 /** `recent` covers the last `recentMs`, so that a slowdown is visible. The failure count is cumulative. */

@@ -1,10 +1,12 @@
 /** The settings of a load test, from its workload file and its flags. A flag overrides the file. */
+import { randomInt } from "node:crypto";
 import { ConfigSection } from "@touchmark/client";
 import { DAY, Duration, MILLISECOND, MINUTE, SECOND } from "@touchmark/core";
 import { type Companies, DELIVERY_ACTIONS, type SeriesShape } from "@touchmark/devnet/series";
 import { OPS_MAX, PIECES_MAX } from "@touchmark/state";
 import { usageError } from "../terminal/errors.ts";
 import { parseDuration, parseInteger } from "../terminal/flags.ts";
+import { SEED_MAX } from "./generator.ts";
 import { DEFAULT_ORDER, type OrderShape, type Part } from "./manufacturing-setup.ts";
 import { transactionsPerOrder } from "./order-steps.ts";
 import { type PaymentsPlan, parseMix } from "./payments.ts";
@@ -23,6 +25,8 @@ export interface LoadFlags {
   readonly p99?: string;
   readonly failed?: string;
   readonly html?: string;
+  readonly metrics?: string;
+  readonly seed?: string;
 }
 
 /** Key names, with the flag or the line of the file that gave them. */
@@ -52,6 +56,11 @@ export interface SeriesSettings {
   readonly shape: SeriesShape;
 }
 
+interface CustomSettings {
+  readonly kind: "custom";
+  readonly path: string;
+}
+
 /** The limits that a run must meet. Latencies are in milliseconds. */
 export interface Targets {
   readonly p50: number;
@@ -60,13 +69,16 @@ export interface Targets {
 }
 
 export interface Settings {
-  readonly workload: PaymentsSettings | ManufacturingSettings | SeriesSettings;
+  readonly workload: PaymentsSettings | ManufacturingSettings | SeriesSettings | CustomSettings;
   readonly stages: readonly Stage[];
   readonly concurrency: number;
   /** Undefined if the concurrency is fixed. */
   readonly stepMs: number | undefined;
   readonly processes: number;
   readonly targets: Targets;
+  readonly seed: number;
+  /** Undefined means the default metrics port of each node. */
+  readonly metrics: readonly string[] | undefined;
 }
 
 /** Default requests in flight per node: enough to keep a small network busy without overloading it. */
@@ -167,12 +179,26 @@ function readPayments(file: ConfigSection, currency: string, flags: LoadFlags): 
   };
 }
 
-function readWorkload(file: ConfigSection, flags: LoadFlags, hasFile: boolean): Settings["workload"] {
+/** Whether a file holds a workload's code instead of YAML. */
+export function isWorkloadCode(path: string): boolean {
+  return /\.m?[jt]s$/.test(path);
+}
+
+function customSettings(path: string, flags: LoadFlags): CustomSettings {
+  const misplaced = (["as", "mix", "ops", "currency"] as const).find((it) => flags[it] !== undefined);
+  if (misplaced === undefined) return { kind: "custom", path };
+  throw usageError(`--${misplaced} applies only to built-in workloads`, `Edit ${path} instead.`);
+}
+
+function readWorkload(file: ConfigSection, flags: LoadFlags, name: string | undefined): Settings["workload"] {
+  const code = [name, file.path("workload")].find((it) => it !== undefined && isWorkloadCode(it));
+  if (code !== undefined) return customSettings(code, flags);
+  const hasFile = name !== undefined;
   const kind = hasFile
     ? (file.choice("workload", ["manufacturing", "payments", "series"]) ??
       file.missing(
         "workload",
-        'Add the line "workload: manufacturing", "workload: payments" or "workload: series".',
+        'Add the line "workload: manufacturing", "workload: payments", "workload: series" or "workload: FILE.ts".',
       ))
     : "payments";
   const written = file.parsed("currency", "a currency code in capitals, such as EUR", (it) =>
@@ -260,22 +286,33 @@ export function readSettings(
   nodeCount: number,
 ): Settings {
   const file = ConfigSection.parse(source?.name ?? "", source?.text ?? "", ADVICE);
-  const integer = (name: "concurrency" | "processes", max: number) => {
+  const integer = (name: "concurrency" | "processes" | "seed", max: number) => {
     const [written, flag] = [file.integer(name, 1, max), flags[name]];
     return flag === undefined ? written : parseInteger(`--${name}`, flag, 1, max);
   };
-  const workload = readWorkload(file, flags, source !== undefined);
+  const workload = readWorkload(file, flags, source?.name);
   const stages = stagesOf(readStages(file), flags);
   const perNode = stages.some((it) => it.rates === undefined) ? CONCURRENCY : CONCURRENCY_AT_RATE;
   const fixed = integer("concurrency", CONCURRENCY_MAX);
   const concurrency = fixed ?? Math.min(CONCURRENCY_MAX, perNode * nodeCount);
   const stepMs =
-    workload.kind !== "payments" && fixed === undefined
+    workload.kind !== "payments" && workload.kind !== "custom" && fixed === undefined
       ? (ORDER_TIME_SHARE * durationOf(stages)) / stepCountOf(workload)
       : undefined;
   const processes = Math.min(concurrency, integer("processes", PROCESSES_MAX) ?? 1);
   const targets = readTargets(file.section("targets"), flags);
+  const seed = integer("seed", SEED_MAX) ?? randomInt(1, SEED_MAX);
+  const metrics = file.texts("metrics");
   file.rejectUnknownKeys();
   checkStages(stages);
-  return { workload, stages, concurrency, stepMs, processes, targets };
+  return {
+    workload,
+    stages,
+    concurrency,
+    stepMs,
+    processes,
+    targets,
+    seed,
+    metrics: flags.metrics?.split(",") ?? metrics,
+  };
 }

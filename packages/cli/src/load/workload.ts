@@ -1,7 +1,11 @@
 /** What all workloads share. A workload's plan is plain data, so that it can be sent to another process. */
-import { Api, type SignedTransaction, TransactionBuilder } from "@touchmark/client";
+import { Api, InputError, type SignedTransaction, TransactionBuilder } from "@touchmark/client";
+import type { TrustPoint } from "@touchmark/client/light";
 import { nativeSigner, nodeFetch } from "@touchmark/client/native";
 import { type Duration, type Id, MILLISECOND, must, Nanos, type SecretKey } from "@touchmark/core";
+import type { TaskClientOptions } from "@touchmark/tasks";
+import { homeTrustStore } from "../session/trust-store.ts";
+import { usageError } from "../terminal/errors.ts";
 import type { Request, RequestResult } from "./load-run.ts";
 
 export interface Party {
@@ -19,13 +23,32 @@ export interface Nodes {
   readonly combineSubmissions?: boolean;
 }
 
-export interface Workload {
-  /** Tries every action with every key and every node, so that a setup error is found before the test. */
-  preflight(): Promise<void>;
-  /** Sends a request. */
-  request(seq: number): Request;
-  /** Completes the orders that the test left open. Returns how many remain open. */
-  finish(): Promise<number>;
+export interface TaskAccess {
+  readonly nodes: Nodes;
+  /** Holds only data, because it is sent to other processes. They open the trust store in `home`. */
+  readonly trusted: TrustPoint | undefined;
+  readonly home: string;
+}
+
+export function taskOptionsOf(
+  { nodes, trusted, home }: TaskAccess,
+  party: Party,
+  signal: AbortSignal,
+): TaskClientOptions {
+  if (trusted === undefined)
+    throw usageError("this workload needs the network's genesis", "Name its file with --trust.");
+  return {
+    apis: apisOf(nodes, party),
+    key: nativeSigner(party.key),
+    trusted: { ...trusted, store: homeTrustStore(home, nodes.chainId) },
+    timeoutMs: nodes.timeoutMs,
+    signal,
+  };
+}
+
+export async function requireSuccess({ action, result }: Request): Promise<void> {
+  const code = await result;
+  if (code !== "ok") throw new InputError(`${action} failed with ${code}`, "", code);
 }
 
 /** A client for each node. It signs in as `reader` if the node asks for that. */
@@ -48,12 +71,15 @@ export async function submit(api: Api, transaction: SignedTransaction, signal: A
 /** How long open orders are still completed after an interruption. */
 export const CLEAN_UP_MS = 10_000;
 
+export function onAbort(signal: AbortSignal, listener: () => void): void {
+  if (signal.aborted) listener();
+  else signal.addEventListener("abort", listener, { once: true });
+}
+
 /** A signal that aborts CLEAN_UP_MS after `stopped`. */
 export function afterCleanUpTime(stopped: AbortSignal): AbortSignal {
   const timeout = new AbortController();
-  const start = () => setTimeout(() => timeout.abort(), CLEAN_UP_MS).unref();
-  if (stopped.aborted) start();
-  else stopped.addEventListener("abort", start, { once: true });
+  onAbort(stopped, () => setTimeout(() => timeout.abort(), CLEAN_UP_MS).unref());
   return timeout.signal;
 }
 

@@ -10,6 +10,7 @@ import { assert, decode, isRejection, must, type Schema } from "@touchmark/core"
 import { markLoaded, trackLoading, waitForChildOf } from "./child-loading.ts";
 import { NodeError, type NodeErrorCode, stackWithCauses } from "./errors.ts";
 import { heapLimitsOf, type WorkerName } from "./heaps.ts";
+import { trackActivity } from "./thread-activity.ts";
 import { countWork } from "./work-counters.ts";
 
 /** A `Worker` or a `MessagePort`. */
@@ -275,6 +276,7 @@ export function startWorker(
   const resourceLimits = heapLimitsOf(name);
   const options = { name, workerData, transferList, resourceLimits, execArgv: [] };
   const worker = trackLoading(() => new Worker(firstFileOf(url), options));
+  trackActivity(worker, name);
   loading.set(worker, new Promise((resolve) => worker.once("message", resolve).once("exit", resolve)));
   return worker;
 }

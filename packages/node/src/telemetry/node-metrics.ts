@@ -1,8 +1,10 @@
+import { availableParallelism } from "node:os";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import type { ReplicaEvent } from "@touchmark/consensus";
 import type { Height } from "@touchmark/core";
 import { SUPPORTED_VERSION, type VersionSchedule } from "@touchmark/state";
 import type { Gauge } from "prom-client";
+import { busySeconds } from "../runtime/thread-activity.ts";
 import { workTotals } from "../runtime/work-counters.ts";
 import { Metrics } from "./metrics.ts";
 import { type DeliveredBlock, StageTimes } from "./stages.ts";
@@ -111,6 +113,8 @@ export class NodeMetrics {
       },
     );
     this.metrics.sampledGauge("resident_memory_bytes", "Resident memory", () => process.memoryUsage.rss());
+    this.metrics.sampledGauge("cpu_cores", "Cores that the process may use", availableParallelism);
+    this.metrics.sampledCounter("thread_busy_seconds_total", "Time in which a thread had work", busySeconds);
     this.metrics.sampledCounter("replica_events_total", "Consensus events", () => this.events);
     this.metrics.sampledCounter("messages_sent_total", "Messages sent, one per recipient", () => this.sent);
     this.metrics.sampledCounter("work_total", "Signatures, synced writes and thread messages", workTotals);

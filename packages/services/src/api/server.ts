@@ -109,6 +109,8 @@ function ignoreDamage(error: unknown): void {
   reportDamage(error);
 }
 
+const MS_PER_SECOND = 1_000;
+
 /** N-70: Serves the route table. Concurrency and size limits apply before a body is read. */
 export class ApiServer {
   readonly finality: FinalityTracker;
@@ -170,6 +172,11 @@ export class ApiServer {
     this.duration = metrics.histogram(
       "api_request_duration_seconds",
       "Time from request headers to response",
+    );
+    metrics.sampledCounter(
+      "api_throttled_seconds_total",
+      "Time in which a limit held all queued requests",
+      () => [["client_time", scheduler.throttledMs / MS_PER_SECOND]],
     );
     metrics.sampledGauge("api_event_subscribers", "Open event feed connections", () => feed.size);
     metrics.sampledGauge("api_connections", "Open API connections", () => http.connections.size);
@@ -317,7 +324,7 @@ export class ApiServer {
     const releaseSlot = this.service.requestSlots.acquire(source, request.payer.group, bodyBytes);
     request.release = () => {
       releaseSlot();
-      this.duration.observe((performance.now() - startedAt) / 1_000);
+      this.duration.observe((performance.now() - startedAt) / MS_PER_SECOND);
     };
   }
 

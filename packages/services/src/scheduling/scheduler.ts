@@ -86,6 +86,9 @@ function precedes(a: Queue, b: Queue): boolean {
 }
 
 export class Scheduler {
+  /** The total time for which no work ran although some was queued, because its payers had used their shares. */
+  throttledMs = 0;
+  private throttledSince: number | undefined;
   private readonly clock: SchedulerClock;
   private readonly clientShare: number;
   private readonly budgets = new Map<string, Budget>();
@@ -154,7 +157,9 @@ export class Scheduler {
 
   private dispatch(sliceEnd: number): void {
     const now = this.clock.now();
-    const { next, wakeAt } = this.select(now);
+    const { next, wakeAt, isOverShare } = this.select(now);
+    this.throttledMs += now - (this.throttledSince ?? now);
+    this.throttledSince = next === undefined && isOverShare ? now : undefined;
     if (next === undefined || now >= sliceEnd) {
       this.isAwake = false;
       if (next !== undefined) this.wake();
@@ -168,7 +173,8 @@ export class Scheduler {
   }
 
   /** Rejects expired turns, and returns the queue to serve now or the time to look again. */
-  private select(now: number): { readonly next: Queue | undefined; readonly wakeAt: number } {
+  private select(now: number) {
+    let isOverShare = false;
     let next: Queue | undefined;
     let wakeAt = Number.POSITIVE_INFINITY;
     for (const [name, queue] of this.queues) {
@@ -179,10 +185,11 @@ export class Scheduler {
           ?.reject(new Problem("RATE_LIMITED", "The request was queued for too long.", RETRY_AFTER));
       const isBlocked = slot !== undefined && this.busySlots.has(slot);
       const readyAt = isBlocked ? Number.POSITIVE_INFINITY : Math.max(group.readyAt, caller.readyAt);
+      isOverShare ||= turns.length > 0 && !isBlocked && readyAt > now;
       if (turns[0] === undefined) this.queues.delete(name);
       else if (readyAt > now) wakeAt = Math.min(wakeAt, readyAt, turns[0].expiresAt);
       else if (next === undefined || precedes(queue, next)) next = queue;
     }
-    return { next, wakeAt };
+    return { next, wakeAt, isOverShare };
   }
 }

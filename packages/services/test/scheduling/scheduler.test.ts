@@ -99,3 +99,10 @@ test("N-100 attack: a group queues one call on another thread, and its other cal
   expect(query).toHaveBeenCalledOnce();
   expect(await scheduler.run(anonymous(2), () => inTurn("index", () => "served"))).toBe("served");
 });
+
+test("N-100 the time in which a caller waits for its share is counted, and idle time is not", async () => {
+  const { clock, scheduler, flood } = setUp();
+  const share = flood([anonymous(1)], 10);
+  await clock.advance(2 * RUN_MS);
+  expect(scheduler.throttledMs / RUN_MS).toBeCloseTo(1 - (await share), 1);
+});

@@ -1,6 +1,5 @@
 import { type Id, toId } from "@touchmark/core";
 import { accreditations, audits, certificates, programmes, standards } from "@touchmark/state";
-import { tasksIn } from "../reads/task.ts";
 import { participantName } from "../records/names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
@@ -27,7 +26,7 @@ export const certificationDomain: Domain = {
   name: "certification",
   title: "Certification",
   prefixes: ["certification"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["standards", "accreditations", "programmes", "audits", "certificates"],
   records: {

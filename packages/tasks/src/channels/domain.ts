@@ -1,11 +1,10 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 export const channelsDomain: Domain = {
   name: "channels",
   title: "Channels",
   prefixes: ["channel"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   entities: ["channels", "disclosures"],
   inbox: {
     "channel.anchor": { summary: "Anchor a channel to keep it open", commands: ["channel.show"] },

@@ -1,11 +1,10 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 export const designsDomain: Domain = {
   name: "designs",
   title: "Designs",
   prefixes: ["design"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["designs", "kits", "licences"],
   events: { "design.retired": "Retired" },

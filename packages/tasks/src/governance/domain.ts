@@ -1,11 +1,10 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 export const governanceDomain: Domain = {
   name: "governance",
   title: "Governance",
   prefixes: ["governance"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["proposals"],
   events: { "proposal.voted": "Vote cast" },

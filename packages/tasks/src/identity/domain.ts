@@ -1,11 +1,10 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 export const identityDomain: Domain = {
   name: "identity",
   title: "Participants and keys",
   prefixes: ["participant"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["participants", "sessions", "credentials", "approvals"],
   records: { acct: { isSearched: true } },

@@ -1,9 +1,8 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain } from "../runtime/domain.ts";
 
 export const importsDomain: Domain = {
   name: "imports",
   title: "Import from CSV",
   prefixes: ["import"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
 };

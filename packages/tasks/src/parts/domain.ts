@@ -1,11 +1,10 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain } from "../runtime/domain.ts";
 
 export const partsDomain: Domain = {
   name: "parts",
   title: "Parts",
   prefixes: ["part"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["versions"],
   records: { vers: { isSearched: true } },

@@ -1,11 +1,10 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 export const paymentsDomain: Domain = {
   name: "payments",
   title: "Payments",
   prefixes: ["pay"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["currencies", "holds"],
   inbox: {

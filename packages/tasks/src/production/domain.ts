@@ -2,7 +2,6 @@ import { ignoreDenial } from "@touchmark/client";
 import { formatMeasurement } from "@touchmark/client/text";
 import { type Id, toId } from "@touchmark/core";
 import { batches, deliveredLots, lots, publicLots } from "@touchmark/state";
-import { tasksIn } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
@@ -25,7 +24,7 @@ export const productionDomain: Domain = {
   name: "production",
   title: "Production",
   prefixes: ["production", "unit"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["machines", "lots", "jobs"],
   records: {

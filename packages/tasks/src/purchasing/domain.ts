@@ -1,7 +1,6 @@
 import { ignoreDenial } from "@touchmark/client";
 import { type Id, idToText } from "@touchmark/core";
 import { deliveredLots, isEvent, type Named } from "@touchmark/state";
-import { tasksIn } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
@@ -22,7 +21,7 @@ export const purchasingDomain: Domain = {
   name: "purchasing",
   title: "Purchase orders and shipments",
   prefixes: ["purchase", "shipment"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: async () => ({ ...(await import("./reads.ts")), ...(await import("./delivery-reads.ts")) }),
   entities: ["purchases", "shipments", "credits"],
   records: { pord: { isSearched: true }, ship: { isSearched: true }, crdn: { isSearched: true } },

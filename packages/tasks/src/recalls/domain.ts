@@ -1,11 +1,10 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 export const recallsDomain: Domain = {
   name: "recalls",
   title: "Recalls",
   prefixes: ["service"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["recalls"],
   records: { rcll: { isSearched: true } },

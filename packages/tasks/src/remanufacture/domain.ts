@@ -1,11 +1,10 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 export const remanufactureDomain: Domain = {
   name: "remanufacture",
   title: "Remanufacture",
   prefixes: ["design", "service", "unit"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["core-deposits"],
   inbox: {

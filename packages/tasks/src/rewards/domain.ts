@@ -1,11 +1,10 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 export const rewardsDomain: Domain = {
   name: "rewards",
   title: "Rewards",
   prefixes: ["finance"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["rewards", "reward-claims"],
   currencyLinks: { reward: "rwrd" },

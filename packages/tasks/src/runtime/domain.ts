@@ -2,7 +2,6 @@ import type { InboxAction } from "@touchmark/api";
 import type { IdKind } from "@touchmark/core";
 import type { Named, StaffRole } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
-import type { AnyTask } from "./task.ts";
 
 export interface InboxText {
   readonly summary: string;
@@ -30,7 +29,8 @@ export interface Domain {
   readonly title: string;
   /** The first words of the names of its tasks and commands. */
   readonly prefixes: readonly string[];
-  load(): Promise<readonly AnyTask[]>;
+  /** Imports its public entry point, which exports its tasks. */
+  load(): Promise<object>;
   /** The module that exports its reads and the lists of its entities. */
   reads?(): Promise<object>;
   /** The API paths of the entities that the scope `NAME:read` covers. */

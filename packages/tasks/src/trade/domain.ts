@@ -1,11 +1,10 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 export const tradeDomain: Domain = {
   name: "trade",
   title: "Orders and quotes",
   prefixes: ["order", "trade"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["orders", "offers", "rfqs", "bids"],
   records: { ordr: { titlePrefix: "Order for", isSearched: true }, rfq: { isSearched: true } },

@@ -1,11 +1,10 @@
-import { tasksIn } from "../reads/task.ts";
 import type { Domain, InboxTexts } from "../runtime/domain.ts";
 
 export const unitsDomain: Domain = {
   name: "units",
   title: "Products and seals",
   prefixes: ["unit"],
-  load: async () => tasksIn(await import("./index.ts")),
+  load: () => import("./index.ts"),
   reads: () => import("./reads.ts"),
   entities: ["units", "seals"],
   records: { unit: { isSearched: true } },

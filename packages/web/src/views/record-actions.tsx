@@ -1,5 +1,5 @@
 import type { AnyTask, TaskClient } from "@touchmark/tasks";
-import { DOMAINS, type DomainName } from "@touchmark/tasks/internal/domains";
+import { DOMAINS, type DomainName, loadTasks } from "@touchmark/tasks/internal/domains";
 import { tasksForRecord } from "@touchmark/tasks/internal/views";
 import { useState } from "preact/hooks";
 import { provideNewKey } from "../account/machine-keys.ts";
@@ -18,15 +18,15 @@ interface ActionProps {
   readonly view: RecordView;
 }
 
-async function loadTasks(domains: readonly DomainName[]): Promise<readonly AnyTask[]> {
-  return (await Promise.all(domains.filter(isEnabled).map((it) => DOMAINS[it].load()))).flat();
+async function enabledTasks(domains: readonly DomainName[]): Promise<readonly AnyTask[]> {
+  return (await Promise.all(domains.filter(isEnabled).map((it) => loadTasks(DOMAINS[it])))).flat();
 }
 
 /** The tasks that correct one kind of event in the record's history. */
 export function Corrections({ id, kind }: { readonly id: string; readonly kind: string }) {
   const isPermitted = useIsPermitted();
   const load = useLiveRead(async (client: TaskClient) => {
-    const tasks = (await loadTasks(declaredKind(id)?.tasksOf ?? [])).filter((it) =>
+    const tasks = (await enabledTasks(declaredKind(id)?.tasksOf ?? [])).filter((it) =>
       it.corrects?.includes(kind),
     );
     return tasks.length === 0 ? [] : await tasksForRecord(client, id, tasks);
@@ -46,7 +46,7 @@ export function RecordActions({ id, domains, view }: ActionProps) {
   const { primaryTasks = [], frequentTasks, hiddenTasks = [] } = view;
   const [showsAll, setShowsAll] = useState(false);
   const isPermitted = useIsPermitted();
-  const read = async (client: TaskClient) => tasksForRecord(client, id, await loadTasks(domains));
+  const read = async (client: TaskClient) => tasksForRecord(client, id, await enabledTasks(domains));
   const groupOf = ({ task }: { readonly task: AnyTask }) => {
     if (hiddenTasks.includes(task) || !isPermitted(task)) return "hidden";
     if (primaryTasks.includes(task)) return "primary";

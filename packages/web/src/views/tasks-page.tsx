@@ -2,7 +2,7 @@
 
 import { InputError } from "@touchmark/client";
 import type { AnyTask, TaskResult } from "@touchmark/tasks";
-import { domainsOf } from "@touchmark/tasks/internal/domains";
+import { domainsOf, loadTasks } from "@touchmark/tasks/internal/domains";
 import { withRecordNames } from "@touchmark/tasks/internal/forms";
 import { SearchX } from "lucide-preact";
 import { useState } from "preact/hooks";
@@ -133,7 +133,7 @@ export function TaskPage() {
   const name = useRoute().params["task"] ?? "";
   const read = async () => {
     for (const domain of domainsOf(name.split(".")[0] ?? "")) {
-      const task = (await domain.load()).find((it) => it.name === name);
+      const task = (await loadTasks(domain)).find((it) => it.name === name);
       if (task !== undefined) return { task, domain: domain.name };
     }
     throw new InputError(
