@@ -33,7 +33,9 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
         fastPeriods: undefined,
         halted: undefined,
         clockFault: undefined,
+        stalled: undefined,
         stateSync: undefined,
+        consensus: undefined,
       },
     },
     time: Nanos.of(0n),
@@ -51,7 +53,7 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
         hasRecoveryKey: true,
         nextSecret: undefined,
       },
-      health: { isConnected: at < 2, release, supported: 1, ping },
+      health: { isConnected: at < 2, release, supported: 1, ping, absence: undefined },
     })),
   };
   const checks = [{ check: "peers", status: "warning", message: `${names[1]} is not connected.` }];

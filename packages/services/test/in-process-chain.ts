@@ -3,6 +3,7 @@
  * the file storage and the key custody are real, and use the settings and the data of node homes. Each submission
  * gets its block at once, at the time `Date.now()`.
  */
+import { HEALTHY_LIVENESS } from "./healthy-liveness.ts";
 import { mkdirSync } from "node:fs";
 import {
   defaultParams,
@@ -105,6 +106,7 @@ export class InProcessChain {
       params: defaultParams(validators.length),
       ledger: {
         allowanceOf: (sender) => allowanceOfSender(reader.view, sender),
+        activeVersion: () => SUPPORTED_VERSION,
         refundedBytes: (budget) => refundedBytes(reader.view, budget),
         budgetLevel: (budget) => budgetLevel(reader.view, budget, this.time),
       },
@@ -193,6 +195,7 @@ export class InProcessChain {
     );
     const connection = {
       address: "",
+      wireVersion: 1,
       direction: "outbound",
       since: Date.now(),
       score: 0,
@@ -241,6 +244,7 @@ export class InProcessChain {
       halted: undefined,
       clockFault: undefined,
       stateSync: undefined,
+      liveness: HEALTHY_LIVENESS,
     };
   }
 

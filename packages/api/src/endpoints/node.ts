@@ -4,8 +4,8 @@ import { VALIDATORS_MAX } from "@touchmark/consensus";
 import {
   binary,
   boolean,
-  Duration,
   digestSchema,
+  Duration,
   Epoch,
   Height,
   integer,
@@ -13,11 +13,20 @@ import {
   Nanos,
   optional,
   text,
+  trailing,
   tuple,
   type ValueOf,
   View,
 } from "@touchmark/core";
-import { ACTIVATIONS_MAX, choice, countSchema, VERSION_MAX, validators } from "@touchmark/state";
+import {
+  choice,
+  countSchema,
+  CUSTOM_MODULES_MAX,
+  customModuleEntry,
+  scheduledUpgrade,
+  validators,
+  VERSION_MAX,
+} from "@touchmark/state";
 import { get, jsonResponse } from "../declaration/endpoint.ts";
 import { choiceParameter } from "../declaration/parameters.ts";
 
@@ -50,10 +59,25 @@ export const statusResponse = tuple({
   fastPeriods: optional(boolean),
   /** The reason the node halted, if it has. */
   halted: optional(text(0, 1_024)),
+  /** N-1000: present while this node has no recent block. */
+  stalled: optional(text(0, 256)),
   /** S-7: why the node's clock cannot be used, and what to do. */
   clockFault: optional(text(0, 2_048)),
   /** N-47: the progress of state sync, while it runs. */
   stateSync: optional(text(0, 256)),
+  /** E-11: the values that consensus uses in its current epoch. Absent while consensus is not running. */
+  consensus: optional(
+    tuple({
+      version: integer(1, VERSION_MAX),
+      viewTimeout: Duration.schema,
+      inclusionDelay: Duration.schema,
+      batchInterval: Duration.schema,
+      minValidity: Duration.schema,
+      idleInterval: Duration.schema,
+      blockTransactionsMax: countSchema,
+      blockBytesMax: countSchema,
+    }),
+  ),
 });
 export type StatusResponse = ValueOf<typeof statusResponse>;
 
@@ -65,17 +89,23 @@ export const getStatus = get("/v1/status", {
 });
 
 const ledgerVersion = integer(1, VERSION_MAX);
-/** `supported` is absent if the node has no answer from that validator. */
-const validatorVersion = tuple({ key: publicKey, supported: optional(ledgerVersion) });
+const validatorVersion = tuple({
+  key: publicKey,
+  name: optional(text(1, 64)),
+  /** Absent if the node has no answer from that validator. */
+  supported: optional(ledgerVersion),
+  /** L-1002: whether it counts towards the quorum that the scheduled upgrade needs. */
+  isReady: boolean,
+});
 export type ValidatorVersion = ValueOf<typeof validatorVersion>;
-
-const activations = list(tuple({ version: ledgerVersion, from: Height.schema }), 0, ACTIVATIONS_MAX);
 
 /** N-373. */
 export const versionsResponse = tuple({
   /** The ledger version of the latest executed block. */
   active: ledgerVersion,
-  scheduled: activations,
+  /** The custom modules of a channel. */
+  modules: list(customModuleEntry, 0, CUSTOM_MODULES_MAX),
+  scheduled: optional(scheduledUpgrade),
   /** The newest version that this node can execute. */
   supported: ledgerVersion,
   validators: list(validatorVersion, 0, VALIDATORS_MAX),
@@ -86,7 +116,7 @@ export type LedgerVersions = ValueOf<typeof versionsResponse>;
 export const getLedgerVersions = get("/v1/ledger-versions", {
   visibility: "public",
   description:
-    "Returns the active and scheduled ledger versions, and the newest version that this node and each validator support.",
+    "Returns the active ledger version and custom modules, the scheduled upgrade, which validators are ready for it, and the newest version that this node and each validator support.",
   response: jsonResponse("The ledger versions.", versionsResponse),
   problems: ["NODE_UNRESPONSIVE"],
 });
@@ -136,6 +166,8 @@ const peer = tuple({
   key: publicKey,
   address: text(0, 512),
   direction: choice(["inbound", "outbound"]),
+  /** The highest version of the peer protocol that both nodes speak. */
+  wireVersion: integer(1, 0xffff),
   since: Nanos.schema,
   bytesIn: countSchema,
   bytesOut: countSchema,
@@ -196,6 +228,10 @@ const validatorHealth = tuple({
   supported: optional(ledgerVersion),
   /** Absent for this node, and for a validator that has not answered a recent ping. */
   ping: optional(tuple({ clockOffset, roundTrip: Duration.schema, blocksBehind: optional(countSchema) })),
+  /** N-1002: why it does not vote. Only a validator can know this. */
+  absence: optional(text(1, 32)),
+  /** L-1023: its build declares the version `supported` differently than this node does. */
+  hasOtherRules: trailing(boolean),
 });
 export type ValidatorHealth = ValueOf<typeof validatorHealth>;
 
@@ -227,7 +263,7 @@ export const overviewResponse = tuple({
   mempool: countSchema,
   ledger: tuple({
     active: ledgerVersion,
-    scheduled: activations,
+    scheduled: optional(scheduledUpgrade),
     supported: ledgerVersion,
     /** L-59: the latest rotation of the ledger secret. */
     secret: optional(tuple({ digest: digestSchema, from: Height.schema })),

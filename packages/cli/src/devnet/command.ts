@@ -1,3 +1,4 @@
+import { ignoreHangUp } from "../session/hang-up.ts";
 import { appendFileSync, existsSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { systemTimer } from "@touchmark/client";
@@ -81,7 +82,7 @@ export function addDevnetCommand(
     )
     .option(...DOMAINS_FLAG)
     .option("--demo [names...]", `Run the manufacturing demo, or those named: ${DEMO_NAMES}`)
-    .option("--protocol <file>", "Run a consensus fork: a file that exports createReplica")
+    .option("--protocol <file>", "Run a consensus fork: a file that exports rules or createReplica")
     .option("--no-servers", "Do not start the servers of the registrar, the issuer and the demo's maker")
     .option("--exit", "Stop after startup and any demo")
     .action(async (options: DevnetOptions, command: Command) => {
@@ -149,7 +150,7 @@ function parsePortBase(text: string | undefined): number | undefined {
 function withProtocol(io: Session["io"], file: string | undefined): Session["io"] {
   if (file === undefined) return io;
   if (!existsSync(file))
-    throw usageError(`no such file: ${file}`, "Pass --protocol a file that exports createReplica.");
+    throw usageError(`no such file: ${file}`, "Pass --protocol a file that exports rules or createReplica.");
   return { ...io, env: { ...io.env, TOUCHMARK_CONSENSUS_PROTOCOL: resolve(file) } };
 }
 
@@ -225,6 +226,7 @@ async function startDevnet(
   const { io, out } = session;
   if (protocol !== undefined) out.note(`  Use the consensus protocol in ${protocol}`);
   out.note(`  Start ${devnet.validators} ${devnet.validators === 1 ? "validator" : "validators"}`);
+  ignoreHangUp(session);
   const nodes = new NodeProcesses(nodeIo, devnet);
   const actors = new Actors(devnet, AbortSignal.any([io.interrupted, nodes.failed]));
   const channel = new DevnetChannel(io, actors);

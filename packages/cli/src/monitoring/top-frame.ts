@@ -1,5 +1,5 @@
 /** Lays out one picture of `touchmark top`. All text passes through `printable`, because others choose it. */
-import type { ActivityInterval, Overview, OverviewValidator } from "@touchmark/api";
+import { type ActivityInterval, type Overview, type OverviewValidator, scheduleToText } from "@touchmark/api";
 import { bytesToHex, equalBytes } from "@touchmark/core";
 import { printable } from "../terminal/output.ts";
 import type { CheckResult } from "./doctor.ts";
@@ -101,7 +101,7 @@ function chainLines(overview: Overview, columns: number): readonly Line[] {
   const view = consensus
     ? `, view ${consensus.view}, leader ${leader?.name ?? keyText(consensus.leader)}`
     : "";
-  const scheduled = ledger.scheduled.map((it) => `, version ${it.version} from height ${count(it.from)}`);
+  const scheduled = ledger.scheduled === undefined ? "" : `, ${scheduleToText(ledger.scheduled)}`;
   const role = status.isValidator ? "validator" : "follower";
   return [
     field("Height", [count(status.finalHeight), "bold"], age, [
@@ -114,7 +114,7 @@ function chainLines(overview: Overview, columns: number): readonly Line[] {
     field(
       "Node",
       `${role}, ${status.peers} peer${status.peers === 1 ? "" : "s"}, release ${status.version}, ledger version ${ledger.active}`,
-      [scheduled.join(""), "yellow"],
+      [scheduled, "yellow"],
     ),
   ];
 }
@@ -131,7 +131,13 @@ function healthCells({ key, health, isInSet }: OverviewValidator, { status }: Ov
   const offset = `${clockOffset < 0 ? "-" : "+"}${duration(clockOffset)}`;
   const isSkewed = Math.abs(clockOffset) - Number(roundTrip) / 2 > CLOCK_WARNING_MS * NANOS_PER_MS;
   const lag = blocksBehind === undefined ? "-" : count(blocksBehind);
-  return [["up", "green"], lag, isSkewed ? [offset, "yellow"] : offset, duration(roundTrip), version];
+  return [
+    health.absence === undefined ? ["up", "green"] : ["absent", "red"],
+    lag,
+    isSkewed ? [offset, "yellow"] : offset,
+    duration(roundTrip),
+    version,
+  ];
 }
 
 function partsOf(span: Span): readonly [text: string, style?: Style] {
@@ -156,10 +162,12 @@ function validatorLine(validator: OverviewValidator, overview: Overview): Line {
 }
 
 function warningLines({ reading, checks }: TopState): readonly Line[] {
-  const { halted, clockFault } = reading?.overview.status ?? {};
-  // The doctor reports these two as well.
+  const { halted, stalled, clockFault } = reading?.overview.status ?? {};
+  // The doctor reports these as well.
   if (checks === undefined)
-    return [halted && `Halted: ${halted}`, clockFault].flatMap((it): Line[] => (it ? [[[it, "red"]]] : []));
+    return [halted && `Halted: ${halted}`, stalled && `Stalled: ${stalled}`, clockFault].flatMap(
+      (it): Line[] => (it ? [[[it, "red"]]] : []),
+    );
   return (["critical", "warning", "unknown"] as const).flatMap((severity) =>
     [
       ...Map.groupBy(

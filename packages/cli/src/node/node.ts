@@ -20,6 +20,7 @@ const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
   config: "Change a setting in a node's config.toml",
   verify: "Re-execute a stopped node's blocks, and compare the results and the search index",
   repair: "Rebuild a stopped node's damaged data from its blocks and its peers",
+  migrate: "Migrate a stopped node's data to this release's disk format",
   rollback: "Roll a stopped node's chain back to an earlier height",
   backup: "Write an encrypted backup of a node, without its validator key",
   restore: "Create a node's home directory from a backup",
@@ -27,6 +28,9 @@ const FORWARDED_COMMANDS: Readonly<Record<string, string>> = {
   snapshot: "Export or import a state snapshot",
   debug: "Collect or compare diagnostic dumps",
 };
+
+/** A child handles SIGHUP before it prints anything. If its log is silent, this time must be enough. */
+const CHILD_START_MS = 10_000;
 
 type SetExit = (code: number) => void;
 
@@ -76,6 +80,13 @@ export function runNodeBinary(io: Io, args: readonly string[]): Promise<number> 
     });
     child.stdout.setEncoding("utf8").on("data", (text: string) => io.out(text));
     child.stderr.setEncoding("utf8").on("data", (text: string) => io.err(text));
+    if (args[0] === "start" || args[0] === "signer") {
+      const started = new Promise((onStarted) => {
+        child.stdout.once("data", onStarted);
+        setTimeout(onStarted, CHILD_START_MS).unref();
+      });
+      io.onHangUp?.(() => void started.then(() => child.kill("SIGHUP")));
+    }
     const stop = () => void child.kill(stopSignal(io));
     io.interrupted.addEventListener("abort", stop);
     child.once("error", (error) => {

@@ -18,11 +18,12 @@ import {
   registry,
   reserveShareOf,
   SINGLETON_KEY,
-  type StateView,
   stateUsage,
+  type StateView,
   storageLimitOf,
   storeKey,
   validatorSet,
+  versionsOf,
   viewOf,
 } from "@touchmark/state";
 import { ApiError, ClientError, ignoreDenial } from "../errors.ts";
@@ -111,7 +112,7 @@ function storageOf(state: StateView, { sender, ops }: Request): SenderStorage | 
     it.id.payer === undefined || isSharedByCustomers(it) ? 0n : budgetLevel(state, it, now);
   const reserveShare = () => {
     const bytes = ops.reduce((sum, it) => sum + encode(registry.operationSchema, it).length, 0);
-    return reserveShareOf(registry, { ops, bytes });
+    return reserveShareOf(registry, { ops, bytes }, versionsOf(state).active);
   };
   const wait = budgetWait(allowance, { levelMax: CLIENT_LEVEL_MAX, levelOf, reserveShare });
   return {

@@ -1,4 +1,5 @@
 import { bytesToKey } from "@touchmark/core";
+import type { Complaints } from "../agreement/complaints.ts";
 import type { Delivery } from "../agreement/delivery.ts";
 import type { Instances } from "../agreement/instance.ts";
 import type { OpenChain } from "../agreement/open-chain.ts";
@@ -28,6 +29,8 @@ export function initializeFrom(
   state: ReplicaState,
   lanes: LaneSet,
 ): OrderEngine {
+  // E-10: this selects the parameters and rules that the order engine needs.
+  if (checkpoint !== undefined) state.startFrom(checkpoint);
   const { config, params, table, chain, rules } = state;
   const { time, validators } = config.genesis;
   const options = { limits: params, table, hasher: chain.hasher, rules: rules.order };
@@ -36,7 +39,6 @@ export function initializeFrom(
     for (const key of validators) lanes.admit(key, genesisPosition);
     return OrderEngine.atGenesis(options, time, validators);
   }
-  state.startFrom(checkpoint);
   admitLanes(lanes, checkpoint.data, genesisPosition);
   return OrderEngine.fromState(options, checkpoint.data.order);
 }
@@ -56,6 +58,7 @@ interface WalRecoveryContext {
   readonly instances: Instances;
   readonly open: Pick<OpenChain, "add">;
   readonly sightings: Pick<Sightings, "coveredLive" | "onBatchHeld" | "resume" | "sightRecovered">;
+  readonly complaints: Pick<Complaints, "trackDue">;
   readonly requests: Pick<Requests, "sightedBody">;
   readonly checkpoints: Pick<Checkpoints, "serveRestored">;
   readonly epochs: Pick<Epochs, "restore">;
@@ -110,21 +113,23 @@ export class WalRecovery {
     const { finality, data, epochEnds } = checkpoint;
     epochs.restore(epochEnds);
     checkpoints.serveRestored(checkpoint);
-    state.out.push({ kind: "adopt", finality, validators: data.validators });
+    state.out.push({ kind: "adopt", finality, validators: data.validators, version: data.settings.version });
   }
 
   /** S-2, S-4: rebuilds the record of which lanes have sighted each pending transaction. */
   private restoreCarriers(laneStates: readonly LaneState[]): void {
-    const { state, lanes, sightings, requests } = this.context;
+    const { state, lanes, sightings, complaints, requests } = this.context;
     for (const { key, live } of laneStates) {
       const lane = lanes.get(key);
       if (lane === undefined) continue;
       if (state.isSelf(key)) sightings.coveredLive = live.length;
       const records = live.map(({ txid }) => state.table.use(txid));
-      sightings.onBatchHeld(lane, {
+      const due = sightings.onBatchHeld(lane, {
         records,
         timestamps: BigUint64Array.from(live, ({ timestamp }) => timestamp),
       });
+      // P-8: the leader must not be able to delay these transactions without a complaint.
+      complaints.trackDue(due);
       // S-2 (d): the batches behind a checkpoint are not replayed, so nothing else would request these bodies.
       for (const record of records) requests.sightedBody(record, key);
       // The order engine holds its own reference to each record.

@@ -9,7 +9,7 @@ import {
   startingPoint,
   type ValidatorKey,
 } from "@touchmark/consensus";
-import { bytesToHex, Epoch, equalBytes, type Height } from "@touchmark/core";
+import { bytesToHex, Epoch, equalBytes, Height } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { deadlinesToMove, parkingOf } from "@touchmark/state";
 import { NodeClock } from "../clock/clock.ts";
@@ -18,12 +18,13 @@ import { splitList } from "../config/config.ts";
 import { type OpenedHome, readForks } from "../config/home.ts";
 import type { LoopStart, ReplicaFactory } from "../consensus/loop.ts";
 import type { LoopListener } from "../consensus/ports.ts";
-import { loadProtocol } from "../consensus/protocol-file.ts";
+import { type LoadedFork, loadFork } from "../consensus/protocol-file.ts";
 import { ExecutorThread } from "../execution/executor-thread.ts";
 import { FinalHeights } from "../execution/final-heights.ts";
 import { pruningOf } from "../execution/pruner.ts";
 import { reconcileWithWal } from "../execution/restart.ts";
 import { interruptedImport } from "../execution/state-import.ts";
+import { type Liveness, LivenessMonitor, namedValidators, shortKey } from "../membership/liveness.ts";
 import { MEMBER_REQUESTS, Membership } from "../membership/membership.ts";
 import { membersIn } from "../membership/peer-set.ts";
 import { listenAddress } from "../p2p/addresses.ts";
@@ -48,6 +49,8 @@ import { Lifecycle } from "./lifecycle.ts";
 import { createPeerHandlers, createProtocol, type Protocol, REQUESTS } from "./protocol.ts";
 import { pauseForTree } from "./tree-pause.ts";
 import { watchLedgerVersion } from "./version-watch.ts";
+import { upgradeObstacle } from "../execution/supported-version.ts";
+import { haveModulesChanged } from "../runtime/chain-modules.ts";
 
 const RETRY_DELAY_MS = 2_000;
 const CHUNK_TIMEOUT_MS = 10_000;
@@ -83,6 +86,9 @@ export interface NodeStatus {
   readonly clockFault: string | undefined;
   /** N-47: the progress of state sync, while it runs. */
   readonly stateSync: string | undefined;
+  readonly liveness: Liveness;
+  /** E-11: the version and the parameters of the current epoch. */
+  readonly consensus?: Protocol["loop"]["inForce"];
 }
 
 /** What a node tells the services that run beside it. It never waits for them. */
@@ -90,6 +96,7 @@ export interface NodeServices extends PeerRequestServer {
   final(height: Height, finality: FinalityCertificate): void;
   /** The peers or the epoch have changed, or the node has halted. */
   statusChanged(): void;
+  reconfigure(home: OpenedHome): Promise<void>;
 }
 
 interface StartOptions extends NodeOptions {
@@ -145,7 +152,8 @@ async function openStorage(home: OpenedHome, log: Log, lifecycle: Lifecycle, par
 
 /** N-3: everything that a vote depends on. Start-up runs from `start` down to `startConsensus`. */
 export class TouchmarkNode {
-  readonly home: OpenedHome;
+  /** With the settings of the latest reload. */
+  home: OpenedHome;
   readonly log: Log;
   readonly lifecycle: Lifecycle;
   readonly params: Params;
@@ -164,6 +172,7 @@ export class TouchmarkNode {
   private readonly metrics: NodeMetrics;
   private readonly finalHeights: FinalHeights;
   private readonly listener: LoopListener;
+  private readonly liveness: LivenessMonitor;
   private readonly sync: StateSync;
   /** Set if no peer served the snapshot. The next start then looks for a newer one instead of resuming. */
   private hasSyncFailed = false;
@@ -177,9 +186,10 @@ export class TouchmarkNode {
     return lifecycle.start(async () => {
       const params = { ...defaultParams(home.genesis.validators.length), ...options.params };
       checkParams(params);
-      const createReplica = options.createReplica ?? (await loadProtocol(home.config["consensus.protocol"]));
+      const loaded = await loadFork(home.config["consensus.protocol"]);
+      const fork = { ...loaded, createReplica: options.createReplica ?? loaded.createReplica };
       const storage = await openStorage(home, log, lifecycle, params);
-      const node = new TouchmarkNode(home, log, lifecycle, storage, { ...options, createReplica });
+      const node = new TouchmarkNode(home, log, lifecycle, storage, { ...options, fork });
       await node.run(storage.records, options);
       return node;
     });
@@ -191,7 +201,7 @@ export class TouchmarkNode {
     log: Log,
     lifecycle: Lifecycle,
     storage: Storage,
-    { createReplica, previous }: StartOptions,
+    { fork, previous }: StartOptions & { readonly fork: LoadedFork },
   ) {
     const { config } = home;
     const { holder, key, executor, metrics, chain, params, guard } = storage;
@@ -209,6 +219,7 @@ export class TouchmarkNode {
     this.epoch = head?.epoch ?? Epoch.of(0);
     this.finalHeights = new FinalHeights(executor.height, (height, finality) => {
       metrics.final(height);
+      this.liveness.final(height);
       this.services?.final(height, finality);
     });
     lifecycle.add(watchLedgerVersion(executor.reader.view, log));
@@ -226,7 +237,8 @@ export class TouchmarkNode {
     executor.onStateMissing = (height, needs) => this.watchSync(this.syncState(height, needs));
     this.sync = lifecycle.add(this.createSync());
 
-    this.transport = this.createTransport(chain);
+    if (fork.forkId !== "") log.info("running a consensus fork", { forkId: fork.forkId });
+    this.transport = this.createTransport({ ...chain, forkId: fork.forkId });
     this.listener = this.createListener();
     const { clock, transport, listener } = this;
     this.protocol = createProtocol({
@@ -237,7 +249,7 @@ export class TouchmarkNode {
         signer,
         ...(config["storage.archive"] && { archives: true }),
       },
-      createReplica,
+      fork,
       key,
       wal: storage.wal,
       guardedWal: holder.guard(guard),
@@ -304,10 +316,40 @@ export class TouchmarkNode {
       log: (message) => this.log.info(message),
     });
     lifecycle.add(this.membership);
+    this.liveness = this.createLivenessMonitor();
+  }
+
+  private createLivenessMonitor(): LivenessMonitor {
+    const { key, clocks, executor, protocol } = this;
+    const isStopped = () =>
+      this.halted !== undefined || this.sync.targetHeight !== undefined || executor.hasWaitedForTree;
+    return new LivenessMonitor({
+      key,
+      clocks,
+      validators: () => namedValidators(executor.reader.view),
+      horizonOf: (height) =>
+        height === 0 ? executor.genesis.time : executor.reader.block(Height.of(height))?.horizon,
+      sample: () => ({
+        finalHeight: this.finalHeights.latest,
+        networkHeight: this.networkHeight,
+        peers: this.transport.connections.map((it) => it.key),
+        replica: isStopped() ? "stopped" : protocol.loop.isRunning ? "running" : "starting",
+        params: this.params,
+      }),
+    });
+  }
+
+  /** N-1004: applies the reloadable settings, which the caller has validated. */
+  async reconfigure(home: OpenedHome): Promise<void> {
+    this.home = home;
+    this.peerManager.allowed = splitList(home.config["p2p.allow-list"]);
+    this.membership.setConfiguredPeers(home.config.peers);
+    await this.services?.reconfigure(home);
   }
 
   private async run(records: LoopStart["records"], { startServices, previous }: StartOptions): Promise<void> {
     await this.finalHeights.restore(this.executor);
+    this.lifecycle.add(this.liveness).start();
     await this.startNetwork();
     this.services = await startServices(this);
     const { executor, log, protocol } = this;
@@ -322,7 +364,7 @@ export class TouchmarkNode {
     const handlers = createPeerHandlers(protocol, this.executor, this.listener, (message, key) => {
       this.log.info(message, { peers: transport.peers.length });
       if (message === "peer up") follower.peerUp(key);
-      else follower.peerDown(key);
+      else for (const it of [follower, this.liveness]) it.peerDown(key);
       this.services?.statusChanged();
     });
     await transport.start(membership.handlers(withApiRequests(handlers, transport, () => this.services)));
@@ -420,10 +462,16 @@ export class TouchmarkNode {
         if (event.kind === "snapshotUnavailable")
           this.log.warn(SNAPSHOT_UNAVAILABLE_WARNING, { height: event.height });
       },
+      observed: (from, message) => this.liveness.record(from, message),
       pong: (from, pong) => this.clocks.recordPong(from, pong),
       sighted: (batch) => metrics.stages.sighted(batch),
       delivered: (block) => metrics.delivered(block),
       executed: ({ height, epoch, writeMs }) => {
+        // N-1020: the other threads build their routes and tables only as they start.
+        if (haveModulesChanged(this.executor.reader.view)) {
+          if (this.lifecycle.isRunning) this.restart("a vote has changed the custom modules; restarting");
+          return;
+        }
         if (epoch > this.epoch) {
           this.epoch = epoch;
           this.services?.statusChanged();
@@ -444,7 +492,7 @@ export class TouchmarkNode {
     };
   }
 
-  private createTransport(chain: Chain): Libp2pTransport {
+  private createTransport(chain: Chain & Pick<LoadedFork, "forkId">): Libp2pTransport {
     const { config, nodeKey } = this.home;
     return new Libp2pTransport({
       nodeSeed: nodeKey.bytes,
@@ -456,8 +504,14 @@ export class TouchmarkNode {
       keyChanges: () => this.membership.configured,
       followersMax: config["p2p.max-followers"],
       isListed: (key) => this.membership.isPermitted(key),
-      onRejection: ({ code, by, address }) =>
-        this.log.warn("connection rejected", { code, by, address, ...REJECTION_FIXES[code] }),
+      onRejection: ({ code, by, address, detail }) =>
+        this.log.warn("connection rejected", {
+          code,
+          by,
+          address,
+          ...(detail && { detail }),
+          ...REJECTION_FIXES[code],
+        }),
       onUnreachable: (address, error) => this.log.info("peer unreachable", { address, error }),
       onEveryRejection: (notice) => this.peerManager.connectionRejected(notice),
       isBarred: (address) => this.peerManager.isBarred(address),
@@ -467,13 +521,21 @@ export class TouchmarkNode {
 
   renderMetrics(): Promise<string> {
     const { executor, metrics, clocks } = this;
-    const { loop, follower } = this.protocol;
-    const sample = { ...clocks.report, futureLanes: clocks.futureLaneCount };
-    metrics.updateClocks(sample, (key) => loop.committees.current.indexOf(key));
-    const { first, versions } = executor.reader;
-    metrics.updateStatus(this.status(), first);
+    const { follower } = this.protocol;
+    const status = this.status();
+    const labelsOf = (key: Uint8Array) => ({ validator: shortKey(key), name: this.liveness.nameOf(key) });
+    const sample = {
+      ...clocks.report,
+      lanes: clocks.fresh,
+      futureLanes: clocks.futureLaneCount,
+      time: this.clock.now(),
+    };
+    metrics.updateClocks(sample, labelsOf);
+    metrics.updateLiveness(status.liveness, this.params.idleInterval, labelsOf);
+    const { first } = executor.reader;
+    metrics.updateStatus(status, first);
     metrics.stateFetchProgress(this.sync.share);
-    metrics.updateVersions(versions);
+    metrics.updateVersions(executor.reader.view, (it) => upgradeObstacle(it) === undefined);
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
     return metrics.toText();
@@ -506,6 +568,8 @@ export class TouchmarkNode {
       halted: this.halted,
       clockFault: this.clocks.fault?.message,
       stateSync: this.sync.progress,
+      liveness: this.liveness.report,
+      consensus: this.protocol.loop.inForce,
     };
   }
 

@@ -1,9 +1,9 @@
 /** Connects the consensus loop and the mempool to each other, to the WAL and to the network. */
-import type { PeerKey, ReplicaConfig, SubmitResult } from "@touchmark/consensus";
+import type { Fork, Params, PeerKey, ReplicaConfig, SubmitResult } from "@touchmark/consensus";
 import { decode, equalBytes, isRejection } from "@touchmark/core";
 import type { Clock } from "../clock/clock.ts";
 import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../consensus/followers.ts";
-import { ConsensusLoop, type ReplicaFactory } from "../consensus/loop.ts";
+import { ConsensusLoop } from "../consensus/loop.ts";
 import type { LoopListener, WalPort } from "../consensus/ports.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
 import { SUBMIT_REQUEST, serveSubmit } from "../mempool/forwarder.ts";
@@ -29,7 +29,7 @@ export const REQUESTS = [BODIES_REQUEST, STATE_REQUEST, SUBMIT_REQUEST];
 export interface ProtocolOptions extends Pick<FollowerOptions, "transport" | "outboxPath" | "log"> {
   readonly metrics: NodeMetrics;
   readonly replica: ReplicaConfig;
-  readonly createReplica: ReplicaFactory | undefined;
+  readonly fork: Fork;
   readonly key: PeerKey;
   readonly clock: Clock;
   /** S-7: whether the validators contradict `clock`. */
@@ -66,9 +66,17 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     isStalled: () => follower.isStalled,
   });
   const route = (peer: PeerKey): PeerKey => (loop.committees.hasLane ? peer : fallback.choose(peer));
-  const mempool: NodeMempool = createMempool(options, () => loop, route);
+  // E-11: of the parameters that decide which transactions are admitted, only this one changes between epochs.
+  const params: Params = {
+    ...replica.params,
+    get minValidity() {
+      return (loop.inForce ?? replica).params.minValidity;
+    },
+  };
+  const withEpochParams = { ...options, replica: { ...replica, params } };
+  const mempool: NodeMempool = createMempool(withEpochParams, () => loop, route);
   const loop: ConsensusLoop = new ConsensusLoop({ ...replica, signer: countingSigner(replica.signer) }, key, {
-    createReplica: options.createReplica,
+    ...options.fork,
     prefersBlocks: options.prefersBlocks,
     clock,
     wal: guardedWal,
@@ -132,7 +140,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     peers,
     send: (to, bytes) => void transport.send(to, "consensus", bytes),
   };
-  const follower: Follower = new Follower(options, loop, mempool);
+  const follower: Follower = new Follower(withEpochParams, loop, mempool);
   const submit: Protocol["submit"] = (transactions, client) => {
     // N-64: until the replica runs, an accepted transaction would never enter a lane.
     if (!loop.isRunning) return Promise.resolve(transactions.map(() => ({ status: "busy" })));

@@ -92,11 +92,17 @@ export interface PeersPort {
 
 /** N-2: verifies a message on another thread. Resolves to the rejection code, or undefined if it is valid. */
 export interface AsyncMessageVerifier {
-  verifyMessage(bytes: Uint8Array, committees: readonly Committee[]): Promise<string | undefined>;
+  verifyMessage(
+    bytes: Uint8Array,
+    committees: readonly Committee[],
+    leader?: number,
+  ): Promise<string | undefined>;
 }
 
 /** Notifications for metrics, logs and the API. */
 export interface LoopListener {
+  /** A message that this node broadcasts, or that a peer has sent and nobody has verified yet. */
+  observed?(from: PeerKey, message: Message): void;
   event(event: ReplicaEvent): void;
   /** S-7: a validator's signed response to a ping. */
   pong(from: PeerKey, pong: MessageOf<"pong">): void;

@@ -16,13 +16,14 @@ import {
 import { syncDirectoryOf } from "../runtime/durable-file.ts";
 import { BufferedStore } from "../storage/buffered-store.ts";
 import { localDisk } from "../storage/disk.ts";
+import { isOtherFormat } from "../storage/disk-format.ts";
 import { LevelStore, requireState } from "../storage/level-store.ts";
 import { PageFiles } from "../storage/page-files.ts";
 import { WriteBuffer } from "../storage/write-buffer.ts";
 import { type ImportChunk, type ImportNeeds, LISTS_PER_REQUEST_MAX } from "../sync/snapshot-protocol.ts";
 import { consensusFieldsOf } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
-import { requireSupportedVersion, upgradeRequired } from "./supported-version.ts";
+import { loadRules, upgradeRequired } from "./supported-version.ts";
 import { recordWrite, tables } from "./tables.ts";
 
 /** Chunks arrive in the order of the tree, so few pages are needed twice. */
@@ -123,7 +124,7 @@ export class StateImport {
     store.flush();
     const { start, finality } = this.target;
     const { height, epoch, blockHash, stateRoot } = finality;
-    requireSupportedVersion(store, height, this.target.path);
+    loadRules(store, this.target.path);
     const state = requireState(start.chain, store, { paging: { pages, cacheBytes: TREE_CACHE_BYTES } });
     const { commitment, recentList } = state;
     const engine = new Engine({ registry, chain: start.chain, reader: store, commitment, recentList });
@@ -152,7 +153,12 @@ export class StateImport {
 
 /** T-15: each flush first makes the new pages durable. */
 async function openStorage(path: string): Promise<ImportStorage> {
-  const database = await LevelStore.open({ path });
+  const database = await LevelStore.open({ path }).catch((error: unknown) => {
+    if (!isOtherFormat(error)) throw error;
+    // N-1045: another release began this import.
+    rmSync(path, { recursive: true });
+    return LevelStore.open({ path });
+  });
   const pages = await PageFiles.open(database.path, { disk: localDisk, sync: true });
   const store = new BufferedStore(database, WriteBuffer.create(), [
     { prepareFlush: () => ({ paths: pages.takeUnsynced(), writes: [] }), completeFlush: () => undefined },

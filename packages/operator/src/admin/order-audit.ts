@@ -1,12 +1,19 @@
 /** `touchmark-node audit order`: recomputes the transaction order from an archive node's lane batches. */
+import { readConfig } from "@touchmark/node/config/config";
+import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import { existsSync } from "node:fs";
 import {
+  type BaseParams,
   batchDigest,
   blockHash,
   Committee,
   type Cut,
   cutDigest,
+  DEFAULT_SETTINGS,
   defaultParams,
+  epochParams,
+  type EpochSettings,
+  isSameSettings,
   type LaneAdvance,
   type LaneBatch,
   MessageVerifier,
@@ -14,6 +21,9 @@ import {
   OrderEngine,
   type OrderPoint,
   type Params,
+  type Rules,
+  RULES,
+  rulesAt,
   TransactionTable,
   type ValidatorKey,
 } from "@touchmark/consensus";
@@ -52,6 +62,8 @@ export interface AuditOptions {
   /** The directory of the chain database. */
   readonly path: string;
   readonly start: ChainGenesis;
+  /** The rules of the fork that the chain runs, if any. */
+  readonly rules?: Rules | undefined;
   /** Mismatches below this height are reported only if they stop the audit. */
   readonly from: Height;
   /** Defaults to the latest archived height. */
@@ -80,7 +92,9 @@ export async function auditHome(
 ): Promise<AuditSummary> {
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  return await auditOrder({ path: paths.chain, start: readHomeGenesis(paths), ...range }, onMismatch);
+  const config = readConfig({ path: paths.config, flags: {}, env: {} });
+  const { rules } = await loadFork(config["consensus.protocol"]);
+  return await auditOrder({ rules, path: paths.chain, start: readHomeGenesis(paths), ...range }, onMismatch);
 }
 
 export function formatAuditSummary(summary: AuditSummary): string {
@@ -118,7 +132,7 @@ async function auditRange(
   // A certificate signs only the last of the heights that it covers, so extend the audit to that height.
   const certified = reader.archived(last)?.finality?.height ?? last;
   const to = Height.of(Math.min(Math.max(certified, last), latest));
-  const audit = new OrderAudit(start, reader);
+  const audit = new OrderAudit(start, reader, options.rules ?? RULES);
   let mismatches = 0;
   let transactions = 0;
   let computed = Height.of(0);
@@ -171,14 +185,19 @@ class OrderAudit {
   private verifiedCertificateHeight = 0;
   private mismatches: string[] = [];
 
-  constructor(start: ChainGenesis, reader: ChainReader) {
+  constructor(start: ChainGenesis, reader: ChainReader, rules: Rules) {
     const { chain, genesis } = start;
     this.start = start;
     this.reader = reader;
     const params: Params = defaultParams(genesis.validators.length);
     this.paths = new LanePaths(start);
-    this.roster = new LaneRoster(params, genesis.validators);
-    const setting = { limits: params, table: this.table, hasher: chain.hasher };
+    this.roster = new LaneRoster(rules, params, genesis.validators, genesis.settings);
+    const setting = {
+      limits: this.roster.params,
+      rules: this.roster.rules.order,
+      table: this.table,
+      hasher: chain.hasher,
+    };
     this.engine = OrderEngine.atGenesis(setting, genesis.time, genesis.validators);
     const committeeOf = () => this.roster.committee;
     this.verifier = new MessageVerifier(chain, committeeOf, nativeVerifier);
@@ -214,6 +233,8 @@ class OrderAudit {
     this.paths.advance(paths);
     this.table.takeForgotten();
     this.roster.executed(stored.outcome);
+    if (this.roster.committee.epoch !== epoch)
+      this.engine.startEpoch(this.roster.params, this.roster.rules.order);
     this.last = { digest, blockHash: stored.block.blockHash };
     return point.transactions.length;
   }
@@ -446,19 +467,35 @@ export interface RosterLane {
 
 /** E-1: Derives the validator set and the lanes of each height from the outcomes of earlier heights. */
 export class LaneRoster {
-  private readonly params: Pick<Params, "window" | "epochHeights">;
+  private readonly base: BaseParams;
+  private settings: EpochSettings;
+  /** E-11: the parameters of the current epoch. */
+  params: Params;
   committee: Committee;
   private epochEnd: number;
   private joiners: readonly Joiners[] = [];
   /** Every validator that has ever had a lane. */
   private readonly admitted = new Set<string>();
   private readonly suspendedLanes = new Set<string>();
+  private readonly baseRules: Rules;
 
-  constructor(params: Pick<Params, "window" | "epochHeights">, validators: readonly ValidatorKey[]) {
-    this.params = params;
+  constructor(
+    rules: Rules,
+    params: Params,
+    validators: readonly ValidatorKey[],
+    settings = DEFAULT_SETTINGS,
+  ) {
+    this.baseRules = rules;
+    this.base = { params, genesis: { validators } };
+    this.settings = settings;
+    this.params = epochParams(this.base, rules, settings, validators.length);
     this.committee = new Committee(Epoch.of(0), validators);
-    this.epochEnd = params.epochHeights;
+    this.epochEnd = this.params.epochHeights;
     this.admit(validators);
+  }
+
+  get rules(): Rules {
+    return rulesAt(this.baseRules, this.settings.version);
   }
 
   lanesAt(height: number): readonly RosterLane[] {
@@ -483,8 +520,9 @@ export class LaneRoster {
   /** Applies the outcome of the next height. */
   executed(outcome: OutcomeRecord): void {
     const { height, nextValidators, suspends, joiners } = outcome;
-    // A pending validator set change ends the epoch `window` heights later, unless it ends sooner anyway.
-    const isDue = suspends || nextValidators !== undefined;
+    // A pending change ends the epoch `window` heights later, unless it ends sooner anyway.
+    const isDue =
+      suspends || nextValidators !== undefined || !isSameSettings(outcome.nextSettings, this.settings);
     if (isDue) this.epochEnd = Math.min(this.epochEnd, height + this.params.window);
     this.admit(joiners);
     this.join(height, joiners);
@@ -506,12 +544,14 @@ export class LaneRoster {
     return keys.filter((key) => this.committee.indexOf(key) === undefined);
   }
 
-  private startNextEpoch({ height, nextValidators, suspended }: OutcomeRecord): void {
+  private startNextEpoch({ height, nextValidators, nextSettings, suspended }: OutcomeRecord): void {
     const keys = nextValidators ?? this.committee.keys;
     this.admit(keys);
     for (const key of suspended)
       if (this.admitted.has(bytesToKey(key))) this.suspendedLanes.add(bytesToKey(key));
     this.committee = new Committee(Epoch.of(this.committee.epoch + 1), keys);
+    this.settings = nextSettings;
+    this.params = epochParams(this.base, this.baseRules, nextSettings, keys.length);
     this.epochEnd = height + this.params.epochHeights;
     // A validator that is still joining keeps its lane across the epoch boundary.
     const joining = this.nonMembers(this.joiners.at(-1)?.keys ?? []);

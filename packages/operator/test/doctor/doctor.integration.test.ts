@@ -250,7 +250,12 @@ test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
     nodeWith([{ isConnected: false }, { isConnected: false }]),
     ["NO_QUORUM"],
   ],
-  ["peers", "a validator answers no ping", nodeWith([{ ping: undefined }]), ["PEER_SILENT"]],
+  [
+    "peers",
+    "a validator answers no ping",
+    nodeWith([{ absence: "silent" }]),
+    ["QUORUM_AT_RISK", "VALIDATOR_NOT_VOTING"],
+  ],
   ["ports", "no peer responds", nodeWith([]), ["DIAL_BACK_UNANSWERED"]],
   ["lag", "the network is far ahead", nodeWith([], { networkHeight: Height.of(500) }), ["NODE_BEHIND"]],
   ["lag", "the latest block is old", nodeWith([], { time: Nanos.of(600n * SECOND) }), ["CHAIN_STALLED"]],
@@ -297,6 +302,18 @@ test("the peers check does not ask a restored node to connect to the key that it
     });
   };
   expect([await codesWith("Acme"), await codesWith("Echo")]).toEqual([["ok"], ["PEER_DISCONNECTED"]]);
+});
+
+test("N-1040 the peers check names the node whose wire version is too old", async () => {
+  const { report, ...rest } = must(nodeWith([]).node, "a node");
+  const absentPeers = toValidatorKeys([signerOf(1).publicKey]).map((key) => ({
+    key,
+    addresses: ["/ip4/192.0.2.7/tcp/7701"],
+    failure: "WRONG_VERSION: this node needs an upgrade",
+  }));
+  const node = { ...rest, report: { ...report, absentPeers } };
+  const results = await runChecks({ ...(await examine(home, { flags: {}, env: {} })), node });
+  expect(JSON.stringify(results)).toMatch(/not connected: this node needs an upgrade.*upgrading\.md/);
 });
 
 test("if all peers have new keys, the advice names a recovery and not stopped validators", async () => {

@@ -1,3 +1,4 @@
+import { describeStall } from "@touchmark/node/membership/liveness";
 import type { Overview, OverviewValidator, StatusResponse } from "@touchmark/api";
 import { equalBytes, must, toDigest } from "@touchmark/core";
 import type { NodeStatus } from "@touchmark/node/app/node";
@@ -34,9 +35,18 @@ export function statusOf({ finality, chain }: Service, status: NodeStatus): Stat
     peers,
     fastPeriods: hasFastPeriods(chain.view) || undefined,
     halted: finality.halted,
+    stalled: describeStall(status.liveness),
     clockFault: status.clockFault,
     stateSync: status.stateSync,
+    consensus: status.consensus && shownSettings(status.consensus),
   };
+}
+
+function shownSettings({ version, params }: NonNullable<NodeStatus["consensus"]>) {
+  const { viewTimeout, inclusionDelay, batchInterval, minValidity, idleInterval } = params;
+  const times = { viewTimeout, inclusionDelay, batchInterval, minValidity, idleInterval };
+  const { blockTransactionsMax, blockBytesMax } = params;
+  return { version, ...times, blockTransactionsMax, blockBytesMax };
 }
 
 /** N-535: the validators' health would show an attacker which of them to target, so only the operator gets it. */
@@ -67,7 +77,8 @@ export async function overviewOf(service: Service, isOperator: boolean): Promise
     status: statusOf(service, status),
     networkHeight: status.networkHeight,
     ledger: {
-      ...chain.versions,
+      active: chain.versions.active,
+      scheduled: chain.versions.scheduled,
       supported: SUPPORTED_VERSION,
       secret: view.get(secretRotations, SINGLETON_KEY)?.at(-1),
     },

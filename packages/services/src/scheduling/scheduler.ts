@@ -90,7 +90,7 @@ export class Scheduler {
   throttledMs = 0;
   private throttledSince: number | undefined;
   private readonly clock: SchedulerClock;
-  private readonly clientShare: number;
+  clientShare: number;
   private readonly budgets = new Map<string, Budget>();
   private readonly queues = new Map<string, Queue>();
   private readonly busySlots = new Set<string>();

@@ -1,10 +1,11 @@
 import {
-  type Block,
   batchDigest,
+  type Block,
   blockHash,
   type Chain,
   type Cut,
   cutDigest,
+  DEFAULT_SETTINGS,
   defaultParams,
   type ExecutionResult,
   type FinalityCertificate,
@@ -13,6 +14,7 @@ import {
   type Message,
   type Params,
   type ReplicaEvent,
+  roundRobin,
   type Tip,
   type ValidatorIndex,
   type ValidatorKey,
@@ -192,6 +194,7 @@ export class RunBuilder {
     this.lanes = new LaneWriter(this.keys);
     this.set = hosts.slice(0, n);
     this.setup = {
+      electionAt: () => roundRobin,
       chain,
       params: { ...defaultParams(n), ...params },
       genesis: {
@@ -337,6 +340,7 @@ export class RunBuilder {
       stateRoot: digest("state"),
       nextTimerDue: undefined,
       nextValidators: undefined,
+      nextSettings: DEFAULT_SETTINGS,
       joiners: [],
       suspends: false,
       suspended: [],

@@ -1,7 +1,7 @@
 /**
  * Executes blocks. For each block the engine:
  *
- * 1. switches to the next validator set if the block starts an epoch (L-19);
+ * 1. starts an upgrade that is due (L-18), and switches to the next validator set if the block starts an epoch (L-19);
  * 2. runs each transaction in order, preceded by the timers due before its timestamp (L-10);
  * 3. runs the remaining timers due up to the block's `timersUntil`;
  * 4. records the block's transaction list (L-4), its hash (L-16) and its ledger header (L-34);
@@ -35,6 +35,7 @@ import { RunContext } from "./context.ts";
 import { type HandlerFault, isFatal } from "./fault.ts";
 import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
 import { BlockRing } from "./limits/block-ring.ts";
+import { updateDefaults } from "./limits/parameter-versions.ts";
 import type { Chain, SaltSource } from "./module.ts";
 import { encodeReceipts, type Receipt, type StoredSchemas, storedSchemas } from "./receipt.ts";
 import { receiptDigests, receiptsRoot } from "./receipt-digest.ts";
@@ -55,6 +56,9 @@ import {
   suspendedOf,
   suspendsAt,
 } from "./validators.ts";
+import { type ConsensusSettings, consensusSettingsOf } from "./limits/consensus-settings.ts";
+import { blockTimeOf, versions, versionsIn, versionsOf } from "./versions.ts";
+import { retryParkedTimers } from "./timers/parked-timers.ts";
 
 /** A block as delivered by consensus, with its transaction bodies. */
 export interface BlockInput {
@@ -84,6 +88,7 @@ export interface ConsensusState {
   readonly validators: readonly Uint8Array[];
   /** Undefined if the next epoch keeps the same validators. */
   readonly nextValidators: readonly Uint8Array[] | undefined;
+  readonly nextSettings: ConsensusSettings;
   readonly joiners: readonly Uint8Array[];
   readonly suspends: boolean;
   readonly suspended: readonly Uint8Array[];
@@ -177,7 +182,12 @@ export class Engine {
 
   /** Executes the next block. The writes of the previous block must already be in the store. */
   applyBlock(block: BlockInput): AppliedBlock {
-    const { commitment, reader } = this.options;
+    const { commitment, reader, registry } = this.options;
+    // N-1020: the caches hold the keyspaces and schemas of the previous custom modules.
+    if (this.execution.operations !== registry.operations) {
+      this.discardSpeculation();
+      this.execution = new Execution(this.options);
+    }
     const speculation = this.keepSpeculationOf(block);
     if (speculation === undefined) {
       const output = this.run(block, false);
@@ -275,6 +285,7 @@ function isSameBlock(a: BlockInput, b: BlockInput): boolean {
  */
 class Execution {
   readonly undo = new UndoLog();
+  readonly operations: Registry["operations"];
   /** Has the ledger secret of the last block that was started. Its hasher charges no quota. */
   salts: SaltSource;
   private readonly options: EngineOptions;
@@ -295,6 +306,7 @@ class Execution {
     const { registry, chain, reader, cacheSize = DEFAULT_CACHE_SIZE, hashSecret = NO_SECRET } = options;
     const { undo } = this;
     this.options = options;
+    this.operations = registry.operations;
     this.salts = chain;
     this.overlay = new Overlay(reader, cacheSize, hashSecret, undo);
     this.recent = new RecentTransactions(chain, hashSecret, undo);
@@ -344,14 +356,20 @@ class Execution {
     this.overlay.evict();
     this.salts = must(saltSourceAt(this.options.chain, this.overlay, height), "the ledger secret");
     this.context.salts = { ...this.context.chain, secret: this.salts.secret };
+    const rules = versionsIn(this.overlay, block);
+    if (rules.from === height) {
+      updateDefaults(this.overlay, versionsOf(this.overlay).active, rules.active);
+      this.overlay.put(versions, SINGLETON_KEY, rules);
+      // L-52: the upgrade may fix the bug that parked them.
+      retryParkedTimers(this.overlay);
+    }
     advanceEpoch(this.overlay, epoch);
     // K-2: the operators checked the new keys against the parent's state, so no timer may run first.
     if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
-    this.runner.beginBlock(height, epoch, block.blockHash);
+    this.runner.beginBlock(height, epoch, block.blockHash, rules.active);
     this.context.validatesOutput = validatesOutput;
     this.timers.beginBlock(block.timersUntil);
-    const lastTime = block.transactions.at(-1)?.time ?? block.timersUntil;
-    this.context.blockClock = lastTime > block.timersUntil ? lastTime : block.timersUntil;
+    this.context.blockClock = blockTimeOf(block);
     let clock = Nanos.of(0n);
     let done = 0;
     const sendersLeft = () =>
@@ -469,6 +487,7 @@ class Execution {
       nextTimerDue: this.timers.nextDue(overlay.get(ledgerHead, SINGLETON_KEY)?.header.time),
       validators: current,
       nextValidators: isUnchanged ? undefined : next,
+      nextSettings: consensusSettingsOf(versionsOf(overlay).active, (name) => this.context.parameter(name)),
       joiners: joinersOf(overlay),
       suspends: suspendsAt(overlay, height),
       suspended: suspendedOf(overlay),

@@ -48,25 +48,26 @@ import {
   type BusinessTime,
   currencies,
   type Entity,
+  INITIAL_VERSIONS,
   isCurrencyCode,
-  type Keyspace,
   keys,
+  type Keyspace,
   machines,
   type Op,
-  PARAMETERS,
   type ParameterName,
-  type ParameterValue,
-  type Preview,
   parameters,
+  PARAMETERS,
+  type ParameterValue,
   pausedUpTo,
   pauses,
+  type Preview,
   QUOTA_PERIOD,
-  SINGLETON_KEY,
   sessions,
+  SINGLETON_KEY,
   storeKey,
-  type VersionSchedule,
-  versionSchedule,
+  SUPPORTED_VERSION,
   versions,
+  type Versions,
 } from "@touchmark/state";
 import { costIn, submitForCompany } from "./approvals.ts";
 import { batchesOf } from "./batches.ts";
@@ -275,6 +276,7 @@ export class TaskClient {
   readonly hasher: StreamHasher;
   readonly store: RunStore;
   readonly submitter: Submitter;
+  private knownVersion = 1;
   private readonly formats = new Map<string, CurrencyFormat>();
   private readonly questions = new Confirmations();
   private readonly storage = new StorageWatch(this);
@@ -398,10 +400,15 @@ export class TaskClient {
     return (await this.get(parameters, number))?.value ?? defaultValue;
   }
 
-  /** L-18: the proven ledger versions, and the height of the state that has them. */
-  async ledgerVersions(): Promise<VersionSchedule & { readonly height: number }> {
-    const { value, height } = await this.readFresh((it) => this.light.read(versions, SINGLETON_KEY, it));
-    return { ...versionSchedule(value, height), height };
+  /** L-18: the proven ledger version, custom modules and scheduled upgrade. */
+  async ledgerVersions(): Promise<Versions> {
+    return (await this.get(versions, SINGLETON_KEY)) ?? INITIAL_VERSIONS;
+  }
+
+  /** L-1020: the version whose permissions apply. Versions only rise, so the newest one is not read again. */
+  async activeVersion(): Promise<number> {
+    if (this.knownVersion < SUPPORTED_VERSION) this.knownVersion = (await this.ledgerVersions()).active;
+    return this.knownVersion;
   }
 
   /** Looks up a currency code in any case. Without a code, returns the network's only currency. */
