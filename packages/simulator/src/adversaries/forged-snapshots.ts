@@ -43,7 +43,8 @@ class SnapshotForger implements Adversary {
   private respond(to: ValidatorKey, request: Message): readonly Effect[] {
     const send = (message: Message): Effect => ({ kind: "send", to, message });
     if (request.kind === "getChunks") return this.chunks(request).map(send);
-    if (request.kind === "getSnapshot" || request.kind === "ping") return this.offers(request.epoch).map(send);
+    if (request.kind === "getSnapshot" || request.kind === "ping")
+      return this.offers(request.epoch).map(send);
     if (request.kind !== "getBlock") return [];
     const previous = this.checkpoints.findLast((it) => it.manifest.height < request.height);
     return this.offers(previous?.manifest.epoch ?? Epoch.min).map(send);
@@ -58,7 +59,9 @@ class SnapshotForger implements Adversary {
     if (message.kind === "final" && message.liveHash !== undefined) return this.votes(message);
     if (message.kind !== "ping") return [effect];
     this.context.reportAttack("claimed a height that does not exist");
-    return [{ ...effect, message: { ...message, height: Height.of(message.height + CLAIMED_HEIGHTS_AHEAD) } }];
+    return [
+      { ...effect, message: { ...message, height: Height.of(message.height + CLAIMED_HEIGHTS_AHEAD) } },
+    ];
   }
 
   /** Most votes stay valid, because the chain needs them to leave a correct host behind. */
@@ -105,7 +108,8 @@ class SnapshotForger implements Adversary {
       const entries = checkpoint?.chunks[index]?.entries();
       if (entries === undefined) return [];
       const chunk = { kind: "chunk", height, index, entries } as const;
-      const attack = this.chunkAttack === "mix" ? prng.pick(["falsify", "withhold", "none"]) : this.chunkAttack;
+      const attack =
+        this.chunkAttack === "mix" ? prng.pick(["falsify", "withhold", "none"]) : this.chunkAttack;
       if (attack === "none") return [chunk, chunk];
       reportAttack(attack === "withhold" ? "withheld a chunk" : "sent a false chunk");
       if (attack === "withhold") return [];
