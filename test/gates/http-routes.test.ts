@@ -1,5 +1,6 @@
 /** Which tasks and filters the integration server has. The stories check the order of each task's steps. */
 
+import { valueAt } from "@touchmark/core";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { LOCAL_REASONS, taskAndReadRoutes } from "@touchmark/integrations";
@@ -33,7 +34,7 @@ test("no task with a route needs a local value, or a chip or a key that the comp
     if (needsValue || main === undefined || roleCovers(["integration"], main, SUPPORTED_VERSION))
       return needsValue;
     const { by, carriesFileKey } = registry.operation(main);
-    return carriesFileKey || by?.includes("key") === false;
+    return carriesFileKey || valueAt(by, SUPPORTED_VERSION)?.includes("key") === false;
   });
   expect(blocked.map((it) => it.name)).toEqual([]);
 });

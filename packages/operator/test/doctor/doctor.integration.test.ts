@@ -273,6 +273,7 @@ test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
     }),
     ["SECRET_OUTDATED"],
   ],
+  ["versions", "a build has other rules", nodeWith([{ hasOtherRules: true }]), ["PEER_RULES_DIFFER"]],
   ["versions", "one validator claims a newer release", nodeWith([{ release: "99.0.0" }]), ["ok"]],
   [
     "versions",
