@@ -1,0 +1,31 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { type HttpOptions, HttpServer } from "../../packages/integrations/src/server/http.ts";
+import { issueCertificate } from "../../packages/node/test/config/certificate.ts";
+import { statusOf } from "../../packages/services/test/api/http/raw-http.ts";
+import { claimPorts } from "../support/ports.ts";
+
+test("N-1005 the integration server adopts a renewed certificate, and keeps it if the next one is invalid", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const { cert, key, ca } = issueCertificate(directory);
+  const port = await claimPorts(1);
+  const settings = {
+    host: "127.0.0.1",
+    port,
+    trustedProxies: [],
+    tls: { certificateFile: cert, keyFile: key },
+  };
+  const log = { info: vi.fn(), warn: vi.fn() };
+  const server = new HttpServer({ settings, log } as unknown as HttpOptions);
+  onTestFinished(() => server.close());
+  await server.listen();
+  issueCertificate(directory);
+  server.reloadCertificate();
+  writeFileSync(cert, "");
+  server.reloadCertificate();
+  expect(log.warn).toHaveBeenCalledExactlyOnceWith(expect.stringContaining("keeps its previous certificate"));
+  expect(await statusOf(`https://127.0.0.1:${port}/`, { ca: readFileSync(ca) })).toBe(404);
+});
