@@ -54,5 +54,5 @@ export const ADVERSARIES: ReadonlyMap<string, CreateAdversary> = new Map<string,
   ["bogus-tips", createBogusTips],
   ["false-finals", createFalseFinals],
   [CORRUPTED_MESSAGES, createCorruptedMessages],
-[FORGED_SNAPSHOTS, createForgedSnapshots],
+  [FORGED_SNAPSHOTS, createForgedSnapshots],
 ]);

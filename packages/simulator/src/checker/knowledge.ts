@@ -41,10 +41,10 @@ export class Knowledge {
     return this.statements.has(textOf(voteStatement("prepare", at, digest)));
   }
 
-/** Whether a later view has certified another cut at this height. */
-isSuperseded({ height, view }: VotePosition, digest: string): boolean {
-return [...(this.certified.get(height) ?? [])].some(([later, cut]) => later > view && cut !== digest);
-}
+  /** Whether a later view has certified another cut at this height. */
+  isSuperseded({ height, view }: VotePosition, digest: string): boolean {
+    return [...(this.certified.get(height) ?? [])].some(([later, cut]) => later > view && cut !== digest);
+  }
 
   isCommitted(at: VotePosition, digest: string): boolean {
     return this.statements.has(textOf(voteStatement("commit", at, digest)));
@@ -121,17 +121,17 @@ return [...(this.certified.get(height) ?? [])].some(([later, cut]) => later > vi
 
   private addPrepared(it: Omit<PrepareCertificate, "signers">): void {
     this.statements.add(textOf(voteStatement("prepare", it, bytesToKey(it.digest))));
-this.addCertified(it);
-}
+    this.addCertified(it);
+  }
 
-private addCertified({ height, view, digest }: Omit<PrepareCertificate, "signers">): void {
-const cuts = this.certified.get(height) ?? new Map<number, string>();
-this.certified.set(height, cuts.set(view, bytesToKey(digest)));
-}
+  private addCertified({ height, view, digest }: Omit<PrepareCertificate, "signers">): void {
+    const cuts = this.certified.get(height) ?? new Map<number, string>();
+    this.certified.set(height, cuts.set(view, bytesToKey(digest)));
+  }
 
   private addCommitted(it: Omit<PrepareCertificate, "signers">): void {
     this.statements.add(textOf(voteStatement("commit", it, bytesToKey(it.digest))));
-this.addCertified(it);
+    this.addCertified(it);
     this.committed.add(bytesToKey(it.digest));
   }
 

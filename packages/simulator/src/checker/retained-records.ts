@@ -22,7 +22,9 @@ function newestOf(records: readonly WalEntry[], key: string, epoch: number): rea
     if (message?.kind !== "viewChange" && message?.kind !== "newView") return [];
     return { name: `${it.kind} ${message.kind}`, epoch: Number(message.epoch), number: Number(message.view) };
   });
-  const sorted = positions.filter((it) => it.epoch >= epoch).sort((a, b) => a.epoch - b.epoch || a.number - b.number);
+  const sorted = positions
+    .filter((it) => it.epoch >= epoch)
+    .sort((a, b) => a.epoch - b.epoch || a.number - b.number);
   return [...new Map(sorted.map((it) => [it.name, `${it.name} ${it.number} in epoch ${it.epoch}`])).values()];
 }
 
@@ -37,8 +39,12 @@ export function* lostRecords(
   const kept = new Set(retained);
   for (const record of earlier.filter((it) => !kept.has(it))) {
     const height = heightOf(record) ?? 0;
-    if (height > state.height && !hasFinality(retained, record)) yield `a ${record.kind} record of height ${height}`;
-    if (record.kind === "batch" && record.batch.seq > (lanes.get(bytesToKey(record.batch.lane))?.tip.seq ?? 0))
+    if (height > state.height && !hasFinality(retained, record))
+      yield `a ${record.kind} record of height ${height}`;
+    if (
+      record.kind === "batch" &&
+      record.batch.seq > (lanes.get(bytesToKey(record.batch.lane))?.tip.seq ?? 0)
+    )
       yield `the uncovered batch ${record.batch.seq}`;
     if (record.kind === "evidence" && lanes.get(bytesToKey(record.evidence.first.lane))?.dead !== true)
       yield "evidence against a validator that is not suspended";
@@ -49,14 +55,21 @@ export function* lostRecords(
   // S-3: the host may be the only correct one that can supply a body that it has sighted.
   const sighted = [
     ...(state.lanes.find((it) => bytesToKey(it.key) === key)?.live ?? []),
-    ...retained.flatMap((it) => (it.kind === "batch" && bytesToKey(it.batch.lane) === key ? it.batch.sightings : [])),
+    ...retained.flatMap((it) =>
+      it.kind === "batch" && bytesToKey(it.batch.lane) === key ? it.batch.sightings : [],
+    ),
   ];
-  const bodies = new Set(retained.flatMap((it) => (it.kind === "body" ? bytesToKey(it.transaction.txid) : [])));
+  const bodies = new Set(
+    retained.flatMap((it) => (it.kind === "body" ? bytesToKey(it.transaction.txid) : [])),
+  );
   if (sighted.map((it) => bytesToKey(it.txid)).some((it) => isPending(it) && !bodies.has(it)))
     yield "the body of a pending transaction in its own lane";
 }
 
 /** Recovery copies the certificate of a checkpoint that it skips, so equal records need not be identical. */
 function hasFinality(records: readonly WalEntry[], wanted: WalEntry): boolean {
-  return wanted.kind === "finality" && records.some((it) => it.kind === "finality" && it.finality === wanted.finality);
+  return (
+    wanted.kind === "finality" &&
+    records.some((it) => it.kind === "finality" && it.finality === wanted.finality)
+  );
 }

@@ -54,10 +54,15 @@ function parseWait(tokens: Tokens, maxHost: number): BareStep {
 }
 
 function parseCheckpointWait(tokens: Tokens, maxHost: number): BareStep {
-const hosts = parseAt(tokens, maxHost);
-const stage = CHECKPOINT_STAGES.find((it) => tokens.accept(`is ${it}`));
-if (stage === undefined) throw tokens.error(`expected "is" and one of ${CHECKPOINT_STAGES.join(", ")}`);
-return { kind: "waitForCheckpoint", hosts, stage, within: tokens.accept("within") ? tokens.duration() : WAIT };
+  const hosts = parseAt(tokens, maxHost);
+  const stage = CHECKPOINT_STAGES.find((it) => tokens.accept(`is ${it}`));
+  if (stage === undefined) throw tokens.error(`expected "is" and one of ${CHECKPOINT_STAGES.join(", ")}`);
+  return {
+    kind: "waitForCheckpoint",
+    hosts,
+    stage,
+    within: tokens.accept("within") ? tokens.duration() : WAIT,
+  };
 }
 
 function parseAction(tokens: Tokens, maxHost: number): BareStep {
@@ -71,7 +76,7 @@ function parseAction(tokens: Tokens, maxHost: number): BareStep {
   for (const kind of ["crash", "restart"] as const) {
     if (tokens.accept(kind)) return { kind, hosts: tokens.numbers("a host number", maxHost) };
   }
-if (tokens.accept("wait until checkpoint")) return parseCheckpointWait(tokens, maxHost);
+  if (tokens.accept("wait until checkpoint")) return parseCheckpointWait(tokens, maxHost);
   if (tokens.accept("wait until")) return parseWait(tokens, maxHost);
   if (tokens.accept("slow")) return parseSlowdown(tokens, maxHost);
   if (tokens.accept("wipe")) {

@@ -70,7 +70,12 @@ export type Step = { readonly line: number; readonly text: string } & (
       readonly stage: Stage;
       readonly within: SimTime;
     }
-| { readonly kind: "waitForCheckpoint"; readonly hosts: readonly number[] | undefined; readonly stage: (typeof CHECKPOINT_STAGES)[number]; readonly within: SimTime }
+  | {
+      readonly kind: "waitForCheckpoint";
+      readonly hosts: readonly number[] | undefined;
+      readonly stage: (typeof CHECKPOINT_STAGES)[number];
+      readonly within: SimTime;
+    }
   | { readonly kind: "ready"; readonly host: number; readonly to: readonly number[] }
   | { readonly kind: "traffic"; readonly rule: TrafficRule }
   | { readonly kind: "release"; readonly filter: TrafficFilter | undefined }

@@ -157,11 +157,15 @@ export class WalTruncator {
     const { disk, executor, prng } = this;
     const checkpointIndex = disk.size - 1;
     disk.whenDurable(() => {
-onStage("synced");
+      onStage("synced");
       executor.whenDurable(finality.height, () => {
         disk.deleteBefore(prng.below(checkpointIndex + 1));
-onStage("flushed");
-        this.after(prng.below(SECOND_STEP_DELAY_MAX), () => {disk.deleteBefore(checkpointIndex); onStage("truncated");});
-});});
+        onStage("flushed");
+        this.after(prng.below(SECOND_STEP_DELAY_MAX), () => {
+          disk.deleteBefore(checkpointIndex);
+          onStage("truncated");
+        });
+      });
+    });
   }
 }
