@@ -145,7 +145,7 @@ async function discard(worker: Worker, to: string): Promise<void> {
 
 /** What the admin socket reports about a running node. A paused node reports only `paused` and `disks`. */
 function statusOf(node: TouchmarkNode, host: HostMonitor) {
-  const { key, genesis, liveness, ...rest } = node.status();
+  const { key, genesis, liveness, consensus: _, ...rest } = node.status();
   return {
     ...rest,
     blockAgeSeconds: Math.floor(liveness.blockAgeSeconds),
