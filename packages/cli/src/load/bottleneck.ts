@@ -110,7 +110,7 @@ function usagesOf(histories: readonly History[], window: Window): readonly Usage
 
 function evidenceOf(resources: Resources, window: Window) {
   const [nodes, generators] = [usagesOf(resources.nodes, window), usagesOf(resources.generators, window)];
-  const stages = nodes.flatMap((it) => Object.entries(it.stageMs));
+  const stages = nodes.flatMap((it) => Object.entries(it.stageMs ?? {}));
   const slowest = maxBy(stages, ([, ms]) => ms);
   const seconds = (ms: number) => Math.round(ms / MS_PER_SECOND);
   return {

@@ -66,7 +66,7 @@ export async function readMetrics({ url, authorization }: MetricsSource): Promis
   const signal = AbortSignal.timeout(SCRAPE_TIMEOUT_MS);
   try {
     const headers = authorization === undefined ? {} : { authorization };
-    const response = await nodeFetch(url, { method: "GET", headers, signal, redirect: "error" });
+    const response = await nodeFetch(url, { method: "GET", headers, signal });
     let text = "";
     for await (const chunk of response.chunks?.() ?? []) {
       text += Buffer.from(chunk).toString("latin1");

@@ -130,7 +130,7 @@ export interface RunIdentity {
 }
 
 export function printReport(
-  { out, isJson }: Session,
+  { out, isJson, isCsv }: Session,
   run: Measurements,
   { resources, limitedBy, missed, warnings }: Findings,
   identity: RunIdentity,
@@ -159,9 +159,10 @@ export function printReport(
   }
   out.record({ ...identity, ...totalsOf(run) });
   const list = (table: string, columns: readonly string[], rows: readonly Row[]) => {
+    if (rows.length === 0 && !isCsv) return;
     out.note("");
     const all = rows.map((it) => ({ ...it, limitedBy: limitedBy.summary }));
-    out.list(columns, all, `No ${table} were measured.`, { table, csvColumns: ["limitedBy"] });
+    out.list(columns, all, "", { table, csvColumns: ["limitedBy"] });
   };
   list(
     "stages",

@@ -27,7 +27,8 @@ export interface Usage {
   readonly memoryMb: number;
   /** How much of the time a request waited because of `api.client-time-percent`. */
   readonly throttledPercent: number;
-  readonly stageMs: Readonly<Record<string, number>>;
+  /** Undefined without transactions. */
+  readonly stageMs: Readonly<Record<string, number>> | undefined;
 }
 
 interface Interval extends Window {
@@ -94,7 +95,7 @@ export class History {
       busyPercent: Math.min(100, percent(busiest)),
       memoryMb: Math.round(Math.max(...parts.map((it) => it.after.get(MEMORY) ?? 0)) / BYTES_PER_MB),
       throttledPercent: Math.min(100, percent('api_throttled_seconds_total{kind="client_time"}')),
-      stageMs: Object.fromEntries(stages),
+      stageMs: stages.length === 0 ? undefined : Object.fromEntries(stages),
     };
   }
 }

@@ -4,7 +4,7 @@ import { JSON_TYPE } from "@touchmark/api";
 import { InputError } from "@touchmark/client";
 import { must } from "@touchmark/core";
 import { APPROVAL_PENDING } from "@touchmark/tasks";
-import { DOMAINS, findTask } from "@touchmark/tasks/internal/domains";
+import { DOMAINS, findTask, loadTasks } from "@touchmark/tasks/internal/domains";
 import { listsOf, readsIn, readsOf } from "@touchmark/tasks/internal/reads";
 import { loadSharedReads } from "@touchmark/tasks/internal/views";
 import { Requests } from "../journal/requests.ts";
@@ -61,8 +61,10 @@ async function servedReads(passportUrl: string): Promise<readonly Operation[]> {
 
 /** The routes of all domains, for a caller that has no server. */
 export async function taskAndReadRoutes(): Promise<readonly Omit<Operation, "handle">[]> {
-  const writes = Object.values(DOMAINS).map(async ({ name, load }) =>
-    (await load()).filter((it) => it.localReason === undefined).map((it) => taskRoute(name, it)),
+  const writes = Object.values(DOMAINS).map(async (domain) =>
+    (await loadTasks(domain))
+      .filter((it) => it.localReason === undefined)
+      .map((it) => taskRoute(domain.name, it)),
   );
   return [...(await Promise.all(writes)).flat(), ...(await servedReads(""))];
 }
@@ -108,8 +110,8 @@ async function start(server: ServerContext): Promise<void> {
     ...(await servedReads(server.settings.nodeUrl)),
   ];
   const dryRuns = new ConcurrencyLimit("dry runs");
-  for (const [domain, { load }] of Object.entries(DOMAINS))
-    for (const task of await load())
+  for (const [domain, declaration] of Object.entries(DOMAINS))
+    for (const task of await loadTasks(declaration))
       if (task.localReason === undefined)
         operations.push(taskOperation({ server, requests, uploads, dryRuns }, domain, task));
   const domains = new DisabledDomains(server.client);

@@ -1,5 +1,5 @@
 import type { AnyTask } from "@touchmark/tasks";
-import { DOMAINS } from "@touchmark/tasks/internal/domains";
+import { DOMAINS, loadTasks } from "@touchmark/tasks/internal/domains";
 import { bestMatches, isTaskFor } from "@touchmark/tasks/internal/forms";
 import { useMe } from "../account/account.ts";
 import { findDeclared, isEnabled } from "../declarations/registry.ts";
@@ -37,6 +37,7 @@ export function useTaskFilter(): (task: AnyTask) => boolean {
 /** The tasks of each enabled domain. */
 export function useDomainTasks() {
   const domains = Object.values(DOMAINS).filter((it) => isEnabled(it.name));
-  const read = () => Promise.all(domains.map(async ({ title, load }) => ({ title, tasks: await load() })));
+  const read = () =>
+    Promise.all(domains.map(async (it) => ({ title: it.title, tasks: await loadTasks(it) })));
   return useLoad(read, [domains.length]);
 }

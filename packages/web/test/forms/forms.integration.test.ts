@@ -1,7 +1,7 @@
 /** Each form, in each of its variants, produces an input that its task accepts. */
 import { must } from "@touchmark/core";
 import type { Entries } from "@touchmark/tasks";
-import { DOMAINS } from "@touchmark/tasks/internal/domains";
+import { DOMAINS, loadTasks } from "@touchmark/tasks/internal/domains";
 import { createPart, setBill } from "@touchmark/tasks/parts";
 import { checkCode, createCodes } from "@touchmark/tasks/units";
 import { h } from "preact";
@@ -34,9 +34,9 @@ async function openAs(name: string): Promise<Screen> {
 // The channel tasks need a channel, so test/e2e/web/channels.test.ts checks their forms.
 test.each(Object.entries(DOMAINS).filter(([name]) => name !== "channels"))(
   "the generated forms of %s produce inputs that their tasks accept",
-  async (_, { load }) => {
+  async (_, domain) => {
     const screen = await openAs("mia");
-    for (const task of await load())
+    for (const task of await loadTasks(domain))
       if (hasGeneratedForm(task)) await checkGeneratedForm(screen, task, answers, LINKED[task.name]);
   },
 );
