@@ -59,8 +59,8 @@ test.each([
     { kind: "design.repriced", version: "v" },
   ],
   [
-    { kind: "upgrade.cancelled", upgrade: { kind: "version", version: 2 } },
-    { kind: "upgrade.cancelled", upgrade: { kind: "version", version: 2 } },
+    { kind: "upgrade.cancelled", upgrade: { kind: "ledger", version: 2 } },
+    { kind: "upgrade.cancelled", upgrade: { kind: "ledger", version: 2 } },
   ],
 ])("the event %j is shown as %j", (event, shown) => {
   expect(shownJson(registry.eventSchema.shape, event)).toEqual(shown);

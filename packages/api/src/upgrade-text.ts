@@ -4,7 +4,7 @@ import { quorumOf, type ScheduledUpgrade, type Upgrade } from "@touchmark/state"
 import type { ValidatorVersion } from "./endpoints/node.ts";
 
 export function upgradeToText(upgrade: Upgrade): string {
-  if (upgrade.kind === "version") return `ledger version ${upgrade.version}`;
+  if (upgrade.kind === "ledger") return `ledger version ${upgrade.version}`;
   const { name, version, digest } = upgrade.module;
   return `module ${name}@${version} (${bytesToHex(digest)})`;
 }

@@ -15,10 +15,12 @@ import * as api from "@touchmark/state/module";
 import { moduleLabel } from "./module-directory.ts";
 import { ModuleError } from "./module-error.ts";
 import type { ModulePackage } from "./module-package.ts";
+import { pathToFileURL } from "node:url";
 
 const API_NAME = "@touchmark/state/module";
-const SCHEME = "touchmark-module:";
-const API_URL = `${SCHEME}api`;
+/** No such directory exists, but `require` gives every module a file URL. */
+const BASE_URL = pathToFileURL("/touchmark-module/").href;
+const API_URL = `${BASE_URL}api`;
 
 /** The sources that the hooks serve, by URL. Empty until the first module is loaded. */
 const sources = new Map<string, string>();
@@ -27,7 +29,7 @@ const sources = new Map<string, string>();
 function addHooks(): void {
   registerHooks({
     resolve(specifier, context, next) {
-      if (context.parentURL?.startsWith(SCHEME) !== true)
+      if (context.parentURL?.startsWith(BASE_URL) !== true)
         return sources.has(specifier) ? { url: specifier, shortCircuit: true } : next(specifier, context);
       if (specifier === API_NAME) return { url: API_URL, shortCircuit: true };
       throw new Error(`it imports ${specifier}, but may import only ${API_NAME}. Bundle it into one file`);
@@ -55,7 +57,7 @@ function linkApi(): void {
 function evaluate(module: ModulePackage): CustomModule {
   linkApi();
   try {
-    const url = `${SCHEME}${encodeURIComponent(module.name)}/${bytesToHex(module.digest)}`;
+    const url = `${BASE_URL}${bytesToHex(module.digest)}`;
     const exported: unknown = importSource(url, new TextDecoder().decode(module.code)).default;
     if (isCustomModule(exported)) return exported;
     throw new Error("its default export must be the result of customModule()");

@@ -13,6 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
+import { Spec, Validation } from "@cyclonedx/cyclonedx-library";
 import { Api, readEvents } from "@touchmark/client";
 import { signerOf } from "@touchmark/client/keys";
 import { readKeyFile } from "@touchmark/client/native";

@@ -83,7 +83,7 @@ const blockCommand = command("chain block [height]", {
 
 function versionFields({ active, modules, scheduled, supported, validators }: LedgerVersions): Row {
   const counts = Map.groupBy(validators, (it) => it.supported ?? "unknown");
-  const isOutdated = scheduled?.upgrade.kind === "version" && scheduled.upgrade.version > supported;
+  const isOutdated = scheduled?.upgrade.kind === "ledger" && scheduled.upgrade.version > supported;
   return {
     ledgerVersion: active,
     modules: modules.map(moduleLabel).join(", ") || undefined,

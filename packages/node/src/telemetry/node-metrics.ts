@@ -241,7 +241,7 @@ export class NodeMetrics {
     this.upgradeReady.reset();
     if (scheduled === undefined) return;
     const { upgrade, ready } = scheduled;
-    if (upgrade.kind === "version") this.ledgerVersion.set({ stage: "scheduled" }, upgrade.version);
+    if (upgrade.kind === "ledger") this.ledgerVersion.set({ stage: "scheduled" }, upgrade.version);
     for (const { key, participant } of votersOf(view)) {
       const name = view.get(participants, participant)?.name ?? bytesToHex(key);
       this.upgradeReady.set({ name }, ready.some((it) => equalBytes(it, key)) ? 1 : 0);

@@ -20,7 +20,7 @@ test("N-41 a scheduled unsupported version is logged once an hour", () => {
   const watch = watchLedgerVersion(viewOf(store), { warn: (_, fields) => warnings.push(fields) });
   vi.advanceTimersByTime(3_600_000);
   expect(warnings).toEqual([]);
-  const upgrade = { kind: "version", version: 99 } as const;
+  const upgrade = { kind: "ledger", version: 99 } as const;
   const record = { ...INITIAL_VERSIONS, scheduled: { upgrade, time: Nanos.min, ready: [] } };
   store.write([{ key: storeKey(versions, SINGLETON_KEY), value: encode(versions.value, record) }]);
   vi.advanceTimersByTime(2 * 3_600_000);

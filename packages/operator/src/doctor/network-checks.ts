@@ -237,7 +237,7 @@ export const checkVersions = withNode(({ overview }, { shell }) => {
     const { upgrade, ready } = ledger.scheduled;
     const activation = `A vote has scheduled ${scheduleToText(ledger.scheduled)}`;
     const isReady = (key: Uint8Array) => ready.some((it) => equalBytes(it, key));
-    if (upgrade.kind === "version" && upgrade.version > ledger.supported) {
+    if (upgrade.kind === "ledger" && upgrade.version > ledger.supported) {
       const message = `${activation}. This node supports only version ${ledger.supported}, and will stop then.`;
       findings.push(
         critical("UPGRADE_REQUIRED", message, shell.andRestart(`Install a newer release. ${UPGRADE}`)),

@@ -34,7 +34,7 @@ const UNKNOWN_RECORD: Entry = { key: Uint8Array.of(0x70, 0, 1), value: Uint8Arra
 /** Version 99 is active, or starts with the next block. */
 function laterVersion(stage: "active" | "due"): Entry {
   const scheduled = {
-    upgrade: { kind: "version", version: 99 },
+    upgrade: { kind: "ledger", version: 99 },
     time: Nanos.min,
     ready: start.genesis.validators,
   } as const;

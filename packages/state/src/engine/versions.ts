@@ -43,7 +43,7 @@ export function requiredVersion(
 const WITHDRAWN_MAX = 1_024;
 
 export const upgradeSchema = variant({
-  version: [1, { version: integer(2, VERSION_MAX) }],
+  ledger: [1, { version: integer(2, VERSION_MAX) }],
   module: [2, { module: customModuleEntry }],
 });
 export type Upgrade = ValueOf<typeof upgradeSchema>;
@@ -133,7 +133,7 @@ export function versionsIn(state: StateView, block: BlockTiming): Versions {
   if (blockTimeOf(block) < scheduled.time || !hasReadyQuorum(state, scheduled)) return before;
   const { upgrade } = scheduled;
   const started = { ...before, from: block.height, scheduled: undefined };
-  return upgrade.kind === "version"
+  return upgrade.kind === "ledger"
     ? { ...started, active: upgrade.version }
     : { ...started, modules: withModule(before.modules, upgrade.module) };
 }

@@ -147,7 +147,7 @@ function unwrap<T>(result: Result<T>): T {
   return result;
 }
 
-test("N-470 a snapshot carries custom records, and cannot be imported without their module", () => {
+test("N-470 a snapshot carries custom records, and can be downloaded before their module is loaded", () => {
   setCustomModules([tips()]);
   const ledger = new Ledger();
   const { chain, genesisWrites } = ledger;
@@ -169,7 +169,7 @@ test("N-470 a snapshot carries custom records, and cannot be imported without th
   expect(unwrap(StateStore.open(chain, target)).head).toEqual(snapshot.head);
 
   setCustomModules([]);
-  expect(() => importInto(new MemoryStore())).toThrow("CHUNK_KEYSPACE");
+  expect(() => importInto(new MemoryStore())).not.toThrow();
 });
 
 test("a story that differs from the result throws with its line, and the module is removed again", () => {

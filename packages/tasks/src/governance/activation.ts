@@ -63,7 +63,7 @@ export async function activationOutlook(
   const upgrade = upgradeOf(action);
   const isScheduled = scheduled !== undefined && isSameUpgrade(scheduled.upgrade, upgrade);
   const reports =
-    upgrade.kind === "version" && !isScheduled
+    upgrade.kind === "ledger" && !isScheduled
       ? validators.map((it) => ({ ...it, isReady: (it.supported ?? 0) >= upgrade.version }))
       : validators;
   const delay = await client.parameter("versionDelay");
@@ -78,7 +78,7 @@ export async function activationOutlook(
   ];
   return {
     expected: `${timeToText(action.time)}, or later if too few validators are ready`,
-    support: isScheduled || upgrade.kind === "version" ? readinessToText(reports) : undefined,
+    support: isScheduled || upgrade.kind === "ledger" ? readinessToText(reports) : undefined,
     warnings: warnings.filter((it) => it !== false),
   };
 }

@@ -443,7 +443,7 @@ export const proposeVersion = proposalTask({
     const timing = await upgradeTiming(client, input);
     const upgrade = (await client.ledgerVersions()).scheduled?.upgrade;
     // Missing support is the usual reason for a postponement.
-    const isScheduled = upgrade?.kind === "version" && upgrade.version === version;
+    const isScheduled = upgrade?.kind === "ledger" && upgrade.version === version;
     if (!allowUnsupported && !isScheduled) await requireSupport(client, version);
     return { kind: "version.activate", version, ...timing };
   },

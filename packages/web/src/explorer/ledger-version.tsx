@@ -7,7 +7,7 @@ export function ActivationNotice({ versions }: { readonly versions: LedgerVersio
   const next = versions?.scheduled;
   if (versions === undefined || next === undefined) return null;
   const { validators, supported } = versions;
-  const isOutdated = next.upgrade.kind === "version" && supported < next.upgrade.version;
+  const isOutdated = next.upgrade.kind === "ledger" && supported < next.upgrade.version;
   return (
     <Notice
       tone={isOutdated || validators.some((it) => !it.isReady) ? "warning" : "info"}

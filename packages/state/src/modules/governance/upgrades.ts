@@ -42,7 +42,7 @@ const upgradeReadySet = event(
 
 export function upgradeOf(action: UpgradeAction): Upgrade {
   return action.kind === "version.activate"
-    ? { kind: "version", version: action.version }
+    ? { kind: "ledger", version: action.version }
     : { kind: "module", module: action.module };
 }
 
@@ -56,7 +56,7 @@ function requireScheduled(ctx: Context) {
 
 function requireNew(ctx: Context, upgrade: Upgrade): void {
   const { active, modules } = versionsOf(ctx);
-  if (upgrade.kind === "version") {
+  if (upgrade.kind === "ledger") {
     check(upgrade.version > active, "VERSION_ORDER");
     return;
   }

@@ -189,6 +189,6 @@ export function activation(ledger: Ledger, notice: bigint, { version = 100, waiv
 }
 
 export function declareReady(ledger: Ledger, by: string, { version = 100, isReady = true } = {}): Receipt {
-  const upgrade = { kind: "version", version } as const;
+  const upgrade = { kind: "ledger", version } as const;
   return ledger.send(`validator of ${by}`, { kind: "validator.setUpgradeReady", upgrade, isReady });
 }

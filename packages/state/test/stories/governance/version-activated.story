@@ -9,7 +9,7 @@ when | who                | action | result
 =    | Cert               | proposal.vote proposal=next approves=yes | ok
 +1 s | clock              | waits | runs proposal.executes proposal=next; upgrade.scheduled startsAt=@9 d
 +1 s | Reg                | validator.rotate key=key(validator of Reg) newKey=key(node2) proof=possession(validator, node2, Reg) | ok
-+1 s | Reg with key node2 | validator.setUpgradeReady upgrade={version version=100} isReady=yes | ok; validator.upgradeReadySet participant=Reg
++1 s | Reg with key node2 | validator.setUpgradeReady upgrade={ledger version=100} isReady=yes | ok; validator.upgradeReadySet participant=Reg
 +1 s | Reg                | proposal.open action={upgrade.cancel} closesAt=+1 d -> prop cancel | ok
 =    | Reg2               | proposal.vote proposal=cancel approves=yes | ok
 =    | Cert               | proposal.vote proposal=cancel approves=yes | ok

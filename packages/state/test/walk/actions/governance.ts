@@ -147,7 +147,7 @@ function setNextSecret(world: World): WalkAction {
 function setUpgradeReady(world: World): WalkAction {
   const { scheduled } = versionsOf(world.store.view);
   const [ready] = scheduled?.ready ?? [];
-  const upgrade = scheduled?.upgrade ?? { kind: "version", version: 2 };
+  const upgrade = scheduled?.upgrade ?? { kind: "ledger", version: 2 };
   const op = { kind: "validator.setUpgradeReady", upgrade, isReady: ready === undefined } as const;
   return { sender: ready ?? world.pick(members(world)).key, op };
 }

@@ -184,9 +184,9 @@ function licence(world: World): Action {
 
 /**
  * A fault ends a walk, so no timer is ever parked. The oracle does not model pauses. A walk starts with every
- * domain enabled.
+ * domain enabled, and loads no custom module.
  */
-type WalkedKind = Exclude<ActionKind, `timer.${string}` | "domain.enable">;
+type WalkedKind = Exclude<ActionKind, `timer.${string}` | "domain.enable" | "module.activate">;
 
 const ACTIONS: Readonly<Record<WalkedKind, readonly [weight: number, draw: DrawAction]>> = {
   "validator.add": [
