@@ -50,6 +50,8 @@ export interface BundleOptions {
   readonly directory: string;
   /** For a published package: the directory that `directory` corresponds to in the repository. */
   readonly publishedAs?: string;
+  /** Replaces the contents of source files, by absolute path. */
+  readonly sources?: ReadonlyMap<string, string>;
 }
 
 /** In a checkout, only the package that depends on a native package can resolve its name. */
@@ -116,7 +118,7 @@ function rewriteSourceUrls(location: string): Plugin {
   };
 }
 
-export async function bundle({ programs, directory, publishedAs }: BundleOptions): Promise<void> {
+export async function bundle({ programs, directory, publishedAs, sources }: BundleOptions): Promise<void> {
   const isCliOnly = Object.keys(programs).join() === "touchmark";
   const isNodeOnly = !("touchmark" in programs);
   const patterns = [...(isNodeOnly ? [] : [CLI_WORKERS]), ...(isCliOnly ? [] : [NODE_WORKERS])];
@@ -130,6 +132,7 @@ export async function bundle({ programs, directory, publishedAs }: BundleOptions
     platform: "node",
     external: [...(isPublished ? NATIVE_PACKAGES : []), ...(isNodeOnly ? UNUSED_BY_NODE : [])],
     plugins: [
+      sources === undefined ? [] : { name: "replace-sources", load: (id) => sources.get(id) },
       rewriteSourceUrls(publishedAs ?? directory),
       isPublished ? [] : resolveNativePackages,
       isNodeOnly ? [loadSmallerFiles, readUsedBuiltinExports] : [],

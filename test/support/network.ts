@@ -1,5 +1,6 @@
 import { deepStrictEqual } from "node:assert/strict";
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
+import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -17,7 +18,7 @@ import {
 } from "@touchmark/client";
 import { type EncryptionKeyPair, encryptionKeyPairOf } from "@touchmark/client/files";
 import { newLedgerSecret } from "@touchmark/client/keys";
-import { addEncryptionKey, encryptionKeyPathOf, readKeyFile, writeKeyFile } from "@touchmark/client/native";
+import { addEncryptionKey, encryptionKeyPathOf, readKeyFile, sendAdminRequest, writeKeyFile } from "@touchmark/client/native";
 import { isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
 import {
   Amount,
@@ -95,6 +96,8 @@ function addressAt(port: number): string {
 export interface NetworkOptions extends Pick<StartOptions, "main">, Pick<PeerOptions, "peerPortOffset"> {
   readonly validators?: number;
   readonly parties?: number;
+  /** In members mode, each client gets an API key of its node. The default is public. */
+  readonly access?: "members";
   /** Flags for every start of a node. */
   readonly flags?: readonly string[];
   /** L-39: a validator joins in seconds instead of minutes. */
@@ -119,6 +122,7 @@ interface NodeProcess {
   process: ChildProcess | undefined;
   /** Resolves to the exit code once all output has been read, which can be later than the exit. */
   closed?: Promise<number | null>;
+  apiKey?: string | undefined;
   /** Output since the latest start. */
   output: string;
   /** Output of all starts. */
@@ -253,7 +257,7 @@ export class TestNetwork {
       passphrase: undefined,
       settings: {
         "port-base": `${node.portBase}`,
-        "api.access": "public",
+        "api.access": this.options.access ?? "public",
         ...(peerPortOffset !== P2P_PORT_OFFSET && announce),
       },
       peers: peers.map((it) => parsePeerFlag(this.peerFlagOf(it, peerPortOffset))),
@@ -448,7 +452,16 @@ export class TestNetwork {
   }
 
   api(node: number): Api {
-    return new Api({ url: this.urlOf(node) });
+    const credentials = this.options.access && { tokens: () => this.apiKeyOf(node) };
+    return new Api({ url: this.urlOf(node), credentials });
+  }
+
+  /** Undefined until the node's admin socket is open. */
+  private async apiKeyOf(i: number): Promise<string | undefined> {
+    const node = must(this.nodes[i], "node");
+    const request = { kind: "apiKeyIssue", name: `test-${randomInt(2 ** 32)}` };
+    node.apiKey ??= Object(await sendAdminRequest(node.home, request)).result?.apiKey;
+    return node.apiKey;
   }
 
   /** The node's original key in hex. */
