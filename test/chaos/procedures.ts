@@ -1,10 +1,10 @@
 /** What operators do on the main chain, following the guides. */
-import { getLedgerVersions, listValidators } from "@touchmark/api";
+import { listValidators } from "@touchmark/api";
 import { createdId, op } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
-import { bytesToHex, Height, HOUR, must } from "@touchmark/core";
+import { bytesToHex, HOUR, must, SECOND } from "@touchmark/core";
 import type { Action } from "@touchmark/state";
-import { buildNextRelease } from "../e2e/faults/support/next-release.ts";
+import { buildNextRelease, NEXT_VERSION } from "../e2e/faults/support/next-release.ts";
 import { signerNamed } from "../support/memory-chain.ts";
 import { type Clients, fromNow } from "./clients.ts";
 import { collectBlocks } from "./collect.ts";
@@ -13,9 +13,8 @@ import type { Host } from "./host.ts";
 import { hexKeyOf, type Network } from "./network.ts";
 import { quorumSize, toleratedFaults } from "./plan.ts";
 
-const NEXT_VERSION = 2;
-/** The blocks from a proposal to its activation height. The notice doubles if the vote takes longer. */
-const NOTICE_BLOCKS = 30;
+const NEXT_RELEASE = "/run/next-release";
+const UPGRADE_NOTICE = 5n * SECOND;
 
 export class Procedures {
   private readonly network: Network;
@@ -62,7 +61,8 @@ export class Procedures {
     const { network, clients } = this;
     const validators = network.validators("main");
     const followers = network.nodes("main").filter((it) => !validators.includes(it));
-    const program = buildNextRelease(must(validators[0], "a validator").program, "/run/next-release");
+    await buildNextRelease({ "touchmark-node": "packages/operator/src/main.ts" }, NEXT_RELEASE);
+    const program = `${NEXT_RELEASE}/touchmark-node.mjs`;
     for (const host of network.hosts.filter((it) => it.chain === "main")) host.program = program;
     const step = toleratedFaults(validators.length);
     for (let i = 0; i < validators.length; i += step) {
@@ -70,15 +70,15 @@ export class Procedures {
       await Promise.all(batch.map((it) => it.stop("SIGTERM").then(() => it.start())));
       await network.untilReady(batch, clients.heights.main);
     }
-    for (let notice = NOTICE_BLOCKS; ; notice *= 2) {
-      const height = Height.of(clients.heights.main + notice);
-      await this.enact({ kind: "version.activate", version: NEXT_VERSION, height });
-      await network.untilReady(validators, height);
-      const { active } = await network.until("the ledger version", () =>
-        this.anyValidator().call(getLedgerVersions),
-      );
-      if (active === NEXT_VERSION) return;
-    }
+    const time = fromNow(UPGRADE_NOTICE);
+    await this.enact(
+      { kind: "version.activate", version: NEXT_VERSION, time, waivesDelay: true },
+      validators.length,
+    );
+    await network.until("the consensus rules of the next version", async () => {
+      await clients.probe("main");
+      return (await this.anyValidator().status()).consensus?.version === NEXT_VERSION;
+    });
   }
 
   private anyValidator() {
@@ -114,10 +114,10 @@ export class Procedures {
     await this.untilSetIsCurrent();
   }
 
-  /** Opens a proposal, and passes it with the votes of a quorum. */
-  private async enact(action: Action): Promise<void> {
+  /** Opens a proposal, and passes it with this many votes. The default is a quorum. */
+  private async enact(action: Action, votes?: number): Promise<void> {
     const operators = this.network.validators("main").flatMap((it) => it.operator ?? []);
-    const [proposer = "", ...voters] = operators.slice(0, quorumSize(operators.length));
+    const [proposer = "", ...voters] = operators.slice(0, votes ?? quorumSize(operators.length));
     const request = { chain: "main", isUrgent: true } as const;
     const opening = [op("proposal.open", { action, closesAt: fromNow(HOUR) })];
     const opened = await this.clients.run({ ...request, signer: proposer, ops: opening });

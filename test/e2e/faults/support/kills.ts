@@ -93,7 +93,9 @@ function expectOneSignaturePerSlot(network: TestNetwork): void {
   const lines = new Set(readFileSync(witnessFileOf(network), "utf8").split("\n").slice(0, -1));
   const bySlot = Map.groupBy(lines, (line) => line.slice(0, line.indexOf(" ")));
   expect([...bySlot.values()].filter((it) => it.length > 1)).toEqual([]);
-  const voters = [...bySlot.keys()].filter((it) => it.startsWith("commit/")).map((it) => it.split("/")[1]);
+  const voters = [...bySlot.keys()]
+    .filter((it) => /^(?:commit|final)\//.test(it))
+    .map((it) => it.split("/")[1]);
   expect(new Set(voters).size).toBe(network.validators.length);
 }
 

@@ -1,6 +1,24 @@
 /** The transactions whose results differ between the ledger versions of `next-release.ts`. */
-import { createdId, op, type PlannedParticipant, type SignedTransaction, Submitter, TransactionBuilder } from "@touchmark/client";
-import { Amount, DAY, Duration, idToText, MILLISECOND, MINUTE, Nanos, Quantity, type Signer, toDigest } from "@touchmark/core";
+import {
+  createdId,
+  op,
+  type PlannedParticipant,
+  type SignedTransaction,
+  Submitter,
+  TransactionBuilder,
+} from "@touchmark/client";
+import {
+  Amount,
+  DAY,
+  Duration,
+  idToText,
+  MILLISECOND,
+  MINUTE,
+  Nanos,
+  Quantity,
+  type Signer,
+  toDigest,
+} from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { expect } from "vitest";
 import { signerNamed } from "../../../support/memory-chain.ts";
@@ -35,11 +53,20 @@ export async function prepareBusiness(network: TestNetwork): Promise<Op> {
     const limit = { currency: "EUR", amount: Amount.of(1_000) };
     const terms = { roles: [role], limit, period: day, until, administers: undefined };
     const invitation = await send(company, op("delegation.invite", { to: idOf(person), ...terms }));
-    await send(person, op("delegation.accept", { from: idOf(company), delegation: createdId("dlgt", invitation) }));
+    await send(
+      person,
+      op("delegation.accept", { from: idOf(company), delegation: createdId("dlgt", invitation) }),
+    );
   };
-  const material = { class: "PA12", unit: "mg", quantity: Quantity.of(10), producedAt: fromNow(-DAY), digest };
+  const material = {
+    class: "PA12",
+    unit: "mg",
+    quantity: Quantity.of(10),
+    producedAt: fromNow(-DAY),
+    digest,
+  };
   const [published, registered] = await Promise.all([
-    send(BODY, op("standard.publish", { code: "ISO 9001", version: "2015", digest, auditMaxAge: day })),
+    send(BODY, op("standard.publish", { code: "ISO 9001", version: 2015, digest, auditMaxAge: day })),
     send(SUPPLIER, op("lot.register", { ...material, programme: undefined, bestBefore: undefined })),
     send(SUPPLIER, op("assessor.appoint", { assessor: idOf(LAB) })),
     employ(CLERK, "finance"),
@@ -48,7 +75,15 @@ export async function prepareBusiness(network: TestNetwork): Promise<Op> {
   const standard = createdId("stnd", published);
   await send(BODY, op("accreditation.grant", { standard, holder: idOf(LAB), office: "lab", until }));
   const subject = { kind: "lot", id: createdId("lot", registered) } as const;
-  return op("certificate.issue", { subject, standard, verdict: "PASS", values: [], digest, until, encryptionKey: undefined });
+  return op("certificate.issue", {
+    subject,
+    standard,
+    verdict: "PASS",
+    values: [],
+    digest,
+    until,
+    encryptionKey: undefined,
+  });
 }
 
 export interface Business {
@@ -71,7 +106,12 @@ export async function expectRulesOf(version: number, business: Business, node: n
     return { result: code ?? kind, time: (await api.transaction(transaction.txid)).time };
   };
   const outcomes = await Promise.all(
-    [network.sign(LAB, certificate), asStaff(CLERK), asStaff(BUYER), network.payment(1, 2, REFUSED_AMOUNT)].map(run),
+    [
+      network.sign(LAB, certificate),
+      asStaff(CLERK),
+      asStaff(BUYER),
+      network.payment(1, 2, REFUSED_AMOUNT),
+    ].map(run),
   );
   expect(outcomes.map((it) => it.result)).toEqual(
     isNext ? ["ok", "ok", "ok", "NOT_PERMITTED"] : ["ok", "ok", "OUT_OF_SCOPE", "ok"],

@@ -1,6 +1,7 @@
 /** The steps of an upgrade of four validators to the release of `next-release.ts`. */
 import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { getLedgerVersions, listPeers } from "@touchmark/api";
@@ -8,7 +9,6 @@ import { writeKeyFile } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { expect } from "vitest";
 import { TestUser } from "../../../../packages/cli/test/support/test-io.ts";
-import { importBundle } from "../../../../scripts/bundle-cache.ts";
 import { type NetworkOptions, RAISED_BUDGET, type TestNetwork } from "../../../support/network.ts";
 import { prepareNetwork } from "./fault-network.ts";
 import { expectNoLoss } from "./kills.ts";
@@ -48,7 +48,10 @@ export class Rehearsal {
   /** Runs the steps under load. Then checks every acknowledged payment, and replays the chain. */
   async run(clients: number, steps: (business: Business) => Promise<void>): Promise<void> {
     const { network } = this;
-    const { TransactionBuilder: NextBuilder } = await importBundle(join(this.directory, "sdk.mjs"));
+    // Vitest would transform an imported bundle.
+    const { TransactionBuilder: NextBuilder } = createRequire(import.meta.url)(
+      join(this.directory, "sdk.mjs"),
+    );
     await expectNoLoss(network, {
       clients,
       start: (node) => network.startNodes([node]),
@@ -84,7 +87,10 @@ export class Rehearsal {
     // Neither release has a quorum now, so every block needs both to agree.
     const wireVersions = async (node: number) => {
       const { items } = await network.api(node).call(listPeers);
-      return items.filter((it) => network.validators.some((i) => network.keyOf(i) === bytesToHex(it.key))).map((it) => it.wireVersion).toSorted();
+      return items
+        .filter((it) => network.validators.some((i) => network.keyOf(i) === bytesToHex(it.key)))
+        .map((it) => it.wireVersion)
+        .toSorted();
     };
     await expect.poll(() => wireVersions(0)).toEqual([1, 1, 2]);
     await expect.poll(() => wireVersions(2)).toEqual([1, 1, 1]);
@@ -114,7 +120,7 @@ export class Rehearsal {
       expect(code, err).toBe(0);
       return out;
     };
-    const { id } = JSON.parse(await run(0, `create ${proposal}`));
+    const { proposal: id } = JSON.parse(await run(0, `create ${proposal}`));
     for (const voter of voters) await run(voter, `vote ${id} yes`);
   }
 
