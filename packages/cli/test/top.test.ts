@@ -33,6 +33,7 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
         fastPeriods: undefined,
         halted: undefined,
         clockFault: undefined,
+        stalled: undefined,
         stateSync: undefined,
         consensus: undefined,
       },
@@ -41,7 +42,7 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
     networkHeight: undefined,
     consensus: { view: View.of(5), leader: keyOf(1) },
     mempool: 7,
-    ledger: { active: 1, scheduled: [], supported: 1, secret: undefined },
+    ledger: { active: 1, scheduled: undefined, supported: 1, secret: undefined },
     activity: { step: Duration.of(5n * SECOND), items: [interval, { ...interval, transactions: 1 }] },
     validators: names.map((name, at) => ({
       ...{
@@ -52,7 +53,7 @@ function stateOf(names: readonly string[], release = "1.2.3"): TopState {
         hasRecoveryKey: true,
         nextSecret: undefined,
       },
-      health: { isConnected: at < 2, release, supported: 1, ping },
+      health: { isConnected: at < 2, release, supported: 1, ping, absence: undefined },
     })),
   };
   const checks = [{ check: "peers", status: "warning", message: `${names[1]} is not connected.` }];

@@ -86,7 +86,8 @@ export function versionOf<T>(schema: Schema<T>, value: T): number {
   if (schema.maxVersion === 1) return 1;
   return withEncoded(schema, value, (bytes) => {
     let format: Schema<unknown> = schema;
-    while (format.previous !== undefined && !isRejection(decode(format.previous, bytes))) format = format.previous;
+    while (format.previous !== undefined && !isRejection(decode(format.previous, bytes)))
+      format = format.previous;
     return format.maxVersion;
   });
 }

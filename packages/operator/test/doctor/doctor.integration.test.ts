@@ -224,7 +224,7 @@ function nodeWith(others: readonly Health[], overview: Partial<Overview> = {}): 
     files: {},
     overview: {
       ...{ validators, status: { ...status, finalHeight: 10, horizon: 0n }, time: 0n, networkHeight: 10 },
-      ...{ ledger: { active: 1, supported: 1, scheduled: [] }, ...overview },
+      ...{ ledger: { active: 1, supported: 1, scheduled: undefined }, ...overview },
     },
   };
   return { node: node as unknown as RunningNode };
@@ -234,7 +234,7 @@ function pingOf(offsetMs: number, roundTripMs = 1n) {
   return { clockOffset: offsetMs * 1e6, roundTrip: Duration.of(roundTripMs * MILLISECOND), blocksBehind: 0 };
 }
 
-const scheduled = [{ version: 2, from: Height.of(99) }];
+const scheduled = { upgrade: { kind: "version", version: 2 }, time: Nanos.min, ready: [] } as const;
 
 test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
   [
@@ -250,7 +250,12 @@ test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
     nodeWith([{ isConnected: false }, { isConnected: false }]),
     ["NO_QUORUM"],
   ],
-  ["peers", "a validator answers no ping", nodeWith([{ ping: undefined }]), ["PEER_SILENT"]],
+  [
+    "peers",
+    "a validator answers no ping",
+    nodeWith([{ absence: "silent" }]),
+    ["QUORUM_AT_RISK", "VALIDATOR_NOT_VOTING"],
+  ],
   ["ports", "no peer responds", nodeWith([]), ["DIAL_BACK_UNANSWERED"]],
   ["lag", "the network is far ahead", nodeWith([], { networkHeight: Height.of(500) }), ["NODE_BEHIND"]],
   ["lag", "the latest block is old", nodeWith([], { time: Nanos.of(600n * SECOND) }), ["CHAIN_STALLED"]],
@@ -259,10 +264,16 @@ test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
     "secret",
     "this node lacks the secret in force",
     nodeWith([], {
-      ledger: { active: 1, supported: 1, scheduled: [], secret: { digest: ZERO_DIGEST, from: Height.of(5) } },
+      ledger: {
+        active: 1,
+        supported: 1,
+        scheduled: undefined,
+        secret: { digest: ZERO_DIGEST, from: Height.of(5) },
+      },
     }),
     ["SECRET_OUTDATED"],
   ],
+  ["versions", "a build has other rules", nodeWith([{ hasOtherRules: true }]), ["PEER_RULES_DIFFER"]],
   ["versions", "one validator claims a newer release", nodeWith([{ release: "99.0.0" }]), ["ok"]],
   [
     "versions",

@@ -37,7 +37,7 @@ import { allowUnlistedOrigin } from "./http/passport-cors.ts";
 import { TransactionRateLimiter } from "./http/rate-limit.ts";
 import type { WebSettings } from "./http/web-app.ts";
 import { API_LIMITS, type ApiLimits } from "./limits.ts";
-import type { ListenAddress, NodeLink } from "./node-link.ts";
+import type { ListenAddress, NodeLink, ReloadableSettings } from "./node-link.ts";
 import { parameterTexts, type Route } from "./router.ts";
 import { loadRoutes } from "./routes/table.ts";
 import { Service } from "./service.ts";
@@ -109,6 +109,8 @@ function ignoreDamage(error: unknown): void {
   reportDamage(error);
 }
 
+const MS_PER_SECOND = 1_000;
+
 /** N-70: Serves the route table. Concurrency and size limits apply before a body is read. */
 export class ApiServer {
   readonly finality: FinalityTracker;
@@ -171,6 +173,11 @@ export class ApiServer {
       "api_request_duration_seconds",
       "Time from request headers to response",
     );
+    metrics.sampledCounter(
+      "api_throttled_seconds_total",
+      "Time in which a limit held all queued requests",
+      () => [["client_time", scheduler.throttledMs / MS_PER_SECOND]],
+    );
     metrics.sampledGauge("api_event_subscribers", "Open event feed connections", () => feed.size);
     metrics.sampledGauge("api_connections", "Open API connections", () => http.connections.size);
     metrics.sampledGauge(
@@ -197,6 +204,12 @@ export class ApiServer {
     server.metrics.beforeScrape(() => channels.update(wallClock()).catch(ignoreDamage));
     await http.listen(options.listen);
     return server;
+  }
+
+  reconfigure(settings: ReloadableSettings): void {
+    this.http.reconfigure(settings);
+    this.rateLimiter.perSecond = settings.transactionsPerSecond;
+    this.service.scheduler.clientShare = settings.clientTimePercent / 100;
   }
 
   setApiKeys(digests: readonly string[]): void {
@@ -317,7 +330,7 @@ export class ApiServer {
     const releaseSlot = this.service.requestSlots.acquire(source, request.payer.group, bodyBytes);
     request.release = () => {
       releaseSlot();
-      this.duration.observe((performance.now() - startedAt) / 1_000);
+      this.duration.observe((performance.now() - startedAt) / MS_PER_SECOND);
     };
   }
 

@@ -206,7 +206,10 @@ export class ScenarioRun {
     // Without `expect recovery` the faults may never end, so the scenario states its own deadlines.
     const check = this.check ?? this.startCheck(cluster.plan, (it) => it !== "progress");
     const counts = this.counter.counts(cluster.now, cluster.world.scheduler.count);
-    return { seed: cluster.plan.seed, violations: [...this.unmet, ...check.finish()], counts };
+    // A wrong election explains every other failure of its run.
+    const rank = ({ property }: RunViolation) => (property === "election" ? 0 : 1);
+    const violations = [...this.unmet, ...check.finish()].sort((a, b) => rank(a) - rank(b));
+    return { seed: cluster.plan.seed, violations, counts };
   }
 
   private startCheck(plan: Plan, isChecked: (property: string) => boolean = () => true): RunCheck {
