@@ -218,7 +218,10 @@ test("L-8 `for` is refused without an accepted, current delegation, from a sessi
 
 test("L-8 key, permission, governance and currency operations cannot be delegated", () => {
   const delegated = registry.operations
-    .filter(({ by }) => by === undefined || by.includes("session") || by.includes("delegation"))
+    .filter(
+      ({ by }) =>
+        valueAt(by, SUPPORTED_VERSION)?.some((it) => it === "session" || it === "delegation") ?? true,
+    )
     .map((it) => it.name);
   // I-22: only a company's server registers a machine for its owner, and it needs an approval.
   expect(delegated.filter((it) => !isDelegable(it))).toEqual(["machine.register", "session.revoke"]);

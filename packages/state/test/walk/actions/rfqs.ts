@@ -95,9 +95,12 @@ function drawResources(world: World, { agreement, table }: Rfq, by: Id<"acct">) 
   return { kit: undefined, licence, machine, qualifications: [], maxDuesPerUnit };
 }
 
+/** A mutated request can have a price whose range is too wide for the random generator. */
+const DISCOUNT_MAX = 1_000_000;
+
 /** Draws a price and due date, usually within the request's limits. */
 function drawQuote(world: World, { maxUnitPrice, dueAt, decidedBy }: Rfq) {
-  const min = Math.ceil(maxUnitPrice * 0.8);
+  const min = Math.max(Math.ceil(maxUnitPrice * 0.8), maxUnitPrice - DISCOUNT_MAX);
   const price = world.chance(0.93) ? world.prng.between(min, maxUnitPrice) : world.near(maxUnitPrice);
   const deliveryDate = world.chance(0.95) ? dueAt : world.pick([decidedBy, Nanos.of(dueAt + 1n)]);
   return { unitPrice: Amount.of(price), dueAt: deliveryDate };
