@@ -51,7 +51,7 @@ test("P-20 P-21 nodes follow a fork's election, replace a killed leader, and ref
   const other = (first + 1) % order.length;
   await network.kill(first);
   await network.pay(other);
-  expect(await checkedLeader(other)).not.toBe(first);
+  await network.until("the next leader", async () => (await checkedLeader(other)) !== first);
 
   network.start(first);
   for (const node of [first, other]) await network.untilLogged(node, "different consensus protocols");
