@@ -27,7 +27,7 @@ async function runSearch(options: Options, run: SearchOptions): Promise<number> 
   if (!options.json)
     console.log(violation === undefined ? `${summary.table}\nNo violation found.` : summary.progress);
   const scenario =
-    failed && violation && saveFailure(`${failed.seed}`, failed.lines, violation, options, run);
+    failed && violation && saveFailure(`failure-${failed.seed}`, failed.lines, violation, options, run);
   if (options.json) console.log(JSON.stringify({ ...json, violation: violation?.property, scenario }));
   return failed === undefined ? EXIT_OK : EXIT_VIOLATION;
 }

@@ -24,7 +24,7 @@ export function saveFailure(
   { spec, out, command }: Options,
   run: SearchOptions,
 ): string {
-  const path = out ?? `out/sim/failure-${name}.scenario`;
+  const path = out ?? `out/sim/${name}.scenario`;
   mkdirSync(dirname(path), { recursive: true });
   console.error(`${violationText(first)}\nShrinking ${path}. Ctrl-C keeps the shortest version so far.`);
   let text = "";
@@ -60,7 +60,7 @@ function runText(name: string, text: string, options: Options, run: SearchOption
     return EXIT_OK;
   }
   if (options.shrink)
-    saveFailure(basename(name, ".scenario").replaceAll(" ", "-"), [text], first, options, run);
+    saveFailure(`shrunk-${basename(name, ".scenario").replaceAll(" ", "-")}`, [text], first, options, run);
   else console.error([...violations.map(violationText), `${name}: failed`].join("\n"));
   return EXIT_VIOLATION;
 }

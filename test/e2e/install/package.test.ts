@@ -247,19 +247,21 @@ describe("the archive", () => {
 
   test("the image's command runs a node with a fork that becomes healthy, and SIGTERM stops it cleanly", async () => {
     const image = readImage(archive);
+    const volume = scratchDirectory();
+    cpSync(join(archive, "examples/consensus-fork/src/shuffled-leaders.ts"), join(volume, "fork.ts"));
     const healthCheck = shellLine(image.healthCheck);
     const page = "fetch('http://127.0.0.1:7702').then((it) => it.text()).then(console.log)";
     const script = `set -e
       touchmark node testnet network 127.0.0.1
       mv network/node-0 "$TOUCHMARK_HOME"
-      export TOUCHMARK_CONSENSUS_PROTOCOL=/opt/touchmark/examples/consensus-fork/src/shuffled-leaders.ts
+      export TOUCHMARK_CONSENSUS_PROTOCOL="$HOME/fork.ts"
       ${healthCheck} 2> /dev/null || echo "unhealthy before the start"
       TINI_SUBREAPER=1 ${shellLine([...image.entrypoint, ...image.command])} &
       until ${healthCheck} 2> /dev/null; do kill -0 $!; sleep 0.5; done
       /opt/touchmark/runtime/bin/node --eval "${page}"
       kill -TERM $!
       wait $!`;
-    const { stdout } = await run("bwrap", [...image.sandbox(scratchDirectory()), "sh", "-c", script]);
+    const { stdout } = await run("bwrap", [...image.sandbox(volume), "sh", "-c", script]);
     expect(stdout).toMatch(/unhealthy before the start.*^ok$.*<title>Touchmark<\/title>.*"stopped"/ms);
     expect(stdout).toContain("running a consensus fork");
   });
