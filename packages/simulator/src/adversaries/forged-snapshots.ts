@@ -17,6 +17,7 @@ const FORGERIES_PER_OFFER = 6;
 /** Later requests get only a valid offer, so that a stalled run stays cheap. */
 const FORGERIES_MAX = 300;
 const CLAIMED_HEIGHTS_AHEAD = 1_000;
+const GENESIS_PROOF_SHARE = 0.3;
 const FALSE_VOTE_SHARE = 0.15;
 
 /**
@@ -26,12 +27,15 @@ const FALSE_VOTE_SHARE = 0.15;
 class SnapshotForger implements Adversary {
   private readonly context: AdversaryContext;
   private readonly chunkAttack: "falsify" | "withhold" | "mix";
+  /** A proof from the genesis is valid, but starts from validators that may have retired. */
+  private readonly provesFromGenesis: boolean;
   private checkpoints: readonly Checkpoint[] = [];
   private forgeries = 0;
 
   constructor(context: AdversaryContext) {
     this.context = context;
     this.chunkAttack = context.prng.pick(["falsify", "falsify", "withhold", "mix"] as const);
+    this.provesFromGenesis = context.prng.chance(GENESIS_PROOF_SHARE);
   }
 
   intercept(input: Input, effects: readonly Effect[]): readonly Effect[] {
@@ -77,14 +81,14 @@ class SnapshotForger implements Adversary {
     return [...sent, toSelf(context, vote)];
   }
 
-  private offers(epoch: Epoch): readonly Message[] {
+  private offers(requested: Epoch): readonly Message[] {
+    const epoch = this.provesFromGenesis ? Epoch.min : requested;
     const { context, checkpoints } = this;
     const { prng } = context;
     const newest = checkpoints.at(-1);
     if (newest === undefined) return [];
     const valid = this.offerOf(newest, epoch);
-    // A proof from the genesis is valid, but starts from validators that may have retired.
-    const stale = this.offerOf(prng.pick(checkpoints), prng.pick([epoch, epoch, Epoch.min]));
+    const stale = this.offerOf(prng.pick(checkpoints), epoch);
     const all = this.forgeries < FORGERIES_MAX ? [...forgeriesOf(context, valid, stale)] : [];
     const forged = prng.shuffle(all).slice(0, FORGERIES_PER_OFFER);
     this.forgeries += forged.length;

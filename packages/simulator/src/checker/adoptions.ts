@@ -1,6 +1,7 @@
+import type { Message } from "@touchmark/consensus";
 import type { RunEvent } from "../world/events.ts";
 
-/** Y-1: checks the snapshots that one correct host adopts. */
+/** Y-1: checks the snapshots that one correct host downloads and adopts. */
 export class Adoptions {
   /** The heights that the host has delivered, or was offered with a proof from its current validators. */
   private readonly proven = new Set<number>();
@@ -18,15 +19,25 @@ export class Adoptions {
       const { message, rejection } = event;
       if (message.kind === "snapshot" && rejection === undefined && message.knownEpoch >= this.epoch)
         this.proven.add(message.manifest.height);
-    } else if (event.kind === "adopted") return this.adopt(event.height);
+    } else if (event.kind === "sent") return this.send(event.message);
+    else if (event.kind === "adopted") return this.adopt(event.height);
     return undefined;
+  }
+
+  private send(message: Message): string | undefined {
+    if (message.kind === "ping") this.epoch = message.epoch;
+    return message.kind === "getChunks" ? this.checkProof(message.height) : undefined;
   }
 
   private adopt(height: number): string | undefined {
     const before = this.height;
     this.height = height;
     if (height <= before) return `adopted a snapshot of height ${height} when it was at height ${before}`;
+    return this.checkProof(height);
+  }
+
+  private checkProof(height: number): string | undefined {
     if (this.proven.has(height)) return undefined;
-    return `adopted a snapshot of height ${height} without a proof from the validators of its own epoch`;
+    return `trusted a snapshot of height ${height} without a proof from the validators of its own epoch`;
   }
 }

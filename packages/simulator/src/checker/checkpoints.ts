@@ -28,6 +28,7 @@ export class Checkpoints implements Property {
     "checkpoint",
     "replicaEvent",
     "started",
+    "sent",
     "received",
     "delivered",
     "adopted",

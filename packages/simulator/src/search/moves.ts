@@ -366,6 +366,8 @@ export class Moves {
     const followers = this.correct.filter((it) => it !== this.leader);
     const host = prng.pick(followers.length > 0 ? followers : this.correct);
     const others = this.others([host]);
+    // The host then leaves in a later epoch, with a checkpoint of its own.
+    if (prng.chance(0.5)) yield `submit ${FREQUENT_SNAPSHOTS} A to ${host} every 100 ms, run 600 ms`;
     yield* this.load(prng.between(1, 4), 60);
     yield `run ${prng.pick([20, 100, 300])} ms`;
     yield prng.chance(0.5) ? `crash ${host}` : `drop everything to ${host}`;

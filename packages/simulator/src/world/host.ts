@@ -16,7 +16,7 @@ import {
   type StateMachine,
   type ValidatorKey,
 } from "@touchmark/consensus";
-import { assertNever, Epoch, equalBytes, isRejection, type Nanos, type Prng } from "@touchmark/core";
+import { assert, assertNever, Epoch, equalBytes, isRejection, type Nanos, type Prng } from "@touchmark/core";
 import { CORRECT_HOST, type HostBehaviour, type PlantedFault } from "../planted-faults/planted-faults.ts";
 import { type Adversary, type AdversaryContext, type CreateAdversary, isOutgoing } from "./adversary.ts";
 import { type BodyOrigin, BodyStore, type BodyStorePorts, type BodyTiming } from "./body-store.ts";
@@ -56,6 +56,14 @@ export interface HostSetup {
 }
 
 export type StartKind = "genesis" | "restart" | "wiped" | "joiner";
+
+/** The simulated executor can install any state, but after a crash of all real hosts no peer may have it. */
+function checkStartingPoint(effects: readonly Effect[], stateHeight: number): void {
+  assert(
+    effects.every((it) => it.kind !== "adopt" || it.finality.height <= stateHeight),
+    "Y-1: a replica must start from a checkpoint whose state is durable",
+  );
+}
 
 /**
  * A simulated host: runs a replica and performs its effects, with its own clock, disk, body store and
@@ -234,6 +242,7 @@ export class Host implements Endpoint {
     if (!this.isUp || replica === undefined) return;
     try {
       const effects = replica.step(input);
+      if (input.kind === "start") checkStartingPoint(effects, input.recovered.stateHeight);
       for (const effect of adversary?.intercept(input, effects) ?? effects) this.perform(effect);
     } catch (thrown) {
       this.fail("assertion", String(thrown), thrown);
