@@ -11,7 +11,7 @@ test("N-1005 the integration server adopts a renewed certificate, and keeps it i
   const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const { cert, key, ca } = issueCertificate(directory);
-  const port = await claimPorts(1);
+  const port = (await claimPorts(2)) + 1;
   const settings = {
     host: "127.0.0.1",
     port,
