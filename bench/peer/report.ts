@@ -44,8 +44,5 @@ export function reportOf(columns: readonly Column[]): string {
     ];
   });
   const names = columns.map((it) => it.name);
-  return markdownTable(
-    ["Measure", ...names, ...names.slice(1).map((it) => `Ratio to ${it}`)],
-    rows,
-  );
+  return markdownTable(["Measure", ...names, ...names.slice(1).map((it) => `Ratio to ${it}`)], rows);
 }
