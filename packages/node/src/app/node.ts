@@ -334,7 +334,7 @@ export class TouchmarkNode {
         networkHeight: this.networkHeight,
         peers: this.transport.connections.map((it) => it.key),
         replica: isStopped() ? "stopped" : protocol.loop.isRunning ? "running" : "starting",
-        params: this.params,
+        params: this.paramsInForce,
       }),
     });
   }
@@ -531,7 +531,7 @@ export class TouchmarkNode {
       time: this.clock.now(),
     };
     metrics.updateClocks(sample, labelsOf);
-    metrics.updateLiveness(status.liveness, this.params.idleInterval, labelsOf);
+    metrics.updateLiveness(status.liveness, this.paramsInForce.idleInterval, labelsOf);
     const { first } = executor.reader;
     metrics.updateStatus(status, first);
     metrics.stateFetchProgress(this.sync.share);
@@ -539,6 +539,10 @@ export class TouchmarkNode {
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
     return metrics.toText();
+  }
+
+  private get paramsInForce(): Params {
+    return this.protocol.loop.inForce?.params ?? this.params;
   }
 
   /** N-74, N-426: validators report their heights only to each other. */
