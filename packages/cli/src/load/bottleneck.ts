@@ -75,6 +75,10 @@ const SYMPTOMS: ReadonlySet<string> = new Set([
   "INDEX_BEHIND",
 ]);
 
+export function quotaAdviceOf(code: string): string | undefined {
+  return QUOTAS.get(code)?.[1];
+}
+
 export function meaningOf(code: string): string | undefined {
   return TIMEOUTS.has(code) ? "The request timed out" : (PROBLEMS.get(code)?.title ?? refusalTitle(code));
 }

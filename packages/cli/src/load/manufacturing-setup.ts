@@ -22,6 +22,7 @@ import {
 } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { CliError, EXIT } from "../terminal/errors.ts";
+import { quotaAdviceOf } from "./bottleneck.ts";
 import { resultOfError } from "./load-run.ts";
 import {
   allEnded,
@@ -209,7 +210,7 @@ export function setupError(step: string, code: string, title: string | undefined
     code,
     EXIT.refused,
     `${step} failed with ${code}${title === undefined ? "" : `: ${title}`}`,
-    'See "Keys and roles" in docs/guide/load-testing.md for what each key needs.',
+    quotaAdviceOf(code) ?? 'See "Keys and roles" in docs/guide/load-testing.md for what each key needs.',
   );
 }
 

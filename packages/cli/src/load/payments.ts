@@ -3,6 +3,7 @@ import { type Api, ApiError, op, type TransactionBuilder } from "@touchmark/clie
 import { Amount, MINUTE } from "@touchmark/core";
 import type { Op } from "@touchmark/state";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
+import { quotaAdviceOf } from "./bottleneck.ts";
 import type { Request, RequestResult } from "./load-run.ts";
 import {
   apisOf,
@@ -104,7 +105,8 @@ export class Payments implements Workload {
           failed.result,
           EXIT.refused,
           `preflight ${failed.action} by ${failed.name} failed with ${failed.result}`,
-          "Each key needs a balance in the currency. Choose keys with --as alice,bob.",
+          quotaAdviceOf(failed.result) ??
+            "Each key needs a balance in the currency. Choose keys with --as alice,bob.",
         );
     }
   }
