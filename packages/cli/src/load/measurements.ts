@@ -166,7 +166,9 @@ export class Measurements {
     let remaining = unsent;
     for (const period of this.periods.toReversed()) {
       const planned = Math.ceil(((period.target ?? 0) * (period.to - period.from)) / MS_PER_SECOND);
-      const count = Math.min(remaining, Math.max(0, planned - period.due));
+      // Rounding must not move any into the periods before the last one that sent a request.
+      const count =
+        period.queueTimes.count > 0 ? remaining : Math.min(remaining, Math.max(0, planned - period.due));
       period.failed += count;
       period.due += count;
       remaining -= count;
