@@ -31,7 +31,7 @@ test("every command that a guide, an error or a help text mentions exists", () =
       // These nouns belong to the examples, and the other words are labels in signed or stored data.
       .filter(
         (it) =>
-          !/^(?:chain (?:op )?(?:loan|tool)|production mould|key$|write buffer)/.test(it) &&
+          !/^(?:chain (?:op )?(?:loan|tool)|production mould|key$|store$|write buffer)/.test(it) &&
           !exists(it.split(" ")),
       )
       .map((it) => `${path}: ${it}`),
