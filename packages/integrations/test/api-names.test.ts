@@ -19,7 +19,6 @@ interface Use extends Schema {
 const HOMONYMS = {
   accept: "the acceptance number of a sampling plan",
   amount: "the usage in a meter's highest rate",
-  height: "of a block or a model",
   item: "the position on a delivery note",
   kit: "whether a task applies to a kit's file",
   limit: "the size of a page",

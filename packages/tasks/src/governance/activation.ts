@@ -10,7 +10,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 
 export const TIMING_FIELDS = {
-  startsAt: field.deadline("Activate at", "A time, such as 2030-03-01T09:00Z").optional().flag("at"),
+  start: field.deadline("Activate at", "A time, such as 2030-03-01T09:00Z").optional().flag("at"),
   notice: field
     .duration("Activate in", "A period from now. The default is twice the shortest notice")
     .optional()
@@ -26,13 +26,13 @@ export const TIMING_FIELDS = {
 /** The default is twice the shortest notice, which leaves as long again for the vote. */
 export async function upgradeTiming(
   client: TaskClient,
-  { startsAt, notice, waivesDelay }: Values<typeof TIMING_FIELDS>,
+  { start, notice, waivesDelay }: Values<typeof TIMING_FIELDS>,
 ): Promise<Pick<UpgradeAction, "time" | "waivesDelay">> {
-  if (startsAt !== undefined && notice !== undefined)
+  if (start !== undefined && notice !== undefined)
     throw new InputError("both a time and a period are given", "Leave one of them out.");
   const delay = await client.parameter("versionDelay");
   const shortest = waivesDelay && WAIVED_NOTICE_MIN < delay ? WAIVED_NOTICE_MIN : delay;
-  return { time: client.after(startsAt ?? notice ?? Duration.of(2n * shortest)), waivesDelay };
+  return { time: client.after(start ?? notice ?? Duration.of(2n * shortest)), waivesDelay };
 }
 
 /** Catches a mistyped version before anyone votes on it. */
