@@ -212,15 +212,15 @@ tests:
     interval: 1m
     input_series:
       - series: 'touchmark_upgrade_timestamp_seconds{instance="a"}'
-        values: 90600+0x80
+        values: 90600+0x90
       - series: 'touchmark_upgrade_ready{instance="a",name="acme"}'
-        values: 1+0x80
+        values: 1+0x90
       - series: 'touchmark_upgrade_ready{instance="a",name="globex"}'
-        values: 0+0x80
+        values: 0+0x90
     alert_rule_test:
       - { alertname: TouchmarkValidatorNotUpgraded, eval_time: 70m, exp_alerts: [] }
       - alertname: TouchmarkValidatorNotUpgraded
-        eval_time: 80m
+        eval_time: 90m
         exp_alerts:
           - exp_labels: { instance: "a", name: "globex", severity: "warning" }
             exp_annotations:
