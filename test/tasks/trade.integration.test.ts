@@ -92,6 +92,8 @@ taskStories("trade", {
     );
     expect(await story.read(trade.showOrder)).toMatch(/next +mia: touchmark order accept/);
     await story.example(trade.acceptOrder);
+    const huge = await story.attempt('order propose "Wheel hub" --price 90071992547409 --as cy');
+    expect(huge.err).toMatch(/^OVERFLOW/);
     await story.example(trade.proposeOrderChange);
     await story.example(trade.approveOrderChange);
     await make(story);

@@ -36,7 +36,7 @@ export {
 } from "./engine/receipt.ts";
 export * from "./engine/receipt-digest.ts";
 export { recent } from "./engine/recent-transactions.ts";
-export { catchRefusal } from "./engine/refusal.ts";
+export { catchRefusal, Refusal } from "./engine/refusal.ts";
 export { createRegistry, type Named, type Registry } from "./engine/registry.ts";
 export * from "./engine/salt.ts";
 export {

@@ -1,7 +1,7 @@
 /** What user interfaces know about a task, and how its steps run. */
 import type { InboxAction } from "@touchmark/api";
 import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
-import type { Op, Role } from "@touchmark/state";
+import { type Op, Refusal, type Role } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import { DryRunStop } from "./dry-run.ts";
 import type { Field, Fields, Input, RecordControl, Values } from "./field.ts";
@@ -142,6 +142,13 @@ export async function runTask<T>(
       return await finish(await declaration.execute(client, values, run), values);
     });
   } catch (error) {
+    // Tasks add up their summaries with the ledger's arithmetic, before any preview.
+    if (error instanceof Refusal && error.code === "OVERFLOW")
+      throw new InputError(
+        "the total is too large for the ledger",
+        "Use a smaller amount or quantity.",
+        error.code,
+      );
     const failure = error instanceof DryRunStop ? error.refusal : error;
     if (failure instanceof TransactionError && failure.code === "WRONG_STATUS")
       failure.advice = (await unlessUnreadable(statusAdvice(client, declaration, values))) ?? failure.advice;
