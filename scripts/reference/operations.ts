@@ -3,10 +3,10 @@ import { type Duration, durationToText, type Fields, type ValuesAt, valuesAt } f
 import {
   DEFAULT_VIA,
   type EventDefinition,
-  type Manifest,
   MANIFESTS,
-  type Module,
+  type Manifest,
   MODULES,
+  type Module,
   type Operation,
   PARAMETERS,
   registry,

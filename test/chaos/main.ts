@@ -1,6 +1,5 @@
 /** `pnpm chaos`. */
 import { join, resolve } from "node:path";
-import { currentBundles } from "../../scripts/bundle-cache.ts";
 import {
   EXIT_OK,
   EXIT_USAGE,
@@ -12,6 +11,7 @@ import {
   textFlag,
   UsageError,
 } from "@touchmark/simulator/native";
+import { currentBundles } from "../../scripts/bundle-cache.ts";
 import { DEFAULT_FAULTS, FAULTS_MAX, planOf } from "./plan.ts";
 import { PLANTS } from "./plants.ts";
 import { networkText, planText, resultText, summarise, summaryText } from "./report.ts";

@@ -1,7 +1,7 @@
 import { op, Submitter } from "@touchmark/client";
 import { type AsyncSigner, newWebCryptoKey, webCryptoSigner } from "@touchmark/client/keys";
 import { Amount, DAY, Duration, must } from "@touchmark/core";
-import { sessionOperations, SUPPORTED_VERSION } from "@touchmark/state";
+import { SUPPORTED_VERSION, sessionOperations } from "@touchmark/state";
 import { memoryStore, type StepToSign, TaskClient, type TaskClientOptions } from "@touchmark/tasks";
 import {
   activeSessions,

@@ -1,8 +1,8 @@
 /** Which tasks and filters the integration server has. The stories check the order of each task's steps. */
 
-import { valueAt } from "@touchmark/core";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { valueAt } from "@touchmark/core";
 import { LOCAL_REASONS, taskAndReadRoutes } from "@touchmark/integrations";
 import { registry, roleCovers, SUPPORTED_VERSION } from "@touchmark/state";
 import { loadAllTasks } from "@touchmark/tasks/internal/domains";

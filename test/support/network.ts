@@ -18,7 +18,13 @@ import {
 } from "@touchmark/client";
 import { type EncryptionKeyPair, encryptionKeyPairOf } from "@touchmark/client/files";
 import { newLedgerSecret } from "@touchmark/client/keys";
-import { addEncryptionKey, encryptionKeyPathOf, readKeyFile, sendAdminRequest, writeKeyFile } from "@touchmark/client/native";
+import {
+  addEncryptionKey,
+  encryptionKeyPathOf,
+  readKeyFile,
+  sendAdminRequest,
+  writeKeyFile,
+} from "@touchmark/client/native";
 import { isValidatorKey, type ValidatorKey } from "@touchmark/consensus";
 import {
   Amount,

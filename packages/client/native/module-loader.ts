@@ -3,6 +3,7 @@
  * thread's own copy of the API, whether the program runs from source files or from a bundle.
  */
 import { createRequire, registerHooks } from "node:module";
+import { pathToFileURL } from "node:url";
 import { bytesToHex } from "@touchmark/core";
 import {
   type CustomModule,
@@ -15,7 +16,6 @@ import * as api from "@touchmark/state/module";
 import { moduleLabel } from "./module-directory.ts";
 import { ModuleError } from "./module-error.ts";
 import type { ModulePackage } from "./module-package.ts";
-import { pathToFileURL } from "node:url";
 
 const API_NAME = "@touchmark/state/module";
 /** No such directory exists, but `require` gives every module a file URL. */

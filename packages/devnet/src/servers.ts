@@ -5,7 +5,7 @@ import { ConfigSection } from "@touchmark/client";
 import { writeDurably } from "@touchmark/client/native";
 import { Amount, Duration, MINUTE } from "@touchmark/core";
 import type { ServerPlan } from "@touchmark/integrations";
-import { sessionOperations, SUPPORTED_VERSION } from "@touchmark/state";
+import { SUPPORTED_VERSION, sessionOperations } from "@touchmark/state";
 import { serverOf } from "@touchmark/tasks/internal";
 import {
   appointServer,

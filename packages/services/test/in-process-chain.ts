@@ -3,7 +3,7 @@
  * the file storage and the key custody are real, and use the settings and the data of node homes. Each submission
  * gets its block at once, at the time `Date.now()`.
  */
-import { HEALTHY_LIVENESS } from "./healthy-liveness.ts";
+
 import { mkdirSync } from "node:fs";
 import {
   defaultParams,
@@ -48,6 +48,7 @@ import { servePeer } from "../src/api/peer-requests.ts";
 import { ApiServer } from "../src/api/server.ts";
 import { Indexer } from "../src/indexer/indexer.ts";
 import { openExecutor } from "./api/executor.ts";
+import { HEALTHY_LIVENESS } from "./healthy-liveness.ts";
 
 /** Environment variables of the nodes, such as `TOUCHMARK_API_CORS_ORIGINS`. */
 export type NodeEnv = Readonly<Record<string, string>>;

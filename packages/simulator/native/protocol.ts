@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { pathToFileURL } from "node:url";
 import { findForkDefect } from "@touchmark/consensus";
-import { Cluster, PROPERTY_NAMES, type Protocol, PROTOCOLS, quietPlan, TOUCHMARK } from "../src/index.ts";
+import { Cluster, PROPERTY_NAMES, PROTOCOLS, type Protocol, quietPlan, TOUCHMARK } from "../src/index.ts";
 import { UsageError } from "./flags.ts";
 
 const OWN_URL = new URL("./protocol.ts", import.meta.url).href;

@@ -3,9 +3,9 @@ import { basename, dirname, join } from "node:path";
 import {
   DEFAULT_PROTOCOL,
   parseScenario,
+  type RunViolation,
   runScenario,
   runSeed,
-  type RunViolation,
   ScenarioError,
   type SearchOptions,
   shrink,

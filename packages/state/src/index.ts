@@ -3,7 +3,6 @@ export { payerOf, resolveActor, resolveOwnActor, resolveReader } from "./engine/
 export * from "./engine/admission.ts";
 export * from "./engine/certificates.ts";
 export * from "./engine/chain-format.ts";
-export { type ConsensusSettings, genesisSettingsOf } from "./engine/limits/consensus-settings.ts";
 export * from "./engine/channel-genesis.ts";
 export { type CustomModule, findIncompatibility, isCustomModule } from "./engine/custom-module.ts";
 export * from "./engine/digital-thread.ts";
@@ -20,8 +19,10 @@ export * from "./engine/genesis.ts";
 export * from "./engine/ledger-header.ts";
 export { blocks } from "./engine/limits/block-ring.ts";
 export * from "./engine/limits/budgets.ts";
+export { type ConsensusSettings, genesisSettingsOf } from "./engine/limits/consensus-settings.ts";
 export { reserveShareOf, reserveShareOfBody } from "./engine/limits/essential-operations.ts";
 export { importAllowanceOf, refundedBytes } from "./engine/limits/import-allowance.ts";
+export { parameterNamesAt } from "./engine/limits/parameter-versions.ts";
 export * from "./engine/module.ts";
 export { nameKey } from "./engine/participant-names.ts";
 export { type Preview, type PreviewRequest, previewOperations } from "./engine/preview.ts";
@@ -72,15 +73,15 @@ export {
   INITIAL_VERSIONS,
   isSameUpgrade,
   requiredVersion,
-  SUPPORTED_VERSION,
-  VERSION_MAX,
   type ScheduledUpgrade,
+  SUPPORTED_VERSION,
   scheduledUpgrade,
   type Upgrade,
+  VERSION_MAX,
   type Versions,
+  versions,
   versionsIn,
   versionsOf,
-  versions,
   withdrawn,
 } from "./engine/versions.ts";
 export { type BuildListener, buildTree } from "./merkle/build.ts";
@@ -151,6 +152,7 @@ export { moneyOwed } from "./modules/channels/claim.ts";
 export { anchorExpiry } from "./modules/channels/closing.ts";
 export { payoutsByDeposits } from "./modules/channels/payout.ts";
 export { ANCHOR_TIMEOUT_MAX, channelJoinDigest, memberAccounts } from "./modules/channels/registration.ts";
+export { declarationLine, ledgerDeclarations } from "./modules/declarations.ts";
 export { minContestBond } from "./modules/designs/contests.ts";
 export { licenceCovers } from "./modules/designs/licences/module.ts";
 export { computePayoutTable, royaltyPerUnit, splitAmongAuthors } from "./modules/designs/royalty-split.ts";
@@ -303,5 +305,3 @@ export {
 } from "./store/staff-roles.ts";
 export * from "./store/store.ts";
 export { allows, allowsListing, audienceOf, listAudienceOf } from "./store/visibility.ts";
-export { parameterNamesAt } from "./engine/limits/parameter-versions.ts";
-export { declarationLine, ledgerDeclarations } from "./modules/declarations.ts";

@@ -11,8 +11,8 @@ import {
   CLIENT_LEVEL_MAX,
   holds,
   participants,
-  sessionOperations,
   SUPPORTED_VERSION,
+  sessionOperations,
 } from "@touchmark/state";
 import { payInReference, payoutDigest } from "@touchmark/tasks/internal/payments";
 import { onTestFinished } from "vitest";

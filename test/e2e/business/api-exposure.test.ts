@@ -1,10 +1,11 @@
 /** A node process that serves TLS to other hosts, and its behaviour under a connection flood. */
-import { once } from "node:events";
-import { connect } from "node:tls";
-import { setSetting } from "@touchmark/node/config/edit";
+
 import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { connect } from "node:tls";
+import { setSetting } from "@touchmark/node/config/edit";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { issueCertificate } from "../../../packages/node/test/config/certificate.ts";
 import {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { op } from "@touchmark/client";
 import { LightClient, ProofBuilder, proveReceipt, trustGenesis } from "@touchmark/client/light";
 import {
-  addNanos,
   Amount,
+  addNanos,
   Duration,
   Height,
   MINUTE,

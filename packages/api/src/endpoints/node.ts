@@ -4,8 +4,8 @@ import { VALIDATORS_MAX } from "@touchmark/consensus";
 import {
   binary,
   boolean,
-  digestSchema,
   Duration,
+  digestSchema,
   Epoch,
   Height,
   integer,
@@ -19,13 +19,13 @@ import {
   View,
 } from "@touchmark/core";
 import {
+  CUSTOM_MODULES_MAX,
   choice,
   countSchema,
-  CUSTOM_MODULES_MAX,
   customModuleEntry,
   scheduledUpgrade,
-  validators,
   VERSION_MAX,
+  validators,
 } from "@touchmark/state";
 import { get, jsonResponse } from "../declaration/endpoint.ts";
 import { choiceParameter } from "../declaration/parameters.ts";

@@ -1,6 +1,5 @@
 /** Runs a channel's relayer. */
 
-import { ignoreHangUp } from "../session/hang-up.ts";
 import { timeToText } from "@touchmark/client/text";
 import { Duration, MILLISECOND, MINUTE } from "@touchmark/core";
 import { acceptsClaims } from "@touchmark/state";
@@ -13,6 +12,7 @@ import {
 } from "@touchmark/tasks/internal/channels";
 import { command } from "../session/command.ts";
 import { onMainChain, savedChannelId } from "../session/find-channel.ts";
+import { ignoreHangUp } from "../session/hang-up.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
 import { CliError, EXIT } from "../terminal/errors.ts";
 import { parseDuration, parseInteger } from "../terminal/flags.ts";

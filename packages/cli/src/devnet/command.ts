@@ -1,4 +1,3 @@
-import { ignoreHangUp } from "../session/hang-up.ts";
 import { appendFileSync, existsSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { systemTimer } from "@touchmark/client";
@@ -37,6 +36,7 @@ import {
 import { type Command, Option } from "commander";
 import { DOMAINS_FLAG, parseDomains } from "../node/domains-flag.ts";
 import { runNodeBinary } from "../node/node.ts";
+import { ignoreHangUp } from "../session/hang-up.ts";
 import { withInvocation } from "../session/invocation.ts";
 import { type GlobalOptions, Session, type SessionOf } from "../session/session.ts";
 import { toCliError, usageError } from "../terminal/errors.ts";

@@ -1,6 +1,5 @@
 /** Runs the machine gateway, and manages its buffer. */
 
-import { ignoreHangUp } from "../session/hang-up.ts";
 import { ClientError } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
 import { formatSize, timeToText } from "@touchmark/client/text";
@@ -10,6 +9,7 @@ import { jobs } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import type { Command } from "commander";
 import { command, commands } from "../session/command.ts";
+import { ignoreHangUp } from "../session/hang-up.ts";
 import { type Invocation, withInvocation } from "../session/invocation.ts";
 import type { Session } from "../session/session.ts";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";

@@ -7,8 +7,8 @@ import {
   isModuleSaved,
   loadModules,
   ModuleError,
-  moduleLabel,
   type ModulePackage,
+  moduleLabel,
   readModulePackage,
   readSavedModules,
   requireListed,
@@ -23,8 +23,8 @@ import {
   withModule,
 } from "@touchmark/state";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import type { Session } from "./session.ts";
 import { requireFreeCommands } from "./new-modules.ts";
+import type { Session } from "./session.ts";
 
 export function modulesOfGenesis(json: Json): readonly CustomModuleEntry[] {
   requireGenesisFormat(json);

@@ -4,8 +4,8 @@ import {
   isParameterValue,
   PARAMETER_NAMES,
   type ParameterName,
-  parameterMin,
   parameterAt,
+  parameterMin,
   type StoredParameter,
 } from "@touchmark/state";
 

@@ -4,6 +4,7 @@ import type { LaneSet } from "../lanes/lane-set.ts";
 import type { OrderPoint } from "../order/point.ts";
 import type { Block, ExecutionResult } from "../protocol/block.ts";
 import type { FinalBody, FinalityCertificate, MessageOf } from "../protocol/messages.ts";
+import { isSameSettings } from "../protocol/settings.ts";
 import { blockHash, validatorsHash } from "../protocol/signing.ts";
 import type { FinalSnapshot } from "../protocol/snapshot.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
@@ -13,7 +14,6 @@ import type { Requests } from "../sync/requests.ts";
 import type { Instance, Instances } from "./instance.ts";
 import { coversBacklog, type OpenChain, type OpenCut } from "./open-chain.ts";
 import { contradicts, isSameState, SplitDetector, splitDiagnosis } from "./state-split.ts";
-import { isSameSettings } from "../protocol/settings.ts";
 
 /** Y-1: finality certificates are stored this many heights ahead. Of later ones, only the highest is kept. */
 const CERTIFICATES_AHEAD = 64;

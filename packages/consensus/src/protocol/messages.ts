@@ -28,8 +28,8 @@ import {
   type ValidatorKey,
 } from "./committee.ts";
 import { BATCH_SIGHTINGS_FORMAT_MAX, VALIDATORS_MAX, WINDOW_FORMAT_MAX } from "./params.ts";
-import { chunkEntry, sighting } from "./timed-txid.ts";
 import { epochSettings } from "./settings.ts";
+import { chunkEntry, sighting } from "./timed-txid.ts";
 
 /**
  * The consensus wire messages. Each schema defines the encoding, the bounds and the TypeScript type. See

@@ -14,8 +14,8 @@ import {
   type Sighting,
 } from "./messages.ts";
 import { PackedChunk } from "./packed-chunk.ts";
-import { type Chain, manifestDigest } from "./signing.ts";
 import type { EpochSettings } from "./settings.ts";
+import { type Chain, manifestDigest } from "./signing.ts";
 
 /** Y-1: a lane's position and its sightings that are still waiting to be ordered, oldest first. */
 export interface LaneState extends LaneEnd {

@@ -18,6 +18,7 @@ import { PeerClocks } from "../lanes/peer-clocks.ts";
 import type { OrderPoint } from "../order/point.ts";
 import { type Admission, checkExecutionResult } from "../protocol/block.ts";
 import type { Message, MessageOf } from "../protocol/messages.ts";
+import type { Params } from "../protocol/params.ts";
 import { RULES, type Rules } from "../protocol/rules.ts";
 import type { FinalSnapshot } from "../protocol/snapshot.ts";
 import { maxTime, minTime } from "../protocol/time.ts";
@@ -41,7 +42,6 @@ import {
 import { Inbox } from "./inbox.ts";
 import { initializeFrom, WalRecovery } from "./restore.ts";
 import { screenMessage } from "./screen.ts";
-import type { Params } from "../protocol/params.ts";
 
 /**
  * The consensus protocol as a deterministic state machine with no network, disk or clock: `step` takes an

@@ -9,6 +9,7 @@ import type {
 import type { ValidatorIndex, ValidatorKey } from "../protocol/committee.ts";
 import type { FinalityCertificate, Message, MessageOf, Verified } from "../protocol/messages.ts";
 import type { Params } from "../protocol/params.ts";
+import type { EpochSettings } from "../protocol/settings.ts";
 import type { Chain, DigestSigner } from "../protocol/signing.ts";
 import {
   Journal,
@@ -17,7 +18,6 @@ import {
   type WalChunk,
   type WalRecord,
 } from "../wal/records.ts";
-import type { EpochSettings } from "../protocol/settings.ts";
 
 /** The start of the chain: height 0 of epoch 0. */
 export interface Genesis {

@@ -5,12 +5,12 @@ import { Committee, isValidatorKey, type ValidatorIndex, type ValidatorKey } fro
 import type { FinalityCertificate, JoinersFrom } from "../protocol/messages.ts";
 import type { Params } from "../protocol/params.ts";
 import { RULES, type Rules } from "../protocol/rules.ts";
+import { DEFAULT_SETTINGS, type EpochSettings, epochParams, rulesAt } from "../protocol/settings.ts";
 import type { Chain, DigestSigner } from "../protocol/signing.ts";
 import type { Checkpoint } from "../wal/records.ts";
 import { Batching } from "./batching.ts";
 import { Outbox, type ReplicaConfig } from "./io.ts";
 import { LagMonitor } from "./lag-monitor.ts";
-import { DEFAULT_SETTINGS, epochParams, type EpochSettings, rulesAt } from "../protocol/settings.ts";
 
 /** The last delivered height, on which the next cut builds. */
 export interface Delivered {

@@ -3,11 +3,11 @@ import { expect, test } from "vitest";
 import { checkExecutionResult, type ExecutionResult } from "../../src/protocol/block.ts";
 import { JOINERS_MAX } from "../../src/protocol/messages.ts";
 import { VALIDATORS_MAX } from "../../src/protocol/params.ts";
+import { DEFAULT_SETTINGS } from "../../src/protocol/settings.ts";
 import { Replica } from "../../src/replica/replica.ts";
 import { keyOf, signerOf } from "../lanes/lane-world.ts";
 import { MS, submitMany } from "../support/cluster-checks.ts";
 import { SmallCluster, T0 } from "../support/small-cluster.ts";
-import { DEFAULT_SETTINGS } from "../../src/protocol/settings.ts";
 
 const KEYS = Array.from({ length: VALIDATORS_MAX + 1 }, (_, i) => keyOf(signerOf(i + 1))).sort(
   core.compareBytes,

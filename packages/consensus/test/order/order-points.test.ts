@@ -3,9 +3,9 @@ import { JOINER_LANE_RESET } from "@touchmark/simulator";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../test/support/sample-size.ts";
 import type { OrderPoint } from "../../src/order/point.ts";
+import { FAIR_ORDER } from "../../src/protocol/rules.ts";
 import { plain } from "./fixtures.ts";
 import { allLanes, HandChain, type HandCut } from "./hand-chain.ts";
-import { FAIR_ORDER } from "../../src/protocol/rules.ts";
 
 /** Random cuts in which each lane sights each transaction at most once, at a random time. */
 function drawCuts(prng: Prng, lanes: number, cuts: number, names: readonly string[]): readonly HandCut[] {

@@ -1,9 +1,9 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import type { SignedOnce, SnapshotData, WalEntry } from "../../src/index.ts";
+import { DEFAULT_SETTINGS } from "../../src/protocol/settings.ts";
 import { Journal } from "../../src/wal/records.ts";
 import * as world from "../wire/signed-world.ts";
-import { DEFAULT_SETTINGS } from "../../src/protocol/settings.ts";
 
 const { EPOCH, KEYS } = world;
 const OWN = core.must(KEYS[0], "key");

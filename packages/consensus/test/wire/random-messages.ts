@@ -1,7 +1,7 @@
 import * as core from "@touchmark/core";
 import type * as consensus from "../../src/index.ts";
-import { COMMITTEE, KEYS } from "./signed-world.ts";
 import { DEFAULT_SETTINGS } from "../../src/protocol/settings.ts";
+import { COMMITTEE, KEYS } from "./signed-world.ts";
 
 /** Generates random messages that satisfy the wire schemas. Signatures and digests are random bytes. */
 const EDGES = [0, 1, 127, 128, 255, 256, 65_535, 65_536, 2 ** 32 - 1, 2 ** 32, Number.MAX_SAFE_INTEGER];

@@ -1,7 +1,7 @@
-import { type StateView, versionsOf } from "@touchmark/state";
-import type { Log } from "../telemetry/log.ts";
 import { scheduleToText } from "@touchmark/api";
+import { type StateView, versionsOf } from "@touchmark/state";
 import { upgradeObstacle } from "../execution/supported-version.ts";
+import type { Log } from "../telemetry/log.ts";
 
 const CHECK_INTERVAL_MS = 60_000;
 const CHECKS_PER_WARNING = 60;

@@ -26,9 +26,9 @@ import {
   readEncryptionKeys,
   readKeyFile,
   readPublicKey,
+  type TlsFiles,
   writeEncryptionKeys,
   writeKeyFile,
-  type TlsFiles,
 } from "@touchmark/client/native";
 import {
   bytesToHex,

@@ -4,8 +4,8 @@ import { inspect } from "node:util";
 import type { FinalityCertificate } from "@touchmark/consensus";
 import { assert, bytesToHex, type Digest, equalBytes, type Height, must } from "@touchmark/core";
 import {
-  admissionChanges,
   type AppliedBlock,
+  admissionChanges,
   type BlockInput,
   Engine,
   proveEntry,
@@ -27,8 +27,8 @@ import { Pruner, type PruningOptions } from "./pruner.ts";
 import { requireSaltSource } from "./secret-at-height.ts";
 import { SnapshotServer } from "./snapshot-server.ts";
 import { scrubState } from "./state-scrubber.ts";
-import type { BlockRecord, OutcomeRecord } from "./tables.ts";
 import { loadRules } from "./supported-version.ts";
+import type { BlockRecord, OutcomeRecord } from "./tables.ts";
 
 /** The random seed of the engine's in-memory hash tables consists of 32-bit words. */
 const SECRET_WORD_RANGE = 2 ** 32;

@@ -28,6 +28,7 @@ import {
   versionsOf,
   viewOf,
 } from "@touchmark/state";
+import { loadModulesOf } from "../runtime/chain-modules.ts";
 import { NodeError } from "../runtime/errors.ts";
 import type { LevelReaderOptions } from "../storage/level-reader.ts";
 import { LiveDatabase, type ScanOptions } from "../storage/live-database.ts";
@@ -48,7 +49,6 @@ import {
   tables,
 } from "./tables.ts";
 import { readLocation } from "./transaction-index.ts";
-import { loadModulesOf } from "../runtime/chain-modules.ts";
 
 /** A transaction that is in a block. */
 export interface FoundTransaction {

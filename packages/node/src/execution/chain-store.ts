@@ -32,6 +32,7 @@ import { indexWrites, pruneWrites } from "./block-records.ts";
 import type { ChainGenesis } from "./chain-genesis.ts";
 import { archiveWrites, type LaneHeader, LaneHistory } from "./lane-history.ts";
 import { SegmentWriter } from "./segment-writer.ts";
+import { loadRules } from "./supported-version.ts";
 import {
   type BlockRecord,
   blockRecord,
@@ -48,7 +49,6 @@ import {
 } from "./tables.ts";
 import { readLocation } from "./transaction-index.ts";
 import { readUnflushedBlocks } from "./unflushed-blocks.ts";
-import { loadRules } from "./supported-version.ts";
 
 export interface ChainStoreOptions {
   readonly path: string;

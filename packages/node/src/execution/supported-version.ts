@@ -8,8 +8,8 @@ import {
   versionsOf,
   viewOf,
 } from "@touchmark/state";
-import { NodeError } from "../runtime/errors.ts";
 import { loadChainModules, moduleObstacle } from "../runtime/chain-modules.ts";
+import { NodeError } from "../runtime/errors.ts";
 
 export function upgradeRequired(at: string, need: string): NodeError {
   const detail = `${need}, but this binary supports up to version ${SUPPORTED_VERSION}`;

@@ -4,8 +4,8 @@ import {
   finalityCertificate,
   keyChanges,
   LANES_MAX,
-  validatorKey,
   VALIDATORS_MAX,
+  validatorKey,
 } from "@touchmark/consensus";
 import {
   assert,

@@ -1,10 +1,11 @@
 /** Whether the chain advances, and which validators take part, as far as this node can see. Consensus never uses it. */
-import { IDLE_MARGIN } from "../gossip/network-height.ts";
+
 import { Committee, type Message, type Params, type PeerKey } from "@touchmark/consensus";
 import { bytesToHex, bytesToKey, Epoch, equalBytes, type Nanos, SECOND } from "@touchmark/core";
 import { participants, SINGLETON_KEY, type StateView, validatorSet, validators } from "@touchmark/state";
 import type { ClockMonitor } from "../clock/clock-monitor.ts";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
+import { IDLE_MARGIN } from "../gossip/network-height.ts";
 import { unlessDamaged } from "../storage/damage-reports.ts";
 
 /** Durations are counted in ticks, so neither a wrong clock nor a pause of this process affects them. */

@@ -19,22 +19,22 @@ import {
   joiningPeriod,
   missingReports,
   type Op,
-  registry,
   REPORTED_FILES_MAX,
-  signedBatch,
-  signTransaction,
+  registry,
   SINGLETON_KEY,
   type StateView,
+  signedBatch,
+  signTransaction,
   TRANSACTION_BYTES_MAX,
   type Upgrade,
-  validators,
   validatorSet,
+  validators,
   versionsOf,
   wasSecretUsed,
 } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
-import { trySign } from "../signer/key-holder.ts";
 import { upgradeObstacle } from "../execution/supported-version.ts";
+import { trySign } from "../signer/key-holder.ts";
 
 const schema = envelopeSchema(registry);
 const POLL_INTERVAL_MS = 1_000;

@@ -13,6 +13,7 @@ import {
   viewOf,
   type Write,
 } from "@touchmark/state";
+import { loadModulesOf } from "../runtime/chain-modules.ts";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import { reportProgress } from "../runtime/progress.ts";
 import { localDisk } from "./disk.ts";
@@ -22,7 +23,6 @@ import { pack, toStoreError, unpack } from "./level-protocol.ts";
 import { LevelReader } from "./level-reader.ts";
 import { type Database, openLevel } from "./open-level.ts";
 import { DEFAULT_TREE_CACHE_BYTES, PageFiles } from "./page-files.ts";
-import { loadModulesOf } from "../runtime/chain-modules.ts";
 
 export interface LevelStoreOptions {
   /** A directory for this store alone. Created if it does not exist. */

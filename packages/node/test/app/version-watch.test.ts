@@ -3,8 +3,8 @@ import {
   INITIAL_VERSIONS,
   MemoryStore,
   SINGLETON_KEY,
-  storeKey,
   SUPPORTED_VERSION,
+  storeKey,
   versions,
   viewOf,
 } from "@touchmark/state";

@@ -1,9 +1,9 @@
-import { tlsProblem } from "@touchmark/client/native";
 import { generateKeyPairSync } from "node:crypto";
-import { mkdtempSync, rmSync, writeFileSync, readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test, onTestFinished, vi } from "vitest";
+import { tlsProblem } from "@touchmark/client/native";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { type ConfigSources, readConfig } from "../../src/config/config.ts";
 import { flagOf, SETTING_NAMES, variableOf } from "../../src/config/settings.ts";
 import { checkTransport, readTlsFiles } from "../../src/config/tls.ts";

@@ -23,9 +23,9 @@ import {
   decodeTransaction,
   envelopeSchema,
   registry,
+  SUPPORTED_VERSION,
   signedItemOf,
   signTransaction,
-  SUPPORTED_VERSION,
   toMetadata,
 } from "@touchmark/state";
 import { expect, test } from "vitest";

@@ -2,8 +2,7 @@
  * The operator's connection to a running node: a Unix socket in the home directory. File permissions are the only
  * authentication, so no other user, web page or remote host can reach it.
  */
-import { describeAbsences, describeStall } from "@touchmark/node/membership/liveness";
-import type { Reloader } from "./reloader.ts";
+
 import { chmodSync, rmSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { Session } from "node:inspector/promises";
@@ -28,6 +27,7 @@ import {
 import type { TouchmarkNode } from "@touchmark/node/app/node";
 import { isAddress } from "@touchmark/node/config/config";
 import { homePaths, type OpenedHome } from "@touchmark/node/config/home";
+import { describeAbsences, describeStall } from "@touchmark/node/membership/liveness";
 import type { PeerManager } from "@touchmark/node/p2p/peer-manager";
 import { isKey } from "@touchmark/node/p2p/peer-score";
 import { writePrivateFile } from "@touchmark/node/runtime/durable-file";
@@ -50,6 +50,7 @@ import { createDump } from "./debug.ts";
 import type { HostMonitor } from "./host-monitor.ts";
 import type { MaintenanceHost, MaintenanceMethods } from "./maintenance-worker.ts";
 import { nodeReport, reportOf } from "./node-report.ts";
+import type { Reloader } from "./reloader.ts";
 
 const REQUEST_BYTES_MAX = 8_192;
 const SPACE_CHECK_MS = 50;

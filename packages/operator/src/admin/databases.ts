@@ -10,6 +10,7 @@ import { type ChainGenesis, readChainGenesis } from "@touchmark/node/execution/c
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { installImport } from "@touchmark/node/execution/state-import";
 import type { RecordSource } from "@touchmark/node/execution/tables";
+import { loadModulesOf } from "@touchmark/node/runtime/chain-modules";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { reportProgress } from "@touchmark/node/runtime/progress";
 import { requireFormat } from "@touchmark/node/storage/disk-format";
@@ -20,7 +21,6 @@ import { attachLevel, type Database, LEVEL_OPTIONS, readMarker } from "@touchmar
 import { createWal, readWalRecords } from "@touchmark/node/storage/wal/offline-wal";
 import { chainSpace, diffStores, type Reader, SINGLETON_KEY, viewOf, type Write } from "@touchmark/state";
 import { ClassicLevel } from "classic-level";
-import { loadModulesOf } from "@touchmark/node/runtime/chain-modules";
 
 const PAGE_ENTRIES = 1_000;
 

@@ -1,6 +1,7 @@
 /** What a node reports about its host. It outlives the node's services, so a paused node reports it too. */
-import { validityOf } from "@touchmark/client/native";
+
 import { dirname } from "node:path";
+import { validityOf } from "@touchmark/client/native";
 import type { TouchmarkNode } from "@touchmark/node/app/node";
 import type { HomePaths, OpenedHome } from "@touchmark/node/config/home";
 import { DiskMonitor, type DiskStatus, type Volume } from "@touchmark/node/storage/disk-monitor";

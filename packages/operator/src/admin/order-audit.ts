@@ -1,6 +1,5 @@
 /** `touchmark-node audit order`: recomputes the transaction order from an archive node's lane batches. */
-import { readConfig } from "@touchmark/node/config/config";
-import { loadFork } from "@touchmark/node/consensus/protocol-file";
+
 import { existsSync } from "node:fs";
 import {
   type BaseParams,
@@ -11,8 +10,8 @@ import {
   cutDigest,
   DEFAULT_SETTINGS,
   defaultParams,
-  epochParams,
   type EpochSettings,
+  epochParams,
   isSameSettings,
   type LaneAdvance,
   type LaneBatch,
@@ -21,8 +20,8 @@ import {
   OrderEngine,
   type OrderPoint,
   type Params,
-  type Rules,
   RULES,
+  type Rules,
   rulesAt,
   TransactionTable,
   type ValidatorKey,
@@ -40,8 +39,10 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
+import { readConfig } from "@touchmark/node/config/config";
 import { homePaths } from "@touchmark/node/config/home";
 import { equalKeyLists } from "@touchmark/node/consensus/committees";
+import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import type { ChainReader } from "@touchmark/node/execution/chain-reader";
 import type { ArchivedHeight } from "@touchmark/node/execution/lane-history";

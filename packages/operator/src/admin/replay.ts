@@ -3,13 +3,13 @@ import { rmSync } from "node:fs";
 import { assert, type Height, must } from "@touchmark/core";
 import type { ChainGenesis } from "@touchmark/node/execution/chain-genesis";
 import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
+import { loadRules } from "@touchmark/node/execution/supported-version";
 import { type BlockRecord, firstStoredHeight, type RecordSource } from "@touchmark/node/execution/tables";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { createState, LevelStore, reportBuild, requireState } from "@touchmark/node/storage/level-store";
 import { type AppliedBlock, type Chain, Engine, registry, type StateStore, viewOf } from "@touchmark/state";
 import type { StoppedChain } from "./databases.ts";
 import { importChunks, SnapshotFile, type StateChunks } from "./snapshot.ts";
-import { loadRules } from "@touchmark/node/execution/supported-version";
 
 /** N-110: Re-executes stored blocks on a temporary state next to the chain database. */
 export class Replay {

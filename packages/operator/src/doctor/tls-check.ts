@@ -1,8 +1,8 @@
-import { validityOf } from "@touchmark/client/native";
 import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { resolve } from "node:path";
+import { validityOf } from "@touchmark/client/native";
 import { shellQuote } from "@touchmark/client/text";
 import { splitList } from "@touchmark/node/config/config";
 import type { Settings } from "@touchmark/node/config/settings";

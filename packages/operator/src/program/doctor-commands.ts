@@ -1,7 +1,8 @@
 /** `doctor`, and the `config set` command that its fixes use. */
-import { isReloadable } from "@touchmark/node/config/settings";
+
 import { findNodeHome } from "@touchmark/client/native";
 import { setSetting } from "@touchmark/node/config/edit";
+import { isReloadable } from "@touchmark/node/config/settings";
 import type { Command } from "commander";
 import { type DoctorOptions, runDoctor } from "../doctor/command.ts";
 

@@ -1,10 +1,10 @@
 /** Runs a node until it is stopped. Restarts its services in this process, and pauses them on a full disk. */
-import { publishApiUrl } from "@touchmark/node/config/api-url";
-import type { Overrides } from "@touchmark/node/config/reload";
-import { Reloader } from "../admin/reloader.ts";
+
 import { setTimeout } from "node:timers/promises";
 import { type NodeOptions, TouchmarkNode } from "@touchmark/node/app/node";
+import { publishApiUrl } from "@touchmark/node/config/api-url";
 import type { OpenedHome } from "@touchmark/node/config/home";
+import type { Overrides } from "@touchmark/node/config/reload";
 import { causeOf, NodeError } from "@touchmark/node/runtime/errors";
 import { isOutOfSpace } from "@touchmark/node/storage/disk-space";
 import { MIGRATIONS } from "@touchmark/node/storage/migrations";
@@ -12,6 +12,7 @@ import { requireUnlocked } from "@touchmark/node/storage/open-level";
 import type { Log } from "@touchmark/node/telemetry/log";
 import { HostMonitor } from "../admin/host-monitor.ts";
 import { migrateData } from "../admin/migrate.ts";
+import { Reloader } from "../admin/reloader.ts";
 import { startServices } from "./services.ts";
 import { servePausedNode } from "./standby.ts";
 

@@ -3,9 +3,9 @@ import type { Block } from "@touchmark/consensus";
 import { bytesToKey, type Height } from "@touchmark/core";
 import { type BlockExecutor, inputOf, outcomeOf } from "@touchmark/node/execution/block-executor";
 import { requireSaltSource } from "@touchmark/node/execution/secret-at-height";
+import { loadRules } from "@touchmark/node/execution/supported-version";
 import type { OutcomeRecord } from "@touchmark/node/execution/tables";
 import { Engine, registry, viewOf, type Write } from "@touchmark/state";
-import { loadRules } from "@touchmark/node/execution/supported-version";
 
 /** Reads return the state before the recovery block. A preview changes the executor's tree, so it must be closed. */
 export class PreviewState {

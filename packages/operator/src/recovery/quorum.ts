@@ -2,7 +2,7 @@
  * K-4, K-5: `touchmark-node recover quorum`. Every operator runs it several times on a shared directory. Each run
  * does every step that has become possible, and reports what is known, what could be lost and what to do next.
  */
-import { loadFork } from "@touchmark/node/consensus/protocol-file";
+
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
 import { readPublicKey, writeKeyFile } from "@touchmark/client/native";
@@ -42,6 +42,7 @@ import {
   readForks,
   readGenesis,
 } from "@touchmark/node/config/home";
+import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import { toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
 import { syncDirectoryOf, writePrivateFile } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";

@@ -1,8 +1,8 @@
-import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import { setTimeout } from "node:timers/promises";
 import { nativeVerifier } from "@touchmark/core/native";
 import type { ConfiguredPeer } from "@touchmark/node/config/config";
 import type { OpenedHome } from "@touchmark/node/config/home";
+import { loadFork } from "@touchmark/node/consensus/protocol-file";
 import { HISTORY_REQUEST } from "@touchmark/node/execution/history-protocol";
 import { Libp2pTransport } from "@touchmark/node/p2p/libp2p-transport";
 import { REJECTION_FIXES } from "@touchmark/node/p2p/transport";

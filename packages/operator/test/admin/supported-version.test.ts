@@ -9,8 +9,8 @@ import {
   MemoryStore,
   positionOf,
   SINGLETON_KEY,
-  snapshotChunk,
   StateStore,
+  snapshotChunk,
   storeKey,
   versions,
 } from "@touchmark/state";

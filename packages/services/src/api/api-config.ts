@@ -1,4 +1,3 @@
-import { reloadableSettingsOf } from "./node-link.ts";
 import { splitList } from "@touchmark/node/config/config";
 import type { OpenedHome } from "@touchmark/node/config/home";
 import { thresholdsOf } from "@touchmark/node/storage/disk-space";
@@ -6,6 +5,7 @@ import { fileSettingsOf } from "../files/file-settings.ts";
 import { messageSettingsOf } from "../messages/message-service.ts";
 import type { ApiConfig } from "./api-thread.ts";
 import { webSettingsOf } from "./http/web-app.ts";
+import { reloadableSettingsOf } from "./node-link.ts";
 
 /** The settings of the API that come from a node's home. */
 export function apiConfigOf(home: OpenedHome, env: NodeJS.ProcessEnv): Omit<ApiConfig, "finalHeight"> {

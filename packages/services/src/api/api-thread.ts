@@ -1,10 +1,10 @@
-import type { OpenedHome } from "@touchmark/node/config/home";
 import type { MessagePort } from "node:worker_threads";
 import type { Overview } from "@touchmark/api";
 import { type FinalityCertificate, finalityCertificate, type PeerKey } from "@touchmark/consensus";
 import { encode, type Height } from "@touchmark/core";
 import type { ApiRequestName } from "@touchmark/node/app/api-requests";
 import type { NodeServices } from "@touchmark/node/app/node";
+import type { OpenedHome } from "@touchmark/node/config/home";
 import { serializeError, startWorker } from "@touchmark/node/runtime/worker-rpc";
 import { isDamage } from "@touchmark/node/storage/damage-reports";
 import type { TradeGap } from "@touchmark/state";

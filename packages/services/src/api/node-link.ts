@@ -1,12 +1,13 @@
 /** N-70: The calls between the API thread and the threads of the node. */
-import { splitList } from "@touchmark/node/config/config";
-import type { OpenedHome } from "@touchmark/node/config/home";
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
 import { type Overview, Problem, RETRY_AFTER } from "@touchmark/api";
 import type { PeerKey, SubmitResult } from "@touchmark/consensus";
 import type { Height, Id } from "@touchmark/core";
 import type { ApiRequestName, PeerRequestServer } from "@touchmark/node/app/api-requests";
+import { splitList } from "@touchmark/node/config/config";
+import type { OpenedHome } from "@touchmark/node/config/home";
 import type { Prover } from "@touchmark/node/execution/prover";
 import type { HashedTransaction } from "@touchmark/node/mempool/ports";
 import { NodeError } from "@touchmark/node/runtime/errors";

@@ -1,7 +1,7 @@
-import { describeStall } from "@touchmark/node/membership/liveness";
 import type { Overview, OverviewValidator, StatusResponse } from "@touchmark/api";
 import { equalBytes, must, toDigest } from "@touchmark/core";
 import type { NodeStatus } from "@touchmark/node/app/node";
+import { describeStall } from "@touchmark/node/membership/liveness";
 import {
   currencies,
   findTradeGaps,

@@ -1,6 +1,7 @@
 /** What the API adds to the code with which the mempool has rejected a transaction. */
 import { signedEnvelope } from "@touchmark/api";
 import { decode, isRejection, type Nanos } from "@touchmark/core";
+import { haveModulesChanged } from "@touchmark/node/runtime/chain-modules";
 import {
   openProposals,
   type StateView,
@@ -9,7 +10,6 @@ import {
   versionsOf,
   WAIVED_NOTICE_MIN,
 } from "@touchmark/state";
-import { haveModulesChanged } from "@touchmark/node/runtime/chain-modules";
 
 /** N-155: whether rules that this node lacks could be active at `time`. `state` is not older than `horizon`. */
 export function mayUpgradeBy(state: StateView, horizon: Nanos | undefined, time: Nanos): boolean {

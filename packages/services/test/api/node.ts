@@ -1,4 +1,3 @@
-import { HEALTHY_LIVENESS } from "../healthy-liveness.ts";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { SubmitResult } from "@touchmark/consensus";
@@ -43,6 +42,7 @@ import { ApiServer } from "../../src/api/server.ts";
 import type { FileSettings } from "../../src/files/file-settings.ts";
 import type { SchedulerSettings } from "../../src/scheduling/scheduler.ts";
 import { testFileSettings, testMessageSettings } from "../files/settings.ts";
+import { HEALTHY_LIVENESS } from "../healthy-liveness.ts";
 import { lazyIndex } from "../indexer/lazy-index.ts";
 import { openExecutor } from "./executor.ts";
 

@@ -10,12 +10,12 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { type Batches, digestOfCut, hashOfBlock } from "./batches.ts";
+import { differ, settingsOf, withBlockLimits } from "./epoch-settings.ts";
 import { compareBigints, latest, nameOfBytes, nameOfLane } from "./helpers.ts";
 import { atEnd, type Property } from "./property.ts";
 import { countFitting, type Due, ReferenceOrder, sortByRank } from "./reference-order.ts";
 import type { RunLog } from "./run-log.ts";
 import type { ValidatorSet } from "./validator-sets.ts";
-import { differ, settingsOf, withBlockLimits } from "./epoch-settings.ts";
 
 interface Selection {
   readonly horizon: bigint;

@@ -1,10 +1,10 @@
 import type { Block } from "@touchmark/consensus";
 import { bytesToKey } from "@touchmark/core";
+import { settingsOf, withBlockLimits } from "./epoch-settings.ts";
 import { nameOfTransaction } from "./helpers.ts";
 import { atEnd, type Property } from "./property.ts";
 import type { RunLog } from "./run-log.ts";
 import { Claims } from "./timestamps.ts";
-import { settingsOf, withBlockLimits } from "./epoch-settings.ts";
 
 /**
  * Censorship resistance: once a block's horizon reaches the upper bound of a transaction's consensus

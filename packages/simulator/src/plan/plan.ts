@@ -1,10 +1,10 @@
 import { defaultParams, type Params } from "@touchmark/consensus";
 import type { HostTraits } from "../world/host.ts";
+import type { SettingsChange } from "../world/model-state.ts";
 import type { Bias, LinkQuality } from "../world/network.ts";
 import { MICROS, MILLIS, SECONDS, type SimTime, toSimTime } from "../world/time.ts";
 import type { SenderKind } from "../world/transactions.ts";
 import type { PlannedSetChange } from "../world/world.ts";
-import type { SettingsChange } from "../world/model-state.ts";
 
 /** A scheduled change to hosts, clocks, disks or links. */
 export type Fault = { readonly at: SimTime } & (

@@ -4,7 +4,7 @@
  * transaction is *due* once the horizon has reached its consensus timestamp.
  */
 
-import { type Committee, DEFAULT_SETTINGS, type Rules, RULES, type WalRecord } from "@touchmark/consensus";
+import { type Committee, DEFAULT_SETTINGS, RULES, type Rules, type WalRecord } from "@touchmark/consensus";
 import { FAIR_ORDER, type OrderRules } from "@touchmark/consensus/internal";
 import { Duration, SECOND } from "@touchmark/core";
 

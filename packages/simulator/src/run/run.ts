@@ -3,6 +3,7 @@ import { Duration } from "@touchmark/core";
 import { ADVERSARIES } from "../adversaries/registry.ts";
 import { LeaderOrdered } from "../baseline/leader-ordered.ts";
 import { Checker } from "../checker/checker.ts";
+import { latest } from "../checker/helpers.ts";
 import { defaultProgress } from "../checker/progress.ts";
 import { PROPERTY_NAMES, type PropertyName, type RunSetup } from "../checker/property.ts";
 import type { Ending, Plan } from "../plan/plan.ts";
@@ -13,7 +14,6 @@ import type { CreateReplica } from "../world/host.ts";
 import { SECONDS, type SimTime, toDuration, toNanos, toSimTime } from "../world/time.ts";
 import { Cluster } from "./cluster.ts";
 import { RunCounter, type RunCounts } from "./counts.ts";
-import { latest } from "../checker/helpers.ts";
 
 /** A consensus protocol to simulate, and the properties that it guarantees. */
 export interface Protocol {

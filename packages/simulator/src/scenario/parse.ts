@@ -14,12 +14,12 @@ import { ADVERSARIES, TWINS } from "../adversaries/registry.ts";
 import { PROPERTY_NAMES } from "../checker/property.ts";
 import { PLANTED_FAULTS } from "../planted-faults/planted-faults.ts";
 import type { HostTraits } from "../world/host.ts";
+import type { SettingsChange } from "../world/model-state.ts";
 import { MICROS, MILLIS } from "../world/time.ts";
 import type { PlannedSetChange } from "../world/world.ts";
 import { parseStep } from "./parse-step.ts";
 import type { ExpectedFailure, Range, Scenario, Step, ViolationName } from "./scenario.ts";
 import { ScenarioError, Tokens } from "./tokens.ts";
-import type { SettingsChange } from "../world/model-state.ts";
 
 const LINKS: Range = { min: 5 * MILLIS, max: 5 * MILLIS };
 const EXECUTION: Range = { min: 100 * MICROS, max: 100 * MICROS };

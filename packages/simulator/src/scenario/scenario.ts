@@ -2,10 +2,10 @@ import type { Message } from "@touchmark/consensus";
 import type { PropertyName } from "../checker/property.ts";
 import { STORAGE_STAGES } from "../world/events.ts";
 import type { HostTraits } from "../world/host.ts";
+import type { SettingsChange } from "../world/model-state.ts";
 import type { SimTime } from "../world/time.ts";
 import type { SenderKind } from "../world/transactions.ts";
 import type { PlannedSetChange } from "../world/world.ts";
-import type { SettingsChange } from "../world/model-state.ts";
 
 /** Selects packets. An undefined field matches everything. */
 export interface TrafficFilter {

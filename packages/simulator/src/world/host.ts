@@ -10,10 +10,10 @@ import {
   ownMessage,
   type ReplicaConfig,
   type Rules,
-  serveFromArchive,
   type SpeculativeResult,
-  startingPoint,
   type StateMachine,
+  serveFromArchive,
+  startingPoint,
   type ValidatorKey,
 } from "@touchmark/consensus";
 import { assert, assertNever, Epoch, equalBytes, isRejection, type Nanos, type Prng } from "@touchmark/core";

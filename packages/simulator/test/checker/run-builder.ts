@@ -1,6 +1,6 @@
 import {
-  batchDigest,
   type Block,
+  batchDigest,
   blockHash,
   type Chain,
   type Cut,

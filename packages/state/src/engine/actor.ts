@@ -12,8 +12,8 @@ import {
   type Id,
   isRejection,
   type Nanos,
-  reject,
   type Result,
+  reject,
   valueAt,
 } from "@touchmark/core";
 import type { RefusalCode } from "../records/all.ts";

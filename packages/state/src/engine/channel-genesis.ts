@@ -21,11 +21,11 @@ import {
   channelTermsFields,
   validatorKeys,
 } from "../records/channels.ts";
+import { CUSTOM_MODULES_MAX, customModuleEntry } from "../records/custom.ts";
 import { VALIDATORS_MAX } from "../records/engine.ts";
 import { chainName } from "../records/fields.ts";
 import { acct, publicKey } from "../records/identity.ts";
 import { type ChainHasher, chainDigest } from "./module.ts";
-import { CUSTOM_MODULES_MAX, customModuleEntry } from "../records/custom.ts";
 
 export const genesisChannel = tuple({
   /** The main chain, and the validator set from which the channel follows it. */

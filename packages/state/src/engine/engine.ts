@@ -35,6 +35,7 @@ import { RunContext } from "./context.ts";
 import { type HandlerFault, isFatal } from "./fault.ts";
 import { type LedgerHead, ledgerHead, nextHead, txidsDigest } from "./ledger-header.ts";
 import { BlockRing } from "./limits/block-ring.ts";
+import { type ConsensusSettings, consensusSettingsOf } from "./limits/consensus-settings.ts";
 import { updateDefaults } from "./limits/parameter-versions.ts";
 import type { Chain, SaltSource } from "./module.ts";
 import { encodeReceipts, type Receipt, type StoredSchemas, storedSchemas } from "./receipt.ts";
@@ -43,6 +44,7 @@ import { RecentTransactions, recent } from "./recent-transactions.ts";
 import type { Registry } from "./registry.ts";
 import { Runner, type TimedTransaction } from "./runner.ts";
 import { rotateSecretIfAgreed, rotationAt, saltSourceAt } from "./secret-rotation.ts";
+import { retryParkedTimers } from "./timers/parked-timers.ts";
 import { TimerRunner } from "./timers/timer-runner.ts";
 import { decodeTransaction, type Envelope, envelopeSchema, type Transaction } from "./transaction.ts";
 import {
@@ -56,9 +58,7 @@ import {
   suspendedOf,
   suspendsAt,
 } from "./validators.ts";
-import { type ConsensusSettings, consensusSettingsOf } from "./limits/consensus-settings.ts";
 import { blockTimeOf, versions, versionsIn, versionsOf } from "./versions.ts";
-import { retryParkedTimers } from "./timers/parked-timers.ts";
 
 /** A block as delivered by consensus, with its transaction bodies. */
 export interface BlockInput {

@@ -7,9 +7,9 @@
  */
 import {
   type Digest,
+  type Duration,
   domainDigest,
   domainDigestOfParts,
-  type Duration,
   Epoch,
   type Fields,
   type Hasher,

@@ -4,11 +4,11 @@
  */
 
 import {
-  assert,
   AssertionFailed,
+  assert,
   type Digest,
-  digestSchema,
   Duration,
+  digestSchema,
   type Fields,
   type Kinds,
   Nanos,

@@ -3,8 +3,8 @@
  * outside the handlers, so a handler that catches a refusal cannot mistake a limit for a failure of its own step.
  */
 import {
-  addNanos,
   Amount,
+  addNanos,
   encode,
   equalBytes,
   type Id,

@@ -16,14 +16,14 @@ import {
   variant,
   versionOf,
 } from "@touchmark/core";
-import { ENGINE_KEYSPACES } from "../records/engine.ts";
-import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../store/keyspace.ts";
-import type { Named, Registry } from "./registry.ts";
-import { LATER_VERSIONS, latestVersion } from "./version-numbers.ts";
 import { CUSTOM_MODULES_MAX, customModuleEntry, withModule } from "../records/custom.ts";
+import { ENGINE_KEYSPACES } from "../records/engine.ts";
 import { publicKey } from "../records/identity.ts";
+import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../store/keyspace.ts";
 import { includesId } from "./checks.ts";
+import type { Named, Registry } from "./registry.ts";
 import { type KeyChange, MEMBERS_MAX, quorumOf, readValidatorSet, validators } from "./validators.ts";
+import { LATER_VERSIONS, latestVersion } from "./version-numbers.ts";
 
 export const VERSION_MAX = 65_535;
 

@@ -3,8 +3,8 @@
  * new kind of property cannot be forgotten. Custom modules have digests of their own.
  */
 import { bytesToHex, type Hasher, type Schema, schemaAt, tuple, utf8ToBytes, valueAt } from "@touchmark/core";
-import { WorkMeter } from "../engine/limits/work-meter.ts";
 import { parameterNamesAt } from "../engine/limits/parameter-versions.ts";
+import { WorkMeter } from "../engine/limits/work-meter.ts";
 import { DEFAULT_VIA } from "../engine/module.ts";
 import { codeSchema } from "../engine/receipt.ts";
 import { versionOfNumber } from "../engine/version-numbers.ts";

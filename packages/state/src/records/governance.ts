@@ -32,6 +32,7 @@ import {
 import { keyspace, SINGLETON_SCHEMA } from "../store/keyspace.ts";
 import { isAmong, membersAnd, recordParties } from "../store/visibility.ts";
 import { memberRequest } from "./channels.ts";
+import { customModuleEntry } from "./custom.ts";
 import { domainNameSchema } from "./enabled-domains.ts";
 import { VALIDATORS_MAX } from "./engine.ts";
 import { choice, countryCode, countSchema, currencyCode } from "./fields.ts";
@@ -39,7 +40,6 @@ import { acct, participants, publicKey, roleSchema } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
 import { parameterValueSchema, RAISED_LIMIT_FIELDS } from "./parameter-definitions.ts";
 import type { ParameterName } from "./parameters.ts";
-import { customModuleEntry } from "./custom.ts";
 
 // G-2, G-5: the actions that can be proposed, with the threshold, delay and veto rule of each. Action numbers
 // are part of the wire format: never change or reuse one.

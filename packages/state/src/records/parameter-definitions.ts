@@ -5,11 +5,11 @@ import {
   integer,
   MINUTE,
   SECOND,
-  valueAt,
   type ValueOf,
+  type Versioned,
+  valueAt,
   valuesAt,
   variant,
-  type Versioned,
 } from "@touchmark/core";
 import { countSchema } from "./fields.ts";
 

@@ -39,10 +39,10 @@ import { EntryHasher } from "../merkle/entry-hasher.ts";
 import type { Paging } from "../merkle/page-store.ts";
 import { StateTree } from "../merkle/tree.ts";
 import { derived, KEYSPACE_NUMBERS } from "../records/all.ts";
+import { isCustomNumber } from "../records/custom.ts";
 import { numberOfKey } from "../store/keyspace.ts";
 import { readAll, type Store, type Write } from "../store/store.ts";
 import { SNAPSHOT_CHUNK_BYTES_MAX, type SnapshotChunk, snapshotChunk } from "./format.ts";
-import { isCustomNumber } from "../records/custom.ts";
 
 export type ImportCode =
   | ChunkCode

@@ -1,6 +1,6 @@
-import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { addNanos, Duration, type Id, must, type Nanos, SECOND, toId, valueAt } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { registry } from "../../src/modules/all.ts";
 import {
   delegations,

@@ -1,7 +1,7 @@
-import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { DAY, HOUR, MILLISECOND, MINUTE, must, toId, valueAt } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { budgetUsage, raisedLimits, stateUsage } from "../../src/engine/limits/budgets.ts";
+import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { type Op, registry } from "../../src/modules/all.ts";
 import { accountUsage } from "../../src/records/identity.ts";
 import { PARAMETERS, parameters } from "../../src/records/parameters.ts";

@@ -1,25 +1,25 @@
-import { count, duration } from "../../src/records/parameter-definitions.ts";
-import { plantUpgrade } from "../support/upgrades.ts";
-import { added, AssertionFailed, integer, MINUTE, Nanos, text, tuple, versioned } from "@touchmark/core";
+import { AssertionFailed, added, integer, MINUTE, Nanos, text, tuple, versioned } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { type Context, event, operation, type Operation, timer } from "../../src/engine/module.ts";
+import { type Context, event, type Operation, operation, timer } from "../../src/engine/module.ts";
 import { refuse } from "../../src/engine/refusal.ts";
 import { createRegistry } from "../../src/engine/registry.ts";
 import { versionOfNumber } from "../../src/engine/version-numbers.ts";
 import { SUPPORTED_VERSION } from "../../src/engine/versions.ts";
 import { registry as ledgerRegistry, MODULES } from "../../src/modules/all.ts";
 import { REFUSALS } from "../../src/records/all.ts";
+import { count, duration } from "../../src/records/parameter-definitions.ts";
 import {
   PARAMETER_NAMES,
+  PARAMETERS,
   parameterAt,
   parameterOf,
-  PARAMETERS,
   parameters,
 } from "../../src/records/parameters.ts";
 import { keyspace } from "../../src/store/keyspace.ts";
 import { open } from "../modules/governance/support.ts";
 import { codeOf, Ledger } from "../support/ledger.ts";
 import { TEST_RIGHTS } from "../support/rights.ts";
+import { plantUpgrade } from "../support/upgrades.ts";
 
 /** A version that exists only here. It takes over the higher numbers of the real codes and parameters. */
 const WITH_VERSION_2 = [{ version: 2, handler: 1_200, record: 200 }];

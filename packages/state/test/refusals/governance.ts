@@ -13,8 +13,8 @@ import {
   open,
   openedBy,
   proofOf,
-  ready,
   READY_AFTER,
+  ready,
   recoveryKeyOp,
   rotate,
   signedBatch,
@@ -26,6 +26,7 @@ import { code, later, registration } from "../modules/identity/world.ts";
 import { Ledger, type LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
+import { plantUpgrade } from "../support/upgrades.ts";
 import {
   type BuiltInCode,
   type Case,
@@ -37,7 +38,6 @@ import {
   mergeLegalEntities,
   unverify,
 } from "./cases.ts";
-import { plantUpgrade } from "../support/upgrades.ts";
 
 const NO_PROPOSAL = toId("prop", new Uint8Array(20));
 const REG = "validator of Reg";

@@ -13,6 +13,7 @@ import {
 } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { pauses } from "../../src/engine/timers/outages.ts";
+import { versionsOf } from "../../src/engine/versions.ts";
 import type { Op } from "../../src/modules/all.ts";
 import { rfqs } from "../../src/modules/trade/rfq-records.ts";
 import { orderOutcomes, orders } from "../../src/records/orders.ts";
@@ -25,7 +26,6 @@ import { codeOf, type Ledger } from "../support/ledger.ts";
 import { outage, withOutages } from "../support/outage.ts";
 import { digestOf } from "../support/parties.ts";
 import { violations } from "./violations.ts";
-import { versionsOf } from "../../src/engine/versions.ts";
 
 const GAP = Duration.of(4n * DAY);
 

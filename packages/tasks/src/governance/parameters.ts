@@ -5,9 +5,9 @@ import { formatParameter, parseParameter } from "@touchmark/client/text";
 import {
   type Action,
   namesOnlyIn,
+  type ParameterName,
   parameterAt,
   parameterMin,
-  type ParameterName,
   parameterNamesAt,
   parameterOf,
 } from "@touchmark/state";

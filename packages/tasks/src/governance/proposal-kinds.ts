@@ -4,16 +4,16 @@ import { InputError } from "@touchmark/client";
 import { digestOfSource } from "@touchmark/client/files";
 import { hexToBytes, type Id, idFromText, isRejection, MINUTE, validate } from "@touchmark/core";
 import {
-  currencies,
   type CustomModuleEntry,
+  currencies,
   customModuleEntry,
   type LimitName,
   OPTIONAL_DOMAIN_NAMES,
   PARAMETER_NAMES,
-  parameterOf,
   PARAMETERS,
-  recalls,
+  parameterOf,
   ROLES,
+  recalls,
   TRADING_ROLES,
   VERSION_MAX,
 } from "@touchmark/state";
@@ -25,13 +25,13 @@ import { disableableOperations, operationNamed } from "../identity/scopes.ts";
 import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
+import { suggest } from "../runtime/task.ts";
+import { requireSupport, TIMING_FIELDS, upgradeTiming } from "./activation.ts";
 import { enabledParameters, parameterAction } from "./parameters.ts";
 import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
 import { proposalTask, VOTING_FIELDS } from "./proposal-task.ts";
 import { isVoter, submitProposal } from "./proposals.ts";
 import { proposalOutput, reportProposal } from "./reads.ts";
-import { requireSupport, TIMING_FIELDS, upgradeTiming } from "./activation.ts";
-import { suggest } from "../runtime/task.ts";
 
 const DECIMALS_MAX = 9;
 

@@ -1,5 +1,6 @@
 /** Describes the action of a governance proposal in words. */
 
+import { scheduleToText } from "@touchmark/api";
 import { formatParameter, timeToText } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import {
@@ -15,7 +16,6 @@ import { operationName } from "../records/record-names.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { parkedSubjects } from "./parked-timers.ts";
-import { scheduleToText } from "@touchmark/api";
 
 /** Undefined unless the action sets a known parameter. */
 export function parameterChangeOf(

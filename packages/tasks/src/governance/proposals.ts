@@ -5,8 +5,8 @@ import type { AsyncSigner } from "@touchmark/client/keys";
 import { shortId } from "@touchmark/client/text";
 import { Duration, equalBytes, type Id, idToText } from "@touchmark/core";
 import {
-  type Action,
   ACTION_RULES,
+  type Action,
   isLimitRequest,
   isReplaceable,
   isUpgradeAction,
@@ -15,8 +15,8 @@ import {
   type Proposal,
   proposals,
   SINGLETON_KEY,
-  validators,
   validatorSet,
+  validators,
   votesNeeded,
 } from "@touchmark/state";
 import type { KeyRequestOf } from "../fields/key-requests.ts";

@@ -1,5 +1,6 @@
 /** The dialog in which an operator chooses a kind of proposal and fills in its fields. */
 
+import { MINUTE } from "@touchmark/core";
 import { namesOnlyIn, PARAMETER_NAMES, parameterOf } from "@touchmark/state";
 import { type AnyTask, type TaskResult, tasksIn } from "@touchmark/tasks/internal";
 import { spellDurations } from "@touchmark/tasks/internal/forms";
@@ -17,7 +18,6 @@ import { Dialog } from "../ui/dialog.tsx";
 import { Select } from "../ui/forms/fields.tsx";
 import { Form } from "../ui/forms/form.tsx";
 import { parameterLabel, parameterValueText } from "./parameter-labels.ts";
-import { MINUTE } from "@touchmark/core";
 
 const KINDS = tasksIn(governance)
   .filter((it) => it.name.startsWith("governance.proposal.create."))

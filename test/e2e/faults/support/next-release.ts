@@ -47,7 +47,11 @@ const MIGRATION = `{
 /** Each edited file can use `core`. */
 const CHANGES: Readonly<Record<string, readonly Edit[]>> = {
   "ledger version": [
-    ["state/src/engine/version-numbers.ts", "VersionStart[] = [", "$&{ version: 2, handler: 29_000, record: 29_000 }"],
+    [
+      "state/src/engine/version-numbers.ts",
+      "VersionStart[] = [",
+      "$&{ version: 2, handler: 29_000, record: 29_000 }",
+    ],
   ],
   "ledger rule": [
     [

@@ -1,9 +1,9 @@
+import { DEFAULT_SETTINGS, defaultParams, RULES } from "@touchmark/consensus";
 import { Epoch, Height, must, Seq } from "@touchmark/core";
 import type { OutcomeRecord } from "@touchmark/node/execution/tables";
 import { expect, test } from "vitest";
 import { batchOf, digestOf } from "../../../../node/test/execution/test-chain.ts";
 import { LaneRoster } from "../../../src/admin/order-audit.ts";
-import { DEFAULT_SETTINGS, defaultParams, RULES } from "@touchmark/consensus";
 
 const WINDOW = 4;
 const EPOCH = 20;

@@ -11,7 +11,7 @@ import {
   SET_CHANGES_PAGE,
 } from "@touchmark/api";
 import { bytesToHex, Duration, Epoch, equalBytes, MILLISECOND, must, Nanos } from "@touchmark/core";
-import { participants, SINGLETON_KEY, SUPPORTED_VERSION, validators, validatorSet } from "@touchmark/state";
+import { participants, SINGLETON_KEY, SUPPORTED_VERSION, validatorSet, validators } from "@touchmark/state";
 import { inTurn } from "../../scheduling/scheduler.ts";
 import { overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";

@@ -1,7 +1,7 @@
-import { toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
-import type { Liveness } from "@touchmark/node/membership/liveness";
 import { MessageChannel } from "node:worker_threads";
 import { Height } from "@touchmark/core";
+import { toValidatorKeys } from "@touchmark/node/execution/chain-genesis";
+import type { Liveness } from "@touchmark/node/membership/liveness";
 import { expect, onTestFinished, test } from "vitest";
 import { connectToNode } from "../../../src/api/node-link.ts";
 import { HEALTHY_LIVENESS } from "../../healthy-liveness.ts";

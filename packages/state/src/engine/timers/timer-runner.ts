@@ -6,10 +6,10 @@ import type { RunContext } from "../context.ts";
 import { ledgerHead } from "../ledger-header.ts";
 import { type Receipt, toRefusalRecord } from "../receipt.ts";
 import type { Registry, TimerEntry, TimerKey } from "../registry.ts";
+import { hasReadyQuorum, versionsOf } from "../versions.ts";
 import { pauseScopeOf, recordPause, totalPaused } from "./outages.ts";
 import { isRetrying, park, removeTimer, takeNextRetry } from "./parked-timers.ts";
 import { pausingTimerCount, TimerQueue } from "./timer-queue.ts";
-import { hasReadyQuorum, versionsOf } from "../versions.ts";
 
 /** L-93: a low estimate, because nobody can respond until the moves are done. */
 const MOVES_PER_SECOND = 1_000n;

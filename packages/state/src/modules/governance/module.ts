@@ -1,5 +1,6 @@
 import type { Module } from "../../engine/module.ts";
 import { memberVote, openProposal, proposalCloses, proposalExecutes, vote } from "./proposals.ts";
+import { setUpgradeReady } from "./upgrades.ts";
 import {
   declareValidatorReady,
   depositEnds,
@@ -10,7 +11,6 @@ import {
   setRecoveryKey,
   submitEvidence,
 } from "./validators.ts";
-import { setUpgradeReady } from "./upgrades.ts";
 
 /** Proposals and votes, changes to the validator set, and evidence of misbehaviour. */
 export const governanceModule = {

@@ -4,13 +4,13 @@
  */
 
 import {
-  addNanos,
   Amount,
+  addNanos,
   boolean,
   bytesToKey,
   DAY,
-  digestSchema,
   Duration,
+  digestSchema,
   durationToText,
   equalBytes,
   type Id,
@@ -32,8 +32,8 @@ import type { RefusalCode } from "../../records/all.ts";
 import { enabledDomains } from "../../records/enabled-domains.ts";
 import { currencyCode } from "../../records/fields.ts";
 import {
-  type Action,
   ACTION_RULES,
+  type Action,
   actionSchema,
   isLimitRequest,
   isReplaceable,
@@ -56,8 +56,8 @@ import {
   findParameterConflict,
   hasFastPeriods,
   isParameterValue,
-  parameterAt,
   type ParameterName,
+  parameterAt,
   parameterOf,
   parameters,
 } from "../../records/parameters.ts";
@@ -98,19 +98,19 @@ import { addFollower, followerAdded, followerRemoved, removeFollower } from "./f
 import { executeOperatorAdd } from "./operators.ts";
 import { refundTimer, retryTimers } from "./parked-timers.ts";
 import {
-  executeValidatorAdd,
-  executeValidatorRemove,
-  validatorAdmitted,
-  validatorDropped,
-  validatorLeaving,
-} from "./validators.ts";
-import {
   blockWaivers,
   cancelUpgrade,
   scheduleUpgrade,
   upgradeCancelled,
   upgradeScheduled,
 } from "./upgrades.ts";
+import {
+  executeValidatorAdd,
+  executeValidatorRemove,
+  validatorAdmitted,
+  validatorDropped,
+  validatorLeaving,
+} from "./validators.ts";
 
 // G-5: executes the action of a passed proposal, validating it against the state at execution time.
 

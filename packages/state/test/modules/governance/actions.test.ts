@@ -20,8 +20,8 @@ import { codeOf, eventsOf, Ledger } from "../../support/ledger.ts";
 import { amount, expectMoneyConserved, free, fundedLedger } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
 import { toyRegistry } from "../../support/toy.ts";
-import { enact, open, pass, proposalOf, READY_AFTER, ready, rotate, statusOf } from "./support.ts";
 import { plantUpgrade } from "../../support/upgrades.ts";
+import { enact, open, pass, proposalOf, READY_AFTER, ready, rotate, statusOf } from "./support.ts";
 
 function set(name: ParameterName, value: StoredParameter): Action {
   return { kind: "params.set", parameter: PARAMETERS[name].number, value };

@@ -1,6 +1,6 @@
 import { Epoch, Height, type Id, Nanos, toId } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { quorumOf, validators, validatorSet } from "../../../src/engine/validators.ts";
+import { quorumOf, validatorSet, validators } from "../../../src/engine/validators.ts";
 import { majorityOf, tallyOf } from "../../../src/modules/governance/proposals.ts";
 import { ACTION_RULES, type Action, type ActionKind } from "../../../src/records/governance.ts";
 import { SINGLETON_KEY } from "../../../src/store/keyspace.ts";

@@ -1,6 +1,6 @@
-import { SUPPORTED_VERSION } from "../../../src/engine/versions.ts";
 import { DAY, Duration, HOUR, MINUTE, must, Nanos, SECOND, valueAt } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { SUPPORTED_VERSION } from "../../../src/engine/versions.ts";
 import { registry } from "../../../src/index.ts";
 import { machines, sessions } from "../../../src/records/identity.ts";
 import { readAll } from "../../../src/store/store.ts";

@@ -16,6 +16,7 @@ import {
 import { isSameId } from "../../../src/engine/checks.ts";
 import { laterSecretDigest, wasSecretUsed } from "../../../src/engine/secret-rotation.ts";
 import { readValidatorSet } from "../../../src/engine/validators.ts";
+import { versionsOf } from "../../../src/engine/versions.ts";
 import {
   batchDigest,
   type DoubleVote,
@@ -36,7 +37,6 @@ import { LATER_SECRETS } from "../../support/genesis.ts";
 import { signerOfKey } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { drawProposalAction, members } from "./proposal-actions.ts";
-import { versionsOf } from "../../../src/engine/versions.ts";
 
 /** Participants whose votes count: current validators that are not suspended. */
 function voters(world: World): readonly Id<"acct">[] {

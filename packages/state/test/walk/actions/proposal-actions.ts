@@ -1,4 +1,4 @@
-import { addNanos, Amount, DAY, Duration, equalBytes, type Id } from "@touchmark/core";
+import { Amount, addNanos, DAY, Duration, equalBytes, type Id } from "@touchmark/core";
 import { chainSpace } from "../../../src/engine/genesis.ts";
 import { type Member, readMembers } from "../../../src/engine/validators.ts";
 import { versionsOf, withdrawn } from "../../../src/engine/versions.ts";

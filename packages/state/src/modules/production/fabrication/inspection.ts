@@ -10,8 +10,8 @@ import {
   text,
   trailing,
   tuple,
-  valueAt,
   type ValueOf,
+  valueAt,
   variant,
 } from "@touchmark/core";
 import { isSameId, requireActing } from "../../../engine/checks.ts";
