@@ -17,6 +17,7 @@ export async function runCliMain(nodeBinary: string): Promise<void> {
   for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => interrupted.abort(name));
   const stdout = watchOutput(process.stdout, () => interrupted.abort("SIGPIPE"));
   const hasScreen = isatty(0) && isatty(1) && process.env["TERM"] !== "dumb";
+  let hasUserCode = false;
   process.exitCode = await run(process.argv.slice(2), {
     ...stdout,
     err: (text) => process.stderr.write(text),
@@ -30,7 +31,15 @@ export async function runCliMain(nodeBinary: string): Promise<void> {
     openScreen: hasScreen ? (listener) => openScreen(process.stdin, process.stdout, listener) : undefined,
     isRoot: process.geteuid?.() === 0,
     onHangUp: (reload) => void process.on("SIGHUP", reload),
+    superviseUserCode(report) {
+      hasUserCode = true;
+      process.once("uncaughtException", report).on("uncaughtException", () => interrupted.abort());
+    },
     nodeBinary,
     interrupted: interrupted.signal,
+  }).finally(() => {
+    // An internal error of the command itself must still end the process.
+    if (hasUserCode) process.removeAllListeners("uncaughtException");
   });
+  if (hasUserCode) process.stderr.write("", () => process.exit());
 }

@@ -91,3 +91,12 @@ test("credentials go only to named metrics URLs, and a failed reading gives its 
     "unreachable, ECONNREFUSED",
   ]);
 });
+
+test("a stopped run has no verdict, and its later responses do not raise its throughput", () => {
+  const run = new Measurements([steadyStage(10, 10_000)]);
+  run.stop(2_000);
+  for (let dueAt = 0; dueAt < 2_000; dueAt += 100)
+    run.record({ action: "pay", isRead: false, code: "ok", dueAt, sentAt: dueAt, endedAt: dueAt + 950 });
+  expect([run.rate, run.stagePeriods[0]?.succeeded]).toEqual([10, 11]);
+  expect(bottleneckOf(run, new Resources([], 1)).summary).toContain("stopped early");
+});

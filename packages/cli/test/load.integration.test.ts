@@ -419,6 +419,7 @@ test.each([
   ["start() {}, setup: (it) => it", /in setup: .*plain data/],
   ['start: (it) => it.account("bob")', /in start: bob is not listed.*\.ts:2/],
   ["start: () => ({ async request() {} })", /must not be async/],
+  ['start: () => ({ request: () => step("a", () => {}) })', /must return a promise/],
   ['start: () => flows(function* () { for (;;) yield step("a", async () => {}); })', /must end within/],
 ])("a workload with %j is rejected before the test", async (fields, message) => {
   expect(await runWorkload(fields)).toMatchObject({

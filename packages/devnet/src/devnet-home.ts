@@ -307,7 +307,34 @@ export function openFollower(host: NodeHost, devnet: Devnet, portBase: number | 
     initNode(host, devnet, FOLLOWER, portBase ?? devnet.portBase + PORT_STRIDE * devnet.validators);
   else if (portBase !== undefined)
     throw new InputError("the follower already has its ports", `Omit --port-base, or delete ${home}.`);
+  const protocol = protocolOf(devnet);
+  if (protocol !== undefined) configureProtocol(host, devnet, FOLLOWER, protocol);
   return home;
+}
+
+const PROTOCOL_FILE = "protocol.txt";
+
+/** The path of the consensus fork that the devnet runs, if any. */
+export function protocolOf({ directory }: Devnet): string | undefined {
+  const file = join(directory, PROTOCOL_FILE);
+  return existsSync(file) ? readFileSync(file, "utf8") : undefined;
+}
+
+/** Later starts and the audit and recovery commands need the fork too, so it goes into each node's configuration. */
+export function setProtocol(host: NodeHost, devnet: Devnet, path: string): void {
+  for (let index = 0; index < devnet.validators; index++) configureProtocol(host, devnet, index, path);
+  writeFileSync(join(devnet.directory, PROTOCOL_FILE), path);
+}
+
+function configureProtocol(host: NodeHost, devnet: Devnet, index: NodeIndex, path: string): void {
+  const args = ["config", "set", "consensus.protocol", path, "--home", nodeHome(devnet, index)];
+  const reason = runNodeCommand(host, args, devnetEnv(host, devnet.directory));
+  if (reason !== undefined)
+    throw new DevnetError(
+      "DEVNET_INIT",
+      `cannot configure node ${index}: ${reason}`,
+      "Fix that error, and try again.",
+    );
 }
 
 type NodeNetwork = Pick<Devnet, "directory" | "portBase" | "access" | "keys">;

@@ -23,9 +23,11 @@ export {
   nodeHome,
   nodeInitialiser,
   openFollower,
+  protocolOf,
   requireFreePorts,
   type ServiceName,
   serviceUrl,
+  setProtocol,
   testBankUrl,
   webUrl,
 } from "./devnet-home.ts";

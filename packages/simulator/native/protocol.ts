@@ -1,11 +1,21 @@
 import { existsSync } from "node:fs";
 import { registerHooks } from "node:module";
 import { pathToFileURL } from "node:url";
-import { findForkDefect } from "@touchmark/consensus";
+import { runInNewContext } from "node:vm";
+import {
+  Committee,
+  findElectionDefect,
+  findForkDefect,
+  isValidatorKey,
+  type Rules,
+  VALIDATOR_KEY_BYTES,
+} from "@touchmark/consensus";
+import { Epoch } from "@touchmark/core";
 import { Cluster, PROPERTY_NAMES, PROTOCOLS, type Protocol, quietPlan, TOUCHMARK } from "../src/index.ts";
 import { UsageError } from "./flags.ts";
 
 const OWN_URL = new URL("./protocol.ts", import.meta.url).href;
+const ELECTION_TIMEOUT_MS = 10_000;
 
 /** The fork uses the simulator's own packages and is an ES module, whichever directory it is in. */
 async function importFork(path: string) {
@@ -25,6 +35,20 @@ async function importFork(path: string) {
   }
 }
 
+/** P-20: a run has no real clock, so it would hang in an election that iterates up to the highest view. */
+function requireFastElection({ election }: Rules, path: string): void {
+  const keys = [1, 2, 3, 4].map((it) => new Uint8Array(VALIDATOR_KEY_BYTES).fill(it)).filter(isValidatorKey);
+  const sample = () => findElectionDefect(election, new Committee(Epoch.min, keys));
+  try {
+    runInNewContext("sample()", { sample }, { timeout: ELECTION_TIMEOUT_MS });
+  } catch (cause) {
+    throw new UsageError(
+      `The leader election of ${path} did not return within ${ELECTION_TIMEOUT_MS} ms. A peer can name any view, so do not iterate over the earlier views.`,
+      { cause },
+    );
+  }
+}
+
 /** Resolves the name of a built-in protocol, or loads a fork (docs/guide/forking-consensus.md). */
 export async function loadProtocol(nameOrPath: string): Promise<Protocol> {
   const builtIn = PROTOCOLS.get(nameOrPath);
@@ -37,6 +61,7 @@ export async function loadProtocol(nameOrPath: string): Promise<Protocol> {
   const defect = findForkDefect(fork);
   if (defect !== undefined) throw new UsageError(`${nameOrPath} ${defect}.`);
   const { createReplica = TOUCHMARK.createReplica, rules, simulation } = fork;
+  if (rules !== undefined) requireFastElection(rules, nameOrPath);
   const protocol: Protocol = { ...TOUCHMARK, ...simulation, createReplica, rules };
   const unknown = protocol.properties.find((it) => !PROPERTY_NAMES.includes(it));
   if (unknown !== undefined)

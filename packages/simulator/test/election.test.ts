@@ -35,6 +35,7 @@ test.each<readonly [string, Election]>([
   ["returned 4 for view 4", (_electorate, view) => view],
   ["two different leaders", ({ n }) => calls++ % n],
   ["threw RangeError", () => Number(BigInt(0.5))],
+  ["read only", ({ keys }) => Array.prototype.reverse.call(keys).length - 1],
 ])("P-20 the first finding about a defective election says: %s", (detail, election) => {
   const [first] = run({ rules: { ...RULES, election } });
   expect(first).toMatchObject({ property: "election", detail: expect.stringContaining(detail) });

@@ -1,7 +1,9 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { getOverview } from "@touchmark/api";
 import { bytesToHex, compareBytes, concatBytes, must, u32ToBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
+import { nodeHome } from "@touchmark/devnet";
 import { expect, inject, onTestFinished, test } from "vitest";
 import { type RunOptions, TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { scratchDirectory } from "../../support/devnet.ts";
@@ -12,15 +14,25 @@ const TENDERMINT = join(import.meta.dirname, "../../../examples/consensus-fork/s
 const SHUFFLED = join(TENDERMINT, "../shuffled-leaders.ts");
 
 async function devnet(options: RunOptions, ...flags: readonly string[]) {
-  const network = ["--validators", "2", "--home", scratchDirectory(), "--port-base", `${await claimPorts()}`];
-  return await new TestUser(inject("runDirectory")).runIn(options, "devnet", ...network, ...flags, "--exit");
+  const home = scratchDirectory();
+  const network = ["--validators", "2", "--home", home, "--port-base", `${await claimPorts()}`];
+  const user = new TestUser(inject("runDirectory"));
+  return { ...(await user.runIn(options, "devnet", ...network, ...flags, "--exit")), home };
 }
 
 test("M-3 two nodes run the Tendermint example, and a client proves its payments", async () => {
-  const { out, err } = await devnet({ hasRealNodes: true }, "--protocol", TENDERMINT, "--demo", "payments");
+  const { out, err, home } = await devnet(
+    { hasRealNodes: true },
+    "--protocol",
+    TENDERMINT,
+    "--demo",
+    "payments",
+  );
   expect(out + err).toContain("All 2 nodes agree on the order, the balances and the state root");
   // Tendermint has no lanes, so no payment has a validator's timestamp.
   expect(out + err).toMatch(/^alice to bob +\d+ +\d+ +\d+ +0 /m);
+  const config = join(nodeHome({ directory: home }, 1), "config/config.toml");
+  expect(readFileSync(config, "utf8")).toContain(TENDERMINT);
 });
 
 test("a devnet whose nodes halt at startup reports the diagnosis, and names --protocol", async () => {

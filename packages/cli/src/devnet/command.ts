@@ -25,10 +25,12 @@ import {
   nodeApi,
   openDevnet,
   openFollower,
+  protocolOf,
   requireDemoDomains,
   requireFreePorts,
   runManufacturingDemo,
   type ServiceName,
+  setProtocol,
   setUp,
   webUrl,
   withOperatorApis,
@@ -95,18 +97,11 @@ export function addDevnetCommand(
     .description("Run a follower of the devnet until interrupted. Pass --port-base to choose its ports")
     .action(async (_: object, command: Command) => {
       const session = sessionOf(command);
-      const { portBase, protocol } = command.optsWithGlobals<DevnetOptions>();
+      const { portBase } = command.optsWithGlobals<DevnetOptions>();
       const running = existingDevnet(devnetDirectory(session, command));
       const home = openFollower(session.io, running, parsePortBase(portBase));
       await admitFollower(new Actors(running, session.io.interrupted));
-      setExit(
-        await runNodeBinary(withProtocol(session.io, protocol), [
-          "start",
-          "--unsafe-storage",
-          "--home",
-          home,
-        ]),
-      );
+      setExit(await runNodeBinary(session.io, ["start", "--unsafe-storage", "--home", home]));
     });
   withExample(follow, "devnet follow");
   addFund(devnet, sessionOf);
@@ -146,14 +141,6 @@ function parsePortBase(text: string | undefined): number | undefined {
   return text === undefined ? undefined : parseInteger("--port-base", text, PORT_BASE_MIN, PORT_BASE_MAX);
 }
 
-/** The nodes read the path of a consensus fork from their environment. */
-function withProtocol(io: Session["io"], file: string | undefined): Session["io"] {
-  if (file === undefined) return io;
-  if (!existsSync(file))
-    throw usageError(`no such file: ${file}`, "Pass --protocol a file that exports rules or createReplica.");
-  return { ...io, env: { ...io.env, TOUCHMARK_CONSENSUS_PROTOCOL: resolve(file) } };
-}
-
 function checkDemoNames(demo: DevnetOptions["demo"]): void {
   const unknown = demo === true ? undefined : demo?.find((name) => !Object.hasOwn(DEMOS, name));
   if (unknown !== undefined)
@@ -171,7 +158,11 @@ async function runDevnet(session: Session, directory: string, options: DevnetOpt
   const { validators, portBase, access, demo, protocol } = options;
   if (process.platform === "win32") throw usageError("a devnet cannot run on Windows", "Run it in WSL 2.");
   checkDemoNames(demo);
-  const nodeIo = withProtocol(io, protocol);
+  if (protocol !== undefined && !existsSync(protocol))
+    throw usageError(
+      `no such file: ${protocol}`,
+      "Pass --protocol a file that exports rules or createReplica.",
+    );
   const plan = {
     directory,
     access,
@@ -183,9 +174,14 @@ async function runDevnet(session: Session, directory: string, options: DevnetOpt
   const existing = findDevnet(plan);
   if (existing !== undefined && (await devnetStatus(io, existing)) !== "stopped")
     return await useRunningDevnet(session, existing, options);
+  if (existing !== undefined && protocol !== undefined && protocolOf(existing) === undefined)
+    throw usageError(
+      `the devnet in ${directory} uses the standard protocol`,
+      "Create a separate devnet for the fork with --home DIRECTORY.",
+    );
   await requireFreePorts(existing ?? plan, servicesOf(options));
   out.note(`Starting a local network in ${directory}`);
-  await startDevnet(session, nodeIo, existing ?? (await openDevnet(io, plan)), options);
+  await startDevnet(session, existing ?? (await openDevnet(io, plan)), options);
 }
 
 /** Runs the demos on a devnet that another process started, and leaves it running. */
@@ -219,15 +215,16 @@ async function useRunningDevnet(
 
 async function startDevnet(
   session: Session,
-  nodeIo: Session["io"],
   devnet: Devnet,
   { demo, exit, protocol, servers: hasServers }: DevnetOptions,
 ): Promise<void> {
   const { io, out } = session;
-  if (protocol !== undefined) out.note(`  Use the consensus protocol in ${protocol}`);
+  if (protocol !== undefined) setProtocol(io, devnet, resolve(protocol));
+  const fork = protocolOf(devnet);
+  if (fork !== undefined) out.note(`  Use the consensus protocol in ${fork}`);
   out.note(`  Start ${devnet.validators} ${devnet.validators === 1 ? "validator" : "validators"}`);
   ignoreHangUp(session);
-  const nodes = new NodeProcesses(nodeIo, devnet);
+  const nodes = new NodeProcesses(io, devnet);
   const actors = new Actors(devnet, AbortSignal.any([io.interrupted, nodes.failed]));
   const channel = new DevnetChannel(io, actors);
   const failed = AbortSignal.any([nodes.failed, channel.failed]);

@@ -1,6 +1,7 @@
 /** Decides what limited a run. "What limited the run" in docs/guide/load-testing.md lists the rules. */
 import { PROBLEMS } from "@touchmark/api";
 import { refusalTitle } from "@touchmark/client";
+import { STEP_TIMEOUT } from "./load-run.ts";
 import { type Measurements, NOT_SENT, type Period, TIMEOUTS } from "./measurements.ts";
 import type { History, Resources, Usage, Window } from "./resources.ts";
 import { rateAt } from "./schedule.ts";
@@ -273,7 +274,9 @@ function withoutSaturation(run: Measurements, evidence: Evidence, symptom: strin
   return {
     kind: "unknown",
     summary: `${unknown}it fell behind ${evidence.when}, although ${headroomOf(evidence)}.`,
-    advice: "Check that a quorum of validators is connected, and add any missing validator to --metrics.",
+    advice: run.results.has(STEP_TIMEOUT)
+      ? "Check that every step of the workload ends, or raise --timeout."
+      : "Check that a quorum of validators is connected, and add any missing validator to --metrics.",
   };
 }
 
@@ -281,7 +284,8 @@ export function bottleneckOf(run: Measurements, resources: Resources): Bottlenec
   if (run.completed === 0 || run.rate === undefined)
     return {
       kind: "unknown",
-      summary: "It is not clear what limited the run: it ended before anything was measured.",
+      summary:
+        "It is not clear what limited the run: it ended during the warm-up, or before the first response.",
       advice: "Run a longer test.",
     };
   const [slow, failure, { measured }] = [slowPeriods(run), mainFailure(run), run];
@@ -290,7 +294,14 @@ export function bottleneckOf(run: Measurements, resources: Resources): Bottlenec
     to: Math.min(measured.to, slow.at(-1)?.to ?? measured.to),
   };
   const evidence = evidenceOf(resources, window);
-  if (slow.length === 0 && failure === undefined)
+  const keptUp = slow.length === 0 && failure === undefined;
+  if (keptUp && run.ms < run.total.to)
+    return {
+      kind: "unknown",
+      summary: `The run was stopped early. Until then it kept up with the target rate, while ${headroomOf(evidence)}.`,
+      advice: "Run the whole test.",
+    };
+  if (keptUp)
     return {
       kind: "none",
       summary: `Nothing limited the run: it kept up with the target rate, while ${headroomOf(evidence)}.`,

@@ -30,6 +30,7 @@ import {
   type Settings,
 } from "./settings.ts";
 import { CLEAN_UP_MS } from "./workload.ts";
+import { describeFailure } from "./workload-file.ts";
 
 const [PROGRESS_MS, MS_PER_SECOND] = [1_000, 1_000];
 
@@ -207,6 +208,10 @@ export function addLoadCommand(
           ? undefined
           : { name: file, text: isWorkloadCode(file) ? "" : await readText(io, file) };
       const settings = readSettings(source, flags, session.apis.length);
+      if (settings.workload.kind === "custom")
+        io.superviseUserCode?.((error) =>
+          io.err(`The workload failed outside a step: ${describeFailure(error)}. Await every promise.\n`),
+        );
       if (flags.html !== undefined) checkReportPath(flags.html);
       const urls = session.apis.map((it) => it.url);
       const sources = metricsSources(settings.metrics, urls, io.env["TOUCHMARK_METRICS_AUTHORIZATION"]);

@@ -26,6 +26,8 @@ const ACTIONS_MAX = 100;
 const STEP_TIMEOUT_FACTOR = 3;
 /** The preflight and the completion of open flows take several steps. */
 const PHASE_TIMEOUT_FACTOR = 10;
+/** A setup or a teardown may handle many records. */
+const HOOK_TIMEOUT_MS = 3_600_000;
 
 interface CustomAccess extends TaskAccess {
   readonly path: string;
@@ -74,9 +76,13 @@ function contextOf(access: CustomAccess, signal: AbortSignal): WorkloadContext {
   return { accounts, account };
 }
 
+function inHook<T>(name: string, signal: AbortSignal, run: () => Promise<T>): Promise<T> {
+  return inWorkload(name, () => withTimeout(run(), HOOK_TIMEOUT_MS, signal));
+}
+
 export async function setUpCustom(access: CustomAccess, signal: AbortSignal): Promise<CustomPlan> {
   const definition = await importWorkload(access.path);
-  const data = await inWorkload("setup", async () => {
+  const data = await inHook("setup", signal, async () => {
     const result = await definition.setup?.(contextOf(access, signal));
     try {
       return structuredClone(result);
@@ -89,8 +95,11 @@ export async function setUpCustom(access: CustomAccess, signal: AbortSignal): Pr
 
 export async function tearDownCustom(plan: CustomPlan, stopped: AbortSignal): Promise<void> {
   const definition = await importWorkload(plan.path);
-  await inWorkload("teardown", () =>
-    definition.teardown?.(contextOf(plan, afterCleanUpTime(stopped)), plan.data),
+  const signal = afterCleanUpTime(stopped);
+  await inHook(
+    "teardown",
+    signal,
+    async () => await definition.teardown?.(contextOf(plan, signal), plan.data),
   );
 }
 
@@ -117,7 +126,7 @@ export async function startCustom(plan: CustomPlan, stopped: AbortSignal): Promi
   const definition = await importWorkload(plan.path);
   const [signal, { timeoutMs }] = [afterCleanUpTime(stopped), plan.nodes];
   setMaxListeners(0, signal);
-  const workload = await inWorkload("start", async () => {
+  const workload = await inHook("start", signal, async () => {
     const started = await definition.start(contextOf(plan, signal), plan.data);
     if (typeof started?.request === "function") return started;
     throw new TypeError("it must return { request } or the result of flows()");

@@ -135,7 +135,7 @@ export class Measurements {
         this.failures.get(action) ?? added(this.failures, action, new Map<RequestResult, number>()),
         code,
       );
-    else if (endedAt >= WARM_UP * this.total.to && endedAt <= this.total.to)
+    else if (endedAt >= WARM_UP * this.total.to && endedAt <= this.ms)
       increment(this.steadySuccesses, action);
     const ms = latencyOf(sample);
     if (ms !== undefined)
@@ -149,7 +149,7 @@ export class Measurements {
     const countedAt = code === "ok" ? endedAt : dueAt;
     this.intervalAt(dueAt).time(sample);
     this.intervalAt(countedAt).count(sample);
-    this.periods.find((it) => countedAt < it.to)?.count(sample);
+    if (countedAt <= this.ms) this.periods.find((it) => countedAt < it.to)?.count(sample);
     const stage = this.periods.find((it) => dueAt < it.to);
     if (stage === undefined) return;
     stage.time(sample);

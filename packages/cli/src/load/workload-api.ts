@@ -57,7 +57,10 @@ export function defineWorkload<Data = undefined>(
 /** Starts `run` as one request, which the report lists under `action`. It succeeds unless `run` throws. */
 export function step(action: string, run: () => Promise<unknown>, { isRead = false } = {}): Request {
   const send = async () => {
-    await run();
+    const work = run();
+    // Otherwise a missing `return` would count as an immediate success.
+    if (work === undefined) throw new TypeError(`the step ${action} must return a promise`);
+    await work;
     return "ok";
   };
   return { action, isRead, result: send() };

@@ -26,6 +26,11 @@ export interface Io extends NodeHost {
   prompt?(question: string): Promise<string | undefined>;
   /** Registers a callback for SIGHUP, which then no longer ends the process. */
   onHangUp?(reload: () => void): void;
+  /**
+   * For a command that runs the user's code. The first uncaught error then goes to `report` and interrupts the
+   * command. The process ends with the command, even if a timer or a socket is still open.
+   */
+  superviseUserCode?(report: (error: unknown) => void): void;
   /** Whether the process was started as root. A command may then change the user of the whole process. */
   readonly isRoot?: boolean;
   /** Takes over the terminal. Absent unless standard input and output are one. */

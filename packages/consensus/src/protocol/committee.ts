@@ -34,6 +34,11 @@ export function isSameSet(a: readonly ValidatorKey[], b: readonly ValidatorKey[]
 /** The input of an election, which all correct nodes agree on. */
 export type Electorate = Pick<Committee, "epoch" | "keys" | "n" | "f">;
 
+/** Nothing checks a fork's types, and sorting the keys in place would change every validator's index. */
+export function readOnlyElectorate({ epoch, keys, n, f }: Electorate): Electorate {
+  return { epoch, keys: Object.freeze([...keys]), n, f };
+}
+
 /**
  * P-20: returns the leader of a view, as an index into `keys`. Views start at 0 in each epoch.
  * - The result must depend only on the arguments.
@@ -92,7 +97,7 @@ export class Committee {
   /** P-5: the leader changes only with the view. */
   leaderOf(view: number): ValidatorIndex {
     if (this.lastElected?.view === view) return this.lastElected.leader;
-    const leader = this.election(this, view);
+    const leader = this.election(readOnlyElectorate(this), view);
     assert(
       this.isIndex(leader),
       `P-20: the election must return an index from 0 to ${this.n - 1}, got ${leader} for view ${view}`,

@@ -1,6 +1,6 @@
 /** P-20: what hosts need to test an election, and to choose that of an epoch. */
 import { View } from "@touchmark/core";
-import type { Election, Electorate } from "./committee.ts";
+import { type Election, type Electorate, readOnlyElectorate } from "./committee.ts";
 import type { Rules } from "./rules.ts";
 import { DEFAULT_SETTINGS, rulesAt } from "./settings.ts";
 
@@ -43,7 +43,7 @@ function defectOf(election: Election, electorate: Electorate): string | undefine
 export function findElectionDefect(election: Election, electorate: Electorate): string | undefined {
   const subject = `in epoch ${electorate.epoch} with ${electorate.n} validators, the leader election`;
   try {
-    const defect = defectOf(election, electorate);
+    const defect = defectOf(election, readOnlyElectorate(electorate));
     return defect && `${subject} ${defect}`;
   } catch (error) {
     return `${subject} threw ${error}`;

@@ -147,8 +147,8 @@ export const SETTINGS = {
   "metrics.port": { kind: "port", offset: 3, description: "Port for metrics and health checks" },
   "consensus.protocol": {
     kind: "text",
-    pattern: /^.{0,4096}$/,
-    expected: "a path",
+    pattern: /^(?:\/.{1,4095})?$/,
+    expected: "an absolute path",
     defaultValue: "",
     description: "A file that replaces the consensus protocol, for research. Every node needs the same one",
   },

@@ -39,7 +39,7 @@ import {
   ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeVerifier } from "@touchmark/core/native";
-import { readConfig } from "@touchmark/node/config/config";
+import { type ConfigSources, readConfig } from "@touchmark/node/config/config";
 import { homePaths } from "@touchmark/node/config/home";
 import { equalKeyLists } from "@touchmark/node/consensus/committees";
 import { loadFork } from "@touchmark/node/consensus/protocol-file";
@@ -88,12 +88,13 @@ export interface AuditSummary {
 /** N-45: Audits the home directory of a stopped node. */
 export async function auditHome(
   home: string,
+  env: ConfigSources["env"],
   range: Pick<AuditOptions, "from" | "to">,
   onMismatch: MismatchListener,
 ): Promise<AuditSummary> {
   const paths = homePaths(home);
   if (!existsSync(paths.config)) throw new NodeError("HOME_MISSING", { at: home });
-  const config = readConfig({ path: paths.config, flags: {}, env: {} });
+  const config = readConfig({ path: paths.config, flags: {}, env });
   const { rules } = await loadFork(config["consensus.protocol"]);
   return await auditOrder({ rules, path: paths.chain, start: readHomeGenesis(paths), ...range }, onMismatch);
 }

@@ -82,6 +82,12 @@ export const checkConfig: Check = async (subject) => {
       requireSecretForMembers(settings, secret, paths.genesis);
       requireMembersMode(settings, genesis, paths.config);
     },
+    () => {
+      // The doctor may run as root, so it must not execute the file.
+      const fork = config instanceof NodeError ? "" : config["consensus.protocol"];
+      if (fork !== "" && !existsSync(fork))
+        throw new NodeError("CONFIG_INVALID", { at: "consensus.protocol", detail: `${fork} does not exist` });
+    },
     () => readPublicKey(paths.nodeKey),
     async () =>
       settings && ((await signerEndpointOf(paths.home, settings)) ?? readPublicKey(paths.validatorKey)),

@@ -295,6 +295,7 @@ async function quorum(run: Invocation, flags: QuorumFlags, { params = {} }: Node
     file === undefined ? run.requirePassphrase() : Promise.resolve(readPassphrase(file));
   const report = await recoverQuorum({
     home: run.home,
+    env: run.io.env,
     directory: flags.dir,
     key: flags.key === undefined ? undefined : await RecoveryKey.read(flags.key, passphrase),
     retire: flags.retireKey && (() => run.newPassphrase(flags)),
@@ -389,7 +390,7 @@ function addChainCommands(run: Invocation): void {
     .option("--from <height>", "first height to report", parseHeight, Height.of(1))
     .option("--to <height>", "last height (default: the latest archived height)", parseHeight)
     .action(async (range: { readonly from: Height; readonly to: Height | undefined }) => {
-      const summary = await auditHome(run.home, range, (height, detail) =>
+      const summary = await auditHome(run.home, run.io.env, range, (height, detail) =>
         run.print({ height, detail }, `height ${height}: ${detail}`),
       );
       run.print(summary, formatAuditSummary(summary));

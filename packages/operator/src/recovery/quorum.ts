@@ -34,7 +34,7 @@ import {
   View,
 } from "@touchmark/core";
 import { nativeSigner } from "@touchmark/core/native";
-import { readConfig } from "@touchmark/node/config/config";
+import { type ConfigSources, readConfig } from "@touchmark/node/config/config";
 import {
   type HomePaths,
   homePaths,
@@ -64,6 +64,8 @@ import { type Proposal, Tally, type TallyOptions } from "./tally.ts";
 
 export interface QuorumOptions extends TallyOptions, ReplayOptions {
   readonly home: string;
+  /** A container sets the consensus fork and the signer through variables. */
+  readonly env?: ConfigSources["env"];
   readonly directory: string;
   /** The operator's consent to delete its validator key. Returns the passphrase for the new key. */
   readonly retire: (() => string | undefined) | undefined;
@@ -98,7 +100,7 @@ export async function recoverQuorum(options: QuorumOptions): Promise<RecoveryRep
     throw refused(
       "a channel cannot be recovered. Close it on the main chain with `touchmark channel close --request`.",
     );
-  const config = readConfig({ path: paths.config, flags: {}, env: {} });
+  const config = readConfig({ path: paths.config, flags: {}, env: options.env ?? {} });
   if (options.key !== undefined && usesRemoteSigner(config))
     throw refused(
       "a remote signer holds this home's key. Run the command without --key to supply the node's data. Then delete the signer's key, and continue in a new home, as after a lost disk.",
