@@ -70,14 +70,18 @@ export function describeFailure(error: unknown): string {
   return frame === undefined ? error.message : `${error.message} (${frame[2]}:${frame[3]})`;
 }
 
+function workloadError(phase: string, cause: unknown): CliError {
+  const { code = "USAGE", exit = EXIT.usage, advice = "" } = toCliError(cause) ?? {};
+  const message = `the workload failed in ${phase}: ${describeFailure(cause)}`;
+  return new CliError(code, exit, message, advice || ADVICE, cause);
+}
+
 /** Runs the user's code, whose exceptions are not internal errors. */
 export async function inWorkload<T>(phase: string, run: () => T | Promise<T>): Promise<T> {
   try {
     return await run();
   } catch (cause) {
-    const { code = "USAGE", exit = EXIT.usage, advice = "" } = toCliError(cause) ?? {};
-    const message = `the workload failed in ${phase}: ${describeFailure(cause)}`;
-    throw new CliError(code, exit, message, advice || ADVICE);
+    throw workloadError(phase, cause);
   }
 }
 

@@ -234,6 +234,12 @@ export async function startAdminServer(
     return kind === "backup" ? { ...result, keys: unlockedKeys(home) } : result;
   }
 
+  async function reindex(): Promise<object> {
+    return (await api.reindex())
+      ? success("The index is being rebuilt. Searches fail until it has caught up.")
+      : failure("This node has no index.");
+  }
+
   async function handle(request: AdminRequest, progress: ProgressListener): Promise<unknown> {
     if (request.kind === "reload") return await reloader.reload();
     if (request.kind === "overview") return toJson(overviewResponse, await api.overview());
@@ -245,10 +251,7 @@ export async function startAdminServer(
       return executeMemberRequest(node, request);
     if (request.kind === "backup" || request.kind === "snapshot")
       return await copyData(request.kind, request.to, progress);
-    if (request.kind === "reindex")
-      return (await api.reindex())
-        ? success("The index is being rebuilt. Searches fail until it has caught up.")
-        : failure("This node has no index.");
+    if (request.kind === "reindex") return await reindex();
     if (request.kind === "status")
       return { ok: true, ...statusOf(node, host), reloadFailure: reloader.failure };
     if (request.kind !== "dump") {

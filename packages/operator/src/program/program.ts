@@ -120,7 +120,7 @@ class Invocation {
       .configureHelp({ showGlobalOptions: true })
       .showHelpAfterError("Add --help for usage.")
       .exitOverride()
-      .hook("preAction", async (_, command) => {
+      .hook("preAction", (_, command) => {
         const names = [command.name(), command.parent?.name()];
         if (!SAFE_AS_ROOT.some((it) => names.includes(it))) {
           this.leaveRoot();

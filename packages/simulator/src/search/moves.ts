@@ -385,7 +385,8 @@ export class Moves {
     const stage = prng.pick(["downloading", "written", "adopted", "adopted", "adopted"]);
     if (stage !== "downloading") yield `wait until checkpoint at ${host} is ${stage} within 4 s`;
     if (prng.chance(0.4)) yield* this.pause();
-    if (prng.chance(0.5)) yield* this.crash([host]);
+    const crashes = prng.chance(0.5);
+    if (crashes) yield* this.crash([host]);
     // An idle host believes a false height, and asks for a snapshot that it does not need.
     else if (prng.chance(0.5)) yield "run 10 s";
   }

@@ -1,6 +1,6 @@
 /** What user interfaces know about a task, and how its steps run. */
 import type { InboxAction } from "@touchmark/api";
-import { InputError, type Suggestion, TransactionError } from "@touchmark/client";
+import { InputError, inputErrorFrom, type Suggestion, TransactionError } from "@touchmark/client";
 import { type Op, Refusal, type Role } from "@touchmark/state";
 import type { TaskClient } from "./client.ts";
 import { DryRunStop } from "./dry-run.ts";
@@ -144,7 +144,8 @@ export async function runTask<T>(
   } catch (error) {
     // Tasks add up their summaries with the ledger's arithmetic, before any preview.
     if (error instanceof Refusal && error.code === "OVERFLOW")
-      throw new InputError(
+      throw inputErrorFrom(
+        error,
         "the total is too large for the ledger",
         "Use a smaller amount or quantity.",
         error.code,
