@@ -14,6 +14,7 @@ const UNIT = [
 ];
 /** Node loads these files itself. Vite's module runner would slow down every call between two modules. */
 const NATIVE_SOURCES = /\/packages\/(?!web\/).*(?<!\.test)\.ts$/;
+const BUNDLES = /\.mjs$/;
 
 /** The files that start several nodes, and two small files that run for many minutes. */
 const SLOW_FILES =
@@ -76,7 +77,7 @@ export default defineConfig({
     isolate: false,
     maxConcurrency: 4,
     sequence: { sequencer: SlowFilesFirst },
-    server: { deps: { external: [NATIVE_SOURCES] } },
+    server: { deps: { external: [NATIVE_SOURCES, BUNDLES] } },
     setupFiles: ["bundled-workers.ts", "byte-equality.ts", "check-responses.ts"].map((it) =>
       join(import.meta.dirname, "test/support", it),
     ),

@@ -1,8 +1,8 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { type HttpOptions, HttpServer } from "@touchmark/integrations";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { type HttpOptions, HttpServer } from "../../packages/integrations/src/server/http.ts";
 import { issueCertificate } from "../../packages/node/test/config/certificate.ts";
 import { statusOf } from "../../packages/services/test/api/http/raw-http.ts";
 import { claimPorts } from "../support/ports.ts";

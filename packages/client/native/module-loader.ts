@@ -45,7 +45,7 @@ function importSource(url: string, source: string) {
   if (sources.size === 0) addHooks();
   sources.set(url, source);
   // N-1020: a thread changes its modules between two blocks, so it cannot wait for `import()`.
-  return createRequire(import.meta.url)(url);
+  return createRequire(process.execPath)(url);
 }
 
 function linkApi(): void {

@@ -15,6 +15,7 @@ export { People } from "./registrar/people.ts";
 export { ApiKeys, type SpendingLimit } from "./server/api-keys.ts";
 export { Background } from "./server/background.ts";
 export { Database } from "./server/database.ts";
+export { type HttpOptions, HttpServer } from "./server/http.ts";
 export { promote, requirePrimary } from "./server/replicas.ts";
 export { RUN_ENTRIES_TABLE } from "./server/run-store.ts";
 export { planServer, type ServerPlan, startServer } from "./server/server.ts";

@@ -26,7 +26,7 @@ registerHooks({
 const { declarationLine, KEYSPACE_DEFINITIONS, REFUSALS, registry, SUPPORTED_VERSION } = await import(
   "@touchmark/state"
 );
-const { versionDeclarations } = await import("../../../packages/node/src/membership/version-digest.ts");
+const { versionDeclarations } = await import("@touchmark/node/membership/version-digest");
 
 const formats = JSON.stringify(
   [

@@ -44,7 +44,7 @@ const REASONS: ReadonlyMap<string, string> = new Map([
 ]);
 
 function unavailable(at: string, reason: string): NodeError {
-  // Any other reason is already a text, or is a system error's code, such as ECONNREFUSED.
+  // Any other reason is already a message, or is a system error's code, such as ECONNREFUSED.
   return new NodeError("SIGNER_UNAVAILABLE", { at, detail: REASONS.get(reason) ?? reason });
 }
 

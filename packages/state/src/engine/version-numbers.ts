@@ -11,7 +11,10 @@ export interface VersionStart {
   readonly record: number;
 }
 
-/** The versions after version 1, in ascending order. See "Changing a running chain" in the module guide. */
+/**
+ * The versions after version 1, in ascending order. A new one must not change the results of earlier ones (L-1024).
+ * See "Changing a running chain" in the module guide.
+ */
 export const LATER_VERSIONS: readonly VersionStart[] = [];
 
 export function latestVersion(later: readonly VersionStart[]): number {

@@ -1,7 +1,6 @@
 /** The steps of an upgrade of four validators to the release of `next-release.ts`. */
 import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { getLedgerVersions, listPeers } from "@touchmark/api";
@@ -9,6 +8,7 @@ import { writeKeyFile } from "@touchmark/client/native";
 import { bytesToHex } from "@touchmark/core";
 import { expect } from "vitest";
 import { TestUser } from "../../../../packages/cli/test/support/test-io.ts";
+import { importBundle } from "../../../../scripts/bundle-cache.ts";
 import { type NetworkOptions, RAISED_BUDGET, type TestNetwork } from "../../../support/network.ts";
 import { prepareNetwork } from "./fault-network.ts";
 import { expectNoLoss } from "./kills.ts";
@@ -48,10 +48,7 @@ export class Rehearsal {
   /** Runs the steps under load. Then checks every acknowledged payment, and replays the chain. */
   async run(clients: number, steps: (business: Business) => Promise<void>): Promise<void> {
     const { network } = this;
-    // Vitest would transform an imported bundle.
-    const { TransactionBuilder: NextBuilder } = createRequire(import.meta.url)(
-      join(this.directory, "sdk.mjs"),
-    );
+    const { TransactionBuilder: NextBuilder } = await importBundle(join(this.directory, "sdk.mjs"));
     await expectNoLoss(network, {
       clients,
       start: (node) => network.startNodes([node]),

@@ -1,7 +1,7 @@
 /** N-373: describes upgrades in the same words in logs, commands and pages. */
 import { bytesToHex, MILLISECOND } from "@touchmark/core";
 import { quorumOf, type ScheduledUpgrade, type Upgrade } from "@touchmark/state";
-import type { ValidatorVersion } from "./endpoints/node.ts";
+import type { ValidatorVersion } from "./node.ts";
 
 export function upgradeToText(upgrade: Upgrade): string {
   if (upgrade.kind === "ledger") return `ledger version ${upgrade.version}`;
