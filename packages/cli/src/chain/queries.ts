@@ -81,14 +81,19 @@ const blockCommand = command("chain block [height]", {
   out.unproven();
 });
 
-function versionFields({ active, modules, scheduled, supported, validators }: LedgerVersions): Row {
+function versionFields({ active, modules, scheduled, supported, validators }: LedgerVersions, now = 0n): Row {
   const counts = Map.groupBy(validators, (it) => it.supported ?? "unknown");
   const isOutdated = scheduled?.upgrade.kind === "ledger" && scheduled.upgrade.version > supported;
+  const notes = [
+    scheduled !== undefined &&
+      scheduled.time < now &&
+      "Overdue: it starts as soon as enough validators are ready",
+    isOutdated && "Upgrade this node before it starts",
+  ].filter((it) => it !== false);
   return {
     ledgerVersion: active,
     modules: modules.map(moduleLabel).join(", ") || undefined,
-    scheduledUpgrade:
-      scheduled && scheduleToText(scheduled) + (isOutdated ? " (upgrade this node before then)" : ""),
+    scheduledUpgrade: scheduled && [scheduleToText(scheduled), ...notes],
     upgradeReadiness: scheduled && readinessToText(validators),
     supportedVersion: supported,
     validatorVersions: [...counts]
@@ -106,7 +111,9 @@ const statusCommand = command("chain status", {
   examples: ["chain status --node http://127.0.0.1:7702"],
 }).onSession(async ({ api, out, isJson }) => {
   const [nodeStatus, versions] = await Promise.all([api.status(), api.call(getLedgerVersions)]);
-  const details = isJson ? { versions: toJson(versionsResponse, versions) } : versionFields(versions);
+  const details = isJson
+    ? { versions: toJson(versionsResponse, versions) }
+    : versionFields(versions, nodeStatus.horizon);
   const status = objectOf(toJson(statusResponse, nodeStatus));
   const consensus = Object.entries(objectOf(status["consensus"])).map(([name, value]) => `${name} ${value}`);
   out.record({ ...status, ...(!isJson && { consensus }), ...details });

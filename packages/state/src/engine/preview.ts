@@ -38,7 +38,7 @@ import { Refusal } from "./refusal.ts";
 import type { Named, Registry } from "./registry.ts";
 import { runAll } from "./runner.ts";
 import type { Envelope } from "./transaction.ts";
-import { SUPPORTED_VERSION, versionsOf } from "./versions.ts";
+import { hasReadyQuorum, SUPPORTED_VERSION, versionsOf } from "./versions.ts";
 
 export interface PreviewRequest extends Pick<Envelope, "sender" | "for" | "ops"> {
   readonly registry: Registry;
@@ -84,7 +84,7 @@ function predict(reader: EntryReader, request: PreviewRequest): Preview {
   if (active > SUPPORTED_VERSION)
     return { kind: "unknown", reason: "the chain has a ledger version that this client does not support" };
   const time = now > header.time ? now : header.time;
-  if (scheduled !== undefined && scheduled.ready.length > 0 && scheduled.time <= time + validFor)
+  if (scheduled !== undefined && scheduled.time <= time + validFor && hasReadyQuorum(state, scheduled))
     return { kind: "unknown", reason: "an upgrade may start before the transaction executes" };
   const expected = runInBlock(reader, request, header.height + 1, time);
   if (expected.kind !== "refused") return expected;

@@ -21,9 +21,17 @@ import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../st
 import type { Named, Registry } from "./registry.ts";
 import { LATER_VERSIONS, latestVersion } from "./version-numbers.ts";
 import { CUSTOM_MODULES_MAX, customModuleEntry, withModule } from "../records/custom.ts";
+import { openProposals, proposals, UPGRADE_PROPOSAL_KEYS } from "../records/governance.ts";
 import { publicKey } from "../records/identity.ts";
 import { includesId } from "./checks.ts";
-import { type KeyChange, MEMBERS_MAX, quorumOf, readValidatorSet, validators } from "./validators.ts";
+import {
+  type KeyChange,
+  MEMBERS_MAX,
+  nextValidatorSet,
+  quorumOf,
+  readValidatorSet,
+  validators,
+} from "./validators.ts";
 
 export const VERSION_MAX = 65_535;
 
@@ -103,11 +111,24 @@ export function isSameUpgrade(a: Upgrade, b: Upgrade): boolean {
 
 /** L-1002: without a quorum that can run it, an upgrade would stop the chain, and no vote could undo it. */
 export function hasReadyQuorum(state: StateView, { ready }: ScheduledUpgrade): boolean {
-  const { current } = readValidatorSet(state);
-  const counted = current.filter(
-    (key) => includesId(ready, key) && state.get(validators, key)?.suspendedAt === undefined,
-  );
-  return counted.length >= quorumOf(current.length);
+  const isReady = (key: Uint8Array) =>
+    includesId(ready, key) && state.get(validators, key)?.suspendedAt === undefined;
+  const hasQuorum = (set: readonly Uint8Array[]) => set.filter(isReady).length >= quorumOf(set.length);
+  // The next set can take over in the same block.
+  return hasQuorum(readValidatorSet(state).current) && hasQuorum(nextValidatorSet(state));
+}
+
+/** L-1003: an outage or a backlog of timers can delay the execution of a cancellation that passed in time. */
+function isScheduleChanging(state: StateView): boolean {
+  return UPGRADE_PROPOSAL_KEYS.some((key) => {
+    const id = state.get(openProposals, key);
+    return id !== undefined && state.get(proposals, id)?.status === "PASSED";
+  });
+}
+
+/** Whether the upgrade waits for nothing but its time. */
+export function startsWhenDue(state: StateView, scheduled: ScheduledUpgrade): boolean {
+  return hasReadyQuorum(state, scheduled) && !isScheduleChanging(state);
 }
 
 /** The parts of a block that decide whether it starts an upgrade. */
@@ -130,7 +151,7 @@ export function versionsIn(state: StateView, block: BlockTiming): Versions {
   const { scheduled } = before;
   // K-2: a recovery replaces the nodes that declared themselves ready.
   if (scheduled === undefined || block.keyChanges !== undefined) return before;
-  if (blockTimeOf(block) < scheduled.time || !hasReadyQuorum(state, scheduled)) return before;
+  if (blockTimeOf(block) < scheduled.time || !startsWhenDue(state, scheduled)) return before;
   const { upgrade } = scheduled;
   const started = { ...before, from: block.height, scheduled: undefined };
   return upgrade.kind === "ledger"

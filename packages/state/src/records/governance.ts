@@ -13,6 +13,7 @@ import {
   Epoch,
   encode,
   equalBytes,
+  HOUR,
   ID_BYTES,
   type Id,
   idSchema,
@@ -237,9 +238,18 @@ export function isLimitRequest(action: Action, proposer: Id<"acct">): boolean {
   return action.kind === "limits.set" && equalBytes(action.participant, proposer);
 }
 
-/** G-1: a business could otherwise keep a request open, so that no validator can propose to lower its limits. */
-export function isReplaceable({ action, proposer, status, votes }: Proposal): boolean {
-  return isLimitRequest(action, proposer) && status === "OPEN" && !votes.some((it) => it.approves);
+/** Enough time for the operators to notice a proposal and to vote. */
+const PROTECTED_VOTING_PERIOD_MIN = 12n * HOUR;
+
+/** G-1: whether a validator's new proposal replaces this one of the same kind and target. */
+export function isReplaceable(proposal: Proposal, proposalTerm: Duration): boolean {
+  const { action, proposer, status, votes, openedAt, closesAt } = proposal;
+  if (status !== "OPEN") return false;
+  // One validator could otherwise block an action with a series of proposals that close before anyone can vote.
+  const period = closesAt - openedAt;
+  if (period < PROTECTED_VOTING_PERIOD_MIN && 2n * period < proposalTerm) return true;
+  // A business could otherwise keep a request open, so that no validator can propose to lower its limits.
+  return isLimitRequest(action, proposer) && !votes.some((it) => it.approves);
 }
 
 export const ARBITERS_MAX = 256;

@@ -485,7 +485,15 @@ export const proposeUpgradeCancellation = proposalTask({
   summary: "Cancel the scheduled ledger version or custom module, as soon as the vote passes",
   example: "",
   input: {},
-  action: () => ({ kind: "upgrade.cancel" }),
+  action: async (_, client) => {
+    const { scheduled, active } = await client.ledgerVersions();
+    if (scheduled !== undefined) return { kind: "upgrade.cancel" };
+    throw new InputError(
+      `no upgrade is scheduled, and ledger version ${active} is active`,
+      "To stop an upgrade that is only proposed, vote against its proposal.",
+      "NOT_FOUND",
+    );
+  },
 });
 
 export const proposeDeadlinePause = proposalTask({

@@ -167,7 +167,11 @@ export async function submitProposal(
       const isRequest = isLimitRequest(action, await client.me());
       if (!isRequest) await requireVoter(client);
       const pending = await client.get(openProposals, openProposalKey(action));
-      if (pending !== undefined && (isRequest || !isReplaceable(await client.require(proposals, pending))))
+      const term = await client.parameter("proposalTerm");
+      if (
+        pending !== undefined &&
+        (isRequest || !isReplaceable(await client.require(proposals, pending), term))
+      )
         throw new InputError(
           "a proposal of this kind is already pending for this subject",
           `The validators must first decide on ${idToText("prop", pending)}.`,
@@ -175,10 +179,13 @@ export async function submitProposal(
           { fix: suggest("governance.proposal.show", idToText("prop", pending)) },
         );
       // The period stays below the limit, in case this clock is ahead of the validators' clocks.
-      const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
+      const longest = term - (await client.parameter("skew"));
       const closesAt = client.after(votingPeriod ?? Duration.of(longest));
       const title = `Propose: ${await describeAction(client, action)}`;
-      await client.confirm({ title, ...(await outlookOf(client, action)) });
+      const { lines, notes } = await outlookOf(client, action);
+      const replaces =
+        pending === undefined ? [] : [`This replaces the open proposal ${shortId("prop", pending)}.`];
+      await client.confirm({ title, lines, notes: [...notes, ...replaces] });
       return op("proposal.open", { action, closesAt });
     },
     options,

@@ -121,7 +121,7 @@ export const showProposal = read({
       executesAt: timeIf("PASSED", "Takes effect", "executesAt"),
       executedAt: timeIf("EXECUTED", "Took effect", "executesAt"),
       activation: out.text("Activation", (it) => it.activation?.expected),
-      support: out.text("Support", (it) => it.activation?.support).note(() => "not verified"),
+      support: out.text("Reported support", (it) => it.activation?.support),
       warnings: out.warnings((it) => it.activation?.warnings),
     };
   },

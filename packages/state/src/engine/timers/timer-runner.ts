@@ -9,7 +9,7 @@ import type { Registry, TimerEntry, TimerKey } from "../registry.ts";
 import { pauseScopeOf, recordPause, totalPaused } from "./outages.ts";
 import { isRetrying, park, removeTimer, takeNextRetry } from "./parked-timers.ts";
 import { pausingTimerCount, TimerQueue } from "./timer-queue.ts";
-import { hasReadyQuorum, versionsOf } from "../versions.ts";
+import { startsWhenDue, versionsOf } from "../versions.ts";
 
 /** L-93: a low estimate, because nobody can respond until the moves are done. */
 const MOVES_PER_SECOND = 1_000n;
@@ -73,7 +73,7 @@ export class TimerRunner {
     // L-18: an idle chain also starts an upgrade on time.
     const { scheduled } = versionsOf(overlay);
     if (scheduled === undefined || (due !== undefined && due <= scheduled.time)) return due;
-    return hasReadyQuorum(overlay, scheduled) ? scheduled.time : due;
+    return startsWhenDue(overlay, scheduled) ? scheduled.time : due;
   }
 
   /** Postponements come first, then retries, then due timers. Undefined if nothing is left to do. */

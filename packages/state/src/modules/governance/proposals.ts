@@ -503,7 +503,7 @@ export const openProposal = operation({
   who: "A current validator that is not suspended for misbehaviour, or a verified participant that requests limits for itself",
   rights: { staff: [], session: "never", essential: true },
   description:
-    "Open a proposal and, as a validator, vote for it. Its action must be valid now, and no pending proposal may apply the same kind of action to the same item. A validator's proposal replaces a request for limits that has no vote in favour. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
+    "Open a proposal and, as a validator, vote for it. Its action must be valid now, and no pending proposal may apply the same kind of action to the same item. A validator's proposal replaces a request for limits that has no vote in favour, or a proposal with a voting period below both 12 hours and half of `proposalTerm`. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
   codes: ["NOT_A_VALIDATOR", ...EXECUTION_CODES],
   events: [proposalOpened, proposalVoted, proposalPassed, proposalRejected],
   alwaysAllowed: true,
@@ -514,9 +514,9 @@ export const openProposal = operation({
     const indexKey = openProposalKey(action);
     const pending = ctx.get(openProposals, indexKey);
     if (pending !== undefined) {
-      const request = ctx.require(proposals, pending);
-      check(hasVote && isReplaceable(request), "DUPLICATE");
-      rejectProposal(ctx, pending, request);
+      const replaced = ctx.require(proposals, pending);
+      check(hasVote && isReplaceable(replaced, ctx.parameter("proposalTerm")), "DUPLICATE");
+      rejectProposal(ctx, pending, replaced);
     }
     check(closesAt > ctx.now, "DEADLINE_PASSED");
     requireWithin(ctx, closesAt, "proposalTerm");

@@ -1,19 +1,32 @@
-import { DAY, HOUR, MINUTE } from "@touchmark/core";
+import { addNanos, DAY, HOUR, MINUTE } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { versionsIn, versionsOf } from "../../../src/engine/versions.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { digestOf } from "../../support/parties.ts";
-import { activation, declareReady, doubleVote, enact, open, pass, statusOf, vote } from "./support.ts";
+import {
+  activation,
+  declareReady,
+  doubleVote,
+  enact,
+  open,
+  openedBy,
+  pass,
+  READY_AFTER,
+  ready,
+  rotate,
+  statusOf,
+  vote,
+} from "./support.ts";
 
 const QUORUM = ["Reg", "Reg2", "Cert"];
 const WAIVED = { waivesDelay: true };
 const CANCEL = { kind: "upgrade.cancel" } as const;
 
-function scheduled(ready = QUORUM) {
+function scheduled(declaring = QUORUM) {
   const ledger = new Ledger();
   const action = activation(ledger, 8n * DAY);
   expect(enact(ledger, action)).toBe("EXECUTED");
-  for (const by of ready) expect(codeOf(declareReady(ledger, by))).toBe("ok");
+  for (const by of declaring) expect(codeOf(declareReady(ledger, by))).toBe("ok");
   return { ledger, time: action.time };
 }
 
@@ -51,6 +64,34 @@ test("L-1002 an upgrade waits for a ready quorum, without suspended validators a
   expect(ledger.engine.consensusState().nextTimerDue).not.toBe(time);
   declareReady(ledger, "Reg");
   expect(versionAfter(ledger, 1n)).toBe(100);
+});
+
+test("L-1002 an upgrade waits for a joining node that the next epoch's quorum needs", () => {
+  const { ledger } = scheduled();
+  rotate(ledger, "Reg", "validator of Reg's new host");
+  ledger.wait(READY_AFTER);
+  expect(codeOf(ready(ledger, "Reg", "validator of Reg's new host"))).toBe("ok");
+  expect(versionAfter(ledger, 9n * DAY)).toBe(1);
+  declareReady(ledger, "Reg's new host");
+  expect(versionAfter(ledger, 1n)).toBe(100);
+});
+
+test("G-1 attack: one validator cannot block a cancellation with proposals that close at once", () => {
+  const { ledger } = scheduled();
+  const block = () => open(ledger, "Cert2", CANCEL, addNanos(ledger.now, MINUTE));
+  const blocking = openedBy(block());
+  const id = pass(ledger, CANCEL, ["Reg", "Reg2"]);
+  expect(statusOf(ledger, blocking)).toBe("REJECTED");
+  expect(codeOf(block())).toBe("DUPLICATE");
+  vote(ledger, "Cert", id);
+  expect(statusOf(ledger, id)).toBe("PASSED");
+});
+
+test("L-1003 a cancellation that has passed holds, even if the next block comes after the upgrade's time", () => {
+  const { ledger } = scheduled();
+  pass(ledger, CANCEL);
+  expect(versionAfter(ledger, 9n * DAY)).toBe(1);
+  expect(versionsOf(ledger.view).scheduled).toBeUndefined();
 });
 
 test("L-1000 postponing and cancelling need no notice, but an earlier time or another version does", () => {
