@@ -1,8 +1,6 @@
-/** P-20: what hosts need to test an election, and to choose that of an epoch. */
+/** P-20: what hosts need to test an election. */
 import { View } from "@touchmark/core";
 import type { Election, Electorate } from "./committee.ts";
-import type { Rules } from "./rules.ts";
-import { DEFAULT_SETTINGS, rulesAt } from "./settings.ts";
 
 const SAMPLED_VIEWS = 64;
 /** An election may take this many times as long as round robin to reach a correct leader. */
@@ -47,36 +45,5 @@ export function findElectionDefect(election: Election, electorate: Electorate): 
     return defect && `${subject} ${defect}`;
   } catch (error) {
     return `${subject} threw ${error}`;
-  }
-}
-
-/** A host creates committees only for its current epoch and the next one. */
-const EPOCHS_RETAINED = 4;
-
-/** E-12: an upgrade can replace the election, so a host follows the ledger version of each epoch. */
-export class EpochElections {
-  private readonly rules: Rules;
-  private readonly versions = new Map<number, number>();
-  private start: { readonly epoch: number; readonly version: number };
-
-  constructor(rules: Rules, genesisSettings = DEFAULT_SETTINGS) {
-    this.rules = rules;
-    this.start = { epoch: 0, version: genesisSettings.version };
-  }
-
-  /** Y-1: a checkpoint's version is final, even if an earlier block is still being executed. */
-  startFrom(epoch: number, version: number): void {
-    this.start = { epoch, version };
-  }
-
-  /** Each executed block predicts the next epoch's version, and the last block of an epoch decides it. */
-  predict(epoch: number, version: number): void {
-    this.versions.set(epoch, version);
-    this.versions.delete(epoch - EPOCHS_RETAINED);
-  }
-
-  of(epoch: number): Election {
-    const predicted = epoch === this.start.epoch ? undefined : this.versions.get(epoch);
-    return rulesAt(this.rules, predicted ?? this.start.version).election;
   }
 }

@@ -41,7 +41,7 @@ export interface FollowerOptions {
   readonly replica: Pick<ReplicaConfig, "chain" | "params" | "genesis">;
   readonly clock: Clock;
   readonly executor: Pick<ExecutorThread, "reader" | "height" | "accepts">;
-  readonly pool: Pick<VerifierPool, "verifyMessage" | "verifyTransactions">;
+  readonly pool: Pick<VerifierPool, "verifyTransactions">;
   readonly transport: Libp2pTransport;
   readonly listener: Pick<LoopListener, "fault">;
   readonly outboxPath: string;
@@ -96,7 +96,7 @@ export class Follower {
       now,
       bodyOf: (txid) => mempool.bodyOf(txid),
       epoch: () => loop.committees.current.epoch,
-      verify: (block) => pool.verifyMessage(encode(message, block), loop.committees.known),
+      verify: (block) => loop.verifyInPool(block, encode(message, block)),
       apply: (from, block, bodies) => this.apply(from, block, bodies),
       announce: (finality) => this.announce(finality),
     });

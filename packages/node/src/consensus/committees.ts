@@ -1,10 +1,11 @@
 import {
   Committee,
-  EpochElections,
+  DEFAULT_SETTINGS,
   type Genesis,
   type Message,
   type PeerKey,
   type Rules,
+  rulesAt,
   type ValidatorIndex,
   type ValidatorKey,
 } from "@touchmark/consensus";
@@ -17,7 +18,8 @@ const EPOCHS_RETAINED = 130;
 /** The validator sets that this node knows, and the recipients of broadcasts. */
 export class CommitteeRegistry {
   private readonly ownKey: ValidatorKey;
-  private readonly elections: EpochElections;
+  private readonly rules: Rules;
+  private adoptedEpoch = 0;
   private readonly committees = new Map<number, Committee>();
   /** The committee of the latest executed height. */
   current: Committee;
@@ -26,10 +28,10 @@ export class CommitteeRegistry {
   /** Whether this node is a validator or a joiner. */
   hasLane = false;
 
-  constructor(ownKey: ValidatorKey, { validators, settings }: Genesis, rules: Rules) {
+  constructor(ownKey: ValidatorKey, { validators, settings = DEFAULT_SETTINGS }: Genesis, rules: Rules) {
     this.ownKey = ownKey;
-    this.elections = new EpochElections(rules, settings);
-    this.current = this.register(Epoch.of(0), validators);
+    this.rules = rules;
+    this.current = this.register(Epoch.of(0), validators, settings.version);
     this.setLaneOwners(validators);
   }
 
@@ -43,15 +45,12 @@ export class CommitteeRegistry {
     return this.committeeOf(message.epoch)?.leaderOf(message.view);
   }
 
-  /** All known committees, for the verifier threads. */
-  get known(): readonly Committee[] {
-    return [...this.committees.values()];
-  }
-
   update({ epoch, validators, nextValidators, nextSettings, joiners }: ExecutedReport): void {
     this.current = this.register(epoch, validators);
-    this.elections.predict(epoch + 1, nextSettings.version);
-    this.register(Epoch.of(epoch + 1), nextValidators ?? validators);
+    // Each block predicts the next committee, and the epoch's last block decides it. Y-1: so does a checkpoint,
+    // which can be adopted while earlier blocks are still being executed.
+    if (epoch + 1 !== this.adoptedEpoch)
+      this.register(Epoch.of(epoch + 1), nextValidators ?? validators, nextSettings.version);
     // K-2: after a recovery, the next validators have never been joiners.
     const all = new Map(
       [...validators, ...joiners, ...(nextValidators ?? [])].map((key) => [bytesToKey(key), key]),
@@ -61,13 +60,14 @@ export class CommitteeRegistry {
 
   /** Y-1: the replica continues from a checkpoint of this epoch. */
   adopt(epoch: Epoch, validators: readonly ValidatorKey[], version: number): void {
-    this.elections.startFrom(epoch, version);
-    this.register(epoch, validators);
+    this.adoptedEpoch = epoch;
+    this.register(epoch, validators, version);
   }
 
-  private register(epoch: Epoch, validators: readonly ValidatorKey[]): Committee {
+  /** E-12: without a `version`, the epoch keeps its election. */
+  private register(epoch: Epoch, validators: readonly ValidatorKey[], version?: number): Committee {
     const known = this.committees.get(epoch);
-    const election = this.elections.of(epoch);
+    const { election } = version === undefined ? (known ?? this.current) : rulesAt(this.rules, version);
     if (known?.election === election && equalKeyLists(known.keys, validators)) return known;
     const committee = new Committee(epoch, validators, election);
     this.committees.set(epoch, committee);
@@ -77,7 +77,8 @@ export class CommitteeRegistry {
 
   /** Y-1: forgets no committee, because this node is still in an earlier epoch. */
   registerAhead(epoch: Epoch, validators: readonly ValidatorKey[]): void {
-    this.committees.set(epoch, new Committee(epoch, validators, this.elections.of(epoch)));
+    const { election } = this.committees.get(epoch) ?? this.current;
+    this.committees.set(epoch, new Committee(epoch, validators, election));
   }
 
   private setLaneOwners(keys: readonly ValidatorKey[]): void {

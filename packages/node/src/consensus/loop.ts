@@ -219,13 +219,26 @@ export class ConsensusLoop {
     if (this.blockChecks.get(height) === check) this.blockChecks.delete(height);
   }
 
+  /**
+   * N-2: resolves to the rejection code, if any. The next epoch can start while a thread verifies one of its
+   * messages, with other validators or another leader than were predicted. The message is then verified again.
+   */
+  async verifyInPool(message: Message, bytes: Uint8Array): Promise<string | undefined> {
+    const { committees, options } = this;
+    const epochs = [...new Set(epochsOf(message))];
+    const used = epochs.map((it) => committees.committeeOf(it));
+    const code = await options.verifierPool.verifyMessage(
+      bytes,
+      used.filter((it) => it !== undefined),
+      committees.leaderFor(message),
+    );
+    const isUnchanged = epochs.every((it, i) => committees.committeeOf(it) === used[i]);
+    return isUnchanged ? code : this.verifyInPool(message, bytes);
+  }
+
   private async verifyOffThread(from: PeerKey, message: Message, bytes: Uint8Array): Promise<boolean> {
     const currentEpoch = this.committees.current.epoch;
-    const code = await this.options.verifierPool.verifyMessage(
-      bytes,
-      this.committees.known,
-      this.committees.leaderFor(message),
-    );
+    const code = await this.verifyInPool(message, bytes);
     if (code !== undefined) this.reject(from, message, code, currentEpoch);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: the verifier thread has checked its signatures
     else this.accept(from, message as Verified);

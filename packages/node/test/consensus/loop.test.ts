@@ -1,11 +1,13 @@
 import {
   type Block,
+  DEFAULT_SETTINGS,
   defaultParams,
   type Effect,
   isValidatorKey,
   message,
   type PeerKey,
   type ReplicaConfig,
+  RULES,
   startingPoint,
   type ValidatorKey,
   type WalEntry,
@@ -15,6 +17,7 @@ import {
   bytesToHex,
   bytesToKey,
   compareBytes,
+  Epoch,
   encode,
   Height,
   must,
@@ -27,7 +30,9 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { afterEach, expect, test, vi } from "vitest";
+import { CommitteeRegistry } from "../../src/consensus/committees.ts";
 import { ConsensusLoop, type ReplicaFactory } from "../../src/consensus/loop.ts";
+import type { ExecutedReport } from "../../src/consensus/ports.ts";
 import { until } from "../p2p/nodes.ts";
 import { checkpointOf, recordOf, voteOf } from "../storage/wal/records.ts";
 import { FakeMempool, HashExecutor, MemoryWal, metadataOf, processClock } from "./fakes.ts";
@@ -386,4 +391,59 @@ test.each([
   // The replica may have ignored the block, so a later copy must reach it.
   validator.loop.receive(must(validator.others[0], "a peer").key, bytes);
   expect(validator.verifyMessage).toHaveBeenCalledTimes(expected + 1);
+});
+
+function reportOf(keys: readonly ValidatorKey[], changes: Partial<ExecutedReport> = {}): ExecutedReport {
+  return {
+    epoch: Epoch.of(0),
+    height: Height.of(1),
+    stateRoot: ROOT,
+    validators: keys,
+    nextValidators: undefined,
+    nextSettings: DEFAULT_SETTINGS,
+    nextTimerDue: undefined,
+    joiners: [],
+    suspends: false,
+    suspended: [],
+    sendersChanged: false,
+    writeMs: 0,
+    ...changes,
+  };
+}
+
+test("N-2 a message that only a wrongly predicted committee accepts never reaches the replica", async () => {
+  const validator = must(createValidators()[0], "a validator");
+  const keys = validator.config.genesis.validators;
+  const step = vi.fn((): readonly Effect[] => []);
+  validator.loop = validator.createLoop(() => ({ step }));
+  validator.start();
+  validator.loop.executed(reportOf(keys));
+  const record = checkpointOf(1);
+  if (record.kind !== "checkpoint") throw new Error("expected a checkpoint");
+  const finality = { ...record.checkpoint.finality, epoch: Epoch.of(1) };
+  const tips = [{ seq: Seq.of(0), digest: ROOT }];
+  const cut = { height: finality.height, parent: GENESIS, horizon: Nanos.of(1n), tips, recovery: undefined };
+  validator.verifyMessage.mockResolvedValueOnce(undefined).mockResolvedValueOnce("BAD_SIGNATURE");
+  validator.loop.receive(
+    must(keys[1], "a peer"),
+    encode(message, { kind: "block", cut, finality, batches: [] }),
+  );
+  validator.loop.executed(reportOf(keys, { nextValidators: keys.slice(1) }));
+  await new Promise(setImmediate);
+  expect(validator.rejections).toEqual(["BAD_SIGNATURE"]);
+  expect(step).not.toHaveBeenCalledWith(expect.objectContaining({ kind: "message" }));
+});
+
+test("Y-1 E-12 a block that is executed after a checkpoint's adoption changes neither its validators nor its election", () => {
+  const {
+    key,
+    config: { genesis },
+  } = must(createValidators()[0], "a validator");
+  const [epoch, keys, election] = [Epoch.of(1), genesis.validators.slice(1), () => 2];
+  const registry = new CommitteeRegistry(key, genesis, { ...RULES, upgrades: [{ version: 2, election }] });
+  registry.adopt(epoch, keys, 2);
+  registry.update(reportOf(genesis.validators));
+  expect(registry.committeeOf(epoch)).toMatchObject({ keys, election });
+  registry.update(reportOf(keys, { epoch }));
+  expect(registry.current).toMatchObject({ keys, election });
 });

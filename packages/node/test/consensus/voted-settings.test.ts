@@ -33,7 +33,7 @@ test("L-1040 E-11 every combination of extreme votes is valid in every version a
   }
 });
 
-test("L-1040 no vote can exclude the largest transaction, or exceed what gossip, clients and alerts expect", () => {
+test("L-1040 no vote can exclude the largest transaction, or exceed what work limits and clients expect", () => {
   expect(PARAMETERS.blockBytesMax.min).toBeGreaterThan(TRANSACTION_BYTES_MAX);
   for (const name of ["idleInterval", "blockTransactionsMax", "blockBytesMax"] as const)
     expect(PARAMETERS[name].max).toBeLessThanOrEqual(BASE.params[name]);

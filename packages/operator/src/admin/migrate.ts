@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { assert, equalBytes, must } from "@touchmark/core";
 import { installImport } from "@touchmark/node/execution/state-import";
+import { syncPath } from "@touchmark/node/runtime/durable-file";
 import { NodeError } from "@touchmark/node/runtime/errors";
 import { relayProgress, throttled } from "@touchmark/node/runtime/progress";
 import {
@@ -98,6 +99,8 @@ async function commit(db: Database, writes: readonly Write[], marker: FormatMark
   );
   try {
     await db.batch(batch, { sync: true });
+    // The next step may delete a file. LevelDB syncs neither the name of a new log nor, on macOS, the drive's cache.
+    syncPath(db.location);
   } catch (error) {
     throw toStoreError(db.location, error);
   }

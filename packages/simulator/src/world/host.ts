@@ -1,15 +1,16 @@
 import {
   type Checkpoint,
   type Committee,
+  DEFAULT_SETTINGS,
   type DigestSigner,
   type Effect,
-  EpochElections,
   type FinalityCertificate,
   type Input,
   type Message,
   ownMessage,
   type ReplicaConfig,
   type Rules,
+  rulesAt,
   serveFromArchive,
   type SpeculativeResult,
   startingPoint,
@@ -284,8 +285,7 @@ export class Host implements Endpoint {
         this.committees.learnSet(effect.epoch, effect.validators);
         break;
       case "adopt":
-        this.committees.elections.startFrom(effect.finality.epoch, effect.version);
-        this.committees.learnSet(effect.finality.epoch, effect.validators);
+        this.committees.adopt(effect.finality.epoch, effect.validators, effect.version);
         disk.whenDurable(() => this.adopt(effect.finality));
         break;
       case "send":
@@ -523,15 +523,15 @@ export class Host implements Endpoint {
 export class CommitteeHistory {
   private readonly world: World;
   private readonly committees = new Map<number, Committee>();
-  readonly elections: EpochElections;
+  private adoptedEpoch = 0;
   private current: Committee;
   /** Broadcast recipients: all other keys, including non-validators, which follow the chain (E-2). */
   readonly others: readonly ValidatorKey[];
 
   constructor(world: World, own: ValidatorKey) {
     this.world = world;
-    this.elections = new EpochElections(world.rules, world.genesis.settings);
-    this.current = this.learnSet(Epoch.of(0), world.genesis.validators);
+    const { validators, settings = DEFAULT_SETTINGS } = world.genesis;
+    this.current = this.learnSet(Epoch.of(0), validators, settings.version);
     this.learn(world.ledger.genesis);
     this.others = world.keys.filter((key) => key !== own);
   }
@@ -547,13 +547,23 @@ export class CommitteeHistory {
 
   learn(state: ModelState): void {
     this.current = this.learnSet(state.epoch, state.validators);
-    this.elections.predict(state.epoch + 1, state.nextSettings.version);
-    this.learnSet(Epoch.of(state.epoch + 1), state.nextValidators);
+    if (state.epoch + 1 !== this.adoptedEpoch)
+      this.learnSet(Epoch.of(state.epoch + 1), state.nextValidators, state.nextSettings.version);
+  }
+
+  /** Y-1: a checkpoint's committee is final, even if an earlier block is still being executed. */
+  adopt(epoch: Epoch, keys: readonly ValidatorKey[], version: number): void {
+    this.adoptedEpoch = epoch;
+    this.learnSet(epoch, keys, version);
   }
 
   /** Y-1: records the committee of an epoch, which may be ahead of this host's state. */
-  learnSet(epoch: Epoch, keys: readonly ValidatorKey[]): Committee {
-    const committee = this.world.committee(epoch, keys, this.elections.of(epoch));
+  learnSet(epoch: Epoch, keys: readonly ValidatorKey[], version?: number): Committee {
+    const { election } =
+      version === undefined
+        ? (this.committees.get(epoch) ?? this.current)
+        : rulesAt(this.world.rules, version);
+    const committee = this.world.committee(epoch, keys, election);
     this.committees.set(epoch, committee);
     return committee;
   }

@@ -14,7 +14,7 @@ export const governanceParameters = {
   viewTimeout: duration(150, SECOND, [500n * MILLISECOND, 10n * SECOND]),
   /** Clients, alerts and `outageGap` rely on a block every minute. */
   idleInterval: duration(151, MINUTE, [5n * SECOND, MINUTE]),
-  /** Gossip and the work limit of a block (L-99) are sized for the upper bounds of these two. */
+  /** L-99: a larger block would refuse one company's further transfers, which this limit only delays. */
   blockTransactionsMax: count(152, 10_000, [100, 10_000]),
   blockBytesMax: count(153, 8 * MIB, [MIB, 8 * MIB]),
 } as const;
