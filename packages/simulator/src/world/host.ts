@@ -11,10 +11,10 @@ import {
   type ReplicaConfig,
   type Rules,
   rulesAt,
-  serveFromArchive,
   type SpeculativeResult,
-  startingPoint,
   type StateMachine,
+  serveFromArchive,
+  startingPoint,
   type ValidatorKey,
 } from "@touchmark/consensus";
 import { assert, assertNever, Epoch, equalBytes, isRejection, type Nanos, type Prng } from "@touchmark/core";
