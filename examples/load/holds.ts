@@ -6,7 +6,7 @@ import { Amount, type Id, MILLISECOND, MINUTE, Nanos } from "@touchmark/core";
 export default defineWorkload({
   keys: ["mia", "cy", "ben"],
 
-  // Runs once. Create here the records that all requests share, and return their ids.
+  // Runs once. Creates the records that all requests share, and returns their ids.
   setup: ({ account }) => ({ payee: account("mia").id, currency: process.env["CURRENCY"] ?? "EUR" }),
 
   // In each flow, a buyer sets money aside and then pays it out. Some also read their balance.

@@ -30,7 +30,7 @@ const [FAILED_SHARE, MAINLY_FAILED_SHARE] = [0.01, 0.1];
 const COMPLETED_SHARE = 0.95;
 /** A period is behind if a tenth of its requests waited this long in the generator. */
 const QUEUED_MS = 100;
-/** A longer latency of the fastest requests means a backlog, and does not excuse missing responses. */
+/** A longer latency of the fastest requests means a backlog, so missing responses count as late. */
 const BASE_LATENCY_MAX_MS = 2_000;
 
 const RAISE_LIMITS =

@@ -183,7 +183,7 @@ export class ClockMonitor {
     return now + (low < 0n ? low : 0n) + (high > 0n ? high : 0n);
   }
 
-  /** S-7: whether a validator's timestamps cannot count. A node with a wrong clock blames only itself. */
+  /** S-7: whether a validator's timestamps cannot count. A node with a wrong clock reports only its own. */
   isUnusable(key: PeerKey): boolean {
     if ((this.futureLanes.get(bytesToKey(key)) ?? 0n) > this.options.now()) return true;
     if (this.fault?.isWrong === true) return equalBytes(key, this.options.key);

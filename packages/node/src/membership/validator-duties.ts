@@ -170,7 +170,7 @@ export class ValidatorDuties {
     this.submitOperation("announced a new ledger secret", { kind: "validator.setNextSecret", digest });
   }
 
-  /** Also takes a declaration back, after a downgrade or the loss of a module's file. */
+  /** Also withdraws a declaration, after a downgrade or the loss of a module's file. */
   private declareReadiness(now: Nanos): void {
     const { view, signer } = this.options;
     const { scheduled } = versionsOf(view);

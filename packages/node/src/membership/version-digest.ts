@@ -1,4 +1,4 @@
-/** L-1023: what this binary means by a ledger version. */
+/** L-1023: this binary's declarations of a ledger version, and their digest. */
 import { DEFAULT_SETTINGS, defaultParams, epochParams, RULES, rulesAt } from "@touchmark/consensus";
 import { type Digest, utf8ToBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";

@@ -128,7 +128,7 @@ export class Supervisor {
 
   /** N-1044: resolves to false if a signal or a nearly full disk has interrupted a migration. */
   private async migrate(): Promise<boolean> {
-    // Otherwise the database would be opened twice for nothing. The node checks the format itself.
+    // Otherwise the database would be opened twice. The node checks the format itself.
     if (MIGRATIONS.length === 0 || this.node !== undefined) return true;
     return await migrateData(this.home.paths.chain, {
       report: (line) => this.log.info(line),

@@ -387,7 +387,7 @@ export class Moves {
     if (prng.chance(0.4)) yield* this.pause();
     const crashes = prng.chance(0.5);
     if (crashes) yield* this.crash([host]);
-    // An idle host believes a false height, and asks for a snapshot that it does not need.
+    // An idle host accepts a false height, and asks for a snapshot that it does not need.
     else if (prng.chance(0.5)) yield "run 10 s";
   }
 

@@ -23,7 +23,7 @@ export const TIMING_FIELDS = {
     .flag("waive-delay"),
 };
 
-/** The default is twice the shortest notice, which leaves as long again for the vote. */
+/** The default is twice the shortest notice, which leaves half of the time for the vote. */
 export async function upgradeTiming(
   client: TaskClient,
   { start, notice, waivesDelay }: Values<typeof TIMING_FIELDS>,
