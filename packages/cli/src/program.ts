@@ -72,6 +72,7 @@ export async function createProgram(argv: readonly string[], io: Io, hooks: Prog
   checkCsvFlag(program);
   checkRequiredOptions(program);
   addUsageHints(program);
+  if (name === "chain") addModuleHint(program, argv, io);
   return program;
 }
 
@@ -95,6 +96,16 @@ function channelSessionOf(argv: readonly string[], io: Io): Session | undefined 
   return channel === undefined || words[0] === "channel"
     ? undefined
     : new Session(io, { ...options, channel });
+}
+
+/** N-1022: an unknown command may belong to a module that a vote has started. */
+function addModuleHint(program: Command, argv: readonly string[], io: Io): void {
+  const { command } = findCommand(program, parseGlobalFlags(argv)?.words ?? []);
+  const status = channelSessionOf(argv, io)?.commandLine("chain status");
+  if (status === undefined || command.commands.length === 0 || missingDomainOf(command) !== undefined) return;
+  command.showHelpAfterError(
+    `Run \`${commandPath(command)} --help\` for usage. If a vote has started a new module, install it and run \`${status}\`.`,
+  );
 }
 
 function knownDomainsOf(argv: readonly string[], io: Io): KnownDomains {

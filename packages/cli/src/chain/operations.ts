@@ -3,7 +3,7 @@ import { fingerprintOf, type SignedTransaction, submitOnce, type Wait } from "@t
 import { Journal } from "@touchmark/client/native";
 import { type OperationText, operationTexts, opFromTexts } from "@touchmark/client/text";
 import { bytesToHex, HOUR, hexToBytes, isRejection, SECOND } from "@touchmark/core";
-import { namesOnlyIn, type Op, optionalDomainOf } from "@touchmark/state";
+import { isCustomNumber, namesOnlyIn, type Op, optionalDomainOf, registry } from "@touchmark/state";
 import { ALREADY_SIGNED, DryRunStop, preview } from "@touchmark/tasks/internal";
 import { type Command, Option } from "commander";
 import { accountOfKey } from "../session/accounts.ts";
@@ -11,6 +11,7 @@ import { type AddCommands, command as declareCommand } from "../session/command.
 import { reportDryRun } from "../session/dry-run.ts";
 import { fullId } from "../session/ids.ts";
 import { withInvocation } from "../session/invocation.ts";
+import { requireActiveModules } from "../session/modules.ts";
 import { printOutcome, settle } from "../session/outcomes.ts";
 import type { Session, SessionOf } from "../session/session.ts";
 import { DEFAULT_VALID_FOR, TRANSACTION_FLAGS } from "../session/transaction-flags.ts";
@@ -90,6 +91,10 @@ export async function signAndSubmit(
   if (signOnly === true) {
     session.out.value("transaction", bytesToHex((await sign([op])).bytes));
     return;
+  }
+  if (registry.operations.some((it) => it.name === op.kind && isCustomNumber(it.number))) {
+    const { modules } = await withInvocation(session, {}, ({ client }) => client.ledgerVersions());
+    requireActiveModules(modules);
   }
   const actor = signing.for && bytesToHex(signing.for);
   const fingerprint = createHash("sha256")

@@ -23,6 +23,7 @@ import { readVerifiedEvents } from "@touchmark/client/light";
 import { KeyFileError, moduleLabel } from "@touchmark/client/native";
 import { bytesToHex, Height, toJson } from "@touchmark/core";
 import { command, commands } from "../session/command.ts";
+import { selectModules } from "../session/modules.ts";
 import type { Session } from "../session/session.ts";
 import { parseLimit } from "../terminal/csv.ts";
 import { CliError, usageError } from "../terminal/errors.ts";
@@ -103,9 +104,12 @@ function versionFields({ active, modules, scheduled, supported, validators }: Le
 
 const statusCommand = command("chain status", {
   summary: "Show the node's status and the ledger versions",
+  details: "In a channel, it also switches the CLI to the installed modules that a vote has started.",
   examples: ["chain status --node http://127.0.0.1:7702"],
-}).onSession(async ({ api, out, isJson }) => {
+}).onSession(async (session) => {
+  const { api, out, isJson } = session;
   const [nodeStatus, versions] = await Promise.all([api.status(), api.call(getLedgerVersions)]);
+  selectModules(session, versions.modules);
   const details = isJson ? { versions: toJson(versionsResponse, versions) } : versionFields(versions);
   const status = objectOf(toJson(statusResponse, nodeStatus));
   const consensus = Object.entries(objectOf(status["consensus"])).map(([name, value]) => `${name} ${value}`);

@@ -38,7 +38,7 @@ const digestCommand = command("channel module digest <package>", {
 const installCommand = command("channel module install <package>", {
   summary: "Install a module that the channel runs, or will run after a vote",
   details:
-    "It is installed for the CLI and the node of --channel, or for the node in --home. With --channel, it runs the code to check that it is compatible, so review the package first. A running node needs no restart.",
+    "It is installed for the CLI and the node of --channel, or for the node in --home. With --channel, it runs the code to check that it is compatible, so review the package first. A running node needs no restart. After the module has started, `touchmark chain status` switches the CLI to it.",
   examples: ["channel module install touchmark-tool-lending-1.0.0.tgz --channel supply"],
 }).onSession(async (session, source: string) => {
   const found = readModulePackage(source);

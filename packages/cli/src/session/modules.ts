@@ -5,6 +5,7 @@ import { requireGenesisFormat } from "@touchmark/client";
 import {
   checkModuleChange,
   isModuleSaved,
+  loadedModules,
   loadModules,
   ModuleError,
   moduleLabel,
@@ -99,10 +100,7 @@ function selectionFile({ channels }: Session, channel: string): string {
   return join(channels.directoryOf(channel), "modules.json");
 }
 
-/**
- * N-1022: the package of each name that was installed last. Commands are built before the CLI can sign in to read
- * the ledger. A replacement keeps every format, so it also works before it starts.
- */
+/** N-1022: the ledger's modules at the last `chain status`. Commands are built before the CLI can sign in. */
 function selectedModules(session: Session, channel: string): readonly CustomModuleEntry[] {
   const file = selectionFile(session, channel);
   if (!existsSync(file)) return modulesOfGenesis(session.channels.get(channel).genesis);
@@ -113,13 +111,13 @@ function selectedModules(session: Session, channel: string): readonly CustomModu
   } catch (cause) {
     throw usageError(
       `cannot read ${file}`,
-      "Delete it, and install the channel's newer modules again.",
+      "Delete it, and run `touchmark chain status`.",
       cause,
     );
   }
 }
 
-/** N-1021: runs a package that is new to this channel, to check it against the installed ones. */
+/** N-1021: runs a package that is new to this channel, to check it against the active ones. */
 export async function installChannelModule(
   session: Session,
   channel: string,
@@ -129,16 +127,41 @@ export async function installChannelModule(
   const genesis = modulesOfGenesis(session.channels.get(channel).genesis);
   requireUnmodified(genesis, found);
   const isKnown = [...genesis, ...selected].some((it) => equalBytes(it.digest, found.digest));
-  const next = withModule(selected, { name: found.name, version: found.version, digest: found.digest });
-  if (next.length > CUSTOM_MODULES_MAX)
-    throw usageError(`${CUSTOM_MODULES_MAX} modules are already installed`, "Extend one of them instead.");
+  if (withModule<CustomModuleEntry>(selected, found).length > CUSTOM_MODULES_MAX)
+    throw usageError(`the channel already runs ${CUSTOM_MODULES_MAX} modules`, "Extend one of them instead.");
   if (!isKnown && !isModuleSaved(directory, found)) {
     const current = readSavedModules(directory, selected);
     checkModuleChange(current, found);
     requireFreeCommands(withModule(current, found));
   }
   await saveChannelModules(session, channel, [found]);
-  writeFileSync(selectionFile(session, channel), JSON.stringify(toJson(selectionSchema, next)));
+}
+
+function isLoaded({ digest }: CustomModuleEntry): boolean {
+  return loadedModules().some((it) => equalBytes(it.digest, digest));
+}
+
+/** N-1022: makes later commands use the active modules, if all of them are installed. */
+export function selectModules(session: Session, active: readonly CustomModuleEntry[]): void {
+  const { channel } = session;
+  if (channel === undefined || active.every(isLoaded)) return;
+  const directory = directoryOf(session, channel);
+  if (!active.every((it) => isModuleSaved(directory, it))) return;
+  // The list is not proven, and one that cannot be loaded would break every later command.
+  loadModules(readSavedModules(directory, active));
+  writeFileSync(selectionFile(session, channel), JSON.stringify(toJson(selectionSchema, active)));
+}
+
+/** N-1022: other code would show the signer the description of other rules than those that apply. */
+export function requireActiveModules(active: readonly CustomModuleEntry[]): void {
+  const changed = active.filter((it) => !isLoaded(it));
+  if (changed.length === 0) return;
+  throw new CliError(
+    "MODULE_CHANGED",
+    EXIT.usage,
+    `the channel now runs ${changed.map(moduleLabel).join(" and ")}, so nothing new was signed`,
+    "Review and install each package with `touchmark channel module install PACKAGE`, unless you already have. Then run `touchmark chain status` to switch to it.",
+  );
 }
 
 /** Throws for other code under a known name and version. */

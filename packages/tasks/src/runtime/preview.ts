@@ -107,7 +107,7 @@ export async function previewByReading(
     const { result, used } = runOn(entries, request);
     const missing = used.filter((it) => !entries.has(bytesToKey(it)));
     const heights = new Set(used.map((it) => entries.get(bytesToKey(it))?.height));
-    if (missing.length === 0 && (result.kind === "ok" || heights.size === 1)) return { result, used };
+    if (missing.length === 0 && (result.kind === "ok" || heights.size <= 1)) return { result, used };
     // Entries from different heights can contradict each other, so a refusal needs all of them from one height.
     needed = missing.length === 0 ? used : missing.slice(0, 1);
     guesses = missing;
