@@ -113,7 +113,7 @@ test("N-1020 N-1022 nodes and the CLI follow added modules through missing code,
   });
   await Promise.all(kills);
   for (const node of [MIA, MAX]) await expectServed(node, "/v1/openapi.json", "note.post");
-  await expect(inChannel(OFFER)).rejects.toThrow(/MODULE_CHANGED.*notes@/);
+  await expect.poll(() => inChannel(`${OFFER} --dry-run`).catch(String), WAIT).toMatch(/MODULE_CHANGED.*notes@/);
   await inChannel("chain status");
   await expectNewLoan();
 

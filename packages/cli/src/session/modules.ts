@@ -8,8 +8,8 @@ import {
   loadedModules,
   loadModules,
   ModuleError,
-  moduleLabel,
   type ModulePackage,
+  moduleLabel,
   readModulePackage,
   readSavedModules,
   requireListed,
@@ -24,8 +24,8 @@ import {
   withModule,
 } from "@touchmark/state";
 import { CliError, EXIT, usageError } from "../terminal/errors.ts";
-import type { Session } from "./session.ts";
 import { requireFreeCommands } from "./new-modules.ts";
+import type { Session } from "./session.ts";
 
 export function modulesOfGenesis(json: Json): readonly CustomModuleEntry[] {
   requireGenesisFormat(json);

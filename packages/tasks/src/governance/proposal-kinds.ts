@@ -4,16 +4,16 @@ import { InputError } from "@touchmark/client";
 import { digestOfSource } from "@touchmark/client/files";
 import { hexToBytes, type Id, idFromText, isRejection, MINUTE, validate } from "@touchmark/core";
 import {
-  currencies,
   type CustomModuleEntry,
+  currencies,
   customModuleEntry,
   type LimitName,
   OPTIONAL_DOMAIN_NAMES,
   PARAMETER_NAMES,
-  parameterOf,
   PARAMETERS,
-  recalls,
+  parameterOf,
   ROLES,
+  recalls,
   TRADING_ROLES,
   VERSION_MAX,
 } from "@touchmark/state";
@@ -25,13 +25,13 @@ import { disableableOperations, operationNamed } from "../identity/scopes.ts";
 import { task } from "../reads/task.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { Field } from "../runtime/field.ts";
+import { suggest } from "../runtime/task.ts";
+import { requireSupport, TIMING_FIELDS, upgradeTiming } from "./activation.ts";
 import { enabledParameters, parameterAction } from "./parameters.ts";
 import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
 import { proposalTask, VOTING_FIELDS } from "./proposal-task.ts";
 import { isVoter, submitProposal } from "./proposals.ts";
 import { proposalOutput, reportProposal } from "./reads.ts";
-import { requireSupport, TIMING_FIELDS, upgradeTiming } from "./activation.ts";
-import { suggest } from "../runtime/task.ts";
 
 const DECIMALS_MAX = 9;
 
@@ -485,7 +485,15 @@ export const proposeUpgradeCancellation = proposalTask({
   summary: "Cancel the scheduled ledger version or custom module, as soon as the vote passes",
   example: "",
   input: {},
-  action: () => ({ kind: "upgrade.cancel" }),
+  action: async (_, client) => {
+    const { scheduled, active } = await client.ledgerVersions();
+    if (scheduled !== undefined) return { kind: "upgrade.cancel" };
+    throw new InputError(
+      `no upgrade is scheduled, and ledger version ${active} is active`,
+      "To stop an upgrade that is only proposed, vote against its proposal.",
+      "NOT_FOUND",
+    );
+  },
 });
 
 export const proposeDeadlinePause = proposalTask({
