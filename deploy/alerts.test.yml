@@ -213,18 +213,18 @@ tests:
     input_series:
       - series: 'touchmark_upgrade_timestamp_seconds{instance="a"}'
         values: 90600+0x90
-      - series: 'touchmark_upgrade_ready{instance="a",name="acme"}'
+      - series: 'touchmark_upgrade_ready{instance="a",validator="1f2e3d4c",name="acme"}'
         values: 1+0x90
-      - series: 'touchmark_upgrade_ready{instance="a",name="globex"}'
+      - series: 'touchmark_upgrade_ready{instance="a",validator="5b6a7988",name="acme"}'
         values: 0+0x90
     alert_rule_test:
       - { alertname: TouchmarkValidatorNotUpgraded, eval_time: 70m, exp_alerts: [] }
       - alertname: TouchmarkValidatorNotUpgraded
         eval_time: 90m
         exp_alerts:
-          - exp_labels: { instance: "a", name: "globex", severity: "warning" }
+          - exp_labels: { instance: "a", validator: "5b6a7988", name: "acme", severity: "warning" }
             exp_annotations:
-              summary: "globex is not ready for an upgrade that is due within a day, or overdue"
+              summary: "acme (5b6a7988) is not ready for an upgrade that is due within a day, or overdue"
               runbook: docs/guide/runbook.md#touchmarkvalidatornotupgraded
   - name: TouchmarkClockSkew
     interval: 1m

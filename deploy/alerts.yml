@@ -95,12 +95,12 @@ groups:
           summary: "{{ $labels.instance }} must be upgraded before {{ $value | humanizeTimestamp }}"
           runbook: docs/guide/runbook.md#touchmarkupgraderequired
       - alert: TouchmarkValidatorNotUpgraded
-        expr: touchmark_upgrade_ready == 0 and ignoring (name) touchmark_upgrade_timestamp_seconds - time() < 86400
+        expr: touchmark_upgrade_ready == 0 and ignoring (name, validator) touchmark_upgrade_timestamp_seconds - time() < 86400
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.name }} is not ready for an upgrade that is due within a day, or overdue"
+          summary: "{{ $labels.name }} ({{ $labels.validator }}) is not ready for an upgrade that is due within a day, or overdue"
           runbook: docs/guide/runbook.md#touchmarkvalidatornotupgraded
       - alert: TouchmarkClockSkew
         expr: abs(touchmark_clock_offset_seconds) > 0.05 unless on (instance) touchmark_clock_fault == 1

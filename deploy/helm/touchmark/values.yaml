@@ -24,6 +24,8 @@ api:
   tlsSecret: ""
   # The names that clients use. The names of the chart's Services are always accepted.
   hosts: []
+  # Set to true only if clients can fail over to another node. A node that lags or has no peers then serves no reads.
+  requireReady: false
   service:
     type: ClusterIP
     annotations: {}

@@ -2,8 +2,11 @@
 import { once } from "node:events";
 import { connect } from "node:tls";
 import { setSetting } from "@touchmark/node/config/edit";
-import { execFile } from "node:child_process";
-import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { execFile, execFileSync } from "node:child_process";
+import { appendFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { open as openFile } from "node:fs/promises";
+import { request } from "node:https";
+import { sendAdminRequest } from "@touchmark/client/native";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { issueCertificate } from "../../../packages/node/test/config/certificate.ts";
@@ -21,6 +24,8 @@ const FLOOD = 1_000;
 const CONNECTIONS_PER_ADDRESS = 640;
 /** Below the listen backlog, so that the kernel drops no connection attempt. */
 const WAVE = 250;
+const SIGNALS = 100;
+const BURST = 16;
 const EVENTUALLY = { timeout: 120_000 };
 
 let network: TestNetwork;
@@ -29,21 +34,31 @@ const url = () => network.urlOf(0).replace("http:", "https:");
 const customerStatus = () =>
   statusOf(`${url()}/v1/status`, { localAddress: CUSTOMER, ca: readFileSync(files.ca) });
 
+const hangUpGroup = () => process.kill(-network.pidOf(0), "SIGHUP");
+
+/** Starts the node in its own process group, and through the CLI, which must pass signals on. */
+function start(): void {
+  const wrapper = ["setsid", "sh", "-c", 'node=$1; shift 2; exec "$node" "$0" node "$@"', CLI];
+  const tls = ["--api-tls-cert", files.cert, "--api-tls-key", files.key];
+  network.startWith(0, { wrapper }, "--api-host", "0.0.0.0", ...tls);
+}
+
+/** Submits malformed transactions, which the limits count too. Returns the HTTP statuses. */
+function submitBurst(): Promise<readonly unknown[]> {
+  // Without the second header, a loopback client has no limits.
+  const headers = { "content-type": "application/octet-stream", "x-forwarded-for": CUSTOMER };
+  const options = { method: "POST", headers, ca: readFileSync(files.ca) };
+  const submit = async () => {
+    const [response] = await once(request(`${url()}/v1/transactions`, options).end("x"), "response");
+    return response.resume().statusCode;
+  };
+  return Promise.all(Array.from({ length: BURST }, submit));
+}
+
 beforeAll(async () => {
   network = await TestNetwork.create({ validators: 1, parties: 1 });
   files = issueCertificate(network.directory);
-  // Through the CLI, which must pass signals on.
-  const wrapper = ["sh", "-c", 'node=$1; shift 2; exec "$node" "$0" node "$@"', CLI];
-  network.startWith(
-    0,
-    { wrapper },
-    "--api-host",
-    "0.0.0.0",
-    "--api-tls-cert",
-    files.cert,
-    "--api-tls-key",
-    files.key,
-  );
+  start();
   await vi.waitFor(customerStatus, EVENTUALLY);
 });
 
@@ -99,7 +114,7 @@ test("N-1004 N-1005 a reload applies all changes or none, and keeps flags and op
   const address = `/ip4/127.0.0.1/tcp/${network.portOf(0) + 9}`;
   appendFileSync(
     join(home, "config", "config.toml"),
-    `[[peer]]\nkey = "${"ab".repeat(32)}"\naddresses = ["${address}"]\n`,
+    `[[peer]]\nkey = "${"ab".repeat(32)}"\naddresses = ["/ip4/999.0.0.1/tcp/99999", "${address}"]\n`,
   );
   const byName = () =>
     statusOf(`http://127.0.0.1:${network.portOf(0) + 3}/health`, { headers: { host: "api.example.com" } });
@@ -121,4 +136,50 @@ test("N-1004 N-1005 a reload applies all changes or none, and keeps flags and op
   expect(await reload()).toContain("Changed: nothing. Restart the node to apply: threads.verifiers.");
   expect(feed.readyState).toBe("open");
   feed.destroy();
+});
+
+test("N-1005 SIGHUP to the process group is deferred during a start, and ignored during a stop", async () => {
+  const home = network.homeOf(0);
+  network.signal(0, "SIGTERM");
+  hangUpGroup();
+  expect(await network.exitCodeOf(0)).toBe(0);
+
+  // A named pipe holds the starting node after it has read config.toml.
+  setSetting(home, "api.client-time-percent", "100");
+  const saved = `${files.cert}.saved`;
+  renameSync(files.cert, saved);
+  execFileSync("mkfifo", [files.cert]);
+  start();
+  const pipe = await openFile(files.cert, "w");
+  renameSync(saved, files.cert);
+  setSetting(home, "api.transactions-per-second", "1");
+  for (let i = 0; i < SIGNALS; i++) hangUpGroup();
+  await pipe.writeFile(readFileSync(files.cert));
+  await pipe.close();
+  await vi.waitFor(customerStatus, EVENTUALLY);
+  await expect.poll(submitBurst, EVENTUALLY).toContain(429);
+});
+
+test("N-1004 a reload changes the API limits and the log level", async () => {
+  const home = network.homeOf(0);
+  const change = (name: string, value: string) => {
+    setSetting(home, name, value);
+    return sendAdminRequest(home, { kind: "reload" });
+  };
+  await change("api.transactions-per-second", "0");
+  expect(await submitBurst()).not.toContain(429);
+
+  const throttled = () => network.metric(0, /api_throttled/);
+  const before = await throttled();
+  await change("api.client-time-percent", "1");
+  await expect
+    .poll(() => submitBurst().then(throttled), { ...EVENTUALLY, interval: 1 })
+    .toBeGreaterThan(before);
+
+  await change("log.level", "warn");
+  await change("threads.verifiers", "1");
+  await network.untilLogged(0, "need a restart");
+  expect(network.outputOf(0)).not.toContain('"changed":"log.level"');
+  await change("log.level", "info");
+  await network.untilLogged(0, '"changed":"log.level"');
 });

@@ -93,6 +93,8 @@ describe("the Helm chart", () => {
     expect(config["api.hosts"]).toMatch(/^api\.example\.com,acme,/);
     expect(() => checkTransport(config)).not.toThrow();
     expect(find("Service").spec.ports[0].port).toBe(config["api.port"]);
+    // The Service has no other pod, so the last running validator must still serve reads.
+    expect(find("Service").spec.publishNotReadyAddresses).toBe(true);
   });
 
   test("a validator can run without an index, and a follower with one in PostgreSQL", async () => {

@@ -1,5 +1,6 @@
 /** The gateway with real Mosquitto and a real node in members mode. Its host has only the machine's key. */
 
+import { rootCertificates } from "node:tls";
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -178,16 +179,16 @@ unit-conditions: [{ unit: ${unit}, every: 1s, observation: temp, measured: tempe
       ["logger", "counter"],
     );
   };
-  const trusted = `ca-file: ${broker.certificate}`;
-  for (const [tls, password, error] of [
-    ["", BROKER_USER.password, "self-signed certificate"],
-    [trusted, "wrong", "Not authorized"],
-  ] as const) {
-    const denied = start(tls, password);
-    await denied.logged(error);
-    await denied.stop();
-  }
-  const gateway = start(trusted, BROKER_USER.password);
+  const denied = start("", BROKER_USER.password);
+  await denied.logged("self-signed certificate");
+  await denied.stop();
+  // The gateway adopts replaced files without a restart.
+  factory.write("tls/ca.pem", rootCertificates[0] ?? "");
+  const gateway = start("ca-file: ca.pem", "wrong");
+  await gateway.logged("self-signed certificate");
+  factory.write("tls/ca.pem", readFileSync(broker.certificate, "utf8"));
+  await gateway.logged("Not authorized");
+  factory.write("tls/password", BROKER_USER.password);
   await gateway.logged("subscribed to");
   const time = Date.now();
   await broker.publish("tls/json", { time, seconds: 7_300 });

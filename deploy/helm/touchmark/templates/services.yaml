@@ -44,6 +44,7 @@ metadata:
     {{- toYaml .Values.api.service.annotations | nindent 4 }}
 spec:
   type: {{ .Values.api.service.type }}
+  publishNotReadyAddresses: {{ not .Values.api.requireReady }}
   {{- if ne .Values.api.service.type "ClusterIP" }}
   # Keeps the client's address, on which rate limits are based.
   externalTrafficPolicy: Local

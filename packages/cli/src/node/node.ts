@@ -95,7 +95,8 @@ export function runNodeBinary(io: Io, args: readonly string[]): Promise<number> 
         new CliError("NODE_BINARY", EXIT.network, message, "Check that @touchmark/operator is installed."),
       );
     });
-    child.once("close", (code) => {
+    child.once("close", (code, signal) => {
+      if (signal !== null && !io.interrupted.aborted) io.err(`The node binary was ended by ${signal}.\n`);
       io.interrupted.removeEventListener("abort", stop);
       resolve(code ?? EXIT.network);
     });

@@ -87,6 +87,8 @@ export interface NodeStatus {
   /** N-47: the progress of state sync, while it runs. */
   readonly stateSync: string | undefined;
   readonly liveness: Liveness;
+  /** N-396: true while the API refuses reads after a crash. */
+  readonly isReplaying?: boolean;
   /** E-11: the version and the parameters of the current epoch. */
   readonly consensus?: Protocol["loop"]["inForce"];
 }
@@ -535,7 +537,7 @@ export class TouchmarkNode {
     const { first } = executor.reader;
     metrics.updateStatus(status, first);
     metrics.stateFetchProgress(this.sync.share);
-    metrics.updateVersions(executor.reader.view, (it) => upgradeObstacle(it) === undefined);
+    metrics.updateVersions(executor.reader.view, (it) => upgradeObstacle(it) === undefined, labelsOf);
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
     return metrics.toText();
@@ -573,6 +575,7 @@ export class TouchmarkNode {
       clockFault: this.clocks.fault?.message,
       stateSync: this.sync.progress,
       liveness: this.liveness.report,
+      isReplaying: this.finalHeights.latest < this.replayHeight,
       consensus: this.protocol.loop.inForce,
     };
   }

@@ -185,8 +185,8 @@ export class ClockMonitor {
 
   /** S-7: whether a validator's timestamps cannot count. A node with a wrong clock blames only itself. */
   isUnusable(key: PeerKey): boolean {
-    if ((this.futureLanes.get(bytesToKey(key)) ?? 0n) > this.options.now()) return true;
     if (this.fault?.isWrong === true) return equalBytes(key, this.options.key);
+    if ((this.futureLanes.get(bytesToKey(key)) ?? 0n) > this.options.now()) return true;
     const clock = this.clocks.get(bytesToKey(key));
     return clock !== undefined && Math.abs(clock.offset) > this.toleranceOf(clock);
   }

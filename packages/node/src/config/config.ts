@@ -56,8 +56,7 @@ export function readConfig({ path, flags, env }: ConfigSources): Config {
   const values: Partial<Record<SettingName, Value>> = {};
   for (const name of SETTING_NAMES) {
     const raw = rawValueOf(name, file, { path, flags, env });
-    values[name] =
-      raw === undefined ? defaultOf(name, Number(values["port-base"])) : parseValue(SETTINGS[name], raw);
+    values[name] = raw === undefined ? defaultOf(name, Number(values["port-base"])) : parseValue(name, raw);
   }
   checkVariables(env);
   // biome-ignore lint/nursery/noUnsafeTypeAssertion: the loop above validated a value for every setting
@@ -87,7 +86,8 @@ function defaultOf(name: SettingName, portBase: number): Value {
 }
 
 /** Flags and variables are always strings, while TOML values are typed. Both forms are accepted. */
-function parseValue(setting: SettingKind, { source, value }: RawValue): Value {
+function parseValue(name: SettingName, { source, value }: RawValue): Value {
+  const setting: SettingKind = SETTINGS[name];
   switch (setting.kind) {
     case "switch": {
       if (value === true || value === "true") return true;
@@ -99,7 +99,8 @@ function parseValue(setting: SettingKind, { source, value }: RawValue): Value {
       throw invalid(source, `expected one of ${setting.choices.join(", ")}, got ${value}`);
     case "text":
       if (typeof value === "string" && setting.pattern.test(value)) return value;
-      throw invalid(source, `expected ${setting.expected}, got ${value}`);
+      // The error is logged, and a URL can contain a password.
+      throw invalid(source, `expected ${setting.expected}${name.endsWith("url") ? "" : `, got ${value}`}`);
     case "port":
       return parseInteger(source, value, 1, 65_535);
     case "integer":

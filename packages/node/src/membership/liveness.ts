@@ -11,11 +11,13 @@ import { unlessDamaged } from "../storage/damage-reports.ts";
 const TICK_MS = 1_000;
 /** How long after a block is final a vote for it may still arrive. */
 const VOTE_GRACE_TICKS = 5;
-/** A validator sends a ping every 3 s. */
+/** Every 3 s, a validator pings the other validators, and answers the ping of a follower. */
 const SILENCE_TICKS_MAX = 10;
 /** A vote counts at most this far ahead, so that one false vote cannot cover all future blocks. */
 const HEIGHTS_AHEAD_MAX = 8;
 const KEY_DIGITS = 8;
+/** An operator chooses its own name, which must not add a line to a probe's response or to an alert. */
+const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu;
 
 type Absence = "disconnected" | "silent" | "wrong clock" | "behind" | "missing votes";
 
@@ -28,7 +30,8 @@ interface NamedValidator {
 interface ValidatorLiveness extends NamedValidator {
   /** Why the chain cannot rely on it. Undefined if it votes. */
   readonly absence: Absence | undefined;
-  readonly missedVotes: number;
+  /** Undefined on a follower, which receives no votes. */
+  readonly missedVotes: number | undefined;
 }
 
 export interface Liveness {
@@ -37,7 +40,7 @@ export interface Liveness {
   readonly isClockWrong: boolean;
   /** True if this node has peers, and they cannot confirm the network's height because the chain has stopped. */
   readonly isWaitingForChain: boolean;
-  /** How many more validators can fail. Undefined on a follower or a halted node, which receive no votes. */
+  /** How many more validators can fail. Undefined on a halted node, and on a follower that reaches no quorum. */
   readonly quorumMargin: number | undefined;
   /** Empty if `quorumMargin` is undefined. */
   readonly validators: readonly ValidatorLiveness[];
@@ -127,12 +130,12 @@ export class LivenessMonitor {
    * verified (M-4), but the connection is authenticated, so a validator can misreport only itself.
    */
   record(from: PeerKey, message: Message): void {
-    if (message.kind !== "final" && message.kind !== "ping") return;
+    if (message.kind !== "final" && message.kind !== "ping" && message.kind !== "pong") return;
     const validator = this.tracked.get(bytesToKey(from));
     if (validator === undefined) return;
     validator.activeAt = this.ticks;
     if (message.kind === "ping") validator.reported = message.height;
-    else
+    if (message.kind === "final")
       validator.voted = Math.max(
         validator.voted,
         Math.min(message.height, this.finalHeight + HEIGHTS_AHEAD_MAX),
@@ -183,9 +186,9 @@ export class LivenessMonitor {
       activeAt: Number.NEGATIVE_INFINITY,
     };
     this.tracked = new Map(
-      current.map((it) => [
-        bytesToKey(it.key),
-        { ...initial, ...this.tracked.get(bytesToKey(it.key)), ...it },
+      current.map(({ key, name }) => [
+        bytesToKey(key),
+        { ...initial, ...this.tracked.get(bytesToKey(key)), key, name: name.replace(UNPRINTABLE, " ") },
       ]),
     );
     if (current.length > 0)
@@ -203,25 +206,27 @@ export class LivenessMonitor {
     const sample = this.options.sample();
     const connected = new Set(sample.peers.map(bytesToKey));
     const isStopped = sample.replica === "stopped";
-    const items = (this.own === undefined || isStopped ? [] : [...this.tracked]).map(([id, it]) => {
-      const { key, name, missedVotes } = it;
+    const isFollower = this.own === undefined;
+    const items = [...this.tracked].map(([id, it]) => {
+      const { key, name } = it;
       const absence = equalBytes(key, this.options.key)
         ? this.ownAbsence(it, sample)
         : this.absenceOf(it, connected.has(id), sample);
-      return { key, name, missedVotes, absence };
+      return { key, name, missedVotes: isFollower ? undefined : it.missedVotes, absence };
     });
-    const quorumMargin =
-      items.length === 0 ? undefined : items.filter((it) => it.absence === undefined).length - this.quorum;
+    const margin = items.filter((it) => it.absence === undefined).length - this.quorum;
+    // A follower need not connect to the validators, so too few connections do not show a lost quorum.
+    const isKnown = items.length > 0 && !isStopped && !(isFollower && margin < 0);
     const { blockAgeSeconds } = this;
     const isStalled = blockAgeSeconds > Number((sample.params.idleInterval + IDLE_MARGIN) / SECOND);
-    const hasChainStopped = quorumMargin === undefined ? isStalled && !isStopped : quorumMargin < 0;
+    const hasChainStopped = !isStopped && (isFollower ? isStalled : margin < 0);
     return {
       blockAgeSeconds,
       isStalled,
       isClockWrong: this.options.clocks.fault?.isWrong === true,
       isWaitingForChain: hasChainStopped && this.ticksWithPeers > SILENCE_TICKS_MAX,
-      quorumMargin,
-      validators: items,
+      quorumMargin: isKnown ? margin : undefined,
+      validators: isKnown ? items : [],
     };
   }
 
@@ -259,7 +264,7 @@ export class LivenessMonitor {
     if (replica !== "running") return undefined;
     if (this.isSilent(validator)) return "silent";
     if (this.options.clocks.isUnusable(key)) return "wrong clock";
-    if (voted >= due) return undefined;
+    if (voted >= due || this.own === undefined) return undefined;
     if (reported < due) return "behind";
     return excused < due ? "missing votes" : undefined;
   }

@@ -1,15 +1,8 @@
 import { availableParallelism } from "node:os";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import type { ReplicaEvent } from "@touchmark/consensus";
-import { bytesToHex, equalBytes, type Height, SECOND } from "@touchmark/core";
-import {
-  participants,
-  type StateView,
-  SUPPORTED_VERSION,
-  type Upgrade,
-  versionsOf,
-  votersOf,
-} from "@touchmark/state";
+import { equalBytes, type Height, SECOND } from "@touchmark/core";
+import { type StateView, SUPPORTED_VERSION, type Upgrade, versionsOf, votersOf } from "@touchmark/state";
 import type { Gauge } from "prom-client";
 import { busySeconds } from "../runtime/thread-activity.ts";
 import { workTotals } from "../runtime/work-counters.ts";
@@ -30,7 +23,7 @@ interface LivenessSample {
   readonly validators: readonly {
     readonly key: Uint8Array;
     readonly absence: string | undefined;
-    readonly missedVotes: number;
+    readonly missedVotes: number | undefined;
   }[];
 }
 
@@ -133,7 +126,7 @@ export class NodeMetrics {
   private readonly upgradeReady = this.metrics.gauge(
     "upgrade_ready",
     "1 if the validator is ready for the scheduled upgrade",
-    ["name"],
+    VALIDATOR_LABELS,
   );
   private readonly ledgerVersion = this.metrics.gauge("ledger_version", "Ledger version by stage", ["stage"]);
   private readonly upgradeTime = this.metrics.gauge(
@@ -208,7 +201,7 @@ export class NodeMetrics {
     this.missedVotes.reset();
     for (const { key, absence, missedVotes } of sample.validators) {
       this.voting.set(labelsOf(key), Number(absence === undefined));
-      this.missedVotes.inc(labelsOf(key), missedVotes);
+      if (missedVotes !== undefined) this.missedVotes.inc(labelsOf(key), missedVotes);
     }
   }
 
@@ -231,7 +224,7 @@ export class NodeMetrics {
     else this.heights.set({ stage: "network" }, status.networkHeight);
   }
 
-  updateVersions(view: StateView, canRun: (upgrade: Upgrade) => boolean): void {
+  updateVersions(view: StateView, canRun: (upgrade: Upgrade) => boolean, labelsOf: LabelsOf): void {
     const { active, scheduled } = versionsOf(view);
     this.ledgerVersion.reset();
     this.ledgerVersion.set({ stage: "active" }, active);
@@ -242,10 +235,8 @@ export class NodeMetrics {
     if (scheduled === undefined) return;
     const { upgrade, ready } = scheduled;
     if (upgrade.kind === "ledger") this.ledgerVersion.set({ stage: "scheduled" }, upgrade.version);
-    for (const { key, participant } of votersOf(view)) {
-      const name = view.get(participants, participant)?.name ?? bytesToHex(key);
-      this.upgradeReady.set({ name }, ready.some((it) => equalBytes(it, key)) ? 1 : 0);
-    }
+    for (const { key } of votersOf(view))
+      this.upgradeReady.set(labelsOf(key), ready.some((it) => equalBytes(it, key)) ? 1 : 0);
   }
 
   updateGossip(peers: number, outboxSize: number): void {

@@ -42,6 +42,11 @@ describe("configuration", () => {
     expect(read("port-base = 7710")["api.port"]).toBe(7_712);
   });
 
+  test("an error does not repeat a URL, which can contain a password", () => {
+    for (const text of ['index.url = "pg://me:hunter2@db"', 'files.s3-url = "https://me:hunter2@s3/bucket"'])
+      expect(errorOf(text)).toMatch(/^(?!.*hunter2).*url.*expected/s);
+  });
+
   test("a flag overrides a variable, and a variable overrides the file", () => {
     const text = '[api]\nport = 1000\nhost = "0.0.0.0"\n[log]\nlevel = "warn"';
     const env = { TOUCHMARK_API_PORT: "2000", TOUCHMARK_LOG_LEVEL: "error" };

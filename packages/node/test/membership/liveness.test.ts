@@ -2,14 +2,14 @@ import { defaultParams, type Message } from "@touchmark/consensus";
 import { must, Nanos, SECOND } from "@touchmark/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { toValidatorKeys } from "../../src/execution/chain-genesis.ts";
-import { LivenessMonitor } from "../../src/membership/liveness.ts";
+import { describeAbsences, LivenessMonitor } from "../../src/membership/liveness.ts";
 
 const ALL = [0, 1, 2, 3];
 const QUORUM = [0, 1, 2];
 const keyOf = (at: number) => must(toValidatorKeys([new Uint8Array(32).fill(at)])[0], "a key");
 
 /** The monitor of node 0, which starts at height 10. */
-function start(set = ALL) {
+function start(set = ALL, name?: string) {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const world = { set, height: 10, networkTime: 0n, fault: undefined, isUnusable: () => false };
@@ -17,17 +17,17 @@ function start(set = ALL) {
     key: keyOf(0),
     clocks: world,
     horizonOf: (height) => Nanos.of(BigInt(height - 10)),
-    validators: () => world.set.map((it) => ({ key: keyOf(it), name: `${it}` })),
+    validators: () => world.set.map((it) => ({ key: keyOf(it), name: name ?? `${it}` })),
     sample: () => ({
       finalHeight: world.height,
       networkHeight: world.height,
-      peers: ALL.map(keyOf),
+      peers: set.map(keyOf),
       replica: "running",
       params: defaultParams(4),
     }),
   });
   monitor.start();
-  const send = (kind: "ping" | "final", senders: readonly number[], height = world.height) => {
+  const send = (kind: "ping" | "pong" | "final", senders: readonly number[], height = world.height) => {
     for (const it of senders) monitor.record(keyOf(it), { kind, height } as Message);
   };
   const wait = (seconds: number, pinging = ALL) => {
@@ -90,14 +90,29 @@ test("N-1002 on an idle chain, a silent validator counts again as soon as it has
   expect(last()).toEqual([1, undefined, 1]);
 });
 
-test("N-1002 removed validators disappear, and a follower has no margin", () => {
+test("N-1002 removed validators disappear", () => {
   const { world, monitor, wait } = start();
   world.set = [0];
   wait(1);
   expect(monitor.report).toMatchObject({ quorumMargin: 0, validators: [{ name: "0", absence: undefined }] });
-  world.set = [1];
-  wait(1);
-  expect(monitor.report).toMatchObject({ quorumMargin: undefined, validators: [] });
+});
+
+test("N-1002 a follower counts the validators that answer its pings, if they are a quorum", () => {
+  const { send, wait, block, last } = start([1, 2, 3, 4]);
+  const afterPongs = (...senders: readonly number[]) => {
+    block([]);
+    wait(11, []);
+    send("pong", senders);
+    return last();
+  };
+  expect(afterPongs(1, 2, 3, 4)).toEqual([1, undefined, undefined]);
+  expect(afterPongs(1, 2, 3)).toEqual([0, "silent", undefined]);
+  expect(afterPongs(1, 2)).toEqual([undefined, undefined, undefined]);
+});
+
+test("a validator's name cannot add a line or a terminal command to a report", () => {
+  const { monitor } = start([0, 1], "Acme\n\u001b[2K");
+  expect(describeAbsences(monitor.report)).toEqual(["Acme  [2K (01010101): silent"]);
 });
 
 test("N-1000 neither a restart, a clock that is behind nor the peers' claims hide a stall", () => {

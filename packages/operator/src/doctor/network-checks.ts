@@ -161,7 +161,7 @@ export const checkPeers = withNode((node, subject) => {
   const connected = others.filter((it) => it.health?.isConnected).length;
   const problems = absentPeers(node, subject);
   const voting = others.filter(({ health }) => health?.isConnected && health.absence === undefined).length;
-  const needed = node.report.quorum - 1;
+  const needed = node.report.quorum - Number(status.isValidator);
   const remedy =
     problems.length > 0
       ? fix("")
@@ -171,7 +171,7 @@ export const checkPeers = withNode((node, subject) => {
       critical("NO_QUORUM", `This validator needs ${needed} others that vote, but has ${voting}.`, remedy),
       ...problems,
     ];
-  if (status.isValidator && voting === needed && voting < others.length)
+  if (voting === needed && voting < others.length)
     return [
       warning(
         "QUORUM_AT_RISK",

@@ -86,6 +86,8 @@ async function followByGossip(net: Followers): Promise<void> {
       return (await network.metric(node, ACCEPTED_BLOCKS)) > 0;
     });
   }
+  const seesValidators = async () => (await network.metric(FIRST_BRIDGE, /validator_voting/)) === VALIDATORS;
+  await network.until("a bridge to report the validators as voting", seesValidators);
   const innerKeys = inner.map((it) => network.keyOf(it));
   for (const api of network.apis)
     expect((await api.call(listPeers)).items.filter((it) => innerKeys.includes(bytesToHex(it.key)))).toEqual(

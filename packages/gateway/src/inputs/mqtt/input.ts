@@ -17,6 +17,7 @@ export const configureMqtt: ConfigureInput = (section) => {
     source: settings.url,
     isFinite: false,
     steps: STEP_DEFAULTS,
-    run: (context) => new Connection(settings, context).run(),
+    // A certificate or the password may have been renewed since the last connection.
+    run: async (context) => await new Connection(readMqttSettings(section), context).run(),
   };
 };

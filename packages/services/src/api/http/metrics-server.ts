@@ -43,6 +43,7 @@ function whyNotReady(status: NodeStatus): string | undefined {
   const { halted, clockFault, isValidator, validators, peers, finalHeight, networkHeight, liveness } = status;
   if (halted !== undefined) return `halted: ${halted}`;
   if (liveness.isClockWrong) return `wrong clock: ${clockFault}`;
+  if (status.isReplaying) return "recovering from a crash";
   if (finalHeight + LAG_MAX < (networkHeight ?? 0))
     return `behind: height ${finalHeight} of ${networkHeight}`;
   if (isValidator && validators > UNANIMOUS_VALIDATORS_MAX && peers === 0) return "no validator is connected";
@@ -63,8 +64,8 @@ function whyNotAdvancing(status: NodeStatus): string | undefined {
 
 /** A validator that does not vote itself cannot see whether the others do, so it never reports that a stop is safe. */
 function whyNotSafeToStop(status: NodeStatus): string | undefined {
-  const { quorumMargin } = status.liveness;
-  if (!status.isValidator && quorumMargin === undefined) return undefined;
+  const { quorumMargin, validators } = status.liveness;
+  if (!status.isValidator && !validators.some((it) => equalBytes(it.key, status.key))) return undefined;
   return (
     whyNotAdvancing(status) ??
     (quorumMargin === 0 ? "the chain would stop without this validator" : undefined)

@@ -61,7 +61,10 @@ test("N-1003 a stalled node stays ready, and a validator may stop only if the ch
   expect(await probes({ isStalled: true })).toEqual([200, 503, 503]);
   expect(await probes({ quorumMargin: -1 }, { clockFault: "unconfirmed" })).toEqual([200, 503, 503]);
   expect(await probes({ isClockWrong: true })).toEqual([503, 503, 503]);
-  const follower = { isValidator: false, networkHeight: undefined };
+  expect(await probes({ isWaitingForChain: true }, { isReplaying: true })).toEqual([503, 503, 503]);
+  const bridge = { isValidator: false, key: new Uint8Array(32).fill(1) };
+  expect(await probes({ quorumMargin: 0 }, bridge)).toEqual([200, 200, 200]);
+  const follower = { ...bridge, networkHeight: undefined };
   expect(
     await probes({ quorumMargin: undefined, isStalled: true, isWaitingForChain: true }, follower),
   ).toEqual([200, 503, 200]);
