@@ -1,13 +1,14 @@
 /** A node process that serves TLS to other hosts, and its behaviour under a connection flood. */
-import { once } from "node:events";
-import { connect } from "node:tls";
-import { setSetting } from "@touchmark/node/config/edit";
+
 import { execFile, execFileSync } from "node:child_process";
+import { once } from "node:events";
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { open as openFile } from "node:fs/promises";
 import { request } from "node:https";
-import { sendAdminRequest } from "@touchmark/client/native";
 import { join } from "node:path";
+import { connect } from "node:tls";
+import { sendAdminRequest } from "@touchmark/client/native";
+import { setSetting } from "@touchmark/node/config/edit";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { issueCertificate } from "../../../packages/node/test/config/certificate.ts";
 import {

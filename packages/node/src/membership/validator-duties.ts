@@ -19,22 +19,22 @@ import {
   joiningPeriod,
   missingReports,
   type Op,
-  registry,
   REPORTED_FILES_MAX,
-  signedBatch,
-  signTransaction,
+  registry,
   SINGLETON_KEY,
   type StateView,
+  signedBatch,
+  signTransaction,
   TRANSACTION_BYTES_MAX,
   type Upgrade,
-  validators,
   validatorSet,
+  validators,
   versionsOf,
   wasSecretUsed,
 } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
-import { trySign } from "../signer/key-holder.ts";
 import { upgradeObstacle } from "../execution/supported-version.ts";
+import { trySign } from "../signer/key-holder.ts";
 
 const schema = envelopeSchema(registry);
 const POLL_INTERVAL_MS = 1_000;
@@ -170,7 +170,7 @@ export class ValidatorDuties {
     this.submitOperation("announced a new ledger secret", { kind: "validator.setNextSecret", digest });
   }
 
-  /** Also takes a declaration back, after a downgrade or the loss of a module's file. */
+  /** Also withdraws a declaration, after a downgrade or the loss of a module's file. */
   private declareReadiness(now: Nanos): void {
     const { view, signer } = this.options;
     const { scheduled } = versionsOf(view);

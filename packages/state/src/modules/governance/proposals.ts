@@ -4,13 +4,13 @@
  */
 
 import {
-  addNanos,
   Amount,
+  addNanos,
   boolean,
   bytesToKey,
   DAY,
-  digestSchema,
   Duration,
+  digestSchema,
   durationToText,
   equalBytes,
   type Id,
@@ -32,8 +32,8 @@ import type { RefusalCode } from "../../records/all.ts";
 import { enabledDomains } from "../../records/enabled-domains.ts";
 import { currencyCode } from "../../records/fields.ts";
 import {
-  type Action,
   ACTION_RULES,
+  type Action,
   actionSchema,
   isLimitRequest,
   isReplaceable,
@@ -56,8 +56,8 @@ import {
   findParameterConflict,
   hasFastPeriods,
   isParameterValue,
-  parameterAt,
   type ParameterName,
+  parameterAt,
   parameterOf,
   parameters,
 } from "../../records/parameters.ts";
@@ -98,19 +98,19 @@ import { addFollower, followerAdded, followerRemoved, removeFollower } from "./f
 import { executeOperatorAdd } from "./operators.ts";
 import { refundTimer, retryTimers } from "./parked-timers.ts";
 import {
-  executeValidatorAdd,
-  executeValidatorRemove,
-  validatorAdmitted,
-  validatorDropped,
-  validatorLeaving,
-} from "./validators.ts";
-import {
   blockWaivers,
   cancelUpgrade,
   scheduleUpgrade,
   upgradeCancelled,
   upgradeScheduled,
 } from "./upgrades.ts";
+import {
+  executeValidatorAdd,
+  executeValidatorRemove,
+  validatorAdmitted,
+  validatorDropped,
+  validatorLeaving,
+} from "./validators.ts";
 
 // G-5: executes the action of a passed proposal, validating it against the state at execution time.
 
@@ -503,7 +503,7 @@ export const openProposal = operation({
   who: "A current validator that is not suspended for misbehaviour, or a verified participant that requests limits for itself",
   rights: { staff: [], session: "never", essential: true },
   description:
-    "Open a proposal and, as a validator, vote for it. Its action must be valid now, and no pending proposal may apply the same kind of action to the same item. A validator's proposal replaces a request for limits that has no vote in favour. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
+    "Open a proposal and, as a validator, vote for it. Its action must be valid now, and no pending proposal may apply the same kind of action to the same item. A validator's proposal replaces a request for limits that has no vote in favour, or a proposal with a voting period below both 12 hours and half of `proposalTerm`. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
   codes: ["NOT_A_VALIDATOR", ...EXECUTION_CODES],
   events: [proposalOpened, proposalVoted, proposalPassed, proposalRejected],
   alwaysAllowed: true,
@@ -514,9 +514,9 @@ export const openProposal = operation({
     const indexKey = openProposalKey(action);
     const pending = ctx.get(openProposals, indexKey);
     if (pending !== undefined) {
-      const request = ctx.require(proposals, pending);
-      check(hasVote && isReplaceable(request), "DUPLICATE");
-      rejectProposal(ctx, pending, request);
+      const replaced = ctx.require(proposals, pending);
+      check(hasVote && isReplaceable(replaced, ctx.parameter("proposalTerm")), "DUPLICATE");
+      rejectProposal(ctx, pending, replaced);
     }
     check(closesAt > ctx.now, "DEADLINE_PASSED");
     requireWithin(ctx, closesAt, "proposalTerm");
