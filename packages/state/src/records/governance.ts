@@ -242,8 +242,8 @@ export function isLimitRequest(action: Action, proposer: Id<"acct">): boolean {
 const PROTECTED_VOTING_PERIOD_MIN = 12n * HOUR;
 
 /** G-1: whether a validator's new proposal replaces this one of the same kind and target. */
-export function isReplaceable(proposal: Proposal, proposalTerm: Duration): boolean {
-  const { action, proposer, status, votes, openedAt, closesAt } = proposal;
+export function isReplaceable(existing: Proposal, proposalTerm: Duration): boolean {
+  const { action, proposer, status, votes, openedAt, closesAt } = existing;
   if (status !== "OPEN") return false;
   // One validator could otherwise block an action with a series of proposals that close before anyone can vote.
   const period = closesAt - openedAt;
