@@ -37,7 +37,9 @@ async function importFork(path: string) {
 
 /** P-20: a run has no real clock, so it would hang in an election that iterates up to the highest view. */
 function requireFastElection({ election }: Rules, path: string): void {
-  const keys = [1, 2, 3, 4].map((it) => new Uint8Array(VALIDATOR_KEY_BYTES).fill(it)).filter(isValidatorKey);
+  const keys = [1, 2, 3, 4]
+    .map((it): Uint8Array => new Uint8Array(VALIDATOR_KEY_BYTES).fill(it))
+    .filter(isValidatorKey);
   const sample = () => findElectionDefect(election, new Committee(Epoch.min, keys));
   try {
     runInNewContext("sample()", { sample }, { timeout: ELECTION_TIMEOUT_MS });
