@@ -1,7 +1,6 @@
 /** Votes add modules to a channel that has none. The short case, a replacement, is in `install/package.test.ts`. */
 import { readFileSync, rmSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
-import { join } from "node:path";
 import { Api } from "@touchmark/client";
 import { type Actors, apiUrl, nodeHome, openFollower } from "@touchmark/devnet";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -78,7 +77,9 @@ async function expectNewLoan(): Promise<string> {
 }
 
 async function expectStopWithout(name: string): Promise<void> {
-  await expect.poll(() => nodes.outputOf(FOLLOWER), WAIT).toMatch(new RegExp(`MODULE_REQUIRED.*${name}@`, "s"));
+  await expect
+    .poll(() => nodes.outputOf(FOLLOWER), WAIT)
+    .toMatch(new RegExp(`MODULE_REQUIRED.*${name}@`, "s"));
   expect(await nodes.exitCodeOf(FOLLOWER)).toBe(6);
 }
 
@@ -113,7 +114,9 @@ test("N-1020 N-1022 nodes and the CLI follow added modules through missing code,
   });
   await Promise.all(kills);
   for (const node of [MIA, MAX]) await expectServed(node, "/v1/openapi.json", "note.post");
-  await expect.poll(() => inChannel(`${OFFER} --dry-run`).catch(String), WAIT).toMatch(/MODULE_CHANGED.*notes@/);
+  await expect
+    .poll(() => inChannel(`${OFFER} --dry-run`).catch(String), WAIT)
+    .toMatch(/MODULE_CHANGED.*notes@/);
   await inChannel("chain status");
   await expectNewLoan();
 
