@@ -183,7 +183,10 @@ function checkImportMeta(code: readonly Token[], from: Importer): readonly Probl
 
 const META_MESSAGE = 'this use of import.meta cannot be checked: use new URL("./name.ts", import.meta.url)';
 
-function checkTokens(tokens: readonly Token[]): readonly Problem[] {
+/** N-1020: only `require` can load an ES module synchronously. */
+const SYNCHRONOUS_LOADER = "packages/client/native/module-loader.ts";
+
+function checkTokens(path: string, tokens: readonly Token[]): readonly Problem[] {
   return tokens.flatMap(({ kind, value, line }, at): Problem[] => {
     if (kind === "unclear") {
       return [
@@ -195,7 +198,7 @@ function checkTokens(tokens: readonly Token[]): readonly Problem[] {
     // A method called `require` is fine, unless it loads a module by name.
     const isCall = value === "require" && tokens[at + 1]?.value === "(";
     const isLoad = isCall && (tokens[at - 1]?.value !== "." || tokens[at + 2]?.kind === "text");
-    const isRequire = value === "createRequire" || isLoad;
+    const isRequire = (value === "createRequire" && path !== SYNCHRONOUS_LOADER) || isLoad;
     return kind === "word" && isRequire ? [{ line, message: "CommonJS is not allowed: use import" }] : [];
   });
 }
@@ -295,7 +298,7 @@ function checkSource(tree: Tree, { path, text }: TreeFile, from: Importer): read
     line: found.line,
     message: checkImport(tree, path, from, found),
   }));
-  return [...imports, ...checkImportMeta(code, from), ...checkTokens(tokens)];
+  return [...imports, ...checkImportMeta(code, from), ...checkTokens(path, tokens)];
 }
 
 function checkFile(tree: Tree, file: TreeFile): readonly Problem[] {
