@@ -36,9 +36,15 @@ test("N-473 N-476 a channel's commands include its module, unless the module is 
   expect((await user.run("chain", "op", "list")).out).not.toContain("note.post");
   const file = join(channel, "modules", readdirSync(join(channel, "modules"))[0] ?? "");
   // N-1022: no vote has started this module.
-  const memos = NOTES_MODULE.replaceAll("note", "memo").replaceAll("NOTE", "MEMO").replaceAll("30000", "30100");
-  expect(await inChannel("channel", "module", "install", writeModulePackage(memos, "memos"))).toMatchObject({ code: EXIT.ok });
-  expect((await inChannel("chain", "op", "memo", "post")).err).toMatch(/unknown command.*chain status --channel supply/s);
+  const memos = NOTES_MODULE.replaceAll("note", "memo")
+    .replaceAll("NOTE", "MEMO")
+    .replaceAll("30000", "30100");
+  expect(await inChannel("channel", "module", "install", writeModulePackage(memos, "memos"))).toMatchObject({
+    code: EXIT.ok,
+  });
+  expect((await inChannel("chain", "op", "memo", "post")).err).toMatch(
+    /unknown command.*chain status --channel supply/s,
+  );
   writeFileSync(file, `${readFileSync(file, "utf8")} `);
   expect((await inChannel("chain", "op", "list")).err).toMatch(/^MODULE_MISMATCH/);
 });

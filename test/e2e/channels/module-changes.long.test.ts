@@ -1,6 +1,7 @@
 /** Votes add modules to a channel that has none. The short case, a replacement, is in `install/package.test.ts`. */
 import { readFileSync, rmSync } from "node:fs";
 import { stripTypeScriptTypes } from "node:module";
+import { join } from "node:path";
 import { Api } from "@touchmark/client";
 import { type Actors, apiUrl, nodeHome, openFollower } from "@touchmark/devnet";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -10,7 +11,7 @@ import { prepareNetwork } from "../faults/support/fault-network.ts";
 import { TEST_PARAMS } from "../faults/support/test-params.ts";
 import { ChannelNetwork, silentIo } from "./support/channel-network.ts";
 
-const LENDING = new URL("../../../examples/custom-module/src/index.ts", import.meta.url);
+const LENDING = join(import.meta.dirname, "../../../examples/custom-module/src/index.ts");
 const NOTES = NOTES_MODULE.replaceAll("30000", "30100");
 const OFFER = "chain op loan offer --borrower max --tool Mould --currency EUR --deposit 1 --due +1h";
 const POST = "chain op note post --count 1";

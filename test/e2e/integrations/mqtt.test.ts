@@ -1,10 +1,10 @@
 /** The gateway with real Mosquitto and a real node in members mode. Its host has only the machine's key. */
 
-import { rootCertificates } from "node:tls";
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { rootCertificates } from "node:tls";
 import { promisify } from "node:util";
 import { MILLISECOND } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -109,11 +109,7 @@ function selectedModules(session: Session, channel: string): readonly CustomModu
     if (!isRejection(selected)) return selected;
     throw new Error(`${selected}`);
   } catch (cause) {
-    throw usageError(
-      `cannot read ${file}`,
-      "Delete it, and run `touchmark chain status`.",
-      cause,
-    );
+    throw usageError(`cannot read ${file}`, "Delete it, and run `touchmark chain status`.", cause);
   }
 }
 
