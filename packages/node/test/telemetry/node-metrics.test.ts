@@ -71,13 +71,14 @@ test("each transaction is measured once per stage", async () => {
 });
 
 test("under load only a sample of transactions is measured, and all of them again afterwards", async () => {
-  vi.useFakeTimers({ toFake: ["performance"] });
-  onTestFinished(() => void vi.useRealTimers());
+  let now = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
+  onTestFinished(() => clock.mockRestore());
   const metrics = new NodeMetrics();
   const measuredOf = async (perSecond: number): Promise<number> => {
     const [before = 0] = await countsOf(metrics);
     for (let i = 0; i < perSecond; i++) {
-      vi.advanceTimersByTime(1_000 / perSecond);
+      now += 1_000 / perSecond;
       metrics.stages.begin(txidOf(1, 0));
       metrics.stages.passed(txidOf(1, 0), "arrive");
       metrics.stages.forget(txidOf(1, 0));
