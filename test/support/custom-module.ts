@@ -28,7 +28,7 @@ export default tm.customModule({ manifest, operations: [post] });
 `;
 
 /** Writes a package and returns its directory. The end of the test removes it and unloads all modules. */
-export function writeModulePackage(code = NOTES_MODULE, name = "notes"): string {
+export function writeModulePackage(code = NOTES_MODULE, name = "notes", version = "1.0.0"): string {
   const parent = mkdtempSync(join(tmpdir(), "touchmark-module-"));
   onTestFinished(() => {
     rmSync(parent, { recursive: true, force: true });
@@ -36,10 +36,7 @@ export function writeModulePackage(code = NOTES_MODULE, name = "notes"): string 
   });
   const directory = join(parent, "package");
   mkdirSync(directory);
-  writeFileSync(
-    join(directory, "package.json"),
-    JSON.stringify({ name, version: "1.0.0", main: "./index.js" }),
-  );
+  writeFileSync(join(directory, "package.json"), JSON.stringify({ name, version, main: "./index.js" }));
   writeFileSync(join(directory, "index.js"), code);
   return directory;
 }

@@ -1,7 +1,8 @@
-import { ChildProcess } from "node:child_process";
+import { ChildProcess, execFile } from "node:child_process";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { ApiError, ClientError } from "@touchmark/client";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { EXIT } from "../src/index.ts";
@@ -404,11 +405,15 @@ test.each([
 let workloadCount = 0;
 
 /** The file is outside the repository, where no package can be resolved. */
-function runWorkload(fields: string, ...flags: readonly string[]) {
+function workloadCommand(fields: string): readonly string[] {
   const file = join(user.directory, `workload-${workloadCount++}.ts`);
   const imports = 'import { defineWorkload, flows, step } from "@touchmark/cli/workload";';
   writeFileSync(file, `${imports}\nexport default defineWorkload({ keys: ["alice"], ${fields} });`);
-  return user.run("load", file, "--rate", "10", "--seconds", "1", "--metrics", "none", ...flags);
+  return ["load", file, "--rate", "10", "--seconds", "1", "--metrics", "none"];
+}
+
+function runWorkload(fields: string, ...flags: readonly string[]) {
+  return user.run(...workloadCommand(fields), ...flags);
 }
 
 test.each([
@@ -437,6 +442,19 @@ test("a workload that throws stops the test, which still reports and tears down"
   expect(code).toBe(EXIT.missed);
   expect(out).toMatch(/ok: 2.*MISSED: the workload threw an error: broken \(\S+\.ts:2\)/s);
   expect(err).toContain("failed in teardown: data");
+});
+
+test("a workload's unawaited rejection is reported with its line, and the teardown still runs", async () => {
+  const words = workloadCommand(
+    `start() { Promise.reject(new Error("stray")); return { request: () => step("a", async () => {}) }; },
+    teardown() { console.error("torn down"); }`,
+  );
+  // Only a process of its own can handle the rejection.
+  const cli = join(import.meta.dirname, "../../../scripts/touchmark.ts");
+  const flags = ["--home", join(user.directory, ".touchmark"), "--node", user.url];
+  await expect(promisify(execFile)(process.execPath, [cli, ...words, ...flags])).rejects.toThrow(
+    /outside a step: stray \(\S+\.ts:2\).*torn down/s,
+  );
 });
 
 test("a seed repeats a workload's choices, and CSV says what limited the run", async () => {

@@ -1,7 +1,8 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { readModulePackage } from "@touchmark/client/native";
-import { bytesToHex } from "@touchmark/core";
+import { bytesToHex, toJson } from "@touchmark/core";
+import { customModuleEntry } from "@touchmark/state";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { NOTES_MODULE, writeModulePackage } from "../../../test/support/custom-module.ts";
 import { genesisWith } from "../../../test/support/module-genesis.ts";
@@ -45,6 +46,16 @@ test("N-473 N-476 a channel's commands include its module, unless the module is 
   expect((await inChannel("chain", "op", "memo", "post")).err).toMatch(
     /unknown command.*chain status --channel supply/s,
   );
+  // After a vote has started it, other code needs another version.
+  const active = [entry, readModulePackage(writeModulePackage(memos, "memos"))];
+  writeFileSync(
+    join(channel, "modules.json"),
+    JSON.stringify(active.map((it) => toJson(customModuleEntry, it))),
+  );
+  const installChanged = (version: string) =>
+    inChannel("channel", "module", "install", writeModulePackage(`${memos} `, "memos", version));
+  expect((await installChanged("1.0.0")).err).toMatch(/^MODULE_MISMATCH/);
+  expect(await installChanged("1.0.1")).toMatchObject({ code: EXIT.ok });
   writeFileSync(file, `${readFileSync(file, "utf8")} `);
   expect((await inChannel("chain", "op", "list")).err).toMatch(/^MODULE_MISMATCH/);
 });

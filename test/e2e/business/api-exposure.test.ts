@@ -161,6 +161,22 @@ test("N-1005 SIGHUP to the process group is deferred during a start, and ignored
   await expect.poll(submitBurst, EVENTUALLY).toContain(429);
 });
 
+test("N-1004 a reload changes the trusted proxies and the allow-list", async () => {
+  const home = network.homeOf(0);
+  const headers = { "x-forwarded-for": "192.0.2.7" };
+  // N-140: the client of a trusted proxy cannot name the node by its loopback address.
+  for (const [list, status] of [
+    [CUSTOMER, 421],
+    ["", 200],
+  ] as const) {
+    const changed = ["p2p.allow-list", "api.trusted-proxies"];
+    for (const name of changed) setSetting(home, name, list);
+    expect(await sendAdminRequest(home, { kind: "reload" })).toMatchObject({ result: { changed } });
+    const options = { localAddress: CUSTOMER, ca: readFileSync(files.ca), headers };
+    expect(await statusOf(`${url()}/v1/status`, options)).toBe(status);
+  }
+});
+
 test("N-1004 a reload changes the API limits and the log level", async () => {
   const home = network.homeOf(0);
   const change = (name: string, value: string) => {

@@ -136,7 +136,7 @@ test("N-1020 N-1022 nodes and the CLI follow added modules through missing code,
   await expectServed(FOLLOWER, "/v1/custom/loans", firstLoan);
 
   // The CLI does not describe an operation by a replacement that never starts.
-  await schedule(writeModulePackage(NOTES.replace("Post a note", "Pin a note")));
+  await schedule(writeModulePackage(NOTES.replace("Post a note", "Pin a note"), "notes", "1.0.1"));
   expect(await inChannel(`${POST} --dry-run`)).toMatch(/Post a note.*belongs to a custom module/s);
   await vote("cancel-upgrade");
   await inChannel("chain status");

@@ -121,8 +121,8 @@ export async function installChannelModule(
 ): Promise<void> {
   const [directory, selected] = [directoryOf(session, channel), selectedModules(session, channel)];
   const genesis = modulesOfGenesis(session.channels.get(channel).genesis);
-  requireUnmodified(genesis, found);
   const isKnown = [...genesis, ...selected].some((it) => equalBytes(it.digest, found.digest));
+  if (!isKnown) requireUnmodified([...genesis, ...selected], found);
   if (withModule<CustomModuleEntry>(selected, found).length > CUSTOM_MODULES_MAX)
     throw usageError(`the channel already runs ${CUSTOM_MODULES_MAX} modules`, "Extend one of them instead.");
   if (!isKnown && !isModuleSaved(directory, found)) {

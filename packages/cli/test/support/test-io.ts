@@ -49,7 +49,7 @@ export class TestUser {
   readonly directory: string;
   readonly questions: string[] = [];
   private readonly server: ReturnType<typeof stubApi>;
-  private url = "";
+  url = "";
   /** Aborts commands that are still running when the test ends. */
   private readonly stopped = new AbortController();
   private readonly runs = new Set<Promise<number>>();

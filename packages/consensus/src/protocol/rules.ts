@@ -193,18 +193,20 @@ export interface Upgrade {
   params?(n: number): Partial<Pick<Params, UpgradableParam>>;
 }
 
-type UpgradableParam =
-  | "batchInterval"
-  | "batchingDelay"
-  | "minValidity"
-  | "fetchAfter"
-  | "inclusionDelayMax"
-  | "viewTimeoutMax"
-  | "backoffDecayHeights"
-  | "resendInterval"
-  | "epochHeights"
-  | "snapshotBytes"
-  | "snapshotTransactions";
+export const UPGRADABLE_PARAMS = [
+  "batchInterval",
+  "batchingDelay",
+  "minValidity",
+  "fetchAfter",
+  "inclusionDelayMax",
+  "viewTimeoutMax",
+  "backoffDecayHeights",
+  "resendInterval",
+  "epochHeights",
+  "snapshotBytes",
+  "snapshotTransactions",
+] as const;
+type UpgradableParam = (typeof UPGRADABLE_PARAMS)[number];
 
 /** E-12: a release changes a rule by adding an entry here. Old blocks still need the rules above. */
 const UPGRADES: readonly Upgrade[] = [];

@@ -83,6 +83,17 @@ export async function loadFork(path: string): Promise<LoadedFork> {
   return fork;
 }
 
+/** A committee of each size that votes can lead to, with arbitrary keys. */
+function sampleCommittees(): readonly consensus.Committee[] {
+  const keys = Array.from(
+    { length: consensus.VALIDATORS_MAX },
+    (_, i): Uint8Array => nativeHasher.sha256(Uint8Array.of(i)),
+  )
+    .filter(consensus.isValidatorKey)
+    .sort(core.compareBytes);
+  return keys.map((_, i) => new consensus.Committee(core.Epoch.of(i + 1), keys.slice(0, i + 1)));
+}
+
 /** P-20: refuses an election that would stall the chain. */
 export function checkElections(
   { election, upgrades }: consensus.Rules,
@@ -92,7 +103,10 @@ export function checkElections(
   if (replica instanceof consensus.Replica && replica.rules.election !== election)
     throw invalid("the replica uses an election that the fork does not declare. Export its rules as `rules`");
   for (const it of [election, ...upgrades.flatMap((upgrade) => upgrade.election ?? [])]) {
-    const defect = consensus.findElectionDefect(it, committee);
-    if (defect !== undefined) throw invalid(defect);
+    if (it === consensus.roundRobin) continue;
+    for (const electorate of [committee, ...sampleCommittees()]) {
+      const defect = consensus.findElectionDefect(it, electorate);
+      if (defect !== undefined) throw invalid(defect);
+    }
   }
 }

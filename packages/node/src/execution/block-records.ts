@@ -171,8 +171,12 @@ function addLinks(links: Map<string, Link>, event: Named): void {
   }
 }
 
-export function linkWrites(receipts: readonly Receipt[]): readonly Write[] {
+export function linksOf(receipts: readonly Receipt[]): readonly Link[] {
   const links = new Map<string, Link>();
   for (const { events } of receipts) for (const event of events) addLinks(links, event);
-  return Array.from(links.values(), (it) => ({ key: linkKey(it), value: NO_VALUE }));
+  return [...links.values()];
+}
+
+export function linkWrites(receipts: readonly Receipt[]): readonly Write[] {
+  return linksOf(receipts).map((it) => ({ key: linkKey(it), value: NO_VALUE }));
 }

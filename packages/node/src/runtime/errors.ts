@@ -20,7 +20,7 @@ const SETUP_ERRORS = {
   STORE_TOO_NEW:
     "A later release has written this data. Run that release or a newer one. Migrations cannot be undone; see docs/guide/upgrading.md.",
   MIGRATION_REQUIRED:
-    "The data needs a migration. Start the node, or run `touchmark-node migrate`. To back up or repair the data before its migration starts, use the earlier release.",
+    "The data needs a migration. Start the node, or run `touchmark-node migrate`. To back up or repair the data before its migration starts, use the earlier release. If the data is damaged and its migration has already started or completed, move the home aside and run `touchmark-node restore` with a backup.",
   MIGRATION_FAILED:
     "A disk migration failed. Fix the cause, or report it as a bug. The next start continues from the failed step.",
   GENESIS_REFUSED:

@@ -21,7 +21,7 @@ function start(set = ALL, name?: string) {
     sample: () => ({
       finalHeight: world.height,
       networkHeight: world.height,
-      peers: set.map(keyOf),
+      peers: world.set.map(keyOf),
       replica: "running",
       params: defaultParams(4),
     }),
@@ -95,6 +95,20 @@ test("N-1002 removed validators disappear", () => {
   world.set = [0];
   wait(1);
   expect(monitor.report).toMatchObject({ quorumMargin: 0, validators: [{ name: "0", absence: undefined }] });
+});
+
+test("N-1001 after a set change, the quorum is that of the new set, and a new validator owes no earlier votes", () => {
+  const { world, monitor, wait, block } = start();
+  const counts = () => [monitor.report.quorumMargin, monitor.report.validators.map((it) => it.missedVotes)];
+  block(QUORUM);
+  wait(6);
+  block(ALL);
+  world.set = [...ALL, 4];
+  wait(6, world.set);
+  expect(counts()).toEqual([1, [0, 0, 0, 1, 0]]);
+  block(ALL);
+  wait(6, world.set);
+  expect(counts()).toEqual([0, [0, 0, 0, 1, 1]]);
 });
 
 test("N-1002 a follower counts the validators that answer its pings, if they are a quorum", () => {

@@ -146,6 +146,16 @@ test("N-56 only the operator can ban an allow-listed peer, and the operator can 
   expect(rig.manager.unban("192.0.2.99")).toBe(false);
 });
 
+test("N-1004 a changed allow-list applies to the next fault", () => {
+  const rig = new Rig();
+  rig.manager.allowed = [bytesToHex(EVIL)];
+  rig.faults(EVIL, "CHUNK", 1);
+  expect(rig.isAdmitted(EVIL)).toBe(true);
+  rig.manager.allowed = [];
+  rig.faults(EVIL, "CHUNK", 1);
+  expect(rig.isAdmitted(EVIL)).toBe(false);
+});
+
 test("N-56 bans survive an in-place restart", () => {
   const rig = new Rig();
   rig.faults(EVIL, "CHUNK", 1);

@@ -1,17 +1,20 @@
 /** N-406: the part of `touchmark-node verify` that checks the indexes and the records that a replay skips. */
 import { bytesToHex, equalBytes, Height } from "@touchmark/core";
 import { equalKeyLists } from "@touchmark/node/consensus/committees";
-import { indexWrites } from "@touchmark/node/execution/block-records";
+import { linkKey, linksOf } from "@touchmark/node/execution/block-records";
 import { LaneHistory } from "@touchmark/node/execution/lane-history";
 import {
   firstStoredHeight,
+  LINK_AUDIENCES,
   LOCATIONS_TABLE,
   type OutcomeRecord,
+  type RecordSource,
   readRecord,
   tables,
 } from "@touchmark/node/execution/tables";
+import { locationWrites } from "@touchmark/node/execution/transaction-index";
 import { reportProgress } from "@touchmark/node/runtime/progress";
-import { numberOfKey, SINGLETON_KEY } from "@touchmark/state";
+import { numberOfKey, type Receipt, SINGLETON_KEY } from "@touchmark/state";
 import type { StoppedChain } from "./databases.ts";
 
 /** The first height at which the stored chain differs from what was signed. */
@@ -49,6 +52,19 @@ export function verifyStorage(chain: StoppedChain, to: Height): Difference | und
   return extra && { height: to, detail: `the ${extra[1]} has entries that belong to no block. ${ADVICE}` };
 }
 
+/**
+ * Call this during the replay, while the custom modules of the receipts' block are loaded. A link counts under any
+ * audience, because the release that wrote it may have given its event another visibility.
+ */
+export function checkLinks(source: RecordSource, receipts: readonly Receipt[]): string | undefined {
+  const lost = linksOf(receipts).find((link) =>
+    [link.audience, ...LINK_AUDIENCES].every(
+      (audience) => source.get(linkKey({ ...link, audience })) === undefined,
+    ),
+  );
+  return lost && `entry ${bytesToHex(linkKey(lost))} of the link index is missing. ${ADVICE}`;
+}
+
 /** Subtracts the block's index entries from `unmatched`. */
 function checkBlock(chain: StoppedChain, height: Height, unmatched: Map<number, number>): string | undefined {
   const { source, blocks } = chain;
@@ -56,10 +72,10 @@ function checkBlock(chain: StoppedChain, height: Height, unmatched: Map<number, 
   const [block, outcome] = [blocks.block(height), blocks.outcome(height)];
   if (extent === undefined || block === undefined || outcome === undefined) return "the block is missing";
   blocks.segments.readAll(extent);
-  for (const { key, value = new Uint8Array() } of indexWrites(block, [...blocks.receipts(height)])) {
+  for (const { key, value = new Uint8Array() } of locationWrites(block, [...blocks.receipts(height)])) {
     const number = numberOfKey(key);
     if (!equalBytes(source.get(key) ?? new Uint8Array(), value))
-      return `entry ${bytesToHex(key)} of the ${COUNTED_INDEXES.get(number) ?? "link index"} is missing or wrong`;
+      return `entry ${bytesToHex(key)} of the transaction index is missing or wrong`;
     unmatched.set(number, (unmatched.get(number) ?? 0) - 1);
   }
   return checkSetChange(chain, outcome);

@@ -32,7 +32,7 @@ import { openStoppedChain, type StoppedChain } from "./databases.ts";
 import { type Replay, startReplay, storedBlock } from "./replay.ts";
 import { checkSnapshotPath } from "./snapshot.ts";
 import { verifyPages } from "./verify-pages.ts";
-import { type Difference, verifyStorage } from "./verify-storage.ts";
+import { checkLinks, type Difference, verifyStorage } from "./verify-storage.ts";
 
 export interface VerifyOptions {
   readonly home: string;
@@ -179,7 +179,8 @@ class ChainVerifier {
       compareItems("event", [...this.blocks.encodedEvents(height)], applied.encodedEvents) ??
       compareOutcomes(outcome, outcomeOf(block, applied)) ??
       this.checkPastValues(applied) ??
-      this.checkFinality(block, applied)
+      this.checkFinality(block, applied) ??
+      checkLinks(this.source, applied.receipts)
     );
   }
 

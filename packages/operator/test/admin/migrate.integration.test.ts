@@ -17,6 +17,7 @@ import { attachLevel, readMarker, requireUnlocked } from "@touchmark/node/storag
 import { expect, test } from "vitest";
 import { ChainBuilder, digestOf, finalityOf, genesisOf } from "../../../node/test/execution/test-chain.ts";
 import { temporaryDirectory } from "../../../node/test/execution/threads.ts";
+import { flipBit } from "../../../node/test/storage/bit-flips.ts";
 import { logEnd } from "../../../node/test/storage/torn-leveldb.ts";
 import { stageBackup } from "../../src/admin/backup.ts";
 import { migrateData } from "../../src/admin/migrate.ts";
@@ -132,4 +133,13 @@ test.each([
   for (const command of [...commands, ...(code === "STORE_TOO_NEW" ? ["migrate"] : [])])
     expect((await run(...command.split(" "), "--home", home)).err, command).toContain(code);
   await expect(stageBackup(home, join(home, "copy"))).rejects.toMatchObject({ code });
+});
+
+test("N-1045 if damage leaves only an outdated format marker, repair advises a restore", async () => {
+  const home = emptyHome(genesisOf());
+  const path = await create(homePaths(home).chain);
+  await setMarker(path, { format: DISK_FORMAT, cursor: Uint8Array.of(1) });
+  await setMarker(path, { format: DISK_FORMAT });
+  flipBit(join(path, logEnd(path).file), 8 * LOG_HEADER_BYTES);
+  expect((await run("repair", "--home", home)).err).toMatch(/MIGRATION_REQUIRED.*touchmark.node restore/s);
 });

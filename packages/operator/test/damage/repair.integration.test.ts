@@ -14,10 +14,11 @@ import {
 } from "@touchmark/core";
 import { logDamage } from "@touchmark/node/app/damage-log";
 import { homePaths } from "@touchmark/node/config/home";
+import { linkKey, linksOf } from "@touchmark/node/execution/block-records";
 import { ChainReader } from "@touchmark/node/execution/chain-reader";
 import { historyRequest } from "@touchmark/node/execution/history-protocol";
 import { segmentPath } from "@touchmark/node/execution/segment-reader";
-import { blockRecord } from "@touchmark/node/execution/tables";
+import { blockRecord, LINK_AUDIENCES } from "@touchmark/node/execution/tables";
 import { locationKey } from "@touchmark/node/execution/transaction-index";
 import { LevelStore } from "@touchmark/node/storage/level-store";
 import { attachLevel } from "@touchmark/node/storage/open-level";
@@ -29,6 +30,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { flipBit } from "../../../node/test/storage/bit-flips.ts";
 import { call, hexTxid, post, problem, txidOf } from "../../../services/test/api/node.ts";
 import { stageBackup } from "../../src/admin/backup.ts";
+import { openStoppedChain } from "../../src/admin/databases.ts";
 import { recordProgress } from "../program/progress.ts";
 import {
   BLOCK,
@@ -119,6 +121,27 @@ test("N-405, N-406 a final transaction that the index has lost is never expired,
   await node.close();
   const detail = expect.stringMatching(/transaction index is missing/);
   expect((await verify(home)).difference).toEqual({ height: payment.height, detail });
+  await repair(home);
+  expect((await verify(home)).difference).toBeUndefined();
+});
+
+test("N-406 verify reports a lost link, but not one that was written under another visibility", async () => {
+  const home = freshHome();
+  const verifyWithLink = async (isKept: boolean) => {
+    const { source, blocks, close } = await openStoppedChain(home);
+    const receipts = Array.from({ length: chain.height }, (_, i) => [...blocks.receipts(Height.of(i + 1))]);
+    const link = must(linksOf(receipts.flat())[0], "a link");
+    source.write(
+      LINK_AUDIENCES.map((audience) => ({
+        key: linkKey({ ...link, audience }),
+        value: isKept && audience !== link.audience ? new Uint8Array() : undefined,
+      })),
+    );
+    await close();
+    return (await verify(home)).difference?.detail;
+  };
+  expect(await verifyWithLink(true)).toBeUndefined();
+  expect(await verifyWithLink(false)).toMatch(/link index is missing.*repair/);
   await repair(home);
   expect((await verify(home)).difference).toBeUndefined();
 });

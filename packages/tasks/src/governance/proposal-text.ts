@@ -5,8 +5,10 @@ import { formatParameter, timeToText } from "@touchmark/client/text";
 import { bytesToHex, idToText } from "@touchmark/core";
 import {
   type Action,
+  type ConsensusSettings,
   PARAMETER_NAMES,
   type ParameterName,
+  type Proposal,
   parameterOf,
   parkedTimers,
   upgradeOf,
@@ -25,6 +27,24 @@ export function parameterChangeOf(
   if (action.kind !== "params.set") return undefined;
   const name = PARAMETER_NAMES.find((it) => parameterOf(it).number === action.parameter);
   return name && { name, value: formatParameter(action.value.value) };
+}
+
+const CONSENSUS_PARAMETERS: Readonly<Record<Exclude<keyof ConsensusSettings, "version">, true>> = {
+  viewTimeout: true,
+  idleInterval: true,
+  blockTransactionsMax: true,
+  blockBytesMax: true,
+};
+
+/** E-10: consensus adopts a setting only in its next epoch. */
+export function describeSettingDelay({
+  action,
+  status,
+}: Pick<Proposal, "action" | "status">): string | undefined {
+  const isDelayed = (parameterChangeOf(action)?.name ?? "") in CONSENSUS_PARAMETERS;
+  return isDelayed && ["OPEN", "PASSED", "EXECUTED"].includes(status)
+    ? "Within five blocks of the execution, which is up to five minutes on an idle chain"
+    : undefined;
 }
 
 /** The name of the participant, parameter, currency, operation or version that the action affects. */

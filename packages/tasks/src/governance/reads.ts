@@ -22,7 +22,7 @@ import { activationOutlook } from "./activation.ts";
 import { caseField, describeDraw, requireDraw } from "./arbitration.ts";
 import { listParameters } from "./parameters.ts";
 import { listParkedTimers, parkedSubjects } from "./parked-timers.ts";
-import { describeAction } from "./proposal-text.ts";
+import { describeAction, describeSettingDelay } from "./proposal-text.ts";
 import {
   findProposal,
   isPendingProposal,
@@ -118,9 +118,9 @@ export const showProposal = read({
       proposer: out.participant("Proposed by", (it) => it.record.proposer).only("web"),
       opened: out.time("Opened", (it) => it.record.openedAt).only("web"),
       closesAt: timeIf("OPEN", "Voting closes", "closesAt"),
-      executesAt: timeIf("PASSED", "Takes effect", "executesAt"),
-      executedAt: timeIf("EXECUTED", "Took effect", "executesAt"),
-      activation: out.text("Activation", (it) => it.activation?.expected),
+      executesAt: timeIf("PASSED", "Executes", "executesAt"),
+      executedAt: timeIf("EXECUTED", "Executed", "executesAt"),
+      activation: out.text("Activation", (it) => it.activation?.expected ?? describeSettingDelay(it.record)),
       support: out.text("Reported support", (it) => it.activation?.support),
       warnings: out.warnings((it) => it.activation?.warnings),
     };

@@ -29,8 +29,7 @@ function ProposalLink({ id }: Pick<Row, "id">) {
 }
 
 function Timing({ record: { status, closesAt, executesAt, openedAt } }: Pick<Row, "record">) {
-  const pending =
-    status === "OPEN" ? (["Closes", closesAt] as const) : (["Takes effect", executesAt] as const);
+  const pending = status === "OPEN" ? (["Closes", closesAt] as const) : (["Executes", executesAt] as const);
   const [label, time = openedAt] = status === "OPEN" || status === "PASSED" ? pending : ["Opened"];
   return (
     <span class="muted">

@@ -31,7 +31,7 @@ export function corruptionAt(file: string, offset: number, detail: string): Node
 }
 
 /** Binds a checksum to its location, so that a misplaced sector or a renamed segment is invalid. */
-function seedOf(segment: number, sector: number): number {
+export function seedOf(segment: number, sector: number): number {
   return Math.imul(segment, 0x9e37_79b1) + sector;
 }
 

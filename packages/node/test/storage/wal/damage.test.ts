@@ -2,7 +2,9 @@ import { must, Prng } from "@touchmark/core";
 import { beforeAll, expect, test, vi } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import { SECTOR_BYTES } from "../../../src/storage/disk.ts";
+import { FRAME_HEADER_BYTES, sealFrame } from "../../../src/storage/record-frame.ts";
 import { readWholeFile } from "../../../src/storage/wal/wal-files.ts";
+import { seedOf } from "../../../src/storage/wal/wal-format.ts";
 import { SimulatedDisk } from "../simulated-disk.ts";
 import { filesOf, openWal, readWal, SEGMENT_BYTES } from "./open-wal.ts";
 import { checkpointOf, recordOf, voteOf } from "./records.ts";
@@ -114,3 +116,16 @@ test("N-383 swapped segments, a misplaced sector and a shortened file are corrup
   shortened.open(segment(3), "write").truncate(LAST_COMMIT_AT);
   expect(() => readWal(shortened)).toThrow(`expected ${SEGMENT_BYTES} bytes`);
 });
+
+test.each([1, 4])(
+  "N-1045 segment %i in another format is refused, but not as corrupt, and is kept",
+  async (number) => {
+    const at = segment(number);
+    const header = Buffer.from(readWholeFile(intact, at).subarray(0, SECTOR_BYTES));
+    header.write("wal 0", header.indexOf("wal "));
+    sealFrame(header, 0, SECTOR_BYTES - FRAME_HEADER_BYTES, seedOf(number, 0));
+    const disk = overwritten(at, 0, header);
+    await expect(openWal(disk)).rejects.toMatchObject({ code: "STORE_FORMAT_UNKNOWN", at });
+    expect(filesOf(disk, "")).toEqual(filesOf(intact, ""));
+  },
+);

@@ -1,8 +1,9 @@
-import { addNanos, DAY, HOUR, MINUTE } from "@touchmark/core";
+import { addNanos, DAY, Duration, HOUR, MINUTE } from "@touchmark/core";
 import { expect, test } from "vitest";
+import { previewOperations } from "../../../src/engine/preview.ts";
 import { versionsIn, versionsOf } from "../../../src/engine/versions.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
-import { digestOf } from "../../support/parties.ts";
+import { digestOf, keyOf } from "../../support/parties.ts";
 import {
   activation,
   declareReady,
@@ -64,6 +65,19 @@ test("L-1002 an upgrade waits for a ready quorum, without suspended validators a
   expect(ledger.engine.consensusState().nextTimerDue).not.toBe(time);
   declareReady(ledger, "Reg");
   expect(versionAfter(ledger, 1n)).toBe(100);
+});
+
+test("L-1002 previews work during an overdue upgrade, until a quorum is ready for it", () => {
+  const { ledger } = scheduled(["Reg", "Reg2"]);
+  const preview = () => {
+    const { store, registry, chain, now } = ledger;
+    const request = { registry, chain, now, sender: keyOf("Reg"), for: undefined, ops: [] };
+    return previewOperations(store, { ...request, validFor: Duration.of(MINUTE) });
+  };
+  ledger.wait(9n * DAY);
+  expect(preview().kind).toBe("ok");
+  declareReady(ledger, "Cert");
+  expect(preview()).toEqual({ kind: "unknown", reason: expect.stringContaining("an upgrade may start") });
 });
 
 test("L-1002 an upgrade waits for a joining node that the next epoch's quorum needs", () => {
