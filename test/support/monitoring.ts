@@ -2,8 +2,11 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { DAY } from "@touchmark/core";
 import { expect } from "vitest";
 import { rareSeries } from "../../packages/operator/test/program/rare-series.ts";
+import { activation, enact } from "../../packages/state/test/modules/governance/support.ts";
+import { Ledger } from "../../packages/state/test/support/ledger.ts";
 
 export const DEPLOY = join(import.meta.dirname, "../../deploy");
 
@@ -96,7 +99,9 @@ export async function expectMonitoringMatches(scrapes: {
       "not on the dashboard",
     )
     .toEqual([]);
-  const series = real + (await rareSeries());
+  const ledger = new Ledger();
+  enact(ledger, activation(ledger, 8n * DAY));
+  const series = real + (await rareSeries(ledger.view));
   expect
     .soft(
       queries.flatMap((it) => missingLabels(it, series)),

@@ -7,17 +7,23 @@ import { Log } from "@touchmark/node/telemetry/log";
 import { Metrics } from "@touchmark/node/telemetry/metrics";
 import { NodeMetrics } from "@touchmark/node/telemetry/node-metrics";
 import { FileTelemetry } from "@touchmark/services/files/file-telemetry";
+import type { StateView } from "@touchmark/state";
 import { onTestFinished } from "vitest";
 import { issueCertificate } from "../../../node/test/config/certificate.ts";
 import { HostMonitor } from "../../src/admin/host-monitor.ts";
 
-/** The series that a healthy node without TLS, peers or a history does not have. */
-export async function rareSeries(): Promise<string> {
+/** The series that a healthy node without TLS, peers, a history or a scheduled upgrade does not have. */
+export async function rareSeries(beforeUpgrade: StateView): Promise<string> {
   const node = new NodeMetrics();
   node.messageRejected("MALFORMED");
   node.peerFault("CHUNK");
   node.bansChanged(1, "CHUNK");
   node.gossipMessage("blocks", "accept");
+  node.updateVersions(
+    beforeUpgrade,
+    () => true,
+    () => ({ validator: "1f2e3d4c", name: "Acme" }),
+  );
   const home = mkdtempSync(join(tmpdir(), "touchmark-series-"));
   onTestFinished(() => rmSync(home, { recursive: true, force: true }));
   const paths = {

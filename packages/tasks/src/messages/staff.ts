@@ -18,7 +18,8 @@ import { postMessage, readHeaders, timeAfter } from "./mailbox.ts";
 async function defaultRecipients(client: TaskClient): Promise<readonly Id<"acct">[]> {
   const { delegates, staffGeneration } = await client.require(participants, await client.me());
   const staff = staffGeneration === undefined ? [] : (await listStaff(client)).items;
-  return [...delegates, ...staff.filter(coversOrderMessages).map((it) => it.member)];
+  const version = await client.activeVersion();
+  return [...delegates, ...staff.filter((it) => coversOrderMessages(it, version)).map((it) => it.member)];
 }
 
 /**
