@@ -1,10 +1,12 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { scratchDirectory } from "../support/devnet.ts";
+import { scratchDirectory, scratchFile } from "../support/devnet.ts";
 import { mutateOne, sim } from "./run-sim.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
+/** Nearly every seed exposes a short quorum. This seed gives a short run, which is quick to shrink. */
+const SHORT_SEARCH = ["--validators", "4", "--from", "10", "--seeds", "20", "--jobs", "1"];
 
 test("a search without a violation reports its totals", () => {
   const { status, stdout } = sim("--seeds", "2", "--jobs", "2", "--json");
@@ -20,7 +22,7 @@ test("a planted fault is reported with a scenario file, which fails only with th
     join(scratchDirectory(), "found.scenario"),
     ["--planted-fault", "short-vote-quorum"],
   ];
-  const run = sim(...fault, "--from", "2", "--seeds", "200", "--jobs", "1", "--out", path);
+  const run = sim(...fault, ...SHORT_SEARCH, "--out", path);
   expect(run.status).toBe(1);
   expect(run.stderr).toContain(`pnpm sim --scenario ${path} ${fault.join(" ")}`);
   expect(sim("--scenario", path, ...fault)).toMatchObject({
@@ -39,24 +41,22 @@ test("M-2 sim mutate finds a verifier that accepts a certificate with too few si
   expect(bug).toMatch(/^found .*verify\.ts:\d+ .*\(message-validity,/);
 });
 
-test("the forking guide's changed rule is found, and the Tendermint example passes", () => {
+test("a shipped scenario exposes the forking guide's changed rule", () => {
   const guide = readFileSync(join(ROOT, "docs/guide/forking-consensus.md"), "utf8");
-  const fork = join(scratchDirectory(), "fork.ts");
-  writeFileSync(fork, /```ts\n(.*?)```/s.exec(guide)?.[1] ?? "");
-  const found = sim(
-    "--protocol",
-    fork,
-    // The first run of this seed finds the bug. Other seeds need dozens.
-    "--from",
-    "27",
-    "--seeds",
-    "500",
-    "--jobs",
-    "1",
-    "--out",
-    join(scratchDirectory(), "found"),
+  const fork = scratchFile("fork.ts", /```ts\n(.*?)```/s.exec(guide)?.[1] ?? "");
+  const scenario = join(ROOT, "packages/simulator/scenarios/traces/b-unchained-votes.scenario");
+  const run = sim("--protocol", fork, "--scenario", scenario);
+  expect(run).toMatchObject({ status: 1, stderr: expect.stringContaining("violation: voting") });
+});
+
+test("a search finds a fork's short quorum, and no violation in the Tendermint example", () => {
+  const fork = scratchFile(
+    "fork.ts",
+    `import { RULES } from "@touchmark/consensus";
+export const rules = { ...RULES, agreement: { ...RULES.agreement, quorum: () => 2 } };`,
   );
-  expect(found).toMatchObject({ status: 1, stderr: expect.stringContaining("violation: voting") });
+  const found = sim("--protocol", fork, ...SHORT_SEARCH, "--out", join(scratchDirectory(), "found"));
+  expect(found).toMatchObject({ status: 1, stderr: expect.stringMatching(/^violation: /) });
   const example = sim(
     "--protocol",
     join(ROOT, "examples/consensus-fork/src/index.ts"),
