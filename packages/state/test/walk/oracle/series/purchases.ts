@@ -24,14 +24,16 @@ export function readOrder(
   return order;
 }
 
+function checkQuantity(ctx: OracleContext, line: ModelLine): void {
+  const { inTransit, received, quantity, toleranceBps = 0 } = line;
+  const isWithin = (inTransit + received) * 10_000n <= BigInt(quantity) * BigInt(10_000 + toleranceBps);
+  ctx.check(isWithin, "LINE_EXCEEDED");
+}
+
 function checkLines(ctx: OracleContext, { lines, payment, supplier, status }: ModelPurchase): void {
-  for (const { inTransit, received, quantity, price, toleranceBps = 0 } of lines) {
-    ctx.check(
-      (supplier === undefined && !OPEN.includes(status)) ||
-        (inTransit + received) * 10_000n <= BigInt(quantity) * BigInt(10_000 + toleranceBps),
-      "LINE_EXCEEDED",
-    );
-    ctx.check(price !== undefined || payment.kind === "outside", "PURCHASE_TERMS");
+  for (const line of lines) {
+    if (supplier !== undefined || OPEN.includes(status)) checkQuantity(ctx, line);
+    ctx.check(line.price !== undefined || payment.kind === "outside", "PURCHASE_TERMS");
   }
 }
 
@@ -135,6 +137,8 @@ export function deliver(
   ctx.check(before !== undefined && show(before.version) === version, "LINE_MISMATCH");
   if (order === undefined || before === undefined) return 0n;
   const after = { ...before, inTransit: before.inTransit + inTransit, received: before.received + received };
+  // The limit also applies if an earlier delivery of the same operation has completed the order.
+  checkQuantity(ctx, after);
   putOrder(ctx, id, { ...order, lines: order.lines.with(at, after) });
   return amountReceived(after) - amountReceived(before);
 }
