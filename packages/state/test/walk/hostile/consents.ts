@@ -271,7 +271,9 @@ export class ConsentOracle {
       return createdIn(step, records.remedies).some(
         ([key]) => isSame(key.recall, owner.id) && this.isRefundDue(step, key.recall, key.unit),
       );
-    return op === undefined || names(recordsOf(before, owner.id), signer);
+    // D-8: a contest's holds name the version, but only the contest names the arbiter.
+    const contest = changesOf(step, records.contests).find(({ key }) => isSame(key, owner.id))?.old;
+    return op === undefined || names([recordsOf(before, owner.id), contest?.arbiter], signer);
   }
 
   private isRefundDue({ before, signer }: Step, recall: Id<"rcll">, id: Id<"unit">): boolean {
