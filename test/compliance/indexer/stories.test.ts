@@ -8,10 +8,17 @@ import { expectStatementsAddUp } from "./statement-suite.ts";
 import { PlayedStory } from "./stories.ts";
 
 const STRIDE = sampleSize({ quick: 40, full: 1 });
-/** The rate card story has an unlisted part, whose design no event names. The file story changes custodians. */
-const SAMPLE = STORIES.filter(
-  (it, i) => i % STRIDE === 0 || ["rate-card.story", "file-contested.story"].includes(it),
-);
+const ALWAYS_SAMPLED = [
+  // No event names the design of its unlisted part.
+  "rate-card.story",
+  // It changes custodians.
+  "file-contested.story",
+  // It renames a part.
+  "parts.story",
+  // It changes participants without an event.
+  "affiliates.story",
+];
+const SAMPLE = STORIES.filter((it, i) => i % STRIDE === 0 || ALWAYS_SAMPLED.includes(it));
 
 // Together the stories use every operation, so this finds a record that changes without an event.
 test.each(SAMPLE)("the index of %s equals one built from a snapshot", async (file) => {

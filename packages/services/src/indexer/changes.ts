@@ -16,7 +16,7 @@ import { type Condition, insert, numberIn, queryEach, type Sql, textIn } from ".
 import { combineRules, type ReceiptRule, timeOfReceipt } from "./event-rule.ts";
 import { historyRows, type NamedId } from "./history.ts";
 import { indexedEntities, storedId } from "./ids.ts";
-import { addTitles, metadataTitles, replaceEntries } from "./lists/entries.ts";
+import { addMetadataTitles, replaceEntries, writePartTitles } from "./lists/entries.ts";
 import { type NewRow, type Reference, toMilliseconds } from "./row-rule.ts";
 import { type RecordRows, rowsOf } from "./rows.ts";
 import { TABLES } from "./schema.ts";
@@ -149,14 +149,9 @@ export class Changes {
       metadata.map((it) => it.digest),
     );
     const versions = found.filter((it) => it.kind === "vers");
-    await addTitles(strings, [
-      ...versions.flatMap(({ text: id, listing: { title } }) => (title === undefined ? [] : [{ id, title }])),
-      ...(await metadataTitles(
-        sql,
-        "id",
-        versions.map((it) => it.text),
-      )),
-    ]);
+    await writePartTitles(strings, versions);
+    const ids = versions.map((it) => it.text);
+    await addMetadataTitles(strings, "id", ids);
     await replaceEntries(
       strings,
       state,

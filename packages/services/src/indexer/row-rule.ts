@@ -38,8 +38,8 @@ export interface Listing {
   readonly name?: string | undefined;
   readonly version?: Id<"vers"> | undefined;
   readonly status?: string | undefined;
-  /** For a part: the title of every record that has it as its version. */
-  readonly title?: string | undefined;
+  /** These form the title of every record that has the part as its version. Only the name can change. */
+  readonly part?: { readonly label: string; readonly name: string } | undefined;
   /** A search also finds the record by this text, and by the names of these participants. */
   readonly words?: readonly (string | undefined)[];
   readonly partners?: readonly (Id<"acct"> | undefined)[];

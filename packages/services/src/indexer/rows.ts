@@ -2,7 +2,7 @@
 
 import { assert, idToText, must, type Shape, toId } from "@touchmark/core";
 import { fieldsWithIds, idsIn } from "@touchmark/node/execution/block-records";
-import { holds, type StateView } from "@touchmark/state";
+import { holds, type Participant, type StateView } from "@touchmark/state";
 import { DOMAINS } from "../domains.ts";
 import { accountText, indexedEntities } from "./ids.ts";
 import {
@@ -29,6 +29,8 @@ const ROW_RULES = Map.groupBy(
   ([kind]) => kind,
 );
 const DETAIL_TABLES = new Set(TABLES.filter((it) => it.recordColumn !== undefined).map((it) => it.name));
+/** I-4: the first request to end an affiliation has no event, so rows from this field would become stale. */
+const UNINDEXED_FIELD: keyof Participant = "endingAffiliates";
 
 function specificsOf(state: StateView, { kind, id }: Reference, text: string): Specifics {
   const specifics: Specifics = {};
@@ -62,6 +64,7 @@ function fieldOf(value: unknown, name: string): unknown {
 function partiesIn(shape: Shape, value: unknown, found: Party[] = []): Party[] {
   if (shape.kind !== "tuple") return found;
   for (const [role, of] of fieldsWithIds(shape.fields)) {
+    if (role === UNINDEXED_FIELD) continue;
     const field = fieldOf(value, role);
     if (of.kind === "tuple" && (role === "terms" || role === "agreement")) partiesIn(of, field, found);
     else

@@ -41,7 +41,7 @@ export const DESIGN_ROWS: readonly RowRule[] = [
     return {
       version: id,
       listing: {
-        title: part && `${partLabel(part)} ${part.name}`.trim(),
+        part: part && { label: partLabel(part), name: part.name },
         words: part === undefined ? [] : supplierNumbers(state, id),
         readers: {
           contester: undefined,

@@ -4,7 +4,7 @@ import { designs, designVersions, participants, type StateView } from "@touchmar
 import { Strings } from "../compact-rows.ts";
 import { insert, numberIn, queryEach, type Row, type Sql, textIn } from "../database.ts";
 import { accountText, storedId } from "../ids.ts";
-import { addTitles, metadataTitles } from "../lists/entries.ts";
+import { addMetadataTitles } from "../lists/entries.ts";
 import { labelTerm, nameKey, titleTerm, wordsOf, writeTerms } from "../terms.ts";
 
 const DESIGN_SOURCES = `
@@ -119,7 +119,7 @@ export async function storeMetadata(
     }
   }
   const found = results.filter((it) => it.status === "ok").map((it) => it.digest);
-  await addTitles(new Strings(sql), await metadataTitles(sql, "meta_digest", found));
+  await addMetadataTitles(new Strings(sql), "meta_digest", found);
   const titled = await queryEach(sql, "SELECT design FROM versions WHERE meta_digest IN (?)", found);
   await refreshDesigns(sql, state, [...new Set(titled.map((it) => textIn(it, "design")))]);
 }

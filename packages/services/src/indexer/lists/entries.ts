@@ -5,7 +5,7 @@
 import { must, toId } from "@touchmark/core";
 import { audienceOf, participants, type StateView } from "@touchmark/state";
 import type { CompactRow, Strings } from "../compact-rows.ts";
-import { insert, numberIn, queryEach, type Row, type Sql, textIn } from "../database.ts";
+import { insert, numberIn, queryEach, type Row, textIn } from "../database.ts";
 import { accountText, indexedEntities, versionText } from "../ids.ts";
 import { searchText } from "../matching.ts";
 import { type Listing, type Party, partiesByRole, type Reference } from "../row-rule.ts";
@@ -121,26 +121,44 @@ export async function replaceEntries(
   await insert(sql, "list_rows", rows, "ON CONFLICT DO NOTHING");
 }
 
-/** Stores the titles of versions, which never change. A record without a name is sorted by its title. */
-export async function addTitles(strings: Strings, versions: readonly Row[]): Promise<void> {
+function titleRow(version: string, title: string, sortedBy = title): CompactRow {
+  return { version, title, sort_key: sortKey(sortedBy), words: searchText(title) };
+}
+
+/** A record without a name is sorted by its title. Returns the rows of the versions that already had a title. */
+async function addTitles(strings: Strings, rows: CompactRow[]): Promise<readonly CompactRow[]> {
   const { sql } = strings;
-  const rows = versions.map((it): CompactRow => {
-    const title = textIn(it, "title");
-    return { version: textIn(it, "id"), title, sort_key: sortKey(title), words: searchText(title) };
-  });
   await strings.number(rows, ["version"]);
-  const added = await insert(sql, "title_rows", rows, "ON CONFLICT DO NOTHING RETURNING version");
+  const inserted = await insert(sql, "title_rows", rows, "ON CONFLICT DO NOTHING RETURNING version");
+  const added = new Set(inserted.map((it) => numberIn(it, "version")));
   await queryEach(
     sql,
     `UPDATE list_rows SET name = (SELECT sort_key FROM title_rows t WHERE t.version = list_rows.version)
      WHERE name = '' AND version IN (?)`,
-    added.map((it) => numberIn(it, "version")),
+    [...added],
   );
+  return rows.filter((it) => !added.has(numberIn(it, "version")));
 }
 
-/** The titles in the metadata files with these digests, or of the versions with these ids. */
-export function metadataTitles(sql: Sql, column: "meta_digest" | "id", values: readonly string[]) {
+/** CO-18: the sort key omits the name, so that renaming a part does not rewrite the entries of all its records. */
+export async function writePartTitles(strings: Strings, versions: readonly ListedRecord[]): Promise<void> {
+  const rows = versions.flatMap(({ text, listing: { part } }) =>
+    part === undefined ? [] : [titleRow(text, `${part.label} ${part.name}`.trim(), part.label)],
+  );
+  const existing = await addTitles(strings, rows);
+  const rename = "ON CONFLICT (version) DO UPDATE SET title = excluded.title, words = excluded.words";
+  await insert(strings.sql, "title_rows", existing, rename);
+}
+
+/** Stores the titles in the metadata files with these digests, or of the versions with these ids. */
+export async function addMetadataTitles(
+  strings: Strings,
+  column: "meta_digest" | "id",
+  values: readonly string[],
+): Promise<void> {
   const titled = `SELECT v.id, m.title FROM versions v CROSS JOIN metadata m
     WHERE v.${column} IN (?) AND m.digest = v.meta_digest AND m.status = 'ok'`;
-  return queryEach(sql, titled, values);
+  const found = await queryEach(strings.sql, titled, values);
+  const rows = found.map((it) => titleRow(textIn(it, "id"), textIn(it, "title")));
+  await addTitles(strings, rows);
 }
