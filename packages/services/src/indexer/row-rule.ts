@@ -38,7 +38,7 @@ export interface Listing {
   readonly name?: string | undefined;
   readonly version?: Id<"vers"> | undefined;
   readonly status?: string | undefined;
-  /** These form the title of every record that has the part as its version. Only the name can change. */
+  /** The label and the name form the title of each record of this part. Only the name can change. */
   readonly part?: { readonly label: string; readonly name: string } | undefined;
   /** A search also finds the record by this text, and by the names of these participants. */
   readonly words?: readonly (string | undefined)[];
