@@ -12,6 +12,7 @@ import { dashboardSuite } from "./dashboard-suite.ts";
 import {
   caughtUp,
   EVENTUALLY,
+  expectSameAsScan,
   indexingSuite,
   type NewDatabase,
   STORY,
@@ -24,7 +25,7 @@ import { productionSuite } from "./production-suite.ts";
 import { recallSuite } from "./recall-suite.ts";
 import { newSqlite } from "./sqlite-database.ts";
 import { statementSuite } from "./statement-suite.ts";
-import { eventCountsIn, stateRowsIn } from "./stories.ts";
+import { eventCountsIn, PlayedStory, stateRowsIn } from "./stories.ts";
 
 const KILLED_WRITER = fileURLToPath(new URL("./killed-writer.ts", import.meta.url));
 
@@ -79,6 +80,10 @@ describe("PostgreSQL", () => {
   largeListSuite(newPostgres);
   dashboardSuite(newPostgres);
   statementSuite(newPostgres);
+
+  test("CO-18 the index has a renamed part's new name", async () => {
+    await expectSameAsScan(new PlayedStory("parts.story"), newPostgres);
+  });
 
   test("a second node cannot write to the database", async () => {
     const settings = await newPostgres();
