@@ -110,6 +110,7 @@ export class Load {
     const network = await TestNetwork.create({
       validators: nodes,
       flags,
+      isTimed: true,
       parties: PARTIES,
       others: FACTORY_PARTICIPANTS,
       parameters: RAISED_BUDGET,

@@ -4,6 +4,7 @@
  * code that is written as a string in a function that the handler can call.
  */
 import { posix } from "node:path";
+import { must } from "@touchmark/core";
 import { type Token, tokensOf } from "../../scripts/tidy/tokens.ts";
 import type { Tree } from "../../scripts/tidy/tree.ts";
 
@@ -101,22 +102,37 @@ function codeOf({ tokens }: Declaration): readonly Token[] {
   return kept;
 }
 
-function reach(sources: Sources, handler: Declaration, codes: ReadonlySet<string>): readonly ReachedCode[] {
+interface References {
+  readonly codes: string[];
+  readonly targets: Declaration[];
+}
+
+function findReferences(sources: Sources, declaration: Declaration, codes: ReadonlySet<string>): References {
+  const found: References = { codes: [], targets: [] };
+  const tokens = codeOf(declaration);
+  for (const [at, { kind, value }] of tokens.entries()) {
+    const [previous, next] = [tokens[at - 1]?.value, tokens[at + 1]?.value];
+    const isCode = kind === "text" && codes.has(value) && previous !== "===" && previous !== "!==";
+    if (isCode) found.codes.push(value);
+    const isProperty = previous === "." || previous === "?." || (next === ":" && previous !== "?");
+    if (kind !== "word" || isProperty) continue;
+    const target = sources.resolve(`${declaration.path}#${value}`, tokens[at + 2]?.value);
+    // A handler is only named, to set it as a timer, unless its definition is copied.
+    if (target !== undefined && (!isHandler(target) || previous === "...")) found.targets.push(target);
+  }
+  return found;
+}
+
+function reach(
+  references: ReadonlyMap<Declaration, References>,
+  handler: Declaration,
+): readonly ReachedCode[] {
   const found: ReachedCode[] = [];
   const paths = new Map<Declaration, readonly string[]>([[handler, []]]);
   for (const [declaration, via] of paths) {
-    const tokens = codeOf(declaration);
-    for (const [at, { kind, value }] of tokens.entries()) {
-      const [previous, next] = [tokens[at - 1]?.value, tokens[at + 1]?.value];
-      const isCode = kind === "text" && codes.has(value) && previous !== "===" && previous !== "!==";
-      if (isCode) found.push({ code: value, via });
-      const isProperty = previous === "." || previous === "?." || (next === ":" && previous !== "?");
-      if (kind !== "word" || isProperty) continue;
-      const target = sources.resolve(`${declaration.path}#${value}`, tokens[at + 2]?.value);
-      // A handler is only named, to set it as a timer, unless its definition is copied.
-      if (target !== undefined && !paths.has(target) && (!isHandler(target) || previous === "..."))
-        paths.set(target, [...via, target.name]);
-    }
+    const { codes, targets } = must(references.get(declaration), "a declaration's references");
+    for (const code of codes) found.push({ code, via });
+    for (const target of targets) if (!paths.has(target)) paths.set(target, [...via, target.name]);
   }
   return found;
 }
@@ -124,12 +140,14 @@ function reach(sources: Sources, handler: Declaration, codes: ReadonlySet<string
 /** Every handler in `tree`, with those of `codes` that it can reach. */
 export function reachedCodes(tree: Tree, codes: ReadonlySet<string>) {
   const sources = new Sources(tree);
-  return [...sources.declarations.values()].filter(isHandler).map((handler) => ({
+  const declarations = [...sources.declarations.values()];
+  const references = new Map(declarations.map((it) => [it, findReferences(sources, it, codes)]));
+  return declarations.filter(isHandler).map((handler) => ({
     /** The wire number, which the definition states literally. */
     number: Number(
       handler.tokens[handler.tokens.findIndex((it) => it.value === "number") + 2]?.value.replaceAll("_", ""),
     ),
     isTimer: handler.tokens.some((it, i) => it.value === "timer" && handler.tokens[i - 1]?.value === "="),
-    reached: reach(sources, handler, codes),
+    reached: reach(references, handler),
   }));
 }

@@ -4,6 +4,7 @@ import { randomInt } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { BlockResponse } from "@touchmark/api";
 import {
   Api,
@@ -58,9 +59,15 @@ export const NODES = 4;
 export const PARTIES = 4;
 /** Long enough that transactions do not expire on a slow host. The ledger allows at most 240 s. */
 const VALID_FOR = Duration.of(200n * SECOND);
-const POLL_INTERVAL_MS = 100;
+const POLL_INTERVAL_MIN_MS = 50;
+const POLL_INTERVAL_MAX_MS = 500;
 const LOG_TAIL_CHARACTERS = 3_000;
 const MINTED = 100_000;
+
+/** Pauses for a tenth of the wait so far. Frequent requests would take CPU time from the nodes on a busy host. */
+function pauseBeforePoll(waitedMs: number): Promise<void> {
+  return sleep(Math.min(POLL_INTERVAL_MAX_MS, Math.max(POLL_INTERVAL_MIN_MS, waitedMs / 10)));
+}
 
 /** The txids in hex of a block, given its first page. */
 async function txidsOf(api: Api, { height, transactions, next }: BlockResponse): Promise<readonly string[]> {
@@ -104,6 +111,8 @@ export interface NetworkOptions extends Pick<StartOptions, "main">, Pick<PeerOpt
   readonly parties?: number;
   /** In members mode, each client gets an API key of its node. The default is public. */
   readonly access?: "members";
+  /** Checks a starting node at the shortest interval, so that a benchmark can measure its start. */
+  readonly isTimed?: boolean;
   /** Flags for every start of a node. */
   readonly flags?: readonly string[];
   /** L-39: a validator joins in seconds instead of minutes. */
@@ -413,15 +422,15 @@ export class TestNetwork {
   }
 
   async healthy(i: number): Promise<void> {
-    const deadline = Date.now() + TIMEOUT_MS;
+    const startedAt = Date.now();
     for (;;) {
       const response = await fetch(`${this.urlOf(i)}/v1/status`).catch(() => undefined);
       // A channel's node serves its status only after sign-in.
       if (response?.ok === true || response?.status === 401) return;
       const { process: child, output } = must(this.nodes[i], "node");
-      if (child?.exitCode !== null || Date.now() > deadline)
+      if (child?.exitCode !== null || Date.now() - startedAt > TIMEOUT_MS)
         throw new Error(`node ${i} did not become healthy: ${output}`);
-      await new Promise((resolve) => setTimeout(resolve, 50));
+      await (this.options.isTimed ? sleep(POLL_INTERVAL_MIN_MS) : pauseBeforePoll(Date.now() - startedAt));
     }
   }
 
@@ -599,13 +608,13 @@ export class TestNetwork {
   }
 
   async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
-    const deadline = Date.now() + TIMEOUT_MS;
+    const startedAt = Date.now();
     while (!(await Promise.resolve(condition()).catch(() => false))) {
-      if (Date.now() > deadline) {
+      if (Date.now() - startedAt > TIMEOUT_MS) {
         const logs = this.nodes.map((it, i) => `Node ${i}:\n${it.output.slice(-LOG_TAIL_CHARACTERS)}`);
         throw new Error(`timed out waiting for ${what}\n${logs.join("\n")}`);
       }
-      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+      await pauseBeforePoll(Date.now() - startedAt);
     }
   }
 

@@ -16,7 +16,7 @@ export function setup(project: TestProject): (() => void) | undefined {
   const root = project.vitest.getRootProject();
   if ("runDirectory" in root.getProvidedContext()) return undefined;
   // Otherwise every worker would build the same bundles at the start of the run.
-  currentBundles();
+  process.env["TEST_NODE_BUNDLE"] = join(currentBundles(), "touchmark-node.mjs");
   const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   root.provide("runDirectory", directory);
   // The node of a shared devnet may still be writing while it shuts down.

@@ -6,7 +6,7 @@ import { bytesToHex, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { NODES, TestNetwork } from "../../support/network.ts";
 import { launchNetwork } from "./support/fault-network.ts";
-import { Load } from "./support/load.ts";
+import { LONG_PAUSE_MS, Load } from "./support/load.ts";
 
 /** The tests in this file share one network and run in order. */
 let network: TestNetwork;
@@ -26,9 +26,9 @@ async function untilSetIs(nodes: readonly number[]): Promise<void> {
     const { items } = await network.api(0).call(listValidators);
     return new Set(items.filter((it) => it.isInSet).map((it) => bytesToHex(it.key)));
   };
-  const load = new Load(network, 1);
+  const load = new Load(network, 1, LONG_PAUSE_MS);
   try {
-    await expect.poll(currentSet, { timeout: 240_000, interval: 200 }).toEqual(new Set(expected));
+    await expect.poll(currentSet, { timeout: 240_000, interval: 500 }).toEqual(new Set(expected));
   } finally {
     await load.stop();
   }

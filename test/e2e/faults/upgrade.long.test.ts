@@ -25,7 +25,7 @@ test("N-371 N-1045 in members mode, an outdated follower, an earlier backup and 
   const [backup, passphrase] = [join(network.directory, "backup"), join(network.directory, "passphrase")];
   writeFileSync(passphrase, "insecure test passphrase");
 
-  await rehearsal.run(CLIENTS, async (business) => {
+  await rehearsal.run({ clients: CLIENTS }, async (business) => {
     const outdated = await addFollower();
     await network.startNodes([outdated]);
     await nodeCommand("backup", "--home", network.homeOf(0), "--to", backup, "--passphrase-file", passphrase);

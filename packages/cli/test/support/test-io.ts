@@ -8,7 +8,9 @@ import { stubApi } from "./stub-api.ts";
 
 export { EXIT } from "../../src/index.ts";
 
-const REAL_NODE = join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");
+/** The integration tests' setup names the bundle. The script checks every source file at each start. */
+const REAL_NODE =
+  process.env["TEST_NODE_BUNDLE"] ?? join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");
 
 /** Starts real nodes. They share the compile cache of the tests, which saves about a second for each start. */
 export function realNodeHost(): NodeHost {

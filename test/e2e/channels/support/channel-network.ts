@@ -13,9 +13,9 @@ import {
   NodeProcesses,
   openDevnet,
 } from "@touchmark/devnet";
+import { realNodeHost } from "../../../../packages/cli/test/support/test-io.ts";
 import { claimPorts } from "../../../support/ports.ts";
 
-const NODE_BINARY = join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");
 const POLL_MS = 100;
 /** 10,000 EUR. */
 const STARTING_BALANCE = Amount.of(1_000_000);
@@ -132,7 +132,7 @@ export function silentIo(homeDirectory: string): Io {
     readInput: () => Promise.resolve(new Uint8Array()),
     promptHidden: none,
     confirm: none,
-    nodeBinary: NODE_BINARY,
+    nodeBinary: realNodeHost().nodeBinary,
     interrupted: new AbortController().signal,
   };
 }

@@ -6,10 +6,8 @@ import { expect } from "vitest";
 import { losePower } from "../../../../packages/node/test/storage/torn-leveldb.ts";
 import { NODES, RAISED_BUDGET, type TestNetwork } from "../../../support/network.ts";
 import { prepareNetwork } from "./fault-network.ts";
-import { Load } from "./load.ts";
+import { Load, PAUSE_MS } from "./load.ts";
 
-/** The pause between the payments that are sent to one node only once. */
-const SEND_ONCE_EVERY_MS = 200;
 const DOWN_MAX_MS = 500;
 const BETWEEN_MAX_MS = 700;
 /** The share of kills after which the test waits for all nodes to recover and finalize a payment. */
@@ -44,7 +42,7 @@ async function startNode(network: TestNetwork, node: number): Promise<void> {
  * Sends each payment once, to one node, and returns those that the node acknowledged. A payment that a node
  * acknowledges and then forgets therefore cannot reach the chain.
  */
-async function sendOnce(network: TestNetwork, stop: AbortSignal): Promise<readonly Txid[]> {
+async function sendOnce(network: TestNetwork, pauseMs: number, stop: AbortSignal): Promise<readonly Txid[]> {
   const received: Txid[] = [];
   for (let i = 0; !stop.aborted || received.length === 0; i++) {
     const request = network
@@ -52,7 +50,7 @@ async function sendOnce(network: TestNetwork, stop: AbortSignal): Promise<readon
       .submit(network.payment(0, 1, 1), { wait: "received" });
     const response = await request.catch(() => undefined);
     if (response !== undefined) received.push(response.txid);
-    await pause(SEND_ONCE_EVERY_MS);
+    await pause(pauseMs);
   }
   return received;
 }
@@ -116,8 +114,13 @@ export async function killAtRandom(size: {
   });
 }
 
-interface Scenario {
+export interface LoadSize {
   readonly clients: number;
+  /** Each client's pause between two payments. */
+  readonly pauseMs?: number;
+}
+
+interface Scenario extends LoadSize {
   /** A part of each error that every node must log. */
   readonly errors?: readonly string[];
   start(node: number): Promise<void>;
@@ -129,9 +132,10 @@ export async function expectNoLoss(network: TestNetwork, scenario: Scenario): Pr
   writeFileSync(witnessFileOf(network), "");
   await Promise.all(network.validators.map(scenario.start));
   await network.mint();
-  const load = new Load(network, scenario.clients);
+  const { clients, pauseMs = PAUSE_MS } = scenario;
+  const load = new Load(network, clients, pauseMs);
   const stop = new AbortController();
-  const sending = sendOnce(network, stop.signal);
+  const sending = sendOnce(network, pauseMs, stop.signal);
   const faults = scenario.injectFaults(load);
   await Promise.allSettled([faults]);
   stop.abort();

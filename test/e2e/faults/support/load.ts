@@ -4,7 +4,9 @@ import { expect } from "vitest";
 import { PARTIES, type TestNetwork } from "../../../support/network.ts";
 
 /** Without a pause, a single client would keep every node busy. */
-const PAUSE_MS = 200;
+export const PAUSE_MS = 200;
+/** For a test that mostly waits for nodes or timers. Every payment costs each node a block. */
+export const LONG_PAUSE_MS = 1_000;
 
 /** Clients that make payments until they are stopped, and fail over between the validators. */
 export class Load {
@@ -15,9 +17,9 @@ export class Load {
   private readonly clients: readonly Promise<void>[];
   private isStopped = false;
 
-  constructor(network: TestNetwork, clients: number) {
+  constructor(network: TestNetwork, clients: number, pauseMs = PAUSE_MS) {
     this.network = network;
-    this.clients = Array.from({ length: clients }, (_, i) => this.pay(i));
+    this.clients = Array.from({ length: clients }, (_, i) => this.pay(i, pauseMs));
   }
 
   /** Waits for the last payments, and checks that every payment succeeded. */
@@ -27,13 +29,13 @@ export class Load {
     expect(this.failures).toEqual([]);
   }
 
-  private async pay(client: number): Promise<void> {
+  private async pay(client: number, pauseMs: number): Promise<void> {
     for (let i = client; !this.isStopped; i++) {
       const payment = this.network.payment(i % PARTIES, (i + 1) % PARTIES, 1);
       const outcome = await this.network.submitWithFailover(payment, i).catch(String);
       if (outcome === "ok") this.final.push(payment.txid);
       else this.failures.push(outcome);
-      await pause(PAUSE_MS);
+      await pause(pauseMs);
     }
   }
 }

@@ -11,7 +11,7 @@ import { TestUser } from "../../../../packages/cli/test/support/test-io.ts";
 import { importBundle } from "../../../../scripts/bundle-cache.ts";
 import { type NetworkOptions, RAISED_BUDGET, type TestNetwork } from "../../../support/network.ts";
 import { prepareNetwork } from "./fault-network.ts";
-import { expectNoLoss } from "./kills.ts";
+import { expectNoLoss, type LoadSize } from "./kills.ts";
 import { buildNextRelease, KILL_VARIABLE, NEXT_VERSION } from "./next-release.ts";
 import { type Business, expectRulesOf, PARTICIPANTS, prepareBusiness } from "./rehearsal-business.ts";
 
@@ -46,11 +46,11 @@ export class Rehearsal {
   }
 
   /** Runs the steps under load. Then checks every acknowledged payment, and replays the chain. */
-  async run(clients: number, steps: (business: Business) => Promise<void>): Promise<void> {
+  async run(size: LoadSize, steps: (business: Business) => Promise<void>): Promise<void> {
     const { network } = this;
     const { TransactionBuilder: NextBuilder } = await importBundle(join(this.directory, "sdk.mjs"));
     await expectNoLoss(network, {
-      clients,
+      ...size,
       start: (node) => network.startNodes([node]),
       injectFaults: async () => steps({ network, NextBuilder, certificate: await prepareBusiness(network) }),
     });
