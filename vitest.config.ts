@@ -65,7 +65,7 @@ const REAL_PROCESSES: Options = {
   // These tests spend much of their time waiting for processes and timers, so one more worker keeps the cores busy.
   maxWorkers: WORKERS + 1,
   sequence: { groupOrder: 1 },
-  // Most polls here run a command or send a request, which takes CPU time from the awaited work.
+  // Most polls here run a command or send a request, which takes CPU time from the nodes.
   expect: { poll: { interval: 200 } },
 };
 const BROWSER: Options = { ...REAL_PROCESSES, globalSetup: [RUN_DIRECTORY, "test/e2e/web/support/build.ts"] };

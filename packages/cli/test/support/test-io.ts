@@ -8,7 +8,7 @@ import { stubApi } from "./stub-api.ts";
 
 export { EXIT } from "../../src/index.ts";
 
-/** The integration tests' setup names the bundle. The script checks every source file at each start. */
+/** `run-directory.ts` sets the variable. The bundle starts faster, because the script checks every source file. */
 const REAL_NODE =
   process.env["TEST_NODE_BUNDLE"] ?? join(import.meta.dirname, "../../../../scripts/touchmark-node.ts");
 

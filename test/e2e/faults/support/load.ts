@@ -5,7 +5,7 @@ import { PARTIES, type TestNetwork } from "../../../support/network.ts";
 
 /** Without a pause, a single client would keep every node busy. */
 export const PAUSE_MS = 200;
-/** For a test that mostly waits for nodes or timers. Every payment costs each node a block. */
+/** Saves CPU time in a test that mostly waits for nodes or timers. */
 export const LONG_PAUSE_MS = 1_000;
 
 /** Clients that make payments until they are stopped, and fail over between the validators. */
