@@ -607,14 +607,15 @@ export class TestNetwork {
     return all.map(({ items }) => items[0]?.balance.free ?? 0);
   }
 
-  async until(what: string, condition: () => boolean | Promise<boolean>): Promise<void> {
+  /** The pause between checks grows, unless `intervalMs` is given. */
+  async until(what: string, condition: () => boolean | Promise<boolean>, intervalMs?: number): Promise<void> {
     const startedAt = Date.now();
     while (!(await Promise.resolve(condition()).catch(() => false))) {
       if (Date.now() - startedAt > TIMEOUT_MS) {
         const logs = this.nodes.map((it, i) => `Node ${i}:\n${it.output.slice(-LOG_TAIL_CHARACTERS)}`);
         throw new Error(`timed out waiting for ${what}\n${logs.join("\n")}`);
       }
-      await pauseBeforePoll(Date.now() - startedAt);
+      await (intervalMs === undefined ? pauseBeforePoll(Date.now() - startedAt) : sleep(intervalMs));
     }
   }
 
