@@ -55,13 +55,14 @@ const WORKER_BYTES = 3 * 2 ** 30;
 const WORKERS = Math.max(2, Math.min(availableParallelism(), Math.floor(totalmem() / WORKER_BYTES)));
 
 const RUN_DIRECTORY = "test/support/run-directory.ts";
+const RELEASE_PORTS = "test/support/release-ports.ts";
 /** Each worker is a process, so that it can change its directory and so that its nodes stop when it exits. */
 const REAL_PROCESSES: Options = {
   pool: "forks",
   // Unlike a thread, a process does not inherit the heap flags of scripts/test.ts.
   execArgv: process.execArgv,
   globalSetup: [RUN_DIRECTORY],
-  setupFiles: ["test/support/release-ports.ts"],
+  setupFiles: [RELEASE_PORTS],
   // These tests spend much of their time waiting for processes and timers, so one more worker keeps the cores busy.
   maxWorkers: WORKERS + 1,
   sequence: { groupOrder: 1 },
@@ -69,6 +70,8 @@ const REAL_PROCESSES: Options = {
   expect: { poll: { interval: 200 } },
 };
 const BROWSER: Options = { ...REAL_PROCESSES, globalSetup: [RUN_DIRECTORY, "test/e2e/web/support/build.ts"] };
+/** The long tests have no record of node starts and browser pages. Hooks run in reverse order, so the check is last. */
+const RECORDED: Options = { setupFiles: ["test/support/e2e-record/setup.ts", RELEASE_PORTS] };
 
 export default defineConfig({
   test: {
@@ -98,8 +101,13 @@ export default defineConfig({
         execArgv: ["--disable-warning=ExperimentalWarning"],
       }),
       project("sim", 120_000, { include: SIM, exclude: [...INTEGRATION, LONG] }),
-      project("integration", 600_000, { ...REAL_PROCESSES, include: INTEGRATION, exclude: [LONG, WEB] }),
-      project("web", 300_000, { ...BROWSER, include: [WEB] }),
+      project("integration", 600_000, {
+        ...REAL_PROCESSES,
+        ...RECORDED,
+        include: INTEGRATION,
+        exclude: [LONG, WEB],
+      }),
+      project("web", 300_000, { ...BROWSER, ...RECORDED, include: [WEB] }),
       project("full", 900_000, {
         include: sampledFiles(),
         exclude: [...INTEGRATION, LONG],

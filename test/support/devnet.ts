@@ -32,6 +32,8 @@ import {
   TestUser,
 } from "../../packages/cli/test/support/test-io.ts";
 import { InProcessChain, type NodeEnv } from "../../packages/services/test/in-process-chain.ts";
+import { withLog } from "./e2e-record/counter.ts";
+import { logOf, PREPARED_CHAINS } from "./e2e-record/record.ts";
 import { claimPorts } from "./ports.ts";
 
 /**
@@ -229,7 +231,7 @@ async function preparedChain(
     try {
       if (existsSync(directory)) break;
       const home = join(scratchDirectory(), "net");
-      await build(home);
+      await withLog(logOf(inject("runDirectory"), PREPARED_CHAINS), () => build(home));
       mkdirSync(chains, { recursive: true });
       // TEST_CHAINS can be on another file system. The rename marks the chain as complete.
       cpSync(home, `${directory}.new`, { recursive: true });

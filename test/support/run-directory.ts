@@ -4,9 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { TestProject } from "vitest/node";
 import { currentBundles } from "../../scripts/bundle-cache.ts";
+import { reportCounts } from "./e2e-record/record.ts";
 
 declare module "vitest" {
   interface ProvidedContext {
+    readonly rootDirectory: string;
     readonly runDirectory: string;
   }
 }
@@ -19,6 +21,10 @@ export function setup(project: TestProject): (() => void) | undefined {
   process.env["TEST_NODE_BUNDLE"] = join(currentBundles(), "touchmark-node.mjs");
   const directory = mkdtempSync(join(tmpdir(), "touchmark-"));
   root.provide("runDirectory", directory);
-  // The node of a shared devnet may still be writing while it shuts down.
-  return () => rmSync(directory, { recursive: true, force: true, maxRetries: 20 });
+  root.provide("rootDirectory", root.config.root);
+  return () => {
+    reportCounts(project.vitest, directory);
+    // The node of a shared devnet may still be writing while it shuts down.
+    rmSync(directory, { recursive: true, force: true, maxRetries: 20 });
+  };
 }

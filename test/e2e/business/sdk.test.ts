@@ -8,7 +8,7 @@ import { format } from "node:util";
 import { idToText } from "@touchmark/core";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { bundleClient } from "../../../scripts/bundle-client.ts";
-import { launchChromium } from "../../support/chromium.ts";
+import { blankPage } from "../../support/chromium.ts";
 import { inProcessDevnet } from "../../support/devnet.ts";
 import { readGuide } from "../../support/guides/run-page.ts";
 
@@ -100,8 +100,6 @@ test("a page in a real browser pays and verifies state against the genesis", asy
   const genesis = JSON.parse(readFileSync(join(home, "genesis.json"), "utf8"));
   const seed = [...(await actors.secret("carol")).bytes];
   const page = await servePage({ url, genesis, seed, to: idToText("acct", actors.account("bob")) });
-  const browser = await launchChromium();
-  onTestFinished(() => browser.close());
-  await (await browser.newPage()).goto(page.url);
+  await (await blankPage()).goto(page.url);
   expect(JSON.parse(await page.result)).toEqual({ kind: "ok", name: "bob" });
 });

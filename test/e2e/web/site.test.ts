@@ -2,9 +2,9 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { ROOT } from "../../../scripts/site/pages.ts";
-import { launchChromium } from "../../support/chromium.ts";
+import { blankPage } from "../../support/chromium.ts";
 import { scratchDirectory } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 
@@ -18,9 +18,7 @@ test("the documentation site has starting pages, search and diagrams, and loads 
   const env = { PATH: process.env["PATH"], SITE_BASE: BASE, SITE_PAGES };
   await promisify(execFile)(process.execPath, [join(ROOT, "scripts/site.ts"), directory], { env });
 
-  const browser = await launchChromium();
-  onTestFinished(() => browser.close());
-  const page = await browser.newPage();
+  const page = await blankPage();
   page.setDefaultTimeout(60_000);
   const missing: string[] = [];
   await page.route("**", (route) => {

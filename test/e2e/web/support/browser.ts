@@ -5,6 +5,7 @@
 import type { Browser, BrowserContext, Page } from "playwright-core";
 import { expect, onTestFinished } from "vitest";
 import { launchChromium } from "../../../support/chromium.ts";
+import { countPage } from "../../../support/e2e-record/counter.ts";
 import { webDevnet } from "./devnet.ts";
 
 /** Only catches a page that hangs, so it leaves room for a slow host. */
@@ -64,6 +65,7 @@ async function getSharedTab(): Promise<Page> {
 
 /** Shows a page in the worker's tab, as a devnet participant or as a visitor. Call it once in a test. */
 export async function visit(path: string, as = ""): Promise<Page> {
+  countPage();
   const page = await getSharedTab();
   afterTest(async (hasFailed) => {
     if (hasFailed || (await page.locator("dialog").count()) > 0) return await page.context().close();
@@ -78,6 +80,7 @@ export async function visit(path: string, as = ""): Promise<Page> {
 
 /** Loads a document in a second tab, which shares the cache and the storage of the worker's tab. */
 export async function openTab(url: string): Promise<Page> {
+  countPage();
   const page = await (await getSharedTab()).context().newPage();
   afterTest(() => page.close());
   await page.goto(url);
@@ -86,6 +89,7 @@ export async function openTab(url: string): Promise<Page> {
 
 /** Opens a page with empty storage, for a test that stores keys, sets the clock or uses another node. */
 export async function openBrowser(origin: string, path: string, as?: string): Promise<Page> {
+  countPage();
   const page = await newTab(origin);
   afterTest(() => page.context().close());
   await goTo(page, path, as);
