@@ -257,7 +257,7 @@ export class Delivery {
 
   /** P-3: checks a FINAL vote for a state divergence, even if its height is already final. */
   compare(finalVote: MessageOf<"final">): void {
-    if (finalVote.epoch === this.context.state.committee.epoch) this.splits.compareVote(finalVote);
+    this.splits.compareVote(finalVote);
   }
 
   /** Returns true if the vote completes a quorum. */

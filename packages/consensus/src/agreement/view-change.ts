@@ -87,7 +87,7 @@ export class ViewChanger {
     const body = {
       epoch: state.committee.epoch,
       view: state.view,
-      finality: state.newestFinality,
+      finality: state.epochFinality,
       prepared: this.context.voting.prepared,
     };
     const signature = state.signer.sign(viewChangeDigest(state.chain, body));
@@ -132,7 +132,7 @@ export class ViewChanger {
       .sort((a, b) => a.validator - b.validator)
       .slice(0, state.committee.quorum);
     if (changes.length < state.committee.quorum) return;
-    const { chosen } = chooseForView(changes, state.config.genesis.digest);
+    const { chosen } = chooseForView(changes);
     const body = {
       epoch: state.committee.epoch,
       view: state.view,
@@ -148,7 +148,7 @@ export class ViewChanger {
   onNewView(message: NewView): void {
     const { state } = this.context;
     if (message.view < state.view || (message.view === state.view && state.viewActive)) return;
-    const choice = chooseForView(message.viewChanges, state.config.genesis.digest);
+    const choice = chooseForView(message.viewChanges);
     // P-4: recompute the choice and ignore a leader that chose differently. The VIEW-CHANGEs are signed, so
     // the leader cannot remove a certificate from them.
     if (!sameChoice(message.chosen, choice.chosen)) {
@@ -187,7 +187,7 @@ export class ViewChanger {
 }
 
 export interface ViewChoice {
-  /** The highest finality certificate among the VIEW-CHANGE messages, or undefined at genesis. */
+  /** The highest finality certificate among the VIEW-CHANGE messages, or undefined at the start of an epoch. */
   readonly base: FinalityCertificate | undefined;
   /** The cuts that the new view must re-propose, at consecutive ascending heights. */
   readonly chosen: readonly Prepared[];
@@ -199,19 +199,20 @@ export interface ViewChoice {
  * among the cuts that extend the cut chosen for the previous height. The first height without such a cut ends
  * the list. A committed cut is never replaced, because every quorum includes a correct validator that signed
  * its COMMIT, and that validator reports its certificate or a later one on the same chain.
+ *
+ * Without a finality certificate, the list starts at the lowest prepared height. If any cut is committed, that is
+ * the epoch's first height, which a replica that started from a snapshot does not know.
  */
-export function chooseForView(viewChanges: readonly ViewChange[], genesis: Uint8Array): ViewChoice {
+export function chooseForView(viewChanges: readonly ViewChange[]): ViewChoice {
   const base = highestFinality(viewChanges);
   const chosen: Prepared[] = [];
-  let height: number = base?.height ?? 0;
-  let parent: Uint8Array = base?.digest ?? genesis;
-  for (;;) {
-    const next = bestAt(viewChanges, height + 1, parent);
-    if (next === undefined) return { base, chosen };
+  const heights = viewChanges.flatMap(({ prepared }) => prepared.map((it) => it.cut.height));
+  let next = bestAt(viewChanges, base === undefined ? Math.min(...heights) : base.height + 1, base?.digest);
+  while (next !== undefined) {
     chosen.push(next);
-    height = next.cut.height;
-    parent = next.certificate.digest;
+    next = bestAt(viewChanges, next.cut.height + 1, next.certificate.digest);
   }
+  return { base, chosen };
 }
 
 export function highestFinality(viewChanges: readonly ViewChange[]): FinalityCertificate | undefined {
@@ -226,12 +227,13 @@ export function highestFinality(viewChanges: readonly ViewChange[]): FinalityCer
 function bestAt(
   viewChanges: readonly ViewChange[],
   height: number,
-  parent: Uint8Array,
+  parent: Uint8Array | undefined,
 ): Prepared | undefined {
   let best: Prepared | undefined;
   for (const { prepared } of viewChanges) {
     for (const candidate of prepared) {
-      if (candidate.cut.height !== height || !equalBytes(candidate.cut.parent, parent)) continue;
+      if (candidate.cut.height !== height) continue;
+      if (parent !== undefined && !equalBytes(candidate.cut.parent, parent)) continue;
       // A view certifies at most one cut per height, so there are no ties.
       if (best === undefined || candidate.certificate.view > best.certificate.view) best = candidate;
     }

@@ -2,6 +2,7 @@ import {
   type Digest,
   Epoch,
   equalBytes,
+  isRejection,
   must,
   type Rejection,
   type Result,
@@ -51,6 +52,23 @@ export type VerifyCode =
 export type CommitteeOf = (epoch: Epoch) => Committee | undefined;
 
 /**
+ * M-5: the one epoch whose committee may sign any part of the message. Undefined if the message is unsigned, or
+ * names its signer's key.
+ */
+export function signingEpoch(message: Message): Epoch | undefined {
+  switch (message.kind) {
+    case "block":
+    case "finality":
+      return message.finality.epoch;
+    case "snapshot":
+    case "setChanges":
+      return message.knownEpoch;
+    default:
+      return "signature" in message || "signers" in message ? message.epoch : undefined;
+  }
+}
+
+/**
  * M-2: checks all signatures and certificates in a message, using only the committees. The host runs this off
  * its event loop, before the replica receives the message.
  */
@@ -66,7 +84,9 @@ export class MessageVerifier {
   }
 
   verify(message: Message): Result<Verified, VerifyCode> {
-    const collector = new SignatureCollector(this.chain, this.committeeOf);
+    const collector = new SignatureCollector(this.chain, (epoch) =>
+      this.committeeFor(signingEpoch(message), epoch),
+    );
     const failure = collector.collect(message);
     if (failure !== undefined) return failure;
     if (!this.areSigned(collector.items)) return reject("BAD_SIGNATURE", { kind: message.kind });
@@ -76,8 +96,16 @@ export class MessageVerifier {
 
   /** K-5: verifies a certificate that is not part of a message. */
   isPrepareCertificate(certificate: PrepareCertificate): boolean {
-    const collector = new SignatureCollector(this.chain, this.committeeOf);
+    const collector = new SignatureCollector(this.chain, (epoch) =>
+      this.committeeFor(certificate.epoch, epoch),
+    );
     return collector.prepareCertificate(certificate) === undefined && this.areSigned(collector.items);
+  }
+
+  /** M-5: every check gets its committee here, so no message can carry a certificate of retired keys. */
+  protected committeeFor(messageEpoch: Epoch | undefined, epoch: Epoch): Result<Committee, VerifyCode> {
+    if (epoch !== messageEpoch) return reject("CERTIFICATE_MISMATCH", { epoch });
+    return this.committeeOf(epoch) ?? reject("UNKNOWN_EPOCH", { epoch });
   }
 
   private areSigned(items: readonly SignedItem[]): boolean {
@@ -93,10 +121,10 @@ type Failure = Rejection<VerifyCode> | undefined;
 /** Checks a message's structure and collects the signatures to verify. */
 class SignatureCollector {
   private readonly chain: Chain;
-  private readonly committeeOf: CommitteeOf;
+  private readonly committeeOf: (epoch: Epoch) => Result<Committee, VerifyCode>;
   readonly items: SignedItem[] = [];
 
-  constructor(chain: Chain, committeeOf: CommitteeOf) {
+  constructor(chain: Chain, committeeOf: SignatureCollector["committeeOf"]) {
     this.chain = chain;
     this.committeeOf = committeeOf;
   }
@@ -154,7 +182,7 @@ class SignatureCollector {
 
   private byIndex(epoch: Epoch, index: number, digest: Digest, signature: Uint8Array): Failure {
     const committee = this.committeeOf(epoch);
-    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch });
+    if (isRejection(committee)) return committee;
     if (!committee.isIndex(index)) return reject("UNKNOWN_VALIDATOR", { index });
     this.signed(committee.keyOf(index), digest, signature);
     return undefined;
@@ -176,13 +204,12 @@ class SignatureCollector {
   private preprepare(message: MessageOf<"preprepare">): Failure {
     const { epoch, view, cut, parentCertificate } = message;
     const committee = this.committeeOf(epoch);
-    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch });
+    if (isRejection(committee)) return committee;
     if (parentCertificate !== undefined) {
       const failure = this.prepareCertificate(parentCertificate);
       if (failure !== undefined) return failure;
       // P-1: the certificate must be for the cut's parent, in the same view.
       const fits =
-        parentCertificate.epoch === epoch &&
         parentCertificate.view === view &&
         parentCertificate.height === cut.height - 1 &&
         equalBytes(parentCertificate.digest, cut.parent);
@@ -199,7 +226,7 @@ class SignatureCollector {
    */
   private signers(epoch: Epoch, signers: readonly Signer[], digest: Digest): Failure {
     const committee = this.committeeOf(epoch);
-    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch });
+    if (isRejection(committee)) return committee;
     return this.signersOf(committee, signers, digest);
   }
 
@@ -211,7 +238,7 @@ class SignatureCollector {
   /** M-3: the fork decides how many signers a message needs. */
   private custom(message: MessageOf<"custom">): Failure {
     const committee = this.committeeOf(message.epoch);
-    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch: message.epoch });
+    if (isRejection(committee)) return committee;
     return this.distinctSigners(committee, message.signers, customDigest(this.chain, message));
   }
 
@@ -233,7 +260,7 @@ class SignatureCollector {
 
   private finality(certificate: FinalityCertificate): Failure {
     const committee = this.committeeOf(certificate.epoch);
-    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch: certificate.epoch });
+    if (isRejection(committee)) return committee;
     return this.finalityOf(committee, certificate);
   }
 
@@ -276,15 +303,12 @@ class SignatureCollector {
   }
 
   private viewChange(message: ViewChange): Failure {
-    // P-4: a later epoch's certificate would void the new view's choice, but replicas could not adopt it.
-    if (message.finality !== undefined && message.finality.epoch > message.epoch)
-      return reject("CERTIFICATE_MISMATCH", { height: message.finality.height });
     const invalidFinality = message.finality && this.finality(message.finality);
     if (invalidFinality !== undefined) return invalidFinality;
     for (const prepared of message.prepared) {
       const { certificate } = prepared;
-      // P-4: only certificates of this epoch and of lower views are allowed.
-      if (certificate.epoch !== message.epoch || certificate.view >= message.view) {
+      // P-4: only certificates of lower views are allowed.
+      if (certificate.view >= message.view) {
         return reject("CERTIFICATE_MISMATCH", { height: certificate.height });
       }
       const failure = this.prepared(prepared);
@@ -295,7 +319,7 @@ class SignatureCollector {
 
   private newView(message: MessageOf<"newView">): Failure {
     const committee = this.committeeOf(message.epoch);
-    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch: message.epoch });
+    if (isRejection(committee)) return committee;
     if (message.viewChanges.length < committee.quorum) {
       return reject("SHORT_QUORUM", { got: message.viewChanges.length });
     }
@@ -303,7 +327,7 @@ class SignatureCollector {
     for (const change of message.viewChanges) {
       if (change.validator <= last) return reject("SIGNERS_NOT_ASCENDING", { validator: change.validator });
       last = change.validator;
-      if (change.epoch !== message.epoch || change.view !== message.view) {
+      if (change.view !== message.view) {
         return reject("CERTIFICATE_MISMATCH", { validator: change.validator });
       }
       const failure = this.viewChange(change);
@@ -346,8 +370,9 @@ class SignatureCollector {
     changes: MessageOf<"setChanges">["changes"],
     finality?: FinalityCertificate,
   ): Failure {
-    let committee = this.committeeOf(knownEpoch);
-    if (committee === undefined) return reject("UNKNOWN_EPOCH", { epoch: knownEpoch });
+    const known = this.committeeOf(knownEpoch);
+    if (isRejection(known)) return known;
+    let committee = known;
     for (const change of changes) {
       const failure = this.laterFinality(committee, change.finality);
       if (failure !== undefined) return failure;

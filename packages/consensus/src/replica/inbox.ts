@@ -18,6 +18,7 @@ import type {
   Verified,
 } from "../protocol/messages.ts";
 import { pongDigest } from "../protocol/signing.ts";
+import { signingEpoch } from "../protocol/verify.ts";
 import type { Epochs } from "../state/epochs.ts";
 import type { PeerKey } from "../state/io.ts";
 import type { ReplicaState } from "../state/replica-state.ts";
@@ -102,19 +103,27 @@ export class Inbox {
   receive(from: PeerKey, message: Verified): boolean {
     // P-6: the replica's own messages arrive once they are durable, and are then tracked for retransmission.
     if (this.state.isSelf(from)) this.onOwnMessage(message);
+    // M-5: no component receives a signature of another epoch.
+    const epoch = signingEpoch(message);
+    if (epoch !== undefined && this.state.hasEnded(epoch)) {
+      this.onEndedEpoch(from, message, epoch);
+      return false;
+    }
+    // Y-1: a proof may start from a later set that earlier pages have proven.
+    if (epoch !== undefined && epoch > this.state.committee.epoch && !("knownEpoch" in message)) return false;
     const view = enteredView(message, this.state.committee.epoch);
     if (view !== undefined) this.context.resend.sendNewView(from, view);
     switch (message.kind) {
       case "prepare":
-        if (!this.checkSenderProgress(from, message.epoch, message.height, message.view)) return false;
+        if (!this.checkSenderProgress(from, message.height, message.view)) return false;
         return this.context.voting.onVote(message);
       case "commit":
         // P-6: COMMITs from an earlier view still count. The other validators may have delivered the height
         // and be waiting only for this replica's FINAL, with their view timers stopped.
-        this.checkSenderProgress(from, message.epoch, message.height, message.view);
-        return message.epoch === this.state.committee.epoch && this.context.voting.onVote(message);
+        this.checkSenderProgress(from, message.height, message.view);
+        return this.context.voting.onVote(message);
       case "final": {
-        const isCounted = this.checkSenderProgress(from, message.epoch, message.height, undefined);
+        const isCounted = this.checkSenderProgress(from, message.height, undefined);
         const isQuorum = isCounted && this.context.delivery.onFinal(message);
         this.context.delivery.compare(message);
         return isQuorum;
@@ -125,6 +134,12 @@ export class Inbox {
         this.receiveOther(from, message);
         return true;
     }
+  }
+
+  /** P-6: the message shows only that its sender may be behind. A late response does not even show that. */
+  private onEndedEpoch(from: PeerKey, message: Message, epoch: number): void {
+    if (message.kind === "finality") this.checkSenderFinality(from, message.finality);
+    else if ("epoch" in message && message.kind !== "pong") this.sendProgress(from, epoch);
   }
 
   private onOwnMessage(message: Message): void {
@@ -142,24 +157,24 @@ export class Inbox {
   private receiveOther(from: PeerKey, message: Verified): void {
     switch (message.kind) {
       case "preprepare":
-        if (this.checkSenderProgress(from, message.epoch, message.cut.height, message.view))
+        if (this.checkSenderProgress(from, message.cut.height, message.view))
           this.context.voting.onPreprepare(message);
         break;
       case "committed":
-        if (this.checkSenderProgress(from, message.epoch, message.height, undefined))
+        if (this.checkSenderProgress(from, message.height, undefined))
           this.context.voting.onCommitted(from, message);
         break;
       case "viewChange":
         this.onViewChange(from, message);
         break;
       case "newView":
-        if (message.epoch === this.state.committee.epoch) this.context.views.onNewView(message);
+        this.context.views.onNewView(message);
         break;
       case "complaint":
         this.onComplaint(from, message);
         break;
       case "evidence":
-        this.context.lanes.addEvidence(message);
+        if (this.state.isMember(message.first.lane)) this.context.lanes.addEvidence(message);
         break;
       default:
         this.receiveSync(from, message);
@@ -206,7 +221,8 @@ export class Inbox {
         this.onBlock(from, message);
         break;
       case "finality":
-        this.onFinality(from, message.finality);
+        this.checkSenderFinality(from, message.finality);
+        this.context.delivery.adoptFinality(message.finality);
         break;
       case "ping":
         this.pong(from, message.nonce);
@@ -216,7 +232,7 @@ export class Inbox {
         break;
       case "pong":
         // S-7: a pong does not identify its recipient, so it is accepted only directly from its signer.
-        if (message.epoch !== committee.epoch || committee.indexOf(from) !== message.validator) break;
+        if (committee.indexOf(from) !== message.validator) break;
         this.context.clocks.onPong(from, message.nonce, message.time, this.state.now);
         this.context.reviewClock();
         break;
@@ -225,20 +241,11 @@ export class Inbox {
     }
   }
 
-  private checkSenderProgress(
-    from: PeerKey,
-    epoch: number,
-    height: number,
-    view: number | undefined,
-  ): boolean {
+  private checkSenderProgress(from: PeerKey, height: number, view: number | undefined): boolean {
     const { state } = this.context;
-    if (epoch > state.committee.epoch) return false;
-    const isBehind =
-      epoch < state.committee.epoch ||
-      height <= state.finalHeight ||
-      (view !== undefined && view < state.view);
-    // P-6: a message for an older epoch, view or final height shows that its sender is behind.
-    if (isBehind || height <= state.highestFinalHeight) this.sendProgress(from, epoch);
+    const isBehind = height <= state.finalHeight || (view !== undefined && view < state.view);
+    // P-6: a message for an older view or final height shows that its sender is behind.
+    if (isBehind || height <= state.highestFinalHeight) this.sendProgress(from, state.committee.epoch);
     return !isBehind;
   }
 
@@ -252,6 +259,11 @@ export class Inbox {
   /** Returns false if the batch changes nothing, as is usual for duplicates and out-of-order batches. */
   private onBatch(from: PeerKey, batch: LaneBatch): boolean {
     const { state, lanes, requests, lateConflicts } = this.context;
+    // M-5: a former validator's lane is kept only for its return.
+    if (!state.isMember(batch.lane) && !state.isSelf(batch.lane)) {
+      state.out.observe({ kind: "ignored", message: "batch", reason: "UNKNOWN_LANE" });
+      return false;
+    }
     const { version } = lanes;
     const added = lanes.add(batch, state.committee.epoch, state.now, state.isSelf(batch.lane));
     if (added.kind === "conflict") lateConflicts.onConflict(added.lane, batch, added.settled);
@@ -265,21 +277,16 @@ export class Inbox {
 
   private onComplaint(from: PeerKey, message: MessageOf<"complaint">): void {
     const { committee, view } = this.state;
-    if (message.epoch > committee.epoch) return;
-    if (message.epoch < committee.epoch || message.view < view) this.sendProgress(from, message.epoch);
+    if (message.view < view) this.sendProgress(from, message.epoch);
     // P-12: a complaint has no timestamp, so any other peer could replay an expired one.
     else if (committee.indexOf(from) === message.validator) this.context.complaints.onComplaint(message);
   }
 
   private onViewChange(from: PeerKey, message: MessageOf<"viewChange">): void {
     const { state } = this.context;
-    if (message.epoch > state.committee.epoch) return;
-    const isBehind =
-      message.epoch < state.committee.epoch ||
-      (state.viewActive && message.view <= state.view) ||
-      message.view < state.view;
+    const isBehind = (state.viewActive && message.view <= state.view) || message.view < state.view;
     if (isBehind) this.sendProgress(from, message.epoch);
-    if (message.epoch === state.committee.epoch) this.context.views.onViewChange(message);
+    this.context.views.onViewChange(message);
   }
 
   /** S-3: serves each requested batch with its ancestors, so that a gap closes in a few round trips. */
@@ -344,14 +351,13 @@ export class Inbox {
     this.context.requests.onCut(digest);
   }
 
-  private onFinality(from: PeerKey, finality: FinalityCertificate): void {
+  private checkSenderFinality(from: PeerKey, finality: FinalityCertificate): void {
     // P-6: a peer whose latest certificate is old is behind.
     if (finality.height < this.state.finalHeight) {
       // E-1: a peer that has an epoch's last certificate is already in the next epoch.
       const isEnd = this.context.epochs.endOf(finality.epoch)?.height === finality.height;
       this.sendProgress(from, isEnd ? finality.epoch + 1 : finality.epoch);
     }
-    this.context.delivery.adoptFinality(finality);
   }
 
   /** Y-1: handles a final block fetched during catch-up. */
@@ -364,8 +370,7 @@ export class Inbox {
       this.context.checkpoints.onLateCertificate(message.finality);
       return;
     }
-    const isWanted = height <= state.delivered.height + BLOCKS_ACCEPTED_AHEAD;
-    if (!isWanted || message.finality.epoch !== state.committee.epoch) return;
+    if (height > state.delivered.height + BLOCKS_ACCEPTED_AHEAD) return;
     if (requests.onBlock(height, from)) catchUp.onBlock(height, estimateBytes(message.batches));
     open.add(message.cut, message.finality.digest);
     for (const batch of message.batches) {

@@ -420,6 +420,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
     this.delivery.deliverReady();
     const { params } = state;
     if (this.epochs.advance()) this.onEpoch(params);
+    if (state.executedHeight === state.delivered.height) state.isReplayingBlocks = false;
     this.proposer.proposeReady();
     this.voting.voteReady();
     this.finalVoting.advance();
@@ -453,6 +454,7 @@ export class Incarnation implements StateMachine<Input, Effect> {
     this.voting.forgetPersisted();
     this.resend.reset();
     this.recovery.apply();
+    this.delivery.deliverReady();
   }
 
   /** P-10: the batch precedes the FINAL vote, so that the leader holds it when the height becomes final. */

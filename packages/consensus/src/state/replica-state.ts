@@ -47,6 +47,8 @@ export class ReplicaState {
    */
   observing = false;
   halted = false;
+  /** P-7: true from the start until the host has executed every block that the WAL yields. */
+  isReplayingBlocks = true;
 
   private members: Committee;
   private selfIndex: ValidatorIndex | undefined;
@@ -142,6 +144,24 @@ export class ReplicaState {
 
   get newestFinality(): FinalityCertificate | undefined {
     return this.highestFinality ?? this.finality;
+  }
+
+  /** The newest finality certificate, unless it is of the previous epoch. */
+  get epochFinality(): FinalityCertificate | undefined {
+    const finality = this.newestFinality;
+    return finality?.epoch === this.committee.epoch ? finality : undefined;
+  }
+
+  /** M-5: whether the epoch's keys may be retired. A replay passes through epochs that ended long ago. */
+  hasEnded(epoch: Epoch): boolean {
+    if (epoch !== this.committee.epoch) return epoch < this.committee.epoch;
+    return this.isReplayingBlocks && this.epochFinality?.nextValidatorsHash !== undefined;
+  }
+
+  /** M-5: whether the key is that of a validator or a joiner. */
+  isMember(key: ValidatorKey): boolean {
+    if (this.committee.indexOf(key) !== undefined) return true;
+    return this.joiners.some(({ keys }) => keys.some((it) => equalBytes(it, key)));
   }
 
   /** The highest height known to be final, whether or not it is delivered. */

@@ -144,8 +144,6 @@ export class Checkpoints {
   /** Y-1: serves a snapshot whose certificate arrives after a later one has made its height final. */
   onLateCertificate(finality: FinalityCertificate): void {
     if (this.uncertified?.manifest.height !== finality.height) return;
-    // The keys of an earlier epoch may be compromised, and peers would blame this replica for their certificate.
-    if (this.uncertified.manifest.epoch !== finality.epoch) return;
     this.serve({ ...this.uncertified, finality });
     this.uncertified = undefined;
   }

@@ -17,7 +17,6 @@ const digestFor = (name: string): core.Digest => {
 };
 const nameOf = (digest: Uint8Array): string => core.bytesToUtf8(digest)?.replaceAll("\0", "") ?? "?";
 const EPOCH = core.Epoch.of(0);
-const GENESIS = digestFor("genesis");
 
 function pc(height: number, name: string, parent: string, view: number): Prepared {
   const [h, digest] = [core.Height.of(height), digestFor(name)];
@@ -51,18 +50,18 @@ function change(finality: FinalityCertificate | undefined, ...prepared: Prepared
 }
 
 const chosen = (...changes: ViewChange[]): string =>
-  chooseForView(changes, GENESIS)
+  chooseForView(changes)
     .chosen.map((it) => `${it.cut.height}${nameOf(it.certificate.digest)}/${it.certificate.view}`)
     .join(" ");
 
 describe("chooseForView", () => {
   test("P-4 with nothing prepared, the base is genesis or the highest finality certificate", () => {
-    expect(chooseForView([change(undefined), change(undefined)], GENESIS)).toEqual({
+    expect(chooseForView([change(undefined), change(undefined)])).toEqual({
       base: undefined,
       chosen: [],
     });
     const changes = [change(fc(3, "c")), change(fc(5, "e")), change(undefined)];
-    expect(chooseForView(changes, GENESIS).base?.height).toBe(5);
+    expect(chooseForView(changes).base?.height).toBe(5);
     expect(highestFinality(changes)?.height).toBe(5);
   });
 
@@ -77,6 +76,12 @@ describe("chooseForView", () => {
     const high = [pc(1, "b", "genesis", 3)];
     expect(chosen(change(undefined, ...low), change(undefined, ...high))).toBe("1b/3");
     expect(chosen(change(undefined, ...low), change(undefined, pc(2, "xx", "x", 8)))).toBe("1a/0 2aa/1");
+  });
+
+  test("P-4 without a finality certificate, the choice starts at the lowest prepared height", () => {
+    expect(chosen(change(undefined, pc(8, "b", "a", 1)), change(undefined, pc(7, "a", "end", 0)))).toBe(
+      "7a/0 8b/1",
+    );
   });
 
   test("P-4 the choice ends at the first gap", () => {
@@ -107,7 +112,7 @@ describe("chooseForView", () => {
     for (let missing = 0; missing < 3; missing++)
       expect(chosen(...three.filter((_, i) => i !== missing), fourth)).toBe("1h/0 2i/0");
     // Without P-1, a validator could hold only h + 1, and a quorum could lose both heights.
-    expect(chosen(change(undefined, pc(2, "i", "h", 0)), fourth, change(undefined))).toBe("");
+    expect(chosen(change(fc(1, "g"), pc(3, "i", "h", 0)), fourth, change(undefined))).toBe("");
   });
 });
 
@@ -118,9 +123,12 @@ function referenceChoice(changes: readonly ViewChange[]): readonly string[] {
   const base = finals.find((it) => it.height === top);
   const all = changes.flatMap((it) => [...it.prepared]);
   const names: string[] = [];
-  let parent = base === undefined ? "genesis" : nameOf(base.digest);
-  for (let height = top + 1; ; height++) {
-    const fitting = all.filter((it) => it.cut.height === height && nameOf(it.cut.parent) === parent);
+  let parent = base && nameOf(base.digest);
+  const lowest = all.map((it) => it.cut.height).sort((a, b) => a - b)[0] ?? 1;
+  for (let height = base === undefined ? lowest : top + 1; ; height++) {
+    const fitting = all.filter(
+      (it) => it.cut.height === height && [undefined, nameOf(it.cut.parent)].includes(parent),
+    );
     const best = Math.max(-1, ...fitting.map((it) => it.certificate.view));
     const next = fitting.find((it) => it.certificate.view === best);
     if (next === undefined) return names;
@@ -168,7 +176,7 @@ describe("random VIEW-CHANGE messages", () => {
       const finals = new Map(changes.map((it) => [it.finality?.height ?? 0, it.finality]));
       const agreed = changes.map((it) => ({ ...it, finality: finals.get(it.finality?.height ?? 0) }));
       const names = (order: readonly ViewChange[]) =>
-        chooseForView(order, GENESIS).chosen.map((it) => `${it.cut.height}${nameOf(it.certificate.digest)}`);
+        chooseForView(order).chosen.map((it) => `${it.cut.height}${nameOf(it.certificate.digest)}`);
       const expected = referenceChoice(agreed);
       if (names(agreed).join() !== expected.join())
         throw new Error(`run ${i}: got ${names(agreed)}, expected ${expected}`);

@@ -177,16 +177,21 @@ const changeWith = (carried: readonly consensus.Prepared[]): consensus.Message =
 });
 
 describe("VIEW-CHANGE", () => {
-  test("P-4 a finality certificate of a later epoch is rejected, even if it is valid", () => {
-    const epoch = core.Epoch.of(EPOCH + 1);
-    const digest = consensus.finalDigest(CHAIN, { ...finality(), epoch });
-    const later = { ...finality(), epoch, signers: signersOf(digest, [0, 1, 3]) };
-    const committeeOf = (it: core.Epoch) => new consensus.Committee(it, COMMITTEE.keys);
-    const verifier = new consensus.MessageVerifier(CHAIN, committeeOf, nativeVerifier);
-    expect(core.isRejection(verifier.verify({ kind: "finality", finality: later }))).toBe(false);
-    const message = { kind: "viewChange", ...viewChange(1, 2, { finality: later }) } as const;
-    expect(verifier.verify(message)).toMatchObject({ code: "CERTIFICATE_MISMATCH" });
-  });
+  test.each([-1, 1])(
+    "M-5 a valid finality certificate is rejected if its epoch differs by %i",
+    (distance) => {
+      const body = { ...finality(), epoch: core.Epoch.of(EPOCH + distance), validatorsSince: core.Epoch.min };
+      const other = { ...body, signers: signersOf(consensus.finalDigest(CHAIN, body), [0, 1, 3]) };
+      const committeeOf = (it: core.Epoch) => new consensus.Committee(it, COMMITTEE.keys);
+      const verifier = new consensus.MessageVerifier(CHAIN, committeeOf, nativeVerifier);
+      const mismatch = { code: "CERTIFICATE_MISMATCH" };
+      expect(verifier.verify({ kind: "finality", finality: other })).toMatchObject({ kind: "finality" });
+      // The sender's signature still fits, so a leader can make this exchange in another validator's message.
+      const change = { ...viewChange(1), finality: other };
+      expect(verifier.verify({ kind: "viewChange", ...change })).toMatchObject(mismatch);
+      expect(verifier.verify(newView([viewChange(0), change, viewChange(3)]))).toMatchObject(mismatch);
+    },
+  );
 
   test("P-4 may carry only certificates of lower views", () => {
     const parent = finality().digest;

@@ -76,7 +76,7 @@ export class Follower {
     const now = () => clock.now();
     const isInBlock = (txid: Txid) => this.isInBlock(txid);
     const network = this.createNetwork();
-    this.networkHeight = new NetworkHeight(params, now);
+    this.networkHeight = new NetworkHeight(params, now, () => loop.committees.openEpoch);
     this.forwarder = new Forwarder({
       validators: () => this.validators,
       request: (to, name, body, timeoutMs) => transport.request(to, name, body, timeoutMs),
@@ -95,7 +95,7 @@ export class Follower {
       network,
       now,
       bodyOf: (txid) => mempool.bodyOf(txid),
-      epoch: () => loop.committees.current.epoch,
+      epoch: () => loop.committees.openEpoch,
       verify: (block) => loop.verifyInPool(block, encode(message, block)),
       apply: (from, block, bodies) => this.apply(from, block, bodies),
       announce: (finality) => this.announce(finality),

@@ -118,7 +118,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
       sent: (kind, recipients) => options.metrics.messagesSent(kind, recipients),
       offered: (height) => void executor.serveSnapshot({ kind: "lease", height, includesState: true }),
       archived: (block) => follower.final(block),
-      certified: (height) => follower.networkHeight.recordCertificate(height),
+      certified: (finality) => follower.networkHeight.recordCertificate(finality),
       pong(from, pong) {
         // Any peer can replay a validator's pong.
         if (loop.committees.current.indexOf(from) !== undefined) follower.networkHeight.recordContact();

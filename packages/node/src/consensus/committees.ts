@@ -1,6 +1,7 @@
 import {
   Committee,
   DEFAULT_SETTINGS,
+  type FinalityCertificate,
   type Genesis,
   type Message,
   type PeerKey,
@@ -23,6 +24,8 @@ export class CommitteeRegistry {
   private readonly committees = new Map<number, Committee>();
   /** The committee of the latest executed height. */
   current: Committee;
+  /** M-5: the first epoch that has not ended at this node. The keys of earlier ones may be retired. */
+  openEpoch = Epoch.of(0);
   /** The recipients of broadcasts: all validators and joiners (E-1) except this node. */
   others: readonly ValidatorKey[] = [];
   /** Whether this node is a validator or a joiner. */
@@ -62,6 +65,11 @@ export class CommitteeRegistry {
   adopt(epoch: Epoch, validators: readonly ValidatorKey[], version: number): void {
     this.adoptedEpoch = epoch;
     this.register(epoch, validators, version);
+  }
+
+  /** The replica has reached the height of this certificate. */
+  finalized({ epoch, nextValidatorsHash }: FinalityCertificate): void {
+    this.openEpoch = nextValidatorsHash === undefined ? epoch : Epoch.of(epoch + 1);
   }
 
   /** E-12: without a `version`, the epoch keeps its election. */

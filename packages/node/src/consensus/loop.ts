@@ -21,6 +21,7 @@ import {
   type ReplicaConfig,
   RULES,
   type StateMachine,
+  signingEpoch,
   startingPoint,
   type Verified,
   type WalRecord,
@@ -210,6 +211,7 @@ export class ConsensusLoop {
    * lengthen that wait, and cause still more copies.
    */
   private async verifyBlock(from: PeerKey, block: MessageOf<"block">, bytes: Uint8Array): Promise<void> {
+    if (this.isOfEndedEpoch(block)) return;
     const { height } = block.cut;
     const earlier = this.blockChecks.get(height);
     if (earlier !== undefined && (await earlier)) return;
@@ -225,15 +227,21 @@ export class ConsensusLoop {
    */
   async verifyInPool(message: Message, bytes: Uint8Array): Promise<string | undefined> {
     const { committees, options } = this;
-    const epochs = [...new Set(epochsOf(message))];
-    const used = epochs.map((it) => committees.committeeOf(it));
+    const epoch = signingEpoch(message);
+    const committee = () => (epoch === undefined ? undefined : committees.committeeOf(epoch));
+    const used = committee();
     const code = await options.verifierPool.verifyMessage(
       bytes,
-      used.filter((it) => it !== undefined),
+      used === undefined ? [] : [used],
       committees.leaderFor(message),
     );
-    const isUnchanged = epochs.every((it, i) => committees.committeeOf(it) === used[i]);
-    return isUnchanged ? code : this.verifyInPool(message, bytes);
+    return committee() === used ? code : this.verifyInPool(message, bytes);
+  }
+
+  /** M-5: only the replica may see such a message, to tell the sender that it is behind. */
+  private isOfEndedEpoch(message: Message): boolean {
+    const epoch = signingEpoch(message);
+    return epoch !== undefined && epoch < this.committees.openEpoch;
   }
 
   private async verifyOffThread(from: PeerKey, message: Message, bytes: Uint8Array): Promise<boolean> {
@@ -247,8 +255,8 @@ export class ConsensusLoop {
 
   /** Passes a peer's verified message to the replica. */
   accept(from: PeerKey, message: Verified): void {
-    if (message.kind === "finality" || message.kind === "block")
-      this.options.listener.certified?.(message.finality.height);
+    if ((message.kind === "finality" || message.kind === "block") && !this.isOfEndedEpoch(message))
+      this.options.listener.certified?.(message.finality);
     this.step({ kind: "message", from, message });
   }
 
@@ -304,6 +312,7 @@ export class ConsensusLoop {
         break;
       case "adopt":
         this.committees.adopt(effect.finality.epoch, effect.validators, effect.version);
+        this.committees.finalized(effect.finality);
         this.whenDurable(() => executor.adopt(effect.finality));
         break;
       case "deliver":
@@ -315,6 +324,7 @@ export class ConsensusLoop {
         break;
       case "final":
         this.peerHeights.ownHeight = effect.height;
+        this.committees.finalized(effect.finality);
         this.whenCertified(effect.finality, () => {
           executor.final(effect.height, effect.finality);
           listener.final(effect.height, effect.finality);
@@ -499,30 +509,5 @@ export function isCostlyToVerify(message: Message): boolean {
  * so a peer that is ahead may send valid messages that fail here.
  */
 export function isSendersFault(message: Message, code: string, currentEpoch: Epoch): boolean {
-  return code !== "UNKNOWN_EPOCH" && epochsOf(message).every((epoch) => epoch <= currentEpoch);
-}
-
-/** The epochs whose committees are needed to verify the message. A batch names its own signer's key. */
-function epochsOf(message: Message): readonly Epoch[] {
-  switch (message.kind) {
-    case "batch":
-    case "evidence":
-      return [];
-    case "block":
-    case "finality":
-      return [message.finality.epoch];
-    case "snapshot":
-    case "setChanges":
-      return [message.knownEpoch];
-    case "viewChange":
-      return [message.epoch, ...epochOf(message.finality)];
-    case "newView":
-      return [message.epoch, ...message.viewChanges.flatMap(({ finality }) => epochOf(finality))];
-    default:
-      return "epoch" in message ? [message.epoch] : [];
-  }
-}
-
-function epochOf(finality: FinalityCertificate | undefined): readonly Epoch[] {
-  return finality === undefined ? [] : [finality.epoch];
+  return code !== "UNKNOWN_EPOCH" && (signingEpoch(message) ?? currentEpoch) <= currentEpoch;
 }

@@ -116,8 +116,8 @@ export interface LoopListener {
   archived?(block: ArchivedBlock): void;
   /** N-700: the replica has offered a peer the snapshot of this height. */
   offered?(height: Height): void;
-  /** N-426: a peer sent a valid certificate for this height. */
-  certified?(height: Height): void;
+  /** N-426: a peer sent a valid certificate of an epoch that has not ended. */
+  certified?(finality: FinalityCertificate): void;
   rejected(from: PeerKey, code: string): void;
   /** N-56: a peer broke the protocol or exceeded its rate limit. */
   fault(from: PeerKey, fault: PeerFault): void;

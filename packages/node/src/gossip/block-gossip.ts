@@ -68,7 +68,7 @@ export interface BlockGossipOptions {
   readonly network: GossipNetwork;
   now(): Nanos;
   bodyOf(txid: Txid): Uint8Array | undefined;
-  /** The epoch of the latest executed height. */
+  /** M-5: the first epoch that has not ended. */
   epoch(): Epoch;
   /** M-2: verifies the certificate, its match with the cut, and the batches. Resolves to a rejection code. */
   verify(block: MessageOf<"block">): Promise<string | undefined>;
@@ -97,7 +97,9 @@ export class BlockGossip {
     if (isRejection(gossiped)) return "MALFORMED";
     const { cut, finality, batches } = gossiped;
     const isRedundant = () =>
-      this.relayed.has(cut.height) || cut.height <= this.deliveredHeight - HEIGHTS_NEAR;
+      finality.epoch < this.options.epoch() ||
+      this.relayed.has(cut.height) ||
+      cut.height <= this.deliveredHeight - HEIGHTS_NEAR;
     if (isRedundant()) return "ignore";
     const content = contentOf(gossiped);
     if (content === undefined) return "MALFORMED";

@@ -1,5 +1,5 @@
-import type { Params } from "@touchmark/consensus";
-import { Height, type Nanos, SECOND } from "@touchmark/core";
+import type { FinalityCertificate, Params } from "@touchmark/consensus";
+import { type Epoch, Height, type Nanos, SECOND } from "@touchmark/core";
 
 /** Validators reply to a ping every 3 s, and followers announce a certificate every 2 s. */
 const SILENCE_MAX = 10n * SECOND;
@@ -16,17 +16,27 @@ export interface Head {
 export class NetworkHeight {
   private readonly params: Pick<Params, "idleInterval" | "window">;
   private readonly now: () => Nanos;
-  private certified = Height.of(0);
+  private readonly openEpoch: () => Epoch;
+  /** The highest certified height of each epoch. */
+  private readonly heights = new Map<Epoch, number>();
   private contactAt: Nanos | undefined;
 
-  constructor(params: NetworkHeight["params"], now: () => Nanos) {
+  constructor(params: NetworkHeight["params"], now: () => Nanos, openEpoch: () => Epoch) {
     this.params = params;
     this.now = now;
+    this.openEpoch = openEpoch;
   }
 
-  /** A peer sent a valid certificate for this height. */
-  recordCertificate(height: Height): void {
-    if (height > this.certified) this.certified = height;
+  /** M-5: a certificate stops counting when its epoch ends, because retired keys may have signed it. */
+  private get certified(): Height {
+    const open = [...this.heights].filter(([epoch]) => epoch >= this.openEpoch());
+    return Height.of(Math.max(0, ...open.map(([, height]) => height)));
+  }
+
+  /** A peer sent this valid certificate. */
+  recordCertificate({ epoch, height }: Pick<FinalityCertificate, "epoch" | "height">): void {
+    for (const known of this.heights.keys()) if (known < this.openEpoch()) this.heights.delete(known);
+    this.heights.set(epoch, Math.max(height, this.heights.get(epoch) ?? 0));
     this.recordContact();
   }
 

@@ -5,6 +5,7 @@ import {
   type Effect,
   isValidatorKey,
   message,
+  ownMessage,
   type PeerKey,
   type ReplicaConfig,
   RULES,
@@ -53,6 +54,7 @@ class TestValidator {
   readonly blocks = new Map<number, string>();
   readonly halts: string[] = [];
   readonly rejections: string[] = [];
+  readonly certified: number[] = [];
   readonly faults: string[] = [];
   readonly verifyMessage = vi.fn((): Promise<string | undefined> => Promise.resolve(undefined));
   others: readonly TestValidator[] = [];
@@ -82,6 +84,7 @@ class TestValidator {
         event: () => undefined,
         pong: () => undefined,
         sighted: () => undefined,
+        certified: ({ epoch }) => this.certified.push(epoch),
         delivered: ({ height, blockHash }) => this.blocks.set(height, bytesToHex(blockHash)),
         executed: () => undefined,
         final: (height) => {
@@ -391,6 +394,24 @@ test.each([
   // The replica may have ignored the block, so a later copy must reach it.
   validator.loop.receive(must(validator.others[0], "a peer").key, bytes);
   expect(validator.verifyMessage).toHaveBeenCalledTimes(expected + 1);
+});
+
+test("M-5 a certificate of an ended epoch neither reports a height nor displaces the real block", async () => {
+  const [validator, record] = [must(createValidators()[0], "a validator"), checkpointOf(1)];
+  if (record.kind !== "checkpoint") throw new Error("expected a checkpoint");
+  const end = { ...record.checkpoint.finality, epoch: Epoch.of(0), nextValidatorsHash: ROOT };
+  const steps: Effect[][] = [[{ kind: "final", height: end.height, finality: end }]];
+  validator.loop = validator.createLoop(() => ({ step: () => steps.shift() ?? [] }));
+  validator.start();
+  const [peer, height] = [must(validator.others[0], "a peer").key, Height.of(2)];
+  validator.loop.accept(peer, ownMessage({ kind: "finality", finality: { ...end, height } }));
+  const cut = { height, parent: GENESIS, horizon: Nanos.of(1n), tips: [{ seq: Seq.of(0), digest: ROOT }] };
+  for (const epoch of [Epoch.of(0), Epoch.of(1)]) {
+    const finality = { ...end, epoch, height };
+    validator.loop.receive(peer, encode(message, { kind: "block", cut, finality, batches: [] }));
+  }
+  await new Promise(setImmediate);
+  expect(validator.certified).toEqual([1]);
 });
 
 function reportOf(keys: readonly ValidatorKey[], changes: Partial<ExecutedReport> = {}): ExecutedReport {

@@ -31,7 +31,7 @@ test("N-56 a bad signature is the sender's fault unless the committee of its epo
   };
   expect(isSendersFault({ kind: "finality", finality }, "BAD_SIGNATURE", NOW)).toBe(false);
   const change = { epoch: NOW, view: View.of(1), finality, prepared: [], validator, signature };
-  expect(isSendersFault({ kind: "viewChange", ...change }, "BAD_SIGNATURE", NOW)).toBe(false);
+  expect(isSendersFault({ kind: "viewChange", ...change }, "CERTIFICATE_MISMATCH", NOW)).toBe(true);
   const newView: Message = {
     kind: "newView",
     epoch: NOW,
@@ -40,7 +40,7 @@ test("N-56 a bad signature is the sender's fault unless the committee of its epo
     chosen: [],
     signature,
   };
-  expect(isSendersFault(newView, "BAD_SIGNATURE", NOW)).toBe(false);
+  expect(isSendersFault(newView, "CERTIFICATE_MISMATCH", NOW)).toBe(true);
   const pong = { nonce: Nanos.of(1n), time: Nanos.of(1n), validator, epoch: NOW, signature };
   expect(isSendersFault({ kind: "pong", ...pong }, "BAD_SIGNATURE", NOW)).toBe(true);
 });

@@ -88,6 +88,7 @@ class Node {
   readonly applied: { readonly height: number; readonly bodies: readonly Uint8Array[] }[] = [];
   readonly gossip: BlockGossip;
   now = NOW;
+  epoch = Epoch.of(0);
   private bodies: readonly Uint8Array[] = [];
 
   constructor(height = 0) {
@@ -97,7 +98,7 @@ class Node {
       chain: CHAIN,
       network: { peers: [PEER], publish: (_topic, bytes) => this.published.push(bytes) },
       now: () => this.now,
-      epoch: () => Epoch.of(0),
+      epoch: () => this.epoch,
       bodyOf: (txid) => this.bodies.find((it) => equalBytes(nativeHasher.sha256(it), txid)),
       verify(block) {
         const verified = verifier.verify(block);
@@ -119,6 +120,14 @@ class Node {
 function messageOf(block: FinalBlock): Uint8Array {
   return must(new Node().finalise(block).published[0], "a published block");
 }
+
+test("M-5, N-423 a block of an ended epoch is not forwarded, and does not suppress the real one", async () => {
+  const node = new Node();
+  node.epoch = Epoch.of(1);
+  expect(await node.gossip.validate(PEER, messageOf(finalBlock(5)))).toBe("ignore");
+  expect(node.applied).toEqual([]);
+  expect(await node.gossip.validate(PEER, messageOf(finalBlock(5, { epochNumber: 1 })))).toBe("accept");
+});
 
 type Change = (block: GossipedBlock) => Partial<GossipedBlock>;
 

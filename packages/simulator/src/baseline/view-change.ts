@@ -90,8 +90,8 @@ export class LeaderViews {
       .sort((a, b) => a.validator - b.validator)
       .slice(0, this.committee.quorum);
     if (changes.length < this.committee.quorum) return undefined;
-    const { chain, signer, genesis } = this.config;
-    const chosen = chooseForView(changes, genesis.digest).chosen.map(({ cut, certificate }) => ({
+    const { chain, signer } = this.config;
+    const chosen = chooseForView(changes).chosen.map(({ cut, certificate }) => ({
       height: cut.height,
       digest: certificate.digest,
     }));
@@ -106,7 +106,7 @@ export class LeaderViews {
   validate(newView: NewViewMessage): ViewChoice | undefined {
     const isCurrent = newView.view > this.view || (newView.view === this.view && !this.isActive);
     if (!isCurrent) return undefined;
-    const choice = chooseForView(newView.viewChanges, this.config.genesis.digest);
+    const choice = chooseForView(newView.viewChanges);
     return sameChoice(newView.chosen, choice.chosen) ? choice : undefined;
   }
 
@@ -126,7 +126,7 @@ export class LeaderViews {
   chosenAt(height: number): Prepared | undefined {
     const { accepted } = this;
     if (accepted === undefined || accepted.view !== this.view) return undefined;
-    const choice = chooseForView(accepted.viewChanges, this.config.genesis.digest);
+    const choice = chooseForView(accepted.viewChanges);
     return choice.chosen.find((it) => it.cut.height === height);
   }
 

@@ -171,7 +171,7 @@ export class MessageValidity implements Property {
 
   private viewChange({ epoch, view, finality, prepared }: ViewChange): Defect {
     return (
-      unless((finality?.epoch ?? 0) <= epoch, "a finality certificate of a later epoch") ??
+      unless((finality?.epoch ?? epoch) === epoch, "a finality certificate of another epoch") ??
       (finality && this.finality(finality)) ??
       firstDefect(prepared, ({ cut, certificate }) => {
         const isForCut =

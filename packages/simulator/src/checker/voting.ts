@@ -107,15 +107,17 @@ function describe({ kind, view, height, digest }: Vote): string {
 }
 
 /** P-4: recomputes the cuts that a new view must propose again. */
-function choiceOf(viewChanges: readonly ViewChange[], genesis: Uint8Array): Choice {
+function choiceOf(viewChanges: readonly ViewChange[]): Choice {
   const [finality] = viewChanges.flatMap((it) => it.finality ?? []).sort((a, b) => b.height - a.height);
   const newestFirst = viewChanges
     .flatMap((it) => it.prepared)
     .sort((a, b) => b.certificate.view - a.certificate.view);
+  const [lowest] = newestFirst.toSorted((a, b) => a.cut.height - b.cut.height);
+  const base = finality?.height ?? (lowest?.cut.height ?? 1) - 1;
   const digests: string[] = [];
-  for (let parent = bytesToKey(finality?.digest ?? genesis); ; ) {
+  for (let parent = bytesToKey(finality?.digest ?? lowest?.cut.parent ?? new Uint8Array()); ; ) {
     const child = newestFirst.find((it) => bytesToKey(it.cut.parent) === parent);
-    if (child === undefined) return { base: finality?.height ?? 0, digests };
+    if (child === undefined) return { base, digests };
     parent = bytesToKey(child.certificate.digest);
     digests.push(parent);
   }
@@ -207,7 +209,7 @@ class Voter {
   private enterView(): string | undefined {
     const message = this.lastReceived;
     if (message?.kind !== "newView") return "entered a view without a NEW-VIEW";
-    const choice = choiceOf(message.viewChanges, this.log.setup.genesis.digest);
+    const choice = choiceOf(message.viewChanges);
     const name = `${message.epoch}/${message.view}`;
     this.choices.set(name, [...(this.choices.get(name) ?? []), choice]);
     const isSame = message.chosen.map((it) => bytesToKey(it.digest)).join("") === choice.digests.join("");
