@@ -10,7 +10,7 @@ import { LONG_PAUSE_MS, Load } from "./support/load.ts";
 
 /** The tests in this file share one network and run in order. */
 let network: TestNetwork;
-const [LEAVER, VICTIM, JOINER] = [2, 3, 4];
+const [ABSENT, LEAVER, VICTIM, JOINER] = [1, 2, 3, 4];
 
 beforeAll(async () => {
   network = await launchNetwork({ validators: NODES });
@@ -65,21 +65,24 @@ test("E-2, S-3 a validator that lost its data cannot sign with its old key, and 
   expect(network.outputOf(VICTIM)).toContain("is now a validator key");
 });
 
-test("E-2 a vote adds a validator while payments continue", async () => {
+test("E-2 a vote adds a validator while payments continue, and another validator is stopped", async () => {
+  await network.expectAtHead([ABSENT]);
+  await network.kill(ABSENT, "SIGTERM");
   await network.startNodes([await network.addNode([0])]);
   const participant = network.operatorOf(JOINER);
   await network.enact({ kind: "validator.add", participant, ...(await proofOfPossession(JOINER)) }, [1, 2]);
   await untilSetIs([...network.validators, JOINER]);
 });
 
-test("E-2 a vote removes a validator, and the new keys then form a quorum with one original key", async () => {
+test("E-2, N-64 a vote removes a validator, and the one that missed both changes forms a quorum with the new keys", async () => {
   await network.enact({ kind: "validator.remove", participant: network.operatorOf(LEAVER) }, [1, 3, 4]);
-  await untilSetIs([0, 1, VICTIM, JOINER]);
+  await untilSetIs([0, ABSENT, VICTIM, JOINER]);
   await network.pay(0);
-  await network.expectAtHead([1, VICTIM, JOINER]);
-  for (const node of [LEAVER, 1]) await network.kill(node);
+  await network.expectAtHead([VICTIM, JOINER]);
+  for (const node of [LEAVER, 0]) await network.kill(node);
+  await network.startNodes([ABSENT]);
   await network.pay(JOINER);
-  await network.expectOneChain([0, VICTIM, JOINER].map((it) => network.api(it)));
-  for (const node of [0, 1, LEAVER, JOINER]) expect(network.errorsOf(node)).toEqual([]);
+  await network.expectOneChain([ABSENT, VICTIM, JOINER].map((it) => network.api(it)));
+  for (const node of [0, ABSENT, LEAVER, JOINER]) expect(network.errorsOf(node)).toEqual([]);
   expect(network.historyOf(VICTIM)).not.toMatch(/two conflicting batches|halted/);
 });

@@ -259,6 +259,7 @@ export class TouchmarkNode {
       executor,
       outboxPath: home.paths.outbox,
       clock,
+      hasMissedChanges: () => this.membership.missed.exist,
       isClockWrong: () => this.clocks.fault?.isWrong === true,
       prefersBlocks: () => this.sync.prefersBlocks,
       pool,
@@ -503,7 +504,7 @@ export class TouchmarkNode {
       verifier: nativeVerifier,
       signer: this.holder.signer,
       requests: [...REQUESTS, ...MEMBER_REQUESTS, ...API_REQUESTS],
-      keyChanges: () => this.membership.configured,
+      keyChanges: () => this.membership.keyChanges,
       followersMax: config["p2p.max-followers"],
       isListed: (key) => this.membership.isPermitted(key),
       onRejection: ({ code, by, address, detail }) =>

@@ -32,6 +32,8 @@ export interface ProtocolOptions extends Pick<FollowerOptions, "transport" | "ou
   readonly fork: Fork;
   readonly key: PeerKey;
   readonly clock: Clock;
+  /** N-64: whether the validators that the replica addresses may have left. */
+  hasMissedChanges(): boolean;
   /** S-7: whether the validators contradict `clock`. */
   isClockWrong(): boolean;
   /** N-701: whether the node is catching up after state sync. */
@@ -65,7 +67,8 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     isValidator: (peer) => loop.committees.current.indexOf(peer) !== undefined,
     isStalled: () => follower.isStalled,
   });
-  const route = (peer: PeerKey): PeerKey => (loop.committees.hasLane ? peer : fallback.choose(peer));
+  const route = (peer: PeerKey): PeerKey =>
+    loop.committees.hasLane && !options.hasMissedChanges() ? peer : fallback.choose(peer);
   // E-11: of the parameters that decide which transactions are admitted, only this one changes between epochs.
   const params: Params = {
     ...replica.params,

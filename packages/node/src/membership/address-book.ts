@@ -97,7 +97,12 @@ export class AddressBook {
     for (const [name, { key }] of this.records) {
       if (!this.isRelevant(key)) this.records.delete(name);
     }
-    return encode(addressRecords, [...this.records.values()]);
+    return this.encodeRecords();
+  }
+
+  /** With the validators of a missed change (N-64) there can be too many. The ones added last are then kept. */
+  private encodeRecords(): Uint8Array {
+    return encode(addressRecords, [...this.records.values()].slice(-RECORDS_MAX));
   }
 
   /**
@@ -150,7 +155,7 @@ export class AddressBook {
 
   private writeFile(): void {
     const { path } = this.options;
-    const records = encode(addressRecords, [...this.records.values()]);
+    const records = this.encodeRecords();
     try {
       writeFileSync(`${path}.new`, records, { mode: 0o600 });
       renameSync(`${path}.new`, path);

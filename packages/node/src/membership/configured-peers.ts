@@ -15,7 +15,6 @@ import {
 } from "@touchmark/core";
 import { type ConfiguredPeer, PEERS_MAX } from "../config/config.ts";
 import type { ChainReader } from "../execution/chain-reader.ts";
-import type { KeyChangeHandler } from "../p2p/handshake.ts";
 import { writePrivateFile } from "../runtime/durable-file.ts";
 
 const newKeys = list(tuple({ configured: validatorKey, key: validatorKey }), 0, PEERS_MAX);
@@ -46,7 +45,7 @@ function readNewKeys(path: string): NewKeys {
  * K-8: the configured peers, and the validator keys that have since taken over their addresses. A recovery
  * replaces every key at once, so a node with older data could otherwise connect to nobody.
  */
-export class ConfiguredPeers implements KeyChangeHandler {
+export class ConfiguredPeers {
   private readonly options: ConfiguredPeersOptions;
   private peers: readonly ConfiguredPeer[] = [];
   private newKeys: NewKeys;

@@ -4,8 +4,21 @@
  * transactions, such as evidence of equivocation.
  */
 import { join } from "node:path";
-import { Committee, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
-import { assert, bytesToHex, equalBytes, type Hasher, hexToBytes, must, type Signer } from "@touchmark/core";
+import type { TrustPoint } from "@touchmark/client/light";
+import { isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
+import {
+  assert,
+  bytesToHex,
+  decode,
+  Epoch,
+  encode,
+  equalBytes,
+  type Hasher,
+  hexToBytes,
+  isRejection,
+  must,
+  type Signer,
+} from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
 import { laterSecretDigest, SINGLETON_KEY, validatorSet } from "@touchmark/state";
 import type { Clock } from "../clock/clock.ts";
@@ -14,12 +27,14 @@ import { type OpenedHome, readForks } from "../config/home.ts";
 import { toValidatorKeys } from "../execution/chain-genesis.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
 import { DIAL_BACK_REQUEST, DialBackServer } from "../p2p/dial-back.ts";
+import type { KeyChangeHandler } from "../p2p/handshake.ts";
 import type { Libp2pTransport } from "../p2p/libp2p-transport.ts";
 import type { PeerAddress, TransportHandlers } from "../p2p/transport.ts";
 import type { SigningGuard } from "../signer/signing-guard.ts";
 import { AddressBook } from "./address-book.ts";
 import { ConfiguredPeers } from "./configured-peers.ts";
 import { FollowerSet, type FollowerSetOptions } from "./follower-set.ts";
+import { CHANGES_REQUEST, MissedChanges } from "./missed-changes.ts";
 import { DIRECTORY_REQUEST } from "./peer-directory.ts";
 import { ADDRESSES_REQUEST, membersIn, PeerSet } from "./peer-set.ts";
 import {
@@ -36,15 +51,17 @@ import { ValidatorDuties } from "./validator-duties.ts";
 /** The request names that `Membership` serves. */
 export const MEMBER_REQUESTS: readonly string[] = [
   ADDRESSES_REQUEST,
+  CHANGES_REQUEST,
   DIAL_BACK_REQUEST,
   DIRECTORY_REQUEST,
   LANE_REQUEST,
   VERSION_REQUEST,
 ];
 
+const CHANGES_TIMEOUT_MS = 2_000;
 const SLOW_CHECK_MS = 60_000;
 const STILL_WAITING =
-  "this validator is not signing yet: too few validators have reported how much of its lane they know. If most validator keys have changed since it last ran, use `recover key` to get a new key";
+  "this validator is not signing yet: too few validators have reported how much of its lane they know. Run `touchmark node doctor` to see which ones it cannot reach";
 
 export interface MembershipOptions extends Pick<FollowerSetOptions, "isBanned" | "fault" | "isCutOff"> {
   readonly home: OpenedHome;
@@ -68,6 +85,7 @@ export class Membership {
   private readonly options: MembershipOptions;
   private readonly addresses: AddressBook;
   readonly configured: ConfiguredPeers;
+  readonly missed: MissedChanges;
   private readonly members: PeerSet;
   private readonly followers: FollowerSet;
   private readonly versions: PeerVersions;
@@ -86,6 +104,19 @@ export class Membership {
     this.dialBack = new DialBackServer(transport);
     const { view } = executor.reader;
     const keys = { chainId: executor.chainId, hasher, verifier: nativeVerifier, signer };
+    const forks = readForks(home.paths);
+    const trusted = (): TrustPoint => {
+      const { epoch, current } = must(view.get(validatorSet, SINGLETON_KEY), "L-19: the validator set");
+      return { chainId: executor.chainId, forks, epoch, validators: toValidatorKeys(current) };
+    };
+    this.missed = new MissedChanges({
+      trusted,
+      onChange: () => {
+        this.members.admit();
+        this.members.exchangeWithAll();
+      },
+    });
+    const laterValidators = () => (this.missed.exist ? this.missed.committee.keys : []);
     this.followers = new FollowerSet({
       ...options,
       ...keys,
@@ -97,13 +128,14 @@ export class Membership {
     this.addresses = new AddressBook({
       ...keys,
       path: join(home.paths.data, "addresses"),
-      isMember: (peer) => membersIn(view).some((it) => equalBytes(it, peer)),
+      isMember: (peer) => [...membersIn(view), ...laterValidators()].some((it) => equalBytes(it, peer)),
     });
-    this.configured = this.createConfiguredPeers();
+    this.configured = this.createConfiguredPeers(trusted);
     this.members = new PeerSet({
       ownKey: key,
       view,
       configured: () => this.configured.all,
+      laterValidators,
       isPrivate: home.genesis.isPrivate,
       dialsValidators: home.config["p2p.dial-validators"],
       transport: {
@@ -119,13 +151,14 @@ export class Membership {
         if (isMember) options.onBecameMember();
       },
     });
-    const { epoch, current } = must(view.get(validatorSet, SINGLETON_KEY), "L-19: the validator set");
     const isUp = (peer: PeerKey): boolean => transport.peers.some((it) => equalBytes(it.key, peer));
     // A follower signs no batches or votes, so it needs no signing check. On becoming a member, it restarts.
     if (!this.members.isMember) return;
     this.check = new SigningCheck({
       ownSeq: guard.latestSeqOf(key),
-      committee: new Committee(epoch, current.filter(isValidatorKey)),
+      ownKey: key,
+      committee: () => this.missed.committee,
+      followChanges: (peer) => this.followChanges(peer),
       request: (peer, name, timeoutMs) => transport.request(peer, name, new Uint8Array(0), timeoutMs),
       isUp,
     });
@@ -151,26 +184,42 @@ export class Membership {
     });
   }
 
-  private createConfiguredPeers(): ConfiguredPeers {
+  private createConfiguredPeers(trusted: () => TrustPoint): ConfiguredPeers {
     const { home, executor, log } = this.options;
-    const { chainId, reader } = executor;
-    const forks = readForks(home.paths);
     return new ConfiguredPeers({
       peers: home.config.peers,
       path: join(home.paths.data, "peer-keys"),
-      chain: reader,
-      trusted() {
-        const { epoch, current } = must(
-          reader.view.get(validatorSet, SINGLETON_KEY),
-          "L-19: the validator set",
-        );
-        return { chainId, forks, epoch, validators: toValidatorKeys(current) };
-      },
+      chain: executor.reader,
+      trusted,
       onNewKey: ({ key, addresses }) => {
         log(`the peer at ${addresses.join(", ")} has proved its new validator key ${bytesToHex(key)}`);
         this.members.admit();
       },
     });
+  }
+
+  readonly keyChanges: KeyChangeHandler = {
+    serve: (from) => this.configured.serve(from),
+    examine: (...keys) => this.configured.examine(...keys),
+    examineUnknown: async (fetch) => {
+      // Anyone can dial, so a node that has other ways to learn of a change does no work for an unknown key.
+      if (this.isChecking || this.options.transport.peers.length === 0) await this.missed.follow(fetch);
+    },
+  };
+
+  private get isChecking(): boolean {
+    return this.check?.isDone === false;
+  }
+
+  private async followChanges(peer: PeerKey): Promise<void> {
+    const fetch = (from: Epoch) =>
+      this.options.transport.request(peer, CHANGES_REQUEST, encode(Epoch.schema, from), CHANGES_TIMEOUT_MS);
+    for (let hasMore = true; hasMore; ) hasMore = await this.missed.follow(fetch).catch(() => false);
+  }
+
+  private serveChanges(body: Uint8Array): Promise<Uint8Array> {
+    const from = decode(Epoch.schema, body);
+    return isRejection(from) ? Promise.reject(new Error("malformed request")) : this.configured.serve(from);
   }
 
   setConfiguredPeers(peers: readonly ConfiguredPeer[]): void {
@@ -218,6 +267,7 @@ export class Membership {
 
   executed(): void {
     this.members.update();
+    this.missed.executed();
   }
 
   reportEvidence(against: PeerKey, evidence: MessageOf<"evidence">): void {
@@ -230,6 +280,7 @@ export class Membership {
       ...handlers,
       request: (from, name, body) => {
         if (name === ADDRESSES_REQUEST) return Promise.resolve(this.members.serveExchange(from, body));
+        if (name === CHANGES_REQUEST) return this.serveChanges(body);
         if (name === DIAL_BACK_REQUEST) return this.dialBack.serve(from);
         if (name === DIRECTORY_REQUEST) return this.followers.serve(from, body);
         if (name === VERSION_REQUEST) return Promise.resolve(encodeVersionResponse());
@@ -240,7 +291,8 @@ export class Membership {
         return handlers.request(from, name, body);
       },
       peerUp: (key) => {
-        if (this.members.isAdmitted(key)) this.check?.peerUp(key);
+        if (this.isChecking) this.check?.peerUp(key);
+        else if (this.members.isAdmitted(key)) void this.followChanges(key);
         this.members.peerUp(key);
         void this.followers.exchange(key);
         this.versions.forget(key);
@@ -256,6 +308,7 @@ export class Membership {
   close(): void {
     clearTimeout(this.slowCheckTimer);
     this.check?.stop();
+    this.missed.close();
     this.duties?.close();
     this.members.close();
     this.followers.close();

@@ -31,6 +31,8 @@ export interface PeerSetOptions {
   /** N-148: from the genesis. */
   readonly isPrivate: boolean;
   configured(): readonly ConfiguredPeer[];
+  /** N-64: the validators of a later set than that of the state, if peers have proved one. */
+  laterValidators(): readonly PeerKey[];
   /** N-422: whether a follower dials the members that are not configured. A member always does. */
   readonly dialsValidators: boolean;
   readonly transport: Pick<Transport, "admit" | "request" | "peers">;
@@ -159,15 +161,19 @@ export class PeerSet {
     this.leaving.set(name, { key, timer });
   }
 
-  /** Call when the configured peers have changed. */
+  /** Call when the configured peers or the later validators have changed. */
   admit(): void {
     const { addresses, transport } = this.options;
     const configured = this.options.configured();
     const configuredAddresses = new Map(configured.map((it) => [bytesToKey(it.key), it.addresses]));
     const configuredKeys = configured.filter(({ key }) => !this.hasLeft(key)).map(({ key }) => key);
     const leaving = [...this.leaving.values()].map(({ key }) => key);
+    const later = this.options.laterValidators();
     const wanted = new Map(
-      [...this.members.values(), ...configuredKeys, ...leaving].map((key) => [bytesToKey(key), key]),
+      [...this.members.values(), ...configuredKeys, ...leaving, ...later].map((key) => [
+        bytesToKey(key),
+        key,
+      ]),
     );
     const dialsAll = this.options.dialsValidators || this.isMember;
     const peers = [...wanted].map(([name, key]): PeerAddress => {
@@ -204,7 +210,7 @@ export class PeerSet {
     this.exchangeWithAll(except);
   }
 
-  private exchangeWithAll(except?: PeerKey): void {
+  exchangeWithAll(except?: PeerKey): void {
     const name = except === undefined ? "" : bytesToKey(except);
     for (const { key } of this.options.transport.peers) if (bytesToKey(key) !== name) void this.exchange(key);
   }

@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import type { Committee, PeerKey } from "@touchmark/consensus";
 import { bytesToKey, decode, encode, integer, isRejection } from "@touchmark/core";
 import { NodeError } from "../runtime/errors.ts";
@@ -18,8 +19,11 @@ export function encodeLaneResponse(number: number): Uint8Array {
 export interface SigningCheckOptions {
   /** The latest sequence number of this node's lane in its own WAL. */
   readonly ownSeq: number;
-  /** The committee of the latest executed state. */
-  readonly committee: Pick<Committee, "quorum" | "f" | "indexOf">;
+  readonly ownKey: PeerKey;
+  /** The newest committee that this node has verified. */
+  committee(): Pick<Committee, "quorum" | "f" | "keys" | "indexOf">;
+  /** Fetches the peer's changes of the validator set, which can advance `committee`. Never rejects. */
+  followChanges(peer: PeerKey): Promise<void>;
   request(peer: PeerKey, name: string, timeoutMs: number): Promise<Uint8Array>;
   /** Whether the peer is connected, so that a retry can succeed. */
   isUp(peer: PeerKey): boolean;
@@ -29,14 +33,15 @@ export interface SigningCheckOptions {
  * N-64, S-3: checks at startup that the WAL contains every batch that this validator has signed. Other
  * validators report the latest batch that they have from this node. The check passes when a quorum, counting
  * this node, has none beyond the WAL. It fails when f + 1 have a later one, which means that the WAL is lost
- * or stale.
+ * or stale. The replica must not run before that, because its checkpoints would hide the loss.
  */
 export class SigningCheck {
   private readonly result = Promise.withResolvers<void>();
   readonly passed: Promise<void> = this.result.promise;
   private readonly options: SigningCheckOptions;
   private readonly reported = new Map<string, number>();
-  private isDone = false;
+  private readonly polled = new Set<string>();
+  isDone = false;
 
   constructor(options: SigningCheckOptions) {
     this.options = options;
@@ -45,42 +50,48 @@ export class SigningCheck {
     this.evaluate();
   }
 
-  /** Only committee members received this node's batches, so only their responses count. */
   peerUp(peer: PeerKey): void {
-    if (this.options.committee.indexOf(peer) !== undefined) void this.request(peer);
+    if (!this.polled.has(bytesToKey(peer))) void this.poll(peer);
   }
 
   stop(): void {
     this.isDone = true;
   }
 
-  private async request(peer: PeerKey): Promise<void> {
+  /** Continues after a response, because the validator set can change while this node waits. */
+  private async poll(peer: PeerKey): Promise<void> {
+    this.polled.add(bytesToKey(peer));
     while (!this.isDone && this.options.isUp(peer)) {
+      await this.options.followChanges(peer);
       const response = await this.options
         .request(peer, LANE_REQUEST, REQUEST_TIMEOUT_MS)
         .catch(() => undefined);
+      if (this.isDone) return;
       const number = response === undefined ? undefined : decode(laneNumber, response);
-      if (number !== undefined && !isRejection(number)) {
+      if (number !== undefined && !isRejection(number) && this.isValidator(peer))
         this.reported.set(bytesToKey(peer), number);
-        this.evaluate();
-        return;
-      }
-      await new Promise((resolve) => {
-        setTimeout(resolve, RETRY_DELAY_MS);
-      });
+      this.evaluate();
+      await setTimeout(RETRY_DELAY_MS, undefined, { ref: false });
     }
+    this.polled.delete(bytesToKey(peer));
+  }
+
+  private isValidator(key: PeerKey): boolean {
+    return this.options.committee().indexOf(key) !== undefined;
   }
 
   private evaluate(): void {
     if (this.isDone) return;
-    const { ownSeq, committee } = this.options;
-    const numbers = [...this.reported.values()];
+    const { ownSeq, ownKey } = this.options;
+    const committee = this.options.committee();
+    const numbers = committee.keys.flatMap((it) => this.reported.get(bytesToKey(it)) ?? []);
+    if (this.isValidator(ownKey)) numbers.push(ownSeq);
     const higher = numbers.filter((it) => it > ownSeq);
     if (higher.length > committee.f) {
       this.isDone = true;
       const detail = `other validators know ${Math.min(...higher)} batches of this node's lane, but its WAL has only ${ownSeq}`;
       this.result.reject(new NodeError("WAL_LOST", { at: "the WAL", detail }));
-    } else if (numbers.length - higher.length >= committee.quorum - 1) {
+    } else if (numbers.length - higher.length >= committee.quorum) {
       this.isDone = true;
       this.result.resolve();
     }

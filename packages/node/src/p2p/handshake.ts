@@ -44,12 +44,17 @@ export function protocolOf(streamName: StreamName): string {
   return `/touchmark/stream/${streamName}/1`;
 }
 
-/** K-8: lets a dialler that has missed changes of the validator set verify a listener's new key. */
+/** Calls `serve` on another node. */
+export type FetchChanges = (from: Epoch, bytesMax: number) => Promise<Uint8Array>;
+
+/** K-8, N-64: lets a node that has missed changes of the validator set verify a peer's new key. */
 export interface KeyChangeHandler {
   /** The encoded changes of the validator set from this epoch onwards. */
   serve(from: Epoch): Promise<Uint8Array>;
   /** The node at the address of `dialled` has signed its hello with `found`. `fetch` calls its `serve`. */
   examine(dialled: PeerKey, found: PeerKey, fetch: (from: Epoch) => Promise<Uint8Array>): Promise<void>;
+  /** Called before a dialler with an unknown key is rejected. If it proves a change, its next dial can succeed. */
+  examineUnknown(fetch: FetchChanges): Promise<unknown>;
 }
 
 export interface HandshakeHost {
@@ -126,7 +131,8 @@ export class Handshaker {
     peer.outboundHandshake = connection;
     try {
       const localHello = signer.createHello(connection.remotePeer.toString());
-      const [consensus, remoteHello] = await this.exchange(connection, "consensus", localHello, signal);
+      const [consensus, response] = await this.exchange(connection, "consensus", localHello, signal);
+      const remoteHello = await this.serveChanges(consensus, response, signal);
       const result = signer.verifyHello(remoteHello, connection.remotePeer.toString(), () => true);
       if (isRejection(result)) return this.reject(connection, consensus, result.code);
       if (result.kind === "rejected") return this.close(connection, result.code, "them", peer.key);
@@ -148,6 +154,29 @@ export class Handshaker {
       });
     } finally {
       if (peer.outboundHandshake === connection) peer.outboundHandshake = undefined;
+    }
+  }
+
+  /** N-64: a listener may request changes before it responds to the hello. Returns that response. */
+  private async serveChanges(
+    stream: FrameStream,
+    frame: Uint8Array,
+    signal: AbortSignal,
+  ): Promise<Uint8Array> {
+    const request = decode(handshakeMessage, frame);
+    if (isRejection(request) || request.kind !== "changes") return frame;
+    stream.write((await this.host.keyChanges()?.serve(request.from)) ?? encodeRejection("UNKNOWN_KEY"));
+    return await stream.next(HANDSHAKE_BYTES_MAX, signal);
+  }
+
+  private async onUnknownKey(connection: Connection, stream: FrameStream): Promise<void> {
+    try {
+      await this.host.keyChanges()?.examineUnknown((from, bytesMax) => {
+        stream.write(encode(handshakeMessage, { kind: "changes", from }));
+        return stream.next(bytesMax, AbortSignal.timeout(this.host.limits.handshakeMs));
+      });
+    } finally {
+      await this.reject(connection, stream, "UNKNOWN_KEY");
     }
   }
 
@@ -183,6 +212,7 @@ export class Handshaker {
     const remoteHello = await this.readFirstFrame(consensus);
     const id = connection.remotePeer.toString();
     const result = signer.verifyHello(remoteHello, id, (key) => this.host.isAllowed(key));
+    if (isRejection(result) && result.code === "UNKNOWN_KEY") return this.onUnknownKey(connection, consensus);
     if (isRejection(result)) return this.reject(connection, consensus, result.code);
     // Only the dialler starts a handshake, and only once per connection.
     if (result.kind === "rejected" || connection.direction === "outbound" || this.inbound.has(connection)) {
@@ -318,7 +348,7 @@ const handshakeMessage = variant({
   /** `code` is an index into `WIRE_CODES`, which a later release may extend. */
   rejection: [2, { code: integer(0, 0xff) }],
   proof: [3, { signature: binary(SIGNATURE_BYTES) }],
-  /** K-8: sent instead of a proof. */
+  /** K-8, N-64: sent instead of a proof, or before an unknown key is rejected. */
   changes: [4, { from: Epoch.schema }],
 });
 

@@ -74,6 +74,7 @@ function start(dialsValidators = true, connected: readonly number[] = []): void 
     ownKey: keyOf(1),
     view: chain.view,
     configured: () => [2, 6].map((n) => ({ key: keyOf(n), addresses: [BOOTSTRAP] })),
+    laterValidators: () => [],
     transport: {
       admit: (list) => {
         admitted = list;

@@ -1,24 +1,26 @@
-import { isValidatorIndex, type PeerKey } from "@touchmark/consensus";
-import { bytesToKey, equalBytes } from "@touchmark/core";
+import { Committee, type PeerKey } from "@touchmark/consensus";
+import { bytesToKey, compareBytes, Epoch } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { encodeLaneResponse, SigningCheck } from "../../src/membership/signing-check.ts";
 import { keyOf } from "../p2p/nodes.ts";
 
-/** Runs the check for a validator whose WAL has seven batches of its lane, with the given peer responses. */
+/** Runs the check for node 1, whose WAL has seven batches of its lane. The responses are from node 2 onwards. */
 async function outcomeOf(
   responses: readonly (number | "silent" | "nonsense")[],
-  { quorum = 3, f = 1, committeeSize = responses.length } = {},
+  known: readonly number[] = [1, 2, 3, 4],
+  proven = known,
 ) {
-  const indexOf = (key: Uint8Array) => {
-    const at = responses.findIndex((_, i) => equalBytes(key, keyOf(i + 2)));
-    return [at].filter(isValidatorIndex).find((it) => it < committeeSize);
-  };
-  const committee = { quorum, f, indexOf };
+  let validators = known;
   const byPeer = new Map(responses.map((it, i) => [bytesToKey(keyOf(i + 2)), it]));
   const isUp = (peer: PeerKey) => byPeer.get(bytesToKey(peer)) !== "silent";
   const check = new SigningCheck({
     ownSeq: 7,
-    committee,
+    ownKey: keyOf(1),
+    committee: () => new Committee(Epoch.of(0), validators.map(keyOf).sort(compareBytes)),
+    followChanges: () => {
+      validators = proven;
+      return Promise.resolve();
+    },
     isUp,
     request: (peer) => {
       const response = byPeer.get(bytesToKey(peer));
@@ -43,12 +45,12 @@ test("N-64 a validator may sign once a quorum knows no later batch of its lane t
   expect(await outcomeOf([3, 0, "silent"])).toBe("signs");
   expect(await outcomeOf([7, "silent", "silent"])).toBe("waits");
   expect(await outcomeOf([7, "nonsense", "silent"])).toBe("waits");
-  expect(await outcomeOf([], { quorum: 1, f: 0 })).toBe("signs");
+  expect(await outcomeOf([], [1])).toBe("signs");
 });
 
 test("N-64 responses from nodes outside the committee do not count", async () => {
-  expect(await outcomeOf([7, 0, 0, "silent"], { committeeSize: 1 })).toBe("waits");
-  expect(await outcomeOf([9, 9, 7], { committeeSize: 0 })).toBe("waits");
+  expect(await outcomeOf([7, 0, 0, "silent"], [1, 2, 8, 9])).toBe("waits");
+  expect(await outcomeOf([9, 9, 7], [1, 7, 8, 9])).toBe("waits");
 });
 
 test("N-64, S-3 the check fails if f + 1 know a later batch, and f liars cannot decide it either way", async () => {
@@ -56,4 +58,15 @@ test("N-64, S-3 the check fails if f + 1 know a later batch, and f liars cannot 
   expect(await outcomeOf([99, 7, 7])).toBe("signs");
   expect(await outcomeOf([99, 7, "silent"])).toBe("waits");
   expect(await outcomeOf([0, 8, 8])).toBe("WAL_LOST");
+});
+
+test.each([
+  ["signs with a new key's response", ["silent", "silent", 7, 7], [1, 3, 4, 5], "signs"],
+  ["needs only the smaller quorum", [7], [1, 2], "signs"],
+  ["needs the larger quorum", [7, 7], [1, 2, 3, 4, 5], "waits"],
+  ["does not count a retired key", [7, 7], [1, 3, 4, 5], "waits"],
+  ["does not count itself if it was removed", [7, 7], [2, 3, 4, 5], "waits"],
+  ["still detects a stale WAL", [7, 7, 8, 8], [1, 3, 4, 5], "WAL_LOST"],
+] as const)("N-64 a validator that missed a set change %s", async (_, responses, proven, outcome) => {
+  expect(await outcomeOf(responses, [1, 2, 3, 4], proven)).toBe(outcome);
 });

@@ -1,1 +1,2 @@
 export { ConfiguredPeers } from "../../src/membership/configured-peers.ts";
+export { MissedChanges } from "../../src/membership/missed-changes.ts";

@@ -2,8 +2,9 @@ import { once } from "node:events";
 import { Socket } from "node:net";
 import { Worker } from "node:worker_threads";
 import type { Connection } from "@libp2p/interface";
-import { compareBytes, must } from "@touchmark/core";
+import { compareBytes, Epoch, must } from "@touchmark/core";
 import { afterEach, expect, test, vi } from "vitest";
+import type { KeyChangeHandler } from "../../src/p2p/handshake.ts";
 import { type Libp2pNode, makeNode, portOf } from "./libp2p-nodes.ts";
 import { keyOf, numbered, numberOf, pauseMs, signerOf, turns, until } from "./nodes.ts";
 import { makeHello, makeProof, RawPeer, RawStream } from "./raw-peer.ts";
@@ -289,4 +290,20 @@ test("N-620 pings that overlap, as they do while a peer is paused, leave the con
   const streams = await Promise.all(newStream.mock.results.map((it) => it.value));
   await until(() => streams.every((it) => it.status !== "open" || it.writeStatus === "closed"));
   expect(connection.status).toBe("open");
+});
+
+test("N-64 a listener fetches set changes from a dialler with an unknown key, and can then admit it", async () => {
+  const pages: Uint8Array[] = [];
+  const keyChanges = (): KeyChangeHandler => ({
+    serve: (from) => Promise.resolve(numbered(from, 5_000)),
+    examine: () => Promise.resolve(),
+    examineUnknown: async (fetch) => pages.push(await fetch(Epoch.of(7), 5_000)),
+  });
+  const [dialler, listener] = [await started(1, { keyChanges }), await started(2, { keyChanges })];
+  dialler.transport.admit([{ key: keyOf(2), addresses: listener.transport.addresses }]);
+  await until(() => dialler.rejections.length > 0);
+  expect(dialler.rejections).toMatchObject([{ code: "UNKNOWN_KEY", by: "them" }]);
+  expect(pages.map(numberOf)).toContain(7);
+  listener.transport.admit([{ key: keyOf(1), addresses: [] }]);
+  await until(() => areConnected(dialler, listener));
 });

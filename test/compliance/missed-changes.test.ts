@@ -1,0 +1,56 @@
+import { SET_CHANGES_PAGE, setChangesResponse } from "@touchmark/api";
+import type { SetChange } from "@touchmark/consensus";
+import { Epoch, encode } from "@touchmark/core";
+import { expect, test } from "vitest";
+import { CHAIN, changeOf, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
+import { MissedChanges } from "../../packages/node/test/membership/support.ts";
+
+const [OLD, NEW, OTHER] = [validatorsOf(1, 2), validatorsOf(3, 4), validatorsOf(5, 6)];
+
+function start() {
+  let state = { epoch: Epoch.of(0), validators: keysOf(OLD) };
+  const missed = new MissedChanges({
+    trusted: () => ({ chainId: CHAIN.chainId, ...state }),
+    onChange: () => undefined,
+  });
+  const follow = (...changes: readonly SetChange[]) =>
+    missed.follow((from) => {
+      const items = changes.slice(from, from + SET_CHANGES_PAGE);
+      return Promise.resolve(encode(setChangesResponse, { items }));
+    });
+  const execute = (epoch: number, set: typeof OLD) => {
+    state = { epoch: Epoch.of(epoch), validators: keysOf(set) };
+    missed.executed();
+  };
+  return { missed, follow, execute };
+}
+
+test("N-64 a node follows several pages of changes, and keeps the last set until its blocks reach it", async () => {
+  const { missed, follow, execute } = start();
+  const setOf = (epoch: number) => (epoch > SET_CHANGES_PAGE ? NEW : OLD.slice(epoch % 2));
+  const changes = Array.from({ length: SET_CHANGES_PAGE + 1 }, (_, epoch) =>
+    changeOf({ epoch, height: epoch + 1, by: setOf(epoch), next: setOf(epoch + 1) }),
+  );
+  expect(await follow(...changes)).toBe(true);
+  expect(await follow(...changes)).toBe(false);
+  execute(1, setOf(1));
+  expect(missed.committee.keys).toEqual(keysOf(NEW));
+  execute(changes.length, NEW);
+  expect(missed.exist).toBe(false);
+});
+
+test("N-64 a change that the new keys signed themselves is ignored", async () => {
+  const { missed, follow } = start();
+  await follow(changeOf({ epoch: 0, height: 10, by: NEW, next: NEW }));
+  expect(missed.committee.keys).toEqual(keysOf(OLD));
+});
+
+test("N-64 a change by retired keys has no effect once the node has executed their retirement", async () => {
+  const { missed, follow, execute } = start();
+  const forged = changeOf({ epoch: 1_000, height: 10, by: OLD, next: OTHER });
+  await follow(forged);
+  expect(missed.committee.keys).toEqual(keysOf(OTHER));
+  execute(1, NEW);
+  await follow(forged, forged);
+  expect(missed.committee.keys).toEqual(keysOf(NEW));
+});
