@@ -10,7 +10,7 @@ const WEB = "test/e2e/web/**/*.test.ts";
 const SIM = ["packages/simulator/test/**/*.test.ts", "test/sim/**/*.test.ts"];
 const UNIT = [
   "{packages,examples}/*/test/**/*.test.ts",
-  "test/{bench,chaos,compatibility,compliance,fuzz,gates,vectors}/**/*.test.ts",
+  "test/{bench,chaos,compatibility,compliance,fuzz,gates,mutants,vectors}/**/*.test.ts",
 ];
 /** Node loads these files itself. Vite's module runner would slow down every call between two modules. */
 const NATIVE_SOURCES = /\/packages\/(?!web\/).*(?<!\.test)\.ts$/;

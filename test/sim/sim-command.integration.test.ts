@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { scratchDirectory, scratchFile } from "../support/devnet.ts";
-import { mutateOne, sim } from "./run-sim.ts";
+import { sim } from "./run-sim.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 /** Nearly every seed exposes a short quorum. This seed gives a short run, which is quick to shrink. */
@@ -30,15 +30,6 @@ test("a planted fault is reported with a scenario file, which fails only with th
     stderr: expect.stringMatching(/^violation: /),
   });
   expect(sim("--scenario", path).status).toBe(0);
-});
-
-test("sim mutate --list prints one line for each mutant", () => {
-  expect(sim("mutate", "--list", "--count", "3").stdout).toMatch(/^(?:\S+\.ts:\d+ .* => .*\n){3}$/);
-});
-
-test("M-2 sim mutate finds a verifier that accepts a certificate with too few signers", () => {
-  const bug = mutateOne("protocol/verify.ts", "(signers.length < committee.quorum)", "(false)", 500);
-  expect(bug).toMatch(/^found .*verify\.ts:\d+ .*\(message-validity,/);
 });
 
 test("a shipped scenario exposes the forking guide's changed rule", () => {
@@ -76,10 +67,6 @@ test("an invalid argument exits with a usage error that suggests a fix", () => {
     [
       ["--protocol", join(ROOT, "packages/simulator/native/flags.ts")],
       "must export rules, a function createReplica",
-    ],
-    [
-      ["mutate", "--files", "lanes/lane.ts", "--replace", "this", "--with", "that"],
-      "must occur exactly once",
     ],
     [["compare", "--validators", "3"], '--validators must be an integer from 4 to 31, got "3".'],
   ];

@@ -33,8 +33,6 @@ async function runSearch(options: Options, run: SearchOptions): Promise<number> 
 }
 
 export async function sim(args: readonly string[], command: string): Promise<number> {
-  if (args[0] === "mutate")
-    throw new UsageError("sim mutate changes the source code, so it needs a clone of the repository.");
   if (args[0] === "compare") return await compare(args.slice(1));
   if (args[0] === "explore") return await exploreCases(args.slice(1));
   const options = parseOptions(args, command);

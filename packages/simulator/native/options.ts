@@ -9,15 +9,14 @@ import { integerFlag, nameFlag, parseFlags, textFlag, UsageError } from "./flags
 import { loadProtocol } from "./protocol.ts";
 
 export const SEED_MAX = 2 ** 48;
-export const SEEDS_MAX = 100_000_000;
-export const SECONDS_MAX = 30 * 86_400;
+const SEEDS_MAX = 100_000_000;
+const SECONDS_MAX = 30 * 86_400;
 const VALIDATORS_MAX = 31;
 const WINDOW_MAX = 16;
 const JOBS_MAX = 256;
 const SECONDS = 120;
 
 export const HELP = `Usage: sim [flags]
-       sim mutate [flags]  (only in a clone of the repository)
        sim compare [flags]
        sim explore [case ...] [flags]
 
@@ -55,8 +54,6 @@ export interface RunSpec extends Pick<SearchOptions, "adversary" | "validators" 
   readonly protocol: string;
   readonly plantedFault?: string | undefined;
 }
-
-export const DEFAULT_SPEC: RunSpec = { protocol: DEFAULT_PROTOCOL };
 
 export interface Options {
   /** How the user starts this program, for the commands that it suggests. */

@@ -1,6 +1,6 @@
 import { availableParallelism } from "node:os";
 import { inspect } from "node:util";
-import { Worker, type WorkerOptions } from "node:worker_threads";
+import { Worker } from "node:worker_threads";
 import type { RandomRun } from "../src/index.ts";
 import type { RunSpec } from "./options.ts";
 
@@ -9,10 +9,8 @@ const resourceLimits = { maxYoungGenerationSizeMb: 32, maxOldGenerationSizeMb: 2
 /** No run takes this long, unless a replica loops forever. */
 const SILENCE_MAX_MS = 120_000;
 
-export interface SearchRequest {
+interface SearchRequest {
   readonly spec: RunSpec;
-  /** `sim mutate` uses these to load changed code. */
-  readonly workerOptions?: Pick<WorkerOptions, "env">;
   readonly from: number;
   readonly seeds: number;
   readonly seconds: number;
@@ -30,7 +28,7 @@ export class WorkerFailure extends Error {}
 
 /** Searches on worker threads until the seeds or the time are used up. Returns the first run that fails. */
 export async function search(
-  { seeds, jobs, workerOptions, ...request }: SearchRequest,
+  { seeds, jobs, ...request }: SearchRequest,
   onRun: (run: RandomRun) => void,
 ): Promise<RandomRun | undefined> {
   const step = Math.min(jobs ?? availableParallelism(), seeds);
@@ -41,11 +39,7 @@ export async function search(
       end: request.from + seeds,
       step,
     };
-    return new Worker(new URL("./worker.ts", import.meta.url), {
-      ...workerOptions,
-      workerData,
-      resourceLimits,
-    });
+    return new Worker(new URL("./worker.ts", import.meta.url), { workerData, resourceLimits });
   });
   const { promise, resolve, reject } = Promise.withResolvers<RandomRun | undefined>();
   let running = workers.length;

@@ -100,7 +100,6 @@ describe("restart from a checkpoint", () => {
         expect(tried).toContain(kind);
       }
     },
-    60_000,
   );
 
   test("Y-1 a checkpoint whose state was lost is skipped in favour of the previous one", () => {
