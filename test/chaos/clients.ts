@@ -127,10 +127,15 @@ export class Clients {
   }
 
   private async submit(request: Request, transaction: SignedTransaction, options?: SubmitOptions) {
-    const { chain, isUrgent } = request;
+    const { chain } = request;
     const sentAt = Date.now();
-    const spread = isUrgent === true ? this.network.hosts.length : 1;
-    const outcome = await this.submitterFor(request).submit(transaction, { ...options, spread });
+    const finished = new AbortController();
+    const signal = AbortSignal.any([finished.signal, ...(options?.signal ? [options.signal] : [])]);
+    const attempts = this.submittersFor(request).map((it) => it.submit(transaction, { ...options, signal }));
+    // If every attempt fails, the first error is thrown.
+    const outcome = await Promise.any(attempts)
+      .catch(() => Promise.race(attempts))
+      .finally(() => finished.abort());
     const { kind, height } = outcome;
     const txid = bytesToHex(transaction.txid);
     this.network.history.acknowledgements.push({ chain, txid, outcome: kind, height, sentAt });
@@ -138,13 +143,17 @@ export class Clients {
     return outcome;
   }
 
-  /** Starts at a random node, and fails over to the others. */
-  private submitterFor({ chain, signer, isUrgent }: Request): Submitter {
-    const { network, submitters } = this;
-    // A paused node would delay each retry by a request timeout, which would count as recovery time.
-    const nodes = network.nodes(chain).filter((it) => !(isUrgent === true && it.isPaused));
+  /** Starts at a random node, and fails over to the others. An urgent request waits at every node instead. */
+  private submittersFor(request: Request): readonly Submitter[] {
+    const nodes = this.network.nodes(request.chain);
+    if (request.isUrgent === true)
+      return nodes.filter((it) => !it.isPaused).map((it) => this.submitterOf(request, [it]));
     const first = this.random.below(nodes.length);
-    const hosts = [...nodes.slice(first), ...nodes.slice(0, first)];
+    return [this.submitterOf(request, [...nodes.slice(first), ...nodes.slice(0, first)])];
+  }
+
+  private submitterOf({ chain, signer }: Request, hosts: readonly Host[]): Submitter {
+    const { network, submitters } = this;
     const key = [chain === "channel" ? signer : "", ...hosts.map((it) => it.name)].join();
     const [apis, { trusted }] = [hosts.map((it) => network.api(it, signer)), network.genesis[chain]];
     const submitter = submitters.get(key) ?? new Submitter({ apis, trusted, light: NATIVE_CRYPTO });

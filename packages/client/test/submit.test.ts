@@ -1,7 +1,10 @@
+import type { SubmitResponse } from "@touchmark/api";
+import { isValidatorKey } from "@touchmark/consensus";
 import {
   Amount,
   bytesToHex,
   Duration,
+  Epoch,
   ID_BYTES,
   Nanos,
   Prng,
@@ -13,8 +16,9 @@ import {
 import { afterEach, expect, test, vi } from "vitest";
 import { sampleSize } from "../../../test/support/sample-size.ts";
 import { ApiError, isOutcomeUnknown } from "../src/errors.ts";
-import { Api } from "../src/http/api.ts";
+import { Api, type Wait } from "../src/http/api.ts";
 import { keyFromSeed, signerOf } from "../src/keys/keys.ts";
+import type { TrustPoint } from "../src/light/trust-point.ts";
 import { type Outcome, Submitter } from "../src/submission/submit.ts";
 import { op, type SignedTransaction, TransactionBuilder } from "../src/submission/transaction.ts";
 import { FakeLedger, FakeNode } from "./fake-nodes.ts";
@@ -74,7 +78,7 @@ const CONSISTENT_OUTCOMES = ["ok, done once", "expired, never done"];
 test.each(Array.from({ length: sampleSize({ quick: 2, full: 8 }) }, (_, i) => i + 1))(
   "N-83 with faulty nodes, a transaction is signed once and its reported outcome is true (seed %i)",
   async (seed) => {
-    const { prng, ledger, submitter } = await network(seed, 0.5, 3);
+    const { prng, ledger, submitter } = await network(seed, 0.5, 4);
     const { signer, count } = countingSigner(seed);
     const results: { readonly transaction: SignedTransaction; readonly outcome: Outcome }[] = [];
     for (let i = 0; i < 16; i++) {
@@ -82,8 +86,7 @@ test.each(Array.from({ length: sampleSize({ quick: 2, full: 8 }) }, (_, i) => i 
       const now = () => Nanos.of(ledger.horizon);
       const builder = new TransactionBuilder({ chainId: "story-0011223344556677", signer, validFor, now });
       const transaction = builder.build(transfer());
-      const spread = prng.between(1, 3);
-      results.push({ transaction, outcome: await submitter.submit(transaction, { spread }) });
+      results.push({ transaction, outcome: await submitter.submit(transaction) });
     }
     ledger.tick(1_000);
     for (const { transaction, outcome } of results) {
@@ -109,16 +112,71 @@ test("N-83 if no node responds before the timeout, submit fails with OUTCOME_PEN
   });
 });
 
-test("N-83 waiting for received returns as soon as one node has the transaction", async () => {
-  const { ledger, submitter } = await network(9, 0, 3);
-  const now = () => Nanos.of(ledger.horizon);
-  const builder = new TransactionBuilder({
-    chainId: "story-0011223344556677",
-    signer: countingSigner(9).signer,
-    now,
+/** Submits to nodes that respond only when the test says so. */
+function submitToManualNodes(count: number, wait: Wait, trusted?: TrustPoint) {
+  const transaction = new TransactionBuilder({ chainId: "c", signer: countingSigner(1).signer }).build(
+    transfer(),
+  );
+  const asked = new Map<number, AbortSignal | undefined>();
+  const responses = Array.from({ length: count }, () => Promise.withResolvers<SubmitResponse>());
+  const apis = responses.map(({ promise }, node) => {
+    const api = new Api({ url: "http://127.0.0.1:1" });
+    vi.spyOn(api, "submit").mockImplementation((_, { signal }) => {
+      asked.set(node, signal);
+      return promise;
+    });
+    return api;
   });
-  const outcome = await submitter.submit(builder.build(transfer()), { wait: "received", spread: 3 });
-  expect(outcome.kind).toBe("received");
+  const retryTimer = { sleep: () => new Promise<void>(() => undefined), random: () => 0 };
+  const onOutcome = vi.fn();
+  void new Submitter({ apis, trusted, retryTimer }).submit(transaction, { wait }).then(onOutcome);
+  const respond = (node: number, status: "received" | "ok" | "busy") => {
+    if (status === "busy")
+      responses[node]?.reject(new ApiError({ code: "NODE_BUSY", status: 503, title: "", detail: "" }));
+    else responses[node]?.resolve({ txid: transaction.txid, status, height: undefined, failure: undefined });
+    return new Promise((resolve) => setImmediate(resolve));
+  };
+  return { asked, onOutcome, respond };
+}
+
+test.each([
+  [1, 4, 1],
+  [2, 4, 2],
+  [3, 3, 1],
+  [5, 7, 3],
+  [4, 1, 2],
+])(
+  "N-83 a client with %i nodes that knows of %i validators sends to %i before any responds",
+  (count, length, expected) => {
+    const validators = Array.from({ length }, (_, i) => new Uint8Array(32).fill(i)).filter(isValidatorKey);
+    const { asked } = submitToManualNodes(count, "final", { chainId: "c", epoch: Epoch.of(0), validators });
+    expect(asked.size).toBe(expected);
+  },
+);
+
+test.each([0, 1])(
+  "N-83 if node %i is busy, a third node is asked while the other holds the transaction",
+  async (busy) => {
+    const { asked, respond } = submitToManualNodes(4, "final");
+    await respond(busy, "busy");
+    expect(new Set(asked.keys())).toEqual(new Set([0, 1, 2]));
+  },
+);
+
+test("N-83 one node's claim to have received a transaction does not cancel the other request", async () => {
+  const { asked, onOutcome, respond } = submitToManualNodes(4, "received");
+  await respond(0, "received");
+  expect(asked.get(1)?.aborted).toBe(false);
+  expect(onOutcome).not.toHaveBeenCalled();
+  await respond(1, "received");
+  expect(onOutcome).toHaveBeenCalledWith(expect.objectContaining({ kind: "received" }));
+});
+
+test("N-83 a final outcome does not wait for a silent node, and cancels its request", async () => {
+  const { asked, onOutcome, respond } = submitToManualNodes(4, "final");
+  await respond(0, "ok");
+  expect(onOutcome).toHaveBeenCalledWith(expect.objectContaining({ kind: "ok" }));
+  expect(asked.get(1)?.aborted).toBe(true);
 });
 
 /** Each node gives one error to its first 20 requests. The next request ends the submission. */

@@ -1,14 +1,16 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
+import { Submitter } from "@touchmark/client";
 import { bytesToHex, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { FeedClient } from "../../../packages/services/test/api/feed-client.ts";
 import { NODES, TestNetwork } from "../../support/network.ts";
 import { AttackScenario } from "./support/attack-scenario.ts";
 import { OTHER_CHAIN_ID } from "./support/attacker.ts";
-import { launchNetwork } from "./support/fault-network.ts";
+import { launchNetwork, startFollower } from "./support/fault-network.ts";
 import { floodUntilRejected, historyBytes } from "./support/flood.ts";
+import { HOLDING, planAttack } from "./support/front-runner.ts";
 import { expectNoLeaks } from "./support/steady-load.ts";
 import { HOUR_MS, survivesWrongClock, TEN_YEARS_MS } from "./support/wrong-clocks.ts";
 
@@ -20,10 +22,14 @@ const PROPOSALS = /^touchmark_replica_events_total.*kind="proposed"/;
 let network: TestNetwork;
 
 beforeAll(async () => {
-  network = await launchNetwork({
-    validators: NODES,
-    parameters: { dailyBudgetMiB: `${DAILY_BUDGET_MIB}` },
-  });
+  network = await launchNetwork(
+    {
+      validators: NODES,
+      parameters: { dailyBudgetMiB: `${DAILY_BUDGET_MIB}` },
+    },
+    "--p2p-max-followers",
+    "1",
+  );
 });
 
 afterAll(() => TestNetwork.stopAll());
@@ -58,6 +64,21 @@ test("O-1 concurrent payments are finalized in the order of the validators' rece
     // The second timestamp is the earliest that one Byzantine validator cannot choose alone.
     expect(consensusTime).toBeGreaterThanOrEqual(must(timestamps[1], "a second timestamp").timestamp);
     previous = consensusTime;
+  }
+});
+
+test("N-67 a follower's payment is finalized while a validator that acknowledged it still holds it back", async () => {
+  const attacker = 3;
+  const follower = await startFollower(network);
+  onTestFinished(async () => void (await network.kill(follower)));
+  // The follower chooses other validators for each request.
+  while (!network.outputOf(attacker).includes(HOLDING)) {
+    const payment = network.payment(0, 1, 1);
+    planAttack(network.homeOf(attacker), { victim: payment.txid, own: undefined });
+    await new Submitter({ apis: [network.api(follower)] }).submit(payment, { wait: "received" });
+    // The client does not resend, and the attacker never releases the payment.
+    const atValidator = () => network.api(0).transaction(payment.txid);
+    await expect.poll(atValidator, { timeout: 240_000 }).toMatchObject({ status: "ok" });
   }
 });
 

@@ -20,7 +20,6 @@ import {
   checkName,
   parseDuration,
   parseId,
-  parseInteger,
   requiredOption,
   withExample,
   withFlags,
@@ -37,7 +36,6 @@ export interface SubmitFlags {
   readonly chain?: string;
   readonly validFor?: string;
   readonly wait?: Wait;
-  readonly spread?: string;
   readonly once?: string;
   /** Print the signed transaction instead of sending it. */
   readonly signOnly?: boolean;
@@ -66,8 +64,8 @@ export async function send(session: Session, signed: SignedTransaction, flags: S
   await printOutcome(session, await submitter.submit(signed, parseSubmitFlags(session, flags)));
 }
 
-function parseSubmitFlags({ timeoutMs, io }: Session, { wait = "final", spread = "1" }: SubmitFlags) {
-  return { wait, spread: parseInteger("--spread", spread, 1, 32), timeoutMs, signal: io.interrupted };
+function parseSubmitFlags({ timeoutMs, io }: Session, { wait = "final" }: SubmitFlags) {
+  return { wait, timeoutMs, signal: io.interrupted };
 }
 
 /**

@@ -20,7 +20,6 @@ export const SUBMIT_FLAGS: readonly Flag[] = [
   new Option("--wait <until>", "Return when a node has received the transaction, or when it is final")
     .choices(["received", "final"])
     .default("final"),
-  ["--spread <nodes>", "Number of nodes to send to at once", "1"],
 ];
 
 /** The flags of a command that signs and submits an operation. */

@@ -1,12 +1,14 @@
 /**
  * N-83: submits a transaction until its outcome is known. After any failure, the same signed bytes are sent to
- * the next node, so a retry can never execute twice.
+ * the next node, so a retry can never execute twice. Another f nodes get copies at the same time, so that no
+ * node can hold the transaction back and send its own first.
  *
  * N-154: a node that has seen the bytes can pass them on, whatever it responds. With a trust point, the submitter
  * therefore reports only outcomes that are proven, and rejections that it can check by itself.
  */
 
 import type { TransactionStatus } from "@touchmark/api";
+import { faultsTolerated } from "@touchmark/consensus";
 import { bytesToHex, decode, type Height, isRejection, must, type Txid } from "@touchmark/core";
 import { envelopeSchema, REFUSALS, registry } from "@touchmark/state";
 import { ApiError, ClientError, isTrustError } from "../errors.ts";
@@ -37,15 +39,13 @@ export interface Outcome {
 
 export interface SubmitOptions {
   readonly wait?: Wait;
-  /** How many nodes to send to at once. With more nodes, the transaction may be ordered earlier. */
-  readonly spread?: number;
   readonly signal?: AbortSignal;
   /** After this long, throw OUTCOME_PENDING with the txid. */
   readonly timeoutMs?: number;
 }
 
 export interface SubmitterOptions {
-  /** The nodes in order of preference. */
+  /** The nodes in order of preference. To prevent front-running, list those of at least f + 1 operators. */
   readonly apis: readonly Api[];
   /** From `trustGenesis`. Without it, outcomes are not verified. */
   readonly trusted?: TrustPoint | undefined;
@@ -81,6 +81,44 @@ interface Submission {
   readonly signal: AbortSignal;
 }
 
+/** The copies of one transaction. Each node gets at most one, so retries do not multiply the load. */
+class Copies {
+  private readonly transaction: SignedTransaction;
+  private readonly finished = new AbortController();
+  private readonly signal: AbortSignal;
+  private readonly accepted = new Map<Node, Promise<boolean>>();
+
+  constructor({ transaction, signal }: Submission) {
+    this.transaction = transaction;
+    this.signal = AbortSignal.any([signal, this.finished.signal]);
+  }
+
+  /** Sends to the first `count` nodes at once, and replaces each one that fails with the next. Never rejects. */
+  async send(nodes: readonly Node[], count: number): Promise<void> {
+    const remaining = nodes.values();
+    const sendOne = async (): Promise<void> => {
+      for (const node of remaining) if (this.signal.aborted || (await this.sendOnce(node))) return;
+    };
+    await Promise.all(Array.from({ length: count }, sendOne));
+  }
+
+  cancel(): void {
+    this.finished.abort();
+  }
+
+  private sendOnce(node: Node): Promise<boolean> {
+    const { transaction, signal } = this;
+    const isAccepted =
+      this.accepted.get(node) ??
+      node.api.submit(transaction, { wait: "received", signal }).then(
+        () => true,
+        () => false,
+      );
+    this.accepted.set(node, isAccepted);
+    return isAccepted;
+  }
+}
+
 export class Submitter {
   private readonly nodes: readonly Node[];
   private readonly chainId: string | undefined;
@@ -96,7 +134,7 @@ export class Submitter {
 
   async submit(
     transaction: SignedTransaction,
-    { wait = "final", spread = 1, signal, timeoutMs = TIMEOUT_MS }: SubmitOptions = {},
+    { wait = "final", signal, timeoutMs = TIMEOUT_MS }: SubmitOptions = {},
   ): Promise<Outcome> {
     const { chainId, nodes } = this;
     // A malicious node could forward these bytes to the other chain, so it must not see them.
@@ -105,35 +143,59 @@ export class Submitter {
       return rejected(transaction, { code: "WRONG_CHAIN", title });
     }
     const submission = { transaction, wait, signal: withTimeout(signal, timeoutMs) };
-    const width = Math.min(Math.max(1, spread), nodes.length);
+    // Signals are slow in Node, and a single node needs no further one.
+    const copies = nodes.length > 1 ? new Copies(submission) : undefined;
+    try {
+      return await this.tryInTurn(submission, copies);
+    } finally {
+      copies?.cancel();
+    }
+  }
+
+  /** The trusted set may be absent or out of date, so every listed node counts as a possible validator. */
+  private get f(): number {
+    const { nodes } = this;
+    return faultsTolerated(Math.max(nodes.length, nodes[0]?.light?.trusted.validators.length ?? 0));
+  }
+
+  /** One node at a time reports the outcome, so the caller's next read from its preferred node includes it. */
+  private async tryInTurn(submission: Submission, copies: Copies | undefined): Promise<Outcome> {
+    const { nodes } = this;
+    const { transaction, wait, signal } = submission;
+    const f = copies === undefined ? 0 : this.f;
     /** Consecutive failed rounds, and consecutive claims that the bytes can never execute. */
     let [failures, denials] = [0, 0];
     let cause: Error | undefined;
     const overBudget = new Set<Node>();
-    for (let from = 0; !submission.signal.aborted && denials < nodes.length; from += width) {
-      const selected = Array.from({ length: width }, (_, i) =>
-        must(nodes[(from + i) % nodes.length], "node"),
-      );
-      const attempts = await sendToAll(selected, submission);
-      const outcome = attempts.find((it) => isSufficient(it, wait));
-      if (outcome !== undefined) return outcome;
-      const errors = attempts.filter((it) => it instanceof Error);
-      cause = errors.findLast((it) => it.code !== "ABORTED") ?? cause;
+    for (let at = 0; !signal.aborted && denials < nodes.length; at = (at + 1) % nodes.length) {
+      const node = must(nodes[at], "node");
+      const sending = sendTo(node, submission).catch(expectedError);
+      const others = [...nodes.slice(at + 1), ...nodes.slice(0, at)];
+      const copying = copies?.send(others, f);
+      const attempt = await sending;
+      const error = attempt instanceof Error ? attempt : undefined;
+      if (!(attempt instanceof Error) && (wait === "received" || attempt.kind !== "received")) {
+        // "Received" has no proof, so it must not cancel the copies.
+        if (attempt.kind === "received") await copying;
+        return attempt;
+      }
+      // This node may lack the transaction, so another takes its place before the backoff.
+      void copies?.send(others, f + 1);
+      if (error !== undefined && error.code !== "ABORTED") cause = error;
       // A node that responded with "still pending" has not failed, so reset the backoff.
-      failures = errors.length === attempts.length ? failures + 1 : 0;
-      denials = attempts.every(isDenial) ? denials + width : 0;
-      for (const [i, node] of selected.entries())
-        if (isOverBudget(attempts[i])) overBudget.add(node);
-        else overBudget.delete(node);
+      failures = error === undefined ? 0 : failures + 1;
+      denials = isDenial(attempt) ? denials + 1 : 0;
+      if (isOverBudget(attempt)) overBudget.add(node);
+      else overBudget.delete(node);
       // A minority of the nodes cannot end the retries, and every node is tried first.
       if (2 * overBudget.size > nodes.length && failures >= Math.max(OVER_BUDGET_ROUNDS, nodes.length))
         throw await budgetError(must([...overBudget][0], "a node"), submission);
-      if (denials < nodes.length) await this.backOff(submission, failures, errors);
+      if (denials < nodes.length) await this.backOff(submission, failures, error);
     }
     throw new ClientError("OUTCOME_PENDING", bytesToHex(transaction.txid), cause?.message, { cause });
   }
 
-  private backOff({ signal }: Submission, failures: number, [error]: readonly Error[]): Promise<void> {
+  private backOff({ signal }: Submission, failures: number, error: Error | undefined): Promise<void> {
     // Honour Retry-After only if there is no other node to try.
     const retryAfterMs =
       this.nodes.length === 1 && error instanceof ApiError ? error.retryAfterMs : undefined;
@@ -158,7 +220,7 @@ function isDenial(attempt: Attempt): boolean {
   return attempt instanceof ApiError && (!attempt.mayExecute || LASTING_ERRORS.has(attempt.code));
 }
 
-function isOverBudget(attempt: Attempt | undefined): boolean {
+function isOverBudget(attempt: Attempt): boolean {
   return attempt instanceof ApiError && attempt.code === "BUDGET_EXCEEDED";
 }
 
@@ -171,26 +233,8 @@ async function budgetError({ api, light }: Node, { transaction, signal }: Submis
   return new ClientError("BUDGET_EXCEEDED", bytesToHex(transaction.txid), wait);
 }
 
-function isSufficient(attempt: Attempt, wait: Wait): attempt is Outcome {
-  return !(attempt instanceof Error) && (wait === "received" || attempt.kind !== "received");
-}
-
 function rejected({ txid }: SignedTransaction, defect: Defect): Outcome {
   return { kind: "rejected", txid, ...defect, height: undefined, isVerified: true };
-}
-
-/** Sends to all given nodes in parallel, and stops once one delivers the awaited outcome. */
-function sendToAll(nodes: readonly Node[], submission: Submission): Promise<readonly Attempt[]> {
-  // A single request has no others to cancel, and signals are slow in Node.
-  const finished = nodes.length > 1 ? new AbortController() : undefined;
-  const signal = finished ? AbortSignal.any([submission.signal, finished.signal]) : submission.signal;
-  return Promise.all(
-    nodes.map(async (node) => {
-      const attempt = await sendTo(node, { ...submission, signal }).catch(expectedError);
-      if (isSufficient(attempt, submission.wait)) finished?.abort();
-      return attempt;
-    }),
-  );
 }
 
 function expectedError(error: unknown): ApiError | ClientError {

@@ -1,4 +1,4 @@
-import type { Txid } from "@touchmark/core";
+import type { Nanos, Txid } from "@touchmark/core";
 import type { PeerKey } from "../state/io.ts";
 import type { FairQueue } from "./fair-queue.ts";
 import type { Charge, SubmitResult } from "./ports.ts";
@@ -18,6 +18,8 @@ export class Entry<Body> {
   isStored = false;
   /** N-650: set once the sender's storage budget has paid for the transaction. */
   charge: Charge | undefined;
+  /** The expiry time of a verified body that this node has yet to gossip if a client submits it. */
+  gossipUntil: Nanos | undefined;
   /** Identifies the release that is waiting for the WAL, if any. */
   release: object | undefined;
   /** The reason for which the replica declined to sight the transaction. */

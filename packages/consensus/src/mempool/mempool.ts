@@ -122,6 +122,7 @@ export class Mempool<Body> {
       submission.results.push(
         typeof it === "string" ? { status: "rejected", code: it } : this.submitOne(it, submission),
       );
+    this.bundler.flush();
     submission.pending = submission.arrivals.length;
     if (submission.pending === 0) this.respond(submission);
     else {
@@ -135,7 +136,11 @@ export class Mempool<Body> {
     const { txid, bytes } = transaction;
     const key = bytesToKey(txid);
     const known = this.entries.get(key);
-    if (isHeld(known)) return { status: "received", txid };
+    if (known !== undefined && isHeld(known)) {
+      // N-61: a Byzantine validator may have sent the body to this node alone, to delay the others' timestamps.
+      if (!this.orderedKeys.has(key)) this.gossip(known, this.ports.now());
+      return { status: "received", txid };
+    }
     if (known !== undefined && countArrivals(known, isFromClient) >= WAITERS_MAX) return BUSY;
     const denial = known === undefined ? this.ports.budgets.check(transaction.body) : undefined;
     if (denial !== undefined) return denial;
@@ -445,11 +450,18 @@ export class Mempool<Body> {
   }
 
   private accept(entry: Entry<Body>, validUntil: Nanos, timestamp: Nanos): void {
+    entry.gossipUntil = entry.declined === "ORDERED" ? undefined : validUntil;
     if (countArrivals(entry, isFromClient) === 0) return;
-    // S-2 (c): peers need every body in this lane, so gossip it unless its validity period rules that out.
-    const isNeeded = entry.declined !== "ORDERED" && mayBeSighted(validUntil, timestamp, this.params);
-    if (isNeeded) this.bundler.add(entry.body, entry.bytes);
+    this.gossip(entry, timestamp);
     this.setResults(entry, resultOf(entry));
+  }
+
+  /** S-2 (c): peers need every body in this lane, so gossip it unless its validity period rules that out. */
+  private gossip(entry: Entry<Body>, at: Nanos): void {
+    const { gossipUntil } = entry;
+    entry.gossipUntil = undefined;
+    if (gossipUntil !== undefined && mayBeSighted(gossipUntil, at, this.params))
+      this.bundler.add(entry.body, entry.bytes);
   }
 
   private setResults(entry: Entry<Body>, result: SubmitResult): void {

@@ -49,6 +49,11 @@ export type Election = (electorate: Electorate, view: number) => number;
 
 export const roundRobin: Election = ({ n }, view) => view % n;
 
+/** The maximum number of Byzantine validators among `n`. */
+export function faultsTolerated(n: number): number {
+  return Math.floor((n - 1) / 3);
+}
+
 /** The validators of one epoch, with the fault and quorum thresholds for their number. */
 export class Committee {
   readonly epoch: Epoch;
@@ -73,7 +78,7 @@ export class Committee {
     this.keys = keys;
     this.election = election;
     this.n = keys.length;
-    this.f = Math.floor((this.n - 1) / 3);
+    this.f = faultsTolerated(this.n);
     this.quorum = Math.ceil((this.n + this.f + 1) / 2);
     this.indexByKey = new Map(keys.map((key, i) => [bytesToKey(key), toValidatorIndex(i)]));
   }

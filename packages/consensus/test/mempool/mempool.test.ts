@@ -231,3 +231,17 @@ test("N-413 a bundle leaves as soon as its transactions are verified, and has a 
     [105, 1],
   ]);
 });
+
+test("N-61 a client's transaction is gossiped once even if a validator sent it first, unless it is in a block", () => {
+  const rig = new Rig();
+  const [ordered, pending] = [rig.create(1), rig.create(1)];
+  rig.mempool.receiveBundle(EVE, [ordered, pending]);
+  rig.run(5);
+  rig.executeBlock(1);
+  rig.submit([ordered, pending]);
+  rig.submit([pending], "b");
+  rig.run(5);
+  expect(rig.bundles).toEqual([{ at: 5, size: 1 }]);
+  expect(rig.timestamped).toHaveLength(2);
+  expect(rig.charged.get(1)).toBe(2);
+});

@@ -79,6 +79,7 @@ export class Follower {
     this.networkHeight = new NetworkHeight(params, now, () => loop.committees.openEpoch);
     this.forwarder = new Forwarder({
       validators: () => this.validators,
+      f: () => loop.committees.current.f,
       request: (to, name, body, timeoutMs) => transport.request(to, name, body, timeoutMs),
     });
     const check = new TransactionCheck({
@@ -145,9 +146,10 @@ export class Follower {
     return this.networkHeight.estimate({ height, horizon });
   }
 
-  /** N-67, N-425: submits the transactions of this node's clients, by the shortest route. */
+  /** N-67, N-425: submits the transactions of this node's clients. Gossip may reach further validators. */
   submit(bodies: readonly Uint8Array[]): Promise<readonly SubmitResult[]> {
-    const usesGossip = this.validators.length === 0 && this.gossipPeers.length > 0;
+    const usesGossip =
+      this.validators.length <= this.loop.committees.current.f && this.gossipPeers.length > 0;
     return usesGossip ? this.outbox.submit(bodies) : this.forwarder.submit(bodies);
   }
 

@@ -1,5 +1,5 @@
 /**
- * N-425: holds the transactions that a follower has acknowledged without reaching a validator. It stores them
+ * N-425: holds the transactions that a follower has acknowledged without reaching f + 1 validators. It stores them
  * durably, and sends them repeatedly until they are in a block or have expired.
  */
 import { basename, dirname } from "node:path";

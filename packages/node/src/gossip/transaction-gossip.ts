@@ -35,7 +35,7 @@ export interface TransactionGossipOptions {
   readonly check: Pick<TransactionCheck, "verify" | "mayPublish" | "mayRelay">;
   now(): Nanos;
   isInBlock(txid: Txid): boolean;
-  /** N-67: sends transactions to a validator, if one is connected. */
+  /** N-67: sends transactions to f + 1 validators, or to as many as are connected. */
   forward(transactions: readonly Uint8Array[]): void;
 }
 

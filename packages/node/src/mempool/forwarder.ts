@@ -1,5 +1,5 @@
 import { BUNDLE_MAX, type PeerKey, type SubmitResult } from "@touchmark/consensus";
-import { decode, encode, isRejection, list, must, text, txidSchema, variant } from "@touchmark/core";
+import { decode, encode, equalBytes, isRejection, list, text, txidSchema, variant } from "@touchmark/core";
 import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
 import { bundle } from "./ports.ts";
 
@@ -12,6 +12,8 @@ const IN_FLIGHT_MAX = 8;
 const QUEUE_MAX = 10_000;
 const QUEUE_BYTES_MAX = 16 * 1024 * 1024;
 const REQUEST_TIMEOUT_MS = 3_000;
+/** After this long without matching results, further validators are asked. */
+const WIDEN_AFTER_MS = 500;
 const CODE_CHARS_MAX = 64;
 /** The most that the encoding of a bundle adds to each transaction. */
 const LENGTH_PREFIX_BYTES = 5;
@@ -64,12 +66,14 @@ export function splitIntoBundles(transactions: readonly Uint8Array[]): readonly 
 export interface ForwarderOptions {
   /** The connected validators. */
   validators(): readonly PeerKey[];
+  /** The maximum number of Byzantine validators in the current set. */
+  f(): number;
   request(to: PeerKey, name: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array>;
 }
 
 /**
- * N-67: forwards client transactions to a validator, because a follower has no lane in which to record them.
- * Clients get the validator's result, so "received" means durable on that validator.
+ * N-67: forwards client transactions to f + 1 validators at once, because a follower has no lane in which to record
+ * them. A single validator could hold a transaction back and send its own first, or give a false result.
  */
 export class Forwarder {
   private readonly options: ForwarderOptions;
@@ -126,28 +130,73 @@ export class Forwarder {
     return this.queue.splice(0, end < 0 ? this.queue.length : end);
   }
 
-  /** Tries each validator until one responds. Resending is idempotent (L-4). */
   private async forward(batch: readonly QueuedBundle[]): Promise<void> {
     this.inFlight += 1;
     const transactions = batch.flatMap((it) => it.transactions);
     this.queued -= transactions.length;
     for (const { bytes } of batch) this.queuedBytes -= bytes;
-    const body = encode(bundle, transactions);
-    const validators = this.options.validators();
-    this.turn += 1;
-    let results: readonly SubmitResult[] | undefined;
-    for (let i = 0; i < validators.length && results === undefined; i++) {
-      const validator = must(validators[(this.turn + i) % validators.length], "a connected validator");
-      const response = await this.options
-        .request(validator, SUBMIT_REQUEST, body, REQUEST_TIMEOUT_MS)
-        .catch(() => undefined);
-      results = response === undefined ? undefined : decodeResults(response, transactions.length);
-    }
+    const results = await this.collectResults(transactions);
     let next = 0;
-    for (const it of batch) it.resolve(it.transactions.map(() => results?.[next++] ?? BUSY));
+    for (const it of batch) it.resolve(it.transactions.map(() => results[next++] ?? BUSY));
     this.inFlight -= 1;
     this.schedule();
   }
+
+  /** Asks f + 1 validators, and f more if those disagree or are slow. Resending is idempotent (L-4). */
+  private async collectResults(
+    transactions: readonly Uint8Array[],
+  ): Promise<readonly (SubmitResult | undefined)[]> {
+    const [connected, f] = [this.options.validators(), this.options.f()];
+    if (connected.length === 0) return [];
+    const start = this.turn++ % connected.length;
+    const validators = [...connected.slice(start), ...connected.slice(0, start)];
+    const needed = Math.min(f + 1, validators.length);
+    const tallies = transactions.map((bytes): Tally => ({ bytes, results: [], agreed: undefined }));
+    const decided = Promise.withResolvers<void>();
+    const ask = async (count: number): Promise<void> => {
+      const open = tallies.filter((it) => it.agreed === undefined);
+      if (open.length === 0) return;
+      const body = encode(
+        bundle,
+        open.map((it) => it.bytes),
+      );
+      const requests = validators.splice(0, count).map(async (validator) => {
+        const response = await this.options
+          .request(validator, SUBMIT_REQUEST, body, REQUEST_TIMEOUT_MS)
+          .catch(() => undefined);
+        const results = response && decodeResults(response, open.length);
+        for (const [i, tally] of open.entries()) addResult(tally, results?.[i], needed);
+        if (open.every((it) => it.agreed !== undefined)) decided.resolve();
+      });
+      await Promise.all(requests);
+    };
+    const first = ask(needed);
+    const overdue = Promise.withResolvers<void>();
+    const timer = setTimeout(overdue.resolve, WIDEN_AFTER_MS);
+    await Promise.race([first, overdue.promise]);
+    clearTimeout(timer);
+    // Even if f is 0, a validator may be restarting.
+    await Promise.race([decided.promise, Promise.all([first, ask(Math.max(1, f))])]);
+    return tallies.map((it) => it.agreed);
+  }
+}
+
+/** The validators' results for one transaction. */
+interface Tally {
+  readonly bytes: Uint8Array;
+  readonly results: SubmitResult[];
+  agreed: SubmitResult | undefined;
+}
+
+function addResult(tally: Tally, result: SubmitResult | undefined, needed: number): void {
+  if (result === undefined) return;
+  tally.results.push(result);
+  if (tally.results.filter((it) => isSameResult(it, result)).length >= needed) tally.agreed ??= result;
+}
+
+function isSameResult(a: SubmitResult, b: SubmitResult): boolean {
+  if (a.status === "received") return b.status === "received" && equalBytes(a.txid, b.txid);
+  return a.status === "rejected" ? b.status === "rejected" && a.code === b.code : b.status === "busy";
 }
 
 function decodeResults(bytes: Uint8Array, count: number): readonly SubmitResult[] | undefined {

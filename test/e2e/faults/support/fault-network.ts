@@ -36,3 +36,14 @@ export async function launchNetwork(
   await network.mint();
   return network;
 }
+
+/** Starts a follower, and waits until it is connected to every validator. They must accept a follower. */
+export async function startFollower(network: TestNetwork): Promise<number> {
+  const { validators } = network;
+  const follower = await network.addNode(validators);
+  await network.startNodes([follower]);
+  const isConnected = async () => (await network.api(follower).status()).peers === validators.length;
+  await network.until("the follower's connections", isConnected);
+  await network.pay(follower);
+  return follower;
+}

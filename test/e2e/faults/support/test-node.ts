@@ -1,16 +1,18 @@
 /**
- * The node that the fault tests run. It makes a snapshot every few heights, and files in its home switch on two
+ * The node that the fault tests run. It makes a snapshot every few heights, and files in its home switch on three
  * more behaviours:
  *
  * - `witness`: the node appends every signed message that it receives to this file. Each line has the message's
  *   slot, in which a validator may sign only once, and its signature.
  * - `censor`: while the node leads, it ignores the batches that carry the txid in this file.
+ * - `front-run`: see `front-runner.ts`.
  */
 import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Message, Replica } from "@touchmark/consensus";
 import { bytesToHex, must } from "@touchmark/core";
 import { runNodeMain } from "@touchmark/operator";
+import { enableFrontRunning } from "./front-runner.ts";
 import { TEST_PARAMS } from "./test-params.ts";
 
 const HOME = must(process.argv[process.argv.indexOf("--home") + 1], "the flag --home");
@@ -46,6 +48,7 @@ function isCensored(message: Message): boolean {
   return message.batch.sightings.some((it) => bytesToHex(it.txid) === txid);
 }
 
+enableFrontRunning(HOME);
 await runNodeMain({
   params: TEST_PARAMS,
   createReplica(config) {
