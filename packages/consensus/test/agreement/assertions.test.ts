@@ -15,7 +15,7 @@ test("P-1 a second vote of one phase in the same view or an earlier one fails an
   }
 });
 
-test("P-4 a peer's repeated or outdated NEW-VIEW is ignored before it can fail an assertion", () => {
+function createViewChanger() {
   const digest = world.digestOf("genesis");
   const genesis = { digest, time: world.at(0), stateRoot: digest, validators: world.KEYS };
   const signer = world.signerAt(0);
@@ -26,6 +26,11 @@ test("P-4 a peer's repeated or outdated NEW-VIEW is ignored before it can fail a
     { state, open: { add: vi.fn() }, delivery: { adoptFinality: vi.fn() }, voting },
     listener,
   );
+  return { state, listener, views };
+}
+
+test("P-4 a peer's repeated or outdated NEW-VIEW is ignored before it can fail an assertion", () => {
+  const { listener, views } = createViewChanger();
   const newView = { ...world.newView([]), epoch: Epoch.of(0), chosen: [] };
 
   views.onNewView(newView);
@@ -35,4 +40,16 @@ test("P-4 a peer's repeated or outdated NEW-VIEW is ignored before it can fail a
   views.onNewView(newView);
   expect(() => views.accept(newView)).toThrow("P-4");
   expect(listener.entered).toHaveBeenCalledOnce();
+});
+
+test("P-4 a leader signs one NEW-VIEW in each of its views, even if more than a quorum requests them", () => {
+  const { state, views } = createViewChanger();
+  for (const view of [4, 8])
+    for (const by of [1, 2, 3, 0])
+      views.onViewChange({
+        ...world.viewChange(by, view, { finality: undefined, prepared: [] }),
+        epoch: Epoch.min,
+      });
+  const sent = state.out.take().flatMap((it) => (it.kind === "broadcast" ? it.message : []));
+  expect(sent.filter((it) => it.kind === "newView").map((it) => it.view)).toEqual([4, 8]);
 });

@@ -74,3 +74,15 @@ describe("epoch changes", () => {
     }
   });
 });
+
+test("P-6 a former validator follows a slow view change without sending a VIEW-CHANGE", () => {
+  const cluster = new SmallCluster(5, { params: { epochHeights: 6 } });
+  const follower = cluster.at(4);
+  const nextValidators = cluster.nodes.slice(0, 4).map((it) => it.key);
+  cluster.resultAt = (height) => (height === 6 ? { nextValidators } : {});
+  cluster.drops = (_from, _to, it) => (it.kind === "preprepare" || it.kind === "newView") && it.epoch > 0;
+  submitMany(cluster, 7, T0 + 150n * MS, 100n * MS);
+  cluster.run(T0 + 3_000n * MS);
+  expect(eventsOf(follower, "viewChange")).toHaveLength(1);
+  expect(follower.sent.map((it) => it.message.kind)).not.toContain("viewChange");
+});

@@ -40,6 +40,21 @@ describe("attacks on early FINAL votes", () => {
     expect(cluster.nodes.flatMap(finalsOf)).toEqual([]);
   });
 
+  test("P-11, V-2 a leader cannot make a replica execute a proposal that the replica rejects", () => {
+    const executing = new Set<number>();
+    const cluster = oneTransaction((it) => {
+      // The leader ignores the lane of validator 3.
+      it.drops = (from, to, { kind }) => to.index === 0 && (from.index === 3 || kind === "offer");
+      submitMany(it, 8, SENT_AT, 100n * MS);
+      it.speculates = ({ index }) => {
+        if (eventsOf(it.at(3), "rejectedCut").length > 0) executing.add(index);
+        return true;
+      };
+    }, 1_000n * MS);
+    expect(eventsOf(cluster.at(3), "rejectedCut")).not.toEqual([]);
+    expect(executing).not.toContain(3);
+  });
+
   test.each([
     ["another view", core.View.of(1)],
     ["no view", undefined],

@@ -1,6 +1,6 @@
 import * as core from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { OpenChain } from "../../src/agreement/open-chain.ts";
+import { coversBacklog, OpenChain } from "../../src/agreement/open-chain.ts";
 import { Lane, laneCapacity } from "../../src/lanes/lane.ts";
 import { LaneSet } from "../../src/lanes/lane-set.ts";
 import { OrderEngine } from "../../src/order/order-engine.ts";
@@ -112,6 +112,19 @@ describe("open cuts", () => {
     expect(rig.open.evaluate(rig.open.add(other.cut)).kind).toBe("ready");
     rig.open.retain(() => false);
     for (const open of [first, second, other]) expect(rig.open.find(open.digest)).toBe(undefined);
+  });
+
+  test("P-8 a backlog excuses a slow leader only if more than f lanes have it", () => {
+    const rig = new Rig({ laneAheadBatches: 8 });
+    const written = [0, 1, 2, 3].map((lane) => rig.write(lane, [0, 0, 0, 0]));
+    const isExcused = (longLanes: number) => {
+      const tips = written.map((it, lane) => tipOf(core.must(it.at(lane < longLanes ? -1 : 0), "batch")));
+      const open = rig.open.add(rig.cut(100, tips));
+      expect(rig.open.evaluate(open).kind).toBe("ready");
+      return coversBacklog(rig.state, open);
+    };
+    expect(isExcused(1)).toBe(false);
+    expect(isExcused(2)).toBe(true);
   });
 
   test("P-6 a cut is re-evaluated when its missing parent arrives", () => {

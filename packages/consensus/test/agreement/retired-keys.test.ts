@@ -111,6 +111,20 @@ test("M-5, P-7 a certificate of retired keys cannot halt a replica that is repla
   expect(orderOf(victim)).toContain(txid);
 });
 
+test("M-5, E-1 a replica that was slow to end an epoch forgets a height that the retired keys claimed", () => {
+  const cluster = runTo(EPOCH_HEIGHTS - 1);
+  const [victim, faulty] = [cluster.at(2), cluster.at(3)];
+  cluster.execution = (node) => (node === victim ? 100n * MS : 0n);
+  pay(cluster, 30n);
+  const finality = forge(cluster, { ...certificateAt(faulty, 1), height: core.Height.of(1_000_000) });
+  cluster.inject(faulty, victim, { kind: "finality", finality });
+  cluster.crash(faulty);
+  const txid = pay(cluster, 5_000n);
+  expect(orderOf(victim)).toContain(txid);
+  const ping = victim.sent.findLast((it) => it.message.kind === "ping");
+  expect(ping?.message).toMatchObject({ height: EPOCH_HEIGHTS + 1 });
+});
+
 test("M-5, Y-1 a replica does not serve its snapshot with a late certificate of retired keys", () => {
   const params = { window: 2, epochHeights: 3, snapshotEvery: 2 };
   const cluster = runTo(3, withoutSecondCertificate(params));

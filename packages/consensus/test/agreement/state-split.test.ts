@@ -50,6 +50,20 @@ describe("state divergence", () => {
     expect(node.halted).toBe(undefined);
   });
 
+  test("P-3 a replica whose result differs from a certificate halts without signing that result", () => {
+    const cluster = new SmallCluster(4);
+    const node = cluster.at(3);
+    cluster.speculates = (it) => it !== node;
+    cluster.execution = (it) => {
+      cluster.resultAt = () => (it === node ? { stateRoot: OTHER } : {});
+      return it === node ? 50n * MS : 0n;
+    };
+    cluster.submit(T0 + MS, "a");
+    cluster.run(T0 + 500n * MS);
+    expect(node.halted).toContain("after height 1 in stateRoot");
+    expect(node.sent.map((it) => it.message.kind)).not.toContain("final");
+  });
+
   test.each(["digest", "blockHash", "stateRoot", "nextValidatorsHash", "liveHash"] as const)(
     "P-3 f + 1 matching FINALs that differ in %s halt the replica with the height and both roots",
     (field) => {

@@ -451,6 +451,29 @@ describe("complaints", () => {
     expect(rig.complained.length).toBe(0);
   });
 
+  test("P-8 a full block that is proposed as soon as the window opens does not count as slow", () => {
+    const rig = waiting();
+    for (const height of [1, 2]) stall(rig, height);
+    const last = 2 + PARAMS.window;
+    rig.deliver(last, false);
+    rig.complaints.tick();
+    rig.at(20n * LAMBDA).deliver(last);
+    rig.complaints.tick();
+    slow(rig, last + 1, true, 20n * LAMBDA);
+    expect(rig.complained).toEqual([]);
+  });
+
+  test("P-8 the slow heights of the previous view do not count against a new leader", () => {
+    const rig = waiting();
+    for (const height of [1, 2]) stall(rig, height);
+    rig.complaints.enterView();
+    rig.complaints.trackDue([rig.context.state.table.use(txidOf("old"))]);
+    for (const height of [3, 4]) stall(rig, height);
+    expect(rig.complained).toEqual([]);
+    stall(rig, 5);
+    expect(rig.complained).toHaveLength(1);
+  });
+
   test("P-8 a new view resets the due transactions", () => {
     const rig = waiting().at(9n * LAMBDA);
     rig.complaints.enterView();

@@ -150,6 +150,16 @@ test("E-1, trace (p): a joiner's earlier sightings count from its first cut as a
   expect(run(new HandChain(3, { rules: JOINER_LANE_RESET }))).toEqual(["B@21"]);
 });
 
+test("E-1 a joiner's earlier sightings count when it takes another lane's position in a roster of the same size", () => {
+  const chain = new HandChain(1);
+  chain.addBody("A", 900n);
+  chain.deliver({
+    lanes: { "lane 0": { head: 9n }, joiner: { head: 20n, sees: [["A", 10n]], counts: false } },
+  });
+  const lanes = { joiner: { head: 30n }, "next joiner": { head: 30n, counts: false } };
+  expect(chain.block(chain.deliver({ lanes, without: ["lane 0"] }))).toEqual(["A@10"]);
+});
+
 test("E-1 a non-counting lane affects neither timestamps nor the horizon, but S-6 still applies to it", () => {
   const chain = new HandChain(1);
   chain.addBody("A", 900n);
