@@ -158,8 +158,9 @@ export class ReplicaState {
     return this.isReplayingBlocks && this.epochFinality?.nextValidatorsHash !== undefined;
   }
 
-  /** M-5: whether the key is that of a validator or a joiner. */
+  /** M-5: whether the key is that of a validator or a joiner, in an epoch that has not ended. */
   isMember(key: ValidatorKey): boolean {
+    if (this.hasEnded(this.committee.epoch)) return false;
     if (this.committee.indexOf(key) !== undefined) return true;
     return this.joiners.some(({ keys }) => keys.some((it) => equalBytes(it, key)));
   }

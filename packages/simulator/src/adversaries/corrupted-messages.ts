@@ -58,7 +58,7 @@ function changedList(prng: Prng, list: readonly Json[]): Json {
   ]);
 }
 
-function digestToSign(chain: Chain, message: Message): Digest | undefined {
+export function digestToSign(chain: Chain, message: Message): Digest | undefined {
   switch (message.kind) {
     case "preprepare":
     case "prepare":

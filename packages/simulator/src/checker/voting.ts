@@ -302,7 +302,8 @@ class Voter {
 
   /** P-4: a later view's certificate for another cut proves that no quorum shared the COMMIT, which releases it. */
   private omission({ epoch, finality, prepared }: ViewChange): string | undefined {
-    const base = finality?.height ?? 0;
+    const previousEnd = this.log.deliveries.chain.findLast((it) => it.block.epoch < epoch)?.block;
+    const base = (finality ?? previousEnd)?.height ?? 0;
     for (const { message } of this.signed.values()) {
       const vote = message.kind === "commit" && message.epoch === epoch ? this.voteOf(message) : undefined;
       if (vote === undefined || vote.height <= base) continue;

@@ -4,9 +4,16 @@
  * transaction is *due* once the horizon has reached its consensus timestamp.
  */
 
-import { type Committee, DEFAULT_SETTINGS, RULES, type Rules, type WalRecord } from "@touchmark/consensus";
+import {
+  type Committee,
+  DEFAULT_SETTINGS,
+  MessageVerifier,
+  RULES,
+  type Rules,
+  type WalRecord,
+} from "@touchmark/consensus";
 import { FAIR_ORDER, type OrderRules } from "@touchmark/consensus/internal";
-import { Duration, SECOND } from "@touchmark/core";
+import { Duration, type Epoch, SECOND } from "@touchmark/core";
 
 /** O-1: uses the lower median of the available timestamps, which a single Byzantine lane can shift. */
 export const MEDIAN_TIMESTAMP: OrderRules = {
@@ -64,6 +71,7 @@ export interface HostBehaviour {
   readonly recover: (records: readonly WalRecord[]) => readonly WalRecord[];
   /** The number of signatures that the host requires in a certificate. */
   readonly quorum: (committee: Committee) => number;
+  readonly verifier: typeof MessageVerifier;
 }
 
 /** A deliberate bug in exactly one rule. It shows that the checker or a scenario would detect that bug. */
@@ -79,7 +87,15 @@ export const CORRECT_HOST: HostBehaviour = {
   timestampsArrival: true,
   recover: (records) => records,
   quorum: (committee) => committee.quorum,
+  verifier: MessageVerifier,
 };
+
+/** Violates M-5, which requires all certificates in a message to belong to its epoch. */
+class RetiredKeysVerifier extends MessageVerifier {
+  protected override committeeFor(messageEpoch: Epoch | undefined, epoch: Epoch) {
+    return super.committeeFor(epoch < (messageEpoch ?? 0) ? epoch : messageEpoch, epoch);
+  }
+}
 
 /** Violates P-7, which requires the certificates of all heights that are not final to survive a restart. */
 function withHighestCertificate(records: readonly WalRecord[]): readonly WalRecord[] {
@@ -373,6 +389,13 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map<string,
     {
       description: "E-10: a replica restarts from a checkpoint with the default settings",
       hostBehaviour: { recover: withDefaultSettings },
+    },
+  ],
+  [
+    "retired-certificates",
+    {
+      description: "M-5: a message may carry a certificate of an earlier epoch",
+      hostBehaviour: { verifier: RetiredKeysVerifier },
     },
   ],
   [

@@ -6,6 +6,7 @@
 import type { Rules } from "@touchmark/consensus";
 import { assert, must, type Prng } from "@touchmark/core";
 import { ADVERSARIES } from "../adversaries/registry.ts";
+import { withRetiredKeys } from "../adversaries/retired-keys.ts";
 import { type Ending, type Fault, networkFaultToText, type Plan, type Submission } from "../plan/plan.ts";
 import { CORRECT_HOST, type PlantedFault, rulesWith } from "../planted-faults/planted-faults.ts";
 import type { CreateAdversary } from "../world/adversary.ts";
@@ -62,11 +63,12 @@ export class Cluster {
     const { plan, plantedFault } = setup;
     this.plan = plan;
     this.ending = plan;
-    const quorum = plantedFault?.hostBehaviour?.quorum ?? CORRECT_HOST.quorum;
+    const { quorum, verifier } = { ...CORRECT_HOST, ...plantedFault?.hostBehaviour };
     this.world = new World({
       ...plan,
       hosts: plan.hosts.length,
       quorum,
+      verifier,
       rules: rulesWith(plantedFault, setup.rules),
     });
     this.prng = this.world.prng.fork("cluster");
@@ -74,11 +76,12 @@ export class Cluster {
     this.world.accuse = (by, accused) => this.submitExtra([by], "accuser", this.world.keys.indexOf(accused));
     const { createReplica, adversaries = ADVERSARIES } = setup;
     this.hosts = plan.hosts.map((traits, number) => {
-      const createAdversary = traits.adversary === undefined ? undefined : adversaries.get(traits.adversary);
+      const strategy = traits.adversary === undefined ? undefined : adversaries.get(traits.adversary);
       assert(
-        createAdversary !== undefined || traits.adversary === undefined,
+        strategy !== undefined || traits.adversary === undefined,
         `unknown adversary ${traits.adversary} in the plan`,
       );
+      const createAdversary = strategy && withRetiredKeys(strategy);
       return new Host(this.world, number, { traits, createReplica, createAdversary, plantedFault });
     });
     for (const host of this.hosts) this.world.register(host);

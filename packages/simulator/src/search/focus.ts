@@ -16,6 +16,8 @@ export interface Focus {
 const FOCUSED_SHARE = 1 / 3;
 /** The share of the remaining seeds that focus on checkpoints. */
 const CHECKPOINT_SHARE = 1 / 2;
+/** The share of the seeds without another focus that start in a later epoch. */
+const LATER_EPOCH_SHARE = 1 / 3;
 /** Sets of four to six validators all tolerate one fault. */
 const REMAINING_VALIDATORS = 4;
 const EXPIRING = `${SHORT_TTL}, set snapshotEvery 2`;
@@ -44,7 +46,23 @@ export function drawFocus(seed: number, options: RunOptions & Restrictions): Foc
     (name) => options[name] !== undefined && focus.restrictions?.[name] !== undefined,
   );
   const applies = !conflicts && options.protocol.properties.includes(focus.property);
-  return applies && prng.chance(FOCUSED_SHARE) ? focus : drawCheckpointFocus(seed, options);
+  if (applies && prng.chance(FOCUSED_SHARE)) return focus;
+  return drawCheckpointFocus(seed, options) ?? drawLaterEpochFocus(seed, options);
+}
+
+/** M-5: the moves start after the first epoch has ended, when the adversaries hold its keys. */
+function drawLaterEpochFocus(seed: number, options: RunOptions & Restrictions): Focus | undefined {
+  const prng = new Prng(seed).fork("later epoch focus");
+  const applies = options.protocol.hasEpochs && options.epochs !== false && options.settings === undefined;
+  if (!applies || !prng.chance(LATER_EPOCH_SHARE)) return undefined;
+  const removes = options.validators === undefined && prng.chance(0.5);
+  const validators = options.validators ?? REMAINING_VALIDATORS + (removes ? 1 : 0);
+  const settings = removes ? `remove ${REMAINING_VALIDATORS} at height 1` : "suspension at height 1";
+  return {
+    property: "agreement",
+    restrictions: { validators, epochs: false, settings },
+    move: (moves) => moves.inLaterEpoch(),
+  };
 }
 
 /** Y-1: frequent checkpoints and few retained blocks, often with short epochs and a shrinking validator set. */

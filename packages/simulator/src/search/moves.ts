@@ -67,6 +67,7 @@ export class Moves {
       [5, () => this.changeView()],
       [this.twins.length > 0 ? 8 : 1, () => this.partitionEachView()],
       [2, () => this.supersedeCertificate()],
+      [this.states.epochStart > 0 ? 6 : 0, () => this.decideAtOneHost()],
       [2, () => this.fillWindow()],
       [this.params.epochHeights < 100 ? 4 : 0, () => this.changeViewAtEpochEnd()],
       [2, () => this.crash(this.some(this.correct))],
@@ -304,6 +305,26 @@ export class Moves {
     if (this.prng.chance(0.3)) yield* this.crash(this.some(this.correct));
     yield `release final finality to ${this.some(hosts).join(" ")}`;
     yield* this.pause();
+  }
+
+  /** E-1: produces blocks until the first epoch has ended, and then makes any moves. */
+  *inLaterEpoch(): Statements {
+    const { prng, run } = this;
+    for (let i = 0; i < 2 * (this.params.window + 2) && run.cluster.newestState.epoch === 0; i++)
+      yield `submit A to ${prng.pick(this.correct)}, wait until final of height ${run.cluster.newestState.height + 1} is sent within 2 s, run 50 ms`;
+    for (let count = prng.between(1, 2); count > 0; count--)
+      yield* prng.chance(0.5) ? this.decideAtOneHost() : prng.pick(this.all(false))();
+  }
+
+  /** P-4: one host alone delivers a block, and the others change the view without it. */
+  private *decideAtOneHost(): Statements {
+    const { view } = this.states;
+    const host = this.prng.pick(this.correct);
+    const others = this.others([host]).join(" ");
+    yield `drop commit final of view ${view} to ${others}`;
+    yield `drop committed finality block viewChange newView from ${host} to ${others}`;
+    yield* this.load(3, 200);
+    yield "wait until newView is signed within 9 s, run 300 ms";
   }
 
   /** Y-1: one host misses so many heights that it needs blocks or a snapshot. */

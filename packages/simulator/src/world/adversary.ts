@@ -9,9 +9,24 @@ import type {
   Params,
   ValidatorKey,
 } from "@touchmark/consensus";
-import type { Nanos, Prng } from "@touchmark/core";
+import type { Epoch, Nanos, Prng } from "@touchmark/core";
 import type { SimTime } from "./time.ts";
 import type { SimTransaction, TransactionRegistry } from "./transactions.ts";
+
+/**
+ * M-5: an adversary may sign for an ended epoch with all of its keys, as if every epoch had other validators.
+ * Each ended epoch therefore has a retired quorum.
+ */
+interface RetiredKeys {
+  readonly prng: Prng;
+  /** The committees of the ended epochs, oldest first. */
+  committees(): readonly Committee[];
+  /** Whether the key is missing from the committee that follows them. */
+  hasLeft(key: ValidatorKey): boolean;
+  signerOf(key: ValidatorKey): DigestSigner;
+  /** Reaches only correct hosts that have passed the end of the epoch. Nothing can protect the others. */
+  send(to: readonly ValidatorKey[], forgery: Message, epoch: Epoch): void;
+}
 
 /** The capabilities of an adversary: its own key, its host's links and what it shares with colluders. */
 export interface AdversaryContext {
@@ -21,6 +36,7 @@ export interface AdversaryContext {
   readonly key: ValidatorKey;
   readonly signer: DigestSigner;
   readonly prng: Prng;
+  readonly retired: RetiredKeys;
   readonly pool: TransactionRegistry;
   /** 0, or 1 for a twin (a second host that runs the same key). */
   readonly twinIndex: number;

@@ -97,6 +97,9 @@ export class Host implements Endpoint {
   private readonly freshSignatures = new WeakSet<Uint8Array>();
   private delivered = 0;
   private final = 0;
+  /** M-5: the number of epochs whose end is on this host's disk. */
+  private endedEpochs = 0;
+  private adoptedHeight = 0;
 
   constructor(world: World, number: number, setup: HostSetup) {
     const { traits, plantedFault } = setup;
@@ -162,6 +165,8 @@ export class Host implements Endpoint {
     const records = this.recoverWal(this.disk.read());
     const { height: stateHeight, executed } = this.executor.newest;
     const recovered = { records, stateHeight, admission: executed.admission, observeOnly: this.lostWal };
+    // Y-1: a host that has lost the state of an adopted snapshot returns to its earlier epoch.
+    if (stateHeight < this.adoptedHeight) this.endedEpochs = 0;
     this.bodies.restore(startingPoint(recovered).records, stateHeight);
     const own = { chain, params, genesis, signer: this.recordingSigner() };
     const config: ReplicaConfig = this.setup.traits.archives === true ? { ...own, archives: true } : own;
@@ -188,6 +193,7 @@ export class Host implements Endpoint {
   loseWal(keptRecords: number): void {
     if (this.status !== "down") return;
     this.lostWal = true;
+    this.endedEpochs = 0;
     this.disk.wipe(keptRecords);
     this.executor.wipe();
   }
@@ -221,6 +227,13 @@ export class Host implements Endpoint {
       from === this || this.replica?.screen === undefined ? verified : this.replica.screen(verified);
     if (needed !== undefined)
       this.step({ kind: "message", now: this.time, from: from.key, message: ownMessage(needed) });
+  }
+
+  /** M-5: the checker does not see the message, so it reports any vote that depends on it as unjustified. */
+  receiveForgery(from: Endpoint, forgery: Message, epoch: Epoch): void {
+    if (!this.isCorrect || epoch >= this.endedEpochs) return;
+    const message = this.world.verification.verifyCached(forgery, this.committees.known);
+    if (!isRejection(message)) this.step({ kind: "message", now: this.time, from: from.key, message });
   }
 
   /** Receives a transaction from a client. */
@@ -366,6 +379,8 @@ export class Host implements Endpoint {
   private adopt(finality: FinalityCertificate): void {
     const { events } = this.world;
     const { height } = finality;
+    this.adoptedHeight = Math.max(this.adoptedHeight, height);
+    this.passEpochs(finality);
     this.delivered = Math.max(this.delivered, height);
     this.final = Math.max(this.final, height);
     events.emit({ at: events.at, host: this.number, kind: "adopted", height });
@@ -406,6 +421,11 @@ export class Host implements Endpoint {
     const { events } = this.world;
     this.final = Math.max(this.final, height);
     events.emit({ at: events.at, host: this.number, kind: "final", height, finality });
+    this.passEpochs(finality);
+  }
+
+  private passEpochs({ epoch, nextValidatorsHash }: FinalityCertificate): void {
+    this.endedEpochs = Math.max(this.endedEpochs, nextValidatorsHash === undefined ? epoch : epoch + 1);
   }
 
   private observe({ event: replicaEvent }: Extract<Effect, { readonly kind: "observe" }>): void {
@@ -481,9 +501,32 @@ export class Host implements Endpoint {
     };
   }
 
+  private reportAttack(description: string): void {
+    const { events } = this.world;
+    const adversary = this.setup.traits.adversary ?? "";
+    events.emit({ at: events.at, host: this.number, kind: "attack", adversary, description });
+  }
+
+  private retiredKeys(): AdversaryContext["retired"] {
+    const { world } = this;
+    const { known } = this.committees;
+    return {
+      prng: world.forgeryPrng,
+      committees: () => Array.from({ length: this.endedEpochs }, (_, it) => known.get(it) ?? []).flat(),
+      hasLeft: (key) => known.get(this.endedEpochs)?.keys.every((it) => !equalBytes(it, key)) === true,
+      signerOf: (key) => world.signerOf(key),
+      send: (keys, forgery, epoch) => {
+        this.reportAttack(`forged a ${forgery.kind} with the keys of epoch ${epoch}`);
+        for (const to of keys.flatMap((it) => world.endpointsOf(it))) {
+          const receive = () => to.receiveForgery(this, forgery, epoch);
+          world.network.send(this.number, to.number, forgery.kind, receive, forgery);
+        }
+      },
+    };
+  }
+
   private adversaryContext(): AdversaryContext {
     const { world, committees } = this;
-    const { events } = world;
     return {
       chain: world.chain,
       params: world.params,
@@ -500,10 +543,8 @@ export class Host implements Endpoint {
         world.createColluderTransaction(this.prng, sender, validUntil, bytes),
       committee: () => committees.committee,
       peers: () => committees.others,
-      reportAttack: (act) => {
-        const adversary = this.setup.traits.adversary ?? "";
-        events.emit({ at: events.at, host: this.number, kind: "attack", adversary, description: act });
-      },
+      reportAttack: (act) => this.reportAttack(act),
+      retired: this.retiredKeys(),
       later: (delay, effects) => {
         this.after(delay, () => {
           for (const effect of effects) this.perform(effect);

@@ -6,7 +6,7 @@ import {
   findElectionDefect,
   type Genesis,
   type Message,
-  MessageVerifier,
+  type MessageVerifier,
   message as messageSchema,
   type Params,
   type Rules,
@@ -61,13 +61,13 @@ class VerificationCache {
   private committeesUsed = new Map<Epoch, Committee | undefined>();
   private readonly rejectionCounts = new Map<string, number>();
 
-  constructor(chain: Chain, signatures: SignatureVerifier) {
+  constructor(chain: Chain, signatures: SignatureVerifier, Verifier: typeof MessageVerifier) {
     const committeeOf = (epoch: Epoch): Committee | undefined => {
       const committee = this.known.get(epoch);
       this.committeesUsed.set(epoch, committee);
       return committee;
     };
-    this.verifier = new MessageVerifier(chain, committeeOf, signatures);
+    this.verifier = new Verifier(chain, committeeOf, signatures);
   }
 
   /** The number of rejected messages, by code. */
@@ -103,6 +103,7 @@ export interface Endpoint {
   readonly number: number;
   readonly key: ValidatorKey;
   receive(from: Endpoint, message: Message): void;
+  receiveForgery(from: Endpoint, message: Message, epoch: Epoch): void;
   receiveBody(from: Endpoint, transaction: SimTransaction, origin: BodyOrigin): void;
   onBodyRequest(by: Endpoint, transaction: SimTransaction): void;
 }
@@ -139,6 +140,7 @@ export interface WorldSetup {
   readonly encodes: boolean;
   /** The number of signatures that a certificate needs. A planted fault can lower it. */
   readonly quorum: (committee: Committee) => number;
+  readonly verifier: typeof MessageVerifier;
 }
 
 /** A committee with an overridden quorum size, for planted faults. */
@@ -169,7 +171,9 @@ export class World {
   readonly keys: readonly ValidatorKey[];
   readonly network: Network;
   readonly events: EventBus;
-  readonly verification = new VerificationCache(this.chain, this.signatures);
+  readonly verification: VerificationCache;
+  /** Separate from `prng`, so that forgeries do not shift the other draws of a run. */
+  readonly forgeryPrng: Prng;
   readonly ledger: ModelLedger;
   readonly failures: Failure[] = [];
   readonly colluders = new Set<ValidatorKey>();
@@ -188,6 +192,8 @@ export class World {
 
   constructor(setup: WorldSetup) {
     this.prng = new Prng(setup.seed);
+    this.forgeryPrng = new Prng(setup.seed).fork("forgeries");
+    this.verification = new VerificationCache(this.chain, this.signatures, setup.verifier);
     this.params = setup.params;
     this.rules = setup.rules;
     this.encodes = setup.encodes;

@@ -21,6 +21,7 @@ test("C-2, O-1 a real replica follows 10 traces of order.qnt", async () => {
 
 test.each([
   ["S-7", "clock.qnt", 30],
+  ["M-5", "epochs.qnt", 80],
   ["K-4", "recovery.qnt", 120],
 ])("%s the invariant of %s holds in 30 traces", async (_, name, steps) => {
   expect((await simulate(name, { seed: 1, traces: 30, steps })).isSafe).toBe(true);
@@ -29,6 +30,7 @@ test.each([
 test.each([
   ["P-4", "agreement.qnt", EVENTFUL_SEED, 150, [" and r.followsChoice(p)", ""]],
   ["P-11", "agreement.qnt", 1, 150, ["r.finals).map(p => p.cut)", "r.finals.map(p => p.cut))"]],
+  ["M-5", "epochs.qnt", 1, 80, ["v.final.union(v.lock).forall", "v.lock.forall"]],
   ["S-7", "clock.qnt", 1, 30, ["    isConfirmed.get(v),\n", ""]],
   ["K-4", "recovery.qnt", 1, 120, [" and isUnlocked(vote)", ""]],
 ] as const)("%s an invariant of %s fails without the rule", async (_, name, seed, steps, change) => {
