@@ -16,6 +16,8 @@ interface CachedEntry extends StoredEntry {
 
 /** The entries of one keyspace. */
 class Table {
+  /** The checks that have read this table. */
+  readonly readers = new Set<string>();
   readonly entries = new Map<string, CachedEntry>();
   /** Sorted by key bytes. Cleared by a write. */
   sorted: readonly CachedEntry[] | undefined;
@@ -46,13 +48,36 @@ class Table {
 export class DecodedStore extends MemoryStore {
   readonly view: StateView = { get: (space, key) => this.find(space, key) };
   private readonly tables = new Map<number, Table>();
+  private readonly passed = new Set<string>();
+  /** The name of the check that is running. */
+  private checking: string | undefined;
 
   private table(number: number): Table {
-    const known = this.tables.get(number);
-    if (known !== undefined) return known;
-    const created = new Table();
-    this.tables.set(number, created);
-    return created;
+    let table = this.tables.get(number);
+    if (table === undefined) {
+      table = new Table();
+      this.tables.set(number, table);
+    }
+    if (this.checking !== undefined) table.readers.add(this.checking);
+    return table;
+  }
+
+  /** Skips a check that has passed, until a keyspace that it read changes. It must depend only on this store. */
+  check(name: string, violations: () => readonly string[]): readonly string[] {
+    if (this.passed.has(name)) return [];
+    this.checking = name;
+    try {
+      const found = violations();
+      if (found.length === 0) this.passed.add(name);
+      return found;
+    } finally {
+      this.checking = undefined;
+    }
+  }
+
+  override get(key: Uint8Array): Uint8Array | undefined {
+    if (this.checking !== undefined) this.table(numberOfKey(key));
+    return super.get(key);
   }
 
   /** The copy shares the entries, which are immutable. */
@@ -73,7 +98,8 @@ export class DecodedStore extends MemoryStore {
   }
 
   override entries(number: number, from?: Uint8Array): Iterable<StoredEntry> {
-    return from === undefined ? this.table(number).inOrder : super.entries(number, from);
+    const table = this.table(number);
+    return from === undefined ? table.inOrder : super.entries(number, from);
   }
 
   /** All decoded entries of a keyspace, sorted by key bytes. */
@@ -89,6 +115,7 @@ export class DecodedStore extends MemoryStore {
       const table = this.table(numberOfKey(key));
       if (value === undefined) table.entries.delete(bytesToKey(key));
       else table.entries.set(bytesToKey(key), { key, value });
+      for (const name of table.readers) this.passed.delete(name);
       table.sorted = undefined;
       table.decoded = undefined;
     }

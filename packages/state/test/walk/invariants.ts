@@ -70,37 +70,44 @@ export function violationsNamed(invariant: string, details: readonly string[]): 
   return details.map((detail) => ({ invariant, detail }));
 }
 
+type Invariant = (store: DecodedStore, registry: Registry) => readonly string[];
+
+const INVARIANTS: Readonly<Record<string, Invariant>> = {
+  money: moneyViolations,
+  materials: materialViolations,
+  pieces: pieceViolations,
+  shipments: shipmentViolations,
+  remanufacture: remanufactureViolations,
+  designs: designViolations,
+  certification: certificationViolations,
+  files: fileViolations,
+  orders: orderViolations,
+  rfqs: rfqViolations,
+  rewards: rewardViolations,
+  finance: financeViolations,
+  bills: billViolations,
+  seals: sealViolations,
+  contracts: contractViolations,
+  recalls: recallViolations,
+  identity: identityViolations,
+  fabrication: fabricationViolations,
+  units: unitViolations,
+  gtins: gtinViolations,
+  reviews: reviewViolations,
+  meters: meterViolations,
+  projections: projectionViolations,
+  governance: governanceViolations,
+  channels: channelViolations,
+  timers: timerViolations,
+  counters: counterViolations,
+};
+
 /** Checks all invariants that depend only on the current state. */
 export function violationsOf(store: DecodedStore, registry: Registry): readonly Violation[] {
-  return [
-    ...violationsNamed("money", moneyViolations(store)),
-    ...violationsNamed("materials", materialViolations(store)),
-    ...violationsNamed("pieces", pieceViolations(store)),
-    ...violationsNamed("shipments", shipmentViolations(store)),
-    ...violationsNamed("remanufacture", remanufactureViolations(store)),
-    ...violationsNamed("designs", designViolations(store)),
-    ...violationsNamed("certification", certificationViolations(store)),
-    ...violationsNamed("files", fileViolations(store)),
-    ...violationsNamed("orders", orderViolations(store)),
-    ...violationsNamed("rfqs", rfqViolations(store)),
-    ...violationsNamed("rewards", rewardViolations(store)),
-    ...violationsNamed("finance", financeViolations(store)),
-    ...violationsNamed("bills", billViolations(store)),
-    ...violationsNamed("seals", sealViolations(store)),
-    ...violationsNamed("contracts", contractViolations(store)),
-    ...violationsNamed("recalls", recallViolations(store)),
-    ...violationsNamed("identity", identityViolations(store, registry)),
-    ...violationsNamed("fabrication", fabricationViolations(store)),
-    ...violationsNamed("units", unitViolations(store)),
-    ...violationsNamed("gtins", gtinViolations(store)),
-    ...violationsNamed("reviews", reviewViolations(store)),
-    ...violationsNamed("meters", meterViolations(store)),
-    ...violationsNamed("projections", projectionViolations(store)),
-    ...violationsNamed("governance", governanceViolations(store)),
-    ...violationsNamed("channels", channelViolations(store)),
-    ...violationsNamed("timers", timerViolations(store, registry)),
-    ...violationsNamed("counters", counterViolations(store)),
-  ];
+  return Object.entries(INVARIANTS).flatMap(([name, invariant]) => {
+    const details = store.check(name, () => invariant(store, registry));
+    return violationsNamed(name, details);
+  });
 }
 
 class Tally {
