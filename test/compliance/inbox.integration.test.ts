@@ -298,5 +298,5 @@ test("the client rejects an item whose record is not an id", () => {
   const item = { action: "order.ship", name: undefined, deadline: undefined, otherwise: "Nothing." };
   const isRejected = (record: string) =>
     isRejection(validate(inboxResponse, { items: [{ ...item, record }], isComplete: true }));
-  expect(["ordr1abcd", "ordr1a;reboot"].map(isRejected)).toEqual([false, true]);
+  expect(["ordr1abcd", "ordr1a;reboot"].filter(isRejected)).toEqual(["ordr1a;reboot"]);
 });

@@ -16,7 +16,7 @@ test("N-557 a machine reads its owner's and listed bills only while it has a job
     const machine = { id, owner: it.ledger.id("Mia"), state };
     return machineCanRead(machine, bills, version, state.get(bills, version));
   };
-  expect([own, it.wheel, rivals].map(canRead)).toEqual([true, true, false]);
+  expect([own, it.wheel, rivals].filter(canRead)).toEqual([own, it.wheel]);
   it.send("Mia", { kind: "job.abort", job });
-  expect([own, it.wheel, rivals].map(canRead)).toEqual([false, false, false]);
+  expect([own, it.wheel, rivals].filter(canRead)).toEqual([]);
 });

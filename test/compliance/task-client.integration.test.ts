@@ -53,7 +53,8 @@ test("a resumed run keeps its secrets and repeats no step, and a finished one st
   expect(node.balance).toBe(before + 11);
   await payTwice(connect({ confirm }), node, () => 10);
   expect(node.balance).toBe(before + 22);
-  expect([titles[1] === titles[0], titles[2] === titles[0]]).toEqual([true, false]);
+  expect(titles[1]).toBe(titles[0]);
+  expect(titles[2]).not.toBe(titles[0]);
 });
 
 test("an attempt that fails before its first step does not forget the steps of an earlier one", async () => {

@@ -210,7 +210,9 @@ test("W-10 an id follows from the signed transaction, and not from its txid", ()
   if (receipt.kind !== "transaction") throw new Error("expected the receipt of a transaction");
   const exists = (seed: Digest) =>
     ledger.view.get(orders, deriveId(hasher, "ordr", seed, 0, 0)) !== undefined;
-  expect([receipt.txid, idSeed(receipt.txid, signature)].map(exists)).toEqual([false, true]);
+  expect([receipt.txid, idSeed(receipt.txid, signature)].filter(exists)).toEqual([
+    idSeed(receipt.txid, signature),
+  ]);
 });
 
 function readersOf<K, V>(ledger: Ledger, space: Keyspace<K, V>, key: K): readonly string[] {

@@ -75,5 +75,6 @@ test("old bundles are removed unless a running process uses them", () => {
   for (const directory of [used, unused]) utimesSync(directory, 0, 0);
   write(SOURCE, "three");
   currentBundles(root);
-  expect([existsSync(used), existsSync(unused)]).toEqual([true, false]);
+  expect(used).toSatisfy(existsSync);
+  expect(unused).not.toSatisfy(existsSync);
 });

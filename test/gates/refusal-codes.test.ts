@@ -167,9 +167,8 @@ test("L-6 a code planted in a shared function is found for the operations and ti
   }));
   const found = undeclared(tree);
   expect(found.get("pay.void NOT_FROZEN")).toBe("refundHold > releaseHold");
-  expect(["order.windowEnds", "pay.transfer"].map((it) => found.has(`${it} NOT_FROZEN`))).toEqual([
-    true,
-    false,
+  expect(["order.windowEnds", "pay.transfer"].filter((it) => found.has(`${it} NOT_FROZEN`))).toEqual([
+    "order.windowEnds",
   ]);
 });
 

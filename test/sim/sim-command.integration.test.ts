@@ -90,5 +90,6 @@ test("sim compare measures every protocol on both networks under both leaders, a
   const unfair = rows.filter((it) => it.unfair > 0).map((it) => it.protocol);
   expect(new Set(unfair)).toEqual(new Set(["leader-ordered", "tendermint"]));
   const page = readFileSync(out, "utf8");
-  expect([page.match(/<figure>/g)?.length, page.includes("NaN")]).toEqual([10, false]);
+  expect(page.match(/<figure>/g)?.length).toBe(10);
+  expect(page).not.toContain("NaN");
 });

@@ -88,7 +88,8 @@ test("N-145 genesis new creates a private secret file unless the chain is public
   expect((await create("two.json", "--name", "m3")).err).toContain("Use 3 to 32 lowercase letters");
   const second = await create("two.json", "--public", "--domains", "finance", "--domains", "channels");
   expect(second.out).toMatch(/Optional domains: (?=.*finance)(?=.*channels)/);
-  expect([await isPublic("one.json"), await isPublic("two.json")]).toEqual([false, true]);
+  expect(await isPublic("one.json")).toBe(false);
+  expect(await isPublic("two.json")).toBe(true);
   expect(existsSync(at("two.secret"))).toBe(false);
   rmSync(at("one.json"));
   expect(await create("one.json")).toMatchObject({ code: EXIT.usage });

@@ -38,7 +38,8 @@ test("every command that a guide, an error or a help text mentions exists", () =
   );
   expect(texts.length).toBeGreaterThan(500);
   expect(unknown).toEqual([]);
-  expect([exists(["order", "sail"]), exists(["order", "ship", "hub"])]).toEqual([false, true]);
+  expect(exists(["order", "sail"])).toBe(false);
+  expect(exists(["order", "ship", "hub"])).toBe(true);
 });
 
 test("every task or command that the SDK suggests exists", () => {

@@ -61,7 +61,7 @@ test("N-515 installing moves the node but not the user's keys, and a second run 
   const host = new FakeHost();
   host.install();
   expect(host.homes).toEqual([host.target]);
-  expect([host.source, host.target].map((it) => existsSync(join(it, "keys")))).toEqual([true, false]);
+  expect([host.source, host.target].filter((it) => existsSync(join(it, "keys")))).toEqual([host.source]);
   expect(statSync(join(host.root, NODE.credential)).mode & 0o777).toBe(0o600);
   expect(host.calls.slice(-2)).toEqual(["systemctl enable touchmark", "systemctl restart touchmark"]);
   host.install();

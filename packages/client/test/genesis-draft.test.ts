@@ -56,7 +56,7 @@ function codeOf(draft: GenesisDraft): string {
 
 test("N-120 four organisations build a genesis by passing one file around", () => {
   const draft = completeDraft();
-  expect(draft.signatures.every((it) => it.state === "signed")).toBe(true);
+  for (const it of draft.signatures) expect(it.state).toBe("signed");
   expect(codeOf(draft)).toMatch(/^mint-[0-9a-f]{16}$/);
   // The finished draft is a valid genesis file.
   expect(trustGenesis(draft.json)).toMatchObject({ chainId: codeOf(draft), epoch: 0 });

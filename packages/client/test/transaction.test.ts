@@ -43,7 +43,7 @@ test("N-82 at strictly increases within a process, across signers and small cloc
   const ats = Array.from({ length: 20 }, (_, i) =>
     atOf(builders[i % 2]?.build(pay).bytes ?? new Uint8Array()),
   );
-  for (const [i, at] of ats.entries()) expect(at > (ats[i - 1] ?? 0n)).toBe(true);
+  for (const [i, at] of ats.entries()) expect(at).toBeGreaterThan(ats[i - 1] ?? 0n);
 });
 
 test("N-82 at follows a clock that was an hour ahead and has been corrected", () => {

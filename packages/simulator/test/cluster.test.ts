@@ -111,7 +111,7 @@ describe("the leader-ordered PBFT baseline", () => {
     for (let seed = 100; seed < 100 + sampleSize({ quick: 12, full: 200 }); seed++) {
       const { violations, counts } = runSeed(seed, { protocol });
       expect([seed, violations]).toEqual([seed, []]);
-      expect([seed, counts.heights >= 2]).toEqual([seed, true]);
+      expect(counts.heights, `seed ${seed}`).toBeGreaterThanOrEqual(2);
     }
   });
 });

@@ -42,8 +42,10 @@ describe("a Byzantine leader that tries to reverse concurrent transactions", () 
 test("with 10 ms between validators, latency and traffic match each protocol's design", () => {
   const [touchmark, baseline] = [measure(TOUCHMARK, 4).honest, measure(BASELINE, 4).honest];
   // Finality takes at least 5 message delays. Jitter and the other transaction of a pair add some.
-  expect([touchmark.latencyMs > 50, touchmark.latencyMs < 90]).toEqual([true, true]);
-  expect([baseline.latencyMs > 50, baseline.latencyMs < 90]).toEqual([true, true]);
+  expect(touchmark.latencyMs).toBeGreaterThan(50);
+  expect(touchmark.latencyMs).toBeLessThan(90);
+  expect(baseline.latencyMs).toBeGreaterThan(50);
+  expect(baseline.latencyMs).toBeLessThan(90);
   // A block takes three phases of 12 votes, and holds one or both transactions of a pair.
   expect(baseline.messages).toBeGreaterThan(18);
   expect(touchmark.messages).toBeGreaterThan(baseline.messages);

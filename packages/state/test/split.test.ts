@@ -39,7 +39,8 @@ test("L-21 the parts add up to the amount and each is within one unit of its exa
       for (const [i, part] of parts.entries()) {
         // Checks |part − amount × weight / total| < 1 without dividing.
         const error = BigInt(part) * total - BigInt(amount) * BigInt(shares[i] ?? 0);
-        expect(error > -total && error < total).toBe(true);
+        expect(error).toBeGreaterThan(-total);
+        expect(error).toBeLessThan(total);
       }
     }),
     { numRuns: 300, seed: 1 },

@@ -89,7 +89,8 @@ test("BK-9 transfers of one cent are minted after a deposit, and leave a budget 
   const cents = Array.from({ length: 150 }, (_, index) => ({ amount: "0.01", ref: `C${index}`, text }));
   await issuer.run(statementXml(cents), deposit("A"));
   await issuer.run(deposit("B"));
-  expect([issuer.free("Cy"), issuer.free("Max") > 30]).toEqual([10_000, true]);
+  expect(issuer.free("Cy")).toBe(10_000);
+  expect(issuer.free("Max")).toBeGreaterThan(30);
 });
 
 test("BK-9 a deposit that arrives during a run of withdrawals waits for only one of them", async () => {

@@ -212,7 +212,7 @@ test("a transfer to a frozen account is not sent, blocks no other, and arrives a
   expect(problems.map((it) => it.message)).toEqual([
     "withdrawal 1 cannot be delivered: the recipient's EUR is frozen on the main chain",
   ]);
-  expect(problems.some(isFailure)).toBe(false);
+  expect(problems.filter(isFailure)).toEqual([]);
   expect([main.balance("acme"), supply.pool()]).toEqual([START_BALANCE, 100]);
   main.run("bank", op("pay.unfreeze", frozen));
   wait(MINUTE);

@@ -48,5 +48,6 @@ test("N-175 the buyer of a machine cannot read the transactions of a key that th
   expect(reads("Mia", "old")).toBe(true);
   sendOk(ledger, "Mia", { kind: "machine.offer", machine, to: ledger.id("Cy") });
   sendOk(ledger, "Cy", { kind: "machine.accept", machine });
-  expect([reads("Cy", "old"), reads("Cy", "new")]).toEqual([false, true]);
+  expect(reads("Cy", "old")).toBe(false);
+  expect(reads("Cy", "new")).toBe(true);
 });

@@ -249,10 +249,8 @@ test("L-59 a digital thread verifies across a rotation of the ledger secret", as
   const before = await threadOf();
   expect((await prove(url, hinge(0))).code).toBe(EXIT.ok);
   const { items } = await threadOf();
-  expect([items.slice(0, before.items.length), items.length > before.items.length]).toEqual([
-    before.items,
-    true,
-  ]);
+  expect(items.slice(0, before.items.length)).toEqual(before.items);
+  expect(items.length).toBeGreaterThan(before.items.length);
 });
 
 test("no altered, omitted or replayed record changes a verified passport", async () => {

@@ -50,7 +50,9 @@ function secretsIn(contents: readonly Buffer[]): readonly string[] {
 async function collectSecrets(): Promise<readonly Secret[]> {
   const [placed, stored] = await Promise.all([member.api.list(orders), member.api.list(files)]);
   const blobs = contentsOf(join(nodeHome({ directory: channelHome }, 0), "data/files/store"));
-  expect([placed.items.length, stored.items.length > 2, blobs.length > 2]).toEqual([1, true, true]);
+  expect(placed.items.length).toBe(1);
+  expect(stored.items.length).toBeGreaterThan(2);
+  expect(blobs.length).toBeGreaterThan(2);
   return [
     ...placed.items.map(({ id }) => bytesSecret("order", id, idToText("ordr", id))),
     ...PRICES.map((cents) => ({

@@ -132,7 +132,8 @@ test("F-7 a maker who declines the fee signs nothing and gets no file", async ()
   const words = ["file", "download", TITLE, "--out", pathOf("declined.stl"), "--as", "mia"];
   const { code, err } = await user.runIn({ env, typed: ["n"] }, ...words);
   expect(err).toMatch(/You pay ada \(access fee\) +5\.00 EUR/);
-  expect([code === 0, existsSync(pathOf("declined.stl"))]).toEqual([false, false]);
+  expect(code).not.toBe(0);
+  expect(existsSync(pathOf("declined.stl"))).toBe(false);
   const mia = await clientOf("mia");
   expect((await mia.api.list(licences, { of: idToText("acct", await mia.me()) })).items).toEqual([]);
 });

@@ -57,9 +57,12 @@ test("on a members-only node, a server has no private event of other participant
     "job.inspected",
     "unit.offered",
     "unit.accepted",
-  ])
-    expect([kindsOf(ofMia).has(kind), kindsOf(ofSue).has(kind)], kind).toEqual([true, false]);
-  expect([kindsOf(ofMia).has("lot.registered"), kindsOf(ofSue).has("lot.registered")]).toEqual([false, true]);
+  ]) {
+    expect([...kindsOf(ofMia)]).toContain(kind);
+    expect([...kindsOf(ofSue)]).not.toContain(kind);
+  }
+  expect([...kindsOf(ofMia)]).not.toContain("lot.registered");
+  expect([...kindsOf(ofSue)]).toContain("lot.registered");
   expect([...kindsOf(ofSue)].filter((it) => /^(?:unit|job|seal|order|machine)\./.test(`${it}`))).toEqual([]);
   expect(JSON.stringify(ofSue)).not.toContain(idToText("acct", devnet.actors.account("cy")));
 });

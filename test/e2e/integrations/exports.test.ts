@@ -218,5 +218,6 @@ test("the server exports the organisation's records to a key with the scope, and
 
   writeFileSync(partiesFile, parties.replace("  cy:", "  unknown:"));
   const incomplete = await get(own, erp);
-  expect([incomplete.status, (await incomplete.text()).includes(dirname(partiesFile))]).toEqual([422, false]);
+  expect(incomplete.status).toBe(422);
+  expect(await incomplete.text()).not.toContain(dirname(partiesFile));
 });

@@ -1,7 +1,7 @@
 import { idToText } from "@touchmark/core";
 import { makeStock, publishProduct } from "@touchmark/devnet";
 import { test } from "vitest";
-import { openTab, visit } from "./support/browser.ts";
+import { expectVisible, openTab, visit } from "./support/browser.ts";
 import { button, press } from "./support/controls.ts";
 import { acceptedOrder, newDesign, produce, uniqueName, webDevnet } from "./support/devnet.ts";
 
@@ -19,5 +19,5 @@ test("a maker installs the parts of an order, and the passport then shows a comp
   await press(page, "Install the parts");
   await button(page, "Ship the order").waitFor();
   const passport = await openTab(`/p/${idToText("unit", unit)}`);
-  await passport.getByText("The parts match the bill of materials").waitFor();
+  await expectVisible(passport.getByText("The parts match the bill of materials"));
 });

@@ -17,7 +17,14 @@ import { checkGeneratedForm, hasGeneratedForm } from "../../../packages/web/test
 import { browserDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
 import { checkLayout, VIEWS } from "./support/accessibility.ts";
-import { alterResponses, goTo, openBrowser, recordRequests, settled } from "./support/browser.ts";
+import {
+  alterResponses,
+  expectVisible,
+  goTo,
+  openBrowser,
+  recordRequests,
+  settled,
+} from "./support/browser.ts";
 import { button, card, fill, press, submitForm } from "./support/controls.ts";
 import { balanceOf, memoryChip } from "./support/devnet.ts";
 import { hideDevnetService, NEW_PASSPHRASE_FIELDS } from "./support/membership.ts";
@@ -157,7 +164,7 @@ test("a node that cannot prove the registered channel is not shown", async () =>
     // Leaving the app forces a fresh load. A reload would race with the app's own reload for another chain.
     await page.goto("about:blank");
     await page.goto(new URL(inChannel("/orders"), devnet.url).href);
-    await page.getByText(message).waitFor();
+    await expectVisible(page.getByText(message));
     await page.getByRole("heading", { name: "Sign in to the channel supply" }).waitFor();
   }
 });

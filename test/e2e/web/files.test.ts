@@ -5,7 +5,7 @@ import { createDesign, grantLicence } from "@touchmark/tasks/designs";
 import { fetchFile } from "@touchmark/tasks/files";
 import { expect, test } from "vitest";
 import { stl } from "../../support/guides/sample-files.ts";
-import { actAs, alterResponses, goTo, settled, visit } from "./support/browser.ts";
+import { actAs, alterResponses, expectVisible, goTo, settled, visit } from "./support/browser.ts";
 import { button, card, downloaded, press, submitForm, upload } from "./support/controls.ts";
 import { clientOf, webDevnet } from "./support/devnet.ts";
 
@@ -74,7 +74,7 @@ test("a licensee reads a design's confidential title once the owner has released
   await press(page, "Release the key");
   await goTo(page, path, "mia");
   await button(page, /^Show the confidential/).click();
-  await page.getByText("Stealth vane").waitFor();
+  await expectVisible(page.getByText("Stealth vane"));
   await goTo(page, "/files?show=shared&q=falcon");
   await page
     .getByRole("link", { name: /^Falcon/ })

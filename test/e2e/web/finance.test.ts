@@ -3,7 +3,7 @@ import { balances, storeKey } from "@touchmark/state";
 import { cancelHold, createHold } from "@touchmark/tasks/payments";
 import { parse } from "csv-parse/sync";
 import { expect, onTestFinished, test } from "vitest";
-import { alterResponses, goTo, settled, visit } from "./support/browser.ts";
+import { alterResponses, expectVisible, goTo, settled, visit } from "./support/browser.ts";
 import { button, card, fill, press, savedText, submitForm } from "./support/controls.ts";
 import { balanceOf, clientOf, webDevnet } from "./support/devnet.ts";
 
@@ -78,9 +78,7 @@ test("a node cannot hide a hold, list it twice, list another payer's or alter th
 
 test("a designer's earnings show the royalty that the demo paid", async () => {
   const page = await visit("/earnings?range=all", "ben");
-  await card(page, "By design")
-    .getByRole("row", { name: /Long cabinet hinge.*6\.99 EUR/ })
-    .waitFor();
+  await expectVisible(card(page, "By design").getByRole("row", { name: /Long cabinet hinge.*6\.99 EUR/ }));
 });
 
 test("a funder opens a reward programme, which holds its budget", async () => {

@@ -87,7 +87,10 @@ test("a dropped file is published without sending its plaintext, a maker pays to
   const wasSent = (text: string) =>
     sent.some((it) => it.includes(text) || it.includes(Buffer.from(text).toString("hex")));
   // The public title and the ciphertext's header show that the uploads were captured.
-  expect([title, "age-encryption.org", secret, "endfacet"].map(wasSent)).toEqual([true, true, false, false]);
+  expect([title, "age-encryption.org", secret, "endfacet"].filter(wasSent)).toEqual([
+    title,
+    "age-encryption.org",
+  ]);
 
   const max = await clientOf("max");
   const { free } = await balanceOf(max);

@@ -9,7 +9,7 @@ import type { Page } from "playwright-core";
 import { afterAll, expect, test } from "vitest";
 import { browserDevnet } from "../../support/devnet.ts";
 import { sampleSize } from "../../support/sample-size.ts";
-import { goTo, openBrowser } from "./support/browser.ts";
+import { expectVisible, goTo, openBrowser } from "./support/browser.ts";
 import { button, card, fill, press, submitForm } from "./support/controls.ts";
 import { balanceOf } from "./support/devnet.ts";
 import {
@@ -77,7 +77,7 @@ test("a rotation finishes although it ends the session that reads from the node"
   await signIn(page, "noor");
   await chooseNewKey(page);
   await pressWithPassphrase(page, "Continue");
-  await card(page, "Old key of noor").waitFor();
+  await expectVisible(card(page, "Old key of noor"));
   await pressWithPassphrase(page, "Sign in");
   await page.waitForURL("/home");
 });

@@ -1,6 +1,6 @@
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
-import { actAs, visit } from "./support/browser.ts";
+import { actAs, expectVisible, visit } from "./support/browser.ts";
 import { card } from "./support/controls.ts";
 
 const CUSTOMER = ["Shop", "Orders", "Products", "Account"];
@@ -14,7 +14,7 @@ test("a maker's home has charts of its output and sales, and a control chart", a
   for (const name of [/^Output/, /^Yield/, /^Sales/]) await page.getByRole("img", { name }).waitFor();
   await page.getByRole("link", { name: "Quality", exact: true }).click();
   await card(page, "Control chart").getByText("Show as a table").click();
-  await page.getByRole("columnheader", { name: "Upper specification" }).waitFor();
+  await expectVisible(page.getByRole("columnheader", { name: "Upper specification" }));
 });
 
 test("the menu has the pages of a participant's roles and records, and the footer has the others", async () => {

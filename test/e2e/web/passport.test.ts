@@ -15,7 +15,7 @@ import { expect, test } from "vitest";
 import { scratchDirectory } from "../../support/devnet.ts";
 import { startSuccessorNode } from "../../support/successor-node.ts";
 import { checkLayout } from "./support/accessibility.ts";
-import { alterResponses, openBrowser, openTab, settled } from "./support/browser.ts";
+import { alterResponses, expectVisible, openBrowser, openTab, settled } from "./support/browser.ts";
 import { button, press, savedText, upload } from "./support/controls.ts";
 import { clientOf, memoryChip, uniqueName, webDevnet } from "./support/devnet.ts";
 
@@ -205,7 +205,7 @@ test("N-157 a node's page rejects a proof file from retired validators on the fi
     await route.fulfill({ response: await route.fetch({ url }) });
   });
   await page.getByLabel("Proof file").setInputFiles(upload("proof.json", JSON.stringify(proof)));
-  await page.getByText("signed by former validators").waitFor();
+  await expectVisible(page.getByText("signed by former validators"));
 });
 
 test("a Digital Link opens its unit's passport, and with another unit's token only the product", async () => {
@@ -243,7 +243,7 @@ test("a seller unlocks the name of the outside customer that received a serial n
   await devnet.run("shipment delivery create DN-70 --to Westwerk --serial OPU-001 --as max");
   const page = await openBrowser(devnet.url, "/serials?q=OPU-001", "max");
   await press(page, "Show names");
-  await page.getByRole("heading", { name: "Delivered to Westwerk" }).waitFor();
+  await expectVisible(page.getByRole("heading", { name: "Delivered to Westwerk" }));
 });
 
 test("an outside customer sees a recall through its delivery link, without an account", async () => {

@@ -98,5 +98,5 @@ test("a button in the inbox runs its task", async () => {
   const page = await visit("/inbox", "ben");
   const item = page.locator(".inbox-item", { has: page.locator(`a[href*="${idToText("hold", hold)}"]`) });
   await press(item, cancelHold.title);
-  await item.waitFor({ state: "detached" });
+  await expect.poll(() => item.count()).toBe(0);
 });

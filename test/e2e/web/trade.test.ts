@@ -2,7 +2,7 @@ import { idToText } from "@touchmark/core";
 import { orders } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { expect, test } from "vitest";
-import { actAs, goTo, visit } from "./support/browser.ts";
+import { actAs, expectVisible, goTo, visit } from "./support/browser.ts";
 import { amountsIn, button, downloaded, press, submitForm, upload } from "./support/controls.ts";
 import { acceptedOrder, balanceOf, clientOf, deliver, newDesign } from "./support/devnet.ts";
 
@@ -71,5 +71,5 @@ test("a buyer requests quotes, and a maker's bid appears on the request", async 
   await page.getByText("No bids yet").waitFor();
   await actAs(page, "mia");
   await submitForm(page, "Place a bid", { "Price per unit": "8.50" });
-  await page.getByRole("cell", { name: "8.50 EUR" }).waitFor();
+  await expectVisible(page.getByRole("cell", { name: "8.50 EUR" }));
 });

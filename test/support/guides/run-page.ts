@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Io, run } from "@touchmark/cli";
 import type { Actors } from "@touchmark/devnet";
+import { expect } from "vitest";
 import { realNodeHost } from "../../../packages/cli/test/support/test-io.ts";
 import { scratchDirectory } from "../devnet.ts";
 import { LOGGER_KEY, writeBreachReading } from "./logger.ts";
@@ -60,9 +61,7 @@ export async function runMarkdown(shell: Shell, markdown: string, name = "page")
         if ((code !== 0) !== command.mustFail)
           throw new Error(`exit code ${code} at the end of:\n${transcript}`);
       }
-      const missing = missingLines(output, expected);
-      if (missing.length > 0)
-        throw new Error(`the output lacks these lines:\n${missing.join("\n")}\n\n${transcript}`);
+      expect(missingLines(output, expected), `lines that this output lacks:\n${transcript}`).toEqual([]);
     }
     return transcript;
   } finally {

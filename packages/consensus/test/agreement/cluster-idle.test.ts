@@ -38,7 +38,8 @@ describe("an idle network", () => {
     const entered = (node: SmallNode) => node.events.some(({ event }) => event.kind === "newView");
     cluster.restart(late);
     cluster.run(T0 + 5_000n * MS);
-    expect([entered(cluster.at(1)), entered(late)]).toEqual([true, false]);
+    expect(entered(cluster.at(1))).toBe(true);
+    expect(entered(late)).toBe(false);
     cluster.drops = () => false;
     cluster.run(T0 + 12_000n * MS);
     expect(entered(late)).toBe(true);

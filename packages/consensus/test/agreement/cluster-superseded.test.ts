@@ -51,7 +51,7 @@ test("P-6 the cut of a superseded PRE-PREPARE is discarded unless it is certifie
   expect(isStored(first)).toBe(true);
   const certificate = { epoch: EPOCH, view: core.View.of(0), height: core.Height.of(1) };
   propose(4, second);
-  expect([first, second].map(isStored)).toEqual([false, true]);
+  expect([first, second].filter(isStored)).toEqual([second]);
   const digest = cutDigest(CHAIN, EPOCH, second);
   for (const voter of cluster.nodes.slice(0, 3)) {
     const at = { ...certificate, view: core.View.of(4), digest };
@@ -61,5 +61,5 @@ test("P-6 the cut of a superseded PRE-PREPARE is discarded unless it is certifie
   }
   cluster.run(cluster.now + MS);
   propose(8, third);
-  expect([first, second, third].map(isStored)).toEqual([false, true, true]);
+  expect([first, second, third].filter(isStored)).toEqual([second, third]);
 });

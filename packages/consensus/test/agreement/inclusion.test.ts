@@ -121,7 +121,7 @@ describe("inclusion rule", () => {
     rig.at(LAMBDA / 4n).offered();
     expect(rig.at(LAMBDA / 4n + LAMBDA - 1n).fallsShort(0)).toBe(false);
     rig.at(LAMBDA / 4n + LAMBDA);
-    expect([0, 1, 2].map((seq) => rig.fallsShort(seq))).toEqual([true, true, false]);
+    expect([0, 1, 2].filter((seq) => rig.fallsShort(seq))).toEqual([0, 1]);
   });
 
   test("P-9 Λ is extended by four times the local lag", () => {
@@ -163,7 +163,7 @@ describe("inclusion rule", () => {
     const rig = new Rig().at(0n).hold(3);
     rig.inclusion.onProposal(rig.cut(3));
     rig.at(LAMBDA);
-    expect([2, 3].map((seq) => rig.fallsShort(seq))).toEqual([true, false]);
+    expect([2, 3].filter((seq) => rig.fallsShort(seq))).toEqual([2]);
   });
 
   test("V-2 a proposal with invented tips suppresses neither offers nor the inclusion rule", () => {

@@ -34,7 +34,9 @@ describe("eligibility", () => {
     rig.arrive("longest", ttl + 1n);
     rig.arrive("too long", ttl + 3n);
     rig.to(20n * MS);
-    expect([rig.has("over"), rig.has("longest"), rig.has("too long")]).toEqual([false, true, false]);
+    expect(rig.has("over")).toBe(false);
+    expect(rig.has("longest")).toBe(true);
+    expect(rig.has("too long")).toBe(false);
     expect([rig.declined("over"), rig.declined("too long")]).toEqual([["WINDOW"], ["WINDOW"]]);
   });
 
@@ -277,7 +279,9 @@ describe("capacity", () => {
     expect(rig.declined("t13")).toEqual(["BUSY"]);
     rig.carried(1, "t5", "t6");
     rig.to(60n * MS);
-    expect([rig.has("t5"), rig.has("t6"), rig.has("t7")]).toEqual([true, true, false]);
+    expect(rig.has("t5")).toBe(true);
+    expect(rig.has("t6")).toBe(true);
+    expect(rig.has("t7")).toBe(false);
     rig.carried(2, "t8", "t9", "t10", "t11");
     expect(rig.to(90n * MS).sighted.length).toBe(8);
     // Ordering frees capacity.

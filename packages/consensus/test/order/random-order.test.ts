@@ -45,14 +45,14 @@ test("O-1 to O-4, C-2, C-3, S-6, V-1, Y-1 the engine matches the oracle on rando
     "dropped",
     "rejected",
   ]) {
-    expect([event, (coverage.get(event) ?? 0) > 4]).toEqual([event, true]);
+    expect(coverage.get(event) ?? 0, event).toBeGreaterThan(4);
   }
 });
 
 test("E-1 the engine matches the oracle while lanes join, start counting, die and leave", () => {
   const coverage = runWorlds(3 * WORLDS, WORLDS, (drawn) => ({ ...drawn, epochs: true }));
   for (const event of ["joiner", "joiner counts", "lane dies", "lane leaves"]) {
-    expect([event, (coverage.get(event) ?? 0) > WORLDS / 5]).toEqual([event, true]);
+    expect(coverage.get(event) ?? 0, event).toBeGreaterThan(WORLDS / 5);
   }
 });
 

@@ -108,6 +108,6 @@ describe("an archive node", () => {
     cluster.restart(archive);
     const sent = archive.sent.length;
     cluster.run(T0 + 15_000n * MS);
-    expect(archive.sent.slice(sent).some(({ message }) => message.kind === "getSnapshot")).toBe(false);
+    expect(archive.sent.slice(sent).filter(({ message }) => message.kind === "getSnapshot")).toEqual([]);
   });
 });

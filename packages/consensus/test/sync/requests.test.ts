@@ -207,7 +207,9 @@ describe("transaction bodies", () => {
 
   test("S-2 after many declined bodies, a lane's bodies are fetched only if f + 1 lanes carry them, or later", () => {
     const rig = afterLargeBodies((_, deliver) => deliver());
-    expect([isFetched(rig, 3, 1), isFetched(rig, 3, 2), isFetched(rig, 2, 1)]).toEqual([false, true, true]);
+    expect(isFetched(rig, 3, 1)).toBe(false);
+    expect(isFetched(rig, 3, 2)).toBe(true);
+    expect(isFetched(rig, 2, 1)).toBe(true);
     rig.state.now = at(core.HOUR);
     expect(isFetched(rig, 3, 1)).toBe(true);
   });

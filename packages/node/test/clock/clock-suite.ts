@@ -9,7 +9,7 @@ export function clockSuite(name: string, open: () => Clock): void {
       let last = clock.now();
       for (let i = 0; i < 20_000; i++) {
         const now = clock.now();
-        expect(now >= last).toBe(true);
+        expect(now).toBeGreaterThanOrEqual(last);
         last = now;
       }
     });

@@ -208,7 +208,7 @@ test("N-20 stays monotonic and within the slew limit under random drift, steps a
       const now = clock.now();
       const passed = now - last;
       const elapsed = time.elapsed - lastElapsed;
-      expect(passed >= 0n, `seed ${seed}, step ${step}`).toBe(true);
+      expect(passed, `seed ${seed}, step ${step}`).toBeGreaterThanOrEqual(0n);
       // Allows for the time and rounding of two readings.
       const tolerance = elapsed / 2_000n + 1_002n;
       if (!hasSlept)

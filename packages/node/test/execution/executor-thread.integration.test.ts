@@ -277,7 +277,7 @@ test("N-42 the sender cache is cleared at its size limit and refilled", () => {
   const cache = new SenderCache(view);
   const senderOf = (i: number) => new Uint8Array(32).map((_, byteIndex) => (i >> (8 * byteIndex)) & 255);
   const senders = Array.from({ length: 140_000 }, (_, i) => senderOf(i));
-  expect([...senders, ...senders].some((it) => cache.allowanceOf(it) !== undefined)).toBe(false);
+  expect([...senders, ...senders].filter((it) => cache.allowanceOf(it) !== undefined)).toEqual([]);
   expect(reads).toBe(560_000);
   expect(cache.allowanceOf(senderOf(139_999))).toBeUndefined();
   expect(reads).toBe(560_000);

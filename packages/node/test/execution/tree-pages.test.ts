@@ -47,11 +47,7 @@ test("L-23 a restart builds the tree only if its pages are missing, also after a
   rmSync(treeDirectory(path), { recursive: true });
   const rebuilt = (await open(path, onBuild)).store;
   await rebuilt.close();
-  expect([executor.store, intact, rebuilt].map((it) => it.state.hasRebuiltTree)).toEqual([
-    false,
-    false,
-    true,
-  ]);
+  expect([executor.store, intact, rebuilt].filter((it) => it.state.hasRebuiltTree)).toEqual([rebuilt]);
   expect(onBuild).toHaveBeenCalled();
   scrubOnce(executeTo(await open(path, onBuild.mockClear()), 30));
   expect(onBuild).not.toHaveBeenCalled();
@@ -83,9 +79,9 @@ test("T-11 only the pin that was read last keeps its tree in memory", async () =
   const first = executeTo(executor, 1).store.state.pin();
   const second = executeTo(executor, 2).store.state.pin();
   const { commitment } = first;
-  expect(first.commitment === commitment).toBe(true);
+  expect(first.commitment).toBe(commitment);
   expect(bytesToHex(second.commitment.root)).toBe(roots[1]);
-  expect(first.commitment === commitment).toBe(false);
+  expect(first.commitment).not.toBe(commitment);
   await executor.store.close();
 });
 

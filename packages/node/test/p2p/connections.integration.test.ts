@@ -173,6 +173,7 @@ test("N-55 an unreachable peer is dialled until it is up, and invalid addresses 
   await listening.transport.start(listening.node);
   listening.transport.admit([{ key: keyOf(1), addresses: [] }]);
   await until(() => areConnected(a, listening));
+  expect(a.transport.peers).toHaveLength(1);
   await late.transport.close();
 });
 

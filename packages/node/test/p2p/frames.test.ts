@@ -34,7 +34,7 @@ test("N-50 frames are reassembled however the byte stream is split", () => {
     received.push(...takeAll(reader, longest));
     expect(received.length).toBe(sent.length);
     expect(Buffer.compare(Buffer.concat(received), Buffer.concat(sent))).toBe(0);
-    expect(received.every((frame) => frame.buffer.byteLength === frame.length)).toBe(true);
+    for (const frame of received) expect(frame.buffer.byteLength).toBe(frame.length);
     expect(reader.bufferedBytes).toBe(0);
   }
 });

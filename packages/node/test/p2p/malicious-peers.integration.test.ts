@@ -52,7 +52,7 @@ test("N-51 an invalid hello is rejected with its code, and the connection is clo
   const codes = new Set(cases.map(([code]) => code));
   // Each code is logged only once.
   expect(rejections.map(({ code }) => code)).toEqual([...codes]);
-  expect(rejections.every(({ by }) => by === "us")).toBe(true);
+  for (const { by } of rejections) expect(by).toBe("us");
 });
 
 test("N-51 a hello cannot be replayed to another node or to its sender", async () => {
@@ -243,6 +243,7 @@ test("N-53 garbage at any protocol layer closes only the connection that it arri
   const { streams } = await evil.join(at, signerOf(3));
   must(streams["consensus"], "a stream").send(framed(Uint8Array.of(1)));
   await until(() => node.received.length === 1);
+  expect(node.received.map(({ bytes }) => bytes)).toEqual([Uint8Array.of(1)]);
 });
 
 /** A yamux frame with a nearly valid header. */

@@ -115,7 +115,7 @@ test("N-56 at most f validators are banned at a time", () => {
   rig.faults(OTHER, "CHUNK", 1);
   rig.faults(HONEST, "CHUNK", 1);
   rig.faults(JOINER, "CHUNK", 1);
-  expect([EVIL, OTHER, HONEST, JOINER].map((key) => rig.isAdmitted(key))).toEqual([false, true, true, false]);
+  expect([EVIL, OTHER, HONEST, JOINER].filter((key) => rig.isAdmitted(key))).toEqual([OTHER, HONEST]);
   expect(rig.logged).toEqual(["banned CHUNK", "spared CHUNK", "spared CHUNK", "banned CHUNK"]);
 });
 

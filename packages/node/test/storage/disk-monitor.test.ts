@@ -129,5 +129,5 @@ test("N-553 an exhausted quota, for which Node.js has no error code, counts as a
   const cause = Object.assign(new Error("UNKNOWN: unknown error, write"), { errno: -constants.errno.EDQUOT });
   const error = new NodeError("STORE_IO", { at: "/wal", cause });
   const received = deserializeError(serializeError(error, { code: "EXECUTOR_FAILED", at: "executor" }));
-  expect([error, received].map(isOutOfSpace)).toEqual([true, true]);
+  expect([error, received].filter(isOutOfSpace)).toEqual([error, received]);
 });

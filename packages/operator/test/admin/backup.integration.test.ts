@@ -249,7 +249,8 @@ test("N-596 a restored home has a new key, the encryption keys, and a WAL withou
   const walRecords = await readWalRecords(homePaths(restored).wal, readChainGenesis(genesis).chain);
   expect(walRecords).toEqual([expect.objectContaining({ kind: "checkpoint" })]);
   const { checkpoint } = walRecords[0] as { readonly checkpoint: Checkpoint };
-  expect([checkpoint.retained, checkpoint.finality.height <= height]).toEqual([[], true]);
+  expect(checkpoint.retained).toEqual([]);
+  expect(checkpoint.finality.height).toBeLessThanOrEqual(height);
   expect(await verifyChain({ home: restored, snapshot: undefined, checkSignatures: false })).toMatchObject({
     to: height,
     difference: undefined,
@@ -282,7 +283,8 @@ test("N-66 recover keeps the latest checkpoint, and sets aside a pruned chain th
   expect(walRecords[0]).toMatchObject({ checkpoint: { retained: [] } });
   rmSync(paths.wal, { recursive: true });
   await recover();
-  expect([existsSync(paths.wal), existsSync(paths.chain)]).toEqual([false, true]);
+  expect(paths.wal).not.toSatisfy(existsSync);
+  expect(paths.chain).toSatisfy(existsSync);
   await alter(home, (store) => store.write([recordWrite(tables.first, SINGLETON_KEY, Height.of(3))]));
   await recover();
   expect(existsSync(paths.chain)).toBe(false);

@@ -245,7 +245,8 @@ describe("N-66 recover", () => {
     expect(code).toBe(0);
     const { key, previousKey, home } = JSON.parse(out);
     expect([home, previousKey]).toEqual([at("home"), bytesToHex(signerOf(2).publicKey)]);
-    expect([existsSync(paths.wal), existsSync(paths.signed)]).toEqual([false, false]);
+    expect(paths.wal).not.toSatisfy(existsSync);
+    expect(paths.signed).not.toSatisfy(existsSync);
     expect(JSON.parse(readFileSync(paths.validatorKey, "utf8")).publicKey).toBe(key);
     const oldKeyFile = readFileSync(
       join(at("home"), "config", `validator_key.${previousKey.slice(0, 16)}.json`),

@@ -67,7 +67,8 @@ test("N-145 init rejects a missing, malformed, wrong or unexpected secret and cr
   expect(await init("--ledger-secret", secretFile)).toEqual(failure(/^SECRET_WRONG: .*does not match/));
   const open = prepare({});
   expect(await open.init("--ledger-secret", secretFile)).toEqual(failure(/^SECRET_UNEXPECTED: /));
-  expect([existsSync(paths.home), existsSync(open.paths.home)]).toEqual([false, false]);
+  expect(paths.home).not.toSatisfy(existsSync);
+  expect(open.paths.home).not.toSatisfy(existsSync);
 });
 
 test("N-145 a node does not start with a secret that others can read, a wrong secret or none", async () => {
@@ -133,10 +134,8 @@ test("N-598 rotate and install only append secrets, and refuse ones that a forme
   };
   const { out } = await secret("rotate");
   const rotated = readFileSync(paths.secret, "utf8");
-  expect([rotated.startsWith(first), out.includes(rotated.slice(first.length).trim())]).toEqual([
-    true,
-    false,
-  ]);
+  expect(rotated.startsWith(first)).toBe(true);
+  expect(out).not.toContain(rotated.slice(first.length).trim());
   expect((await install(first + other)).out).toContain("Added the ledger secret");
   expect((await install(rotated)).out).toContain("Nothing was changed");
   for (const text of [other, first + first, first + "0".repeat(64), `${first}12`])

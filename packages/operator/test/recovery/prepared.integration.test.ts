@@ -60,7 +60,8 @@ test("K-5 a certificate of a higher view replaces the prepared block that the op
   await share(later.it, it);
   await it.finish(CORRECT, { round: 2 });
   const ordered = await it.pay(CORRECT);
-  expect([ordered.has(later.txid), ordered.has(replaced)]).toEqual([true, false]);
+  expect(ordered.has(later.txid)).toBe(true);
+  expect(ordered.has(replaced)).toBe(false);
 });
 
 test.each(["prepared", "committed"])(
@@ -76,7 +77,8 @@ test.each(["prepared", "committed"])(
     // The directory still has the certificates of the omitted block.
     expect(await it.each([0])).toEqual(["complete"]);
     const ordered = await it.pay(CORRECT);
-    expect([ordered.has(txid), ordered.has(later.txid)]).toEqual([true, false]);
+    expect(ordered.has(txid)).toBe(true);
+    expect(ordered.has(later.txid)).toBe(false);
     const follow = () => later.it.quorum(3, { ...FOLLOWER, directory: it.shared.path });
     if (state === "committed") await expect(follow()).rejects.toThrow("omits blocks");
   },

@@ -38,9 +38,8 @@ test("N-131 a new transaction is excluded unless its validity period overlaps a 
     expect(txids.excludes(transactionOf(999, 101 + height), height)).toBe(true);
   }
   txids.add(blockOf(60, 160));
-  expect([170, 171].map((validUntil) => txids.excludes(transactionOf(999, validUntil), 60))).toEqual([
-    false,
-    true,
+  expect([170, 171].filter((validUntil) => txids.excludes(transactionOf(999, validUntil), 60))).toEqual([
+    171,
   ]);
 });
 

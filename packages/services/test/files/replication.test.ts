@@ -53,7 +53,8 @@ test("N-187 a follower keeps an upload until f + 1 validators hold it, and never
   b.isUp = true;
   await follower.sweep();
   await follower.sweep();
-  expect([b.holds(file), follower.holds(file)]).toEqual([true, false]);
+  expect(b.holds(file)).toBe(true);
+  expect(follower.holds(file)).toBe(false);
 });
 
 test("N-186 a sweep repairs a lost copy, and a scrub a corrupt or truncated one", async () => {
@@ -65,10 +66,10 @@ test("N-186 a sweep repairs a lost copy, and a scrub a corrupt or truncated one"
   writeFileSync(b.pathOf(flipped), new Uint8Array(20));
   truncateSync(b.pathOf(short), 5);
   await b.sweep();
-  expect([lost, flipped].map((it) => b.holds(it))).toEqual([true, false]);
+  expect([lost, flipped].filter((it) => b.holds(it))).toEqual([lost]);
   await b.service.maintenance.scrub();
   await network.settle();
-  expect([flipped, short].map((it) => b.holds(it))).toEqual([true, true]);
+  expect([flipped, short].filter((it) => b.holds(it))).toEqual([flipped, short]);
   expect(await b.metrics.toText()).toContain('touchmark_file_corrupt_total{source="store"} 2');
 });
 
@@ -105,7 +106,8 @@ test("N-186 a read never completes a corrupt copy, and starts its repair", async
   await expect(read()).rejects.toThrow(ContentMismatch);
   expect(served).toBeLessThan(LARGE);
   await network.settle();
-  expect([a.holds(small), a.holds(large)]).toEqual([true, true]);
+  expect(a.holds(small)).toBe(true);
+  expect(a.holds(large)).toBe(true);
 });
 
 test("N-184 wrong bytes from a peer are never stored, and do not spoil the fetch from an honest peer", async () => {

@@ -205,7 +205,7 @@ test("N-73 a search for many joined words ends, although each matches in many wa
   const name = "aaaa-".repeat(12);
   const finds = (typed: string) =>
     patternsOf(typed, "typos").every((it) => new RegExp(it, "u").test(searchText(name)));
-  expect([`${name}9`, `${name}baaa`, `${name}bbbb`].map(finds)).toEqual([false, true, false]);
+  expect([`${name}9`, `${name}baaa`, `${name}bbbb`].filter(finds)).toEqual([`${name}baaa`]);
 });
 
 test("N-73 a statement that examines too many rows fails, and makes an inbox incomplete", async () => {

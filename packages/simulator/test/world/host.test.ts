@@ -98,7 +98,7 @@ describe("Host", () => {
     ]);
     const times = sent.map(([at]) => at);
     expect(times.slice(0, 3)).toEqual([0n, 0n, 0n]);
-    expect(times.slice(3).every((at) => at >= SYNC)).toBe(true);
+    for (const at of times.slice(3)) expect(at).toBeGreaterThanOrEqual(SYNC);
   });
 
   test("a broadcast is also delivered to the sender, after the WAL is durable", () => {
@@ -110,7 +110,7 @@ describe("Host", () => {
     const [own, other] = replicas;
     const received = own?.inputs.find((it) => it.kind === "message");
     expect(received?.kind === "message" && received.from).toBe(cluster.world.keyAt(0));
-    expect((received?.now ?? 0n) >= RUN_EPOCH + SYNC).toBe(true);
+    expect(received?.now ?? 0n).toBeGreaterThanOrEqual(RUN_EPOCH + SYNC);
     const receivedByPeer = other?.inputs.find((it) => it.kind === "message");
     expect(receivedByPeer?.kind === "message" && receivedByPeer.from).toBe(cluster.world.keyAt(0));
   });

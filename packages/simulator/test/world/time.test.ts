@@ -64,8 +64,8 @@ describe("Clock", () => {
         if (prng.chance(0.3)) clock.jump(now, prng.between(-1_000_000, 1_000_000));
         const target = Nanos.of(clock.read(now) + BigInt(prng.below(1_000_000_000)));
         const at = clock.whenReads(target, now);
-        expect(clock.read(at) >= target).toBe(true);
-        expect(at === now || clock.read(at - 1) < target).toBe(true);
+        expect(clock.read(at)).toBeGreaterThanOrEqual(target);
+        if (at !== now) expect(clock.read(at - 1)).toBeLessThan(target);
       }
     }
   });

@@ -87,7 +87,8 @@ test("L-16 the block ring keeps five minutes of blocks, and at least 1,024", () 
 test("L-17 defaults are within bounds and not stored, and values out of bounds or of the wrong unit are invalid", () => {
   for (const name of PARAMETER_NAMES) {
     const { unit, defaultValue, min, max } = parameterOf(name);
-    expect(defaultValue >= min && defaultValue <= max).toBe(true);
+    expect(defaultValue).toBeGreaterThanOrEqual(min);
+    expect(defaultValue).toBeLessThanOrEqual(max);
     if (unit === "number") {
       expect(isParameterValue(parameterOf(name), { kind: "number", value: Number(max) })).toBe(true);
       if (Number(min) > 0)
@@ -107,7 +108,7 @@ test("L-17 defaults are within bounds and not stored, and values out of bounds o
   expect([...readAll(new Ledger().store, parameters)].map(([it]) => it)).toEqual([
     PARAMETERS.outageGap.number,
   ]);
-  expect(PARAMETERS.window.max + PARAMETERS.skew.max <= TIMESTAMP_TTL).toBe(true);
+  expect(PARAMETERS.window.max + PARAMETERS.skew.max).toBeLessThanOrEqual(TIMESTAMP_TTL);
 });
 
 test("L-17 a stored parameter overrides its default", () => {
@@ -154,7 +155,8 @@ test("L-18 a withdrawn operation is refused unless it is always allowed", () => 
 test("L-7 admission accepts unregistered keys only if self-registration is enabled", () => {
   const closed = new Ledger();
   const { admission } = closed.wait(1n);
-  expect([admission.accepts(keyOf("Cy")), admission.accepts(keyOf("nobody"))]).toEqual([true, false]);
+  expect(admission.accepts(keyOf("Cy"))).toBe(true);
+  expect(admission.accepts(keyOf("nobody"))).toBe(false);
   const open = new Ledger({ genesis: { parameters: [{ number: 6, value: { kind: "number", value: 1 } }] } });
   expect(open.wait(1n).admission.accepts(keyOf("nobody"))).toBe(true);
 });

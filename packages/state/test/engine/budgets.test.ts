@@ -244,7 +244,8 @@ describe("the state quota", () => {
     fillQuota(ledger);
     const redeem = () =>
       codeOf(ledger.sendAny({ by: "Cy", ops: [{ ...sample("pay.redeem"), currency: "EUR", amount: 100 }] }));
-    expect([redeem(), usageOf(ledger) > MIB]).toEqual(["ok", true]);
+    expect(redeem()).toBe("ok");
+    expect(usageOf(ledger)).toBeGreaterThan(MIB);
     const reserve = {
       payer: { account: ledger.id("Cy"), by: "key" },
       isReserve: true,

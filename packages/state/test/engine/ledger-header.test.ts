@@ -39,7 +39,7 @@ test("L-34 every leaf of a mountain range is proven from later leaves only, and 
         { index: index - 1 },
         { path: [...path, ZERO_DIGEST] },
       ];
-      expect(forged.some((it) => isInRange(hasher, range, { ...claim, ...it }))).toBe(false);
+      expect(forged.filter((it) => isInRange(hasher, range, { ...claim, ...it }))).toEqual([]);
     }
   }
 });

@@ -44,7 +44,8 @@ test.each([1, SEGMENT_MARKERS - 1, SEGMENT_MARKERS, SEGMENT_MARKERS + 1])(
     markers.expireBefore(markers.end);
     const [newest, next] = [Nanos.of(BigInt(count - 1)), Nanos.of(BigInt(count))];
     markers.add(sender, next);
-    expect([markers.has(sender, newest), markers.has(sender, next)]).toEqual([false, true]);
+    expect(markers.has(sender, newest)).toBe(false);
+    expect(markers.has(sender, next)).toBe(true);
   },
 );
 

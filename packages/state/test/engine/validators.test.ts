@@ -171,7 +171,8 @@ test("L-19 removing a validator also drops its pending replacement", () => {
 test("L-19 a suspended validator is reported as suspended and stays in the set until it is removed", () => {
   const state = stateOf(4);
   suspendValidator(state, keyOf("v3"), Height.of(7));
-  expect([suspendsAt(state, Height.of(7)), suspendsAt(state, Height.of(8))]).toEqual([true, false]);
+  expect(suspendsAt(state, Height.of(7))).toBe(true);
+  expect(suspendsAt(state, Height.of(8))).toBe(false);
   expect(names(suspendedOf(state))).toEqual(["v3"]);
   expect(nextValidatorSet(state)).toHaveLength(4);
   expect(codeOf(() => suspendValidator(state, keyOf("v3"), Height.of(8)))).toBe("DUPLICATE");

@@ -179,7 +179,8 @@ test("L-1022 every default is within its version's bounds, and those that a gene
   for (let version = 1; version <= SUPPORTED_VERSION; version++)
     for (const name of PARAMETER_NAMES) {
       const { defaultValue, min, max, by } = parameterAt(name, version);
-      expect(min <= defaultValue && defaultValue <= max, name).toBe(true);
+      expect(min, name).toBeLessThanOrEqual(defaultValue);
+      expect(defaultValue, name).toBeLessThanOrEqual(max);
       if (by === "genesis") expect(defaultValue, name).toBe(parameterOf(name).defaultValue);
     }
 });

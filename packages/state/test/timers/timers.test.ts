@@ -192,7 +192,7 @@ test("L-11 a block runs at most 10,000 timers and the next block runs the rest",
   expect(second.receipts.length).toBe(extra);
   const next = second.receipts[0];
   if (last?.kind !== "timer" || next?.kind !== "timer") throw new Error("expected timer receipts");
-  expect(next.due >= last.due).toBe(true);
+  expect(next.due).toBeGreaterThanOrEqual(last.due);
   expect(second.nextTimerDue).toBeUndefined();
 });
 

@@ -110,7 +110,9 @@ async function banAttacker(net: Followers): Promise<void> {
   await net.expectWorking(followers);
   // The victim forwarded nothing invalid, and no honest node was penalised.
   for (const node of followers) {
-    expect([node, (await network.metric(node, REJECTED)) > 0]).toEqual([node, node === victim]);
+    const rejected = await network.metric(node, REJECTED);
+    if (node === victim) expect(rejected).toBeGreaterThan(0);
+    else expect(rejected, `node ${node}`).toBe(0);
     expect((await network.api(node).call(listPeers)).items.filter((it) => it.score > 0)).toEqual([]);
   }
 }

@@ -2,7 +2,7 @@
  * Opens the web app in Chromium. Loading the app costs more than most forms do. A worker therefore keeps one tab,
  * which changes its page and its participant without a reload.
  */
-import type { Browser, BrowserContext, Page } from "playwright-core";
+import type { Browser, BrowserContext, Locator, Page } from "playwright-core";
 import { expect, onTestFinished } from "vitest";
 import { launchChromium } from "../../../support/chromium.ts";
 import { countPage } from "../../../support/e2e-record/counter.ts";
@@ -126,6 +126,11 @@ export async function actAs(page: Page, name: string): Promise<void> {
 
 /** By default, Playwright checks a condition on every frame, which makes Chromium render continuously. */
 export const PAGE_POLLING = { polling: 25 };
+
+/** Waits until the element appears. */
+export async function expectVisible(element: Locator): Promise<void> {
+  await expect(element.waitFor()).resolves.toBeUndefined();
+}
 
 /** Waits until the page has rendered and nothing on it is loading. */
 export async function settled(page: Page): Promise<void> {

@@ -22,7 +22,7 @@ test("GT-1 a serial number has 1 to 20 characters of GS1's set of 82", () => {
   const characters = Array.from({ length: 0x200 }, (_, code) => String.fromCharCode(code)).filter(isGs1Text);
   expect(characters).toHaveLength(82);
   expect(characters.filter((it) => !/[a-z0-9]/i.test(it)).join("")).toBe("!\"%&'()*+,-./:;<=>?_");
-  expect(["", "x".repeat(20), "x".repeat(21)].map(isGs1Text)).toEqual([false, true, false]);
+  expect(["", "x".repeat(20), "x".repeat(21)].filter(isGs1Text)).toEqual(["x".repeat(20)]);
 });
 
 test("GT-4 a counterfeiter cannot give its unit a brand's GTIN at any packaging level", () => {

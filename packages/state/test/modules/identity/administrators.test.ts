@@ -258,7 +258,7 @@ describe("managed accounts", () => {
         { id: ledger.id(name), state, now: ledger.now, isBusiness: true },
         { key, value: state.get(managedAccounts, key) },
       );
-    expect(["Cy", "clerk", "Max"].map(reads)).toEqual([true, true, false]);
+    expect(["Cy", "clerk", "Max"].filter(reads)).toEqual(["Cy", "clerk"]);
   });
 
   test("L-55 attack: it takes eight appointees to use up their budget, and they can still be removed", () => {

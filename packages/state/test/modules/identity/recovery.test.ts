@@ -258,7 +258,7 @@ test("I-7 no recovery can start within 30 days of a stopped or completed one", (
   succeeded.wait(DELAY);
   for (const ledger of [stopped, succeeded]) {
     const until = participantOf(ledger, ledger.id("Mia")).recoveryBarredUntil ?? expect.fail();
-    expect(until > ledger.now).toBe(true);
+    expect(until).toBeGreaterThan(ledger.now);
     expect(code(ledger, "Reg2", recover(ledger, "other"))).toBe("COOLDOWN");
     expect(codeAt(ledger, "Reg2", until, recover(ledger, "other"))).toBe("COOLDOWN");
     expect(codeAt(ledger, "Reg2", Nanos.of(until + 1n), recover(ledger, "other"))).toBe("ok");

@@ -49,7 +49,8 @@ test("I-3 a role is valid through its expiry time and can be granted again after
   expect(code(ledger, "Reg", grant(ledger, "Cy", "maker", ledger.now))).toBe("DEADLINE_PASSED");
   sendOk(ledger, "Reg", grant(ledger, "Cy", "maker", until));
   const cy = participantOf(ledger, ledger.id("Cy"));
-  expect([hasRole(cy, "maker", until), hasRole(cy, "maker", Nanos.of(until + 1n))]).toEqual([true, false]);
+  expect(hasRole(cy, "maker", until)).toBe(true);
+  expect(hasRole(cy, "maker", Nanos.of(until + 1n))).toBe(false);
   expect(code(ledger, "Reg", grant(ledger, "Cy", "maker"))).toBe("DUPLICATE");
   ledger.wait(5_000_000_000n);
   sendOk(ledger, "Reg2", grant(ledger, "Cy", "maker"));

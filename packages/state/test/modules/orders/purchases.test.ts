@@ -123,12 +123,10 @@ describe("placement", () => {
       expect(bytesToHex(encode(registry.eventSchema, event))).not.toContain(bytesToHex(ADDRESS));
       expect(Object.values(event)).not.toContain("AT");
     }
-    expect(["Cy", "Mia", "Arb", "Max", "Ben"].map((name) => it.canRead(name, orders, order))).toEqual([
-      true,
-      true,
-      true,
-      false,
-      false,
+    expect(["Cy", "Mia", "Arb", "Max", "Ben"].filter((name) => it.canRead(name, orders, order))).toEqual([
+      "Cy",
+      "Mia",
+      "Arb",
     ]);
   });
 });

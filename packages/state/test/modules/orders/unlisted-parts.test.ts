@@ -56,7 +56,8 @@ test("D-12 the public records of a part name neither its owner nor its content",
   ].map(bytesToHex);
   for (const secret of [CONTENT, it.ledger.id("Cy"), must(view.get(files, file), "the file").digest])
     expect(published.join()).not.toContain(bytesToHex(secret));
-  expect([it.canRead("Cy", files, file), it.canRead("Mia", files, file)]).toEqual([true, false]);
+  expect(it.canRead("Cy", files, file)).toBe(true);
+  expect(it.canRead("Mia", files, file)).toBe(false);
   expect(it.canRead("Mia", fileCustody, file)).toBe(false);
 });
 
@@ -124,7 +125,7 @@ test("A-18 accepting licenses only the chosen maker, for the ordered quantity, u
   it.mustSend("Mia", { kind: "order.accept", order, licence: undefined });
   const licence = licenceOf(it, order);
   expect(licence).toMatchObject({ grantee: it.ledger.id("Mia"), order, quota: 2, reserved: 2 });
-  expect(["Mia", "Arb", "Max"].map((name) => it.canRead(name, files, file))).toEqual([true, true, false]);
+  expect(["Mia", "Arb", "Max"].filter((name) => it.canRead(name, files, file))).toEqual(["Mia", "Arb"]);
   expect(it.code("Max", requestOp(file, licence.id))).toBe("NOT_ENTITLED");
   expect(it.code("Cy", { kind: "licence.revoke", licence: licence.id })).toBe("NOT_YOURS");
   const request = idIn(it.mustSend("Mia", requestOp(file, licence.id)), "file.requested", "freq", "request");

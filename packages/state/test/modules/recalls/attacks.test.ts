@@ -221,7 +221,7 @@ test("RC-17 a certifier cannot recall a job that started after the machine's cer
     it.recallOp({ kind: "machine", id: it.printer, from: Nanos.of(0n), to: it.ledger.now }, [certificate]),
   );
   it.spread();
-  expect([early, late].map(({ unit }) => it.isAffected(unit))).toEqual([true, false]);
+  expect([early, late].filter(({ unit }) => it.isAffected(unit))).toEqual([early]);
 });
 
 test("RC-9 a product made from a recalled lot gets no refund until the issuer includes products", () => {

@@ -85,8 +85,10 @@ describe("links", () => {
     const { job } = it.madeFrom(it.giveLot("Mia", 100));
     const { from: start, to: end } = must(it.view.get(jobPeriods, job), "a period");
     const reaches = (from: bigint, to: bigint) => machineRecallReaches(it, job, from, to);
-    expect([reaches(0n, start), reaches(end, end + 1n)]).toEqual([true, true]);
-    expect([reaches(0n, start - 1n), reaches(end + 1n, end + 1n)]).toEqual([false, false]);
+    expect(reaches(0n, start)).toBe(true);
+    expect(reaches(end, end + 1n)).toBe(true);
+    expect(reaches(0n, start - 1n)).toBe(false);
+    expect(reaches(end + 1n, end + 1n)).toBe(false);
   });
 
   test("RC-3 the buyer of a used machine cannot recall the previous owner's jobs", () => {

@@ -68,7 +68,9 @@ describe("attacks", () => {
     expect(it.sendAtOnce("Max", it.recallOp(ofLot(junk))).refusal?.code).toBe("RECALL_LIMIT");
     it.recall("Sue", ofLot(lot));
     expect(it.ledger.wait(DAY).receipts).toHaveLength(1);
-    expect([it.isAffected(unit), it.isAffected(other), it.hasBacklog]).toEqual([true, false, true]);
+    expect(it.isAffected(unit)).toBe(true);
+    expect(it.isAffected(other)).toBe(false);
+    expect(it.hasBacklog).toBe(true);
   });
 
   test("RC-2 RC-13 a flood of marks keeps no recall out, and adds no work to an operation", () => {
@@ -152,7 +154,8 @@ describe("attacks", () => {
     it.sendAtOnce("Mia", ...junk.map((recall) => ({ kind: "recall.withdraw", recall })));
     const install = it.installOp(unit, assembly, INHERITED_MARKS_MAX);
     expect(it.sendAtOnce("Mia", install).refusal).toBeUndefined();
-    expect([it.isAffected(unit), it.isAffected(assembly)]).toEqual([true, true]);
+    expect(it.isAffected(unit)).toBe(true);
+    expect(it.isAffected(assembly)).toBe(true);
     it.sendAtOnce("Mia", { kind: "unit.remove", unit });
     expect(it.isAffected(assembly)).toBe(false);
     it.spread();
