@@ -4,39 +4,41 @@ import { join } from "node:path";
 import { defineConfig, type TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
+const SLOW = "**/*.slow.test.ts";
 const LONG = "**/*.long.test.ts";
 const INTEGRATION = ["test/e2e/**/*.test.ts", "{packages,test}/**/*.integration.test.ts"];
 const WEB = "test/e2e/web/**/*.test.ts";
-const SIM = ["packages/simulator/test/**/*.test.ts", "test/sim/**/*.test.ts"];
-const UNIT = [
-  "{packages,examples}/*/test/**/*.test.ts",
-  "test/{bench,chaos,compatibility,compliance,fuzz,gates,mutants,vectors}/**/*.test.ts",
+/** The directories of the tests that run in process. */
+const UNIT_DIRECTORIES = [
+  "{packages,examples}/*/test",
+  "test/{bench,chaos,compatibility,compliance,fuzz,gates,mutants,sim,vectors}",
 ];
+const UNIT = UNIT_DIRECTORIES.map((it) => `${it}/**/*.test.ts`);
 /** Node loads these files itself. Vite's module runner would slow down every call between two modules. */
 const NATIVE_SOURCES = /\/packages\/(?!web\/).*(?<!\.test)\.ts$/;
 const BUNDLES = /\.mjs$/;
 
 /** The files that start several nodes, and two small files that run for many minutes. */
-const SLOW_FILES =
+const LONGEST_FILES =
   /\/test\/(?:chaos\/|e2e\/(?:faults\/|channels\/|web\/channels))|\/(?:crash|faults)\.long\./;
 
 /** Without timings, Vitest starts the largest files first. A slow file that starts last leaves a core idle. */
-class SlowFilesFirst extends BaseSequencer {
+class LongestFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isSlow = (it: TestSpecification) => Number(SLOW_FILES.test(it.moduleId));
+    const isLongest = (it: TestSpecification) => Number(LONGEST_FILES.test(it.moduleId));
     // A worker restarts when its next file is in another project, so the files of a project stay together.
     const projects = Map.groupBy(await super.sort(files), (it) => it.project.name);
     // The browser tests have no short files that could fill the end of a run, so they start first.
     const groups = [...projects].sort(([a], [b]) => Number(b === "web") - Number(a === "web"));
-    return groups.flatMap(([, it]) => it.toSorted((a, b) => isSlow(b) - isSlow(a)));
+    return groups.flatMap(([, it]) => it.toSorted((a, b) => isLongest(b) - isLongest(a)));
   }
 }
 
 /** The unit and simulator tests that have a larger size (test/support/sample-size.ts). */
 function sampledFiles(): string[] {
   const root = import.meta.dirname;
-  const files = globSync([...UNIT, ...SIM], { cwd: root });
-  return [...new Set(files)].filter((it) => readFileSync(join(root, it), "utf8").includes("sampleSize("));
+  const files = globSync(UNIT, { cwd: root });
+  return files.filter((it) => readFileSync(join(root, it), "utf8").includes("sampleSize("));
 }
 
 type Options = NonNullable<TestProjectInlineConfiguration["test"]>;
@@ -53,6 +55,9 @@ function project(name: string, timeoutMs: number, options: Options): TestProject
 /** The memory of one worker with its nodes and its browser. */
 const WORKER_BYTES = 3 * 2 ** 30;
 const WORKERS = Math.max(2, Math.min(availableParallelism(), Math.floor(totalmem() / WORKER_BYTES)));
+
+/** The passkey library probes experimental Web Crypto algorithms, and Node prints a warning for each. */
+const IN_PROCESS: Options = { execArgv: ["--disable-warning=ExperimentalWarning"] };
 
 const RUN_DIRECTORY = "test/support/run-directory.ts";
 const RELEASE_PORTS = "test/support/release-ports.ts";
@@ -81,26 +86,23 @@ export default defineConfig({
     // A worker loads each module once instead of once for each file.
     isolate: false,
     maxConcurrency: 4,
-    sequence: { sequencer: SlowFilesFirst },
+    sequence: { sequencer: LongestFilesFirst },
     server: { deps: { external: [NATIVE_SOURCES, BUNDLES] } },
     setupFiles: ["bundled-workers.ts", "byte-equality.ts", "check-responses.ts"].map((it) =>
       join(import.meta.dirname, "test/support", it),
     ),
-    // The default of one second is too short for a busy host.
-    expect: { poll: { timeout: 60_000 } },
-    passWithNoTests: true,
+    expect: {
+      requireAssertions: true,
+      // The default of one second is too short for a busy host.
+      poll: { timeout: 60_000 },
+    },
     // A focused test would skip all others and still pass.
     allowOnly: false,
     // Lists only failed tests. It keeps console output, because that says which third-party data is absent.
     reporters: [["minimal", { silent: false }], "./scripts/summary-reporter.ts"],
     projects: [
-      project("unit", 120_000, {
-        include: UNIT,
-        exclude: [...SIM, ...INTEGRATION, LONG],
-        // The passkey library probes experimental Web Crypto algorithms, and Node prints a warning for each.
-        execArgv: ["--disable-warning=ExperimentalWarning"],
-      }),
-      project("sim", 120_000, { include: SIM, exclude: [...INTEGRATION, LONG] }),
+      project("quick", 120_000, { ...IN_PROCESS, include: UNIT, exclude: [...INTEGRATION, SLOW, LONG] }),
+      project("slow", 120_000, { ...IN_PROCESS, include: UNIT_DIRECTORIES.map((it) => `${it}/${SLOW}`) }),
       project("integration", 600_000, {
         ...REAL_PROCESSES,
         ...RECORDED,

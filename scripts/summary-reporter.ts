@@ -5,6 +5,7 @@ import type { Reporter, TestModule, Vitest } from "vitest/node";
 const SLOWEST_SHOWN = 10;
 const PROGRESS_LINES_MAX = 20;
 const ERROR_CHARACTERS_MAX = 2_000;
+const OTHER_TIERS = " (quick tests only; run `npx -y pnpm test:slow` for more, or `bash .ci/run` for all)";
 
 interface FileTime {
   readonly project: string;
@@ -46,13 +47,16 @@ export default class SummaryReporter implements Reporter {
 
   onInit(vitest: Vitest): void {
     this.root = vitest.config.root;
+    const advice = vitest.projects.every((it) => it.name === "quick") ? OTHER_TIERS : "";
     process.once("exit", () => {
       // A run without any test counts as a failure.
       if (this.passed + this.failed === 0 && !process.exitCode) process.exitCode = 1;
       const lines = this.slowest.map(({ seconds, file }) => `${seconds.toFixed(1).padStart(8)} s  ${file}\n`);
       if (lines.length > 0)
         process.stdout.write(`Slowest files (all are in out/test-times):\n${lines.join("")}\n`);
-      process.stdout.write(`${this.passed} passed, ${this.failed} failed, ${this.skipped} skipped\n`);
+      process.stdout.write(
+        `${this.passed} passed, ${this.failed} failed, ${this.skipped} skipped${advice}\n`,
+      );
     });
   }
 

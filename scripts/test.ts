@@ -2,12 +2,14 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync, statfsSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 
-const HELP = `Usage: pnpm test [vitest arguments]               unit, vector and simulator tests
+const HELP = `Usage: pnpm test [vitest arguments]               the quick unit, vector and simulator tests
+       pnpm test:slow [vitest arguments]          the slower ones, in *.slow.test.ts
        pnpm test:integration [vitest arguments]   tests on real processes
        pnpm test:web [vitest arguments]           the web app in Chromium
        pnpm test:long [vitest arguments]          unit and browser tests with full sample sizes, and *.long.test.ts
 
 Arguments are passed to vitest, for example part of a file path, or -t "part of a test name".
+With a path or a name, pnpm test also runs the matching slow tests.
 Only failed tests are listed. Add --reporter=verbose to list all tests.
 Temporary files go to /dev/shm if it is large enough. Set TMPDIR to choose another directory.
 The last line counts the passed, failed and skipped tests. A run without any test fails.
@@ -15,7 +17,6 @@ The last line counts the passed, failed and skipped tests. A run without any tes
 
 const ROOT = join(import.meta.dirname, "..");
 const COMPILE_CACHE = join(ROOT, "node_modules/.cache/compiled");
-const DEFAULT_PROJECTS = ["--project=unit", "--project=sim"];
 const MEMORY_DIRECTORY = "/dev/shm";
 const MEMORY_FREE_BYTES_MIN = 12 * 2 ** 30;
 /**
@@ -36,13 +37,19 @@ function canUseMemoryDirectory(): boolean {
   return bavail * bsize >= MEMORY_FREE_BYTES_MIN;
 }
 
+function defaultProjects(args: readonly string[]): readonly string[] {
+  if (args.some((arg) => arg.startsWith("--project"))) return [];
+  const hasFilter = args.some((arg) => !arg.startsWith("-"));
+  return hasFilter ? ["--project=quick", "--project=slow"] : ["--project=quick"];
+}
+
 function main(args: readonly string[]): number {
   if (args.includes("--help")) {
     console.log(HELP);
     return 0;
   }
   const vitest = join(ROOT, "node_modules/vitest/vitest.mjs");
-  const projects = args.some((arg) => arg.startsWith("--project")) ? [] : DEFAULT_PROJECTS;
+  const projects = defaultProjects(args);
   // A test that spawns `node` must get the version that runs this suite.
   const path = dirname(process.execPath) + delimiter + (process.env["PATH"] ?? "");
   const vitestArgs = [...HEAP_FLAGS, vitest, "run", ...projects, ...args.filter((arg) => arg !== "--")];

@@ -70,6 +70,7 @@ jobs:
         run: for host in 2 3 4 5; do sudo ifconfig lo0 alias "127.0.0.$host" up; done
       - run: npx -y pnpm start --exit
       - run: npx -y pnpm test
+      - run: npx -y pnpm test:slow
 
   windows:
     name: Windows (CLI and SDK)
@@ -89,7 +90,7 @@ jobs:
       - name: Test the SDK
         run: >-
           npx -y pnpm test compatibility/platforms packages/core/test client/test/light
-          client/test/{http,sign-in,sqlite,submit,transaction}.test.ts
+          client/test/{http,sign-in,sqlite,submit.slow,transaction}.test.ts
       - name: Create a key and a genesis with the CLI, and read the key
         env:
           TOUCHMARK_PASSPHRASE: insecure test passphrase

@@ -14,7 +14,7 @@ Records the test fixtures again, except those of release 1.0 or later. The defau
   release   the interface names, and a node's home, backup and snapshot (needs age and tar)`;
 
 /** Filters for the test files that call `expectGolden` or have a Vitest snapshot. */
-const VECTOR_TESTS = ["golden.test.ts", "wire/wal-codec.test.ts", "gates/cost-record.test.ts"];
+const VECTOR_TESTS = ["golden.test.ts", "wire/wal-codec.test.ts", "gates/cost-record.slow.test.ts"];
 
 const released = releasedFixtures(RELEASES_DIRECTORY, CURRENT_RELEASE, SUPPORTED_VERSION);
 

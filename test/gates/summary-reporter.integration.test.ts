@@ -9,7 +9,7 @@ const PASSING = 'test("passes", () => {});\n';
 function runFiles(files: Readonly<Record<string, string>>) {
   const reporters = ["--reporter=minimal", `--reporter=${join(ROOT, "scripts/summary-reporter.ts")}`];
   const directory = writeFixture(files);
-  const args = ["run", "--root", directory, "--globals", "--passWithNoTests", ...reporters];
+  const args = ["run", "--root", directory, "--globals", ...reporters];
   return { directory, ...runGate("vitest", args, directory) };
 }
 
@@ -43,6 +43,12 @@ test("a failed test, a file that fails to load and an error outside any test eac
     code: 1,
     lastLine: "2 passed, 3 failed, 0 skipped",
   });
+});
+
+test("the last line of the quick tests says how to run the others", () => {
+  const config = 'export default { test: { name: "quick" } };\n';
+  const { lastLine } = runSuite({ "vitest.config.mjs": config, "a.test.ts": PASSING });
+  expect(lastLine).toMatch(/^1 passed, 0 failed, 0 skipped .*pnpm test:slow.*\.ci\/run/);
 });
 
 test("a run without any test fails", () => {

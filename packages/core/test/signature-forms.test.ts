@@ -95,7 +95,7 @@ describe("DER", () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 90 }), (bytes) => {
         const read = p256SignatureFromDer(bytes);
-        if (read !== undefined) expect(p256SignatureToDer(read)).toEqual(bytes);
+        expect(read && p256SignatureToDer(read)).toBeOneOf([undefined, bytes]);
       }),
     );
   });

@@ -54,7 +54,7 @@ interface Planted {
   readonly plant: () => PlantedFault;
   /** The violation that the checker must report. */
   readonly violation: RegExp;
-  /** Whether `pnpm test` plants it too. `pnpm test:long` plants every fault. */
+  /** Whether CI plants it too. `pnpm test:long` plants every fault. */
   readonly isQuick: boolean;
 }
 

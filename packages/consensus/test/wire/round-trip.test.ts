@@ -53,7 +53,7 @@ describe("random messages", () => {
       const read = readPlain(core.encode(consensus.message, message));
       // Decoding puts the fields in schema order.
       const expected = plain(core.decode(consensus.message, core.encode(consensus.message, message)));
-      if (!isDeepStrictEqual(read, expected)) throw new Error(`message ${i}, ${message.kind}`);
+      expect(read, `message ${i}, ${message.kind}`).toStrictEqual(expected);
     }
   });
 });

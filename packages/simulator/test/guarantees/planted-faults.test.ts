@@ -27,7 +27,7 @@ const BY_SEARCH = [
 const SCENARIOS = join(import.meta.dirname, "../../scenarios");
 const SPEC = join(import.meta.dirname, "../../../../docs/spec/agreement.md");
 
-/** The faults that a scenario declares with `fails with`. scenario-files.test.ts runs those scenarios. */
+/** The faults that a scenario declares with `fails with`. scenario-files.slow.test.ts runs those scenarios. */
 function byScenario(): readonly string[] {
   return globSync("**/*.scenario", { cwd: SCENARIOS }).flatMap((file) => {
     const text = readFileSync(join(SCENARIOS, file), "utf8");

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { largeSamples } from "./samples.ts";
 import { Trial } from "./trial.ts";
 
-// The other samples come from the stories, and stories.test.ts requires a story for every operation.
+// The other samples come from the stories, and stories.slow.test.ts requires a story for every operation.
 test("L-9 the benchmark of costs can replay its samples on the largest records", () => {
   const samples = largeSamples();
   expect([...samples.keys()]).toEqual(

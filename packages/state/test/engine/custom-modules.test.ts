@@ -133,13 +133,14 @@ test("N-476 a custom entity cannot take the route of a built-in resource", () =>
 });
 
 test("N-472 the money helpers move money and emit the built-in payment events", () => {
-  runRows(`
+  const rows = `
 +1 s | Mia | tip.give to=Cy amount=10 -> tip t | ok; pay.transferred amount=1; pay.posted amount=2; pay.released amount=8
 +1 s | Mia | tip.give to=Cy amount=2 | ok
 +1 s | Mia | tip.give to=Cy amount=1 | INSUFFICIENT_FUNDS
  | expect | tip t to=Cy |
  | expect | balance Mia EUR free=14 held=0 |
- | expect | balance Cy EUR free=6 |`);
+ | expect | balance Cy EUR free=6 |`;
+  expect(() => runRows(rows)).not.toThrow();
 });
 
 function unwrap<T>(result: Result<T>): T {

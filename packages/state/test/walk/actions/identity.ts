@@ -461,7 +461,7 @@ export const identityActions: ActionTable<
     })),
   ],
   "delegation.revokeAll": [0.1, (world) => world.by(grantor(world), { kind: "delegation.revokeAll" })],
-  // The tests in modules/identity/staff.test.ts cover staff that act for a company.
+  // The tests in modules/identity/staff.slow.test.ts cover staff that act for a company.
   "approval.request": [
     0.1,
     (world) =>

@@ -53,7 +53,7 @@ test("N-420 a peer that stalls the opening of a stream does not delay other peer
   victim.router.openStreams();
   await connect(honest, victim);
   victim.router.publish("blocks", numbered(0, 8));
-  await until(() => honest.results.length === 1);
+  await expect.poll(() => honest.results).toHaveLength(1);
 });
 
 test("N-420 a message that is padded with an author is dropped, and does not suppress the real one", async () => {
@@ -91,7 +91,7 @@ test("N-420 a message on one topic does not suppress the same bytes on another",
   const [first, second] = [await start(1), await start(2)];
   await connect(first, second);
   for (const topic of ["transactions", "blocks"] as const) first.router.publish(topic, numbered(0, 8));
-  await until(() => second.results.length === 2);
+  await expect.poll(() => second.results).toHaveLength(2);
 });
 
 test("N-420 a libp2p peer without a handshake gets no gossip stream", async () => {

@@ -39,7 +39,7 @@ function expectAgreement(reports: readonly SourceReport[]): void {
 
 describe("the project's own vectors", () => {
   test("W-29 the native self-test passes", () => {
-    assertNativeCrypto();
+    expect(() => assertNativeCrypto()).not.toThrow();
   });
 
   test("W-21 W-22 W-23 W-25 all implementations and the oracle agree on every edge case and on the standards' vectors", () => {
