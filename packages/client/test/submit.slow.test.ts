@@ -148,7 +148,8 @@ test.each([
 ])(
   "N-83 a client with %i nodes that knows of %i validators sends to %i before any responds",
   (count, length, expected) => {
-    const validators = Array.from({ length }, (_, i) => new Uint8Array(32).fill(i)).filter(isValidatorKey);
+    const keys: Uint8Array[] = Array.from({ length }, (_, i) => new Uint8Array(32).fill(i));
+    const validators = keys.filter(isValidatorKey);
     const { asked } = submitToManualNodes(count, "final", { chainId: "c", epoch: Epoch.of(0), validators });
     expect(asked.size).toBe(expected);
   },
