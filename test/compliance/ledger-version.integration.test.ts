@@ -45,7 +45,7 @@ test("N-373 N-375 a proposal names the validators that lack the version, and the
 
   const { proposal } = await proposeVersion(as("Ada"), input);
   expect(summaries.at(-1)?.lines[1]?.value).toMatch(
-    /^2 of 4 ready \(\w+, \w+\), 3 needed. Not ready: \w+, \w+$/,
+    /^2 of 4 ready \(\w+, \w+\), 4 needed, or 3 after a second vote. Not ready: \w+, \w+$/,
   );
   expect(summaries.at(-1)?.notes).toEqual([expect.stringContaining("fails unless it passes by")]);
   for (const name of ["Ben", "Cy"]) await voteOnProposal(as(name), { proposal, approves: true });

@@ -123,6 +123,11 @@ const STORIES: Parameters<typeof taskStories>[1] = {
     const create = (args: string) => story.attempt(`governance proposal create ${args} --as operator-0`);
     for (const args of ["20", "2 --in 9000000000000d", "2 --at 9999-01-01", "2 --at 2030-02-30"])
       expect((await create(`activate-version ${args}`)).err).toMatch(/^USAGE/);
+    const activate = "governance proposal create activate-version 2 --waive-delay --wait --as operator-0";
+    const { action } = await story.json(`${activate} --in 1s`);
+    await story.advance("1m");
+    // L-1002: a confirmation repeats the time of the overdue upgrade.
+    expect(await story.json(activate)).toMatchObject({ action, status: "EXECUTED" });
     await enact(story, governance.proposeUpgradeCancellation, "Cancel the scheduled upgrade");
     // It needs a channel with a module, which test/e2e/install/package.test.ts has.
     expect((await create(`activate-module notes@1.0.0:${"0".repeat(64)}`)).err).toMatch(/^CHANNEL_ONLY/);

@@ -282,7 +282,8 @@ test("a member votes only for its own request, and a current member's new node n
   await expect(add("acme", request)).rejects.toBe(SENT);
   expect(await add("acme", request)).toMatchObject({ kind: "voting", tally: { needed: 2 } });
   const other = await requestOf("dyna", { signer: signerNamed("another node") });
-  await expect(add("bolt", other.request)).rejects.toThrow("voting on a different request");
+  await expect(add("bolt", other.request)).rejects.toBe(SENT);
+  expect(summaries.at(-1)?.notes).toEqual([expect.stringContaining("competes with the pending proposal")]);
   await expect(add("bolt", request)).rejects.toBe(SENT);
   channel.chain.block();
   expect(await add("cast", request)).toEqual({ kind: "done" });

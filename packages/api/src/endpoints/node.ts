@@ -109,6 +109,8 @@ export const versionsResponse = tuple({
   /** The newest version that this node can execute. */
   supported: ledgerVersion,
   validators: list(validatorVersion, 0, VALIDATORS_MAX),
+  /** L-1002: how many of them must be ready before an upgrade starts. */
+  readyNeeded: integer(1, VALIDATORS_MAX),
 });
 export type LedgerVersions = ValueOf<typeof versionsResponse>;
 

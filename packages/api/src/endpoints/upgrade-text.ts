@@ -22,11 +22,13 @@ export function validatorNames(validators: readonly ValidatorVersion[]): string 
     .join(", ");
 }
 
-/** For example "2 of 4 ready (Acme, Globex), 3 needed. Not ready: Hooli, Initech". */
-export function readinessToText(validators: readonly ValidatorVersion[]): string {
+/** For example "2 of 4 ready (Acme, Globex), 4 needed, or 3 after a second vote. Not ready: Hooli, Initech". */
+export function readinessToText(validators: readonly ValidatorVersion[], needed: number): string {
   const ready = validators.filter((it) => it.isReady);
   const others = validators.filter((it) => !it.isReady);
   const names = ready.length === 0 ? "" : ` (${validatorNames(ready)})`;
-  const count = `${ready.length} of ${validators.length} ready${names}, ${quorumOf(validators.length)} needed`;
+  const quorum = quorumOf(validators.length);
+  const alternative = needed > quorum && ready.length < needed ? `, or ${quorum} after a second vote` : "";
+  const count = `${ready.length} of ${validators.length} ready${names}, ${needed} needed${alternative}`;
   return others.length === 0 ? count : `${count}. Not ready: ${validatorNames(others)}`;
 }

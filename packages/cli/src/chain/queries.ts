@@ -82,7 +82,10 @@ const blockCommand = command("chain block [height]", {
   out.unproven();
 });
 
-function versionFields({ active, modules, scheduled, supported, validators }: LedgerVersions, now = 0n): Row {
+function versionFields(
+  { active, modules, scheduled, supported, validators, readyNeeded }: LedgerVersions,
+  now = 0n,
+): Row {
   const counts = Map.groupBy(validators, (it) => it.supported ?? "unknown");
   const isOutdated = scheduled?.upgrade.kind === "ledger" && scheduled.upgrade.version > supported;
   const notes = [
@@ -95,7 +98,7 @@ function versionFields({ active, modules, scheduled, supported, validators }: Le
     ledgerVersion: active,
     modules: modules.map(moduleLabel).join(", ") || undefined,
     scheduledUpgrade: scheduled && [scheduleToText(scheduled), ...notes],
-    upgradeReadiness: scheduled && readinessToText(validators),
+    upgradeReadiness: scheduled && readinessToText(validators, readyNeeded),
     supportedVersion: supported,
     validatorVersions: [...counts]
       .map(

@@ -152,7 +152,13 @@ function route(options: StubOptions, url: string, body: Buffer): object | string
         },
       };
     case "ledger-versions":
-      return { active: SUPPORTED_VERSION, modules: [], supported: SUPPORTED_VERSION, validators: [] };
+      return {
+        active: SUPPORTED_VERSION,
+        modules: [],
+        supported: SUPPORTED_VERSION,
+        validators: [],
+        readyNeeded: 1,
+      };
     case "transactions":
       if (name === "combined") return submitCombined(options, body);
       return body.length > 0 ? submit(options, body) : getTransaction(options, name);

@@ -21,7 +21,10 @@ test("N-41 a scheduled unsupported version is logged once an hour", () => {
   vi.advanceTimersByTime(3_600_000);
   expect(warnings).toEqual([]);
   const upgrade = { kind: "ledger", version: 99 } as const;
-  const record = { ...INITIAL_VERSIONS, scheduled: { upgrade, time: Nanos.min, ready: [] } };
+  const record = {
+    ...INITIAL_VERSIONS,
+    scheduled: { upgrade, time: Nanos.min, ready: [], isConfirmed: false },
+  };
   store.write([{ key: storeKey(versions, SINGLETON_KEY), value: encode(versions.value, record) }]);
   vi.advanceTimersByTime(2 * 3_600_000);
   expect(warnings).toEqual(

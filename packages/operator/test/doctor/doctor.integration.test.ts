@@ -234,7 +234,12 @@ function pingOf(offsetMs: number, roundTripMs = 1n) {
   return { clockOffset: offsetMs * 1e6, roundTrip: Duration.of(roundTripMs * MILLISECOND), blocksBehind: 0 };
 }
 
-const scheduled = { upgrade: { kind: "ledger", version: 2 }, time: Nanos.min, ready: [] } as const;
+const scheduled = {
+  upgrade: { kind: "ledger", version: 2 },
+  time: Nanos.min,
+  ready: [],
+  isConfirmed: false,
+} as const;
 
 test.for<readonly [string, string, Pick<Subject, "node">, readonly string[]]>([
   [

@@ -58,7 +58,7 @@ import {
   suspendedOf,
   suspendsAt,
 } from "./validators.ts";
-import { blockTimeOf, versions, versionsIn, versionsOf } from "./versions.ts";
+import { blockTimeOf, blockWaivers, isSuspendedKey, versions, versionsIn, versionsOf } from "./versions.ts";
 
 /** A block as delivered by consensus, with its transaction bodies. */
 export interface BlockInput {
@@ -364,6 +364,8 @@ class Execution {
       retryParkedTimers(this.overlay);
     }
     advanceEpoch(this.overlay, epoch);
+    if (block.keyChanges?.some((it) => it.next === undefined && !isSuspendedKey(this.overlay, it.previous)))
+      blockWaivers(this.overlay, blockTimeOf(block), this.context.parameter("versionDelay"));
     // K-2: the operators checked the new keys against the parent's state, so no timer may run first.
     if (block.keyChanges !== undefined) recoverValidators(this.overlay, block.keyChanges);
     this.runner.beginBlock(height, epoch, block.blockHash, rules.active);

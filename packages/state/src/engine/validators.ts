@@ -9,7 +9,7 @@
  * ACTIVE → LEAVING    by a vote; the record is removed at the next epoch
  * ACTIVE → SUSPENDED  on evidence of misbehaviour; the key stays in the set until it is removed or replaced
  *
- * There are max(1, f) joiner slots. Per epoch, at most that many validators join and at most that many leave.
+ * Per epoch, at most max(1, f) validators join and at most that many leave.
  */
 
 import {
@@ -45,6 +45,9 @@ import { check, refuse } from "./refusal.ts";
 
 /** The maximum number of validators and joiners together. */
 export const MEMBERS_MAX = 64;
+
+/** E-1: as many as consensus allows. An operator has at most one joiner, so f operators hold at most f slots. */
+export const JOINER_SLOTS = 10;
 
 const validatorRecord = tuple({
   participant: acct,
@@ -121,15 +124,18 @@ export function readMembers(state: StateView): readonly Member[] {
   }));
 }
 
+export function faultsToleratedBy(n: number): number {
+  return Math.floor((n - 1) / 3);
+}
+
 /** ⌈(n + f + 1) / 2⌉, the same quorum as in consensus. */
 export function quorumOf(n: number): number {
-  const faulty = Math.floor((n - 1) / 3);
-  return Math.ceil((n + faulty + 1) / 2);
+  return Math.ceil((n + faultsToleratedBy(n) + 1) / 2);
 }
 
 /** The number of validators that may join, and that may leave, in one epoch. */
 export function maxChangesPerEpoch(n: number): number {
-  return Math.max(1, Math.floor((n - 1) / 3));
+  return Math.max(1, faultsToleratedBy(n));
 }
 
 /**
@@ -184,20 +190,15 @@ function isJoining({ status }: ValidatorRecord): boolean {
 
 /**
  * E-1, E-2: fills the joiner slots at the end of each block. A joiner's lane runs only while the joiner holds
- * a slot, so the wait before `validator.ready` starts when it gets the slot. If the validator set shrinks and
- * the joiner loses its slot, the wait starts again with the next slot.
+ * a slot, so the wait before `validator.ready` starts when it gets the slot.
  *
  * `now` must be the block's time, not a timer's due time, which can be far in the past (L-11).
  */
 export function assignJoinerSlots(state: StateWriter, now: Nanos): void {
-  const max = maxChangesPerEpoch(readValidatorSet(state).current.length);
   const members = readMembers(state);
-  const running = members.filter(isJoining).sort(byAdmission);
-  for (const { key, ...record } of running.slice(max)) {
-    state.put(validators, key, { ...record, status: "WAITING", runsSince: undefined });
-  }
+  const free = JOINER_SLOTS - members.filter(isJoining).length;
   const waiting = members.filter((it) => it.status === "WAITING").sort(byAdmission);
-  for (const { key, ...record } of waiting.slice(0, Math.max(0, max - running.length))) {
+  for (const { key, ...record } of waiting.slice(0, free)) {
     state.put(validators, key, { ...record, status: "JOINING", runsSince: now });
   }
 }

@@ -4,6 +4,9 @@
  */
 
 import {
+  addNanos,
+  boolean,
+  type Duration,
   encode,
   equalBytes,
   Height,
@@ -24,11 +27,13 @@ import { keyspace, SINGLETON_KEY, SINGLETON_SCHEMA, type StateView } from "../st
 import { includesId } from "./checks.ts";
 import type { Named, Registry } from "./registry.ts";
 import {
+  faultsToleratedBy,
   type KeyChange,
   MEMBERS_MAX,
   nextValidatorSet,
   quorumOf,
   readValidatorSet,
+  type StateWriter,
   validators,
 } from "./validators.ts";
 import { LATER_VERSIONS, latestVersion } from "./version-numbers.ts";
@@ -61,6 +66,8 @@ export const scheduledUpgrade = tuple({
   time: Nanos.schema,
   /** L-1002: the validator keys whose nodes have declared that they can run it. */
   ready: list(publicKey, 0, MEMBERS_MAX),
+  /** L-1002: whether a second vote, after the time had passed, has accepted that only a quorum is ready. */
+  isConfirmed: boolean,
 });
 export type ScheduledUpgrade = ValueOf<typeof scheduledUpgrade>;
 
@@ -70,7 +77,7 @@ const versionsRecord = tuple({
   /** The first block of the latest upgrade, or 0. */
   from: Height.schema,
   scheduled: optional(scheduledUpgrade),
-  /** L-1001: set when a vote removes a validator that did not agree. */
+  /** L-1001: set when a vote or a recovery removes a validator that did not agree. */
   noWaiverUntil: optional(Nanos.schema),
 });
 export type Versions = ValueOf<typeof versionsRecord>;
@@ -109,21 +116,34 @@ export function isSameUpgrade(a: Upgrade, b: Upgrade): boolean {
   return equalBytes(encode(upgradeSchema, a), encode(upgradeSchema, b));
 }
 
+/** L-1001: otherwise a quorum could remove the validators that disagree, and then be unanimous. */
+export function blockWaivers(state: StateWriter, now: Nanos, versionDelay: Duration): void {
+  state.put(versions, SINGLETON_KEY, { ...versionsOf(state), noWaiverUntil: addNanos(now, versionDelay) });
+}
+
+export function isSuspendedKey(state: StateView, key: Uint8Array): boolean {
+  return state.get(validators, key)?.suspendedAt !== undefined;
+}
+
+/** L-1002: a quorum must remain if f declarations are false. Suspended validators are among those f. */
+export function readyNeeded(state: StateView, set: readonly Uint8Array[], isConfirmed: boolean): number {
+  const undetected = faultsToleratedBy(set.length) - set.filter((key) => isSuspendedKey(state, key)).length;
+  return quorumOf(set.length) + (isConfirmed ? 0 : Math.max(0, undetected));
+}
+
 /** L-1002: without a quorum that can run it, an upgrade would stop the chain, and no vote could undo it. */
-export function hasReadyQuorum(state: StateView, { ready }: ScheduledUpgrade): boolean {
-  const isReady = (key: Uint8Array) =>
-    includesId(ready, key) && state.get(validators, key)?.suspendedAt === undefined;
-  const hasQuorum = (set: readonly Uint8Array[]) => set.filter(isReady).length >= quorumOf(set.length);
+export function hasReadyQuorum(state: StateView, { ready, isConfirmed }: ScheduledUpgrade): boolean {
+  const isReady = (key: Uint8Array) => includesId(ready, key) && !isSuspendedKey(state, key);
+  const hasQuorum = (set: readonly Uint8Array[]) =>
+    set.filter(isReady).length >= readyNeeded(state, set, isConfirmed);
   // The next set can take over in the same block.
   return hasQuorum(readValidatorSet(state).current) && hasQuorum(nextValidatorSet(state));
 }
 
 /** L-1003: an outage or a backlog of timers can delay the execution of a cancellation that passed in time. */
 function isScheduleChanging(state: StateView): boolean {
-  return UPGRADE_PROPOSAL_KEYS.some((key) => {
-    const id = state.get(openProposals, key);
-    return id !== undefined && state.get(proposals, id)?.status === "PASSED";
-  });
+  const pending = UPGRADE_PROPOSAL_KEYS.flatMap((key) => state.get(openProposals, key) ?? []);
+  return pending.some((id) => state.get(proposals, id)?.status === "PASSED");
 }
 
 /** Whether the upgrade waits for nothing but its time. */

@@ -13,7 +13,6 @@ import {
   Epoch,
   encode,
   equalBytes,
-  HOUR,
   ID_BYTES,
   type Id,
   idSchema,
@@ -173,7 +172,7 @@ export const ACTION_RULES: Readonly<Record<ActionKind, ActionRule>> = {
 
 const NO_TARGET = new Uint8Array(0);
 
-/** Identifies what the action applies to. Only one proposal per kind and target can be open at a time. */
+/** Identifies what the action applies to. A proposer can have one pending proposal per kind and target. */
 function targetOf(action: Action): Uint8Array {
   switch (action.kind) {
     case "params.set":
@@ -238,18 +237,18 @@ export function isLimitRequest(action: Action, proposer: Id<"acct">): boolean {
   return action.kind === "limits.set" && equalBytes(action.participant, proposer);
 }
 
-/** Enough time for the operators to notice a proposal and to vote. */
-const PROTECTED_VOTING_PERIOD_MIN = 12n * HOUR;
+/** G-1, L-1003: the keys in `openProposals` of the proposals that compete with this action. */
+export function rivalKeysOf(action: Action): readonly ReturnType<typeof openProposalKey>[] {
+  const changesSchedule = isUpgradeAction(action) || action.kind === "upgrade.cancel";
+  return changesSchedule ? UPGRADE_PROPOSAL_KEYS : [openProposalKey(action)];
+}
 
-/** G-1: whether a validator's new proposal replaces this one of the same kind and target. */
-export function isReplaceable(existing: Proposal, proposalTerm: Duration): boolean {
-  const { action, proposer, status, votes, openedAt, closesAt } = existing;
-  if (status !== "OPEN") return false;
-  // One validator could otherwise block an action with a series of proposals that close before anyone can vote.
-  const period = closesAt - openedAt;
-  if (period < PROTECTED_VOTING_PERIOD_MIN && 2n * period < proposalTerm) return true;
-  // A business could otherwise keep a request open, so that no validator can propose to lower its limits.
-  return isLimitRequest(action, proposer) && !votes.some((it) => it.approves);
+export function isApprovedBy({ votes }: Proposal, voter: Id<"acct">): boolean {
+  return votes.some((it) => it.approves && equalBytes(it.participant, voter));
+}
+
+export function isSameAction(a: Action, b: Action): boolean {
+  return equalBytes(encode(actionSchema, a), encode(actionSchema, b));
 }
 
 export const ARBITERS_MAX = 256;
@@ -295,28 +294,26 @@ const proposal = tuple({
   openedAt: Nanos.schema,
 });
 export type Proposal = ValueOf<typeof proposal>;
-const proposalSpace = keyspace(
-  "proposals",
-  60,
-  idSchema("prop"),
-  proposal,
-  membersAnd({
-    who: "Suspended businesses, which can still vote",
-    includes: ({ state, id }) => state.get(participants, id)?.suspendedFrom === "VERIFIED",
-  }),
-);
+const PROPOSAL_READERS = membersAnd({
+  who: "Suspended businesses, which can still vote",
+  includes: ({ state, id }) => state.get(participants, id)?.suspendedFrom === "VERIFIED",
+});
+const proposalSpace = keyspace("proposals", 60, idSchema("prop"), proposal, PROPOSAL_READERS);
 export const proposals = entity(proposalSpace, {
   noun: "proposal",
   columns: ["status", "closesAt", "proposer"],
 });
 
-/** For each kind of action and target, the proposal that is being voted on or awaits execution. */
+/** Enough for every validator, and for former ones whose proposals are still pending. */
+export const RIVAL_PROPOSALS_MAX = 64;
+
+/** For each kind of action and target, the proposals that are being voted on or await execution, oldest first. */
 export const openProposals = keyspace(
   "openProposals",
   61,
   tuple({ action: integer(1, 65_535), target: binary(0, 64) }),
-  idSchema("prop"),
-  "members",
+  list(idSchema("prop"), 1, RIVAL_PROPOSALS_MAX),
+  PROPOSAL_READERS,
 );
 
 /** How each legal entity voted on a proposal with `proposal.memberVote`. */
@@ -357,7 +354,11 @@ export const governanceManifest = {
       "Legal entity already has a validator key",
       "To add a validator, name another legal entity. To rotate a key, wait for the pending rotation to end.",
     ],
-    LAST_VALIDATOR: [1004, "Cannot remove the last validator", "Add another validator first."],
+    LAST_VALIDATOR: [
+      1004,
+      "Too few validators would be left to vote",
+      "First add a validator, or remove a suspended one.",
+    ],
     PARAMETER_OUT_OF_BOUNDS: [1005, "Parameter value is out of bounds", "See docs/reference/operations.md."],
     PARAMETERS_CONFLICT: [1006, "Value conflicts with another parameter", "Change the other one first."],
     PARAMETER_NOT_SETTABLE: [

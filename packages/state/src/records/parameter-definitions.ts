@@ -98,10 +98,10 @@ export type StoredParameter = ValueOf<typeof parameterValueSchema>;
 
 /** Numbers 1 to 19. */
 export const engineParameters = {
-  /** The maximum time from a transaction's `at` to its `validUntil`. */
-  window: duration(1, 4n * MINUTE, [10n * SECOND, 4n * MINUTE]),
+  /** The maximum time from a transaction's `at` to its `validUntil`. Clients and nodes sign without reading it. */
+  window: duration(1, 4n * MINUTE, [2n * MINUTE, 4n * MINUTE]),
   /** How far a sender's clock may be ahead of consensus time. */
-  skew: duration(2, 30n * SECOND, [SECOND, 30n * SECOND]),
+  skew: duration(2, 30n * SECOND, [10n * SECOND, 30n * SECOND]),
   /** L-9: the quota units per QUOTA_PERIOD for each kind of key. One session or machine gets half. */
   quotaOps: count(4, 20_000, [100, COUNT_LIMIT_MAX]),
   /** L-9: the quota units per QUOTA_PERIOD for all unregistered keys together. */

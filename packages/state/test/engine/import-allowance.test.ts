@@ -184,6 +184,6 @@ test("G-1 attack: an open request does not stop a validator from proposing lower
   const propose = (by: string, dailyBudgetMiB: number) =>
     open(ledger, by, { kind: "limits.set", ...limits, dailyBudgetMiB }, later(ledger, 10n * DAY));
   const ids = [propose("Mia", 999), propose("Reg", 0)].map((it) => openedBy(it));
-  expect(ids.map((id) => statusOf(ledger, id))).toEqual(["REJECTED", "OPEN"]);
-  expect([propose("Mia", 999), propose("Reg2", 999)].map(codeOf)).toEqual(["DUPLICATE", "DUPLICATE"]);
+  expect(ids.map((id) => statusOf(ledger, id))).toEqual(["OPEN", "OPEN"]);
+  expect([propose("Mia", 999), propose("Reg", 999)].map(codeOf)).toEqual(["DUPLICATE", "DUPLICATE"]);
 });

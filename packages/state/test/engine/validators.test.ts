@@ -5,6 +5,7 @@ import {
   admitValidator,
   advanceEpoch,
   assignJoinerSlots,
+  JOINER_SLOTS,
   joinersOf,
   markReady,
   maxChangesPerEpoch,
@@ -96,35 +97,32 @@ test("L-19 a joiner can declare itself ready after TIMESTAMP_TTL and then joins 
   expect(joinersOf(state)).toEqual([]);
 });
 
-test("L-19 with four validators, a second joiner gets its slot and starts waiting only in the next epoch", () => {
+test("L-19 with four validators, two joiners run at once, but only one joins per epoch", () => {
   const state = stateOf(4);
-  admit(state, "a");
-  admit(state, "b");
-  expect(joinersOf(state)).toHaveLength(1);
-  const [first, second] = joinersOf(state).some((key) => names([key])[0] === "a") ? ["a", "b"] : ["b", "a"];
-  markReady(state, keyOf(first), READY_AT);
-  expect(codeOf(() => markReady(state, keyOf(second), READY_AT))).toBe("WRONG_STATUS");
+  for (const name of ["a", "b"]) {
+    admit(state, name);
+    markReady(state, keyOf(name), READY_AT);
+  }
   expect(nextValidatorSet(state)).toHaveLength(5);
   advanceEpoch(state, Epoch.of(1));
-  assignJoinerSlots(state, READY_AT);
-  expect(names(joinersOf(state))).toEqual([second]);
-  const later = addNanos(READY_AT, TIMESTAMP_TTL);
-  expect(codeOf(() => markReady(state, keyOf(second), Nanos.of(later - 1n)))).toBe("NOT_YET_VALID");
-  markReady(state, keyOf(second), later);
-  advanceEpoch(state, Epoch.of(2));
+  expect(joinersOf(state)).toHaveLength(1);
   expect(names(nextValidatorSet(state))).toEqual(["a", "b", "v0", "v1", "v2", "v3"]);
 });
 
-test("L-19 a key can have only one pending replacement, and a freed slot goes to the waiting joiner", () => {
+test("L-19 E-2 a key has one pending replacement, and a freed slot goes to a new validator, whose wait starts then", () => {
   const state = stateOf(4);
   admit(state, "a", "v1");
   expect(codeOf(() => admit(state, "b", "v1"))).toBe("DUPLICATE");
+  for (let i = 1; i < JOINER_SLOTS; i++) admit(state, `more ${i}`);
+  admit(state, "rotation", "v2");
   admit(state, "b");
-  // A slot that is already in use is not taken away.
-  expect(names(joinersOf(state))).toEqual(["a"]);
+  expect(codeOf(() => markReady(state, keyOf("b"), READY_AT))).toBe("WRONG_STATUS");
   suspendValidator(state, keyOf("v1"), Height.of(7));
-  assignJoinerSlots(state, START);
-  expect(names(joinersOf(state))).toEqual(["b"]);
+  assignJoinerSlots(state, READY_AT);
+  expect(joinersOf(state)).toHaveLength(JOINER_SLOTS);
+  const later = addNanos(READY_AT, TIMESTAMP_TTL);
+  expect(codeOf(() => markReady(state, keyOf("b"), Nanos.of(later - 1n)))).toBe("NOT_YET_VALID");
+  markReady(state, keyOf("b"), later);
   expect(state.get(validators, keyOf("a"))).toBeUndefined();
 });
 

@@ -1,6 +1,8 @@
 /** Governance invariants, for tests and random walks. They scan the whole store. */
 import { bytesToHex, bytesToKey } from "@touchmark/core";
+import { includesId } from "../../src/engine/checks.ts";
 import {
+  JOINER_SLOTS,
   joinersOf,
   maxChangesPerEpoch,
   nextValidatorSet,
@@ -34,8 +36,7 @@ function proposalViolations(reader: Reader): readonly Violation[] {
     const name = `proposal ${bytesToHex(id)}`;
     const isOpen = status === "OPEN" || status === "PASSED";
     if (isOpen) open++;
-    const indexedId = view.get(openProposals, openProposalKey(action));
-    const isIndexed = indexedId !== undefined && bytesToKey(indexedId) === bytesToKey(id);
+    const isIndexed = includesId(view.get(openProposals, openProposalKey(action)) ?? [], id);
     if (isIndexed !== isOpen)
       violations.push(`${name}: status ${status} does not match the open proposal index`);
     if (status === "PASSED" && executesAt === undefined)
@@ -50,7 +51,7 @@ function proposalViolations(reader: Reader): readonly Violation[] {
     if (proposal.membersFor + proposal.membersAgainst !== (memberVoteCounts.get(bytesToKey(id)) ?? 0))
       violations.push(`${name}: member vote counts do not match the stored votes`);
   }
-  const indexed = [...readAll(reader, openProposals)].length;
+  const indexed = [...readAll(reader, openProposals)].flatMap(([, ids]) => ids).length;
   if (indexed !== open) violations.push(`${open} proposals are open but ${indexed} are indexed`);
   return violations;
 }
@@ -70,7 +71,7 @@ function validatorViolations(reader: Reader): readonly Violation[] {
     violations.push("too many validators change in one epoch");
   if (nextSet.length < 1 || nextSet.length > VALIDATORS_MAX)
     violations.push(`the next validator set has an invalid size of ${nextSet.length}`);
-  if (joinersOf(view).length > maxChanges) violations.push("too many validators are joining");
+  if (joinersOf(view).length > JOINER_SLOTS) violations.push("too many validators are joining");
   const legalDigests = members
     .filter((it) => it.replaces === undefined)
     .map((it) => view.get(participants, it.participant)?.legalDigest);

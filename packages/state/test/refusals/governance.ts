@@ -197,7 +197,7 @@ const OPENING = casesOf(setup, {
   "proposal.open": {
     ok: (it) => open(it, "Reg", PAUSE),
     NOT_A_VALIDATOR: (it) => open(it, "Mia", PAUSE),
-    DUPLICATE: (it) => [open(it, "Reg", PAUSE), open(it, "Reg2", PAUSE)],
+    DUPLICATE: (it) => [open(it, "Reg", PAUSE), open(it, "Reg", PAUSE)],
     DEADLINE_PASSED: (it) => open(it, "Reg", PAUSE, it.now),
     DEADLINE_OUT_OF_BOUNDS: (it) => open(it, "Reg", PAUSE, later(it, 15n * DAY)),
     TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it, "Reg"), open(it, "Reg", PAUSE)],

@@ -88,7 +88,11 @@ export function genesisBodyOf(changes: Partial<GenesisBody> = {}): GenesisBody {
   };
 }
 
-const NAMES = [...Object.keys(CAST), ...VALIDATORS.map((name) => `validator of ${name}`), "recovery key"];
+const NAMES = [
+  ...Object.keys(CAST),
+  ...Object.keys(CAST).map((name) => `validator of ${name}`),
+  "recovery key",
+];
 
 function signerOfKey(key: Uint8Array) {
   const name = NAMES.find((it) => Buffer.compare(keyOf(it), key) === 0);

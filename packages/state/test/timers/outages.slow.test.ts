@@ -191,7 +191,7 @@ test("L-58 a period that starts during a voted pause runs from its end", () => {
 test("L-58 a voted pause does not delay the activation of a fix, and lasts at most 30 days", () => {
   const { ledger } = shippedOrder();
   enact(ledger, activation(ledger, 8n * DAY));
-  for (const by of ["Reg", "Reg2", "Cert"]) declareReady(ledger, by);
+  for (const by of ["Reg", "Reg2", "Cert", "Cert2"]) declareReady(ledger, by);
   pause(ledger, 30n * DAY);
   ledger.wait(8n * DAY);
   expect(versionsOf(ledger.view).active).toBe(100);

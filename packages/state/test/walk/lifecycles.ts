@@ -511,7 +511,7 @@ const LIFECYCLES: readonly Lifecycle[] = [
     statusOf: (it) => it.status,
     transitions: {
       OPEN: ["PASSED", "REJECTED"],
-      PASSED: ["EXECUTED", "VETOED", "FAILED"],
+      PASSED: ["EXECUTED", "VETOED", "FAILED", "OPEN", "REJECTED"],
       EXECUTED: [],
       REJECTED: [],
       VETOED: [],
@@ -523,8 +523,8 @@ const LIFECYCLES: readonly Lifecycle[] = [
     statusOf: (it) => it.status,
     transitions: {
       WAITING: ["JOINING"],
-      JOINING: ["READY", "WAITING"],
-      READY: ["ACTIVE", "WAITING"],
+      JOINING: ["READY"],
+      READY: ["ACTIVE"],
       ACTIVE: ["LEAVING", "SUSPENDED"],
       LEAVING: [],
       SUSPENDED: ["LEAVING"],

@@ -4,7 +4,14 @@ import { getLedgerVersions, readinessToText, scheduleToText, validatorNames } fr
 import { InputError } from "@touchmark/client";
 import { timeToText } from "@touchmark/client/text";
 import { Duration, durationToText, Nanos } from "@touchmark/core";
-import { isSameUpgrade, quorumOf, type UpgradeAction, upgradeOf, WAIVED_NOTICE_MIN } from "@touchmark/state";
+import {
+  isSameUpgrade,
+  quorumOf,
+  type Upgrade,
+  type UpgradeAction,
+  upgradeOf,
+  WAIVED_NOTICE_MIN,
+} from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
@@ -23,13 +30,21 @@ export const TIMING_FIELDS = {
     .flag("waive-delay"),
 };
 
-/** The default is twice the shortest notice, which leaves half of the time for the vote. */
+/**
+ * The default is twice the shortest notice, which leaves half of the time for the vote. An overdue
+ * upgrade keeps its time, so that the vote confirms it (L-1002).
+ */
 export async function upgradeTiming(
   client: TaskClient,
+  upgrade: Upgrade,
   { start, notice, waivesDelay }: Values<typeof TIMING_FIELDS>,
 ): Promise<Pick<UpgradeAction, "time" | "waivesDelay">> {
   if (start !== undefined && notice !== undefined)
     throw new InputError("both a time and a period are given", "Leave one of them out.");
+  const { scheduled } = await client.ledgerVersions();
+  const isOverdue = scheduled !== undefined && scheduled.time <= client.now();
+  if ((start ?? notice) === undefined && isOverdue && isSameUpgrade(scheduled.upgrade, upgrade))
+    return { time: scheduled.time, waivesDelay };
   const delay = await client.parameter("versionDelay");
   const shortest = waivesDelay && WAIVED_NOTICE_MIN < delay ? WAIVED_NOTICE_MIN : delay;
   return { time: client.after(start ?? notice ?? Duration.of(2n * shortest)), waivesDelay };
@@ -59,7 +74,7 @@ export async function activationOutlook(
   client: TaskClient,
   action: UpgradeAction,
 ): Promise<ActivationOutlook> {
-  const { scheduled, validators } = await client.api.call(getLedgerVersions);
+  const { scheduled, validators, readyNeeded } = await client.api.call(getLedgerVersions);
   const upgrade = upgradeOf(action);
   const isScheduled = scheduled !== undefined && isSameUpgrade(scheduled.upgrade, upgrade);
   const reports =
@@ -70,6 +85,9 @@ export async function activationOutlook(
   const needsNotice = !action.waivesDelay && !(isScheduled && action.time >= scheduled.time);
   const warnings = [
     scheduled !== undefined && !isScheduled && `This replaces the scheduled ${scheduleToText(scheduled)}.`,
+    isScheduled &&
+      action.time === scheduled.time &&
+      `If the upgrade is overdue, this starts it once ${quorumOf(validators.length)} validators are ready. If one of them cannot run it, the chain stops until another has upgraded.`,
     action.waivesDelay &&
       `This waives the notice of ${durationToText(delay)}. Followers and clients may not be ready.`,
     needsNotice &&
@@ -78,7 +96,7 @@ export async function activationOutlook(
   ];
   return {
     expected: `${timeToText(action.time)}, or later if too few validators are ready`,
-    support: isScheduled || upgrade.kind === "ledger" ? readinessToText(reports) : undefined,
+    support: isScheduled || upgrade.kind === "ledger" ? readinessToText(reports, readyNeeded) : undefined,
     warnings: warnings.filter((it) => it !== false),
   };
 }

@@ -1,56 +1,62 @@
 /** Admission by vote, in which every operator makes the same call with the applicant's request. */
 
 import { InputError } from "@touchmark/client";
-import { encode, equalBytes, type Id, idToText, must } from "@touchmark/core";
+import { equalBytes, HOUR, type Id, idToText, must } from "@touchmark/core";
 import {
   type Action,
-  actionSchema,
+  isApprovedBy,
+  isSameAction,
   keys,
-  openProposalKey,
-  openProposals,
   participants,
-  proposals,
   SINGLETON_KEY,
   validatorSet,
   validators,
 } from "@touchmark/state";
 import type { PeerList } from "../records/node-access.ts";
 import type { TaskClient } from "../runtime/client.ts";
-import { suggest } from "../runtime/task.ts";
 import { type OperatorRequest, operatorActionOf } from "./operator-request.ts";
-import { openProposal, type Tally, tallyProposal, waitForProposal } from "./proposals.ts";
+import { openProposal, rivalProposals, type Tally, tallyProposal, waitForProposal } from "./proposals.ts";
 import { voteOnProposal } from "./votes.ts";
 
 export type MembershipChange =
   | { readonly kind: "done" }
   | { readonly kind: "voting"; readonly proposal: Id<"prop">; readonly tally: Tally };
 
-/** Opens the proposal, or votes for it if it is open. Waits for its execution if it has passed. */
+/** Enough time for the other operators to notice a proposal and to vote. */
+const VOTING_TIME_MIN = 12n * HOUR;
+
+/**
+ * Votes for each pending proposal with this action, so that a copy cannot split the votes. Opens one unless another
+ * leaves enough time for the remaining votes. Waits for the execution of a proposal that has passed.
+ */
 export async function supportAction(client: TaskClient, action: Action): Promise<MembershipChange> {
-  const pending = await client.get(openProposals, openProposalKey(action));
-  if (pending !== undefined) await voteFor(client, pending, action);
-  const proposal = pending ?? (await openProposal(client, { action })).proposal;
+  const me = await client.me();
+  const halfTerm = (await client.parameter("proposalTerm")) / 2n;
+  let lasting: MembershipChange | undefined;
+  for (const { id, record } of await rivalProposals(client, action)) {
+    if (!isSameAction(record.action, action)) continue;
+    // Its proposer could have timed it to close before the vote arrives.
+    const period = record.closesAt - record.openedAt;
+    const isOwn = equalBytes(record.proposer, me);
+    if (!isOwn && period < VOTING_TIME_MIN && period < halfTerm) continue;
+    const { needed, inFavour } = await tallyProposal(client, record);
+    const lacksVotes = record.status === "OPEN" || inFavour.length < needed;
+    if (lacksVotes && !isApprovedBy(record, me))
+      await voteOnProposal(client, { proposal: id, approves: true });
+    const outcome = await outcomeOf(client, id);
+    if (outcome.kind === "done") return outcome;
+    if (isOwn || record.closesAt - client.now() >= halfTerm) lasting ??= outcome;
+  }
+  return lasting ?? (await outcomeOf(client, (await openProposal(client, { action })).proposal));
+}
+
+async function outcomeOf(client: TaskClient, proposal: Id<"prop">): Promise<MembershipChange> {
   const record = await waitForProposal(client, proposal);
   if (record.status === "EXECUTED") return { kind: "done" };
   if (record.status === "OPEN")
     return { kind: "voting", proposal, tally: await tallyProposal(client, record) };
   const message = `the proposal ${idToText("prop", proposal)} is ${record.status}`;
   throw new InputError(message, "Repeat the command to open a new proposal.", "WRONG_STATUS");
-}
-
-async function voteFor(client: TaskClient, proposal: Id<"prop">, action: Action): Promise<void> {
-  const record = await client.require(proposals, proposal);
-  // Proposals are keyed by the organisation, so another member could have opened one with other keys for it.
-  if (!equalBytes(encode(actionSchema, record.action), encode(actionSchema, action)))
-    throw new InputError(
-      "the members are voting on a different request for this account",
-      "Vote against that proposal if it is not the right one.",
-      "DUPLICATE",
-      { fix: suggest("governance.proposal.show", idToText("prop", proposal)) },
-    );
-  const me = await client.me();
-  const hasVoted = record.votes.some((it) => it.approves && equalBytes(it.participant, me));
-  if (record.status === "OPEN" && !hasVoted) await voteOnProposal(client, { proposal, approves: true });
 }
 
 /** N-514: invite the organisation only if the result is `done`, because the invitation holds the ledger secret. */

@@ -440,7 +440,7 @@ export const proposeVersion = proposalTask({
     ),
   },
   action: async ({ version, allowUnsupported, ...input }, client) => {
-    const timing = await upgradeTiming(client, input);
+    const timing = await upgradeTiming(client, { kind: "ledger", version }, input);
     const upgrade = (await client.ledgerVersions()).scheduled?.upgrade;
     // Missing support is the usual reason for a postponement.
     const isScheduled = upgrade?.kind === "ledger" && upgrade.version === version;
@@ -475,7 +475,7 @@ export const proposeModule = proposalTask({
   action: async ({ module, ...input }, client) => ({
     kind: "module.activate",
     module,
-    ...(await upgradeTiming(client, input)),
+    ...(await upgradeTiming(client, { kind: "module", module }, input)),
   }),
 });
 

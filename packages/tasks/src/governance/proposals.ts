@@ -2,18 +2,21 @@
 
 import { InputError, op } from "@touchmark/client";
 import type { AsyncSigner } from "@touchmark/client/keys";
-import { shortId } from "@touchmark/client/text";
-import { Duration, equalBytes, type Id, idToText } from "@touchmark/core";
+import { shortId, timeToText } from "@touchmark/client/text";
+import { Duration, equalBytes, type Id, idToText, portableHasher } from "@touchmark/core";
 import {
   ACTION_RULES,
   type Action,
   isLimitRequest,
-  isReplaceable,
+  isSameAction,
   isUpgradeAction,
-  openProposalKey,
+  keys,
+  nameKey,
   openProposals,
   type Proposal,
+  participantNames,
   proposals,
+  rivalKeysOf,
   SINGLETON_KEY,
   validatorSet,
   validators,
@@ -126,7 +129,8 @@ export async function findProposal(client: TaskClient, text: string): Promise<Fo
   if (pending.length <= 1) return found;
   const choices = await Promise.all(
     pending.map(
-      async (it) => `  ${shortId("prop", it.id)}  ${await describeAction(client, it.record.action)}`,
+      async (it) =>
+        `  ${shortId("prop", it.id)}  ${await describeAction(client, it.record.action)} (by ${await participantName(client, it.record.proposer)}, closes ${timeToText(it.record.closesAt)})`,
     ),
   );
   throw new InputError(
@@ -134,6 +138,16 @@ export async function findProposal(client: TaskClient, text: string): Promise<Fo
     `Use one of these ids instead:\n${choices.join("\n")}`,
     "AMBIGUOUS",
   );
+}
+
+/** G-1: the pending proposals that compete with this action, including those for the same action. */
+export async function rivalProposals(
+  client: TaskClient,
+  action: Action,
+): Promise<readonly Found<"prop", Proposal>[]> {
+  const lists = await Promise.all(rivalKeysOf(action).map((key) => client.get(openProposals, key)));
+  const ids = lists.flatMap((it) => it ?? []);
+  return await Promise.all(ids.map(async (id) => ({ id, record: await client.require(proposals, id) })));
 }
 
 export interface ProposalInput {
@@ -164,28 +178,23 @@ export async function submitProposal(
     "open",
     async () => {
       const action = await actionOf();
-      const isRequest = isLimitRequest(action, await client.me());
-      if (!isRequest) await requireVoter(client);
-      const pending = await client.get(openProposals, openProposalKey(action));
-      const term = await client.parameter("proposalTerm");
-      if (
-        pending !== undefined &&
-        (isRequest || !isReplaceable(await client.require(proposals, pending), term))
-      )
+      const me = await client.me();
+      if (!isLimitRequest(action, me)) await requireVoter(client);
+      const pending = (await rivalProposals(client, action)).find(
+        ({ record }) => record.action.kind === action.kind && equalBytes(record.proposer, me),
+      )?.id;
+      if (pending !== undefined)
         throw new InputError(
-          "a proposal of this kind is already pending for this subject",
+          "your proposal of this kind is already pending for this subject",
           `The validators must first decide on ${idToText("prop", pending)}.`,
           "DUPLICATE",
           { fix: suggest("governance.proposal.show", idToText("prop", pending)) },
         );
       // The period stays below the limit, in case this clock is ahead of the validators' clocks.
-      const longest = term - (await client.parameter("skew"));
+      const longest = (await client.parameter("proposalTerm")) - (await client.parameter("skew"));
       const closesAt = client.after(votingPeriod ?? Duration.of(longest));
       const title = `Propose: ${await describeAction(client, action)}`;
-      const { lines, notes } = await outlookOf(client, action);
-      const replaces =
-        pending === undefined ? [] : [`This replaces the open proposal ${shortId("prop", pending)}.`];
-      await client.confirm({ title, lines, notes: [...notes, ...replaces] });
+      await client.confirm({ title, ...(await outlookOf(client, action)) });
       return op("proposal.open", { action, closesAt });
     },
     options,
@@ -193,15 +202,36 @@ export async function submitProposal(
   return { proposal: receipt.event("proposal.opened").proposal };
 }
 
-/** N-375: what a validator should know before it supports an activation. */
-export async function outlookOf(client: TaskClient, action: Action) {
-  if (!isUpgradeAction(action)) return { lines: [], notes: [] };
+function rivalNote(action: Action, { id, record }: Found<"prop", Proposal>): string {
+  return isSameAction(record.action, action)
+    ? `The pending proposal ${shortId("prop", id)} has the same action. Only one of them can take effect.`
+    : `This competes with the pending proposal ${shortId("prop", id)}. An operator that approves one withdraws its approval of the other.`;
+}
+
+/** G-7: the ledger accepts a name that is in use. */
+async function nameNotes(client: TaskClient, action: Action): Promise<readonly string[]> {
+  if (action.kind !== "operator.add") return [];
+  const { name, key } = action.operator;
+  const holder = await client.get(participantNames, nameKey({ hasher: portableHasher }, name));
+  if (holder === undefined || (await client.get(keys, key)) !== undefined) return [];
+  return [
+    `Another participant is already named ${JSON.stringify(name)}. Both will then have to be named by id.`,
+  ];
+}
+
+/** G-1, N-375: what a validator should know before it supports an action. `id` is its proposal, if it has one. */
+export async function outlookOf(client: TaskClient, action: Action, id?: ProposalId) {
+  const rivals = (await rivalProposals(client, action)).filter(
+    (it) => id === undefined || !equalBytes(it.id, id),
+  );
+  const notes = [...rivals.map((it) => rivalNote(action, it)), ...(await nameNotes(client, action))];
+  if (!isUpgradeAction(action)) return { lines: [], notes };
   const { expected, support, warnings } = await activationOutlook(client, action);
   const lines = [
     { label: "Activation", value: expected },
     ...(support === undefined ? [] : [{ label: "Support", value: support }]),
   ];
-  return { lines, notes: warnings };
+  return { lines, notes: [...warnings, ...notes] };
 }
 
 /** Waits until a proposal that has passed is executed, vetoed or fails. Returns at once if it has not passed. */

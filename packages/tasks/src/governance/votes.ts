@@ -117,7 +117,7 @@ export const voteOnProposal = task({
       const isMemberVote = asMember || !(await isVoter(client));
       await requireNewVote(client, proposal, record, { approves, isMemberVote });
       const title = `Vote ${approves ? "for" : "against"}: ${await describeAction(client, record.action)}`;
-      const { lines, notes } = await outlookOf(client, record.action);
+      const { lines, notes } = await outlookOf(client, record.action, proposal);
       const memberNotes = isMemberVote ? ["You vote as a member. This vote cannot be changed."] : [];
       await client.confirm({ title, lines, notes: [...notes, ...memberNotes] });
       return op(isMemberVote ? "proposal.memberVote" : "proposal.vote", { proposal, approves });

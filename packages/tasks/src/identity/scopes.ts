@@ -2,8 +2,8 @@
 
 import { InputError } from "@touchmark/client";
 import { parseMoney } from "@touchmark/client/text";
-import { closestMatch, durationToText, fromBech32m, isRejection, valueAt } from "@touchmark/core";
-import { DEFAULT_VIA, registry, type Scope } from "@touchmark/state";
+import { closestMatch, Duration, durationToText, fromBech32m, isRejection, valueAt } from "@touchmark/core";
+import { DEFAULT_VIA, PARAMETERS, registry, type Scope } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { operationName } from "../records/record-names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
@@ -114,6 +114,8 @@ export async function buildScope(
       `${durationToText(client.timeUntil(validFor))} is too long`,
       `This network allows at most ${durationToText(max)}.`,
     );
+  // The longest period stays below the limit, in case this clock is ahead of the validators' clocks.
+  const longest = Duration.of(max - PARAMETERS.skew.max);
   return {
     ops: [
       ...new Set(
@@ -122,7 +124,7 @@ export async function buildScope(
     ],
     objects,
     limits: limits.map(({ currency, amount }) => ({ currency, left: amount })),
-    until: client.after(validFor),
+    until: client.after(client.timeUntil(validFor) > longest ? longest : validFor),
   };
 }
 

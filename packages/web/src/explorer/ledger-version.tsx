@@ -13,7 +13,8 @@ export function ActivationNotice({ versions }: { readonly versions: LedgerVersio
       tone={isOutdated || validators.some((it) => !it.isReady) ? "warning" : "info"}
       title={`Scheduled upgrade: ${scheduleToText(next)}`}
     >
-      Validators: {readinessToText(validators)}.{isOutdated && " This node stops then unless it is upgraded."}
+      Validators: {readinessToText(validators, versions.readyNeeded)}.
+      {isOutdated && " This node stops then unless it is upgraded."}
     </Notice>
   );
 }

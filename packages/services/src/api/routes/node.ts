@@ -11,7 +11,14 @@ import {
   SET_CHANGES_PAGE,
 } from "@touchmark/api";
 import { bytesToHex, Duration, Epoch, equalBytes, MILLISECOND, must, Nanos } from "@touchmark/core";
-import { participants, SINGLETON_KEY, SUPPORTED_VERSION, validatorSet, validators } from "@touchmark/state";
+import {
+  participants,
+  readyNeeded,
+  SINGLETON_KEY,
+  SUPPORTED_VERSION,
+  validatorSet,
+  validators,
+} from "@touchmark/state";
 import { inTurn } from "../../scheduling/scheduler.ts";
 import { overviewOf, statusOf } from "../overview.ts";
 import { type Route, route } from "../router.ts";
@@ -32,7 +39,16 @@ export const NODE_ROUTES: readonly Route[] = [
       const hasDeclared = scheduled?.ready.some((it) => equalBytes(it, key)) === true;
       return { key, name, supported, isReady: hasDeclared && record?.suspendedAt === undefined };
     });
-    return { active, modules, scheduled, supported: SUPPORTED_VERSION, validators: items };
+    const { current } = must(chain.view.get(validatorSet, SINGLETON_KEY), "the validator set");
+    const needed = readyNeeded(chain.view, current, scheduled?.isConfirmed === true);
+    return {
+      active,
+      modules,
+      scheduled,
+      supported: SUPPORTED_VERSION,
+      validators: items,
+      readyNeeded: needed,
+    };
   }),
   route(getActivity, ({ finality }, { query }) => finality.activity.report(query.period)),
   route(listValidators, ({ chain: { view } }) => {

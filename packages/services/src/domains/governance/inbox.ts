@@ -7,6 +7,7 @@ import {
   type Proposal,
   participants,
   proposals,
+  tallyOf,
   votersOf,
 } from "@touchmark/state";
 import type { InboxStages } from "../../indexer/inbox-collector.ts";
@@ -16,8 +17,11 @@ function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">)
   const { status, votes, closesAt, executesAt, action, openedAt } = proposal;
   if (votersOf(ctx).some((it) => isMe(ctx, it.participant))) {
     const kind = isLimitRequest(action, proposal.proposer) ? "proposal.limitRequest" : "proposal.vote";
-    if (status === "OPEN" && !votes.some((it) => isMe(ctx, it.participant)))
-      yield entry(kind, closesAt, "Without enough votes, the proposal is rejected.");
+    if (votes.some((it) => isMe(ctx, it.participant))) return;
+    if (status === "OPEN") yield entry(kind, closesAt, "Without enough votes, the proposal is rejected.");
+    // G-1: a passed proposal can have lost an approval.
+    else if (status === "PASSED" && !tallyOf(ctx, proposal).isPassed)
+      yield entry(kind, executesAt, "Without enough votes, the proposal does not take effect.");
     return;
   }
   const { memberSince, legalDigest, status: standing } = ctx.require(participants, ctx.acting);
@@ -33,8 +37,8 @@ export const GOVERNANCE_INBOX: InboxStages = {
   async open(inbox) {
     const statuses = ["OPEN", "PASSED"];
     const found = await inbox.find("prop", proposals, { statuses });
-    // A registrar's accounts could otherwise hide a validator's proposal behind their requests for limits.
-    if (found.some(({ record }) => isLimitRequest(record.action, record.proposer)))
+    // One validator's proposals, or many requests for limits, could otherwise hide another validator's.
+    if (found.length > 0)
       for (const { participant: party } of votersOf(inbox.ctx))
         found.unshift(...(await inbox.find("prop", proposals, { party, roles: ["proposer"], statuses })));
     for (const { id, record } of new Map(found.map((it) => [bytesToKey(it.id), it])).values())

@@ -1,12 +1,12 @@
 /** G-7: one vote admits the validator of an organisation, and registers the organisation if it is new. */
 import { type Digest, encode, equalBytes, type Id } from "@touchmark/core";
 import { type ChainHasher, type Context, chainDigest } from "../../engine/module.ts";
-import { indexName, nameKey } from "../../engine/participant-names.ts";
+import { indexName } from "../../engine/participant-names.ts";
 import { check } from "../../engine/refusal.ts";
 import { readMembers } from "../../engine/validators.ts";
 import { channelLink } from "../../records/channels.ts";
 import { type Action, type NewOperator, newOperator } from "../../records/governance.ts";
-import { keys, newParticipant, participantNames, participants } from "../../records/identity.ts";
+import { keys, newParticipant, participants } from "../../records/identity.ts";
 import { createAccount } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { requireVerified } from "../identity/guards.ts";
@@ -21,10 +21,9 @@ export function newOperatorDigest(chain: ChainHasher, operator: NewOperator): Di
 
 type Profile = Omit<NewOperator, "validatorKey">;
 
+/** The name may be in use. Otherwise a registrar could block the admission by registering it first. */
 function register(ctx: Context, profile: Profile): Id<"acct"> {
   const { key, name } = profile;
-  // I-14: otherwise neither participant could be found by name again.
-  check(ctx.get(participantNames, nameKey(ctx.chain, name)) === undefined, "DUPLICATE");
   const id = ctx.newId("acct");
   addKey(ctx, { algorithm: "ed25519", key, record: { kind: "participant", id } });
   createAccount(ctx, id, newParticipant({ ...profile, status: "VERIFIED", memberSince: ctx.now }));

@@ -21,13 +21,13 @@ import {
   text,
   valueAt,
 } from "@touchmark/core";
-import { requireDomain, requireWithin } from "../../engine/checks.ts";
+import { requireDomain, requireWithin, withoutId } from "../../engine/checks.ts";
 import { raisedLimits } from "../../engine/limits/budgets.ts";
 import { type Context, event, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { recordPause } from "../../engine/timers/outages.ts";
 import { type Member, quorumOf, readMembers, readValidatorSet } from "../../engine/validators.ts";
-import { isWithdrawn, withdrawn } from "../../engine/versions.ts";
+import { blockWaivers, isWithdrawn, withdrawn } from "../../engine/versions.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { enabledDomains } from "../../records/enabled-domains.ts";
 import { currencyCode } from "../../records/fields.ts";
@@ -35,15 +35,17 @@ import {
   ACTION_RULES,
   type Action,
   actionSchema,
+  isApprovedBy,
   isLimitRequest,
-  isReplaceable,
+  isSameAction,
   isUpgradeAction,
   memberVotes,
   openProposalKey,
   openProposals,
   type Proposal,
   proposals,
-  UPGRADE_PROPOSAL_KEYS,
+  RIVAL_PROPOSALS_MAX,
+  rivalKeysOf,
   type Vote,
 } from "../../records/governance.ts";
 import { acct, participants } from "../../records/identity.ts";
@@ -97,13 +99,7 @@ import { addMember, CHANNEL_MEMBER_EVENTS, removeMember } from "./channel-member
 import { addFollower, followerAdded, followerRemoved, removeFollower } from "./followers.ts";
 import { executeOperatorAdd } from "./operators.ts";
 import { refundTimer, retryTimers } from "./parked-timers.ts";
-import {
-  blockWaivers,
-  cancelUpgrade,
-  scheduleUpgrade,
-  upgradeCancelled,
-  upgradeScheduled,
-} from "./upgrades.ts";
+import { cancelUpgrade, scheduleUpgrade, upgradeCancelled, upgradeScheduled } from "./upgrades.ts";
 import {
   executeValidatorAdd,
   executeValidatorRemove,
@@ -342,9 +338,9 @@ function execute(ctx: Context, action: Action, openedAt: Nanos): void {
 // G-1: proposals and voting. Votes belong to participants, not keys. They are counted against the current
 // validator set at each vote, at `closesAt` and at `executesAt`, and can be changed until execution.
 //
-// The action is validated when the proposal opens and again at execution. Only one proposal can be pending
-// for each kind of action and target (the item it affects). A spam proposal cannot block a real one for long:
-// a validator can cast the deciding vote against it and open the real one in the same transaction.
+// The action is validated when the proposal opens and again at execution. Proposals with the same kind of action
+// and target (the item it affects) are rivals. Each proposer can have one, so that none can block another's.
+// The first to execute rejects its rivals.
 
 const proposalId = idSchema("prop");
 
@@ -370,6 +366,12 @@ const proposalPassed = event(
   "proposal.passed",
   1003,
   { proposal: proposalId, executesAt: Nanos.schema },
+  "members",
+);
+const proposalReopened = event(
+  "proposal.reopened",
+  1008,
+  { proposal: proposalId, closesAt: Nanos.schema },
   "members",
 );
 const proposalRejected = event("proposal.rejected", 1004, { proposal: proposalId }, "members");
@@ -398,7 +400,10 @@ function requireLimitRequest(ctx: Context, action: Action, closesAt: Nanos): voi
 
 function finishProposal(ctx: Context, id: ProposalId, proposal: Proposal, status: Proposal["status"]): void {
   ctx.put(proposals, id, { ...proposal, status });
-  ctx.remove(openProposals, openProposalKey(proposal.action));
+  const key = openProposalKey(proposal.action);
+  const others = withoutId(ctx.require(openProposals, key), id);
+  if (others.length === 0) ctx.remove(openProposals, key);
+  else ctx.put(openProposals, key, others);
   closeObject(ctx, proposal.proposer);
 }
 
@@ -422,22 +427,26 @@ function updateOutcome(ctx: Context, id: ProposalId, proposal: Proposal, isClosi
 }
 
 function rejectProposal(ctx: Context, id: ProposalId, proposal: Proposal): void {
-  ctx.cancelTimer(proposalCloses, proposal.closesAt, { proposal: id });
+  if (proposal.executesAt === undefined) ctx.cancelTimer(proposalCloses, proposal.closesAt, { proposal: id });
+  else ctx.cancelTimer(proposalExecutes, proposal.executesAt, { proposal: id });
   finishProposal(ctx, id, proposal, "REJECTED");
   ctx.emit(proposalRejected, { proposal: id });
 }
 
-/** L-1003: the votes on these proposals were cast with another schedule in mind. */
-function rejectSuperseded(ctx: Context, executed: ProposalId, action: Action): void {
-  if (!isUpgradeAction(action) && action.kind !== "upgrade.cancel") return;
-  for (const key of UPGRADE_PROPOSAL_KEYS) {
-    const id = ctx.get(openProposals, key);
-    if (id === undefined || equalBytes(id, executed)) continue;
-    const proposal = ctx.require(proposals, id);
-    if (proposal.executesAt !== undefined)
-      ctx.cancelTimer(proposalExecutes, proposal.executesAt, { proposal: id });
-    rejectProposal(ctx, id, proposal);
-  }
+function rivalsOf(
+  ctx: Context,
+  id: ProposalId,
+  action: Action,
+): readonly (readonly [ProposalId, Proposal])[] {
+  const pending = rivalKeysOf(action).flatMap((key) => ctx.get(openProposals, key) ?? []);
+  return withoutId(pending, id).map((it) => [it, ctx.require(proposals, it)]);
+}
+
+/** Otherwise one validator could end the vote early, by casting the deciding approval and taking it back. */
+function reopenProposal(ctx: Context, id: ProposalId, proposal: Proposal): void {
+  ctx.setTimer(proposalCloses, proposal.closesAt, { proposal: id });
+  ctx.emit(proposalReopened, { proposal: id, closesAt: proposal.closesAt });
+  ctx.put(proposals, id, { ...proposal, status: "OPEN", executesAt: undefined });
 }
 
 function removesWithoutConsent(ctx: Context, { action, votes }: Proposal): boolean {
@@ -469,20 +478,33 @@ export const proposalExecutes = timer({
   number: 1001,
   fields: { proposal: proposalId },
   description:
-    "Execute a passed proposal. Nothing changes if the member vote vetoed it, it no longer has enough validator votes, or its action is now refused.",
-  events: [...EXECUTION_EVENTS, proposalExecuted, proposalFailed, proposalVetoed, proposalRejected],
+    "Execute a passed proposal. Nothing changes if the member vote vetoed it, it no longer has enough validator votes, or its action is now refused. A proposal that has lost votes reopens if it can still pass. An executed proposal rejects its rivals.",
+  events: [
+    ...EXECUTION_EVENTS,
+    proposalExecuted,
+    proposalFailed,
+    proposalVetoed,
+    proposalRejected,
+    proposalReopened,
+  ],
   run(ctx, { proposal: id }) {
     const proposal = ctx.require(proposals, id);
+    const { isPassed, cannotPass } = tallyOf(ctx, proposal);
+    if (!isPassed && !cannotPass && ctx.now < proposal.closesAt) {
+      reopenProposal(ctx, id, proposal);
+      return;
+    }
     if (isVetoed(proposal)) {
       finishProposal(ctx, id, proposal, "VETOED");
       ctx.emit(proposalVetoed, { proposal: id });
       return;
     }
     const refusal = ctx.attempt(() => {
-      check(tallyOf(ctx, proposal).isPassed, "NOT_ENOUGH_VOTES");
-      if (removesWithoutConsent(ctx, proposal)) blockWaivers(ctx);
+      check(isPassed, "NOT_ENOUGH_VOTES");
+      if (removesWithoutConsent(ctx, proposal)) blockWaivers(ctx, ctx.now, ctx.parameter("versionDelay"));
       execute(ctx, proposal.action, proposal.openedAt);
-      rejectSuperseded(ctx, id, proposal.action);
+      // L-1003: their votes were cast with the earlier state in mind, and a copy must not execute again.
+      for (const rival of rivalsOf(ctx, id, proposal.action)) rejectProposal(ctx, ...rival);
     }, "apply");
     finishProposal(ctx, id, proposal, refusal === undefined ? "EXECUTED" : "FAILED");
     if (refusal === undefined) ctx.emit(proposalExecuted, { proposal: id });
@@ -491,7 +513,7 @@ export const proposalExecutes = timer({
   postpone(ctx, { proposal: id }, by) {
     const proposal = ctx.require(proposals, id);
     const executesAt = addNanos(must(proposal.executesAt, "the execution time of a passed proposal"), by);
-    ctx.put(proposals, id, { ...proposal, executesAt });
+    ctx.put(proposals, id, { ...proposal, executesAt, closesAt: addNanos(proposal.closesAt, by) });
     return executesAt;
   },
 });
@@ -503,7 +525,7 @@ export const openProposal = operation({
   who: "A current validator that is not suspended for misbehaviour, or a verified participant that requests limits for itself",
   rights: { staff: [], session: "never", essential: true },
   description:
-    "Open a proposal and, as a validator, vote for it. Its action must be valid now, and no pending proposal may apply the same kind of action to the same item. A validator's proposal replaces a request for limits that has no vote in favour, or a proposal with a voting period below both 12 hours and half of `proposalTerm`. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
+    "Open a proposal and, as a validator, vote for it. Its action must be valid now, and you must have no pending proposal that applies the same kind of action to the same item. Voting ends at `closesAt`. The `proposalTerm` parameter limits how far ahead that can be.",
   codes: ["NOT_A_VALIDATOR", ...EXECUTION_CODES],
   events: [proposalOpened, proposalVoted, proposalPassed, proposalRejected],
   alwaysAllowed: true,
@@ -512,36 +534,33 @@ export const openProposal = operation({
     const hasVote = isVoter(ctx);
     if (!hasVote) requireLimitRequest(ctx, action, closesAt);
     const indexKey = openProposalKey(action);
-    const pending = ctx.get(openProposals, indexKey);
-    if (pending !== undefined) {
-      const replaced = ctx.require(proposals, pending);
-      check(hasVote && isReplaceable(replaced, ctx.parameter("proposalTerm")), "DUPLICATE");
-      rejectProposal(ctx, pending, replaced);
-    }
+    const pending = ctx.get(openProposals, indexKey) ?? [];
+    check(!pending.some((it) => equalBytes(ctx.require(proposals, it).proposer, ctx.acting)), "DUPLICATE");
+    check(pending.length < RIVAL_PROPOSALS_MAX, "TOO_MANY_OPEN");
     check(closesAt > ctx.now, "DEADLINE_PASSED");
     requireWithin(ctx, closesAt, "proposalTerm");
     const refusal = ctx.attempt(() => execute(ctx, action, ctx.now), "dryRun");
     if (refusal !== undefined) refuse(refusal.code, refusal.data);
     const proposer = ctx.acting;
-    openObject(ctx, proposer, ESSENTIAL_OBJECTS);
+    // L-17: a lowered `openObjectsMax` must not block its own reversal. The number of parameters bounds these.
+    openObject(ctx, proposer, action.kind === "params.set" ? Number.POSITIVE_INFINITY : ESSENTIAL_OBJECTS);
     const id = ctx.newId("prop");
-    ctx.put(openProposals, indexKey, id);
+    ctx.put(openProposals, indexKey, [...pending, id]);
     ctx.setTimer(proposalCloses, closesAt, { proposal: id });
     ctx.emit(proposalOpened, { proposal: id, action, proposer, closesAt });
-    if (hasVote) ctx.emit(proposalVoted, { proposal: id, by: proposer, approves: true });
-    const votes = hasVote ? [{ participant: proposer, approves: true }] : [];
     const proposal: Proposal = {
       action,
       proposer,
       closesAt,
       executesAt: undefined,
-      votes,
+      votes: [],
       membersFor: 0,
       membersAgainst: 0,
       status: "OPEN",
       openedAt: ctx.now,
     };
-    updateOutcome(ctx, id, proposal, false);
+    if (hasVote) castVote(ctx, id, proposal, true);
+    else ctx.put(proposals, id, proposal);
   },
 });
 
@@ -550,6 +569,19 @@ function withVote(ctx: Context, votes: readonly Vote[], newVote: Vote): readonly
   const oldVote = votes.find((it) => equalBytes(it.participant, newVote.participant));
   check(oldVote?.approves !== newVote.approves, "DUPLICATE");
   return [...countedVotes(ctx, votes).filter((it) => it !== oldVote), newVote];
+}
+
+function castVote(ctx: Context, id: ProposalId, proposal: Proposal, approves: boolean): void {
+  const next = { ...proposal, votes: withVote(ctx, proposal.votes, { participant: ctx.acting, approves }) };
+  ctx.emit(proposalVoted, { proposal: id, by: ctx.acting, approves });
+  // A passed proposal stays passed until the recount at execution.
+  if (proposal.status === "PASSED") ctx.put(proposals, id, next);
+  else updateOutcome(ctx, id, next, false);
+  if (!approves) return;
+  // Otherwise one validator could complete an abandoned rival, whose execution would reject this proposal.
+  for (const [rivalId, rival] of rivalsOf(ctx, id, proposal.action))
+    if (isApprovedBy(rival, ctx.acting) && !isSameAction(rival.action, proposal.action))
+      castVote(ctx, rivalId, rival, false);
 }
 
 function requireVotable(ctx: Context, id: ProposalId): Proposal {
@@ -570,20 +602,14 @@ export const vote = operation({
   who: "A current validator that is not suspended for misbehaviour",
   rights: { staff: [], session: "never", essential: true },
   description:
-    "Vote on a proposal, or change your vote. Voting is open until the proposal closes or, if it has passed, until it executes.",
+    "Vote on a proposal, or change your vote. Voting is open until the proposal closes or, if it has passed, until it executes. An approval changes your approval of any rival with a different action into a vote against.",
   codes: ["NOT_A_VALIDATOR"],
   events: [proposalVoted, proposalPassed, proposalRejected],
   alwaysAllowed: true,
   by: ["key"],
   run(ctx, { proposal: id, approves }) {
     check(isVoter(ctx), "NOT_A_VALIDATOR");
-    const proposal = requireVotable(ctx, id);
-    const votes = withVote(ctx, proposal.votes, { participant: ctx.acting, approves });
-    ctx.emit(proposalVoted, { proposal: id, by: ctx.acting, approves });
-    const next = { ...proposal, votes };
-    // A passed proposal stays passed until the recount at execution.
-    if (proposal.status === "PASSED") ctx.put(proposals, id, next);
-    else updateOutcome(ctx, id, next, false);
+    castVote(ctx, id, requireVotable(ctx, id), approves);
   },
 });
 

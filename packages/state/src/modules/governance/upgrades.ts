@@ -92,18 +92,14 @@ export function scheduleUpgrade(ctx: Context, action: UpgradeAction, openedAt: N
     const earliest = earliestStart(ctx, waivesDelay, openedAt);
     check(time >= earliest, "NOTICE_TOO_SHORT", { earliest });
   }
-  update(ctx, { scheduled: { upgrade, time, ready: same?.ready ?? [] } });
+  const isConfirmed = same?.time === time && time <= openedAt;
+  update(ctx, { scheduled: { upgrade, time, ready: same?.ready ?? [], isConfirmed } });
   ctx.emit(upgradeScheduled, { upgrade, startsAt: time });
 }
 
 export function cancelUpgrade(ctx: Context): void {
   ctx.emit(upgradeCancelled, { upgrade: requireScheduled(ctx).upgrade });
   update(ctx, { scheduled: undefined });
-}
-
-/** L-1001: otherwise a quorum could remove the validators that disagree, and then be unanimous. */
-export function blockWaivers(ctx: Context): void {
-  update(ctx, { noWaiverUntil: addNanos(ctx.now, ctx.parameter("versionDelay")) });
 }
 
 export const setUpgradeReady = operation({
@@ -113,7 +109,7 @@ export const setUpgradeReady = operation({
   who: "A validator key",
   rights: { staff: [], session: "never", essential: true },
   description:
-    "Declare whether this validator's node can run the scheduled upgrade. The upgrade starts only when a quorum is ready. A node sends the operation by itself.",
+    "Declare whether this validator's node can run the scheduled upgrade. The upgrade starts only when enough validators are ready. A node sends the operation by itself.",
   events: [upgradeReadySet],
   alwaysAllowed: true,
   by: ["validator"],

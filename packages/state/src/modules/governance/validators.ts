@@ -36,6 +36,7 @@ import {
   admitValidator,
   type Member,
   markReady,
+  quorumOf,
   readMembers,
   readValidatorSet,
   recoveryKeyOf,
@@ -137,9 +138,12 @@ export function executeValidatorRemove(ctx: Context, participant: Id<"acct">): v
     return;
   }
   check(current.status !== "LEAVING", "WRONG_STATUS", { reason: "the validator is already leaving" });
-  const staying = readMembers(ctx).filter((it) => isCurrent(ctx, it) && it.status !== "LEAVING");
-  // An empty validator set could never be changed again.
-  check(staying.length > 1, "LAST_VALIDATOR");
+  const staying = readMembers(ctx).filter(
+    (it) => isCurrent(ctx, it) && it.status !== "LEAVING" && !equalBytes(it.key, current.key),
+  );
+  const voters = staying.filter((it) => it.suspendedAt === undefined).length;
+  // A set without a quorum of voters could never be changed again.
+  check(voters > 0 && voters >= quorumOf(staying.length), "LAST_VALIDATOR");
   for (const entry of entries) if (entry !== current) dropJoiner(ctx, entry);
   removeValidator(ctx, current.key);
   ctx.emit(validatorLeaving, { key: current.key, participant });

@@ -25,7 +25,7 @@ import {
 import { either, named } from "../../store/visibility.ts";
 import { recordPayingCustomer } from "../identity/customer-limits.ts";
 import { recordPayer } from "../identity/customer-recovery.ts";
-import { addDependent, isImpartial, requireIndependent, requireRole } from "../identity/guards.ts";
+import { addDependent, isImpartial, requireImpartial, requireRole } from "../identity/guards.ts";
 import { changeSupply, credit, DEBIT_CODES, debit, moneyFields } from "./money.ts";
 
 const attestation = {
@@ -210,7 +210,8 @@ export function licenseCurrency(ctx: Context, { code, issuer, attestor, decimals
   check(ctx.get(currencies, code) === undefined, "DUPLICATE");
   requireRole(ctx, issuer, "issuer");
   requireRole(ctx, attestor, "attestor");
-  requireIndependent(ctx, issuer, attestor);
+  // I-4: a link that one registrar has recorded must not overrule the vote.
+  requireImpartial(ctx, issuer, attestor);
   for (const id of [issuer, attestor]) addDependent(ctx, id);
   createCurrency(ctx, code, newCurrency(issuer, attestor, decimals));
   ctx.emit(currencyLicensed, { currency: code, issuer, attestor });

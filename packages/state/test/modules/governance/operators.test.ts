@@ -52,7 +52,7 @@ test("G-7 a request for another chain, an edited one and one with the proposer's
     expect(codeOf(open(ledger, "Reg", action))).toBe("POSSESSION_UNPROVEN");
 });
 
-test("G-7 a legal entity that validates, a name in use and a key in use are refused", () => {
+test("G-7 a legal entity that validates and a key in use are refused, but a name in use blocks nobody", () => {
   const ledger = new Ledger();
   const { chainId } = ledger.chain;
   const { legalDigest } = must(ledger.view.get(participants, ledger.id("Cert")), "Cert");
@@ -62,9 +62,9 @@ test("G-7 a legal entity that validates, a name in use and a key in use are refu
     addition(chainId, {}, "validator of Cert"),
     addition(chainId, {}, "Nova"),
   ];
-  expect(actions.map((it) => codeOf(open(ledger, "Reg", it)))).toEqual([
+  expect(actions.map((it) => codeOf(open(new Ledger(), "Reg", it)))).toEqual([
     "ALREADY_VALIDATOR",
-    "DUPLICATE",
+    "ok",
     "KEY_USED",
     "KEY_USED",
   ]);

@@ -52,11 +52,11 @@ describe("opening", () => {
     expect(codeOf(vote(ledger, "Ada", id))).toBe("NOT_A_VALIDATOR");
   });
 
-  test("G-1 only one proposal per kind and target can be open", () => {
+  test("G-1 a validator can have one pending proposal per kind and target", () => {
     const ledger = new Ledger();
     open(ledger, "Reg", WITHDRAW);
-    expect(codeOf(open(ledger, "Reg2", WITHDRAW))).toBe("DUPLICATE");
-    expect(codeOf(open(ledger, "Reg2", { kind: "kind.withdraw", operation: 501 }))).toBe("ok");
+    expect(codeOf(open(ledger, "Reg", WITHDRAW))).toBe("DUPLICATE");
+    expect(codeOf(open(ledger, "Reg", { kind: "kind.withdraw", operation: 501 }))).toBe("ok");
   });
 
   test("G-1 closesAt must be in the future and within proposalTerm", () => {

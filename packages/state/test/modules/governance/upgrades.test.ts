@@ -1,4 +1,4 @@
-import { addNanos, DAY, Duration, HOUR, MINUTE } from "@touchmark/core";
+import { DAY, Duration, HOUR, MINUTE } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { previewOperations } from "../../../src/engine/preview.ts";
 import { versionsIn, versionsOf } from "../../../src/engine/versions.ts";
@@ -10,7 +10,6 @@ import {
   doubleVote,
   enact,
   open,
-  openedBy,
   pass,
   READY_AFTER,
   ready,
@@ -23,7 +22,7 @@ const QUORUM = ["Reg", "Reg2", "Cert"];
 const WAIVED = { waivesDelay: true };
 const CANCEL = { kind: "upgrade.cancel" } as const;
 
-function scheduled(declaring = QUORUM) {
+function scheduled(declaring = [...QUORUM, "Cert2"]) {
   const ledger = new Ledger();
   const action = activation(ledger, 8n * DAY);
   expect(enact(ledger, action)).toBe("EXECUTED");
@@ -56,7 +55,7 @@ test("L-18 a version starts in the first block at or after its time, which conse
 });
 
 test("L-1002 an upgrade waits for a ready quorum, without suspended validators and retracted declarations", () => {
-  const { ledger, time } = scheduled([...QUORUM, "Cert2"]);
+  const { ledger, time } = scheduled();
   suspend(ledger, "Cert2");
   declareReady(ledger, "Reg", { isReady: false });
   expect(codeOf(declareReady(ledger, "Reg2"))).toBe("DUPLICATE");
@@ -67,8 +66,8 @@ test("L-1002 an upgrade waits for a ready quorum, without suspended validators a
   expect(versionAfter(ledger, 1n)).toBe(100);
 });
 
-test("L-1002 previews work during an overdue upgrade, until a quorum is ready for it", () => {
-  const { ledger } = scheduled(["Reg", "Reg2"]);
+test("L-1002 previews work during an overdue upgrade, until enough validators are ready for it", () => {
+  const { ledger } = scheduled(["Reg", "Reg2", "Cert2"]);
   const preview = () => {
     const { store, registry, chain, now } = ledger;
     const request = { registry, chain, now, sender: keyOf("Reg"), for: undefined, ops: [] };
@@ -90,17 +89,6 @@ test("L-1002 an upgrade waits for a joining node that the next epoch's quorum ne
   expect(versionAfter(ledger, 1n)).toBe(100);
 });
 
-test("G-1 attack: one validator cannot block a cancellation with proposals that close at once", () => {
-  const { ledger } = scheduled();
-  const block = () => open(ledger, "Cert2", CANCEL, addNanos(ledger.now, MINUTE));
-  const blocking = openedBy(block());
-  const id = pass(ledger, CANCEL, ["Reg", "Reg2"]);
-  expect(statusOf(ledger, blocking)).toBe("REJECTED");
-  expect(codeOf(block())).toBe("DUPLICATE");
-  vote(ledger, "Cert", id);
-  expect(statusOf(ledger, id)).toBe("PASSED");
-});
-
 test("L-1003 a cancellation that has passed holds, even if the next block comes after the upgrade's time", () => {
   const { ledger } = scheduled();
   pass(ledger, CANCEL);
@@ -114,7 +102,7 @@ test("L-1000 postponing and cancelling need no notice, but an earlier time or an
   for (const action of [activation(ledger, MINUTE), activation(ledger, DAY, { version: 101 })])
     expect(codeOf(open(ledger, "Reg", action))).toBe("NOTICE_TOO_SHORT");
   expect(enact(ledger, activation(ledger, DAY))).toBe("EXECUTED");
-  expect(versionsOf(ledger.view).scheduled?.ready).toHaveLength(3);
+  expect(versionsOf(ledger.view).scheduled?.ready).toHaveLength(4);
   expect(versionAfter(ledger, DAY - HOUR)).toBe(1);
   expect(enact(ledger, CANCEL)).toBe("EXECUTED");
   expect(versionAfter(ledger, DAY)).toBe(1);
@@ -139,14 +127,17 @@ test("L-1000 the notice counts from the deciding vote, and is at most a year", (
 
 test("L-1003 a cancellation rejects an open postponement", () => {
   const { ledger } = scheduled();
-  const stale = pass(ledger, activation(ledger, 30n * DAY), ["Reg", "Reg2"]);
+  const stale = pass(ledger, activation(ledger, 30n * DAY), ["Cert2"]);
   enact(ledger, CANCEL);
   expect(statusOf(ledger, stale)).toBe("REJECTED");
 });
 
 test("L-1003 of two proposals that pass at the same time, only one executes", () => {
   const { ledger } = scheduled();
-  const ids = [CANCEL, activation(ledger, 30n * DAY)].map((it) => pass(ledger, it, ["Reg", "Reg2"]));
+  const ids = [
+    ["Reg", "Reg2"],
+    ["Reg2", "Reg"],
+  ].map((voters) => pass(ledger, CANCEL, voters));
   ledger.sendAny({
     by: "Cert",
     ops: ids.map((proposal) => ({ kind: "proposal.vote", proposal, approves: true })),

@@ -1,4 +1,4 @@
-import { addNanos, bytesToKey, DAY, must, Nanos } from "@touchmark/core";
+import { bytesToKey, DAY, must, Nanos } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { JOINING_TERM } from "../../../src/modules/governance/validators.ts";
 import { keys, type Role } from "../../../src/records/identity.ts";
@@ -110,34 +110,14 @@ describe("joining", () => {
     expect(codeOf(open(ledger, "Ada", { kind: "currency.pause", currency: "EUR" }))).toBe("ok");
   });
 
-  test("E-2 with 4 validators a second joiner waits, and its warm-up starts when the first has joined", () => {
+  test("G-4 a joiner that is not ready a day after its lane started is dropped", () => {
     const ledger = ledgerWithCertifiers();
     enact(ledger, addValidatorAction(ledger, "Ada", "ada-node"));
-    enact(ledger, addValidatorAction(ledger, "Ben", "ben-node"));
-    expect(ledger.wait(READY_AFTER).joiners).toEqual([keyOf("ada-node")]);
-    expect(codeOf(ready(ledger, "Ben", "ben-node"))).toBe("WRONG_STATUS");
-    ready(ledger, "Ada", "ada-node");
-    advanceEpoch(ledger);
-    expect(recordOf(ledger, keyOf("ben-node"))?.status).toBe("JOINING");
-    expect(codeOf(ready(ledger, "Ben", "ben-node"))).toBe("NOT_YET_VALID");
-    ledger.wait(READY_AFTER);
-    expect(codeOf(ready(ledger, "Ben", "ben-node"))).toBe("ok");
-  });
-
-  test("G-4 a joiner that is not ready a day after its lane started is dropped, and the next one starts", () => {
-    const ledger = ledgerWithCertifiers();
-    enact(ledger, addValidatorAction(ledger, "Ada", "ada-node"));
-    enact(ledger, addValidatorAction(ledger, "Ben", "ben-node"));
     const startedAt = must(recordOf(ledger, keyOf("ada-node"))?.runsSince, "time");
     ledger.wait(startedAt + JOINING_TERM - 1n - ledger.now);
     expect(recordOf(ledger, keyOf("ada-node"))?.status).toBe("JOINING");
     expect(ledger.wait(1n).receipts.flatMap(eventsOf)).toEqual(["validator.dropped"]);
     expect(recordOf(ledger, keyOf("ada-node"))).toBeUndefined();
-    // The second joiner's day starts only now.
-    const next = must(recordOf(ledger, keyOf("ben-node")), "record");
-    expect([next.status, next.runsSince]).toEqual(["JOINING", addNanos(startedAt, DAY)]);
-    ledger.wait(JOINING_TERM);
-    expect(recordOf(ledger, keyOf("ben-node"))).toBeUndefined();
   });
 
   test("G-4 a joiner that is ready is not dropped", () => {
@@ -318,16 +298,6 @@ describe("rotating", () => {
     expect(codeOf(rotate(ledger, "Reg", "new"))).toBe("ok");
     expect(codeOf(rotate(ledger, "Reg", "newer"))).toBe("ALREADY_VALIDATOR");
     expect(codeOf(rotate(ledger, "Reg", "newer", keyOf("new")))).toBe("WRONG_STATUS");
-  });
-
-  test("G-4 a rotation waits until validators admitted by vote have joined", () => {
-    const ledger = ledgerWithCertifiers();
-    enact(ledger, addValidatorAction(ledger, "Ben", "ben-node"));
-    rotate(ledger, "Reg", "new");
-    enact(ledger, addValidatorAction(ledger, "Ada", "ada-node"));
-    remove(ledger, "Ben");
-    expect(recordOf(ledger, keyOf("ada-node"))?.status).toBe("JOINING");
-    expect(recordOf(ledger, keyOf("new"))?.status).toBe("WAITING");
   });
 
   test("G-4 a sole validator can rotate its key", () => {

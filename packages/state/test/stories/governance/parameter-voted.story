@@ -8,7 +8,7 @@ when  | who    | action                                      | result
                  ... | PARAMETER_OUT_OF_BOUNDS
 @1 d  | Reg    | proposal.open action={params.set parameter=recoveryDelay value={duration value=2 d}} closesAt=@2 d -> prop shorter
                  ... | ok; proposal.opened proposer=Reg; proposal.voted by=Reg approves=yes
-+1 s  | Reg2   | proposal.open action={params.set parameter=recoveryDelay value={duration value=3 d}} closesAt=@2 d | DUPLICATE
++1 s  | Reg    | proposal.open action={params.set parameter=recoveryDelay value={duration value=3 d}} closesAt=@2 d | DUPLICATE
 +1 s  | Reg2   | proposal.vote proposal=shorter approves=yes | ok; proposal.voted by=Reg2
       | expect | proposal shorter status=OPEN                |
 @2 d  | Cert   | proposal.vote proposal=shorter approves=yes | ok; proposal.passed executesAt=@9 d

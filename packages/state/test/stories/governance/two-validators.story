@@ -8,7 +8,6 @@ when | who    | action                                                          
 =    | Cert   | proposal.vote proposal=one approves=yes                           | ok; proposal.passed executesAt=@2 d
 +1 s | Cy     | evidence.submit proof={votes votes=doubleVote(validator of Cert)} | ok; validator.suspended participant=Cert
 @2 d | clock  | waits                                                             | runs proposal.executes proposal=one;
-                ... proposal.failed code=NOT_ENOUGH_VOTES
-+1 s | Reg    | proposal.open action={role.grant participant=Cy role=issuer} closesAt=@3 d -> prop two | ok
-@3 d | clock  | waits                                                             | runs proposal.closes proposal=two; proposal.rejected
+                ... proposal.reopened
+@3 d | clock  | waits                                                             | runs proposal.closes proposal=one; proposal.rejected
      | expect | participant Cy roles=[]                                           |

@@ -515,7 +515,7 @@ export class Oracle {
       return this.report(`proposal ${proposal} was never opened`);
     const effect = proposalEffect(ctx, action, this.state);
     const code = String(end["code"]);
-    if (effect === "other" || end.kind === "proposal.vetoed") return;
+    if (effect === "other" || end.kind === "proposal.vetoed" || end.kind === "proposal.reopened") return;
     if (end.kind === "proposal.executed") {
       if (ctx.isValid()) effect?.();
       else this.report(`proposal ${proposal} (${action.kind}): executed, expected ${ctx.expectedCodes}`);

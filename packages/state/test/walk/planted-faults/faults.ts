@@ -452,7 +452,7 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
       productionEnds.run(ctx, fields);
     }),
   ],
-  // G-1: two proposals on the same subject can be open.
+  // G-1: a new proposal removes its rivals from the index.
   [
     "governance-open",
     withOperation(openProposal, (ctx, fields) =>

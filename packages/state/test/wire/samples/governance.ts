@@ -133,6 +133,7 @@ export const governanceSamples: Samples = {
     { kind: "proposal.passed", proposal, executesAt: until },
     { kind: "proposal.rejected", proposal },
     { kind: "proposal.vetoed", proposal },
+    { kind: "proposal.reopened", proposal, closesAt: Nanos.max },
     { kind: "proposal.executed", proposal },
     { kind: "proposal.failed", proposal, code: "NOT_ENOUGH_VOTES" },
     { kind: "validator.admitted", ...validator, replaces: newKey },
