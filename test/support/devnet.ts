@@ -31,6 +31,7 @@ import {
   realNodeHost,
   TestUser,
 } from "../../packages/cli/test/support/test-io.ts";
+import { serveApiKeys } from "../../packages/operator/test/admin/api-key-socket.ts";
 import { InProcessChain, type NodeEnv } from "../../packages/services/test/in-process-chain.ts";
 import { withLog } from "./e2e-record/counter.ts";
 import { logOf, PREPARED_CHAINS } from "./e2e-record/record.ts";
@@ -47,6 +48,8 @@ const POLL_INTERVAL_MS = 100;
 const NEW_BLOCK_TIMEOUT_MS = 120_000;
 const PORTS_PER_NODE = 10;
 const CONFIRMATIONS = ["y", "y", "y"];
+/** The file in a devnet's home with the output of the command that prepared its chain. */
+export const PREPARATION_LOG = "logs/preparation.txt";
 
 /** Splits a command line at spaces. Quotes keep a phrase together. */
 export function wordsOf(line: string): string[] {
@@ -139,6 +142,14 @@ export class TestDevnet {
     await service.listen();
     this.cleanups.push(() => service.close());
     await this.startInProcess({ TOUCHMARK_WEB_DEVNET_SERVICE: serviceUrl(this.actors.devnet) });
+    service.isReady = true;
+  }
+
+  /** Like `startForBrowser`, with an admin socket for API keys. A demo needs both. */
+  async startForOperator(): Promise<void> {
+    await this.startForBrowser();
+    const listener = await serveApiKeys(nodeHome(this.actors.devnet, 0), (it) => this.chain?.setApiKeys(it));
+    this.cleanups.push(() => listener.close());
   }
 
   /** Runs `touchmark devnet` with these flags, which starts node processes. Returns its output so far. */
@@ -207,6 +218,7 @@ async function buildChain(name: ChainName, access: Access, home: string): Promis
   const user = new TestUser(inject("runDirectory"));
   const { code, out, err } = await runDevnetCommand(user, ["--home", home, "--exit", ...flags]);
   if (code !== 0) throw new Error(`cannot prepare the chain ${name}:\n${out}${err}`);
+  writeFileSync(join(home, PREPARATION_LOG), out);
 }
 
 /**
@@ -275,6 +287,13 @@ export async function inProcessDevnet(...args: Parameters<typeof stoppedDevnet>)
 export async function browserDevnet(chain?: ChainName): Promise<TestDevnet> {
   const devnet = await stoppedDevnet(chain);
   await devnet.startForBrowser();
+  return devnet;
+}
+
+/** Like `inProcessDevnet`, for a test that runs a demo or issues an API key. Stop it afterwards. */
+export async function operatorDevnet(chain?: ChainName): Promise<TestDevnet> {
+  const devnet = await stoppedDevnet(chain);
+  await devnet.startForOperator();
   return devnet;
 }
 

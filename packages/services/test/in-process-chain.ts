@@ -168,6 +168,11 @@ export class InProcessChain {
     while (due !== undefined && due <= now());
   }
 
+  /** Replaces the API keys that the first validator accepts. */
+  setApiKeys(digests: readonly string[]): void {
+    this.servers[0]?.setApiKeys(digests);
+  }
+
   private get chainId(): string {
     return this.executor.start.chain.chainId;
   }

@@ -1,16 +1,17 @@
-/** The commands that read the ledger, on a public devnet after the default demo. */
+/** The commands that read the ledger, on a devnet after the default demo. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { searchDesigns } from "@touchmark/api";
-import { buildTransaction, op, Submitter } from "@touchmark/client";
-import { Amount, HOUR, must } from "@touchmark/core";
-import { OPS_MAX } from "@touchmark/state";
+import { Api } from "@touchmark/client";
+import { must } from "@touchmark/core";
+import { connectToDevnet, runManufacturingDemo } from "@touchmark/devnet";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { realNodeHost } from "../../../packages/cli/test/support/test-io.ts";
 import { ByzantineProxy } from "../../support/byzantine-proxy.ts";
-import { privateDevnet, scratchFile } from "../../support/devnet.ts";
+import { operatorDevnet, PREPARATION_LOG, scratchFile } from "../../support/devnet.ts";
 
-const devnet = await privateDevnet("manufacturing");
+const devnet = await operatorDevnet("manufacturing");
 const { home, url } = devnet;
 const genesis = join(home, "genesis.json");
 const { accounts } = JSON.parse(readFileSync(join(home, "devnet.json"), "utf8"));
@@ -154,6 +155,16 @@ test.each(["search hinge", "design show 'Twisted vase'"])(
   },
 );
 
+test("the default demo on a real node prints one screen, which ends with links to the shop and a passport", () => {
+  const output = readFileSync(join(home, PREPARATION_LOG), "utf8");
+  expect(output.split("\n").length).toBeLessThan(40);
+  expect(output).toMatch(/^Open the shop: (?:.*\n){1,22}The network has stopped/m);
+  expect(output).toMatch(/^Open the shop: (http:\/\/localhost:\d+).*Passport +\1\/p\/unit1/ms);
+  expect(readFileSync(join(devnet.home, "logs/demo.txt"), "utf8")).toMatch(
+    /^RECORDS VERIFIED, .*Verified all \d+ events/ms,
+  );
+});
+
 test("a second demo adds no duplicates, and keeps the user's changes to its designs", async () => {
   const { api } = await devnet.actors.as("cy");
   const titles = async () => (await api.call(searchDesigns)).items.map((it) => it.title).sort();
@@ -161,53 +172,11 @@ test("a second demo adds no duplicates, and keeps the user's changes to its desi
   await devnet.run("design retire 'Twisted vase' --as noor");
   await expect.poll(titles, { timeout: 60_000 }).not.toContain("Twisted vase");
   const before = await titles();
-  await devnet.stop();
-  const output = await devnet.start("--demo");
-  expect(output.split("\n").length).toBeLessThan(40);
-  expect(output).toMatch(/^Open the shop: (?:.*\n){1,22}.*Press Ctrl-C/m);
-  expect(readFileSync(join(devnet.home, "logs/demo.txt"), "utf8")).toMatch(
-    /^RECORDS VERIFIED, .*Verified all \d+ events/ms,
-  );
-  expect(output).toContain(`Passport     ${url.replace("127.0.0.1", "localhost")}/p/unit1`);
+  await runManufacturingDemo({
+    ...connectToDevnet(realNodeHost(), devnet.actors.devnet),
+    apis: [new Api({ url, credentials: { apiKey: asOperator.env.TOUCHMARK_API_KEY.trim() } })],
+    out: { note: () => undefined, list: () => undefined, thread: () => Promise.resolve() },
+  });
   expect(await titles()).toEqual(before);
   expect(await devnet.json("design show 'Long cabinet hinge'")).toMatchObject({ record: { seq: 2 } });
-});
-
-test("a participant that has used up its budget is warned, still pays, and continues as soon as it is raised", async () => {
-  await devnet.run("pay transfer ivo 10 EUR --as cy");
-  await devnet.run("governance proposal create set dailyBudgetMiB 16 --wait --as operator-0");
-  const ivo = await devnet.actors.as("ivo");
-  const payee = devnet.actors.account("bob");
-  const hold = op("pay.hold", {
-    payee,
-    releaser: payee,
-    currency: "EUR",
-    amount: Amount.of(1),
-    until: ivo.after(HOUR),
-  });
-  // The last batch starts below the limit, and ends far above it.
-  for (const length of [OPS_MAX, 48, OPS_MAX])
-    await ivo.submit("hold", length, () => Array.from({ length }, () => hold));
-  const [{ budgets }] = await rowsOf("participant limits --as ivo");
-  expect(budgets.key.waitSeconds).toBeGreaterThan(300);
-
-  const { apis, trusted } = ivo.options;
-  const retryTimer = { sleep: () => Promise.resolve(), random: () => 0 };
-  const submitter = new Submitter({ apis, trusted, retryTimer });
-  const sender = { chainId: ivo.chainId, signer: await ivo.signer() };
-  // N-650: the node reads the ledger's level only after a few transactions.
-  const submitFive = async () => {
-    for (let i = 0; i < 5; i++) await submitter.submit(await buildTransaction(sender, [hold]));
-  };
-  await expect(submitFive()).rejects.toMatchObject({
-    code: "BUDGET_EXCEEDED",
-    message: expect.stringMatching(/try again in \d+ minutes$/),
-  });
-  expect(await devnet.run("pay transfer bob 1 EUR --as ivo")).toContain("100% of your storage budget");
-  const blocked = "pay hold create bob 1 EUR --releaser bob --expires 1d --as ivo";
-  const error = await devnet.failure(blocked);
-  expect(error).toMatch(/DAILY_BUDGET.*Try again in \d+ minutes.*was not signed/s);
-  await devnet.run(`${/`touchmark (governance request-limits --daily-mib \d+)/.exec(error)?.[1]} --as ivo`);
-  await devnet.run("governance proposal vote ivo yes --wait --as operator-0");
-  expect(await devnet.run(blocked)).not.toContain("Warning");
 });

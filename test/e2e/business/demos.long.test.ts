@@ -1,4 +1,4 @@
-/** The demos at the size that users run. CI runs each of them once, on one validator. */
+/** The demos at the size that users run. CI runs each of them once, most on the in-process chain. */
 import { expect, onTestFinished, test } from "vitest";
 import { EXIT, TestUser } from "../../../packages/cli/test/support/test-io.ts";
 import { claimPorts } from "../../support/ports.ts";

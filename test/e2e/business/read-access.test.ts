@@ -15,7 +15,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { CSV_ROUTES, ROUTE_NAMES } from "../../../packages/services/test/api/handlers.ts";
 import { type Case, casesOf } from "../../support/access-cases.ts";
 import { ANONYMOUS, DESIGN_PRICE, idOf, OPERATOR, PAYMENT, World } from "../../support/access-world.ts";
-import { privateDevnet, scratchFile } from "../../support/devnet.ts";
+import { operatorDevnet, scratchFile } from "../../support/devnet.ts";
 import { candidatesOf } from "../../support/flood-requests.ts";
 
 const ROUTES = await loadRoutes();
@@ -43,7 +43,7 @@ const RIVALS_AMOUNTS = {
   "the RFQ's price limit": 6_000,
 };
 
-const devnet = await privateDevnet("manufacturing", "members");
+const devnet = await operatorDevnet("manufacturing");
 const world = new World(devnet);
 let cases: ReadonlyMap<string, Case> = new Map();
 const crawls = new Map<string, Promise<ReadonlySet<string>>>();

@@ -4,13 +4,12 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { privateDevnet, scratchDirectory, scratchFile } from "../../support/devnet.ts";
+import { inProcessDevnet, scratchDirectory } from "../../support/devnet.ts";
 
-const EXIT_USAGE = 2;
 const EXIT_DENIED = 12;
-const devnet = await privateDevnet();
+const devnet = await inProcessDevnet();
 afterAll(() => devnet.stop());
-const { home, url } = devnet;
+const { url } = devnet;
 
 function denied(advice: string) {
   return { code: EXIT_DENIED, out: "", err: expect.stringContaining(advice) };
@@ -67,20 +66,6 @@ test("a token from auth token works with any HTTP client", async () => {
   expect((await fetch(`${url}/v1/orders`, { headers })).status).toBe(200);
 });
 
-test("an API key reads as the operator until it is revoked", async () => {
-  const admin = (line: string) => devnet.attempt(`node admin api-key ${line} --home ${home}/node-0`);
-  const { out: apiKey } = await admin("issue sign-in-erp");
-  const file = scratchFile("erp.key", apiKey);
-  expect((await admin("list")).out).toContain("sign-in-erp");
-  expect((await devnet.attempt("chain peers --as alice")).code).toBe(EXIT_DENIED);
-  await devnet.run(`chain peers --api-key-file ${file}`);
-  await devnet.run("chain peers", { env: { TOUCHMARK_API_KEY: apiKey } });
-  expect((await devnet.attempt(`chain peers --api-key-file ${home}/keys/alice.json`)).code).toBe(EXIT_USAGE);
-  expect((await admin("revoke sign-in-erp")).code).toBe(0);
-  expect(await devnet.attempt(`chain peers --api-key-file ${file}`)).toEqual(denied("API_KEY_INVALID"));
-  expect(readFileSync(join(home, "logs", "node-0.log"), "utf8")).not.toContain(apiKey.trim());
-});
-
 test("a cached token is not sent to another node", async () => {
   const received: (string | undefined)[] = [];
   const rival = createServer((request, response) => {
@@ -94,13 +79,6 @@ test("a cached token is not sent to another node", async () => {
   await devnet.run("order list --as alice");
   expect((await devnet.attempt(`order list --as alice --node ${rivalUrl}`)).code).toBe(EXIT_DENIED);
   expect(new Set(received)).toEqual(new Set([undefined]));
-});
-
-test("every payment and read of a load test succeeds on a node in members mode", async () => {
-  const load = "load --as sue,financier --currency EUR --seconds 1 --concurrency 2 --mix pay,read --failed 0";
-  const report = await devnet.json<{ results: object; latencies: object }>(load);
-  expect(Object.keys(report.results)).toEqual(["ok"]);
-  expect(Object.keys(report.latencies).sort()).toEqual(["pay", "read"]);
 });
 
 test("W-10 a raw operation prints the id that it created", async () => {

@@ -1,19 +1,21 @@
 import { DEMOS } from "@touchmark/devnet";
+import { onTestFinished } from "vitest";
 import type { RunResult } from "../../../../packages/cli/test/support/test-io.ts";
-import { stoppedDevnet } from "../../../support/devnet.ts";
+import { operatorDevnet } from "../../../support/devnet.ts";
 
 /** `payments` is part of the default demo, and `channel` runs with the tests of channels. */
 export const NAMED_DEMOS = Object.keys(DEMOS).filter((it) => it !== "payments" && it !== "channel");
 export const TRADE_DEMOS = ["chain-finance", "rewards", "factory"];
 /** These run on a network that has only the domains of a preset. */
-export const PRESET_DEMOS = { series: "factory", shop: "marketplace" };
+const PRESET_DEMOS = ["series", "shop"];
 /** All other demos, so that a new demo runs without being listed. */
 export const LIFE_CYCLE_DEMOS = NAMED_DEMOS.filter(
-  (it) => !TRADE_DEMOS.includes(it) && !(it in PRESET_DEMOS),
+  (it) => !TRADE_DEMOS.includes(it) && !PRESET_DEMOS.includes(it),
 );
 
-/** Runs demos on a new single-validator devnet. Each demo checks its own results, and sets the exit code. */
+/** Runs demos on a new in-process chain. Each demo checks its own results, and sets the exit code. */
 export async function runDemos(names: readonly string[]): Promise<RunResult> {
-  const devnet = await stoppedDevnet();
-  return await devnet.attempt(`devnet --exit --demo ${names.join(" ")}`);
+  const devnet = await operatorDevnet();
+  onTestFinished(() => devnet.stop());
+  return await devnet.attempt(`devnet --demo ${names.join(" ")}`);
 }
