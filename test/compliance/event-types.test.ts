@@ -22,7 +22,8 @@ test("an event matches only its own name, and an unknown name does not compile",
 });
 
 test("events that only a timer emits have types", () => {
-  expectTypeOf<"programme.lapsed" | "proposal.executed">().toExtend<EventName>();
+  const names = ["programme.lapsed", "proposal.executed"] satisfies EventName[];
+  expect(isEventName("programme.lapsed", ...names)).toBe(true);
 });
 
 test("a wrong field or id kind of a matched event does not compile", () => {
@@ -30,7 +31,7 @@ test("a wrong field or id kind of a matched event does not compile", () => {
   expectTypeOf(registered.lot).toEqualTypeOf<Id<"lot">>();
   expectTypeOf(registered.programme).toEqualTypeOf<Id<"prog"> | undefined>();
   // @ts-expect-error: the event has no such field.
-  const { job: _ } = registered;
+  expect(registered.job).toBeUndefined();
   // @ts-expect-error: the id is that of a lot.
   registered.lot satisfies Id<"unit">;
 });

@@ -1,7 +1,7 @@
 import { runStoryFile } from "@touchmark/state/testing";
-import { test } from "vitest";
+import { expect, test } from "vitest";
 import lending from "../src/index.ts";
 
 test("a deposit returns to the borrower on time, and goes to the lender after the due date", () => {
-  runStoryFile(new URL("./lending.story", import.meta.url), lending);
+  expect(() => runStoryFile(new URL("./lending.story", import.meta.url), lending)).not.toThrow();
 });

@@ -41,8 +41,8 @@ const wrongLevelHasher: Hasher = {
 
 describe("the native self-test", () => {
   test("W-29 passes for the native and portable implementations", () => {
-    assertNativeCrypto();
-    assertNativeCrypto(CORRECT);
+    expect(() => assertNativeCrypto()).not.toThrow();
+    expect(() => assertNativeCrypto(CORRECT)).not.toThrow();
   });
 
   test.each([

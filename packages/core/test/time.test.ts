@@ -22,12 +22,9 @@ test.each([Nanos, Duration])("$name accepts only a bigint in the range of a u64"
   expect(unit.is(5)).toBe(false);
 });
 
-test("W-30: the type checker rejects a time as a duration and a duration as a time", () => {
+test("W-30 times and durations have distinct types, and their arithmetic saturates", () => {
   expectTypeOf<Nanos>().not.toExtend<Duration>();
   expectTypeOf<Duration>().not.toExtend<Nanos>();
-});
-
-test("time arithmetic saturates", () => {
   const [early, late] = [Nanos.of(1_000_000_000n), Nanos.of(61_000_000_000n)];
   expect(addNanos(early, MINUTE)).toBe(late);
   expect(addNanos(Nanos.max, SECOND)).toBe(Nanos.max);
