@@ -64,6 +64,7 @@ export class EvidenceIsReported implements Property {
   private tipsUntil = 0;
   /** The last block that each host delivered since it started. */
   private readonly lastBlocks = new Map<number, Block>();
+  private readonly restarted = new Set<number>();
 
   constructor(log: RunLog) {
     this.log = log;
@@ -78,6 +79,7 @@ export class EvidenceIsReported implements Property {
     if (event.kind === "started") {
       this.received.delete(event.host);
       this.lastBlocks.delete(event.host);
+      if (event.how === "restart") this.restarted.add(event.host);
     } else if (event.kind === "delivered") this.lastBlocks.set(event.host, event.block);
     else if (event.kind === "crashed" || event.kind === "halted") this.stopped(event);
     else if (event.kind === "adopted") {
@@ -151,8 +153,9 @@ export class EvidenceIsReported implements Property {
   private batch({ host: number, at }: RunEventOf<"received">, batch: LaneBatch): void {
     const host = this.log.hosts.correct(number);
     if (host === undefined || !host.running || this.log.hosts.wipedAt(host.key) !== undefined) return;
-    // A replica discards a batch that is more than one epoch ahead.
-    if (batch.epoch > (this.lastBlocks.get(number)?.epoch ?? 0) + 1) return;
+    // A replica discards a batch that is more than one epoch ahead. M-5: it discards all while it replays an epoch.
+    const epoch = this.lastBlocks.get(number)?.epoch ?? 0;
+    if (batch.epoch > epoch + 1 || (this.restarted.has(number) && epoch < this.newestEpoch)) return;
     const seen = this.log.batches.add(batch);
     if (!this.byzantine.has(seen.lane) || this.mayBePruned(number, seen)) return;
     const lanes = this.received.get(number) ?? new Map<string, ReceivedLane>();
@@ -169,6 +172,11 @@ export class EvidenceIsReported implements Property {
     others.push(second);
   }
 
+  private get newestEpoch(): number {
+    const { deliveries } = this.log;
+    return deliveries.at(deliveries.highest)?.block.epoch ?? 0;
+  }
+
   /** Y-1: evidence needs the settled batch, which a host may delete after `retainedHeights` heights. */
   private mayBePruned(host: number, { lane, batch }: SeenBatch): boolean {
     const { batches, deliveries, setup } = this.log;
@@ -182,7 +190,7 @@ export class EvidenceIsReported implements Property {
     for (const conflict of this.conflicts) {
       const { lane, host, first } = conflict;
       if (missing.has(lane) || this.isReported(lane) || !this.isReportDue(conflict, end.at)) continue;
-      if (!this.isValidator(conflict.key) || !this.isProof(conflict)) continue;
+      if (!this.isValidator(conflict.key) || this.hasLeft(lane) || !this.isProof(conflict)) continue;
       missing.set(
         lane,
         `${nameOfLane(lane)}: host ${host} received conflicting batches ${first.seen.batch.seq}, but no host reported it`,
@@ -200,6 +208,11 @@ export class EvidenceIsReported implements Property {
 
   private isValidator(key: string): boolean {
     return this.log.sets.all.some(({ keys }) => keys.includes(key));
+  }
+
+  /** M-5: a validator that has left can no longer be suspended. */
+  private hasLeft(key: string): boolean {
+    return this.isValidator(key) && this.log.sets.all.at(-1)?.keys.includes(key) === false;
   }
 
   private isProof({ first, second }: Conflict): boolean {

@@ -30,7 +30,7 @@ test.each([
 test.each([
   ["P-4", "agreement.qnt", EVENTFUL_SEED, 150, [" and r.followsChoice(p)", ""]],
   ["P-11", "agreement.qnt", 1, 150, ["r.finals).map(p => p.cut)", "r.finals.map(p => p.cut))"]],
-  ["M-5", "epochs.qnt", 1, 80, ["v.final.union(v.lock).forall", "v.lock.forall"]],
+  ["M-5", "epochs.qnt", 0x4dff, 80, ["v.final.union(v.lock).forall", "v.lock.forall"]],
   ["S-7", "clock.qnt", 1, 30, ["    isConfirmed.get(v),\n", ""]],
   ["K-4", "recovery.qnt", 1, 120, [" and isUnlocked(vote)", ""]],
 ] as const)("%s an invariant of %s fails without the rule", async (_, name, seed, steps, change) => {
