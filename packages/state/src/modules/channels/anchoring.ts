@@ -107,7 +107,7 @@ function followChange(
   side: Side,
   { certificate, validators }: ValueOf<typeof setChange>,
 ): void {
-  const { confirmations: _, ...before } = ctx.require(channelAnchors, channel);
+  const before = ctx.require(channelAnchors, channel);
   // Accepting an unchanged set would only invalidate its earlier certificates.
   const isUnchanged = equalBytes(concatBytes(...validators), concatBytes(...before.validators));
   check(!isUnchanged, "ANCHOR_NOT_NEW");
@@ -116,7 +116,8 @@ function followChange(
   check(isNext && certificate.epoch < Epoch.max, "CERTIFICATE_INVALID");
   if (certificate.recovery !== undefined && !confirmRecovery(ctx, channel, side, certificate)) return;
   const epoch = Epoch.of(certificate.epoch + 1);
-  ctx.put(channelAnchors, channel, { ...withProven(before, certificate), epoch, validators });
+  const { confirmations: _, ...proven } = withProven(before, certificate);
+  ctx.put(channelAnchors, channel, { ...proven, epoch, validators });
   ctx.emit(validatorsChanged, { channel, epoch, validators });
 }
 

@@ -14,13 +14,10 @@ import { verifyEntryProof } from "../payments/balance-proofs.ts";
 export const PROOF_CODES: readonly RefusalCode[] = ["CERTIFICATE_INVALID", "STATE_PROOF_INVALID"];
 
 export function requireSignedBy(ctx: Context, anchor: ChannelAnchor, certificate: ChainCertificate): void {
-  // K-7: the recovered chain has not locked the money of a deposit in a block that the recovery omits. It
-  // may also have replaced the block before the manifest.
-  const isOmitted =
-    certificate.recovery === undefined &&
-    anchor.confirmations?.some((it) => certificate.height >= it.height - 1) === true;
+  // K-7: a manifest shows that the anchored keys are lost or retired, and such keys can sign for any height.
+  const isRetired = certificate.recovery === undefined && anchor.confirmations !== undefined;
   const isValid =
-    !isOmitted && certificate.epoch >= anchor.epoch && ctx.chain.certificates.isSigned(anchor, certificate);
+    !isRetired && certificate.epoch >= anchor.epoch && ctx.chain.certificates.isSigned(anchor, certificate);
   check(isValid, "CERTIFICATE_INVALID", { epoch: certificate.epoch, anchoredEpoch: anchor.epoch });
 }
 

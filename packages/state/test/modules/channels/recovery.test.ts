@@ -59,11 +59,13 @@ test("K-7 a member's session key cannot confirm a manifest", () => {
   expect(it.code("relayer", it.ops.follow(it.ops.recovery(NEXT, { height: 50 })))).toBe("NOT_PERMITTED");
 });
 
-test("K-7 after the first confirmation, a channel refuses a deposit from a block that the manifest may omit", () => {
+test("K-7 after the first confirmation, a channel accepts nothing that the replaced keys sign, at any height", () => {
   const it = new ChannelFixture();
   it.mustSend("Reg", it.ops.follow(it.ops.recovery(NEXT, { height: 50 })));
   const codes = [50, 49, 48].map((height) => it.relay(it.ops.receive(9, it.incoming("Reg", 5), { height })));
-  expect(codes).toEqual(["CERTIFICATE_INVALID", "CERTIFICATE_INVALID", "ok"]);
+  const { certificate } = it.ops.block({ height: 48, next: ["v6"] });
+  codes.push(it.relay(it.ops.follow({ certificate, validators: validatorSetOf(["v6"]) })));
+  expect(codes).toEqual(Array(4).fill("CERTIFICATE_INVALID"));
 });
 
 test("K-7 a manifest's state proves no deposit, and the main chain follows no channel's manifest", () => {
