@@ -24,7 +24,7 @@ import type { Denial, IncomingTransaction, MempoolPorts, SubmitResult, Verificat
 
 /** The longest that a client's transaction waits in the queue before the client receives "busy". */
 const QUEUE_TIMEOUT = 1_500n * MILLISECOND;
-/** The maximum number of submissions that wait for the result of one transaction. */
+/** Once this many submissions wait for one transaction, no client may add a second copy. */
 const WAITERS_MAX = 16;
 /** S-1: about 20 ms of work for one verifier, which leaves a margin within `verifyTimeout`. */
 const VERIFYING_PER_VERIFIER = 256;
@@ -141,7 +141,7 @@ export class Mempool<Body> {
       if (!this.orderedKeys.has(key)) this.gossip(known, this.ports.now());
       return { status: "received", txid };
     }
-    if (known !== undefined && countArrivals(known, isFromClient) >= WAITERS_MAX) return BUSY;
+    if (known !== undefined && !admitsCopy(known, submission.client)) return BUSY;
     const denial = known === undefined ? this.ports.budgets.check(transaction.body) : undefined;
     if (denial !== undefined) return denial;
     const sender = this.ports.accepts(transaction.sender) ? bytesToKey(transaction.sender) : undefined;
@@ -505,6 +505,12 @@ export class Mempool<Body> {
 /** Whether the replica has the body, so that another copy is of no use. */
 function isHeld<Body>(entry: Entry<Body> | undefined): boolean {
   return entry?.isStored === true && entry.release === undefined && entry.arrival === undefined;
+}
+
+/** N-410: copies in one client's slow queue must not keep the transaction out of another client's queue. */
+function admitsCopy<Body>(entry: Entry<Body>, client: string): boolean {
+  if (countArrivals(entry, isFromClient) < WAITERS_MAX) return true;
+  return countArrivals(entry, (it) => it.submission?.client === client) === 0;
 }
 
 function isFromClient<Body>({ submission }: Arrival<Body>): boolean {

@@ -157,7 +157,7 @@ test("N-410 a flooding validator cannot delay a transaction by sending it first"
   expect(rig.timestamped).toHaveLength(501);
 });
 
-test("N-410 a timeout in one client's queue leaves another's copy waiting, and at most 16 copies wait", () => {
+test("N-410 a timeout in one client's queue leaves another's copy waiting, and repeats stop at 16 copies", () => {
   const rig = fullRig();
   const transaction = rig.create(1);
   const early = submitAsHeavy(rig, transaction);
@@ -169,6 +169,15 @@ test("N-410 a timeout in one client's queue leaves another's copy waiting, and a
   rig.executeBlock(1);
   rig.run(5);
   expect(late.flat()).toEqual([...Array(15).fill("received"), "busy"]);
+});
+
+test("N-410 a node that has seen a transaction cannot keep it out by submitting many copies", () => {
+  const rig = fullRig();
+  const transaction = rig.create(1);
+  rig.submit(Array(100).fill(transaction), "attacker");
+  const results = rig.submit([transaction], "follower");
+  rig.run(100);
+  expect(results).toEqual(["received"]);
 });
 
 test("S-2 each validator's unknown senders get 10 turns per second and 64 places, and requested bodies are exempt", () => {

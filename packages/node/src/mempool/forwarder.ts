@@ -1,5 +1,15 @@
 import { BUNDLE_MAX, type PeerKey, type SubmitResult } from "@touchmark/consensus";
-import { decode, encode, equalBytes, isRejection, list, text, txidSchema, variant } from "@touchmark/core";
+import {
+  bytesToKey,
+  decode,
+  encode,
+  equalBytes,
+  isRejection,
+  list,
+  text,
+  txidSchema,
+  variant,
+} from "@touchmark/core";
 import { TRANSACTION_BYTES_MAX } from "@touchmark/state";
 import { bundle } from "./ports.ts";
 
@@ -8,6 +18,7 @@ export const SUBMIT_REQUEST = "submit";
 
 /** Leaves space for framing within the 256 KiB request limit (N-54). */
 const BYTES_MAX = 240 * 1024;
+/** For each validator. A silent validator could use up a shared limit, and so delay every transaction. */
 const IN_FLIGHT_MAX = 8;
 const QUEUE_MAX = 10_000;
 const QUEUE_BYTES_MAX = 16 * 1024 * 1024;
@@ -81,7 +92,8 @@ export class Forwarder {
   /** The number of transactions in `queue`. */
   private queued = 0;
   private queuedBytes = 0;
-  private inFlight = 0;
+  /** The number of open requests to each validator that has any. */
+  private readonly inFlight = new Map<string, number>();
   private turn = 0;
   private isScheduled = false;
 
@@ -116,8 +128,32 @@ export class Forwarder {
     this.isScheduled = true;
     setImmediate(() => {
       this.isScheduled = false;
-      while (this.queue.length > 0 && this.inFlight < IN_FLIGHT_MAX) void this.forward(this.takeBatch());
+      while (this.queue.length > 0 && this.canForward) void this.forward(this.takeBatch());
     });
+  }
+
+  private get canForward(): boolean {
+    const connected = this.options.validators();
+    const available = connected.filter((it) => !this.isFull(it));
+    return available.length >= Math.min(this.options.f() + 1, connected.length);
+  }
+
+  private isFull(validator: PeerKey): boolean {
+    return (this.inFlight.get(bytesToKey(validator)) ?? 0) >= IN_FLIGHT_MAX;
+  }
+
+  /** Resolves to undefined if the request fails. */
+  private async request(validator: PeerKey, body: Uint8Array): Promise<Uint8Array | undefined> {
+    const name = bytesToKey(validator);
+    this.inFlight.set(name, (this.inFlight.get(name) ?? 0) + 1);
+    const response = await this.options
+      .request(validator, SUBMIT_REQUEST, body, REQUEST_TIMEOUT_MS)
+      .catch(() => undefined);
+    const left = (this.inFlight.get(name) ?? 0) - 1;
+    if (left > 0) this.inFlight.set(name, left);
+    else this.inFlight.delete(name);
+    this.schedule();
+    return response;
   }
 
   private takeBatch(): readonly QueuedBundle[] {
@@ -131,15 +167,12 @@ export class Forwarder {
   }
 
   private async forward(batch: readonly QueuedBundle[]): Promise<void> {
-    this.inFlight += 1;
     const transactions = batch.flatMap((it) => it.transactions);
     this.queued -= transactions.length;
     for (const { bytes } of batch) this.queuedBytes -= bytes;
     const results = await this.collectResults(transactions);
     let next = 0;
     for (const it of batch) it.resolve(it.transactions.map(() => results[next++] ?? BUSY));
-    this.inFlight -= 1;
-    this.schedule();
   }
 
   /** Asks f + 1 validators, and f more if those disagree or are slow. Resending is idempotent (L-4). */
@@ -150,6 +183,7 @@ export class Forwarder {
     if (connected.length === 0) return [];
     const start = this.turn++ % connected.length;
     const validators = [...connected.slice(start), ...connected.slice(0, start)];
+    validators.sort((a, b) => Number(this.isFull(a)) - Number(this.isFull(b)));
     const needed = Math.min(f + 1, validators.length);
     const tallies = transactions.map((bytes): Tally => ({ bytes, results: [], agreed: undefined }));
     const decided = Promise.withResolvers<void>();
@@ -161,9 +195,7 @@ export class Forwarder {
         open.map((it) => it.bytes),
       );
       const requests = validators.splice(0, count).map(async (validator) => {
-        const response = await this.options
-          .request(validator, SUBMIT_REQUEST, body, REQUEST_TIMEOUT_MS)
-          .catch(() => undefined);
+        const response = await this.request(validator, body);
         const results = response && decodeResults(response, open.length);
         for (const [i, tally] of open.entries()) addResult(tally, results?.[i], needed);
         if (open.every((it) => it.agreed !== undefined)) decided.resolve();

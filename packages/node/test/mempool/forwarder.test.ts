@@ -115,6 +115,21 @@ test("N-67 an honest validator gets the transaction at once, and silent ones can
   expect(await results).toEqual([RECEIVED]);
 });
 
+test.each([
+  ["f silent validators delay no later transaction", 1, 40],
+  ["transactions wait while every validator has 8 open requests", 4, 16],
+])("N-67 %s", async (_, silentCount, sentCount) => {
+  const silent = Array.from({ length: silentCount }, (_it, i) => keyOf(i + 1).join());
+  const respond = (of: PeerKey, body: Uint8Array) =>
+    BEHAVIOURS[silent.includes(of.join()) ? "silent" : "receives"](body);
+  const { submit, bodies } = forwarderTo(respond, 4, 1);
+  for (let i = 0; i < 40; i++) {
+    void submit(1);
+    await nextTurn();
+  }
+  expect(bodies).toHaveLength(2 * sentCount);
+});
+
 test("N-67 only the transactions with disputed results are sent to a further validator", async () => {
   const respond = (_of: PeerKey, body: Uint8Array): Promise<Uint8Array> =>
     bodies.length === 1 ? BEHAVIOURS.receives(body) : serveSubmit(body, resultsOf);
