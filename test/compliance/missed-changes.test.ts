@@ -54,3 +54,12 @@ test("N-64 a change by retired keys has no effect once the node has executed the
   await follow(forged, forged);
   expect(missed.committee.keys).toEqual(keysOf(NEW));
 });
+
+test("M-5 a proven change shows that its epoch and all earlier ones have ended", async () => {
+  const { missed, follow } = start();
+  await follow(
+    changeOf({ epoch: 1, height: 10, by: OLD, next: NEW }),
+    changeOf({ epoch: 2, height: 20, by: NEW, next: OTHER }),
+  );
+  expect([0, 1, 2, 3].map((it) => missed.firstFrom(Epoch.of(it))?.height)).toEqual([10, 10, 20, undefined]);
+});

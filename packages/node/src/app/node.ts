@@ -259,7 +259,7 @@ export class TouchmarkNode {
       executor,
       outboxPath: home.paths.outbox,
       clock,
-      hasMissedChanges: () => this.membership.missed.exist,
+      missedChange: (epoch) => this.membership.missed.firstFrom(epoch),
       isClockWrong: () => this.clocks.fault?.isWrong === true,
       prefersBlocks: () => this.sync.prefersBlocks,
       pool,

@@ -1,6 +1,13 @@
 /** Connects the consensus loop and the mempool to each other, to the WAL and to the network. */
-import type { Fork, Params, PeerKey, ReplicaConfig, SubmitResult } from "@touchmark/consensus";
-import { decode, equalBytes, isRejection } from "@touchmark/core";
+import type {
+  FinalityCertificate,
+  Fork,
+  Params,
+  PeerKey,
+  ReplicaConfig,
+  SubmitResult,
+} from "@touchmark/consensus";
+import { decode, Epoch, equalBytes, isRejection } from "@touchmark/core";
 import type { Clock } from "../clock/clock.ts";
 import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../consensus/followers.ts";
 import { ConsensusLoop } from "../consensus/loop.ts";
@@ -32,8 +39,8 @@ export interface ProtocolOptions extends Pick<FollowerOptions, "transport" | "ou
   readonly fork: Fork;
   readonly key: PeerKey;
   readonly clock: Clock;
-  /** N-64: whether the validators that the replica addresses may have left. */
-  hasMissedChanges(): boolean;
+  /** N-64: the first set change from this epoch on that peers have proved, while this node is behind. */
+  missedChange(epoch: Epoch): FinalityCertificate | undefined;
   /** S-7: whether the validators contradict `clock`. */
   isClockWrong(): boolean;
   /** N-701: whether the node is catching up after state sync. */
@@ -68,7 +75,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     isStalled: () => follower.isStalled,
   });
   const route = (peer: PeerKey): PeerKey =>
-    loop.committees.hasLane && !options.hasMissedChanges() ? peer : fallback.choose(peer);
+    loop.committees.hasLane && options.missedChange(Epoch.min) === undefined ? peer : fallback.choose(peer);
   // E-11: of the parameters that decide which transactions are admitted, only this one changes between epochs.
   const params: Params = {
     ...replica.params,
@@ -80,6 +87,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   const mempool: NodeMempool = createMempool(withEpochParams, () => loop, route);
   const loop: ConsensusLoop = new ConsensusLoop({ ...replica, signer: countingSigner(replica.signer) }, key, {
     ...options.fork,
+    missedChange: options.missedChange,
     prefersBlocks: options.prefersBlocks,
     clock,
     wal: guardedWal,

@@ -70,6 +70,8 @@ export interface ConsensusLoopOptions extends Fork {
   readonly verifier: SignatureVerifier;
   readonly verifierPool: AsyncMessageVerifier;
   readonly listener: LoopListener;
+  /** N-64: the first set change from this epoch on that peers have proved, while this node is behind. */
+  missedChange?(epoch: Epoch): FinalityCertificate | undefined;
   /** N-701: while this is true, the replica neither requests nor receives snapshots. */
   prefersBlocks?(): boolean;
 }
@@ -92,6 +94,18 @@ interface Truncation {
   readonly height: Height;
   readonly position: number;
 }
+
+/** The messages with which validators agree on a block. A replica needs none of them to catch up. */
+const AGREEMENT_KINDS: ReadonlySet<Message["kind"]> = new Set([
+  "preprepare",
+  "prepare",
+  "commit",
+  "committed",
+  "final",
+  "complaint",
+  "viewChange",
+  "newView",
+]);
 
 export class ConsensusLoop {
   private readonly options: ConsensusLoopOptions;
@@ -189,7 +203,7 @@ export class ConsensusLoop {
       return;
     }
     this.options.listener.observed?.(from, decoded);
-    const message = this.replica.screen === undefined ? decoded : this.replica.screen(decoded);
+    const message = this.screen(decoded);
     if (message === undefined || (message.kind === "snapshot" && this.options.prefersBlocks?.())) return;
     if (message.kind === "block") void this.verifyBlock(from, message, bytes);
     else if (isCostlyToVerify(message)) void this.verifyOffThread(from, message, bytes);
@@ -204,6 +218,18 @@ export class ConsensusLoop {
       if (message.kind === "pong") this.options.listener.pong(from, message);
       this.accept(from, verified);
     }
+  }
+
+  /**
+   * M-5: in an epoch that has ended elsewhere, this node's vote could complete a quorum of faulty and retired keys.
+   * The epoch's last certificate replaces such a message, because correct validators may still be waiting for it.
+   */
+  private screen(message: Message): Message | undefined {
+    const isOpen = AGREEMENT_KINDS.has(message.kind) && !this.isOfEndedEpoch(message);
+    const epoch = isOpen ? signingEpoch(message) : undefined;
+    const finality = epoch === undefined ? undefined : this.options.missedChange?.(epoch);
+    if (finality !== undefined) return finality.epoch === epoch ? { kind: "finality", finality } : undefined;
+    return this.replica.screen === undefined ? message : this.replica.screen(message);
   }
 
   /**

@@ -1,14 +1,17 @@
 import { SET_CHANGES_PAGE, setChangesResponse } from "@touchmark/api";
 import { TrustedSet, type TrustPoint } from "@touchmark/client/light";
 import { NATIVE_CRYPTO } from "@touchmark/client/native";
-import { Committee, isSameSet, SET_CHANGES_MAX } from "@touchmark/consensus";
-import { decode, isRejection } from "@touchmark/core";
+import { Committee, type FinalityCertificate, isSameSet, SET_CHANGES_MAX } from "@touchmark/consensus";
+import { decode, type Epoch, isRejection } from "@touchmark/core";
 import type { FetchChanges } from "../p2p/handshake.ts";
 
 /** N-64: the request for a page of validator set changes. Its body is the first epoch. */
 export const CHANGES_REQUEST = "changes";
 
-type EpochSet = Pick<TrustPoint, "epoch" | "validators">;
+interface EpochSet extends Pick<TrustPoint, "epoch" | "validators"> {
+  /** The certificate that named this set, unless it is the set of the executed state. */
+  readonly finality?: FinalityCertificate;
+}
 
 interface MissedChangesOptions {
   /** The validators of the latest executed state. */
@@ -18,7 +21,7 @@ interface MissedChangesOptions {
 
 /**
  * N-64: the validator sets that peers have proved, and that this node has not reached by executing blocks. They
- * only decide which peers the node connects to and asks. The replica verifies every change again.
+ * decide which peers the node asks, and which votes it ignores. The replica verifies every change again.
  */
 export class MissedChanges {
   private readonly options: MissedChangesOptions;
@@ -40,6 +43,11 @@ export class MissedChanges {
     return new Committee(epoch, validators);
   }
 
+  /** M-5: the certificate of the first proven change in this epoch or a later one. */
+  firstFrom(epoch: Epoch): FinalityCertificate | undefined {
+    return this.sets.find((it) => it.finality !== undefined && it.finality.epoch >= epoch)?.finality;
+  }
+
   private get newest(): EpochSet {
     return this.sets.at(-1) ?? this.options.trusted();
   }
@@ -56,7 +64,7 @@ export class MissedChanges {
     // Another peer may have supplied the first changes meanwhile.
     for (const change of page.items.filter((it) => it.finality.epoch >= set.trusted.epoch)) {
       if (this.sets.length > SET_CHANGES_MAX || isRejection(set.follow(change))) break;
-      added.push({ epoch: set.trusted.epoch, validators: change.validators });
+      added.push({ epoch: set.trusted.epoch, ...change });
     }
     if (added.length > 0) {
       this.sets = [...(this.exist ? this.sets : [own]), ...added];

@@ -8,6 +8,8 @@ export const LANE_REQUEST = "lane";
 
 const REQUEST_TIMEOUT_MS = 2_000;
 const RETRY_DELAY_MS = 500;
+/** Long enough for this node's first dial to reach a running validator. */
+const GRACE_PERIOD_MS = 2_000;
 
 /** The sequence number of the latest known batch in the requester's lane, or 0. */
 export const laneNumber = integer(0, Number.MAX_SAFE_INTEGER);
@@ -27,6 +29,8 @@ export interface SigningCheckOptions {
   request(peer: PeerKey, name: string, timeoutMs: number): Promise<Uint8Array>;
   /** Whether the peer is connected, so that a retry can succeed. */
   isUp(peer: PeerKey): boolean;
+  /** Overrides the wait for the validators beyond a quorum. */
+  gracePeriod?(): Promise<void>;
 }
 
 /**
@@ -41,6 +45,8 @@ export class SigningCheck {
   private readonly options: SigningCheckOptions;
   private readonly reported = new Map<string, number>();
   private readonly polled = new Set<string>();
+  /** The first quorum may consist of faulty and retired keys, which conceal a change of the set. */
+  private grace: "unstarted" | "running" | "over" = "unstarted";
   isDone = false;
 
   constructor(options: SigningCheckOptions) {
@@ -51,11 +57,19 @@ export class SigningCheck {
   }
 
   peerUp(peer: PeerKey): void {
+    if (this.grace === "unstarted") void this.runGracePeriod();
     if (!this.polled.has(bytesToKey(peer))) void this.poll(peer);
   }
 
   stop(): void {
     this.isDone = true;
+  }
+
+  private async runGracePeriod(): Promise<void> {
+    this.grace = "running";
+    await (this.options.gracePeriod?.() ?? setTimeout(GRACE_PERIOD_MS, undefined, { ref: false }));
+    this.grace = "over";
+    this.evaluate();
   }
 
   /** Continues after a response, because the validator set can change while this node waits. */
@@ -87,11 +101,12 @@ export class SigningCheck {
     const numbers = committee.keys.flatMap((it) => this.reported.get(bytesToKey(it)) ?? []);
     if (this.isValidator(ownKey)) numbers.push(ownSeq);
     const higher = numbers.filter((it) => it > ownSeq);
+    const hasWaited = this.grace === "over" || numbers.length === committee.keys.length;
     if (higher.length > committee.f) {
       this.isDone = true;
       const detail = `other validators know ${Math.min(...higher)} batches of this node's lane, but its WAL has only ${ownSeq}`;
       this.result.reject(new NodeError("WAL_LOST", { at: "the WAL", detail }));
-    } else if (numbers.length - higher.length >= committee.quorum) {
+    } else if (hasWaited && numbers.length - higher.length >= committee.quorum) {
       this.isDone = true;
       this.result.resolve();
     }

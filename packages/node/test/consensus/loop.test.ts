@@ -3,6 +3,7 @@ import {
   DEFAULT_SETTINGS,
   defaultParams,
   type Effect,
+  type FinalityCertificate,
   isValidatorKey,
   message,
   ownMessage,
@@ -59,6 +60,7 @@ class TestValidator {
   readonly verifyMessage = vi.fn((): Promise<string | undefined> => Promise.resolve(undefined));
   others: readonly TestValidator[] = [];
   final = 0;
+  missedChange: FinalityCertificate | undefined;
   wal = new MemoryWal();
   loop: ConsensusLoop;
   private refs = 0;
@@ -73,6 +75,7 @@ class TestValidator {
   createLoop(createReplica?: ReplicaFactory): ConsensusLoop {
     const loop = new ConsensusLoop(this.config, this.key, {
       createReplica,
+      missedChange: (epoch) => (epoch === this.missedChange?.epoch ? this.missedChange : undefined),
       clock: processClock,
       wal: this.wal,
       executor: this.executor,
@@ -139,7 +142,7 @@ class TestValidator {
 
 let validators: readonly TestValidator[] = [];
 
-function createValidators(): readonly TestValidator[] {
+function createValidators(params = defaultParams(N)): readonly TestValidator[] {
   const signers = Array.from({ length: N }, (_, i) =>
     nativeSigner(toSecretKey("ed25519", new Uint8Array(32).fill(i + 1))),
   );
@@ -159,7 +162,7 @@ function createValidators(): readonly TestValidator[] {
       signers.find((it) => compareBytes(it.publicKey, key) === 0),
       "signer",
     );
-    return new TestValidator(key, { chain, params: defaultParams(N), genesis, signer });
+    return new TestValidator(key, { chain, params, genesis, signer });
   });
   for (const validator of created) validator.others = created.filter((it) => it !== validator);
   return created;
@@ -412,6 +415,35 @@ test("M-5 a certificate of an ended epoch neither reports a height nor displaces
   }
   await new Promise(setImmediate);
   expect(validator.certified).toEqual([1]);
+});
+
+test("M-5 a validator that missed a change does not complete a quorum with a faulty key and a retired one", async () => {
+  const epochHeights = defaultParams(N).window + 1;
+  const all = createValidators({ ...defaultParams(N), epochHeights });
+  const [honest, victim] = [must(all[2], "a validator"), must(all[3], "a validator")];
+  const certificatesOf = ({ wal }: TestValidator) =>
+    wal.durable.flatMap((it) => (it.kind === "finality" ? it.finality : []));
+  validators = all.slice(0, 3);
+  for (const it of validators) it.start();
+  while (honest.final < epochHeights) {
+    const { final } = honest;
+    submit(1, `real ${final}`);
+    await until(() => honest.final > final);
+  }
+  for (const it of validators) it.loop.stop();
+  victim.missedChange = certificatesOf(honest).find((it) => it.height === epochHeights);
+  await new Promise(setImmediate);
+
+  validators = [...all.slice(0, 2).map((it) => new TestValidator(it.key, it.config)), victim];
+  for (const validator of validators) {
+    validator.others = validators.filter((it) => it !== validator);
+    validator.start();
+  }
+  submit(1, "false");
+  await until(() => certificatesOf(victim).length > 0);
+  expect(victim.blocks).toEqual(new Map());
+  // The other validators may still need this certificate, or this validator's votes.
+  expect(certificatesOf(victim)).toEqual([victim.missedChange]);
 });
 
 function reportOf(keys: readonly ValidatorKey[], changes: Partial<ExecutedReport> = {}): ExecutedReport {

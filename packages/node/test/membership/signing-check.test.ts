@@ -9,6 +9,7 @@ async function outcomeOf(
   responses: readonly (number | "silent" | "nonsense")[],
   known: readonly number[] = [1, 2, 3, 4],
   proven = known,
+  gracePeriod = Promise.resolve(),
 ) {
   let validators = known;
   const byPeer = new Map(responses.map((it, i) => [bytesToKey(keyOf(i + 2)), it]));
@@ -22,6 +23,7 @@ async function outcomeOf(
       return Promise.resolve();
     },
     isUp,
+    gracePeriod: () => gracePeriod,
     request: (peer) => {
       const response = byPeer.get(bytesToKey(peer));
       return Promise.resolve(
@@ -69,4 +71,10 @@ test.each([
   ["still detects a stale WAL", [7, 7, 8, 8], [1, 3, 4, 5], "WAL_LOST"],
 ] as const)("N-64 a validator that missed a set change %s", async (_, responses, proven, outcome) => {
   expect(await outcomeOf(responses, [1, 2, 3, 4], proven)).toBe(outcome);
+});
+
+test("N-64 the first responses cannot end the check before the other validators have had time to connect", async () => {
+  const [set, endless] = [[1, 2, 3, 4], new Promise<void>(() => undefined)];
+  expect(await outcomeOf([7, 7, "silent"], set, set, endless)).toBe("waits");
+  expect(await outcomeOf([7, 7, 7], set, set, endless)).toBe("signs");
 });
