@@ -44,6 +44,7 @@ import {
 } from "@touchmark/core";
 import { nativeHasher, nativeIsRegistrableKey, nativeVerifier } from "@touchmark/core/native";
 import { type GenesisBody, genesisFormatMismatch, genesisSchema, initialStateOf } from "@touchmark/state";
+import { syncDirectoryOf, syncPath, syncTree } from "../runtime/durable-file.ts";
 import { NodeError, type NodeErrorCode } from "../runtime/errors.ts";
 import type { ValidatorKeySource } from "../signer/key-holder.ts";
 import { signerPublicKey } from "../signer/remote-signer.ts";
@@ -185,6 +186,7 @@ export async function createHome(options: CreateHomeOptions): Promise<CreatedHom
     await generateKeyFile(paths.nodeKey, undefined);
     const key = bytesToHex(await installValidatorKey(options, config, paths.validatorKey));
     await installEncryptionKeys(options, paths.encryptionKeys);
+    syncTree(tempPath);
     if (exists) {
       // Move `config` last, because its presence marks the home as initialised.
       for (const name of ["data", "config"]) renameSync(join(tempPath, name), join(options.home, name));
@@ -192,6 +194,8 @@ export async function createHome(options: CreateHomeOptions): Promise<CreatedHom
     } else {
       renameSync(tempPath, options.home);
     }
+    syncPath(options.home);
+    syncDirectoryOf(options.home);
     return { home: options.home, chainId: genesis.chainId, key };
   } catch (error) {
     rmSync(tempPath, { recursive: true, force: true });

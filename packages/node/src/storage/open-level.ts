@@ -14,6 +14,7 @@ import {
   requireFormat,
 } from "./disk-format.ts";
 import { checkBeforeOpening } from "./level-files/check-files.ts";
+import { Manifest } from "./level-files/manifest.ts";
 import { RangeChecker } from "./level-files/range-checker.ts";
 import { levelCodes, toStoreError } from "./level-protocol.ts";
 
@@ -108,7 +109,12 @@ export async function openLevel(options: OpenLevelOptions): Promise<Database> {
     writeBufferSize: memtableBytesOf(path),
   });
   try {
-    await db.open();
+    const manifest = isNew ? undefined : new Manifest(path);
+    await db.open().catch((error: unknown) => {
+      // LevelDB refuses a torn manifest. It takes its lock first, so no other process is writing this one.
+      if (levelCodes(error).includes("LEVEL_CORRUPTION") && manifest?.dropTornRecord()) return db.open();
+      throw error;
+    });
     await checkFormat(db, options);
     if (isNew) for (const directory of [path, dirname(path)]) syncPath(directory);
     return db;

@@ -9,10 +9,11 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { must, u32ToBytes } from "@touchmark/core";
+import { concatBytes, must, u32ToBytes } from "@touchmark/core";
 import { nativeHasher } from "@touchmark/core/native";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { checkAllFiles, checkLogFiles } from "../../src/storage/level-files/check-files.ts";
+import { readLog } from "../../src/storage/level-files/log.ts";
 import { LevelReader } from "../../src/storage/level-reader.ts";
 import { LevelStore } from "../../src/storage/level-store.ts";
 import { attachLevel } from "../../src/storage/open-level.ts";
@@ -127,6 +128,33 @@ test("N-402 an unfinished last write is accepted, but a gap before a later write
     checkLogFiles(path);
   }
 });
+
+/** Appends a record to the manifest, of which only the first sector has reached the disk. */
+async function writeTornManifest(): Promise<void> {
+  await write(1, numbers.slice(0, 20));
+  const record = readFileSync(newestFile(/\.log$/));
+  await write(2, [2]);
+  const manifest = newestFile(/^MANIFEST/);
+  const longRecord = record.subarray(readLog(record.subarray(0, -1), path).end);
+  writeFileSync(manifest, concatBytes(readFileSync(manifest), longRecord).fill(0, 512));
+}
+
+test("N-402 a database opens after a power cut has torn the last record of its manifest", async () => {
+  await writeTornManifest();
+  const store = await LevelStore.open({ path });
+  const values = [1, 2].map((it) => store.get(keyOf(it)));
+  await store.close();
+  expect(values).toEqual([u32ToBytes(1), u32ToBytes(2)]);
+});
+
+test.each([/\.log$/, /\.ldb$/])(
+  "N-402 a blank sector in the manifest is damage if the replaced file %s is gone",
+  async (file) => {
+    await writeTornManifest();
+    rmSync(newestFile(file));
+    await expect(LevelStore.open({ path })).rejects.toEqual(CORRUPT);
+  },
+);
 
 test("N-403 damage that a compaction has copied into a valid table is found, and reads are refused from then on", async () => {
   await write(1, numbers);

@@ -1,12 +1,12 @@
 /** LevelDB's manifest: a log of the table files that were added to the database and removed from it. */
-import { closeSync, openSync, readFileSync, readSync, statSync } from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync, readSync, statSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { compareBytes, must } from "@touchmark/core";
 import { corruptFile, FieldReader } from "./encoding.ts";
 import { readLog } from "./log.ts";
 import { firstIndex } from "./search.ts";
 
-const [COMPARATOR, COMPACTION_POINTER, REMOVED_TABLE, ADDED_TABLE] = [1, 5, 6, 7];
+const [COMPARATOR, LOG_NUMBER, COMPACTION_POINTER, REMOVED_TABLE, ADDED_TABLE] = [1, 2, 5, 6, 7];
 const FILE_NUMBER_DIGITS = 6;
 /** The manifest grows for as long as the database stays open, so it is read in parts. */
 const READ_BYTES = 256 * 1_024;
@@ -47,6 +47,8 @@ export class Manifest {
   /** The tables of each level in key order. Built at the first search, and kept up to date from then on. */
   private levels: Map<number, TableFile[]> | undefined;
   private end = 0;
+  /** The oldest log whose writes are in no table. */
+  private logNumber = 0;
 
   /** LevelDB starts a new manifest each time it opens the database. This follows the current one. */
   constructor(directory: string) {
@@ -74,6 +76,18 @@ export class Manifest {
       if (end === this.end) length *= 2;
       this.end = end;
     }
+  }
+
+  /**
+   * N-402: removes an unfinished last record, and returns whether it did. LevelDB deletes the files that a record
+   * replaces only once the record is durable. If one is missing, the record was complete and is now damaged.
+   */
+  dropTornRecord(): boolean {
+    const tables = this.tables().map((it) => it.path);
+    const log = join(this.directory, `${`${this.logNumber}`.padStart(FILE_NUMBER_DIGITS, "0")}.log`);
+    const isTorn = statSync(this.path).size > this.end && [log, ...tables].every((it) => existsSync(it));
+    if (isTorn) truncateSync(this.path, this.end);
+    return isTorn;
   }
 
   /** N-733: the tables that overlap a range, as of the last update. The caller may lower `range.to` meanwhile. */
@@ -110,6 +124,7 @@ export class Manifest {
       // Every field starts with an integer: a length, a level or the field's whole value.
       const first = edit.varint();
       if (tag === COMPARATOR) edit.take(first);
+      else if (tag === LOG_NUMBER) this.logNumber = first;
       else if (tag === COMPACTION_POINTER) edit.take(edit.varint());
       else if (tag === REMOVED_TABLE) removed.add(edit.varint());
       // A table that moves to another level is removed and then added again.
