@@ -6,7 +6,7 @@ import type { FaultRecord } from "./history.ts";
 import type { Host } from "./host.ts";
 import { delayPackets, losePackets, partition, type Repair } from "./links.ts";
 import type { Network } from "./network.ts";
-import { describeFault, type Fault, type Round } from "./plan.ts";
+import { describeFault, type Fault, hasHealthyQuorum, type Round } from "./plan.ts";
 import { Procedures } from "./procedures.ts";
 
 type TimedFault = Extract<Fault, { readonly durationMs: number }>;
@@ -15,6 +15,7 @@ export class Faults {
   private readonly network: Network;
   private readonly clients: Clients;
   private readonly procedures: Procedures;
+  private down: readonly string[] = [];
 
   constructor(network: Network, clients: Clients) {
     this.network = network;
@@ -22,8 +23,11 @@ export class Faults {
     this.procedures = new Procedures(network, clients);
   }
 
-  async runRound({ faults, mayStop }: Round): Promise<void> {
+  async runRound(round: Round): Promise<void> {
     const { network, clients } = this;
+    const { faults } = round;
+    await this.setOutage(round.down);
+    const active = new Set(faults);
     const lastEnd = { main: 0, channel: 0 };
     const run = async (fault: Fault) => {
       const { kind, chain } = fault;
@@ -31,29 +35,53 @@ export class Faults {
       const record: FaultRecord = { kind, description: describeFault(fault), startedAt: Date.now() };
       network.history.faults.push(record);
       network.log(record.description);
-      await this.inject(fault);
+      await this.inject(fault, async () => {
+        // The fault lasts until the healthy validators have finalised a payment, so its end cannot hide a stall.
+        if (hasHealthyQuorum(round, chain, [...active])) await clients.probe(chain);
+      });
+      active.delete(fault);
       const endedAt = Date.now();
       record.endedAt = endedAt;
       lastEnd[chain] = endedAt;
       await clients.probe(chain);
       // Without a quorum, the chain may have had to wait for the end of an overlapping fault.
-      record.recoveryMs = Date.now() - (mayStop.includes(chain) ? lastEnd[chain] : endedAt);
+      record.recoveryMs = Date.now() - (hasHealthyQuorum(round, chain) ? endedAt : lastEnd[chain]);
       network.log(`${kind} ended, and a new block was final after ${record.recoveryMs} ms`);
     };
     // Every fault ends even if another fails, so that the final state can still be read.
     await Promise.all(faults.map((it) => run(it).catch((error: unknown) => network.reportError(error))));
     await this.untilAllCaughtUp();
-    network.log("every node has caught up");
+    network.log("every running node has caught up");
+  }
+
+  /** Kills these validators, and then restarts those of the previous outage. The chain must continue. */
+  async setOutage(down: readonly string[]): Promise<void> {
+    const { network, down: returning } = this;
+    if (down.length + returning.length === 0) return;
+    this.down = down;
+    const description = [
+      ...down.map((it) => `${it} goes down`),
+      ...returning.map((it) => `${it} returns`),
+    ].join(", ");
+    const record: FaultRecord = { kind: "outage", description, startedAt: Date.now() };
+    network.history.faults.push(record);
+    network.log(description);
+    await Promise.all(down.map((it) => network.host(it).stop("SIGKILL")));
+    for (const name of returning) network.host(name).start();
+    await this.clients.probe("main");
+    record.recoveryMs = Date.now() - record.startedAt;
+    await this.untilAllCaughtUp();
   }
 
   async untilAllCaughtUp(): Promise<void> {
     const { network } = this;
     const heights = { ...this.clients.heights };
-    for (const host of network.nodes()) await network.untilReady([host], heights[host.chain]);
+    for (const host of network.nodes().filter((it) => !this.down.includes(it.name)))
+      await network.untilReady([host], heights[host.chain]);
   }
 
   /** Resolves when the fault has ended. */
-  private inject(fault: Fault): Promise<void> {
+  private inject(fault: Fault, beforeRepair: () => Promise<void>): Promise<void> {
     const { network, procedures } = this;
     switch (fault.kind) {
       case "lost-disk":
@@ -65,15 +93,16 @@ export class Faults {
       case "remove-validator":
         return procedures.removeValidator(network.host(fault.node));
       case "upgrade":
-        return procedures.upgrade();
+        return procedures.upgrade(network.host(fault.cutNode), fault.cut);
       default:
-        return this.injectTimed(fault);
+        return this.injectTimed(fault, beforeRepair);
     }
   }
 
-  private async injectTimed(fault: TimedFault): Promise<void> {
+  private async injectTimed(fault: TimedFault, beforeRepair: () => Promise<void>): Promise<void> {
     const repairs = await this.begin(fault);
     await sleep(fault.durationMs);
+    await beforeRepair().catch((error: unknown) => this.network.reportError(error));
     const effects = await Promise.all(repairs.map((repair) => repair()));
     if (!effects.includes(true)) this.network.log(`warning: ${fault.kind} had no measurable effect`);
   }
@@ -96,6 +125,13 @@ export class Faults {
       case "kill":
         return await onEach(
           (it) => it.stop("SIGKILL"),
+          (it) => it.start(),
+        );
+      case "power-cut":
+      case "checkpoint-cut":
+        await network.cutPower(hosts, fault.cut);
+        return await onEach(
+          () => undefined,
           (it) => it.start(),
         );
       case "pause":

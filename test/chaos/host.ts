@@ -1,10 +1,13 @@
 /** One host of the virtual network, with its disk and its node process. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, openSync, readFileSync, rmSync, statfsSync } from "node:fs";
+import { closeSync, openSync, readFileSync, rmSync, statfsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { must } from "@touchmark/core";
+import { Disk } from "./disk.ts";
 import type { ChainName } from "./history.ts";
 import { type Endpoint, namespaceOf, type Repair, shell } from "./links.ts";
+import { CUT_ANNOUNCEMENTS, type PowerCut } from "./plan.ts";
 
 const DISK_MIB = 256;
 /** More than a node writes between a measurement of the free space and its allocation. */
@@ -22,7 +25,6 @@ export class Host implements Endpoint {
   readonly name: string;
   readonly address: string;
   readonly chain: ChainName;
-  readonly disk: string;
   readonly home: string;
   readonly url: string;
   readonly peerAddress: string;
@@ -36,8 +38,12 @@ export class Host implements Endpoint {
   isInService = false;
   isPaused = false;
   private readonly logFile: string;
+  private readonly mountPoint: string;
+  private readonly cutFile: string;
   private readonly onCrash: HostOptions["onCrash"];
   private child: ChildProcess | undefined;
+  private mounted: Disk | undefined;
+  private onPowerCut: (() => void) | undefined;
 
   constructor({ name, address, chain, program, logDirectory, onCrash }: HostOptions) {
     this.name = name;
@@ -46,8 +52,9 @@ export class Host implements Endpoint {
     this.program = program;
     this.keyName = name;
     this.onCrash = onCrash;
-    this.disk = `/run/disks/${name}`;
-    this.home = join(this.disk, "home");
+    this.mountPoint = `/run/disks/${name}`;
+    this.cutFile = `/run/${name}.cut`;
+    this.home = join(this.mountPoint, "home");
     this.url = `http://${address}:${PORTS.api}`;
     this.peerAddress = `/ip4/${address}/tcp/${PORTS.peers}`;
     this.logFile = join(logDirectory, `${name}.log`);
@@ -57,18 +64,29 @@ export class Host implements Endpoint {
     return this.child !== undefined;
   }
 
+  get disk(): Disk {
+    return must(this.mounted, "a mounted disk");
+  }
+
   get log(): string {
     return readFileSync(this.logFile, { encoding: "utf8", flag: "a+" });
   }
 
   async mountDisk(): Promise<void> {
-    await shell(`mkdir -p ${this.disk}`, `mount -t tmpfs -o size=${DISK_MIB}m disk ${this.disk}`);
+    await shell(`mkdir -p ${this.mountPoint}`, `mount -t tmpfs -o size=${DISK_MIB}m disk ${this.mountPoint}`);
+    this.mounted = new Disk(this.mountPoint);
+  }
+
+  /** Makes the node die in the middle of a sync, and then calls `onCut`. Lasts until the next `stop`. */
+  schedulePowerCut({ during, sync }: PowerCut, onCut: () => void): void {
+    this.onPowerCut = onCut;
+    writeFileSync(this.cutFile, `${sync}:${CUT_ANNOUNCEMENTS[during]}`);
   }
 
   /** N-552: the node must pause, and resume by itself after the repair. */
   async fillDisk(freeKiB: number): Promise<Repair> {
-    const [filler, logged] = [join(this.disk, "filler"), this.log.length];
-    const { bavail, bsize } = statfsSync(this.disk);
+    const [filler, logged] = [join(this.mountPoint, "filler"), this.log.length];
+    const { bavail, bsize } = statfsSync(this.mountPoint);
     const bytes = bavail * bsize - Math.max(freeKiB, FILL_MARGIN_KIB) * 1_024;
     // The node writes at the same time, so only `cat` can take exactly the rest. It ends with ENOSPC.
     const rest = freeKiB === 0 ? [`cat /dev/zero >> ${filler} || true`] : [];
@@ -82,13 +100,17 @@ export class Host implements Endpoint {
   start(env: Readonly<Record<string, string>> = {}): void {
     const log = openSync(this.logFile, "a");
     const args = [`--net=${namespaceOf(this)}`, process.execPath, this.program, "start", "--home", this.home];
-    const child = spawn("nsenter", args, { stdio: ["ignore", log, log], env: { ...process.env, ...env } });
+    const child = spawn("nsenter", args, {
+      stdio: ["ignore", log, log],
+      env: { ...process.env, POWER_CUT: this.cutFile, ...env },
+    });
     closeSync(log);
     this.child = child;
     child.once("exit", (code, signal) => {
       if (this.child !== child) return;
       this.child = undefined;
-      this.onCrash(`${this.name} exited with ${code ?? signal}`);
+      if (signal === "SIGKILL" && this.onPowerCut !== undefined) this.onPowerCut();
+      else this.onCrash(`${this.name} exited with ${code ?? signal}`);
     });
   }
 
@@ -99,6 +121,8 @@ export class Host implements Endpoint {
 
   async stop(signal: "SIGKILL" | "SIGTERM"): Promise<void> {
     const { child } = this;
+    this.onPowerCut = undefined;
+    rmSync(this.cutFile, { force: true });
     if (child === undefined) return;
     this.child = undefined;
     child.kill(signal);

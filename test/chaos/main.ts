@@ -67,7 +67,8 @@ async function main(args: readonly string[]): Promise<number> {
   }
   const missing = missingRequirement();
   if (missing !== undefined) {
-    const advice = "Chaos tests need Linux with user namespaces, util-linux, iproute2 and nftables.";
+    const advice =
+      "Chaos tests need Linux with user namespaces, util-linux, iproute2, nftables and a C compiler.";
     throw new UsageError(`Cannot create a virtual network: ${missing}\n${advice}`);
   }
 

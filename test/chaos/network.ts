@@ -1,17 +1,17 @@
 /** The hosts of both chains, and the history that a run records about them. */
 import { rmSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Api, ApiError, ClientError } from "@touchmark/client";
 import { writeKeyFile } from "@touchmark/client/native";
-import { bytesToHex, must } from "@touchmark/core";
+import { bytesToHex, must, Prng } from "@touchmark/core";
 import { createHome, parsePeerFlag } from "@touchmark/node";
 import { keyNamed, signerNamed } from "../support/memory-chain.ts";
 import { type Genesis, operatorOf, TRADERS, writeGenesis } from "./genesis.ts";
 import { type ChainName, emptyHistory, type Incident } from "./history.ts";
 import { Host } from "./host.ts";
 import { addressOf, createLinks } from "./links.ts";
-import type { Plan } from "./plan.ts";
+import type { Plan, PowerCut } from "./plan.ts";
 
 /** The only time limit that can fail a run. It is generous, so that the speed of the host decides nothing. */
 const LIVENESS_LIMIT_MS = 240_000;
@@ -148,6 +148,25 @@ export class Network {
     });
     host.isInService = true;
     host.start();
+  }
+
+  /** The hosts share a power supply, which fails when the first of them reaches the planned sync. */
+  async cutPower(hosts: readonly Host[], cut: PowerCut): Promise<void> {
+    let stopped: Promise<unknown> | undefined;
+    for (const host of hosts)
+      host.schedulePowerCut(cut, () => {
+        stopped = Promise.all(hosts.map((it) => it.stop("SIGKILL")));
+      });
+    await this.until(
+      `a ${cut.during} on ${hosts.map((it) => it.name).join(" or ")}`,
+      () => stopped !== undefined,
+    );
+    await stopped;
+    const random = new Prng(this.plan.seed + this.history.faults.length);
+    for (const { name, disk, home } of hosts) {
+      const files = disk.losePower(random, cut.survival).map((it) => relative(home, it));
+      this.log(`${name} lost unsynced writes to: ${files.join(" ") || "no file"}`);
+    }
   }
 
   /** Repeats `attempt` until it returns a value other than false. A failed request counts as false. */

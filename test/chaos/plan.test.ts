@@ -1,5 +1,13 @@
 import { expect, test } from "vitest";
-import { FAULT_KINDS, planOf, targetsOf } from "./plan.ts";
+import {
+  FAULT_KINDS,
+  type Fault,
+  hasHealthyQuorum,
+  type Plan,
+  planOf,
+  quorumSize,
+  targetsOf,
+} from "./plan.ts";
 
 const seedsUpTo = (last: number) => Array.from({ length: last }, (_, i) => i + 1);
 
@@ -11,17 +19,79 @@ test("a seed always gives the same plan, and another seed a different one", () =
 test("seeds 1 to 30 have each fault at least six times, every network size, and rounds without a quorum", () => {
   const plans = seedsUpTo(30).map((it) => planOf(it));
   const rounds = plans.flatMap((it) => it.rounds);
-  const kinds = rounds.flatMap((it) => it.faults).map((it) => it.kind);
+  const kinds = rounds.flatMap(({ faults, down }) => [
+    ...faults.map((it) => it.kind),
+    ...down.slice(0, 1).map(() => "outage"),
+  ]);
   expect(FAULT_KINDS.filter((kind) => kinds.filter((it) => it === kind).length < 6)).toEqual([]);
   expect(new Set(plans.map((it) => it.validators.length))).toEqual(new Set([4, 5, 6, 7]));
-  expect(rounds.filter((it) => it.mayStop.includes("main")).length).toBeGreaterThan(20);
+  expect(rounds.filter((it) => !hasHealthyQuorum(it, "main")).length).toBeGreaterThan(20);
 });
 
 test("seeds 1 to 30 have partitions and pauses that outlast the ping timeout while a chain may be stopped", () => {
   const rounds = seedsUpTo(30).flatMap((it) => planOf(it).rounds);
-  const faults = rounds.filter((it) => it.mayStop.length > 0).flatMap((it) => it.faults);
+  const faults = rounds
+    .filter((it) => !hasHealthyQuorum(it, "main") || !hasHealthyQuorum(it, "channel"))
+    .flatMap((it) => it.faults);
   const long = faults.filter((it) => "durationMs" in it && it.durationMs > 20_000);
   expect(new Set(long.map((it) => it.kind))).toEqual(new Set(["partition", "pause"]));
+});
+
+/** Whether the chain needs a returning validator, while the set that it last knew has no quorum. */
+function needsOutdatedValidator({ rounds }: Plan): boolean {
+  return rounds.some(({ sets, down }, i) => {
+    const missed = rounds[i - 1];
+    if (missed === undefined) return false;
+    const running = sets.main.filter((it) => !down.includes(it));
+    const known = running.filter((it) => missed.sets.main.includes(it));
+    return (
+      running.length - missed.down.length < quorumSize(sets.main.length) &&
+      known.length < quorumSize(missed.sets.main.length)
+    );
+  });
+}
+
+test("in over a tenth of the seeds, the chain depends on a validator that has missed a change of the set", () => {
+  expect(seedsUpTo(200).filter((it) => needsOutdatedValidator(planOf(it))).length).toBeGreaterThan(20);
+});
+
+const MAIN = { chain: "main", afterMs: 0 } as const;
+const kill = (...nodes: string[]): Fault => ({ ...MAIN, kind: "kill", nodes, durationMs: 1 });
+
+test.each<readonly [string, boolean, number, string[], Fault[]]>([
+  ["3 of 4 validators and no follower", true, 4, [], [kill("v1", "f1")]],
+  ["2 of 4 validators", false, 4, ["v1"], [kill("v2")]],
+  ["4 of 6 validators", true, 6, ["v1"], [kill("v2")]],
+  [
+    "4 of 6 validators, one of which leaves",
+    false,
+    6,
+    ["v1"],
+    [kill("v2"), { ...MAIN, kind: "remove-validator", node: "v3" }],
+  ],
+  [
+    "3 of 4 validators, one of which changes its key",
+    true,
+    4,
+    ["v1"],
+    [{ ...MAIN, kind: "rotate-key", node: "v2", successor: "s1" }],
+  ],
+  [
+    "3 of 4 validators, one of which loses its disk",
+    false,
+    4,
+    ["v1"],
+    [{ ...MAIN, kind: "lost-disk", node: "v2", newKey: "new" }],
+  ],
+])("with %s, progress is required: %s", (_, isRequired, size, down, faults) => {
+  const round = {
+    sets: { main: seedsUpTo(size).map((it) => `v${it}`), channel: ["c1", "c2"] },
+    down,
+    faults,
+  };
+  expect(hasHealthyQuorum(round, "main")).toBe(isRequired);
+  expect(hasHealthyQuorum(round, "main", [])).toBe(true);
+  expect(hasHealthyQuorum(round, "channel")).toBe(true);
 });
 
 test("a long plan stays within what the network must survive", () => {
@@ -29,8 +99,10 @@ test("a long plan stays within what the network must survive", () => {
     const plan = planOf(seed, 40);
     const validators = new Set(plan.validators);
     expect(plan.rounds.flatMap((it) => it.faults)).toHaveLength(40);
-    for (const { faults } of plan.rounds) {
-      const running = [...validators, ...plan.followers, ...plan.channelValidators];
+    for (const { faults, down } of plan.rounds) {
+      const running = [...validators, ...plan.followers, ...plan.channelValidators].filter(
+        (it) => !down.includes(it),
+      );
       const targets = faults.filter((it) => it.kind !== "add-validator").flatMap(targetsOf);
       expect(targets.filter((it) => !running.includes(it))).toEqual([]);
       expect(new Set(targets).size).toBe(targets.length);
@@ -43,6 +115,8 @@ test("a long plan stays within what the network must survive", () => {
         if (fault.kind === "add-validator") validators.add(fault.node);
         if (fault.kind === "rotate-key") validators.add(fault.successor);
       }
+      const erased = faults.filter((it) => it.kind === "lost-disk").length;
+      expect(validators.size - down.length - erased).toBeGreaterThanOrEqual(quorumSize(validators.size));
       expect([4, 5, 6, 7]).toContain(validators.size);
     }
   }

@@ -3,16 +3,42 @@ import { must, Prng } from "@touchmark/core";
 import type { ChainName } from "./history.ts";
 
 /** Faults that end after a planned duration. */
-const TIMED_KINDS = ["kill", "pause", "partition", "loss", "delay", "clock", "full-disk"] as const;
+const TIMED_KINDS = [
+  "kill",
+  "power-cut",
+  "checkpoint-cut",
+  "pause",
+  "partition",
+  "loss",
+  "delay",
+  "clock",
+  "full-disk",
+] as const;
 /** Operator procedures, which take as long as the network needs. */
 const PROCEDURE_KINDS = ["lost-disk", "rotate-key", "add-validator", "remove-validator", "upgrade"] as const;
-export const FAULT_KINDS = [...TIMED_KINDS, ...PROCEDURE_KINDS] as const;
+export const FAULT_KINDS = [...TIMED_KINDS, ...PROCEDURE_KINDS, "outage"] as const;
 
 type TimedKind = (typeof TIMED_KINDS)[number];
 type ProcedureKind = (typeof PROCEDURE_KINDS)[number];
 
+/** What a node prints when it starts each activity that a power cut can interrupt. */
+export const CUT_ANNOUNCEMENTS = {
+  write: "",
+  checkpoint: "starting a checkpoint",
+  migration: "starting the migration",
+};
+
+export interface PowerCut {
+  readonly during: keyof typeof CUT_ANNOUNCEMENTS;
+  /** The number of the sync that never completes, counted from the start of the activity. */
+  readonly sync: number;
+  /** The probability that an unsynced sector reaches the disk. */
+  readonly survival: number;
+}
+
 type TimedFault = { readonly nodes: readonly string[]; readonly durationMs: number } & (
   | { readonly kind: "kill" | "pause" }
+  | { readonly kind: "power-cut" | "checkpoint-cut"; readonly cut: PowerCut }
   /** Packets from `senders` to `receivers` are dropped. One of the two lists is `nodes`. */
   | { readonly kind: "partition"; readonly senders: readonly string[]; readonly receivers: readonly string[] }
   | { readonly kind: "loss"; readonly percent: number }
@@ -25,16 +51,18 @@ type Procedure =
   | { readonly kind: "lost-disk"; readonly node: string; readonly newKey: string }
   | { readonly kind: "rotate-key"; readonly node: string; readonly successor: string }
   | { readonly kind: "add-validator" | "remove-validator"; readonly node: string }
-  | { readonly kind: "upgrade" };
+  | { readonly kind: "upgrade"; readonly cutNode: string; readonly cut: PowerCut };
 
 /** `afterMs` counts from the start of the fault's round. */
 export type Fault = (TimedFault | Procedure) & { readonly chain: ChainName; readonly afterMs: number };
 
-/** Faults that overlap. The next round starts once every node has caught up. */
+/** Faults that overlap. The next round starts once every running node has caught up. */
 export interface Round {
   readonly faults: readonly Fault[];
-  /** The chains that may lack a quorum during this round. */
-  readonly mayStop: readonly ChainName[];
+  /** The validators at the start of the round. */
+  readonly sets: Readonly<Record<ChainName, readonly string[]>>;
+  /** Main-chain validators that are down for the whole round. The others are a quorum. */
+  readonly down: readonly string[];
 }
 
 export interface Plan {
@@ -64,6 +92,11 @@ const CLOCK_SHIFTS_MS = [5_000, 60_000, 3_600_000, 3_650 * 86_400_000].flatMap((
 /** A disk is either completely full, or only below the threshold at which the node pauses. */
 const FREE_KIB = [0, 12_288];
 const NETWORK_KINDS: readonly TimedKind[] = ["partition", "loss", "delay"];
+const CRASH_KINDS: readonly TimedKind[] = ["kill", "power-cut", "checkpoint-cut"];
+/** About as many syncs as a checkpoint takes, from its first flush to the truncation of the WAL. */
+const CUT_SYNC_MAX = 12;
+const SURVIVALS = [0, 0.5, 0.9];
+const OUTAGE_CHANCE = 0.75;
 
 export function toleratedFaults(validators: number): number {
   return Math.floor((validators - 1) / 3);
@@ -83,6 +116,23 @@ export function targetsOf(fault: Fault): readonly string[] {
   return "nodes" in fault ? fault.nodes : [fault.node];
 }
 
+/** How many more validators could fail during these faults. A change of the set may take effect at any time. */
+function margin({ sets, down, faults }: Round, chain: ChainName, active: readonly Fault[]): number {
+  const set = sets[chain];
+  const has = (list: readonly Fault[], kind: Fault["kind"]) =>
+    list.some((it) => it.chain === chain && it.kind === kind);
+  const change = Number(has(faults, "add-validator")) - Number(has(faults, "remove-validator"));
+  const spare = Math.min(...[set.length, set.length + change].map((size) => size - quorumSize(size)));
+  const harmful = active.filter((it) => !["delay", "rotate-key", "remove-validator"].includes(it.kind));
+  const unhealthy = [...down, ...harmful.flatMap(targetsOf)].filter((it) => set.includes(it));
+  return spare - unhealthy.length - (has(active, "upgrade") ? toleratedFaults(set.length) : 0);
+}
+
+/** Whether the chain must make progress while these faults of the round are active. */
+export function hasHealthyQuorum(round: Round, chain: ChainName, active = round.faults): boolean {
+  return margin(round, chain, active) >= 0;
+}
+
 class Planner {
   private readonly random: Prng;
   private readonly seed: number;
@@ -91,6 +141,7 @@ class Planner {
   private readonly spares: string[] = [];
   private validators: readonly string[];
   private readonly deck: TimedKind[] = [];
+  private down: readonly string[] = [];
   private procedures = 0;
   private isUpgraded = false;
 
@@ -120,25 +171,31 @@ class Planner {
       rounds.push(this.round(beside, true));
       for (const size of sizes.slice(position)) rounds.push(this.round(size, false));
     }
+    // The network must also survive an outage after the last procedure.
+    if (rounds.at(-1)?.faults.some((it) => !("durationMs" in it))) {
+      const last = this.round(0, false);
+      if (last.down.length > 0) rounds.push(last);
+    }
     return { version: 1, seed, validators, followers, channelValidators, spares, rounds };
   }
 
   private round(timed: number, hasProcedure: boolean): Round {
     const sets = { main: this.validators, channel: this.channel };
     const faults: Fault[] = hasProcedure ? [{ ...this.procedure(), chain: "main", afterMs: 0 }] : [];
+    // An outage leaves exactly a quorum, so the chain stops if any other validator fails to take part.
+    const hasOutage = this.random.chance(OUTAGE_CHANCE) && faults[0]?.kind !== "upgrade";
+    const count = hasOutage ? margin({ sets, faults, down: [] }, "main", faults) : 0;
+    const excluded = [...this.down, ...faults.flatMap(targetsOf)];
+    this.down = this.random
+      .shuffle(sets.main.filter((it) => !excluded.includes(it)))
+      .slice(0, count)
+      .toSorted();
     for (let i = 0; i < timed; i++) faults.push(this.timedFault(sets.main, faults));
-    const mayStop = (["main", "channel"] as const).filter((chain) => {
-      const size = sets[chain].length;
-      const affected = faults
-        .filter((it) => it.chain === chain && it.kind !== "delay")
-        .map((it) =>
-          it.kind === "upgrade"
-            ? toleratedFaults(size)
-            : targetsOf(it).filter((node) => sets[chain].includes(node)).length,
-        );
-      return size - affected.reduce((sum, it) => sum + it, 0) < quorumSize(size);
-    });
-    return { faults, mayStop };
+    return { faults, sets, down: this.down };
+  }
+
+  private cut(during: PowerCut["during"]): PowerCut {
+    return { during, sync: this.random.between(1, CUT_SYNC_MAX), survival: this.random.pick(SURVIVALS) };
   }
 
   /** Consecutive seeds start with consecutive kinds, so any five seeds cover all of them. */
@@ -173,7 +230,7 @@ class Planner {
         return { kind, node };
       case "upgrade":
         this.isUpgraded = true;
-        return { kind };
+        return { kind, cutNode: node, cut: this.cut("migration") };
     }
   }
 
@@ -194,15 +251,16 @@ class Planner {
     const has = (name: Fault["kind"]) => others.some((it) => it.kind === name);
     // An upgrade owns every process. Only f clocks may be wrong at once, and f is at least 1.
     const kind = this.draw((it) => (has("upgrade") ? NETWORK_KINDS.includes(it) : !has(it)));
-    const taken = others.flatMap(targetsOf);
+    const taken = [...this.down, ...others.flatMap(targetsOf)];
     const free = (hosts: readonly string[]) => random.shuffle(hosts.filter((it) => !taken.includes(it)));
-    const isChannel = kind !== "clock" && free(this.channel).length > 0 && random.chance(0.15);
+    const isMainOnly = kind === "clock" || kind === "checkpoint-cut";
+    const isChannel = !isMainOnly && free(this.channel).length > 0 && random.chance(0.15);
     const chain: ChainName = isChannel ? "channel" : "main";
     const all = isChannel ? this.channel : [...mainValidators, ...this.followers];
     const validators = free(isChannel ? this.channel : mainValidators);
     const followers = isChannel ? [] : free(this.followers);
     const tolerated = toleratedFaults(isChannel ? this.channel.length : mainValidators.length);
-    const isEveryValidator = kind === "kill" && others.length === 0 && random.chance(0.2);
+    const isEveryValidator = CRASH_KINDS.includes(kind) && others.length === 0 && random.chance(0.4);
     const count = kind === "clock" ? 1 : random.between(1, tolerated + 1);
     // When every validator is down, the followers are left for the round's other fault.
     const hasFollower = validators.length === 0 || (random.chance(0.25) && !isEveryValidator);
@@ -218,6 +276,10 @@ class Planner {
       case "kill":
       case "pause":
         return { kind, ...base };
+      case "power-cut":
+        return { kind, ...base, cut: this.cut("write") };
+      case "checkpoint-cut":
+        return { kind, ...base, cut: this.cut("checkpoint") };
       case "partition": {
         const rest = all.filter((it) => !nodes.includes(it));
         const peers = random.chance(0.3) ? rest.slice(0, Math.ceil(rest.length / 2)) : rest;
@@ -240,12 +302,25 @@ export function planOf(seed: number, faults = DEFAULT_FAULTS): Plan {
   return new Planner(seed).plan(faults);
 }
 
+/** The entry point of the nodes, if the plan cannot use the ordinary program. */
+export function specialNodeOf({ rounds }: Plan): string | undefined {
+  const needsCheckpoints = rounds.some(({ faults }) => faults.some((it) => it.kind === "checkpoint-cut"));
+  return needsCheckpoints ? "test/chaos/checkpoint-node.ts" : undefined;
+}
+
+function cutText(nodes: string, { during, survival }: PowerCut): string {
+  return `cut the power of ${nodes} during a ${during} (${100 * survival}% of unsynced sectors survive)`;
+}
+
 function actionOf(fault: Fault): string {
   const nodes = targetsOf(fault).join(", ");
   switch (fault.kind) {
     case "kill":
     case "pause":
       return `${fault.kind} ${nodes}`;
+    case "power-cut":
+    case "checkpoint-cut":
+      return cutText(nodes, fault.cut);
     case "partition":
       return `drop packets from ${fault.senders.join(", ")} to ${fault.receivers.join(", ")}`;
     case "loss":
@@ -265,7 +340,7 @@ function actionOf(fault: Fault): string {
     case "remove-validator":
       return `remove ${nodes} from the validator set`;
     case "upgrade":
-      return "upgrade every main-chain node, and activate the next ledger version";
+      return `upgrade every main-chain node, ${cutText(fault.cutNode, fault.cut)}, and activate the next ledger version`;
   }
 }
 

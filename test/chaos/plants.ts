@@ -1,18 +1,18 @@
 /** Real failures, outside what the product promises to survive. They show that the checker can fail. */
 import type { Clients } from "./clients.ts";
-import { shell } from "./links.ts";
 import type { Network } from "./network.ts";
 
-/** Every disk of the main chain loses its latest writes, as disks that ignore fsync do in a power failure. */
+/** Every disk of the main chain ignores syncs, and then loses power. */
 async function loseWrite(network: Network, clients: Clients): Promise<void> {
   const hosts = network.nodes("main");
   const height = clients.heights.main;
   for (const host of hosts) host.signal("SIGSTOP");
-  await shell(...hosts.map(({ home }) => `cp -a ${home} ${home}.old`));
+  const restores = hosts.map((it) => it.disk.ignoreSyncs());
   for (const host of hosts) host.signal("SIGCONT");
   await clients.probe("main");
   await Promise.all(hosts.map((it) => it.stop("SIGKILL")));
-  await shell(...hosts.map(({ home }) => `rm -r ${home}; mv ${home}.old ${home}`));
+  for (const restore of restores) restore();
+  for (const { disk } of hosts) disk.losePower(clients.random, 0);
   for (const host of hosts) host.start();
   await network.untilReady(hosts, height);
 }

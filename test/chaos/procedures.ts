@@ -11,7 +11,7 @@ import { collectBlocks } from "./collect.ts";
 import { operatorOf } from "./genesis.ts";
 import type { Host } from "./host.ts";
 import { hexKeyOf, type Network } from "./network.ts";
-import { quorumSize, toleratedFaults } from "./plan.ts";
+import { type PowerCut, quorumSize, specialNodeOf, toleratedFaults } from "./plan.ts";
 
 const NEXT_RELEASE = "/run/next-release";
 const UPGRADE_NOTICE = 5n * SECOND;
@@ -57,17 +57,27 @@ export class Procedures {
     await this.erase(host, "SIGTERM");
   }
 
-  async upgrade(): Promise<void> {
+  async upgrade(cutHost: Host, cut: PowerCut): Promise<void> {
     const { network, clients } = this;
     const validators = network.validators("main");
     const followers = network.nodes("main").filter((it) => !validators.includes(it));
-    await buildNextRelease({ "touchmark-node": "packages/operator/src/main.ts" }, NEXT_RELEASE);
+    await buildNextRelease(
+      { "touchmark-node": specialNodeOf(network.plan) ?? "packages/operator/src/main.ts" },
+      NEXT_RELEASE,
+    );
     const program = `${NEXT_RELEASE}/touchmark-node.mjs`;
     for (const host of network.hosts.filter((it) => it.chain === "main")) host.program = program;
+    const restart = async (host: Host) => {
+      await host.stop("SIGTERM");
+      host.start();
+      if (host !== cutHost) return;
+      await network.cutPower([host], cut);
+      host.start();
+    };
     const step = toleratedFaults(validators.length);
     for (let i = 0; i < validators.length; i += step) {
       const batch = [...validators.slice(i, i + step), ...(i === 0 ? followers : [])];
-      await Promise.all(batch.map((it) => it.stop("SIGTERM").then(() => it.start())));
+      await Promise.all(batch.map(restart));
       await network.untilReady(batch, clients.heights.main);
     }
     const time = fromNow(UPGRADE_NOTICE);

@@ -1,7 +1,7 @@
 /** The text that `pnpm chaos` prints. */
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { describeFault, FAULT_KINDS, type Plan } from "./plan.ts";
+import { describeFault, FAULT_KINDS, hasHealthyQuorum, type Plan } from "./plan.ts";
 import type { SeedResult } from "./sandbox.ts";
 
 const RECOVERY_TARGET_MS = 10_000;
@@ -64,10 +64,14 @@ export function networkText({ seed, validators, followers, channelValidators }: 
 }
 
 export function planText(plan: Plan): string {
-  const rounds = plan.rounds.flatMap(({ faults, mayStop }, i) => [
-    `Round ${i + 1}${mayStop.map((it) => `, may stop the ${it} chain`).join("")}`,
-    ...faults.map((it) => `  at ${seconds(it.afterMs)}: ${describeFault(it)}`),
-  ]);
+  const rounds = plan.rounds.flatMap((round, i) => {
+    const mayStop = (["main", "channel"] as const).filter((it) => !hasHealthyQuorum(round, it));
+    return [
+      `Round ${i + 1}${mayStop.map((it) => `, may stop the ${it} chain`).join("")}`,
+      ...round.down.map((it) => `  throughout: ${it} is down`),
+      ...round.faults.map((it) => `  at ${seconds(it.afterMs)}: ${describeFault(it)}`),
+    ];
+  });
   return [networkText(plan), ...rounds].join("\n");
 }
 

@@ -5,13 +5,14 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { assert } from "@touchmark/core";
+import { bundle } from "../../scripts/bundle.ts";
 import { check } from "./checker.ts";
 import { Clients } from "./clients.ts";
 import { collect } from "./collect.ts";
 import { Faults } from "./faults.ts";
 import { shell } from "./links.ts";
 import { Network } from "./network.ts";
-import type { Plan } from "./plan.ts";
+import { type Plan, specialNodeOf } from "./plan.ts";
 import { PLANTS } from "./plants.ts";
 import { Workload } from "./workload.ts";
 
@@ -25,7 +26,9 @@ process.stdin.on("close", () => process.exit(1)).resume();
 const [directory = "", program = "", plant = ""] = process.argv.slice(2);
 const plan: Plan = JSON.parse(readFileSync(join(directory, "plan.json"), "utf8"));
 await shell("mount -t tmpfs run /run");
-const network = new Network(plan, program, directory);
+const source = specialNodeOf(plan);
+if (source !== undefined) await bundle({ programs: { node: source }, directory: "/run/program" });
+const network = new Network(plan, source === undefined ? program : "/run/program/node.mjs", directory);
 const clients = new Clients(network);
 const [workload, faults] = [new Workload(network, clients), new Faults(network, clients)];
 try {
@@ -34,6 +37,7 @@ try {
   await workload.start();
   network.log("the clients are running");
   for (const round of plan.rounds) await faults.runRound(round);
+  await faults.setOutage([]);
   await workload.finish();
   await faults.untilAllCaughtUp();
   network.log("the clients have finished");

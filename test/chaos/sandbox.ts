@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import { acknowledgedWork, check, type Violation } from "./checker.ts";
+import { buildSyncRecorder, SYNC_RECORDS } from "./disk.ts";
 import { emptyHistory, type FaultRecord, type History } from "./history.ts";
 import type { Plan } from "./plan.ts";
 
@@ -39,7 +40,7 @@ export interface SeedResult {
 /** Why this host cannot run chaos tests, or undefined if it can. */
 export function missingRequirement(): string | undefined {
   const probe = "ip link add name a type veth && tc qdisc add dev a root tbf rate 1mbit burst 4kb limit 4kb";
-  const script = `${probe} && nft add table inet test && nsenter --version`;
+  const script = `${probe} && nft add table inet test && nsenter --version && cc --version`;
   const { status, stderr, error } = spawnSync("unshare", [...UNSHARE, "sh", "-c", script], { env: ENV });
   return status === 0 ? undefined : `${error?.message ?? stderr}`.trim();
 }
@@ -51,7 +52,9 @@ export async function runSeed(plan: Plan, options: SeedOptions): Promise<SeedRes
   mkdirSync(directory, { recursive: true });
   writeFileSync(join(directory, "plan.json"), JSON.stringify(plan, undefined, 2));
   const runner = [process.execPath, join(import.meta.dirname, "run.ts"), directory, program, plant];
-  const child = spawn("unshare", [...UNSHARE, ...runner], { env: ENV });
+  // The runner creates the homes, so its syncs count too.
+  const env = { ...ENV, SYNC_RECORDS, LD_PRELOAD: buildSyncRecorder() };
+  const child = spawn("unshare", [...UNSHARE, ...runner], { env });
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding("utf8").on("data", (text: string) => {
       appendFileSync(join(directory, "run.log"), text);
