@@ -11,7 +11,7 @@ import {
 } from "@touchmark/consensus";
 import { bytesToHex, Epoch, equalBytes, Height } from "@touchmark/core";
 import { nativeVerifier } from "@touchmark/core/native";
-import { deadlinesToMove, parkingOf } from "@touchmark/state";
+import { deadlinesToMove, parkingOf, SINGLETON_KEY, validatorSet } from "@touchmark/state";
 import { NodeClock } from "../clock/clock.ts";
 import { ClockMonitor, queryChrony } from "../clock/clock-monitor.ts";
 import { splitList } from "../config/config.ts";
@@ -78,7 +78,7 @@ export interface NodeStatus {
   readonly peers: number;
   /** The size of the validator set. */
   readonly validators: number;
-  /** A height that an honest validator reports as final. Undefined until f + 1 have reported. */
+  /** A height that an honest validator reports as final. Undefined until enough have reported. */
   readonly networkHeight: Height | undefined;
   /** The reason the node halted, if it has. */
   readonly halted: string | undefined;
@@ -218,7 +218,7 @@ export class TouchmarkNode {
     this.holder = holder;
     this.metrics = metrics;
     this.replayHeight = storage.replayHeight;
-    this.epoch = head?.epoch ?? Epoch.of(0);
+    this.epoch = executor.reader.view.get(validatorSet, SINGLETON_KEY)?.epoch ?? Epoch.of(0);
     this.finalHeights = new FinalHeights(executor.height, (height, finality) => {
       metrics.final(height);
       this.liveness.final(height);
@@ -363,11 +363,14 @@ export class TouchmarkNode {
 
   private async startNetwork(): Promise<void> {
     const { transport, protocol, membership } = this;
-    const { follower } = protocol;
+    const { follower, loop } = protocol;
     const handlers = createPeerHandlers(protocol, this.executor, this.listener, (message, key) => {
       this.log.info(message, { peers: transport.peers.length });
       if (message === "peer up") follower.peerUp(key);
-      else for (const it of [follower, this.liveness]) it.peerDown(key);
+      else {
+for (const it of [follower, this.liveness]) it.peerDown(key);
+loop.peerHeights.peerDown(key, loop.committees.current);
+}
       this.services?.statusChanged();
     });
     await transport.start(membership.handlers(withApiRequests(handlers, transport, () => this.services)));
@@ -553,9 +556,14 @@ export class TouchmarkNode {
     // The replica is stopped during a download or a pause (T-18), so its estimate could make the node look ready.
     if (this.sync.targetHeight !== undefined) return this.sync.targetHeight;
     if (this.executor.hasWaitedForTree) return undefined;
-    const { committees, peerHeights } = this.protocol.loop;
-    if (committees.hasLane) return peerHeights.networkHeight(committees.current);
-    return this.protocol.follower.estimateHeight(this.finalHeights.latest);
+    const { loop, follower } = this.protocol;
+    const { current, hasLane } = loop.committees;
+    const { latest } = this.finalHeights;
+    const limit = latest + this.params.window;
+    if (!hasLane || follower.networkHeight.isAbove(limit)) return follower.estimateHeight(latest);
+    // Until the replica has replayed its WAL, the committee is an earlier one, such as a sole founder.
+    if (!loop.isRunning || current.epoch < this.epoch) return undefined;
+    return loop.peerHeights.confirmedHeight(current, this.key, limit);
   }
 
   status(): NodeStatus {

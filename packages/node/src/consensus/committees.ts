@@ -105,12 +105,32 @@ export class PeerHeights {
   private readonly lags = new Map<string, number>();
   /** This node's latest final height. */
   ownHeight = 0;
+  private isConfirmed = false;
 
   /** Records the height in a validator's ping. */
   record(from: PeerKey, height: Height): void {
     this.reported.set(bytesToKey(from), height);
     // Compared on arrival, because this node finalises more blocks before the next ping.
     this.lags.set(bytesToKey(from), Math.max(0, this.ownHeight - height));
+  }
+
+  /** A report becomes outdated without a connection, unless the chain needs every vote to advance. */
+  peerDown(key: PeerKey, committee: Committee): void {
+    if (committee.quorum < committee.n) this.reported.delete(bytesToKey(key));
+    this.isConfirmed &&= this.networkHeight(committee) !== undefined;
+  }
+
+  /**
+   * `networkHeight` is only a lower bound, which one liar among f + 1 can choose. A height up to `limit` therefore
+   * counts only after a quorum has reported no more. That quorum includes an honest signer of the latest block.
+   */
+  confirmedHeight(committee: Committee, ownKey: PeerKey, limit: number): Height | undefined {
+    const height = this.networkHeight(committee);
+    const isBehind = height !== undefined && height > limit;
+    const agrees = (key: PeerKey) =>
+      equalBytes(key, ownKey) || (this.reported.get(bytesToKey(key)) ?? Number.POSITIVE_INFINITY) <= limit;
+    this.isConfirmed = !isBehind && (this.isConfirmed || committee.keys.filter(agrees).length >= committee.quorum);
+    return isBehind || this.isConfirmed ? height : undefined;
   }
 
   /** N-23: how far a validator was behind this node at its latest ping. */

@@ -39,7 +39,7 @@ export interface Liveness {
   readonly blockAgeSeconds: number;
   readonly isStalled: boolean;
   readonly isClockWrong: boolean;
-  /** True if this node has peers, and they cannot confirm the network's height because the chain has stopped. */
+  /** True if this node had caught up, and its peers cannot confirm that now because the chain has stopped. */
   readonly isWaitingForChain: boolean;
   /** How many more validators can fail. Undefined on a halted node, and on a follower that reaches no quorum. */
   readonly quorumMargin: number | undefined;
@@ -108,6 +108,8 @@ export class LivenessMonitor {
   private ticks = 0;
   private ticksWithPeers = 0;
   private hasKnownNetworkHeight = false;
+  /** Whether this node was level with the network when it last knew the network's height. */
+  private wasCaughtUp = false;
   private finalHeight = 0;
   private head: { readonly horizon: Nanos; readonly tick: number } | undefined;
   /** This node's heights at the ticks that are still within the grace period, oldest first. */
@@ -153,7 +155,8 @@ export class LivenessMonitor {
   }
 
   private tick(): void {
-    const { finalHeight, networkHeight, peers } = this.options.sample();
+    const { finalHeight, networkHeight, peers, params } = this.options.sample();
+    if (networkHeight !== undefined) this.wasCaughtUp = finalHeight + params.window >= networkHeight;
     this.ticks++;
     this.ticksWithPeers = peers.length === 0 ? 0 : this.ticksWithPeers + 1;
     this.final(finalHeight);
@@ -225,7 +228,7 @@ export class LivenessMonitor {
       blockAgeSeconds,
       isStalled,
       isClockWrong: this.options.clocks.fault?.isWrong === true,
-      isWaitingForChain: hasChainStopped && this.ticksWithPeers > SILENCE_TICKS_MAX,
+      isWaitingForChain: this.wasCaughtUp && hasChainStopped && this.ticksWithPeers > SILENCE_TICKS_MAX,
       quorumMargin: isKnown ? margin : undefined,
       validators: isKnown ? items : [],
     };

@@ -9,10 +9,10 @@ const QUORUM = [0, 1, 2];
 const keyOf = (at: number) => must(toValidatorKeys([new Uint8Array(32).fill(at)])[0], "a key");
 
 /** The monitor of node 0, which starts at height 10. */
-function start(set = ALL, name?: string) {
+function start(set = ALL, name?: string, knowsHeight = true) {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
-  const world = { set, height: 10, networkTime: 0n, fault: undefined, isUnusable: () => false };
+  const world = { set, knowsHeight, height: 10, networkTime: 0n, fault: undefined, isUnusable: () => false };
   const monitor = new LivenessMonitor({
     key: keyOf(0),
     clocks: world,
@@ -20,7 +20,7 @@ function start(set = ALL, name?: string) {
     validators: () => world.set.map((it) => ({ key: keyOf(it), name: name ?? `${it}` })),
     sample: () => ({
       finalHeight: world.height,
-      networkHeight: world.height,
+      networkHeight: world.knowsHeight ? world.height : undefined,
       peers: world.set.map(keyOf),
       replica: "running",
       params: defaultParams(4),
@@ -139,4 +139,18 @@ test("N-1000 neither a restart, a clock that is behind nor the peers' claims hid
   send("final", ALL, 11);
   wait(1);
   expect(monitor.report.isStalled).toBe(true);
+});
+
+test.each([
+  ["validator", ALL],
+  ["follower", [1, 2, 3, 4]],
+])("N-1003 a %s attributes an unknown height to a stall only after it has caught up", (_, set) => {
+  const { world, monitor, wait } = start(set, undefined, false);
+  wait(100, [1]);
+  expect(monitor.report.isWaitingForChain).toBe(false);
+  world.knowsHeight = true;
+  wait(1);
+  world.knowsHeight = false;
+  wait(20, [1]);
+  expect(monitor.report.isWaitingForChain).toBe(true);
 });

@@ -125,7 +125,7 @@ export async function expectAlerts(network: TestNetwork, disk: SmallDisk, isFull
     const age = await metric(/block_age/);
     await network.kill(SCRAPED, "SIGTERM");
     start(0);
-    await probe("/ready", /^200/);
+    await probe("/ready", /^503 too few validators/);
     expect(await metric(/block_age/)).toBeGreaterThan(age);
   }
 
