@@ -51,8 +51,8 @@ function invalid(source: string, detail: string): NodeError {
 }
 
 /** Precedence is flag, environment variable, file, default. Unknown names are errors. */
-export function readConfig({ path, flags, env }: ConfigSources): Config {
-  const file = readFile(path);
+export function readConfig({ path, flags, env }: ConfigSources, text = readConfigText(path)): Config {
+  const file = parseFile(path, text);
   const values: Partial<Record<SettingName, Value>> = {};
   for (const name of SETTING_NAMES) {
     const raw = rawValueOf(name, file, { path, flags, env });
@@ -154,7 +154,7 @@ function hint(word: string, known: readonly string[]): string {
 
 /** Reads only the values that the file sets explicitly. */
 export function readOverrides(path: string): ConfigOverrides {
-  const { values, peers } = readFile(path);
+  const { values, peers } = parseFile(path, readConfigText(path));
   return { settings: Object.fromEntries([...values].map(([name, value]) => [name, `${value}`])), peers };
 }
 
@@ -163,13 +163,15 @@ interface ConfigFile {
   readonly peers: readonly ConfiguredPeer[];
 }
 
-function readFile(path: string): ConfigFile {
-  let text: string;
+export function readConfigText(path: string): string {
   try {
-    text = readFileSync(path, "utf8");
+    return readFileSync(path, "utf8");
   } catch (cause) {
     throw new NodeError("CONFIG_MISSING", { at: path, cause });
   }
+}
+
+function parseFile(path: string, text: string): ConfigFile {
   if (text.length > FILE_BYTES_MAX) throw invalid(path, "the file is larger than 1 MiB");
   const root = parseToml(path, text);
   return { values: settingsOf(path, root), peers: peersOf(path, root["peer"]) };

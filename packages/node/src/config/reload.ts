@@ -1,5 +1,6 @@
 import { bytesToHex } from "@touchmark/core";
-import { type ConfigSources, type ConfiguredPeer, readConfig } from "./config.ts";
+import { NodeError } from "../runtime/errors.ts";
+import { type Config, type ConfigSources, type ConfiguredPeer, readConfig, readConfigText } from "./config.ts";
 import { checkConfig, type OpenedHome } from "./home.ts";
 import { isReloadable, SETTING_NAMES, type SettingName } from "./settings.ts";
 import { readTlsFiles } from "./tls.ts";
@@ -23,10 +24,25 @@ function peerChanges(before: readonly ConfiguredPeer[], after: readonly Configur
     .map((key) => `peer ${key} (${next.get(key) ?? "removed"})`);
 }
 
+/** A file that is cut short, as by a full disk or a write in progress, is often valid TOML. */
+function whyIncomplete(text: string, current: Config, wanted: Config): string | undefined {
+  if (!text.endsWith("\n")) return "it does not end with a line break";
+  const settings = SETTING_NAMES.filter((it) => isReloadable(it) && wanted[it] !== current[it]);
+  const peers = wanted.peers.length < current.peers.length ? current.peers : [];
+  const missing =
+    settings.find((it) => !new RegExp(`\\b${it.split(".").at(-1)}["']?\\s*=`).test(text)) ??
+    peers.map((it) => bytesToHex(it.key)).find((it) => !text.toLowerCase().includes(it));
+  return missing && `it no longer mentions ${missing}. To remove a setting or a peer, comment it out`;
+}
+
 /** N-1004: reads and validates the configuration and the TLS files again. It changes nothing. */
 export function planReload(current: OpenedHome, overrides: Overrides): ReloadPlan {
   const { paths } = current;
-  const wanted = readConfig({ path: paths.config, ...overrides });
+  const text = readConfigText(paths.config);
+  const wanted = readConfig({ path: paths.config, ...overrides }, text);
+  const reason = whyIncomplete(text, current.config, wanted);
+  if (reason !== undefined)
+    throw new NodeError("CONFIG_INVALID", { at: paths.config, detail: `the file may be incomplete: ${reason}` });
   checkConfig({ ...current, config: wanted });
   const wantedTls = readTlsFiles(paths.home, wanted, current.tls);
   // A listener cannot switch between HTTP and HTTPS.
