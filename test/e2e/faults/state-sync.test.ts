@@ -27,7 +27,7 @@ import { launchNetwork } from "./support/fault-network.ts";
 import { nodeCommand } from "./support/node-command.ts";
 import { TEST_PARAMS } from "./support/test-params.ts";
 
-/** Y-1: a node uses a snapshot that is more than `retainedHeights` ahead, unless it is an archive node. */
+/** Y-1: a new node uses a snapshot that is more than `retainedHeights` ahead. */
 const STATE_SYNC_HEIGHT = TEST_PARAMS.retainedHeights + 2 * TEST_PARAMS.snapshotEvery;
 const SERVES_FOLLOWERS = ["--p2p-max-followers", "8"];
 const NOT_ARCHIVE = ["--storage-archive", "false"];
@@ -75,7 +75,7 @@ test("Y-1 state sync bans a peer that sends corrupt chunks, and the synced follo
   const last = await network.addNode([node]);
   // The validator waits, so that the corrupt peer is connected when the download starts.
   network.signal(0, "SIGSTOP");
-  await network.startNodes([node], ...NOT_ARCHIVE, ...SERVES_FOLLOWERS);
+  await network.startNodes([node], ...SERVES_FOLLOWERS);
   await network.untilLogged(node, "peer up");
   network.signal(0, "SIGCONT");
   await network.untilLogged(node, "state sync complete");
@@ -88,7 +88,7 @@ test("Y-1 state sync bans a peer that sends corrupt chunks, and the synced follo
   // The only peer lacks the first blocks. Otherwise block sync could finish before state sync starts.
   while ((await network.heightOf(node)) < STATE_SYNC_HEIGHT + TEST_PARAMS.snapshotEvery)
     await network.pay(node);
-  await network.startNodes([last], ...NOT_ARCHIVE, "--p2p-dial-validators", "false");
+  await network.startNodes([last], "--p2p-dial-validators", "false");
   await network.untilLogged(last, "state sync complete");
   await network.pay(0);
   await network.expectAtHead([node, last]);
@@ -96,9 +96,9 @@ test("Y-1 state sync bans a peer that sends corrupt chunks, and the synced follo
   for (const it of [node, last]) await network.kill(it);
 });
 
-test("Y-1 an archive follower replays every block", async () => {
+test("Y-1 a new follower that keeps the history replays every block", async () => {
   archive = await network.addNode([0]);
-  await network.startNodes([archive]);
+  await network.startNodes([archive], "--storage-history", "true");
   await network.expectAtHead([archive]);
   await expectSettings(archive);
   expect(network.outputOf(archive)).not.toContain("starting state sync");
@@ -128,7 +128,10 @@ test("N-598 N-599 after the ledger secret is rotated, followers wait for it, and
   const pipe = ["secret", "install", "-", "--home", network.homeOf(late)];
   // The writer is slow, like `age` when it asks for a passphrase.
   execFileSync("sh", ["-c", '(sleep 2; cat "$0") | "$@"', file, process.execPath, network.main, ...pipe]);
-  await Promise.all([network.startNodes([archive]), network.startNodes([late], ...NOT_ARCHIVE)]);
+  await Promise.all([
+    network.startNodes([archive], "--storage-history", "true"),
+    network.startNodes([late], ...NOT_ARCHIVE),
+  ]);
   await network.pay(0, recent);
   await network.expectAtHead([archive, late]);
   const doctor = await nodeCommand("doctor", "--verbose", "--home", network.homeOf(archive)).catch(String);

@@ -228,7 +228,7 @@ export class Inbox {
         this.pong(from, message.nonce);
         if (this.context.resend.isBehind(message)) this.sendProgress(from, message.epoch);
         server.onPing(from, message);
-        snapshotFetch.onPeerHeight(message.height);
+        snapshotFetch.onPeerHeight(message.height, message.epoch);
         break;
       case "pong":
         // S-7: a pong does not identify its recipient, so it is accepted only directly from its signer.

@@ -71,6 +71,8 @@ export class SnapshotFetch {
   private requestsLeft = 0;
   /** The highest final height that any peer has reported. It is unverified, and only triggers requests. */
   private claimed = 0;
+  /** No certificate of a later epoch can be verified, so each claim of a distant height prompts one request. */
+  private hasDistantClaim = false;
   private turn = 0;
   private readonly pages: SetChangePages;
   private offers: Offers | undefined;
@@ -101,6 +103,7 @@ export class SnapshotFetch {
     if (!this.isBehind || state.now < this.nextRequestAt) return;
     if (this.requestsLeft === 0) this.beginRound();
     this.requestsLeft--;
+    this.hasDistantClaim = false;
     this.requestedAt = state.now;
     const epoch = this.pages.nextRequest();
     // A pass requests each page only once, so that request must reach a correct peer.
@@ -162,7 +165,8 @@ export class SnapshotFetch {
   }
 
   /** P-6: records the final height from a peer's ping. */
-  onPeerHeight(height: number): void {
+  onPeerHeight(height: number, epoch = this.state.committee.epoch): void {
+    this.hasDistantClaim ||= epoch > this.state.committee.epoch && this.isTooFar(height);
     this.claimed = Math.max(this.claimed, height);
   }
 
@@ -174,7 +178,7 @@ export class SnapshotFetch {
   /** When to request a snapshot next. */
   private get nextRequestAt(): bigint {
     const since = this.requestedAt ?? 0n;
-    if (this.isTooFar(this.state.highestFinalHeight) || this.requestsLeft > 0)
+    if (this.isTooFar(this.state.highestFinalHeight) || this.hasDistantClaim || this.requestsLeft > 0)
       return since + RESPONSE_TIMEOUT;
     return maxTime(since, this.progressAt) + this.stallTimeout;
   }

@@ -217,3 +217,16 @@ describe("snapshot sync", () => {
     expect(responses.filter((it) => it === "finality").length).toBeLessThanOrEqual(2);
   });
 });
+
+test("Y-1 a replica that is many epochs behind adopts a snapshot although its peers serve every block", () => {
+  const epochHeights = 5;
+  const params = { ...PARAMS, epochHeights };
+  const cluster = new SmallCluster(4, { params, archives: [0, 1, 2] });
+  const late = cluster.at(3);
+  cluster.crash(late);
+  while (highestOf(cluster.at(0)) < 8 * epochHeights) order(cluster, 10);
+  cluster.restart(late);
+  cluster.execution = (node) => (node === late ? 500n * MS : 0n);
+  cluster.run(cluster.now + 10_000n * MS);
+  expect(late.adopted).not.toEqual([]);
+});

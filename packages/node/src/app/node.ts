@@ -39,6 +39,7 @@ import { type KeyHolder, openKeyHolder } from "../signer/key-holder.ts";
 import { SigningGuard } from "../signer/signing-guard.ts";
 import { thresholdsOf } from "../storage/disk-space.ts";
 import { Wal } from "../storage/wal/wal.ts";
+import { SnapshotPolicy } from "../sync/snapshot-policy.ts";
 import { type ImportNeeds, STATE_REQUEST } from "../sync/snapshot-protocol.ts";
 import { StateSync } from "../sync/state-sync.ts";
 import type { Log } from "../telemetry/log.ts";
@@ -176,6 +177,7 @@ export class TouchmarkNode {
   private readonly listener: LoopListener;
   private readonly liveness: LivenessMonitor;
   private readonly sync: StateSync;
+  private readonly snapshots: SnapshotPolicy;
   /** Set if no peer served the snapshot. The next start then looks for a newer one instead of resuming. */
   private hasSyncFailed = false;
   /** The epoch of the latest executed block. The replica's own epoch starts lower, while it replays the WAL. */
@@ -238,6 +240,7 @@ export class TouchmarkNode {
     executor.useVerifiers(pool.executorPorts);
     executor.onStateMissing = (height, needs) => this.watchSync(this.syncState(height, needs));
     this.sync = lifecycle.add(this.createSync());
+    this.snapshots = this.createSnapshotPolicy();
 
     if (fork.forkId !== "") log.info("running a consensus fork", { forkId: fork.forkId });
     this.transport = this.createTransport({ ...chain, forkId: fork.forkId });
@@ -249,7 +252,7 @@ export class TouchmarkNode {
         params,
         genesis: executor.genesis,
         signer,
-        ...(config["storage.archive"] && { archives: true }),
+        ...(this.snapshots.needsEveryBlock && { archives: true }),
       },
       fork,
       key,
@@ -261,7 +264,8 @@ export class TouchmarkNode {
       clock,
       missedChange: (epoch) => this.membership.missed.firstFrom(epoch),
       isClockWrong: () => this.clocks.fault?.isWrong === true,
-      prefersBlocks: () => this.sync.prefersBlocks,
+      prefersBlocks: () => this.sync.prefersBlocks || this.snapshots.needsEveryBlock,
+      snapshots: this.snapshots,
       pool,
       transport,
       listener,
@@ -368,9 +372,9 @@ export class TouchmarkNode {
       this.log.info(message, { peers: transport.peers.length });
       if (message === "peer up") follower.peerUp(key);
       else {
-for (const it of [follower, this.liveness]) it.peerDown(key);
-loop.peerHeights.peerDown(key, loop.committees.current);
-}
+        for (const it of [follower, this.liveness]) it.peerDown(key);
+        loop.peerHeights.peerDown(key, loop.committees.current);
+      }
       this.services?.statusChanged();
     });
     await transport.start(membership.handlers(withApiRequests(handlers, transport, () => this.services)));
@@ -379,10 +383,10 @@ loop.peerHeights.peerDown(key, loop.committees.current);
   }
 
   private async startConsensus(records: LoopStart["records"], hasSyncFailed: boolean): Promise<void> {
-    const { paths, config } = this.home;
+    const { paths } = this.home;
     const { executor, lifecycle } = this;
     this.holder.onDisconnect((error) => void this.handleSignerFailure(error));
-    const mayResume = !hasSyncFailed && !config["storage.archive"];
+    const mayResume = !hasSyncFailed && !this.snapshots.needsEveryBlock;
     try {
       const unfinished = mayResume ? interruptedImport(paths.chain, records, executor.height) : undefined;
       if (unfinished !== undefined) return executor.adopt(unfinished);
@@ -427,6 +431,18 @@ loop.peerHeights.peerDown(key, loop.committees.current);
     );
   }
 
+  private createSnapshotPolicy(): SnapshotPolicy {
+    return new SnapshotPolicy({
+      path: this.home.paths.chain,
+      config: this.home.config,
+      params: this.params,
+      isFounder: this.executor.genesis.validators.some((it) => equalBytes(it, this.key)),
+      configuredPeers: () => this.membership.configured.all.map((it) => it.key),
+      finalHeight: () => this.executor.height,
+      startedAt: this.clock.now(),
+    });
+  }
+
   private createSync(): StateSync {
     const { log } = this;
     return new StateSync({
@@ -456,14 +472,13 @@ loop.peerHeights.peerDown(key, loop.committees.current);
   }
 
   private createListener(): LoopListener {
-    const { config } = this.home;
     const { metrics } = this;
     return {
       event: (event) => {
         metrics.replicaEvent(event);
         if (event.kind === "clock") this.clocks.setConfirmed(event.status === "confirmed");
         if (event.kind === "laneInFuture") this.clocks.reportFutureLane(event.lane, event.head);
-        if (event.kind === "blockUnavailable" && config["storage.archive"])
+        if (event.kind === "blockUnavailable" && this.snapshots.needsEveryBlock)
           this.log.warn(BLOCK_UNAVAILABLE_WARNING, { height: event.height });
         if (event.kind === "snapshotUnavailable")
           this.log.warn(SNAPSHOT_UNAVAILABLE_WARNING, { height: event.height });
@@ -471,7 +486,10 @@ loop.peerHeights.peerDown(key, loop.committees.current);
       observed: (from, message) => this.liveness.record(from, message),
       pong: (from, pong) => this.clocks.recordPong(from, pong),
       sighted: (batch) => metrics.stages.sighted(batch),
-      delivered: (block) => metrics.delivered(block),
+      delivered: (block) => {
+        metrics.delivered(block);
+        this.snapshots.delivered(block.cut.horizon);
+      },
       executed: ({ height, epoch, writeMs }) => {
         // N-1020: the other threads build their routes and tables only as they start.
         if (haveModulesChanged(this.executor.reader.view)) {

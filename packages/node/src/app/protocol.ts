@@ -21,6 +21,7 @@ import type { TransportHandlers } from "../p2p/transport.ts";
 import { countingSigner, countingVerifier } from "../runtime/work-signatures.ts";
 import { unlessDamaged } from "../storage/damage-reports.ts";
 import type { Wal } from "../storage/wal/wal.ts";
+import type { SnapshotPolicy } from "../sync/snapshot-policy.ts";
 import { STATE_REQUEST, snapshotRequest } from "../sync/snapshot-protocol.ts";
 import type { NodeMetrics } from "../telemetry/node-metrics.ts";
 import type { VerifierPool } from "../verify/verifier-pool.ts";
@@ -43,8 +44,9 @@ export interface ProtocolOptions extends Pick<FollowerOptions, "transport" | "ou
   missedChange(epoch: Epoch): FinalityCertificate | undefined;
   /** S-7: whether the validators contradict `clock`. */
   isClockWrong(): boolean;
-  /** N-701: whether the node is catching up after state sync. */
+  /** N-701: whether the node must not adopt a snapshot now. */
   prefersBlocks(): boolean;
+  readonly snapshots: SnapshotPolicy;
   readonly wal: Wal;
   /** The WAL as the replica sees it, with the checks that prevent double-signing. */
   readonly guardedWal: WalPort;
@@ -89,6 +91,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
     ...options.fork,
     missedChange: options.missedChange,
     prefersBlocks: options.prefersBlocks,
+    snapshots: options.snapshots,
     clock,
     wal: guardedWal,
     executor,

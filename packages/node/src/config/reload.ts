@@ -1,6 +1,12 @@
 import { bytesToHex } from "@touchmark/core";
 import { NodeError } from "../runtime/errors.ts";
-import { type Config, type ConfigSources, type ConfiguredPeer, readConfig, readConfigText } from "./config.ts";
+import {
+  type Config,
+  type ConfigSources,
+  type ConfiguredPeer,
+  readConfig,
+  readConfigText,
+} from "./config.ts";
 import { checkConfig, type OpenedHome } from "./home.ts";
 import { isReloadable, SETTING_NAMES, type SettingName } from "./settings.ts";
 import { readTlsFiles } from "./tls.ts";
@@ -42,7 +48,10 @@ export function planReload(current: OpenedHome, overrides: Overrides): ReloadPla
   const wanted = readConfig({ path: paths.config, ...overrides }, text);
   const reason = whyIncomplete(text, current.config, wanted);
   if (reason !== undefined)
-    throw new NodeError("CONFIG_INVALID", { at: paths.config, detail: `the file may be incomplete: ${reason}` });
+    throw new NodeError("CONFIG_INVALID", {
+      at: paths.config,
+      detail: `the file may be incomplete: ${reason}`,
+    });
   checkConfig({ ...current, config: wanted });
   const wantedTls = readTlsFiles(paths.home, wanted, current.tls);
   // A listener cannot switch between HTTP and HTTPS.

@@ -210,7 +210,8 @@ export const SETTINGS = {
   "storage.history": {
     kind: "switch",
     defaultValue: false,
-    description: "Keep past values of all records for queries with ?height=",
+    description:
+      "Keep past values of all records for queries with ?height=. A new archive node then executes every block",
   },
   "files.replicate": {
     kind: "choice",

@@ -129,7 +129,8 @@ export class PeerHeights {
     const isBehind = height !== undefined && height > limit;
     const agrees = (key: PeerKey) =>
       equalBytes(key, ownKey) || (this.reported.get(bytesToKey(key)) ?? Number.POSITIVE_INFINITY) <= limit;
-    this.isConfirmed = !isBehind && (this.isConfirmed || committee.keys.filter(agrees).length >= committee.quorum);
+    this.isConfirmed =
+      !isBehind && (this.isConfirmed || committee.keys.filter(agrees).length >= committee.quorum);
     return isBehind || this.isConfirmed ? height : undefined;
   }
 

@@ -74,6 +74,11 @@ export interface ConsensusLoopOptions extends Fork {
   missedChange?(epoch: Epoch): FinalityCertificate | undefined;
   /** N-701: while this is true, the replica neither requests nor receives snapshots. */
   prefersBlocks?(): boolean;
+  /** N-47: further peers to ask for a snapshot, and a filter for the verified offers. */
+  readonly snapshots?: {
+    readonly witnesses: readonly PeerKey[];
+    accepts(from: PeerKey, height: Height, signers: readonly PeerKey[]): boolean;
+  };
 }
 
 /** The state recovered at startup. */
@@ -281,6 +286,12 @@ export class ConsensusLoop {
 
   /** Passes a peer's verified message to the replica. */
   accept(from: PeerKey, message: Verified): void {
+    if (message.kind === "snapshot") {
+      const signers =
+        message.changes.at(-1)?.validators ?? this.committees.committeeOf(message.knownEpoch)?.keys;
+      if (!signers || this.options.snapshots?.accepts(from, message.manifest.height, signers) === false)
+        return;
+    }
     if ((message.kind === "finality" || message.kind === "block") && !this.isOfEndedEpoch(message))
       this.options.listener.certified?.(message.finality);
     this.step({ kind: "message", from, message });
@@ -501,6 +512,8 @@ export class ConsensusLoop {
     const bytes = encode(messageSchema, message);
     this.options.listener.sent?.(message.kind, to.length);
     for (const key of to) this.options.peers.send(key, bytes);
+    if (message.kind === "getSnapshot")
+      for (const key of this.options.snapshots?.witnesses ?? []) this.options.peers.send(key, bytes);
   }
 }
 

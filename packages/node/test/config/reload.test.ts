@@ -8,7 +8,8 @@ import { temporaryDirectory } from "../execution/threads.ts";
 
 const OVERRIDES = { flags: { "api.access": "public" }, env: {} };
 const SETTINGS = '[log]\nlevel = "warn"\n[api]\ntransactions-per-second = 123\n';
-const peer = (digit: string) => `[[peer]]\nkey = "${digit.repeat(64)}"\naddresses = ["/ip4/192.0.2.7/tcp/7701"]\n`;
+const peer = (digit: string) =>
+  `[[peer]]\nkey = "${digit.repeat(64)}"\naddresses = ["/ip4/192.0.2.7/tcp/7701"]\n`;
 const WITH_PEERS = SETTINGS + peer("a") + peer("b");
 
 /** Returns a function that reloads another file in a node that started with this one. */
