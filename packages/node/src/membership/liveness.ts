@@ -104,7 +104,8 @@ export class LivenessMonitor {
   private readonly options: LivenessOptions;
   private timer: NodeJS.Timeout | undefined;
   private tracked = new Map<string, Tracked>();
-  private quorum = 0;
+  /** C-2: the horizon needs all but f lanes. With three or six validators, that is more than a quorum of votes. */
+  private required = 0;
   private ticks = 0;
   private ticksWithPeers = 0;
   private hasKnownNetworkHeight = false;
@@ -195,11 +196,10 @@ export class LivenessMonitor {
         { ...initial, ...this.tracked.get(bytesToKey(key)), key, name: name.replace(UNPRINTABLE, " ") },
       ]),
     );
-    if (current.length > 0)
-      this.quorum = new Committee(
-        Epoch.of(0),
-        current.map((it) => it.key),
-      ).quorum;
+    if (current.length === 0) return;
+    const keys = current.map((it) => it.key);
+    const { n, f } = new Committee(Epoch.of(0), keys);
+    this.required = n - f;
   }
 
   nameOf(key: Uint8Array): string {
@@ -218,7 +218,7 @@ export class LivenessMonitor {
         : this.absenceOf(it, connected.has(id), sample);
       return { key, name, missedVotes: isFollower ? undefined : it.missedVotes, absence };
     });
-    const margin = items.filter((it) => it.absence === undefined).length - this.quorum;
+    const margin = items.filter((it) => it.absence === undefined).length - this.required;
     // A follower need not connect to the validators, so too few connections do not show a lost quorum.
     const isKnown = items.length > 0 && !isStopped && !(isFollower && margin < 0);
     const { blockAgeSeconds } = this;

@@ -154,3 +154,9 @@ test.each([
   wait(20, [1]);
   expect(monitor.report.isWaitingForChain).toBe(true);
 });
+
+test("N-1002 three validators have no margin, because the chain stops without one of them", () => {
+  const { monitor, wait } = start([0, 1, 2]);
+  wait(1);
+  expect(monitor.report.quorumMargin).toBe(0);
+});
