@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { SET_CHANGES_PAGE } from "@touchmark/api";
-import type { SetChange } from "@touchmark/consensus";
-import { Epoch, must } from "@touchmark/core";
+import { defaultParams, type SetChange } from "@touchmark/consensus";
+import { Epoch, must, Nanos } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { CHAIN, changeOf, keysOf, validatorsOf } from "../../packages/client/test/light/signed-chain.ts";
 import { temporaryDirectory } from "../../packages/node/test/execution/threads.ts";
-import { ConfiguredPeers } from "../../packages/node/test/membership/support.ts";
+import { ConfiguredPeers, SnapshotPolicy } from "../../packages/node/test/membership/support.ts";
 
 const [OLD, NEW] = [validatorsOf(1, 2, 3, 4), validatorsOf(5, 6, 7, 8)];
 const HANDOVER = { epoch: 0, height: 10, by: OLD, next: NEW };
@@ -56,4 +56,21 @@ test.each([
   const peers = open();
   await peers.examine(peerOf(dialled).key, peerOf(found).key, (from) => open(changes).serve(from));
   expect(peers.all).toEqual([peerOf(1)]);
+});
+
+test("N-47 one peer cannot confirm a snapshot with its old key and its new one", async () => {
+  const peers = open();
+  peers.replace([1, 2, 3, 4].map(peerOf));
+  await peers.examine(peerOf(1).key, peerOf(5).key, (from) => open([changeOf(HANDOVER)]).serve(from));
+  const policy = new SnapshotPolicy({
+    path: join(temporaryDirectory(), "chain"),
+    config: { "storage.archive": false, "storage.history": false },
+    params: defaultParams(4),
+    isFounder: false,
+    configuredPeers: () => peers.newestKeys,
+    finalHeight: () => 0,
+    startedAt: Nanos.min,
+  });
+  const accepted = [1, 5, 2].map((it) => policy.accepts(peerOf(it).key, 1_000_000, keysOf(NEW)));
+  expect(accepted).toEqual([false, false, true]);
 });

@@ -437,7 +437,7 @@ export class TouchmarkNode {
       config: this.home.config,
       params: this.params,
       isFounder: this.executor.genesis.validators.some((it) => equalBytes(it, this.key)),
-      configuredPeers: () => this.membership.configured.all.map((it) => it.key),
+      configuredPeers: () => this.membership.configured.newestKeys,
       finalHeight: () => this.executor.height,
       startedAt: this.clock.now(),
     });

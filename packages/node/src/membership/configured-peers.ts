@@ -71,6 +71,11 @@ export class ConfiguredPeers {
     return [...this.peers, ...added];
   }
 
+  /** N-47: one key for each configured peer. A peer still holds its earlier key, and must not count twice. */
+  get newestKeys(): readonly PeerKey[] {
+    return this.peers.map(({ key }) => this.newKeys.find((it) => equalBytes(it.configured, key))?.key ?? key);
+  }
+
   async serve(from: Epoch): Promise<Uint8Array> {
     const items = (await this.options.chain.setChanges(from, SET_CHANGES_PAGE)) ?? [];
     return encode(setChangesResponse, { items });

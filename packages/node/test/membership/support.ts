@@ -1,2 +1,3 @@
 export { ConfiguredPeers } from "../../src/membership/configured-peers.ts";
 export { MissedChanges } from "../../src/membership/missed-changes.ts";
+export { SnapshotPolicy } from "../../src/sync/snapshot-policy.ts";
