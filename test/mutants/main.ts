@@ -115,7 +115,7 @@ else if (flags.list) console.log(chooseMutants().map(describeMutant).join("\n"))
 else {
   const mutants = chooseMutants();
   const switches = installSwitches(mutants);
-  const stages = Object.entries({ tests: runTests, search: runSearch });
+  const stages = Object.entries({ tests: runTests, ...(runs > 0 && { search: runSearch }) });
   const logOf = (stage: string) => resolve(flags.out, `${stage}.jsonl`);
   mkdirSync(flags.out, { recursive: true });
   if (!flags.resume) for (const [stage] of stages) rmSync(logOf(stage), { force: true });

@@ -2,7 +2,16 @@ import * as core from "@touchmark/core";
 import { nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { expect, test } from "vitest";
 import * as consensus from "../../src/index.ts";
-import { CHAIN, committeeOf, digestOf, finalBody, indexAt, signerAt, view } from "../wire/signed-world.ts";
+import {
+  CHAIN,
+  committeeOf,
+  digestOf,
+  finalBody,
+  indexAt,
+  KEYS,
+  signerAt,
+  view,
+} from "../wire/signed-world.ts";
 
 const keyOf = (seed: number) =>
   nativeSigner(core.secretKeyFromSeed("ed25519", new Uint8Array(32).fill(seed)));
@@ -62,4 +71,13 @@ test("K-6 a manifest without a quorum is valid only if its own fingerprint is pi
   const fork = manifest([1, 2]);
   expect(code(fork, { ...CHAIN, forks: [consensus.finalDigest(CHAIN, BODY)] })).toBe("verified");
   expect(code(fork, { ...CHAIN, forks: [digestOf("another fork")] })).toBe("SHORT_QUORUM");
+});
+
+test("K-3 a manifest with a view, a missing key or an unknown signer is rejected without an exception", () => {
+  const valid = manifest([0, 2, 3]);
+  expect(code({ ...valid, view: view(0) })).toBe("CERTIFICATE_MISMATCH");
+  expect(code({ ...manifest([0, 2]), signers: valid.signers })).toBe("CERTIFICATE_MISMATCH");
+  const smaller = new consensus.Committee(BODY.epoch, KEYS.slice(0, 3));
+  const verifier = new consensus.MessageVerifier(CHAIN, () => smaller, nativeVerifier);
+  expect(verifier.verify({ kind: "finality", finality: valid })).toMatchObject({ code: "UNKNOWN_VALIDATOR" });
 });

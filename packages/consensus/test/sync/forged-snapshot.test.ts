@@ -48,6 +48,18 @@ describe("forged snapshots", () => {
     expect(verifyCode(forged(change))).toBe("CERTIFICATE_MISMATCH");
   });
 
+  test.each<readonly [string, Partial<consensus.FinalBody>]>([
+    ["height", { height: core.Height.of(11) }],
+    ["epoch", { epoch: core.Epoch.of(EPOCH + 1) }],
+    ["cut", { digest: OTHER }],
+    ["block hash", { blockHash: OTHER }],
+  ])("Y-1 rejects a certificate that signs the manifest with another %s", (_, change) => {
+    const good = world.snapshot();
+    const body = { ...good.finality, ...change };
+    const signers = world.signersOf(consensus.finalDigest(CHAIN, body), [0, 2, 3]);
+    expect(verifyCode({ ...good, finality: { ...body, signers } })).toBe("CERTIFICATE_MISMATCH");
+  });
+
   test("Y-1 rejects a certificate that signs no manifest", () => {
     const good = world.snapshot();
     expect(verifyCode({ ...good, finality: world.finality() })).toBe("CERTIFICATE_MISMATCH");

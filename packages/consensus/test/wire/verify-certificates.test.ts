@@ -252,6 +252,10 @@ describe("NEW-VIEW", () => {
     expect(code(newView([empty(0), empty(1), otherEpoch]))).toBe("CERTIFICATE_MISMATCH");
   });
 
+  test("M-2 an unknown epoch is reported before the VIEW-CHANGEs are checked", () => {
+    expect(code({ ...newView(), epoch: core.Epoch.of(EPOCH + 1) })).toBe("UNKNOWN_EPOCH");
+  });
+
   test("P-4 each embedded VIEW-CHANGE is fully verified", () => {
     const forged = { ...empty(3), finality: finality(11) };
     expect(code(newView([empty(0), empty(1), forged]))).toBe("BAD_SIGNATURE");
@@ -266,4 +270,25 @@ describe("NEW-VIEW", () => {
     expect(code({ ...complete, chosen: complete.chosen.slice(0, 1) })).toBe("BAD_SIGNATURE");
     expect(code({ ...complete, chosen: [] })).toBe("BAD_SIGNATURE");
   });
+});
+
+test("Y-1 a block's certificate must name the height of its cut", () => {
+  const body = { ...finalBody(10), height: height(11) };
+  const signers = signersOf(consensus.finalDigest(CHAIN, body), [0, 2, 3]);
+  expect(code({ kind: "block", cut: cutAt(10), finality: { ...body, signers }, batches: [] })).toBe(
+    "CERTIFICATE_MISMATCH",
+  );
+});
+
+test("K-5 a prepare certificate outside a message needs a quorum of valid signatures", () => {
+  const valid = certificate(digestOf("cut"), 11);
+  expect(VERIFIER.isPrepareCertificate(valid)).toBe(true);
+  expect(VERIFIER.isPrepareCertificate({ ...valid, signers: valid.signers.slice(1) })).toBe(false);
+  expect(VERIFIER.isPrepareCertificate({ ...valid, digest: digestOf("another cut") })).toBe(false);
+});
+
+test("M-5 a ping has no signing epoch, so a peer in any epoch can send one", () => {
+  expect(
+    consensus.signingEpoch({ kind: "ping", nonce: at(5), epoch: EPOCH, view: view(1), height: height(12) }),
+  ).toBeUndefined();
 });
