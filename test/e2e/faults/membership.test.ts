@@ -4,6 +4,7 @@ import { op } from "@touchmark/client";
 import { ProofBuilder } from "@touchmark/client/light";
 import { bytesToHex, must } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { signerNamed } from "../../support/memory-chain.ts";
 import { NODES, TestNetwork } from "../../support/network.ts";
 import { launchNetwork } from "./support/fault-network.ts";
 import { LONG_PAUSE_MS, Load } from "./support/load.ts";
@@ -40,6 +41,15 @@ async function proofOfPossession(node: number) {
   return { key: signer.publicKey, proof };
 }
 
+/** L-19: the new key holds a joiner slot, but its node never starts. */
+async function startUnfinishedRotation(node: number): Promise<void> {
+  const signer = signerNamed("never started");
+  const proof = new ProofBuilder(network.genesis.chainId).validatorKey(signer, network.operatorOf(node));
+  const keys = { key: network.signerOf(node).publicKey, newKey: signer.publicKey };
+  const operator = must(network.registrars[node], "the validator's operator");
+  expect(await network.send(operator, op("validator.rotate", { ...keys, proof }), 0)).toBe("ok");
+}
+
 test("E-2, S-3 a validator that lost its data cannot sign with its old key, and rejoins with a rotated key", async () => {
   const old = network.signerOf(VICTIM).publicKey;
   // With node 1 paused, this payment needs the victim's lane, so its peers then know that it has signed.
@@ -58,6 +68,7 @@ test("E-2, S-3 a validator that lost its data cannot sign with its old key, and 
   const recovered = JSON.parse(network.command(VICTIM, "recover", "key", "--insecure-plain-keys"));
   expect(recovered.previousKey).toBe(bytesToHex(old));
   await network.startNodes([VICTIM]);
+  await startUnfinishedRotation(LEAVER);
   const { key: newKey, proof } = await proofOfPossession(VICTIM);
   const operator = must(network.registrars[VICTIM], "the validator's operator");
   expect(await network.send(operator, op("validator.rotate", { key: old, newKey, proof }), 0)).toBe("ok");
