@@ -37,6 +37,7 @@ function laterVersion(stage: "active" | "due"): Entry {
     upgrade: { kind: "ledger", version: 99 },
     time: Nanos.min,
     ready: start.genesis.validators,
+    isConfirmed: false,
   } as const;
   const value = encode(versions.value, {
     ...INITIAL_VERSIONS,
