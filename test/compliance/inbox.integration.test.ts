@@ -214,6 +214,12 @@ test.each<Case>([
   expect(lines.filter((it) => / (?:invoice|receivable|advance)\./.test(it))).toEqual(expected);
 });
 
+test("G-1 an operator is asked to vote on a passed proposal, because an approval can be withdrawn at the last moment", async () => {
+  const { ledger } = new Scene("veto", "DUPLICATE").setup;
+  const inboxes = await inboxesOf(ledger, new Map([["Cert2", ledger.id("Cert2")]]), ledger.now);
+  expect(inboxes.get("Cert2")?.items.map((it) => it.action)).toContain("proposal.vote");
+});
+
 const digest = digestOf("report");
 
 test("a maker is asked to replace a failed unit, and is not asked to ship", async () => {

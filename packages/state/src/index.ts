@@ -166,7 +166,7 @@ export { ADVANCE_ORDER_STATUSES } from "./modules/finance/advances.ts";
 export { memberRequestDigest } from "./modules/governance/channel-members.ts";
 export * from "./modules/governance/consensus-messages.ts";
 export { newOperatorDigest } from "./modules/governance/operators.ts";
-export { currentValidators, tallyOf, votersOf, votesNeeded } from "./modules/governance/proposals.ts";
+export { currentValidators, votersOf, votesNeeded } from "./modules/governance/proposals.ts";
 export { upgradeOf, WAIVED_NOTICE_MIN } from "./modules/governance/upgrades.ts";
 export { dismissalOf } from "./modules/identity/arbiters.ts";
 export { CREDENTIAL_ISSUER_ROLES } from "./modules/identity/credentials.ts";

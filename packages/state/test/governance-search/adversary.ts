@@ -11,6 +11,8 @@ import type { Ledger } from "../support/ledger.ts";
 import { digestOf, keyOf } from "../support/parties.ts";
 import { type Goal, NEWCOMER } from "./goals.ts";
 
+/** The participants that proposals name. */
+export const PARTIES = ["Iss", "Att", "Cy", "Arb"];
 const OPERATIONS_MAX = 3;
 /** The share of transactions that a validator key signs. */
 const NODE_SHARE = 0.2;
@@ -85,10 +87,10 @@ export class Adversary {
     return { kind: "validator.rotate", key: keyOf(node), newKey: keyOf(next), proof };
   }
 
-  /** Aims at the parties that proposals name. */
   private registrarOperation(): Op {
     const { ledger, prng } = this;
-    const party = () => ledger.id(prng.pick(["Iss", "Att", "Cy", "Arb"]));
+    const party = () => ledger.id(prng.pick(PARTIES));
+    if (prng.chance(0.4)) return { kind: "participant.suspend", participant: party() };
     if (prng.chance(0.6))
       return { kind: "participant.affiliate", participant: party(), other: party(), consent: undefined };
     const key = `account ${prng.below(4)} of ${this.name}`;

@@ -9,11 +9,12 @@ import type { Op } from "../../src/modules/all.ts";
 import { type Action, type ActionKind, actionSchema, proposals } from "../../src/records/governance.ts";
 import { currentSet, enact, recordOf, rotate, validatorKey } from "../modules/governance/support.ts";
 import { later } from "../modules/identity/world.ts";
+import { plantAccount } from "../support/accounts.ts";
 import { channelGenesisOf, mainAccountOf } from "../support/channel-genesis.ts";
 import { codeOf, type Ledger } from "../support/ledger.ts";
 import { fundedLedger } from "../support/money.ts";
 import { keyOf } from "../support/parties.ts";
-import { Adversary, pendingProposals } from "./adversary.ts";
+import { Adversary, PARTIES, pendingProposals } from "./adversary.ts";
 import { ATTACKER, GOALS, type Goal, NEW_NODE, TWO_THIRDS } from "./goals.ts";
 
 /** The first ones are Byzantine. */
@@ -61,6 +62,10 @@ export class GovernanceRun {
     const names = OPERATORS.slice(0, this.size);
     const faulty = Math.floor((this.size - 1) / 3);
     this.ledger = ledgerOf(kind, names);
+    // I-5: a registrar may suspend its own participant, even one that a vote has reinstated.
+    if (kind !== "participant.reinstate")
+      for (const name of PARTIES)
+        plantAccount(this.ledger, this.ledger.id(name), { registrar: this.ledger.id(ATTACKER) });
     const [, , prepare] = GOALS[kind];
     this.goal = prepare(this.ledger, (action) => enact(this.ledger, action, names));
     this.honest = prng.shuffle(names.slice(faulty));

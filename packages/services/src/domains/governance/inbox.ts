@@ -7,7 +7,6 @@ import {
   type Proposal,
   participants,
   proposals,
-  tallyOf,
   votersOf,
 } from "@touchmark/state";
 import type { InboxStages } from "../../indexer/inbox-collector.ts";
@@ -19,9 +18,9 @@ function* proposalEntries(ctx: InboxContext, proposal: Proposal, id: Id<"prop">)
     const kind = isLimitRequest(action, proposal.proposer) ? "proposal.limitRequest" : "proposal.vote";
     if (votes.some((it) => isMe(ctx, it.participant))) return;
     if (status === "OPEN") yield entry(kind, closesAt, "Without enough votes, the proposal is rejected.");
-    // G-1: a passed proposal can have lost an approval.
-    else if (status === "PASSED" && !tallyOf(ctx, proposal).isPassed)
-      yield entry(kind, executesAt, "Without enough votes, the proposal does not take effect.");
+    // G-1: otherwise a validator could hide the proposal with an approval, and withdraw that at the last moment.
+    else if (status === "PASSED")
+      yield entry(kind, executesAt, "The proposal takes effect only if it still has enough votes.");
     return;
   }
   const { memberSince, legalDigest, status: standing } = ctx.require(participants, ctx.acting);

@@ -6,13 +6,13 @@ import { check } from "../../engine/refusal.ts";
 import { ARBITERS_MAX, arbiterRoster } from "../../records/governance.ts";
 import { acct } from "../../records/identity.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { addDependent, removeDependent, requireRole } from "../identity/guards.ts";
+import { addDependent, removeDependent, requireCandidate } from "../identity/guards.ts";
 
 export const arbiterAdded = event("arbiter.added", 1025, { participant: acct }, "public");
 export const arbiterRemoved = event("arbiter.removed", 1026, { participant: acct }, "public");
 
 export function addArbiter(ctx: Context, participant: Id<"acct">): void {
-  requireRole(ctx, participant, "arbiter");
+  requireCandidate(ctx, participant, "arbiter");
   const roster = ctx.get(arbiterRoster, SINGLETON_KEY) ?? [];
   check(!includesId(roster, participant), "DUPLICATE");
   check(roster.length < ARBITERS_MAX, "TOO_MANY_OPEN");

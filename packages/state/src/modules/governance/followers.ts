@@ -5,7 +5,7 @@ import { check } from "../../engine/refusal.ts";
 import { FOLLOWERS_MAX, followerRoster } from "../../records/governance.ts";
 import { acct, keys, publicKey } from "../../records/identity.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { requireVerified } from "../identity/guards.ts";
+import { requireCandidate } from "../identity/guards.ts";
 
 interface Follower {
   readonly participant: Id<"acct">;
@@ -17,7 +17,7 @@ export const followerAdded = event("follower.added", 1027, followerFields, "publ
 export const followerRemoved = event("follower.removed", 1028, followerFields, "public");
 
 export function addFollower(ctx: Context, { participant, key }: Follower): void {
-  requireVerified(ctx, participant);
+  requireCandidate(ctx, participant);
   check(ctx.chain.isRegistrableKey("ed25519", key), "KEY_INVALID");
   // A validator's key may have been replaced because it was stolen.
   check(ctx.get(keys, key)?.kind !== "validator", "KEY_USED");

@@ -9,7 +9,7 @@ import { type Action, type NewOperator, newOperator } from "../../records/govern
 import { keys, newParticipant, participants } from "../../records/identity.ts";
 import { createAccount } from "../../records/payments.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { requireVerified } from "../identity/guards.ts";
+import { requireCandidate } from "../identity/guards.ts";
 import { addKey } from "../identity/key-registry.ts";
 import { participantRegistered } from "../identity/participants.ts";
 import { admitKey } from "./validators.ts";
@@ -34,7 +34,7 @@ function register(ctx: Context, profile: Profile): Id<"acct"> {
 
 /** Voters decide on the profile in the action, so it must be the account's own. */
 function requireSame(ctx: Context, id: Id<"acct">, profile: Profile): Id<"acct"> {
-  const { key, legalDigest, name, country } = requireVerified(ctx, id);
+  const { key, legalDigest, name, country } = requireCandidate(ctx, id);
   const isSameEntity = equalBytes(legalDigest, profile.legalDigest) && country === profile.country;
   check(equalBytes(key, profile.key) && isSameEntity && name === profile.name, "KEY_MISMATCH");
   return id;

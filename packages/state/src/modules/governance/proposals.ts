@@ -584,14 +584,16 @@ function castVote(ctx: Context, id: ProposalId, proposal: Proposal, approves: bo
       castVote(ctx, rivalId, rival, false);
 }
 
-function requireVotable(ctx: Context, id: ProposalId): Proposal {
+function requireVotable(ctx: Context, id: ProposalId, isValidatorApproval = false): Proposal {
   const proposal = ctx.require(proposals, id);
   const { status, closesAt, executesAt } = proposal;
   const until = status === "OPEN" ? closesAt : executesAt;
   check((status === "OPEN" || status === "PASSED") && until !== undefined, "WRONG_STATUS", {
     reason: "voting on the proposal has ended",
   });
-  check(ctx.now <= until, "DEADLINE_PASSED");
+  // L-11: a backlog of timers can delay the reopening of a proposal that has lost an approval.
+  const isNeeded = () => isValidatorApproval && ctx.now <= closesAt && !tallyOf(ctx, proposal).isPassed;
+  check(ctx.now <= until || isNeeded(), "DEADLINE_PASSED");
   return proposal;
 }
 
@@ -609,7 +611,7 @@ export const vote = operation({
   by: ["key"],
   run(ctx, { proposal: id, approves }) {
     check(isVoter(ctx), "NOT_A_VALIDATOR");
-    castVote(ctx, id, requireVotable(ctx, id), approves);
+    castVote(ctx, id, requireVotable(ctx, id, approves), approves);
   },
 });
 

@@ -92,7 +92,11 @@ export function scheduleUpgrade(ctx: Context, action: UpgradeAction, openedAt: N
     const earliest = earliestStart(ctx, waivesDelay, openedAt);
     check(time >= earliest, "NOTICE_TOO_SHORT", { earliest });
   }
-  const isConfirmed = same?.time === time && time <= openedAt;
+  const isConfirmed = same?.time === time;
+  // L-1002: an early copy looks like a confirmation to the voters, and its execution would reject the real one.
+  check(!isConfirmed || time <= openedAt, "WRONG_STATUS", {
+    reason: "the upgrade is already scheduled for this time",
+  });
   update(ctx, { scheduled: { upgrade, time, ready: same?.ready ?? [], isConfirmed } });
   ctx.emit(upgradeScheduled, { upgrade, startsAt: time });
 }

@@ -49,7 +49,7 @@ import { choice } from "../../records/fields.ts";
 import { deposits } from "../../records/governance.ts";
 import { acct, hasRole, participants, publicKey } from "../../records/identity.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
-import { closeObject, ESSENTIAL_OBJECTS, openObject, requireVerified } from "../identity/guards.ts";
+import { closeObject, ESSENTIAL_OBJECTS, openObject, requireCandidate } from "../identity/guards.ts";
 import { claimKey } from "../identity/key-registry.ts";
 import {
   batchDigest,
@@ -110,7 +110,7 @@ export function admitKey(ctx: Context, { participant, key, replaces }: Omit<NewV
 }
 
 export function executeValidatorAdd(ctx: Context, candidate: Omit<NewValidator, "replaces">): void {
-  const participant = requireVerified(ctx, candidate.participant);
+  const participant = requireCandidate(ctx, candidate.participant);
   const mayValidate = (["registrar", "certifier"] as const).some((it) => hasRole(participant, it, ctx.now));
   check(mayValidate, "ROLE_MISSING", { role: "registrar or certifier" });
   const [existing, ...others] = readMembers(ctx).filter((it) =>
@@ -222,8 +222,9 @@ export const rotateValidatorKey = operation({
     const allowedAt = refillAt - ROTATION_BURST * ROTATION_INTERVAL;
     if (ctx.now < allowedAt) refuse("STILL_WAITING", { until: Nanos.of(allowedAt) });
     admit(ctx, { participant, key: newKey, proof, replaces: key });
-    // Only the new key records the rotation, so one that never completes costs nothing.
-    ctx.put(validators, newKey, { ...ctx.require(validators, newKey), rotationsRefillAt: refillAt });
+    // A rotation that never completes counts too, because every node keeps the lane of its key.
+    for (const it of [key, newKey])
+      ctx.put(validators, it, { ...ctx.require(validators, it), rotationsRefillAt: refillAt });
   },
 });
 

@@ -58,6 +58,16 @@ export function requireVerified(ctx: Context, id: Id<"acct">): Participant {
   return participant;
 }
 
+/** G-5: returns a verified participant that a proposal appoints. A registrar's suspension must not overrule the vote. */
+export function requireCandidate(ctx: Context, id: Id<"acct">, role?: Role): Participant {
+  const participant = ctx.require(participants, id);
+  const { status, suspendedFrom, suspendedUntil } = participant;
+  check((suspendedUntil === undefined ? status : suspendedFrom) === "VERIFIED", "NOT_VERIFIED");
+  if (role !== undefined && !hasRole(participant, role, ctx.now))
+    refuse("ROLE_MISSING", { role, participant: id });
+  return participant;
+}
+
 /** I-17: returns the participant if it is verified or admitted. Use it for what a private customer may do. */
 export function requireCustomer(ctx: Context, id: Id<"acct">): Participant {
   const participant = ctx.require(participants, id);

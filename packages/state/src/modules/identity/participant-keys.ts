@@ -16,7 +16,7 @@ import { mayRecover } from "./customer-recovery.ts";
 import { delegationRevoked, revokeDelegationsOf } from "./delegations.ts";
 import {
   isRegistrar,
-  requireIndependent,
+  requireImpartial,
   requireNotClosed,
   requireRole,
   revokeSessions,
@@ -223,7 +223,10 @@ function advanceRecovery(ctx: Context, id: Id<"acct">, next: Recovery): void {
 
 /** Starts a cooldown. Otherwise a registrar could repeat recoveries to keep discarding new recovery keys. */
 function abandonRecovery(ctx: Context, id: Id<"acct">): void {
-  updateParticipant(ctx, id, { recovery: undefined, recoveryBarredUntil: fromNow(ctx, "recoveryCooldown") });
+  // A disqualified registrar cannot repeat it, and its false recovery must not delay a real one.
+  const canRepeat = isRegistrar(ctx, requireRecovery(ctx, id).registrar);
+  const recoveryBarredUntil = canRepeat ? fromNow(ctx, "recoveryCooldown") : undefined;
+  updateParticipant(ctx, id, { recovery: undefined, recoveryBarredUntil });
   ctx.emit(recoveryStopped, { participant: id });
 }
 
@@ -320,7 +323,9 @@ export const recoverSecond = operation({
     check(ctx.now <= recovery.due, "DEADLINE_PASSED");
     // The second registrar vouches for this specific key, not for whichever recovery is in progress.
     check(equalBytes(recovery.key, key), "KEY_MISMATCH");
-    requireIndependent(ctx, recovery.registrar, ctx.acting);
+    // I-4: a third registrar must not be able to prevent every recovery by affiliating the other two.
+    requireImpartial(ctx, recovery.registrar, ctx.acting);
+    requireImpartial(ctx, ctx.acting, recovery.registrar);
     const due = fromNow(ctx, "recoveryDelay");
     advanceRecovery(ctx, id, { ...recovery, second: ctx.acting, due });
     ctx.emit(recoverySeconded, { participant: id, by: ctx.acting, due });

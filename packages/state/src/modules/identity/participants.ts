@@ -50,6 +50,7 @@ import { linkVerifiedStaff } from "./employment.ts";
 import {
   isImpartial,
   isRegistrar,
+  requireCandidate,
   requireIndependent,
   requireNotClosed,
   requireRole,
@@ -177,7 +178,7 @@ function addRole(
   { participant: id, role, until }: RoleGrant,
   by: Id<"acct"> | undefined,
 ): void {
-  const participant = requireVerified(ctx, id);
+  const participant = by === undefined ? requireCandidate(ctx, id) : requireVerified(ctx, id);
   check(!hasRole(participant, role, ctx.now), "DUPLICATE");
   if (until !== undefined) check(until > ctx.now, "DEADLINE_PASSED");
   // Replaces an expired grant of the same role.

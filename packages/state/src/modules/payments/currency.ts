@@ -25,7 +25,13 @@ import {
 import { either, named } from "../../store/visibility.ts";
 import { recordPayingCustomer } from "../identity/customer-limits.ts";
 import { recordPayer } from "../identity/customer-recovery.ts";
-import { addDependent, isImpartial, requireImpartial, requireRole } from "../identity/guards.ts";
+import {
+  addDependent,
+  isImpartial,
+  requireCandidate,
+  requireImpartial,
+  requireRole,
+} from "../identity/guards.ts";
 import { changeSupply, credit, DEBIT_CODES, debit, moneyFields } from "./money.ts";
 
 const attestation = {
@@ -208,8 +214,8 @@ interface CurrencyLicence {
 /** Executes `currency.license`: creates a currency with no supply or reserves. */
 export function licenseCurrency(ctx: Context, { code, issuer, attestor, decimals }: CurrencyLicence): void {
   check(ctx.get(currencies, code) === undefined, "DUPLICATE");
-  requireRole(ctx, issuer, "issuer");
-  requireRole(ctx, attestor, "attestor");
+  requireCandidate(ctx, issuer, "issuer");
+  requireCandidate(ctx, attestor, "attestor");
   // I-4: a link that one registrar has recorded must not overrule the vote.
   requireImpartial(ctx, issuer, attestor);
   for (const id of [issuer, attestor]) addDependent(ctx, id);

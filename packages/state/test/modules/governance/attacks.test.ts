@@ -2,14 +2,16 @@
 import { DAY, HOUR, MINUTE } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { versionsOf } from "../../../src/engine/versions.ts";
-import type { Action } from "../../../src/records/governance.ts";
+import { type Action, proposals } from "../../../src/records/governance.ts";
+import { plantAccount } from "../../support/accounts.ts";
 import { codeOf, Ledger } from "../../support/ledger.ts";
 import { amount, free, fundedLedger } from "../../support/money.ts";
 import { outage } from "../../support/outage.ts";
-import { digestOf } from "../../support/parties.ts";
-import { later, sendOk } from "../identity/world.ts";
+import { digestOf, keyOf } from "../../support/parties.ts";
+import { code, later, newKey, participantOf, sendOk } from "../identity/world.ts";
 import {
   activation,
+  addValidatorAction,
   declareReady,
   doubleVote,
   enact,
@@ -109,6 +111,100 @@ test("G-5 one registrar cannot prevent a currency licence by affiliating its iss
   );
 });
 
+const APPOINTMENTS: Readonly<Record<string, (it: Ledger) => Action>> = {
+  "validator.add": (it) => addValidatorAction(it, "Iss", "new node"),
+  "follower.add": (it) => ({ kind: "follower.add", participant: it.id("Iss"), key: keyOf("new node") }),
+  "role.grant": (it) => ({
+    kind: "role.grant",
+    participant: it.id("Iss"),
+    role: "registrar",
+    until: undefined,
+  }),
+  "currency.license": (it) => ({
+    kind: "currency.license",
+    currency: "CHF",
+    issuer: it.id("Iss"),
+    attestor: it.id("Att"),
+    decimals: 2,
+  }),
+};
+
+test.each(Object.entries(APPOINTMENTS))(
+  "G-5 a candidate's suspension prevents %s only if a vote imposed it",
+  (_, actionOf) => {
+    const outcomes = ["registrar", "vote"].map((by) => {
+      const ledger = new Ledger();
+      const participant = ledger.id("Iss");
+      plantAccount(ledger, participant, { registrar: ledger.id("Reg") });
+      enact(ledger, { kind: "role.grant", participant, role: "certifier", until: undefined });
+      const proposal = pass(ledger, actionOf(ledger), ["Reg2", "Cert"]);
+      const suspension = { kind: "participant.suspend", participant } as const;
+      if (by === "vote") enact(ledger, suspension);
+      else sendOk(ledger, "Reg", suspension);
+      vote(ledger, "Cert2", proposal);
+      ledger.wait(2n * DAY);
+      return statusOf(ledger, proposal);
+    });
+    expect(outcomes).toEqual(["EXECUTED", "FAILED"]);
+  },
+);
+
+test("I-7 an operator's account can be recovered at once after votes against a false recovery and its registrar", () => {
+  const ledger = new Ledger();
+  const participant = ledger.id("Cert");
+  const recover = (by: string, key: string) =>
+    code(ledger, by, { kind: "participant.recover", participant, ...newKey(ledger, participant, key) });
+  enact(ledger, { kind: "role.grant", participant: ledger.id("Cert2"), role: "registrar", until: undefined });
+  sendOk(ledger, "Cert2", {
+    kind: "participant.affiliate",
+    participant: ledger.id("Reg"),
+    other: ledger.id("Reg2"),
+    consent: undefined,
+  });
+  expect(recover("Cert2", "thief")).toBe("ok");
+  enact(ledger, { kind: "participant.suspend", participant: ledger.id("Cert2") });
+  enact(ledger, { kind: "recovery.stop", participant });
+  expect(recover("Reg", "new")).toBe("ok");
+  sendOk(ledger, "Reg2", { kind: "participant.recoverSecond", participant, key: keyOf("new") });
+  ledger.wait(7n * DAY);
+  expect(participantOf(ledger, participant).key).toEqual(keyOf("new"));
+});
+
+test("G-4 a validator cannot start lanes without limit by reporting its own joiners", () => {
+  const ledger = new Ledger();
+  const lanes = new Set<string>();
+  for (let i = 0; i < 40; i++) {
+    rotate(ledger, "Cert2", `joiner ${i}`);
+    for (const key of ledger.blocks.at(-1)?.joiners ?? []) lanes.add(String(key));
+    const votes = doubleVote(ledger, `joiner ${i}`);
+    ledger.send("Cert2", { kind: "evidence.submit", proof: { kind: "votes", votes } });
+  }
+  expect(lanes.size).toBe(32);
+});
+
+test("G-1 L-11 a withdrawn approval does not close the vote while timers are behind", () => {
+  const ledger = fundedLedger({ Mia: 100 }, { blockTimersMax: 1 });
+  const proposal = pass(ledger, removal(ledger, "Cert2"), ["Reg", "Reg2"]);
+  const hold = {
+    kind: "pay.hold",
+    currency: "EUR",
+    amount: amount(1),
+    releaser: ledger.id("Mia"),
+    payee: ledger.id("Cy"),
+    until: later(ledger, MINUTE),
+  } as const;
+  sendOk(ledger, "Mia", hold, hold, hold, hold);
+  ledger.wait(MINUTE);
+  sendOk(
+    ledger,
+    "Cert2",
+    ...[true, false].map((approves) => ({ kind: "proposal.vote", proposal, approves }) as const),
+  );
+  expect(codeOf(vote(ledger, "Cert", proposal))).toBe("ok");
+  for (let i = 0; i < 3; i++) ledger.wait(MINUTE);
+  expect(statusOf(ledger, proposal)).toBe("EXECUTED");
+});
+
 test("L-19 an unfinished key rotation does not delay another validator's", () => {
   const ledger = new Ledger();
   rotate(ledger, "Cert2", "never started");
@@ -143,11 +239,8 @@ function overdueUpgrade(declaring: readonly string[]) {
   const ledger = new Ledger();
   const action = activation(ledger, 8n * DAY);
   enact(ledger, action);
-  // A copy that was opened before the upgrade's time is no confirmation.
-  const copy = openedBy(open(ledger, "Cert2", action, later(ledger, 10n * DAY)));
   for (const by of declaring) declareReady(ledger, by);
   ledger.wait(9n * DAY);
-  for (const by of ["Reg", "Reg2"]) vote(ledger, by, copy);
   const versionLater = () => {
     for (const wait of [MINUTE, 100n * DAY]) ledger.wait(wait);
     return versionsOf(ledger.view).active;
@@ -170,4 +263,18 @@ test("L-1002 a second vote starts an overdue upgrade without a silent validator,
   expect(versionLater()).toBe(1);
   declareReady(ledger, "Cert");
   expect(versionLater()).toBe(100);
+});
+
+test("L-1002 a copy that was opened before the upgrade's time cannot displace the second vote", () => {
+  const ledger = new Ledger();
+  const action = activation(ledger, 8n * DAY);
+  enact(ledger, action);
+  open(ledger, "Cert2", action, later(ledger, 10n * DAY));
+  for (const by of HONEST) declareReady(ledger, by);
+  ledger.wait(9n * DAY);
+  open(ledger, "Reg", action);
+  const oldestFirst = ledger.store.all(proposals).toSorted(([, a], [, b]) => Number(a.openedAt - b.openedAt));
+  for (const by of HONEST) for (const [id] of oldestFirst) vote(ledger, by, id);
+  for (const wait of [MINUTE, MINUTE]) ledger.wait(wait);
+  expect(versionsOf(ledger.view).active).toBe(100);
 });

@@ -174,7 +174,7 @@ test("I-7 a registrar cannot confirm its own recovery", () => {
   expect(code(ledger, "Reg2", { ...second(ledger), participant: reg2 })).toBe("SAME_PARTY");
 });
 
-test("I-7 a registrar that shares an affiliate with the first cannot confirm a recovery", () => {
+test("I-7 a registrar that shares a confirmed affiliate with the first cannot confirm a recovery", () => {
   const ledger = startedLedger();
   sendOk(ledger, "Reg", registration(ledger, "Holding", "Reg"));
   const affiliateWith = (other: string) =>
@@ -186,6 +186,10 @@ test("I-7 a registrar that shares an affiliate with the first cannot confirm a r
     }) as const;
   sendOk(ledger, "Reg2", affiliateWith("Reg"));
   sendOk(ledger, "Reg", affiliateWith("Reg2"));
+  plantAccount(ledger, ledger.id("Cert"), {
+    roles: [{ role: "registrar", by: undefined, until: undefined }],
+  });
+  sendOk(ledger, "Cert", affiliateWith("Reg"), affiliateWith("Reg2"));
   expect(code(ledger, "Reg2", second(ledger))).toBe("NOT_INDEPENDENT");
 });
 
