@@ -247,6 +247,13 @@ export function isApprovedBy({ votes }: Proposal, voter: Id<"acct">): boolean {
   return votes.some((it) => it.approves && equalBytes(it.participant, voter));
 }
 
+/** G-3: whether the members' votes stop the proposal. */
+export function isVetoed({ action, votes, membersFor, membersAgainst }: Proposal): boolean {
+  // Operators are members too. Without this minimum, f of them could veto what 2f + 1 have approved.
+  const hasEnoughVotes = 2 * membersAgainst > votes.filter((it) => it.approves).length;
+  return ACTION_RULES[action.kind].veto && hasEnoughVotes && membersAgainst > membersFor;
+}
+
 export function isSameAction(a: Action, b: Action): boolean {
   return equalBytes(encode(actionSchema, a), encode(actionSchema, b));
 }

@@ -23,7 +23,6 @@ const SIZES = [4, 4, 4, 5, 7, 10];
 const CHANNEL_KINDS: readonly ActionKind[] = ["member.add", "member.remove", "module.activate"];
 /** The guide promises a new key "a few minutes" after its five minutes. This allows half an hour. */
 const SETTLING = { steps: 6, step: 5n * MINUTE };
-const VETOABLE = /^(fund|arbiter)/;
 const REPLACEMENT_NODE = "replacement node";
 
 function ledgerOf(kind: ActionKind, names: readonly string[]): Ledger {
@@ -107,9 +106,6 @@ export class GovernanceRun {
       const approves = isSame(record.action, action);
       if (!approves && prng.chance(0.5)) continue;
       this.send(name, [{ kind: "proposal.vote", proposal, approves }]);
-      // G-3: members that abstain leave the veto to any one member.
-      if (approves && VETOABLE.test(action.kind))
-        this.send(name, [{ kind: "proposal.memberVote", proposal, approves }]);
       this.attack();
     }
   }

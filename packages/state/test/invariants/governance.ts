@@ -9,9 +9,14 @@ import {
   readMembers,
   readValidatorSet,
 } from "../../src/engine/validators.ts";
-import { isVetoed } from "../../src/modules/governance/proposals.ts";
 import { VALIDATORS_MAX } from "../../src/records/engine.ts";
-import { memberVotes, openProposalKey, openProposals, proposals } from "../../src/records/governance.ts";
+import {
+  isVetoed,
+  memberVotes,
+  openProposalKey,
+  openProposals,
+  proposals,
+} from "../../src/records/governance.ts";
 import { keys, participants } from "../../src/records/identity.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 

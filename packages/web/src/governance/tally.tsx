@@ -1,5 +1,5 @@
 import { type Id, idToText } from "@touchmark/core";
-import type { Proposal } from "@touchmark/state";
+import { isVetoed, type Proposal } from "@touchmark/state";
 import { isPendingProposal, type Tally } from "@touchmark/tasks/internal/governance";
 import { ParticipantLink } from "../records/links.tsx";
 import { Badge, type Tone } from "../ui/badge.tsx";
@@ -61,7 +61,7 @@ export function MemberTally({ record }: { readonly record: Proposal }) {
   return (
     <Card
       title="Members' votes"
-      description="Members veto the proposal if more of them vote against it than for it. Each legal entity has one vote."
+      description="Members veto the proposal if their votes against it outnumber both their votes for it and half of the approving validators. Each legal entity has one vote."
     >
       <Details
         items={[
@@ -69,7 +69,7 @@ export function MemberTally({ record }: { readonly record: Proposal }) {
           ["Against", countOf(membersAgainst, "member")],
         ]}
       />
-      {isPendingProposal(record) && membersAgainst > membersFor && (
+      {isPendingProposal(record) && isVetoed(record) && (
         <Notice tone="warning">With these votes, the proposal will be vetoed.</Notice>
       )}
     </Card>

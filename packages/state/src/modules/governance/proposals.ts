@@ -39,6 +39,7 @@ import {
   isLimitRequest,
   isSameAction,
   isUpgradeAction,
+  isVetoed,
   memberVotes,
   openProposalKey,
   openProposals,
@@ -622,7 +623,7 @@ export const memberVote = operation({
   who: "A participant verified before the proposal opened, once per legal entity",
   rights: { staff: [], session: "never", essential: true },
   description:
-    "Vote as a verified participant on a proposal about the community fund or the list of arbiters. The proposal is vetoed if more of these votes are against it than for it.",
+    "Vote as a verified participant on a proposal about the community fund or the list of arbiters. The proposal is vetoed if the votes against it outnumber both the votes for it and half of the approving validators.",
   codes: ["NOT_VETOABLE", "MEMBER_TOO_NEW"],
   events: [memberVoted],
   // Otherwise voters could be suspended to prevent a veto.
@@ -694,9 +695,4 @@ export function tallyOf(state: StateView, { action, votes }: Pick<Proposal, "act
     isPassed: counted.length - against >= needed,
     cannotPass: needsAllVotes(action) ? against > 0 : n - against < needed,
   };
-}
-
-/** G-3: whether more verified participants (`proposal.memberVote`) voted against the proposal than for it. */
-export function isVetoed({ action, membersFor, membersAgainst }: Proposal): boolean {
-  return ACTION_RULES[action.kind].veto && membersAgainst > membersFor;
 }

@@ -326,11 +326,19 @@ describe("members", () => {
     expect([statusOf(ledger, id), free(ledger, "Fund")]).toEqual(["VETOED", 100]);
   });
 
+  test("G-3 one operator cannot veto a payment when the members abstain", () => {
+    const ledger = fundedLedger({ Fund: 100 });
+    const id = pass(ledger, fundAction(ledger));
+    expect(memberVote(ledger, "Cert2", id, false)).toBe("ok");
+    ledger.wait(3n * DAY);
+    expect(statusOf(ledger, id)).toBe("EXECUTED");
+  });
+
   test("G-3 a tied member vote does not veto", () => {
     const ledger = fundedLedger({ Fund: 100 });
     const id = pass(ledger, fundAction(ledger));
-    memberVote(ledger, "Ada", id, true);
-    memberVote(ledger, "Ben", id, false);
+    for (const name of ["Ada", "Cy"]) expect(memberVote(ledger, name, id, true)).toBe("ok");
+    for (const name of ["Ben", "Mia"]) expect(memberVote(ledger, name, id, false)).toBe("ok");
     ledger.wait(3n * DAY);
     expect([statusOf(ledger, id), free(ledger, "Fund"), free(ledger, "Ada")]).toEqual(["EXECUTED", 60, 40]);
   });
@@ -382,7 +390,7 @@ describe("members", () => {
     const ledger = fundedLedger({ Fund: 100 });
     const id = pass(ledger, fundAction(ledger));
     expect(enact(ledger, { kind: "participant.suspend", participant: ledger.id("Ben") })).toBe("EXECUTED");
-    expect(memberVote(ledger, "Ben", id, false)).toBe("ok");
+    for (const name of ["Ben", "Mia"]) expect(memberVote(ledger, name, id, false)).toBe("ok");
     ledger.wait(3n * DAY);
     expect(statusOf(ledger, id)).toBe("VETOED");
   });
@@ -406,6 +414,7 @@ describe("members", () => {
     const ledger = fundedLedger({ Fund: 100 });
     const id = pass(ledger, fundAction(ledger));
     const at = must(proposalOf(ledger, id).executesAt, "a time");
+    memberVote(ledger, "Ada", id, false);
     const op = { kind: "proposal.memberVote", proposal: id, approves: false };
     expect(codeOf(ledger.sendAny({ by: "Ben", time: at, ops: [op] }))).toBe("ok");
     expect(statusOf(ledger, id)).toBe("VETOED");

@@ -17,6 +17,7 @@ when | who    | action                                                          
 +1 s | Cert   | proposal.vote proposal=share approves=yes                                                  | ok;
                 ... proposal.passed executesAt=@3 d 1 h 2 s
 +1 s | Cy     | proposal.memberVote proposal=leave approves=no                                             | ok
+=    | Backup | proposal.memberVote proposal=leave approves=no                                             | ok
 @4 d | clock  | waits                                                                                      | runs proposal.executes proposal=join;
                 ... arbiter.added participant=Mia; runs proposal.executes proposal=leave; proposal.vetoed;
                 ... runs proposal.executes proposal=share; parameter.set
