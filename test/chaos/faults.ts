@@ -6,7 +6,7 @@ import type { FaultRecord } from "./history.ts";
 import type { Host } from "./host.ts";
 import { delayPackets, losePackets, partition, type Repair } from "./links.ts";
 import type { Network } from "./network.ts";
-import { describeFault, type Fault, hasHealthyQuorum, type Round } from "./plan.ts";
+import { describeFault, type Fault, mustMakeProgress, type Round } from "./plan.ts";
 import { Procedures } from "./procedures.ts";
 
 type TimedFault = Extract<Fault, { readonly durationMs: number }>;
@@ -37,7 +37,7 @@ export class Faults {
       network.log(record.description);
       await this.inject(fault, async () => {
         // The fault lasts until the healthy validators have finalised a payment, so its end cannot hide a stall.
-        if (hasHealthyQuorum(round, chain, [...active])) await clients.probe(chain);
+        if (mustMakeProgress(round, chain, [...active])) await clients.probe(chain);
       });
       active.delete(fault);
       const endedAt = Date.now();
@@ -45,7 +45,7 @@ export class Faults {
       lastEnd[chain] = endedAt;
       await clients.probe(chain);
       // Without a quorum, the chain may have had to wait for the end of an overlapping fault.
-      record.recoveryMs = Date.now() - (hasHealthyQuorum(round, chain) ? endedAt : lastEnd[chain]);
+      record.recoveryMs = Date.now() - (mustMakeProgress(round, chain) ? endedAt : lastEnd[chain]);
       network.log(`${kind} ended, and a new block was final after ${record.recoveryMs} ms`);
     };
     // Every fault ends even if another fails, so that the final state can still be read.

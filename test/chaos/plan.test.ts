@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import {
   FAULT_KINDS,
   type Fault,
-  hasHealthyQuorum,
+  mustMakeProgress,
   type Plan,
   planOf,
   quorumSize,
@@ -25,13 +25,13 @@ test("seeds 1 to 30 have each fault at least six times, every network size, and 
   ]);
   expect(FAULT_KINDS.filter((kind) => kinds.filter((it) => it === kind).length < 6)).toEqual([]);
   expect(new Set(plans.map((it) => it.validators.length))).toEqual(new Set([4, 5, 6, 7]));
-  expect(rounds.filter((it) => !hasHealthyQuorum(it, "main")).length).toBeGreaterThan(20);
+  expect(rounds.filter((it) => !mustMakeProgress(it, "main")).length).toBeGreaterThan(20);
 });
 
 test("seeds 1 to 30 have partitions and pauses that outlast the ping timeout while a chain may be stopped", () => {
   const rounds = seedsUpTo(30).flatMap((it) => planOf(it).rounds);
   const faults = rounds
-    .filter((it) => !hasHealthyQuorum(it, "main") || !hasHealthyQuorum(it, "channel"))
+    .filter((it) => !mustMakeProgress(it, "main") || !mustMakeProgress(it, "channel"))
     .flatMap((it) => it.faults);
   const long = faults.filter((it) => "durationMs" in it && it.durationMs > 20_000);
   expect(new Set(long.map((it) => it.kind))).toEqual(new Set(["partition", "pause"]));
@@ -89,9 +89,9 @@ test.each<readonly [string, boolean, number, string[], Fault[]]>([
     down,
     faults,
   };
-  expect(hasHealthyQuorum(round, "main")).toBe(isRequired);
-  expect(hasHealthyQuorum(round, "main", [])).toBe(true);
-  expect(hasHealthyQuorum(round, "channel")).toBe(true);
+  expect(mustMakeProgress(round, "main")).toBe(isRequired);
+  expect(mustMakeProgress(round, "main", [])).toBe(true);
+  expect(mustMakeProgress(round, "channel")).toBe(true);
 });
 
 test("a long plan stays within what the network must survive", () => {

@@ -122,14 +122,15 @@ function margin({ sets, down, faults }: Round, chain: ChainName, active: readonl
   const has = (list: readonly Fault[], kind: Fault["kind"]) =>
     list.some((it) => it.chain === chain && it.kind === kind);
   const change = Number(has(faults, "add-validator")) - Number(has(faults, "remove-validator"));
-  const spare = Math.min(...[set.length, set.length + change].map((size) => size - quorumSize(size)));
+  // Four of six validators are a quorum of votes, but ordering needs the lanes of all but f.
+  const spare = toleratedFaults(Math.min(set.length, set.length + change));
   const harmful = active.filter((it) => !["delay", "rotate-key", "remove-validator"].includes(it.kind));
   const unhealthy = [...down, ...harmful.flatMap(targetsOf)].filter((it) => set.includes(it));
   return spare - unhealthy.length - (has(active, "upgrade") ? toleratedFaults(set.length) : 0);
 }
 
 /** Whether the chain must make progress while these faults of the round are active. */
-export function hasHealthyQuorum(round: Round, chain: ChainName, active = round.faults): boolean {
+export function mustMakeProgress(round: Round, chain: ChainName, active = round.faults): boolean {
   return margin(round, chain, active) >= 0;
 }
 
@@ -182,7 +183,7 @@ class Planner {
   private round(timed: number, hasProcedure: boolean): Round {
     const sets = { main: this.validators, channel: this.channel };
     const faults: Fault[] = hasProcedure ? [{ ...this.procedure(), chain: "main", afterMs: 0 }] : [];
-    // An outage leaves exactly a quorum, so the chain stops if any other validator fails to take part.
+    // An outage leaves no margin, so the chain stops if any other validator fails to take part.
     const hasOutage = this.random.chance(OUTAGE_CHANCE) && faults[0]?.kind !== "upgrade";
     const count = hasOutage ? margin({ sets, faults, down: [] }, "main", faults) : 0;
     const excluded = [...this.down, ...faults.flatMap(targetsOf)];

@@ -1,7 +1,7 @@
 /** The text that `pnpm chaos` prints. */
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { describeFault, FAULT_KINDS, hasHealthyQuorum, type Plan } from "./plan.ts";
+import { describeFault, FAULT_KINDS, mustMakeProgress, type Plan } from "./plan.ts";
 import type { SeedResult } from "./sandbox.ts";
 
 const RECOVERY_TARGET_MS = 10_000;
@@ -65,7 +65,7 @@ export function networkText({ seed, validators, followers, channelValidators }: 
 
 export function planText(plan: Plan): string {
   const rounds = plan.rounds.flatMap((round, i) => {
-    const mayStop = (["main", "channel"] as const).filter((it) => !hasHealthyQuorum(round, it));
+    const mayStop = (["main", "channel"] as const).filter((it) => !mustMakeProgress(round, it));
     return [
       `Round ${i + 1}${mayStop.map((it) => `, may stop the ${it} chain`).join("")}`,
       ...round.down.map((it) => `  throughout: ${it} is down`),
