@@ -10,8 +10,11 @@ import { ConfiguredPeers, SnapshotPolicy } from "../../packages/node/test/member
 const [OLD, NEW] = [validatorsOf(1, 2, 3, 4), validatorsOf(5, 6, 7, 8)];
 const HANDOVER = { epoch: 0, height: 10, by: OLD, next: NEW };
 
-function peerOf(number: number) {
-  return { key: must(keysOf(validatorsOf(number))[0], "a key"), addresses: ["/ip4/192.0.2.7/tcp/7701"] };
+function peerOf(number: number, host = 0) {
+  return {
+    key: must(keysOf(validatorsOf(number))[0], "a key"),
+    addresses: [`/ip4/192.0.2.${host + 1}/tcp/7701`],
+  };
 }
 
 function open(changes: readonly SetChange[] = [], directory = temporaryDirectory()): ConfiguredPeers {
@@ -60,7 +63,7 @@ test.each([
 
 test("N-47 one peer cannot confirm a snapshot with its old key and its new one", async () => {
   const peers = open();
-  peers.replace([1, 2, 3, 4].map(peerOf));
+  peers.replace([1, 2, 3, 4].map((it, host) => peerOf(it, host)));
   await peers.examine(peerOf(1).key, peerOf(5).key, (from) => open([changeOf(HANDOVER)]).serve(from));
   const policy = new SnapshotPolicy({
     path: join(temporaryDirectory(), "chain"),
@@ -73,4 +76,21 @@ test("N-47 one peer cannot confirm a snapshot with its old key and its new one",
   });
   const accepted = [1, 5, 2].map((it) => policy.accepts(peerOf(it).key, 1_000_000, keysOf(NEW)));
   expect(accepted).toEqual([false, false, true]);
+});
+
+test("N-47 a peer that a recovery has listed under a second key counts once", () => {
+  const peers = open();
+  peers.replace([peerOf(1), peerOf(2, 1), peerOf(5)]);
+  expect(peers.newestKeys).toEqual([peerOf(2).key, peerOf(5).key]);
+});
+
+test("K-8 one peer's page of forged changes does not hide another peer's new key", async () => {
+  const forged = Array.from({ length: SET_CHANGES_PAGE }, (_, epoch) =>
+    changeOf({ epoch, height: epoch + 1, by: OLD.slice(epoch % 2), next: OLD.slice((epoch + 1) % 2) }),
+  );
+  const peers = open();
+  peers.replace([peerOf(1), peerOf(2, 1)]);
+  await peers.examine(peerOf(2).key, peerOf(9).key, (from) => open(forged).serve(from));
+  await peers.examine(peerOf(1).key, peerOf(5).key, (from) => open([changeOf(HANDOVER)]).serve(from));
+  expect(peers.all).toContainEqual(peerOf(5));
 });

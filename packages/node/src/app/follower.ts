@@ -211,7 +211,7 @@ export class Follower {
   private apply(from: PeerKey, block: MessageOf<"block">, bodies: readonly Uint8Array[]): void {
     // A stopped replica would never free these bodies.
     if (this.loop.isRunning) this.mempool.receiveFinal(from, bodies);
-    this.loop.accept(from, ownMessage(block));
+    void this.loop.accept(from, ownMessage(block));
   }
 
   private announce(finality: FinalityCertificate): void {

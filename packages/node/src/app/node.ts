@@ -263,8 +263,9 @@ export class TouchmarkNode {
       outboxPath: home.paths.outbox,
       clock,
       missedChange: (epoch) => this.membership.missed.firstFrom(epoch),
+      witnesses: () => this.membership.witnesses,
       isClockWrong: () => this.clocks.fault?.isWrong === true,
-      prefersBlocks: () => this.sync.prefersBlocks || this.snapshots.needsEveryBlock,
+      prefersBlocks: () => this.prefersBlocks,
       snapshots: this.snapshots,
       pool,
       transport,
@@ -312,6 +313,7 @@ export class TouchmarkNode {
       admit: (peers) => this.peerManager.admit(peers),
       isBanned: (peer) => this.peerManager.isBanned(peer),
       fault: (from, fault) => this.peerManager.fault(from, fault),
+      canSkipTo: (height) => !this.prefersBlocks && height > executor.height + params.retainedHeights,
       isCutOff: () => this.networkHeight === undefined,
       onBecameMember: () => this.restart("this node's key is now a validator key; restarting"),
       // The mempool drops a transaction that is submitted before the replica runs.
@@ -563,6 +565,10 @@ export class TouchmarkNode {
     metrics.updateTimers(parkingOf(executor.reader.view).count, deadlinesToMove(executor.reader.view));
     metrics.updateGossip(follower.gossipPeers.length, follower.outbox.size);
     return metrics.toText();
+  }
+
+  private get prefersBlocks(): boolean {
+    return this.sync.prefersBlocks || this.snapshots.needsEveryBlock;
   }
 
   private get paramsInForce(): Params {

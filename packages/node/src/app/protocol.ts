@@ -11,7 +11,7 @@ import { decode, Epoch, equalBytes, isRejection } from "@touchmark/core";
 import type { Clock } from "../clock/clock.ts";
 import { FallbackPeers, type FollowerLinks, notifyFollowers } from "../consensus/followers.ts";
 import { ConsensusLoop } from "../consensus/loop.ts";
-import type { LoopListener, WalPort } from "../consensus/ports.ts";
+import type { LoopListener, WalPort, WitnessesPort } from "../consensus/ports.ts";
 import type { ExecutorThread } from "../execution/executor-thread.ts";
 import { SUBMIT_REQUEST, serveSubmit } from "../mempool/forwarder.ts";
 import { NodeMempool } from "../mempool/node-mempool.ts";
@@ -42,6 +42,7 @@ export interface ProtocolOptions extends Pick<FollowerOptions, "transport" | "ou
   readonly clock: Clock;
   /** N-64: the first set change from this epoch on that peers have proved, while this node is behind. */
   missedChange(epoch: Epoch): FinalityCertificate | undefined;
+  witnesses(): WitnessesPort;
   /** S-7: whether the validators contradict `clock`. */
   isClockWrong(): boolean;
   /** N-701: whether the node must not adopt a snapshot now. */
@@ -90,6 +91,7 @@ export function createProtocol(options: ProtocolOptions): Protocol {
   const loop: ConsensusLoop = new ConsensusLoop({ ...replica, signer: countingSigner(replica.signer) }, key, {
     ...options.fork,
     missedChange: options.missedChange,
+    witnesses: options.witnesses,
     prefersBlocks: options.prefersBlocks,
     snapshots: options.snapshots,
     clock,

@@ -52,6 +52,7 @@ import type {
   MempoolPort,
   PeersPort,
   WalPort,
+  WitnessesPort,
 } from "./ports.ts";
 import { checkElections } from "./protocol-file.ts";
 
@@ -72,6 +73,7 @@ export interface ConsensusLoopOptions extends Fork {
   readonly listener: LoopListener;
   /** N-64: the first set change from this epoch on that peers have proved, while this node is behind. */
   missedChange?(epoch: Epoch): FinalityCertificate | undefined;
+  witnesses?(): WitnessesPort | undefined;
   /** N-701: while this is true, the replica neither requests nor receives snapshots. */
   prefersBlocks?(): boolean;
   /** N-47: further peers to ask for a snapshot, and a filter for the verified offers. */
@@ -221,7 +223,7 @@ export class ConsensusLoop {
       if (message.kind === "ping" && this.committees.current.indexOf(from) !== undefined)
         this.peerHeights.record(from, message.height);
       if (message.kind === "pong") this.options.listener.pong(from, message);
-      this.accept(from, verified);
+      void this.accept(from, verified);
     }
   }
 
@@ -278,14 +280,40 @@ export class ConsensusLoop {
   private async verifyOffThread(from: PeerKey, message: Message, bytes: Uint8Array): Promise<boolean> {
     const currentEpoch = this.committees.current.epoch;
     const code = await this.verifyInPool(message, bytes);
-    if (code !== undefined) this.reject(from, message, code, currentEpoch);
     // biome-ignore lint/nursery/noUnsafeTypeAssertion: the verifier thread has checked its signatures
-    else this.accept(from, message as Verified);
-    return code === undefined;
+    if (code === undefined) return this.accept(from, message as Verified);
+    this.reject(from, message, code, currentEpoch);
+    return false;
   }
 
-  /** Passes a peer's verified message to the replica. */
-  accept(from: PeerKey, message: Verified): void {
+  /** Passes a peer's verified message to the replica. N-64: returns false if retired keys may have forged it. */
+  accept(from: PeerKey, message: Verified): boolean | Promise<boolean> {
+    const epoch = signingEpoch(message);
+    const witnesses = this.options.witnesses?.();
+    if (epoch !== undefined && witnesses?.trusts(epoch) === false && !this.isOfEndedEpoch(message)) {
+      const certificates = certificatesOf(message);
+      if (certificates.length > 0)
+        return this.passIfConfirmed(from, message, epoch, witnesses.confirm(from, epoch, certificates));
+      if (AGREEMENT_KINDS.has(message.kind)) return false;
+    }
+    this.pass(from, message);
+    return true;
+  }
+
+  private async passIfConfirmed(
+    from: PeerKey,
+    message: Verified,
+    epoch: Epoch,
+    confirmed: Promise<boolean>,
+  ): Promise<boolean> {
+    const committee = this.committees.committeeOf(epoch);
+    // N-2: the committee that verified the message may have been a wrong prediction.
+    if (!(await confirmed) || this.committees.committeeOf(epoch) !== committee) return false;
+    this.pass(from, message);
+    return true;
+  }
+
+  private pass(from: PeerKey, message: Verified): void {
     if (message.kind === "snapshot") {
       const signers =
         message.changes.at(-1)?.validators ?? this.committees.committeeOf(message.knownEpoch)?.keys;
@@ -514,6 +542,21 @@ export class ConsensusLoop {
     for (const key of to) this.options.peers.send(key, bytes);
     if (message.kind === "getSnapshot")
       for (const key of this.options.snapshots?.witnesses ?? []) this.options.peers.send(key, bytes);
+  }
+}
+
+/** The certificates with which the message can advance a replica that is catching up. */
+function certificatesOf(message: Message): readonly FinalityCertificate[] {
+  switch (message.kind) {
+    case "block":
+    case "finality":
+      return [message.finality];
+    case "setChanges":
+      return message.changes.map((it) => it.finality);
+    case "snapshot":
+      return [...message.changes, message].map((it) => it.finality);
+    default:
+      return [];
   }
 }
 

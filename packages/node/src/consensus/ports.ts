@@ -126,3 +126,10 @@ export interface LoopListener {
   evidence(against: ValidatorKey, evidence: MessageOf<"evidence">): void;
   halted(diagnosis: string): void;
 }
+
+/** N-64: the configured peers, which confirm the certificates of validator sets that may have been retired. */
+export interface WitnessesPort {
+  /** Whether the signatures of this epoch's validators need no confirmation. */
+  trusts(epoch: Epoch): boolean;
+  confirm(from: PeerKey, epoch: Epoch, certificates: readonly FinalityCertificate[]): Promise<boolean>;
+}

@@ -48,9 +48,11 @@ function readNewKeys(path: string): NewKeys {
 export class ConfiguredPeers {
   private readonly options: ConfiguredPeersOptions;
   private peers: readonly ConfiguredPeer[] = [];
+  /** Without the entries whose address a later one repeats, as it does after a recovery (K-7). */
+  private distinct: readonly ConfiguredPeer[] = [];
   private newKeys: NewKeys;
-  /** The set after the last full page of changes. A handshake permits one request, so the next dial continues here. */
-  private traced: TrustPoint | undefined;
+  /** The set after each peer's last full page. A handshake permits one request, so the next dial continues here. */
+  private readonly traced = new WeakMap<ConfiguredPeer, TrustPoint>();
 
   constructor(options: ConfiguredPeersOptions) {
     this.options = options;
@@ -60,6 +62,10 @@ export class ConfiguredPeers {
 
   replace(peers: readonly ConfiguredPeer[]): void {
     this.peers = peers;
+    this.distinct = peers.filter(
+      (peer, index) =>
+        !peers.slice(index + 1).some((later) => later.addresses.some((it) => peer.addresses.includes(it))),
+    );
     this.newKeys = this.newKeys.filter((it) => this.find(it.configured) && !this.find(it.key));
   }
 
@@ -73,7 +79,9 @@ export class ConfiguredPeers {
 
   /** N-47: one key for each configured peer. A peer still holds its earlier key, and must not count twice. */
   get newestKeys(): readonly PeerKey[] {
-    return this.peers.map(({ key }) => this.newKeys.find((it) => equalBytes(it.configured, key))?.key ?? key);
+    return this.distinct.map(
+      ({ key }) => this.newKeys.find((it) => equalBytes(it.configured, key))?.key ?? key,
+    );
   }
 
   async serve(from: Epoch): Promise<Uint8Array> {
@@ -89,14 +97,11 @@ export class ConfiguredPeers {
     const peer = this.find(this.newKeys.find((it) => equalBytes(it.key, dialled))?.configured ?? dialled);
     if (peer === undefined || this.all.some((it) => equalBytes(it.key, found))) return;
     const own = this.options.trusted();
-    const set = new TrustedSet(
-      this.traced && this.traced.epoch > own.epoch ? this.traced : own,
-      NATIVE_CRYPTO,
-    );
+    const traced = this.traced.get(peer);
+    const set = new TrustedSet(traced && traced.epoch > own.epoch ? traced : own, NATIVE_CRYPTO);
     const changes = decode(setChangesResponse, await fetch(set.trusted.epoch));
     if (isRejection(changes) || isRejection(followSetChanges(set, changes.items))) return;
-    if (changes.items.length === SET_CHANGES_PAGE && set.trusted.epoch > (this.traced?.epoch ?? 0))
-      this.traced = set.trusted;
+    if (changes.items.length === SET_CHANGES_PAGE) this.traced.set(peer, set.trusted);
     const isValidator = (key: PeerKey) => set.trusted.validators.some((it) => equalBytes(it, key));
     if (!isValidator(found) || isValidator(dialled)) return;
     const others = this.newKeys.filter((it) => !equalBytes(it.configured, peer.key));
@@ -106,6 +111,6 @@ export class ConfiguredPeers {
   }
 
   private find(key: PeerKey): ConfiguredPeer | undefined {
-    return this.peers.find((it) => equalBytes(it.key, key));
+    return this.distinct.find((it) => equalBytes(it.key, key));
   }
 }

@@ -5,7 +5,7 @@
  */
 import { join } from "node:path";
 import type { TrustPoint } from "@touchmark/client/light";
-import { isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
+import { type Chain, isValidatorKey, type MessageOf, type PeerKey } from "@touchmark/consensus";
 import {
   assert,
   bytesToHex,
@@ -14,6 +14,7 @@ import {
   encode,
   equalBytes,
   type Hasher,
+  type Height,
   hexToBytes,
   isRejection,
   must,
@@ -47,11 +48,13 @@ import {
 import { ReplacementKeys } from "./replacement-keys.ts";
 import { encodeLaneResponse, LANE_REQUEST, SigningCheck } from "./signing-check.ts";
 import { ValidatorDuties } from "./validator-duties.ts";
+import { CONFIRM_REQUEST, Witnesses } from "./witnesses.ts";
 
 /** The request names that `Membership` serves. */
 export const MEMBER_REQUESTS: readonly string[] = [
   ADDRESSES_REQUEST,
   CHANGES_REQUEST,
+  CONFIRM_REQUEST,
   DIAL_BACK_REQUEST,
   DIRECTORY_REQUEST,
   LANE_REQUEST,
@@ -59,6 +62,7 @@ export const MEMBER_REQUESTS: readonly string[] = [
 ];
 
 const CHANGES_TIMEOUT_MS = 2_000;
+const CHANGES_FAILURES_MAX = 3;
 const SLOW_CHECK_MS = 60_000;
 const STILL_WAITING =
   "this validator is not signing yet: too few validators have reported how much of its lane they know. Run `touchmark doctor` to see which ones it cannot reach";
@@ -66,7 +70,7 @@ const STILL_WAITING =
 export interface MembershipOptions extends Pick<FollowerSetOptions, "isBanned" | "fault" | "isCutOff"> {
   readonly home: OpenedHome;
   readonly signer: Signer;
-  readonly executor: Pick<ExecutorThread, "reader" | "chainId" | "rotationPercent">;
+  readonly executor: Pick<ExecutorThread, "reader" | "chainId" | "height" | "rotationPercent">;
   /** N-102: the hasher for everything that is signed. */
   readonly hasher: Hasher;
   readonly transport: Libp2pTransport;
@@ -76,6 +80,8 @@ export interface MembershipOptions extends Pick<FollowerSetOptions, "isBanned" |
   readonly clock: Clock;
   /** Called when this node's key becomes that of a joining or active validator. */
   onBecameMember(): void;
+  /** Whether this node would adopt a snapshot of this height. */
+  canSkipTo(height: Height): boolean;
   isCaughtUp(): boolean;
   submit(transaction: Uint8Array): void;
   log(message: string): void;
@@ -86,6 +92,7 @@ export class Membership {
   private readonly addresses: AddressBook;
   readonly configured: ConfiguredPeers;
   readonly missed: MissedChanges;
+  readonly witnesses: Witnesses;
   private readonly members: PeerSet;
   private readonly followers: FollowerSet;
   private readonly versions: PeerVersions;
@@ -111,6 +118,7 @@ export class Membership {
     };
     this.missed = new MissedChanges({
       trusted,
+      witnesses: () => this.configured.newestKeys,
       onChange: () => {
         this.members.admit();
         this.members.exchangeWithAll();
@@ -152,6 +160,7 @@ export class Membership {
       },
     });
     const isUp = (peer: PeerKey): boolean => transport.peers.some((it) => equalBytes(it.key, peer));
+    this.witnesses = this.createWitnesses({ ...keys, forks }, isUp);
     // A follower signs no batches or votes, so it needs no signing check. On becoming a member, it restarts.
     if (!this.members.isMember) return;
     this.check = new SigningCheck({
@@ -181,6 +190,20 @@ export class Membership {
       isCaughtUp,
       submit,
       log,
+    });
+  }
+
+  private createWitnesses(chain: Chain, isUp: (peer: PeerKey) => boolean): Witnesses {
+    const { executor, transport, canSkipTo } = this.options;
+    return new Witnesses({
+      chain,
+      reader: executor.reader,
+      height: () => executor.height,
+      keys: () => this.configured.newestKeys.filter((it) => !equalBytes(it, this.options.signer.publicKey)),
+      isUp,
+      request: (...request) => transport.request(...request),
+      isRetired: (epoch) => this.missed.firstFrom(epoch) !== undefined,
+      canSkipTo,
     });
   }
 
@@ -214,7 +237,11 @@ export class Membership {
   private async followChanges(peer: PeerKey): Promise<void> {
     const fetch = (from: Epoch) =>
       this.options.transport.request(peer, CHANGES_REQUEST, encode(Epoch.schema, from), CHANGES_TIMEOUT_MS);
-    for (let hasMore = true; hasMore; ) hasMore = await this.missed.follow(fetch).catch(() => false);
+    for (let failures = 0; failures < CHANGES_FAILURES_MAX; ) {
+      const hasMore = await this.missed.follow(fetch, peer).catch(() => undefined);
+      if (hasMore === false) return this.witnesses.changesReceived(peer);
+      if (hasMore === undefined) failures++;
+    }
   }
 
   private serveChanges(body: Uint8Array): Promise<Uint8Array> {
@@ -281,6 +308,7 @@ export class Membership {
       request: (from, name, body) => {
         if (name === ADDRESSES_REQUEST) return Promise.resolve(this.members.serveExchange(from, body));
         if (name === CHANGES_REQUEST) return this.serveChanges(body);
+        if (name === CONFIRM_REQUEST) return this.witnesses.serve(body);
         if (name === DIAL_BACK_REQUEST) return this.dialBack.serve(from);
         if (name === DIRECTORY_REQUEST) return this.followers.serve(from, body);
         if (name === VERSION_REQUEST) return Promise.resolve(encodeVersionResponse());
@@ -291,6 +319,7 @@ export class Membership {
         return handlers.request(from, name, body);
       },
       peerUp: (key) => {
+        this.witnesses.peerUp();
         if (this.isChecking) this.check?.peerUp(key);
         else if (this.members.isAdmitted(key)) void this.followChanges(key);
         this.members.peerUp(key);

@@ -4,6 +4,7 @@ import {
   defaultParams,
   type Effect,
   type FinalityCertificate,
+  type Input,
   isValidatorKey,
   message,
   ownMessage,
@@ -34,7 +35,7 @@ import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/nati
 import { afterEach, expect, test, vi } from "vitest";
 import { CommitteeRegistry } from "../../src/consensus/committees.ts";
 import { ConsensusLoop, type ReplicaFactory } from "../../src/consensus/loop.ts";
-import type { ExecutedReport } from "../../src/consensus/ports.ts";
+import type { ExecutedReport, WitnessesPort } from "../../src/consensus/ports.ts";
 import { until } from "../p2p/nodes.ts";
 import { checkpointOf, recordOf, voteOf } from "../storage/wal/records.ts";
 import { FakeMempool, HashExecutor, MemoryWal, metadataOf, processClock } from "./fakes.ts";
@@ -61,6 +62,7 @@ class TestValidator {
   others: readonly TestValidator[] = [];
   final = 0;
   missedChange: FinalityCertificate | undefined;
+  witnesses: WitnessesPort | undefined;
   wal = new MemoryWal();
   loop: ConsensusLoop;
   private refs = 0;
@@ -76,6 +78,7 @@ class TestValidator {
     const loop = new ConsensusLoop(this.config, this.key, {
       createReplica,
       missedChange: (epoch) => (epoch === this.missedChange?.epoch ? this.missedChange : undefined),
+      witnesses: () => this.witnesses,
       clock: processClock,
       wal: this.wal,
       executor: this.executor,
@@ -407,7 +410,7 @@ test("M-5 a certificate of an ended epoch neither reports a height nor displaces
   validator.loop = validator.createLoop(() => ({ step: () => steps.shift() ?? [] }));
   validator.start();
   const [peer, height] = [must(validator.others[0], "a peer").key, Height.of(2)];
-  validator.loop.accept(peer, ownMessage({ kind: "finality", finality: { ...end, height } }));
+  void validator.loop.accept(peer, ownMessage({ kind: "finality", finality: { ...end, height } }));
   const cut = { height, parent: GENESIS, horizon: Nanos.of(1n), tips: [{ seq: Seq.of(0), digest: ROOT }] };
   for (const epoch of [Epoch.of(0), Epoch.of(1)]) {
     const finality = { ...end, epoch, height };
@@ -415,6 +418,34 @@ test("M-5 a certificate of an ended epoch neither reports a height nor displaces
   }
   await new Promise(setImmediate);
   expect(validator.certified).toEqual([1]);
+});
+
+test("N-64 a certificate that the witnesses deny neither reaches the replica nor displaces the real block", async () => {
+  const [validator, record] = [must(createValidators()[0], "a validator"), checkpointOf(1)];
+  if (record.kind !== "checkpoint") throw new Error("expected a checkpoint");
+  const { finality: real, manifest } = record.checkpoint;
+  const forged = { ...real, stateRoot: ROOT };
+  const step = vi.fn((_: Input): readonly Effect[] => []);
+  validator.witnesses = {
+    trusts: () => false,
+    confirm: (_from, _epoch, all) =>
+      Promise.resolve(all.every((it) => compareBytes(it.stateRoot, ROOT) !== 0)),
+  };
+  validator.loop = validator.createLoop(() => ({ step }));
+  validator.start();
+  const peer = must(validator.others[0], "a peer").key;
+  const proof = { knownEpoch: real.epoch, changes: [{ finality: forged, validators: [peer] }] };
+  await validator.loop.accept(peer, ownMessage({ kind: "finality", finality: forged }));
+  await validator.loop.accept(peer, ownMessage({ kind: "setChanges", ...proof }));
+  await validator.loop.accept(peer, ownMessage({ kind: "snapshot", ...proof, finality: real, manifest }));
+  const tips = [{ seq: Seq.of(0), digest: ROOT }];
+  const cut = { height: real.height, parent: GENESIS, horizon: Nanos.of(1n), tips };
+  for (const finality of [forged, real])
+    validator.loop.receive(peer, encode(message, { kind: "block", cut, finality, batches: [] }));
+  await new Promise(setImmediate);
+  expect(step.mock.calls.flatMap(([it]) => (it.kind === "message" ? it.message : []))).toMatchObject([
+    { kind: "block", finality: { stateRoot: new Uint8Array(real.stateRoot) } },
+  ]);
 });
 
 test("M-5 a validator that missed a change does not complete a quorum with a faulty key and a retired one", async () => {

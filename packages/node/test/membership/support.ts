@@ -1,3 +1,4 @@
 export { ConfiguredPeers } from "../../src/membership/configured-peers.ts";
 export { MissedChanges } from "../../src/membership/missed-changes.ts";
+export { Witnesses } from "../../src/membership/witnesses.ts";
 export { SnapshotPolicy } from "../../src/sync/snapshot-policy.ts";

@@ -35,6 +35,7 @@ import { gossipedTransactions } from "@touchmark/node/gossip/transaction-gossip"
 import { addressRecords } from "@touchmark/node/membership/address-book";
 import { directoryRecords, directoryRequest } from "@touchmark/node/membership/peer-directory";
 import { laneNumber } from "@touchmark/node/membership/signing-check";
+import { confirmRequest, confirmResponse } from "@touchmark/node/membership/witnesses";
 import { submitResponse } from "@touchmark/node/mempool/forwarder";
 import { bodiesRequest, bundle } from "@touchmark/node/mempool/ports";
 import { FrameReader } from "@touchmark/node/p2p/frames";
@@ -261,6 +262,8 @@ export const NODE_TARGETS: readonly Target[] = [
   codec("gossiped-block", gossipedBlock),
   codec("gossiped-transactions", gossipedTransactions),
   codec("lane-response", laneNumber),
+  codec("confirm-request", confirmRequest),
+  codec("confirm-response", confirmResponse),
   codec("file-request", fileRequest),
   codec("submit-response", submitResponse),
   codec("share-request", shareRequest),
