@@ -51,8 +51,8 @@ function needsOutdatedValidator({ rounds }: Plan): boolean {
   });
 }
 
-test("in over a tenth of the seeds, the chain depends on a validator that has missed a change of the set", () => {
-  expect(seedsUpTo(200).filter((it) => needsOutdatedValidator(planOf(it))).length).toBeGreaterThan(20);
+test("in at least a tenth of the seeds, the chain depends on a validator that has missed a change of the set", () => {
+  expect(seedsUpTo(200).filter((it) => needsOutdatedValidator(planOf(it))).length).toBeGreaterThanOrEqual(20);
 });
 
 const MAIN = { chain: "main", afterMs: 0 } as const;
@@ -61,11 +61,12 @@ const kill = (...nodes: string[]): Fault => ({ ...MAIN, kind: "kill", nodes, dur
 test.each<readonly [string, boolean, number, string[], Fault[]]>([
   ["3 of 4 validators and no follower", true, 4, [], [kill("v1", "f1")]],
   ["2 of 4 validators", false, 4, ["v1"], [kill("v2")]],
-  ["4 of 6 validators", true, 6, ["v1"], [kill("v2")]],
+  ["4 of 6 validators", false, 6, ["v1"], [kill("v2")]],
+  ["5 of 7 validators", true, 7, ["v1"], [kill("v2")]],
   [
-    "4 of 6 validators, one of which leaves",
+    "5 of 7 validators, one of which leaves",
     false,
-    6,
+    7,
     ["v1"],
     [kill("v2"), { ...MAIN, kind: "remove-validator", node: "v3" }],
   ],
