@@ -43,9 +43,12 @@ export async function search(
   });
   const { promise, resolve, reject } = Promise.withResolvers<RandomRun | undefined>();
   let running = workers.length;
-  for (const worker of workers) {
-    const silence = setTimeout(() => reject(new WorkerFailure("A run does not end.")), SILENCE_MAX_MS);
+  for (const [index, worker] of workers.entries()) {
+    let seed = request.from + index;
+    const fail = () => reject(new WorkerFailure(`The run of seed ${seed} does not end.`));
+    const silence = setTimeout(fail, SILENCE_MAX_MS);
     worker.on("message", (run: RandomRun) => {
+      seed += step;
       silence.refresh();
       onRun(run);
       if (run.violations.length > 0) resolve(run);

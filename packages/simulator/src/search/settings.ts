@@ -148,6 +148,9 @@ export function* drawSettings(
     [...adversaries.values()].includes(LANE_POISON) && prng.chance(0.7),
     limits.prunes !== false,
   );
+  // Each epoch can start with the same faulty leaders. A real epoch is long enough for the view timeout to decay
+  // again. Otherwise the timeout would reach its maximum, and a long run would exceed its limit on work.
+  if (isLong && hasEpochs && adversaries.size > 1) yield "set backoffDecayHeights 2";
   // S-8: a separate generator, so that this setting does not shift the other draws of a seed.
   const checkpoints = new Prng(seed).fork("checkpoints");
   if (checkpoints.chance(0.2)) yield `set snapshotTransactions ${checkpoints.between(1, 8)}`;
