@@ -32,6 +32,7 @@ function peerChanges(before: readonly ConfiguredPeer[], after: readonly Configur
 
 /** A file that is cut short, as by a full disk or a write in progress, is often valid TOML. */
 function whyIncomplete(text: string, current: Config, wanted: Config): string | undefined {
+  if (text.trim() === "") return "it is empty";
   if (!text.endsWith("\n")) return "it does not end with a line break";
   const settings = SETTING_NAMES.filter((it) => isReloadable(it) && wanted[it] !== current[it]);
   const peers = wanted.peers.length < current.peers.length ? current.peers : [];

@@ -31,6 +31,7 @@ test.each([
 ])("N-1004 a reload refuses a file %s peers that is truncated at any byte", (_, text) => {
   const reload = startWith(text);
   expect(reload(text).changed).toEqual([]);
+  expect(() => reload("")).toThrow("it is empty");
   for (let length = 0; length < text.length; length++)
     expect(() => reload(text.slice(0, length)), `${length} bytes`).toThrow("Invalid configuration");
 });
