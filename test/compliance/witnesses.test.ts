@@ -1,5 +1,6 @@
+import { setChangesResponse } from "@touchmark/api";
 import type { FinalityCertificate } from "@touchmark/consensus";
-import { Epoch, Height, must, toDigest } from "@touchmark/core";
+import { Epoch, encode, Height, must, toDigest } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
   CHAIN,
@@ -8,7 +9,12 @@ import {
   keysOf,
   validatorsOf,
 } from "../../packages/client/test/light/signed-chain.ts";
-import { Witnesses } from "../../packages/node/test/membership/support.ts";
+import {
+  encodeLaneResponse,
+  MissedChanges,
+  SigningCheck,
+  Witnesses,
+} from "../../packages/node/test/membership/support.ts";
 
 const [FOUNDER, CURRENT] = [validatorsOf(1), validatorsOf(1, 2, 3, 4)];
 const SENDER = must(FOUNDER[0], "the founder").key;
@@ -108,4 +114,47 @@ test("N-64 only a node that cannot use a snapshot relies on the one peer that st
   vi.runAllTimers();
   expect(await ordinary.confirm(FORGED)).toBe(false);
   expect(await archive.confirm(REAL)).toBe(true);
+});
+
+test.each([
+  ["pass the signing check with a stale WAL", 0, 9, "WAL_LOST"],
+  ["fail the signing check with a complete WAL", 9, 7, "signs"],
+])("N-64 a false set that arrives first cannot %s", async (_, falseSeq, realSeq, expected) => {
+  const ownKey = must(validatorsOf(4)[0], "a validator").key;
+  const keys = [SENDER, ...keysOf(validatorsOf(2, 3))];
+  const forged = changeOf({ epoch: 9, height: 99, by: FOUNDER, next: validatorsOf(1, 4) });
+  const witnesses = nodeWith([], { keys: () => keys });
+  const missed = new MissedChanges({
+    trusted: () => ({ chainId: CHAIN.chainId, epoch: Epoch.of(0), validators: [SENDER] }),
+    witnesses: () => keys,
+    onChange: () => undefined,
+  });
+  const check = new SigningCheck({
+    ownSeq: 7,
+    ownKey,
+    committee: () => missed.committee,
+    isCommitteeConfirmed: () => witnesses.support((peer) => missed.agreesWith(peer)),
+    followChanges: async (peer) => {
+      const items = [peer === SENDER ? forged : CHANGE];
+      await missed.follow(() => Promise.resolve(encode(setChangesResponse, { items })), peer);
+      witnesses.changesReceived(peer);
+    },
+    request: (peer) => Promise.resolve(encodeLaneResponse(peer === SENDER ? falseSeq : realSeq)),
+    isUp: () => true,
+    gracePeriod: () => Promise.resolve(),
+  });
+  for (const key of keys) {
+    check.peerUp(key);
+    await vi.advanceTimersByTimeAsync(1);
+  }
+  const outcome = check.passed.then(() => ({ code: "signs" })).catch((error: unknown) => error);
+  expect(await outcome).toMatchObject({ code: expected });
+});
+
+test("N-64 configured peers that stay down delay the signing check only for the grace period", () => {
+  const witnesses = nodeWith([], { keys: () => keysOf(CURRENT) });
+  witnesses.peerUp();
+  expect(witnesses.support(() => true)).toBe(false);
+  vi.runAllTimers();
+  expect(witnesses.support(() => true)).toBe(true);
 });

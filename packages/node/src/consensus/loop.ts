@@ -290,11 +290,16 @@ export class ConsensusLoop {
   accept(from: PeerKey, message: Verified): boolean | Promise<boolean> {
     const epoch = signingEpoch(message);
     const witnesses = this.options.witnesses?.();
+    const { openEpoch } = this.committees;
+    // N-2: the next committee is only a prediction, which may consist of the retired keys.
+    const isPredicted = epoch !== undefined && epoch > openEpoch && !("knownEpoch" in message);
+    if (isPredicted && witnesses?.trusts(openEpoch) === false) return false;
     if (epoch !== undefined && witnesses?.trusts(epoch) === false && !this.isOfEndedEpoch(message)) {
       const certificates = certificatesOf(message);
       if (certificates.length > 0)
         return this.passIfConfirmed(from, message, epoch, witnesses.confirm(from, epoch, certificates));
-      if (AGREEMENT_KINDS.has(message.kind)) return false;
+      // S-7: forged pongs and batches could move this node's lane into the future, which cannot be undone.
+      if (AGREEMENT_KINDS.has(message.kind) || message.kind === "pong") return false;
     }
     this.pass(from, message);
     return true;

@@ -167,6 +167,7 @@ export class Membership {
       ownSeq: guard.latestSeqOf(key),
       ownKey: key,
       committee: () => this.missed.committee,
+      isCommitteeConfirmed: () => this.witnesses.support((peer) => this.missed.agreesWith(peer)),
       followChanges: (peer) => this.followChanges(peer),
       request: (peer, name, timeoutMs) => transport.request(peer, name, new Uint8Array(0), timeoutMs),
       isUp,

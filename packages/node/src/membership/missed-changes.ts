@@ -56,6 +56,12 @@ export class MissedChanges {
     return new Committee(epoch, validators);
   }
 
+  /** Whether the changes that this witness has supplied so far lead to `committee`. */
+  agreesWith(witness: PeerKey): boolean {
+    const { validators } = this.newestOf(this.histories.get(bytesToKey(witness)));
+    return isSameSet(validators, this.newestOf(this.ranked[0]).validators);
+  }
+
   /** M-5: the certificate of the first proven change in this epoch or a later one. */
   firstFrom(epoch: Epoch): FinalityCertificate | undefined {
     const isLater = (it?: EpochSet) => it?.finality !== undefined && it.finality.epoch >= epoch;

@@ -24,6 +24,8 @@ export interface SigningCheckOptions {
   readonly ownKey: PeerKey;
   /** The newest committee that this node has verified. */
   committee(): Pick<Committee, "quorum" | "f" | "keys" | "indexOf">;
+  /** False while the configured peers may still show that retired keys have forged or concealed a change. */
+  isCommitteeConfirmed(): boolean;
   /** Fetches the peer's changes of the validator set, which can advance `committee`. Never rejects. */
   followChanges(peer: PeerKey): Promise<void>;
   request(peer: PeerKey, name: string, timeoutMs: number): Promise<Uint8Array>;
@@ -53,7 +55,8 @@ export class SigningCheck {
     this.options = options;
     // The check may fail before anything awaits it.
     this.passed.catch(() => undefined);
-    this.evaluate();
+    // A sole validator needs no peer.
+    this.decide();
   }
 
   peerUp(peer: PeerKey): void {
@@ -95,7 +98,10 @@ export class SigningCheck {
   }
 
   private evaluate(): void {
-    if (this.isDone) return;
+    if (!this.isDone && this.options.isCommitteeConfirmed()) this.decide();
+  }
+
+  private decide(): void {
     const { ownSeq, ownKey } = this.options;
     const committee = this.options.committee();
     const numbers = committee.keys.flatMap((it) => this.reported.get(bytesToKey(it)) ?? []);

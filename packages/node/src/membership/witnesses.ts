@@ -92,10 +92,16 @@ export class Witnesses {
 
   /** The peer has supplied all the set changes that it knows. */
   changesReceived(peer: PeerKey): void {
-    const keys = this.options.keys();
-    if (this.hasWaited || !keys.some((it) => equalBytes(it, peer))) return;
+    if (this.isGraceOver || !this.options.keys().some((it) => equalBytes(it, peer))) return;
     this.responded.add(bytesToKey(peer));
-    if (3 * keys.filter((it) => this.responded.has(bytesToKey(it))).length > keys.length) this.stopWaiting();
+    if (this.support(() => true)) this.stopWaiting();
+  }
+
+  /** Whether more than a third of the witnesses have supplied their changes and agree, or the wait is over. */
+  support(agrees: (witness: PeerKey) => boolean): boolean {
+    const keys = this.options.keys();
+    const agreeing = keys.filter((it) => this.responded.has(bytesToKey(it)) && agrees(it));
+    return this.isGraceOver || keys.length === 0 || 3 * agreeing.length > keys.length;
   }
 
   private stopWaiting(): void {

@@ -30,6 +30,7 @@ import {
   toDigest,
   toSecretKey,
   utf8ToBytes,
+  ZERO_DIGEST,
 } from "@touchmark/core";
 import { nativeHasher, nativeSigner, nativeVerifier } from "@touchmark/core/native";
 import { afterEach, expect, test, vi } from "vitest";
@@ -61,6 +62,7 @@ class TestValidator {
   readonly verifyMessage = vi.fn((): Promise<string | undefined> => Promise.resolve(undefined));
   others: readonly TestValidator[] = [];
   final = 0;
+  clock = processClock;
   missedChange: FinalityCertificate | undefined;
   witnesses: WitnessesPort | undefined;
   wal = new MemoryWal();
@@ -79,7 +81,7 @@ class TestValidator {
       createReplica,
       missedChange: (epoch) => (epoch === this.missedChange?.epoch ? this.missedChange : undefined),
       witnesses: () => this.witnesses,
-      clock: processClock,
+      clock: this.clock,
       wal: this.wal,
       executor: this.executor,
       mempool: this.mempool,
@@ -446,6 +448,74 @@ test("N-64 a certificate that the witnesses deny neither reaches the replica nor
   expect(step.mock.calls.flatMap(([it]) => (it.kind === "message" ? it.message : []))).toMatchObject([
     { kind: "block", finality: { stateRoot: new Uint8Array(real.stateRoot) } },
   ]);
+});
+
+test("N-64 retired keys cannot report a height in the epoch after their last one", async () => {
+  const [validator, record] = [must(createValidators()[0], "a validator"), checkpointOf(1)];
+  if (record.kind !== "checkpoint") throw new Error("expected a checkpoint");
+  validator.witnesses = { trusts: (epoch) => epoch > 0, confirm: () => Promise.resolve(true) };
+  validator.loop = validator.createLoop(() => ({ step: () => [] }));
+  validator.start();
+  for (const epoch of [Epoch.of(0), Epoch.of(1)]) {
+    const finality = { ...record.checkpoint.finality, epoch };
+    await validator.loop.accept(
+      must(validator.others[0], "a peer").key,
+      ownMessage({ kind: "finality", finality }),
+    );
+  }
+  expect(validator.certified).toEqual([0]);
+});
+
+test.each([
+  ["current keys can", true],
+  ["retired keys cannot", false],
+])("N-64, S-7 a quorum of %s move a validator's lane into the future", async (_, isCurrent) => {
+  validators = createValidators();
+  const victim = must(validators[0], "a validator");
+  const [epoch, start] = [Epoch.of(0), processClock.now()];
+  const future = Nanos.of(start + 1_000_000n * SECOND);
+  let now = start;
+  victim.clock = { now: () => now };
+  victim.witnesses = { trusts: () => isCurrent, confirm: () => Promise.resolve(false) };
+  victim.loop = victim.createLoop();
+  victim.start();
+  const advanceToNextPing = () => {
+    for (let elapsed = 0n; elapsed < victim.config.params.pingInterval; elapsed += SECOND) {
+      now = Nanos.of(now + SECOND);
+      victim.loop.step({ kind: "tick" });
+    }
+  };
+  const signature = new Uint8Array(64);
+  // The first pongs confirm the victim's clock.
+  for (const time of [start, future]) {
+    for (const { key } of victim.others) {
+      const validator = must(victim.loop.committees.current.indexOf(key), "an index");
+      await victim.loop.accept(
+        key,
+        ownMessage({ kind: "pong", nonce: now, time, validator, epoch, signature }),
+      );
+    }
+    advanceToNextPing();
+  }
+  for (const { key } of victim.others) {
+    const batch = {
+      epoch,
+      lane: key,
+      seq: Seq.of(1),
+      prev: ZERO_DIGEST,
+      head: future,
+      sightings: [],
+      signature,
+    };
+    await victim.loop.accept(key, ownMessage({ kind: "batch", batch }));
+  }
+  victim.receiveTransaction(utf8ToBytes("t"), Nanos.of(now + 60n * SECOND));
+  advanceToNextPing();
+  await new Promise<void>((resolve) => victim.wal.whenDurable(resolve));
+  const heads = victim.wal.durable.flatMap((it) =>
+    it.kind === "batch" && compareBytes(it.batch.lane, victim.key) === 0 ? it.batch.head : [],
+  );
+  expect(heads.find((it) => it > now)).toBe(isCurrent ? future : undefined);
 });
 
 test("M-5 a validator that missed a change does not complete a quorum with a faulty key and a retired one", async () => {

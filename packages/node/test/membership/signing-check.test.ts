@@ -18,6 +18,7 @@ async function outcomeOf(
     ownSeq: 7,
     ownKey: keyOf(1),
     committee: () => new Committee(Epoch.of(0), validators.map(keyOf).sort(compareBytes)),
+    isCommitteeConfirmed: () => true,
     followChanges: () => {
       validators = proven;
       return Promise.resolve();
