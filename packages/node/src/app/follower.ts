@@ -97,6 +97,7 @@ export class Follower {
       now,
       bodyOf: (txid) => mempool.bodyOf(txid),
       epoch: () => loop.committees.openEpoch,
+      trustsEpoch: () => loop.trustsOpenEpoch,
       verify: (block) => loop.verifyInPool(block, encode(message, block)),
       apply: (from, block, bodies) => this.apply(from, block, bodies),
       announce: (finality) => this.announce(finality),

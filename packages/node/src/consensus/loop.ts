@@ -222,7 +222,6 @@ export class ConsensusLoop {
       }
       if (message.kind === "ping" && this.committees.current.indexOf(from) !== undefined)
         this.peerHeights.record(from, message.height);
-      if (message.kind === "pong") this.options.listener.pong(from, message);
       void this.accept(from, verified);
     }
   }
@@ -286,6 +285,11 @@ export class ConsensusLoop {
     return false;
   }
 
+  /** N-64: false while the validators that this node knows may have been replaced. */
+  get trustsOpenEpoch(): boolean {
+    return this.options.witnesses?.()?.trusts(this.committees.openEpoch) ?? true;
+  }
+
   /** Passes a peer's verified message to the replica. N-64: returns false if retired keys may have forged it. */
   accept(from: PeerKey, message: Verified): boolean | Promise<boolean> {
     const epoch = signingEpoch(message);
@@ -293,7 +297,7 @@ export class ConsensusLoop {
     const { openEpoch } = this.committees;
     // N-2: the next committee is only a prediction, which may consist of the retired keys.
     const isPredicted = epoch !== undefined && epoch > openEpoch && !("knownEpoch" in message);
-    if (isPredicted && witnesses?.trusts(openEpoch) === false) return false;
+    if (isPredicted && !this.trustsOpenEpoch) return false;
     if (epoch !== undefined && witnesses?.trusts(epoch) === false && !this.isOfEndedEpoch(message)) {
       const certificates = certificatesOf(message);
       if (certificates.length > 0)
@@ -327,6 +331,7 @@ export class ConsensusLoop {
     }
     if ((message.kind === "finality" || message.kind === "block") && !this.isOfEndedEpoch(message))
       this.options.listener.certified?.(message.finality);
+    if (message.kind === "pong" && this.trustsOpenEpoch) this.options.listener.pong(from, message);
     this.step({ kind: "message", from, message });
   }
 

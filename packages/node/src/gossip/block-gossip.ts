@@ -70,6 +70,8 @@ export interface BlockGossipOptions {
   bodyOf(txid: Txid): Uint8Array | undefined;
   /** M-5: the first epoch that has not ended. */
   epoch(): Epoch;
+  /** N-64: false if that epoch's keys may be retired. The node then gets its blocks by catch-up. */
+  trustsEpoch(): boolean;
   /** M-2: verifies the certificate, its match with the cut, and the batches. Resolves to a rejection code. */
   verify(block: MessageOf<"block">): Promise<string | undefined>;
   /** Passes a verified block and its transactions to the replica. */
@@ -96,11 +98,12 @@ export class BlockGossip {
     const gossiped = decode(gossipedBlock, bytes);
     if (isRejection(gossiped)) return "MALFORMED";
     const { cut, finality, batches } = gossiped;
-    const isRedundant = () =>
+    const shouldIgnore = () =>
+      !this.options.trustsEpoch() ||
       finality.epoch < this.options.epoch() ||
       this.relayed.has(cut.height) ||
       cut.height <= this.deliveredHeight - HEIGHTS_NEAR;
-    if (isRedundant()) return "ignore";
+    if (shouldIgnore()) return "ignore";
     const content = contentOf(gossiped);
     if (content === undefined) return "MALFORMED";
     if (!matchesBlockHash(chain, finality, content) || !areCovered(chain, gossiped)) return "SIGNATURE";
@@ -108,7 +111,7 @@ export class BlockGossip {
     const epoch = this.options.epoch();
     const code = await verify(block);
     if (code !== undefined) return isSendersFault(block, code, epoch) ? "SIGNATURE" : "ignore";
-    if (isRedundant()) return "ignore";
+    if (shouldIgnore()) return "ignore";
     this.markRelayed(cut.height);
     const ahead = cut.height - this.deliveredHeight;
     const isWanted = ahead > 0 && ahead <= HEIGHTS_NEAR;

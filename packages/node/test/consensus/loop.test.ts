@@ -61,6 +61,7 @@ class TestValidator {
   readonly faults: string[] = [];
   readonly verifyMessage = vi.fn((): Promise<string | undefined> => Promise.resolve(undefined));
   others: readonly TestValidator[] = [];
+  readonly peerTimes: Nanos[] = [];
   final = 0;
   clock = processClock;
   missedChange: FinalityCertificate | undefined;
@@ -90,7 +91,7 @@ class TestValidator {
       verifierPool: { verifyMessage: this.verifyMessage },
       listener: {
         event: () => undefined,
-        pong: () => undefined,
+        pong: (_, { time }) => this.peerTimes.push(time),
         sighted: () => undefined,
         certified: ({ epoch }) => this.certified.push(epoch),
         delivered: ({ height, blockHash }) => this.blocks.set(height, bytesToHex(blockHash)),
@@ -516,6 +517,7 @@ test.each([
     it.kind === "batch" && compareBytes(it.batch.lane, victim.key) === 0 ? it.batch.head : [],
   );
   expect(heads.find((it) => it > now)).toBe(isCurrent ? future : undefined);
+  expect(victim.peerTimes.at(-1)).toBe(isCurrent ? future : undefined);
 });
 
 test("M-5 a validator that missed a change does not complete a quorum with a faulty key and a retired one", async () => {

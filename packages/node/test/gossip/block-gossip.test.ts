@@ -89,6 +89,7 @@ class Node {
   readonly gossip: BlockGossip;
   now = NOW;
   epoch = Epoch.of(0);
+  trustsEpoch = true;
   private bodies: readonly Uint8Array[] = [];
 
   constructor(height = 0) {
@@ -99,6 +100,7 @@ class Node {
       network: { peers: [PEER], publish: (_topic, bytes) => this.published.push(bytes) },
       now: () => this.now,
       epoch: () => this.epoch,
+      trustsEpoch: () => this.trustsEpoch,
       bodyOf: (txid) => this.bodies.find((it) => equalBytes(nativeHasher.sha256(it), txid)),
       verify(block) {
         const verified = verifier.verify(block);
@@ -127,6 +129,13 @@ test("M-5, N-423 a block of an ended epoch is not forwarded, and does not suppre
   expect(await node.gossip.validate(PEER, messageOf(finalBlock(5)))).toBe("ignore");
   expect(node.applied).toEqual([]);
   expect(await node.gossip.validate(PEER, messageOf(finalBlock(5, { epochNumber: 1 })))).toBe("accept");
+});
+
+test("N-64, N-423 a node that has missed a change neither keeps nor forwards a block of its old set", async () => {
+  const node = new Node();
+  node.trustsEpoch = false;
+  expect(await node.gossip.validate(PEER, messageOf(finalBlock(5)))).toBe("ignore");
+  expect(node.applied).toEqual([]);
 });
 
 type Change = (block: GossipedBlock) => Partial<GossipedBlock>;
