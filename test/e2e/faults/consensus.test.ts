@@ -44,8 +44,9 @@ async function findLeader() {
   await network.pay(0);
   const leader = (await countsOf(PROPOSALS)).findIndex((count, node) => count !== before[node]);
   const other = (leader + 1) % NODES;
-  const isReplaced = async () => (await network.metric(other, NEW_VIEWS)) !== views[other];
-  const expectReplaced = () => network.until("a new view", isReplaced);
+  const expectReplaced = async () => {
+    await expect.poll(() => network.metric(other, NEW_VIEWS), { timeout: 240_000 }).not.toBe(views[other]);
+  };
   return { leader, other, expectReplaced };
 }
 

@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { chmodSync } from "node:fs";
 import { join } from "node:path";
+import { bytesToHex } from "@touchmark/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { TestNetwork } from "../../support/network.ts";
 import { withClockShift } from "./support/clock-shift.ts";
@@ -67,5 +68,5 @@ test("S-7 a node logs a warning when the wall clock goes back an hour, and keeps
   network.startWith(0, withClockShift(-HOUR_MS));
   await network.healthy(0);
   await network.pay(0, payment);
-  await network.expectOneChain();
+  expect(await network.expectOneChain()).toContain(bytesToHex(payment.txid));
 });

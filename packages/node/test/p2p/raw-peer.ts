@@ -225,6 +225,7 @@ export class RawPeer {
     const connection = await this.dial(address);
     const hello = makeHello(signer, this.id, connection.remotePeer.toString(), overrides);
     const consensus = await this.sendHandshake(connection, "consensus", hello);
+    if (consensus.response !== "hello") throw new Error(`handshake failed: ${consensus.response}`);
     const content = await this.sendHandshake(
       connection,
       "content",
