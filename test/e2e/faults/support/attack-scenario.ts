@@ -29,7 +29,8 @@ export class AttackScenario {
   static async start(network: TestNetwork): Promise<AttackScenario> {
     await network.kill(COMPROMISED, "SIGTERM");
     const signer = network.signerOf(COMPROMISED);
-    const keys = network.validatorKeys.toSorted(compareBytes);
+    // The keys of followers come after those of the validators.
+    const keys = network.validatorKeys.slice(0, network.validators.length).toSorted(compareBytes);
     const attacker = await Attacker.open({
       chainId: network.genesis.chainId,
       port: network.portOf(VICTIM) + 1,
