@@ -119,6 +119,14 @@ function* drawSettingsChanges(prng: Prng, isLong: boolean): Generator<string> {
   }
 }
 
+/** Each of these settings has a separate generator, so that it does not shift the other draws of a seed. */
+function* drawIndependentSettings(seed: number, isLong: boolean, limits: Restrictions): Generator<string> {
+  const checkpoints = new Prng(seed).fork("checkpoints");
+  if (checkpoints.chance(0.2)) yield `set snapshotTransactions ${checkpoints.between(1, 8)}`;
+  const votes = new Prng(seed).fork("votes");
+  if (limits.epochs !== false && votes.chance(0.2)) yield* drawSettingsChanges(votes, isLong);
+}
+
 export function* drawSettings(
   prng: Prng,
   seed: number,
@@ -151,11 +159,7 @@ export function* drawSettings(
   // Each epoch can start with the same faulty leaders. A real epoch is long enough for the view timeout to decay
   // again. Otherwise the timeout would reach its maximum, and a long run would exceed its limit on work.
   if (isLong && hasEpochs && adversaries.size > 1) yield "set backoffDecayHeights 2";
-  // S-8: a separate generator, so that this setting does not shift the other draws of a seed.
-  const checkpoints = new Prng(seed).fork("checkpoints");
-  if (checkpoints.chance(0.2)) yield `set snapshotTransactions ${checkpoints.between(1, 8)}`;
-  const votes = new Prng(seed).fork("votes");
-  if (limits.epochs !== false && votes.chance(0.2)) yield* drawSettingsChanges(votes, isLong);
+  yield* drawIndependentSettings(seed, isLong, limits);
   // E-2: a joiner waits for one TTL. O-2: expiry and replay protection matter only after one.
   if (hasJoiner || prng.chance(0.15)) yield SHORT_TTL;
   else if (prng.chance(0.2)) yield `set ttl ${prng.between(20, 60)} s`;
