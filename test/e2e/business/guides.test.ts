@@ -22,7 +22,7 @@ test.each(PAGES)("the commands in %s succeed and print the output shown", async 
 
 test.each([
   ["a command fails", "```sh\ntouchmark participant show nobody\n```", "exit code"],
-  ["a line is missing", "```sh\necho 'a b'\n```\n```text\na … c\n```", "lacks these lines"],
+  ["a line is missing", "```sh\necho 'a b'\n```\n```text\na … c\n```", "lines that this output lacks"],
 ])("a page fails if %s", async (_, markdown, message) => {
   await expect(runMarkdown(devnet, markdown)).rejects.toThrow(message);
 });

@@ -32,7 +32,8 @@ async function openAs(name: string): Promise<Screen> {
 }
 
 // The channel tasks need a channel, so test/e2e/web/channels.test.ts checks their forms.
-test.each(Object.entries(DOMAINS).filter(([name]) => name !== "channels"))(
+// The import tasks have their own pages instead of generated forms.
+test.each(Object.entries(DOMAINS).filter(([name]) => name !== "channels" && name !== "imports"))(
   "the generated forms of %s produce inputs that their tasks accept",
   async (_, domain) => {
     const screen = await openAs("mia");
