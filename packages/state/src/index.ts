@@ -230,10 +230,8 @@ export {
   threadEventSchema,
 } from "./modules/unit-lifecycle/events.ts";
 export { CHALLENGE_EVENTS, challengeHandle } from "./modules/unit-lifecycle/passports.ts";
-export { pageStart, piecePageKey, proveLabel, verifyLabel } from "./modules/unit-lifecycle/piece-pages.ts";
-export { marksOf } from "./modules/unit-lifecycle/recall-marks.ts";
-export { acknowledgementOfUnit, hasFailedInspection } from "./modules/unit-lifecycle/recalls.ts";
-export { type Holders, holdersOf, sealsOf } from "./modules/unit-lifecycle/transitions.ts";
+export { sealsOf } from "./modules/unit-lifecycle/transitions.ts";
+export { acknowledgementOfUnit, hasFailedInspection } from "./modules/unit-lifecycle/unit-warnings.ts";
 export { secondsUnmetered } from "./modules/unit-lifecycle/usage.ts";
 export { isClaimable } from "./modules/unit-lifecycle/warranties.ts";
 export {
@@ -245,6 +243,8 @@ export {
 } from "./modules/units/seals/chip.ts";
 export { bindingDigest, deviceAttestationContext } from "./modules/units/seals/module.ts";
 export { challengeDigest, type ProofPurpose, purposeSchema } from "./modules/units/seals/proofs.ts";
+export { marksOf } from "./modules/warnings/marks.ts";
+export { pageStart, piecePageKey, proveLabel, verifyLabel } from "./modules/warnings/piece-pages.ts";
 export * from "./records/all.ts";
 export {
   CUSTOM_EVENT_BYTES_MAX,
@@ -270,6 +270,7 @@ export {
 } from "./records/parameter-definitions.ts";
 export * from "./records/parameters.ts";
 export * from "./records/partners.ts";
+export { type Holders, holdersOf } from "./records/units.ts";
 export { Snapshot } from "./snapshot/export.ts";
 export {
   ENTRY_KEY_BYTES_MAX,

@@ -391,3 +391,19 @@ export const unitsManifest = {
   },
   staffAreas: { goods: { reads: ["units", "unitDetails", "unitSerials", "hiddenParts"], events: ["unit"] } },
 } as const satisfies Manifest;
+
+export interface Holders {
+  readonly owner: Id<"acct">;
+  readonly custodian: Id<"acct">;
+}
+
+/** The unit's owner and custodian. A part inherits them from its top-level assembly. */
+export function holdersOf(state: StateView, part: Unit): Holders {
+  let root = part;
+  while (root.parent !== undefined)
+    root = must(state.get(units, root.parent), "the parent of an installed part");
+  return {
+    owner: must(root.owner, "the owner of a top-level unit"),
+    custodian: must(root.custodian, "the custodian of a top-level unit"),
+  };
+}

@@ -17,9 +17,9 @@ import {
 } from "../../records/materials.ts";
 import { failedSplits } from "../../records/recalls.ts";
 import { named } from "../../store/visibility.ts";
-import { showLotOnLabels } from "../unit-lifecycle/piece-labels.ts";
-import { countsOf } from "../unit-lifecycle/recall-marks.ts";
-import { linkInput } from "../unit-lifecycle/recalls.ts";
+import { linkInput } from "../warnings/links.ts";
+import { countsOf } from "../warnings/marks.ts";
+import { showLotOnLabels } from "../warnings/piece-labels.ts";
 import { movePieces } from "./pieces.ts";
 import { addLot, addQuantities } from "./stock.ts";
 

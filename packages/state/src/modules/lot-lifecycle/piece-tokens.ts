@@ -22,7 +22,7 @@ import {
   PIECES_MAX,
   type SerialPattern,
 } from "../../records/materials.ts";
-import { derive, deriveSeries, PAIR_BYTES } from "../unit-lifecycle/piece-pages.ts";
+import { derive, deriveSeries, PAIR_BYTES } from "../warnings/piece-pages.ts";
 
 /** What a piece's label carries. */
 export interface PieceToken {

@@ -24,7 +24,7 @@ import {
   usedSerials,
 } from "../../records/materials.ts";
 import { SERIAL_BYTES_MAX } from "../../records/units.ts";
-import { pageStart, piecePageKey } from "../unit-lifecycle/piece-pages.ts";
+import { pageStart, piecePageKey } from "../warnings/piece-pages.ts";
 import { patternSerial } from "./piece-tokens.ts";
 import { countPositions, lowestPositions, subtractPositions, unitePositions } from "./positions.ts";
 

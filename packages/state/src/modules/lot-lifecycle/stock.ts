@@ -24,10 +24,10 @@ import { acknowledgementOfLot, isResolved, recalls } from "../../records/recalls
 import { namingConsents } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
-import { reportMarks } from "../unit-lifecycle/recall-copies.ts";
-import { markAdded } from "../unit-lifecycle/recall-events.ts";
-import { countsOf, isMarked, markOf } from "../unit-lifecycle/recall-marks.ts";
-import { linkGoods } from "../unit-lifecycle/recalls.ts";
+import { markAdded } from "../warnings/events.ts";
+import { linkGoods } from "../warnings/links.ts";
+import { reportMarks } from "../warnings/mark-copies.ts";
+import { countsOf, isMarked, markOf } from "../warnings/marks.ts";
 import { movePieces, takePositions } from "./pieces.ts";
 
 export const offerLapsed = event("lot.offerLapsed", 306, { lot: lotId }, readersOf(lots, "lot"));

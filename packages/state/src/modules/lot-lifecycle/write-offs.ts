@@ -12,7 +12,7 @@ import {
   writeOffs,
 } from "../../records/materials.ts";
 import { named } from "../../store/visibility.ts";
-import { restoreLabels, voidLabels } from "../unit-lifecycle/piece-labels.ts";
+import { restoreLabels, voidLabels } from "../warnings/piece-labels.ts";
 import { restoreToStock } from "./corrections.ts";
 import { movePieces, takePositions } from "./pieces.ts";
 import { unitePositions } from "./positions.ts";

@@ -42,8 +42,8 @@ import {
   splitOff,
   ZERO,
 } from "../lot-lifecycle/stock.ts";
-import { showLotOnLabels } from "../unit-lifecycle/piece-labels.ts";
-import { countsOf } from "../unit-lifecycle/recall-marks.ts";
+import { countsOf } from "../warnings/marks.ts";
+import { showLotOnLabels } from "../warnings/piece-labels.ts";
 
 const noteFields = { sender: acct, reference: deliveryReference } as const;
 const goodsFields = { lot: lotId, ...portionFields } as const;

@@ -26,7 +26,7 @@ import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted as unitAccepted } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
-import { requireAcknowledged } from "../unit-lifecycle/recalls.ts";
+import { requireAcknowledged } from "../unit-lifecycle/unit-warnings.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { chargeReceipt } from "./credits.ts";
 import { purchaseEnded, putLoweredPurchase, putPurchase, requirePurchase, withDelivery } from "./orders.ts";

@@ -41,9 +41,9 @@ import {
 } from "../lot-lifecycle/stock.ts";
 import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import { offerLapsed } from "../unit-lifecycle/events.ts";
-import { markAdded } from "../unit-lifecycle/recall-events.ts";
-import { openQualityNotice } from "../unit-lifecycle/recall-spread.ts";
 import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
+import { markAdded } from "../warnings/events.ts";
+import { openQualityNotice } from "../warnings/notices.ts";
 import { deliveryReduced, reduceDelivery } from "./deliveries.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
 import {

@@ -14,7 +14,7 @@ import { type Recall, type RecallSubject, recallConsents } from "../../records/r
 import { units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
 import { requireAccredited } from "../identity/guards.ts";
-import { makersOfLot } from "../unit-lifecycle/lot-makers.ts";
+import { makersOfLot } from "../warnings/lot-makers.ts";
 
 interface Origin {
   readonly producers: readonly Id<"acct">[];

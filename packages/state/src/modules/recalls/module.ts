@@ -27,16 +27,11 @@ import {
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { fundAccount } from "../payments/money.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
-import {
-  MARK_EVENTS,
-  markAdded,
-  recallOpened,
-  recallWithdrawn,
-  unitRecalled,
-} from "../unit-lifecycle/recall-events.ts";
-import { applyRecall } from "../unit-lifecycle/recall-marks.ts";
-import { addTask, queueOf, RECALL_SPREAD, scheduleSpread, takeTurn } from "../unit-lifecycle/recall-queue.ts";
-import { advanceMarks, endRecall, openRecall } from "../unit-lifecycle/recall-spread.ts";
+import { unitRecalled } from "../unit-lifecycle/recall-events.ts";
+import { MARK_EVENTS, markAdded, recallOpened, recallWithdrawn } from "../warnings/events.ts";
+import { applyRecall } from "../warnings/marks.ts";
+import { advanceMarks, endRecall, openRecall } from "../warnings/notices.ts";
+import { addTask, queueOf, RECALL_SPREAD, scheduleSpread, takeTurn } from "../warnings/spread-queue.ts";
 import { acceptCertificate, productOf, requireRecallAuthority, speaksForProduct } from "./authority.ts";
 import { assignMarket, registerCode, useCode } from "./codes.ts";
 import { fund, fundEnds, fundReturned, requireOpenRecall, returnFund } from "./fund.ts";

@@ -21,24 +21,24 @@ import {
   repairCounts,
   subjectsOfSource,
 } from "../../records/recalls.ts";
-import { partChangesField, type Unit, unitId, units } from "../../records/units.ts";
+import { holdersOf, partChangesField, type Unit, unitId, units } from "../../records/units.ts";
 import { hasPosition } from "../lot-lifecycle/positions.ts";
 import { HOLDING_CODES } from "../payments/money.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { accepted, offerLapsed } from "../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
-import { MARK_EVENTS, refunded, remedied, remedyOffered } from "../unit-lifecycle/recall-events.ts";
-import { updateUnitMark } from "../unit-lifecycle/recall-marks.ts";
-import { acknowledgementOfUnit, hasReachedUnit } from "../unit-lifecycle/recalls.ts";
+import { refunded, remedied, remedyOffered } from "../unit-lifecycle/recall-events.ts";
 import {
-  holdersOf,
   isEndOfLife,
   requireSameParts,
   requireSellable,
   requireUnit,
   SELLABLE_CODES,
 } from "../unit-lifecycle/transitions.ts";
+import { acknowledgementOfUnit, hasReachedUnit } from "../unit-lifecycle/unit-warnings.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
+import { MARK_EVENTS } from "../warnings/events.ts";
+import { updateUnitMark } from "../warnings/marks.ts";
 import { addOfferedRefund, funded, payRefund, requireOpenRecall } from "./fund.ts";
 
 interface RemedyKey {

@@ -9,8 +9,8 @@ import { requireRole } from "../identity/guards.ts";
 import { addRecycledLot, lotRegistered } from "../production/materials/module.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { recycled } from "../unit-lifecycle/later-life-events.ts";
-import { MARK_EVENTS } from "../unit-lifecycle/recall-events.ts";
 import { retire } from "../units/module.ts";
+import { MARK_EVENTS } from "../warnings/events.ts";
 import { depositEnds, dispute, refund, returnCore, rule } from "./cores.ts";
 import {
   grant,

@@ -1,54 +1,12 @@
-/** The events of recalls, scratch-off codes and markets. */
-import { Amount, boolean, Nanos, optional, text } from "@touchmark/core";
+/** The events of recalls, scratch-off codes and markets that extend a unit's digital thread. */
+import { Amount, Nanos, optional, text } from "@touchmark/core";
 import { event } from "../../engine/module.ts";
-import { versionId } from "../../records/designs.ts";
 import { currencyCode } from "../../records/fields.ts";
 import { acct } from "../../records/identity.ts";
-import {
-  markCause,
-  recallId,
-  recallReason,
-  recallSubject,
-  recalls,
-  remedyKind,
-} from "../../records/recalls.ts";
+import { recallId, remedyKind } from "../../records/recalls.ts";
 import { unitId, units } from "../../records/units.ts";
 import { either, named, readersOf } from "../../store/visibility.ts";
 import { passportEvent } from "./passport-event.ts";
-
-export const recallOpened = event(
-  "recall.opened",
-  1300,
-  { recall: recallId, issuer: acct, version: optional(versionId), reason: recallReason },
-  "public",
-);
-/** `by` is absent if a governance proposal withdrew the recall. */
-export const recallWithdrawn = event(
-  "recall.withdrawn",
-  1302,
-  { recall: recallId, by: optional(acct) },
-  readersOf(recalls, "recall"),
-);
-
-/** The subject is a lot, a job or a unit. A job's owner is its maker, and only a unit has a custodian. */
-const markFields = {
-  recall: recallId,
-  subject: recallSubject,
-  owner: acct,
-  custodian: optional(acct),
-} as const;
-const HOLDERS = named("owner", "custodian");
-/** Emitted again if `isInPart` changes, or if a lot changes owner. */
-export const markAdded = event(
-  "recall.marked",
-  710,
-  { ...markFields, isInPart: boolean, cause: markCause },
-  HOLDERS,
-);
-export const markCleared = event("recall.cleared", 711, markFields, HOLDERS);
-export const MARK_EVENTS = [markAdded, markCleared] as const;
-
-// The remaining events extend a unit's digital thread.
 
 /** The recall lists the unit. A recall of a lot, job, machine or version adds no event to each unit. */
 export const unitRecalled = passportEvent("unit.recalled", 1310, { unit: unitId, recall: recallId });

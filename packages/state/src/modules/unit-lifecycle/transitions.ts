@@ -7,9 +7,17 @@ import { check } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import type { Terms } from "../../records/orders.ts";
 import { type Seal, sealSlots, seals } from "../../records/seals.ts";
-import { type InstalledPart, installedParts, type Unit, unitId, units } from "../../records/units.ts";
+import {
+  holdersOf,
+  type InstalledPart,
+  installedParts,
+  type Unit,
+  unitId,
+  units,
+} from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { requireNotClosed } from "../identity/guards.ts";
+import { recheckAssemblyLater } from "../warnings/spread-queue.ts";
 import { requireNoContract } from "./contract-lock.ts";
 import { changeParts, changeUnit, emitUnitEvent } from "./digital-thread.ts";
 import {
@@ -22,7 +30,6 @@ import {
   scrapped,
   sealRetired,
 } from "./events.ts";
-import { recheckAssemblyLater } from "./recall-queue.ts";
 import { endAccrual } from "./usage.ts";
 
 export const offerExpires = timer({
@@ -67,22 +74,6 @@ export function endOffer(ctx: Context, id: Id<"unit">): void {
  */
 export function isHeldBy({ custodian }: Pick<Unit, "custodian">, participant: Id<"acct">): boolean {
   return isSameId(custodian, participant);
-}
-
-export interface Holders {
-  readonly owner: Id<"acct">;
-  readonly custodian: Id<"acct">;
-}
-
-/** The unit's owner and custodian. A part inherits them from its top-level assembly. */
-export function holdersOf(state: StateView, unit: Unit): Holders {
-  let root = unit;
-  while (root.parent !== undefined)
-    root = must(state.get(units, root.parent), "the parent of an installed part");
-  return {
-    owner: must(root.owner, "the owner of a top-level unit"),
-    custodian: must(root.custodian, "the custodian of a top-level unit"),
-  };
 }
 
 export const SELLABLE_CODES: readonly RefusalCode[] = ["UNIT_FLAGGED", "UNIT_PLEDGED", "UNIT_UNDER_CONTRACT"];

@@ -29,6 +29,7 @@ import {
   CHILDREN_MAX,
   coreChargeField,
   FINGERPRINTS_MAX,
+  holdersOf,
   installedParts,
   MADE_CHILDREN_MAX,
   namingConsents,
@@ -86,17 +87,10 @@ import {
 import { depositHeld, warrantyStarted } from "../unit-lifecycle/later-life-events.ts";
 import { inspectionRequired } from "../unit-lifecycle/meter-events.ts";
 import { handlesOf, problemsOf, showsPart } from "../unit-lifecycle/passports.ts";
-import { MARK_EVENTS, recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
-import {
-  acknowledgementOfUnit,
-  markAssembly,
-  recheckAssembly,
-  requireAcknowledged,
-} from "../unit-lifecycle/recalls.ts";
+import { recallAcknowledged } from "../unit-lifecycle/recall-events.ts";
 import {
   endOffer,
   heightOf,
-  holdersOf,
   isEndOfLife,
   markUnitsPaid,
   offerExpires,
@@ -111,8 +105,11 @@ import {
   SELLABLE_CODES,
   voidUnit,
 } from "../unit-lifecycle/transitions.ts";
+import { acknowledgementOfUnit, requireAcknowledged } from "../unit-lifecycle/unit-warnings.ts";
 import { checkCondition, SERVICEABLE_CODES, startAccrual } from "../unit-lifecycle/usage.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
+import { MARK_EVENTS } from "../warnings/events.ts";
+import { markAssembly, recheckAssembly } from "../warnings/links.ts";
 
 // U-2: transfers of ownership, custody or both, by offer and acceptance. Payment and transfer happen in one
 // step. Only a LIVE unit can be sold, because only then are its royalties paid.

@@ -1,7 +1,7 @@
 /** Attempts to assess a company without its consent, and to escape an assessment. */
 import { DAY, type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import type { CertificateSubject } from "../../../src/records/certification.ts";
 import { enact } from "../governance/support.ts";
 import { RecallFixture } from "../recalls/recall-fixture.ts";

@@ -1,6 +1,6 @@
 import type { Id } from "@touchmark/core";
 import type { Named } from "../../../src/engine/registry.ts";
-import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { BatchFixture } from "./batch-fixture.ts";

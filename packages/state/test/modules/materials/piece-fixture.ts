@@ -7,7 +7,7 @@ import {
   unitOfPiece,
 } from "../../../src/modules/lot-lifecycle/piece-tokens.ts";
 import { toPositions } from "../../../src/modules/lot-lifecycle/positions.ts";
-import { pageStart, piecePageKey, proveLabel } from "../../../src/modules/unit-lifecycle/piece-pages.ts";
+import { pageStart, piecePageKey, proveLabel } from "../../../src/modules/warnings/piece-pages.ts";
 import { type Pieces, pieceLabels, piecePlaces, pieceSeeds } from "../../../src/records/materials.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";

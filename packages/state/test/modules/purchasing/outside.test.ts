@@ -1,6 +1,6 @@
 import { type Id, must } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
-import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { participants } from "../../../src/records/identity.ts";
 import { pieceLabels, publicLots } from "../../../src/records/materials.ts";
 import {

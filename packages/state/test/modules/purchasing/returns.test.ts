@@ -1,6 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { expect, test } from "vitest";
-import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { creditRecords, invoices, receivables } from "../../../src/records/finance.ts";
 import { balances } from "../../../src/records/payments.ts";
 import { reputations } from "../../../src/records/reputation.ts";

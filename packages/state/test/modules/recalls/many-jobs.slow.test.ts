@@ -1,6 +1,6 @@
 import { DAY, type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { batchDetails } from "../../../src/records/materials.ts";
 import { recalls } from "../../../src/records/recalls.ts";
 import { BatchFixture } from "../fabrication/batch-fixture.ts";

@@ -2,7 +2,7 @@
 
 import { DAY, type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { batches } from "../../../src/records/materials.ts";
 import { type RecallSubject, recalls } from "../../../src/records/recalls.ts";
 import { audienceOf } from "../../../src/store/visibility.ts";

@@ -1,6 +1,6 @@
 import { type Id, must, Nanos, toId } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
-import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
+import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { designVersions } from "../../../src/records/designs.ts";
 import { jobPeriods, recalls } from "../../../src/records/recalls.ts";
 import { change } from "../../refusals/cases.ts";

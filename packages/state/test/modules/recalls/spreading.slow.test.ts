@@ -2,8 +2,8 @@ import { DAY, Duration, HOUR, type Id, must, Nanos, Prng, SECOND } from "@touchm
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import { budgetLevel, budgetOf, budgetUsage, levelOfBytes } from "../../../src/engine/limits/budgets.ts";
-import { marksOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
-import { acknowledgementOfUnit } from "../../../src/modules/unit-lifecycle/recalls.ts";
+import { acknowledgementOfUnit } from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
+import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
 import { lots } from "../../../src/records/materials.ts";
 import {

@@ -2,7 +2,6 @@ import { DAY, Duration, HOUR, type Id, MINUTE, Nanos } from "@touchmark/core";
 import { contracts } from "../../../src/modules/contracts/records.ts";
 import type { metersModule } from "../../../src/modules/service/meters/module.ts";
 import { meterReadingDigest } from "../../../src/modules/service/meters/reading-digest.ts";
-import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { hasRole } from "../../../src/records/identity.ts";
@@ -13,7 +12,13 @@ import {
   unitUsage,
   usageChainOf,
 } from "../../../src/records/meters.ts";
-import { installedParts, serviceAuthorisations, type Unit, units } from "../../../src/records/units.ts";
+import {
+  holdersOf,
+  installedParts,
+  serviceAuthorisations,
+  type Unit,
+  units,
+} from "../../../src/records/units.ts";
 import { signerOf } from "../keys.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { makeSimpleStock } from "./bills.ts";

@@ -1,13 +1,12 @@
 import { bytesToHex, DAY, type Id, Nanos } from "@touchmark/core";
 import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
 import type { recallsModule } from "../../../src/modules/recalls/module.ts";
-import { countsOf } from "../../../src/modules/unit-lifecycle/recall-marks.ts";
 import {
   acknowledgementOfUnit,
   hasReachedUnit,
   isAffected,
-} from "../../../src/modules/unit-lifecycle/recalls.ts";
-import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
+} from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
+import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { certificates } from "../../../src/records/certificates.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
@@ -22,7 +21,7 @@ import {
   remedyOffers,
   scratchCodes,
 } from "../../../src/records/recalls.ts";
-import { type Unit, units } from "../../../src/records/units.ts";
+import { holdersOf, type Unit, units } from "../../../src/records/units.ts";
 import type { StateView } from "../../../src/store/keyspace.ts";
 import { signerOf } from "../keys.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";

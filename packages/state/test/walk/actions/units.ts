@@ -1,11 +1,10 @@
 import type { Id } from "@touchmark/core";
-import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
 import type { unitsModule } from "../../../src/modules/units/module.ts";
 import { designs, designVersions } from "../../../src/records/designs.ts";
 import type { Price } from "../../../src/records/materials.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances } from "../../../src/records/payments.ts";
-import { type Unit, units } from "../../../src/records/units.ts";
+import { holdersOf, type Unit, units } from "../../../src/records/units.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 import { ownMachine, registerMachine } from "./fabrication.ts";
 import { acknowledgementOf } from "./recalls.ts";

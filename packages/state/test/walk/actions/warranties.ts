@@ -1,7 +1,6 @@
 import type { Id } from "@touchmark/core";
 import type { warrantiesModule } from "../../../src/modules/service/warranties/module.ts";
-import { holdersOf } from "../../../src/modules/unit-lifecycle/transitions.ts";
-import { units } from "../../../src/records/units.ts";
+import { holdersOf, units } from "../../../src/records/units.ts";
 import { unitWarranties, type WarrantyClaim, warrantyClaims } from "../../../src/records/warranties.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
 import { handOver, refurbish, stockCurrency } from "./remanufacture.ts";

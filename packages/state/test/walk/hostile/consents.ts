@@ -10,7 +10,6 @@ import type { DecodedStore } from "../../support/decoded-store.ts";
 import { type Violation, violationsNamed } from "../invariants.ts";
 import { isSame } from "../world.ts";
 import type { Attempt } from "./attackers.ts";
-import { forcedCorrections } from "./corrections.ts";
 import { changesOf, createdIn, idsIn, names, recordsOf, type Step } from "./step.ts";
 
 type Acct = Id<"acct">;
@@ -37,12 +36,12 @@ export function signerOf(store: DecodedStore, attempt: Attempt, now: Nanos): Acc
     : to;
 }
 
-export function designOwner(store: DecodedStore, version: Id<"vers">): Acct | undefined {
+function designOwner(store: DecodedStore, version: Id<"vers">): Acct | undefined {
   const design = store.find(records.designVersions, version)?.design;
   return design && store.find(records.designs, design)?.owner;
 }
 
-export function unitOwner(store: DecodedStore, id: Id<"unit">): Acct | undefined {
+function unitOwner(store: DecodedStore, id: Id<"unit">): Acct | undefined {
   const unit = store.find(records.units, id);
   return unit?.parent === undefined ? unit?.owner : unitOwner(store, unit.parent);
 }
@@ -231,7 +230,6 @@ export class ConsentOracle {
       ...violationsNamed("goods", [...goodsLost(step)]),
       ...violationsNamed("rights", [
         ...forgedGrants(step),
-        ...forcedCorrections(step),
         ...partsCorrected(step),
         ...unlicensedOutput(step),
         ...unapprovedDeviations(step),

@@ -1,12 +1,10 @@
 /** Planted faults that each remove one defence against a hostile participant. Hostile walks must detect them all. */
-import { DAY, Duration, type Id } from "@touchmark/core";
+import { DAY, Duration } from "@touchmark/core";
 import type { Context, Module, Operation } from "../../../src/engine/module.ts";
-import { refuse } from "../../../src/engine/refusal.ts";
 import { createRegistry } from "../../../src/engine/registry.ts";
 import { MODULES } from "../../../src/modules/all.ts";
 import { shipments } from "../../../src/modules/purchasing/records.ts";
 import * as records from "../../../src/records/all.ts";
-import { deliveryLinks } from "../../../src/records/partners.ts";
 import type { Keyspace } from "../../../src/store/keyspace.ts";
 import {
   NO_PLANTED_FAULT,
@@ -16,7 +14,6 @@ import {
 } from "../planted-faults/faults.ts";
 import { isSame } from "../world.ts";
 import type { AreaName } from "./areas.ts";
-import { names } from "./step.ts";
 
 interface HostileFault extends PlantedFault {
   /** Tests search only the seeds of this area, to save time. */
@@ -53,20 +50,6 @@ function reading<K, V>(space: Keyspace<K, V>, value: NoInfer<V> | undefined): Wr
   };
 }
 
-/** Each participant that has merged the lot counts as the maker of its batch. */
-function withMergerAsMaker(ctx: Context): Context {
-  let isMerger = false;
-  const altered = withAlteredReads(ctx, records.batches, (it) =>
-    isMerger ? { ...it, maker: ctx.acting } : it,
-  );
-  const require = (space: Keyspace<Id<"lot">, unknown>, key: Id<"lot">) => {
-    if (space.number === records.lots.number)
-      isMerger = names(ctx.get(records.lotProducers, key), ctx.acting);
-    return altered.require(space, key);
-  };
-  return withOverrides(ctx, { require });
-}
-
 /** A registrar can suspend an arbiter, and no dispute waits for one. */
 function withSuspendableArbiters(ctx: Context): Context {
   if (ctx.via === "timer") return reading(records.disputeExtensions, Duration.of(1_000n * DAY))(ctx);
@@ -78,11 +61,6 @@ function withSuspendableArbiters(ctx: Context): Context {
   );
 }
 
-/** The notice never opens, so it marks nothing. */
-function withoutMarks(ctx: Context): Context {
-  return withAlteredReads(ctx, records.recalls, (it): records.Recall => ({ ...it, status: "WITHDRAWN" }));
-}
-
 export const HOSTILE_FAULTS: ReadonlyMap<string, HostileFault> = new Map(
   Object.entries({
     // B-3
@@ -91,22 +69,6 @@ export const HOSTILE_FAULTS: ReadonlyMap<string, HostileFault> = new Map(
         ...it,
         offer: it.offer && { ...it.offer, to: ctx.acting },
       })),
-    ),
-    // RC-1
-    "recall-by-merging": fault("stock", "no right to recall", /^recall\.open$/, withMergerAsMaker),
-    // RC-17
-    "unaccepted-certificate": fault(
-      "certification",
-      "no right to recall",
-      /^recall\./,
-      reading(records.recallConsents, { until: undefined }),
-    ),
-    //
-    "unappointed-assessor": fault(
-      "certification",
-      "failed by an assessor",
-      /^certificate\.issue$/,
-      reading(records.assessors, { dismissedAt: undefined }),
     ),
     // PT-3
     "output-after-consent": fault(
@@ -129,50 +91,9 @@ export const HOSTILE_FAULTS: ReadonlyMap<string, HostileFault> = new Map(
       /^recall\.acceptRemedy$/,
       reading(records.initialPositions, [{ first: 0, last: records.PIECES_MAX - 1 }]),
     ),
-    // BA-6
-    "failure-of-empty-lot": fault("batches", "can no longer fail", /^batch\.inspect$/, (ctx) =>
-      withAlteredReads(ctx, records.lots, (it) => (it.status === "EXHAUSTED" ? refuse("WRONG_STATUS") : it)),
-    ),
-    // RC-19
-    "unmarked-failure": fault("shipping", "but no warning", /^batch\.inspect$/, withoutMarks),
-    "unmarked-breach": fault("shipping", "but no warning", /^shipment\.reportBreach$/, withoutMarks),
-    // RC-6
-    "unacknowledged-receipt": fault(
-      "shipping",
-      "without an acknowledgement",
-      /^(?:lot\.accept|shipment\.receive)$/,
-      (ctx) => withAlteredReads(ctx, records.recallCounts, (it) => ({ ...it, open: 0 })),
-    ),
-    // PC-7
-    "repeated-serials": fault(
-      "batches",
-      "second passport",
-      /^lot\.import$/,
-      reading(records.usedSerials, undefined),
-    ),
-    // BA-4
-    "repeated-batch-number": fault(
-      "batches",
-      "earlier batch",
-      /^lot\.import$/,
-      reading(records.batchNumbers, undefined),
-    ),
-    // OP-4
-    "reused-delivery-token": fault(
-      "partners",
-      "without its sender's consent",
-      /^delivery\./,
-      reading(deliveryLinks, undefined),
-    ),
-    // CO-8
-    "amendment-by-rival": fault("corrections", "amended without its maker", /^job\.amend$/, (ctx) =>
-      withAlteredReads(ctx, records.jobs, (it) => ({ ...it, maker: ctx.acting })),
-    ),
     // RT-6
     "credit-by-rival": fault("returns", "did not sign this credit note", /^credit\.issue$/, (ctx) =>
       withAlteredReads(ctx, shipments, (it) => ({ ...it, sender: ctx.acting })),
     ),
-    // RC-18
-    "unlimited-marks": fault("batches", "marks of one issuer", /./, reading(records.issuerMarks, undefined)),
   }),
 );

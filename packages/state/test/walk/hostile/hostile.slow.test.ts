@@ -11,7 +11,7 @@ const OPS = sampleSize({ quick: 160, full: 1_000 });
 /** Any change to an operation changes what one seed covers, so a walk that misses a target is followed by another. */
 const WALKS_MAX = 10;
 
-test.each(SEEDS)("CN-1 CN-2 CN-3 hostile walk %i reaches its targets, and no attack succeeds", (seed) => {
+test.each(SEEDS)("CN-1 hostile walk %i reaches its targets, and no attack succeeds", (seed) => {
   const missing = new Set(areaOf(seed).targets?.map((it) => it.name));
   for (let at = 0; at < WALKS_MAX; at++) {
     const result = hostileWalk(seed + at * SEEDS.length, { ops: OPS });
@@ -23,7 +23,7 @@ test.each(SEEDS)("CN-1 CN-2 CN-3 hostile walk %i reaches its targets, and no att
 });
 
 /** Most walks detect the quick one. */
-const FAULTS = sampleSize({ quick: ["unmarked-failure"], full: [...HOSTILE_FAULTS.keys()] });
+const FAULTS = sampleSize({ quick: ["credit-by-rival"], full: [...HOSTILE_FAULTS.keys()] });
 const SEARCH = { walks: 300, ops: 600 } as const;
 
 test.each(FAULTS)("hostile walks detect the planted fault %s", (name) => {

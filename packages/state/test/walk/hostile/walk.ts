@@ -19,7 +19,6 @@ import { catchAssertion, REPORT_BOND, WARRANTY_FEE, type WalkOptions, type WalkR
 import { AREA_NAMES, areaOf } from "./areas.ts";
 import { Attackers, type Attempt } from "./attackers.ts";
 import { ConsentOracle, signerOf } from "./consents.ts";
-import { WarningOracle } from "./warnings.ts";
 
 /** Mia is no arbiter, so that a registrar can suspend her. */
 const CAST = new Map<string | undefined, readonly Role[]>([
@@ -91,7 +90,7 @@ interface HostileResult extends WalkResult {
 class HostileWalk {
   private readonly coverage: Coverage = new Map();
   private readonly before = new DecodedStore();
-  private readonly oracles = [new ConsentOracle(), new WarningOracle()];
+  private readonly oracle = new ConsentOracle();
   private readonly ledger: Ledger;
   private readonly attackers: Attackers;
   private readonly longGapChance: number;
@@ -153,7 +152,7 @@ class HostileWalk {
     const signer = attempt && signerOf(before, attempt, now);
     const step = { before, after: ledger.store, writes, now, op: attempt?.op, refusal, signer };
     const violations = [
-      ...this.oracles.flatMap((it) => it.observe(step)),
+      ...this.oracle.observe(step),
       ...violationsNamed("timers", !attempt && refusal ? [`refused with ${refusal}`] : []),
     ];
     before.write(writes);

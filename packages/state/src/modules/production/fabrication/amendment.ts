@@ -51,9 +51,9 @@ import {
   STOCK_CODES,
   ZERO,
 } from "../../lot-lifecycle/stock.ts";
-import { markAdded } from "../../unit-lifecycle/recall-events.ts";
-import { countsOf, marksOf } from "../../unit-lifecycle/recall-marks.ts";
-import { linkInput } from "../../unit-lifecycle/recalls.ts";
+import { markAdded } from "../../warnings/events.ts";
+import { linkInput } from "../../warnings/links.ts";
+import { countsOf, marksOf } from "../../warnings/marks.ts";
 import { checkBillOrDeviate, deviated, strictReason } from "./deviations.ts";
 import { addInput, correctionOf, inputOf, type JobOutput, takeInput } from "./job-inputs.ts";
 import { checkAmendedMass, requireLotsInBill } from "./mass-balance.ts";

@@ -79,7 +79,8 @@ import {
   requirePositiveQuantity,
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
-import { linkGoods, linkInput, linkJob, MARKED_LOT_CODES } from "../../unit-lifecycle/recalls.ts";
+import { linkGoods, linkInput, linkJob } from "../../warnings/links.ts";
+import { MARKED_LOT_CODES } from "../../warnings/usable-lots.ts";
 import { countUnlimitedInputs, readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {

@@ -20,9 +20,9 @@ import { movePieces } from "../../lot-lifecycle/pieces.ts";
 import { offerLapsed, PIECE_CODES, removeFromLot, requireOpenLot } from "../../lot-lifecycle/stock.ts";
 import { made as unitMade } from "../../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../../unit-lifecycle/later-life-events.ts";
-import { markAdded } from "../../unit-lifecycle/recall-events.ts";
-import { linkGoods } from "../../unit-lifecycle/recalls.ts";
 import { startWarrantyOnConversion } from "../../unit-lifecycle/warranties.ts";
+import { markAdded } from "../../warnings/events.ts";
+import { linkGoods } from "../../warnings/links.ts";
 import { createUnit } from "./new-units.ts";
 import { isNeededForReturn } from "./reversal.ts";
 

@@ -37,9 +37,9 @@ import { isInDelivery, unitsInspected } from "../../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../trade/orders/lifecycle.ts";
 import { changeUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { inspected } from "../../unit-lifecycle/events.ts";
-import { markAdded } from "../../unit-lifecycle/recall-events.ts";
-import { openQualityNotice } from "../../unit-lifecycle/recall-spread.ts";
 import { requireNotInTransit } from "../../unit-lifecycle/transitions.ts";
+import { markAdded } from "../../warnings/events.ts";
+import { openQualityNotice } from "../../warnings/notices.ts";
 import { inspectLot } from "./lot-quality.ts";
 import { consumedBy } from "./reversal.ts";
 

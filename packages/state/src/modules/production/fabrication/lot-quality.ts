@@ -32,9 +32,9 @@ import {
   SPLIT_EVENTS,
   splitOff,
 } from "../../lot-lifecycle/stock.ts";
-import { showLotOnLabels } from "../../unit-lifecycle/piece-labels.ts";
-import { markOf, setDecision } from "../../unit-lifecycle/recall-marks.ts";
-import { countOpening, openQualityNotice } from "../../unit-lifecycle/recall-spread.ts";
+import { markOf, setDecision } from "../../warnings/marks.ts";
+import { countOpening, openQualityNotice } from "../../warnings/notices.ts";
+import { showLotOnLabels } from "../../warnings/piece-labels.ts";
 
 const ownerDecision = choice(OWNER_DECISIONS);
 const usableDecision = choice(["useAsIs", "rework"]);

@@ -9,7 +9,7 @@ import { orders } from "../../../records/orders.ts";
 import { FINGERPRINTS_MAX, serialText, type Unit, unitSerials } from "../../../records/units.ts";
 import { addUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { made as unitMade } from "../../unit-lifecycle/events.ts";
-import { linkNewUnit } from "../../unit-lifecycle/recalls.ts";
+import { linkNewUnit } from "../../warnings/links.ts";
 
 export const newUnit = tuple({
   serial: serialText,

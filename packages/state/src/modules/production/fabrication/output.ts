@@ -32,8 +32,8 @@ import {
   reserveLot,
   STOCK_CODES,
 } from "../../lot-lifecycle/stock.ts";
-import { markAdded } from "../../unit-lifecycle/recall-events.ts";
-import { requireUsableLot } from "../../unit-lifecycle/recalls.ts";
+import { markAdded } from "../../warnings/events.ts";
+import { requireUsableLot } from "../../warnings/usable-lots.ts";
 import { deviated, recordDeviation } from "./deviations.ts";
 import { checkMass } from "./mass-balance.ts";
 import { hasConsentForOrder } from "./plans.ts";

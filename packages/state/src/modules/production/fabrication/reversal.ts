@@ -38,8 +38,8 @@ import {
   requirePositiveQuantity,
   STOCK_CODES,
 } from "../../lot-lifecycle/stock.ts";
-import { voidLabels } from "../../unit-lifecycle/piece-labels.ts";
-import { markAdded } from "../../unit-lifecycle/recall-events.ts";
+import { markAdded } from "../../warnings/events.ts";
+import { voidLabels } from "../../warnings/piece-labels.ts";
 import { checkBillOrDeviate, deviated, isCertifiedBatch } from "./deviations.ts";
 import { lotLines, requireNoShortage } from "./mass-balance.ts";
 

@@ -47,8 +47,8 @@ import {
   STOCK_CODES,
 } from "../../lot-lifecycle/stock.ts";
 import { lotLost, reverseWriteOff, writeOff } from "../../lot-lifecycle/write-offs.ts";
-import { markAdded } from "../../unit-lifecycle/recall-events.ts";
-import { linkInput } from "../../unit-lifecycle/recalls.ts";
+import { markAdded } from "../../warnings/events.ts";
+import { linkInput } from "../../warnings/links.ts";
 import { lotRegistered } from "../materials/module.ts";
 import { IMPORT_CODES, IMPORT_EVENTS, importLot } from "./batches.ts";
 

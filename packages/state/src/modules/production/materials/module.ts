@@ -86,10 +86,10 @@ import { lotLost, writeOff } from "../../lot-lifecycle/write-offs.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
 import { checkTransferOffer, isSamePrice, payPrice } from "../../payments/offers.ts";
 import { transferred } from "../../payments/transfers.ts";
-import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../unit-lifecycle/recall-events.ts";
-import { countsOf } from "../../unit-lifecycle/recall-marks.ts";
-import { endRecall, openRecall } from "../../unit-lifecycle/recall-spread.ts";
-import { linkGoods, linkInput } from "../../unit-lifecycle/recalls.ts";
+import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../warnings/events.ts";
+import { linkGoods, linkInput } from "../../warnings/links.ts";
+import { countsOf } from "../../warnings/marks.ts";
+import { endRecall, openRecall } from "../../warnings/notices.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct, owner: acct }, named("by", "owner"));

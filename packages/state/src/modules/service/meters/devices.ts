@@ -16,12 +16,11 @@ import {
   totalsOf,
   usageChainOf,
 } from "../../../records/meters.ts";
-import { installedParts, unitId } from "../../../records/units.ts";
+import { holdersOf, installedParts, unitId } from "../../../records/units.ts";
 import { requireAppointed } from "../../certification/assessors.ts";
 import { requireIndependent, requireRole } from "../../identity/guards.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { meterBound, meterCertified, meterRead } from "../../unit-lifecycle/meter-events.ts";
-import { holdersOf } from "../../unit-lifecycle/transitions.ts";
 import {
   mapMeters,
   putUsage,

@@ -17,7 +17,13 @@ import {
   totalsOf,
   usageChainOf,
 } from "../../../records/meters.ts";
-import { AUTHORISATIONS_MAX, serviceAuthorisations, unitId, units } from "../../../records/units.ts";
+import {
+  AUTHORISATIONS_MAX,
+  holdersOf,
+  serviceAuthorisations,
+  unitId,
+  units,
+} from "../../../records/units.ts";
 import { requireNotOffered } from "../../designs/versions.ts";
 import { requireVerified } from "../../identity/guards.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
@@ -28,7 +34,6 @@ import {
   serviceRecorded,
 } from "../../unit-lifecycle/meter-events.ts";
 import { showsPart } from "../../unit-lifecycle/passports.ts";
-import { holdersOf } from "../../unit-lifecycle/transitions.ts";
 import { mapMeters, putUsage, requireInspection, updateAncestors } from "../../unit-lifecycle/usage.ts";
 import { install, installUnit, remove, removeUnit } from "../../units/module.ts";
 import {

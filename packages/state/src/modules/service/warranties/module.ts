@@ -16,7 +16,7 @@ import { check, refuse } from "../../../engine/refusal.ts";
 import { businessTime, postponeUntil } from "../../../engine/timers/outages.ts";
 import { countSchema } from "../../../records/fields.ts";
 import { priceSchema } from "../../../records/materials.ts";
-import { unitId, units } from "../../../records/units.ts";
+import { holdersOf, unitId, units } from "../../../records/units.ts";
 import {
   type CLAIM_OUTCOMES,
   openWarrantyClaims,
@@ -59,7 +59,7 @@ import {
   claimOpened,
   claimReassigned,
 } from "../../unit-lifecycle/later-life-events.ts";
-import { holdersOf, isEndOfLife } from "../../unit-lifecycle/transitions.ts";
+import { isEndOfLife } from "../../unit-lifecycle/transitions.ts";
 import { isClaimable } from "../../unit-lifecycle/warranties.ts";
 
 type Outcome = (typeof CLAIM_OUTCOMES)[number];

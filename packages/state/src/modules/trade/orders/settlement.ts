@@ -63,7 +63,6 @@ import { revealPart } from "../../files/unlisted-parts.ts";
 import { addDependent, isImpartial, removeDependent } from "../../identity/guards.ts";
 import { fundAccount } from "../../payments/money.ts";
 import { recordOrderOutcome } from "../../reputation/counters.ts";
-import { hasFailedInspection } from "../../unit-lifecycle/recalls.ts";
 import {
   hasReceiptProof,
   isHeldBy,
@@ -72,6 +71,7 @@ import {
   sealsReady,
   voidUnit,
 } from "../../unit-lifecycle/transitions.ts";
+import { hasFailedInspection } from "../../unit-lifecycle/unit-warnings.ts";
 import { startWarrantiesOnSettlement } from "../../unit-lifecycle/warranties.ts";
 import { payBonus } from "./bonus.ts";
 import { payMaker } from "./financing.ts";

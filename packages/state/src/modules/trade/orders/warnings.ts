@@ -12,9 +12,9 @@ import {
 } from "../../../records/recalls.ts";
 import { installedParts, unitEvents, units } from "../../../records/units.ts";
 import { isImpartial } from "../../identity/guards.ts";
-import { isMarked, isRepaired, marksOf } from "../../unit-lifecycle/recall-marks.ts";
-import { originatorOf } from "../../unit-lifecycle/recall-queue.ts";
-import { acknowledgementOfUnit, requireAcknowledged } from "../../unit-lifecycle/recalls.ts";
+import { acknowledgementOfUnit, requireAcknowledged } from "../../unit-lifecycle/unit-warnings.ts";
+import { isMarked, isRepaired, marksOf } from "../../warnings/marks.ts";
+import { originatorOf } from "../../warnings/spread-queue.ts";
 
 export function hasWarnings(ctx: Context, order: Order): boolean {
   return order.units.some((unit) => acknowledgementOfUnit(ctx, unit) !== undefined);

@@ -22,11 +22,11 @@ import {
 } from "../../../records/gtins.ts";
 import { acct } from "../../../records/identity.ts";
 import { lotId, lotProducers, lots } from "../../../records/materials.ts";
-import { unitId, units } from "../../../records/units.ts";
+import { holdersOf, unitId, units } from "../../../records/units.ts";
 import { either, named, readersOf } from "../../../store/visibility.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { gtinAssigned, gtinRemoved } from "../../unit-lifecycle/events.ts";
-import { holdersOf, isEndOfLife } from "../../unit-lifecycle/transitions.ts";
+import { isEndOfLife } from "../../unit-lifecycle/transitions.ts";
 import { requireOrigin, requireRightToAssign } from "./prefixes.ts";
 
 const lotEventFields = { lot: lotId, ...batchFields, brand: acct } as const;

@@ -31,7 +31,7 @@ import {
   sealUids,
   uidSchema,
 } from "../../../records/seals.ts";
-import { slotName, UNIT_SEALS_MAX, type Unit, unitId, units } from "../../../records/units.ts";
+import { holdersOf, slotName, UNIT_SEALS_MAX, type Unit, unitId, units } from "../../../records/units.ts";
 import { requireIndependent, requireRole } from "../../identity/guards.ts";
 import { addKey, possessionDigest } from "../../identity/key-registry.ts";
 import { isInDelivery, isOrderOpen } from "../../trade/orders/hooks.ts";
@@ -44,7 +44,7 @@ import {
   sealRetired,
   suspended,
 } from "../../unit-lifecycle/events.ts";
-import { holdersOf, retireSeal } from "../../unit-lifecycle/transitions.ts";
+import { retireSeal } from "../../unit-lifecycle/transitions.ts";
 import { chipResponseSchema, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
 import { attest, attestationEnds, caseEnds, clear, prove, report, reportClone } from "./proofs.ts";
 

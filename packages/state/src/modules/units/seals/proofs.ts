@@ -38,7 +38,7 @@ import { acct, hasRole, participants } from "../../../records/identity.ts";
 import { orderId, orders } from "../../../records/orders.ts";
 import { holds } from "../../../records/payments.ts";
 import { attestations, type Seal, sealCases, sealId, seals } from "../../../records/seals.ts";
-import { type Unit, units } from "../../../records/units.ts";
+import { holdersOf, type Unit, units } from "../../../records/units.ts";
 import { SINGLETON_KEY } from "../../../store/keyspace.ts";
 import {
   type Dispute,
@@ -71,7 +71,7 @@ import {
   suspected,
   tampered,
 } from "../../unit-lifecycle/events.ts";
-import { activateSeal, holdersOf, retireSeal } from "../../unit-lifecycle/transitions.ts";
+import { activateSeal, retireSeal } from "../../unit-lifecycle/transitions.ts";
 import {
   type ChipResponse,
   chipResponseSchema,

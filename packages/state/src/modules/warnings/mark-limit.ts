@@ -13,7 +13,7 @@ import {
   waitingIndexes,
   waitingRecalls,
 } from "../../records/recalls.ts";
-import { originatorOf } from "./recall-queue.ts";
+import { originatorOf } from "./spread-queue.ts";
 
 function usageOf(ctx: Context, recall: Id<"rcll">, subject: RecallSubject) {
   const key = { subject, issuer: originatorOf(ctx, recall), cause: ctx.require(recalls, recall).cause };

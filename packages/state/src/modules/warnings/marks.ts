@@ -17,12 +17,11 @@ import {
   recalls,
   remedies,
 } from "../../records/recalls.ts";
-import { installedParts, units } from "../../records/units.ts";
+import { holdersOf, installedParts, units } from "../../records/units.ts";
 import type { StateView } from "../../store/keyspace.ts";
-import { releaseMark, reserveMark, stopWaiting } from "./recall-cap.ts";
-import { markAdded, markCleared } from "./recall-events.ts";
-import { followLater } from "./recall-queue.ts";
-import { holdersOf } from "./transitions.ts";
+import { markAdded, markCleared } from "./events.ts";
+import { releaseMark, reserveMark, stopWaiting } from "./mark-limit.ts";
+import { followLater } from "./spread-queue.ts";
 
 export function countsOf(state: StateView, subject: RecallSubject): MarkCounts {
   return state.get(recallCounts, subject) ?? { open: 0, blocks: 0, added: 0, isPending: false };

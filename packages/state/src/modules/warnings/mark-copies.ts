@@ -18,9 +18,9 @@ import {
   waitingCopyCounts,
 } from "../../records/recalls.ts";
 import { installedParts, units } from "../../records/units.ts";
-import { markAdded } from "./recall-events.ts";
-import { applyRecall, countsOf, markOf, marksOf, reopenMark, updateUnitMark } from "./recall-marks.ts";
-import { addTask, chargeCopySteps, followLater, originatorOf, TURN_STEPS_MAX } from "./recall-queue.ts";
+import { markAdded } from "./events.ts";
+import { applyRecall, countsOf, markOf, marksOf, reopenMark, updateUnitMark } from "./marks.ts";
+import { addTask, chargeCopySteps, followLater, originatorOf, TURN_STEPS_MAX } from "./spread-queue.ts";
 
 /** After this many quota units, a transaction copies only one mark of each input. */
 const COPY_COST_MAX = 500;

@@ -13,7 +13,7 @@ import {
   pieceSeeds,
 } from "../../records/materials.ts";
 import { expandRuns, pageRoot, pageStart, piecePageKey } from "./piece-pages.ts";
-import { addTask, chargeSteps, TURN_STEPS_MAX } from "./recall-queue.ts";
+import { addTask, chargeSteps, TURN_STEPS_MAX } from "./spread-queue.ts";
 
 /** After this many quota units, a transaction leaves the other pages to the timer. */
 const LABEL_COST_MAX = 500;

@@ -28,11 +28,11 @@ import {
   subjectsOfSource,
 } from "../../records/recalls.ts";
 import { fundAccount } from "../payments/money.ts";
+import { recallOpened, recallWithdrawn } from "./events.ts";
+import { advanceCopy, isAfterReturn, passRecall, updatePending } from "./mark-copies.ts";
+import { isAtMarkLimit, isWaiting, releaseMark, reserveMark } from "./mark-limit.ts";
+import { applyRecall, countsOf, isRepaired, updateUnitMark } from "./marks.ts";
 import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";
-import { isAtMarkLimit, isWaiting, releaseMark, reserveMark } from "./recall-cap.ts";
-import { advanceCopy, isAfterReturn, passRecall, updatePending } from "./recall-copies.ts";
-import { recallOpened, recallWithdrawn } from "./recall-events.ts";
-import { applyRecall, countsOf, isRepaired, updateUnitMark } from "./recall-marks.ts";
 import {
   changeQueue,
   chargeCopySteps,
@@ -44,7 +44,7 @@ import {
   setSpreading,
   spreadLater,
   TURN_STEPS_MAX,
-} from "./recall-queue.ts";
+} from "./spread-queue.ts";
 
 const SPREADING_RECALLS_MAX = 64;
 /** Opening is essential (L-57), so without this limit an issuer could add debt without end. */
