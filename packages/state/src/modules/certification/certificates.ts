@@ -31,6 +31,7 @@ import { holdersOf, units } from "../../records/units.ts";
 import { readersOf } from "../../store/visibility.ts";
 import { recordCertification } from "../bills/strict-output.ts";
 import { isImpartial, requireAccredited, requireIndependent } from "../identity/guards.ts";
+import { putLot } from "../lot-lifecycle/lot-writer.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
 import { requireServiceable, SERVICEABLE_CODES } from "../unit-lifecycle/usage.ts";
@@ -230,7 +231,7 @@ function attachCertificate(
   if (subject.kind !== "lot") return;
   const lot = ctx.require(lots, subject.id);
   check(lot.status !== "WITHDRAWN", "WRONG_STATUS", { reason: "the lot is withdrawn" });
-  ctx.put(lots, subject.id, { ...lot, [list]: withCertificate(ctx, lot[list], id) });
+  putLot(ctx, subject.id, { ...lot, [list]: withCertificate(ctx, lot[list], id) });
 }
 
 /** Appends `id`. A full list first drops revoked certificates, so that they cannot block new ones. */

@@ -20,6 +20,7 @@ import { named } from "../../store/visibility.ts";
 import { linkInput } from "../warnings/links.ts";
 import { countsOf } from "../warnings/marks.ts";
 import { showLotOnLabels } from "../warnings/piece-labels.ts";
+import { putLot } from "./lot-writer.ts";
 import { movePieces } from "./pieces.ts";
 import { addLot, addQuantities } from "./stock.ts";
 
@@ -63,7 +64,7 @@ export function restoreToStock(
 ): Id<"lot"> {
   const [source, owner] = [ctx.require(lots, id), ctx.acting];
   const moved = addQuantities(source.moved, quantity);
-  ctx.put(lots, id, { ...source, [from]: Quantity.of(source[from] - quantity), moved });
+  putLot(ctx, id, { ...source, [from]: Quantity.of(source[from] - quantity), moved });
   const into = addLot(ctx, quantity, {
     ...source,
     owner,

@@ -28,6 +28,7 @@ import { markAdded } from "../warnings/events.ts";
 import { linkGoods } from "../warnings/links.ts";
 import { reportMarks } from "../warnings/mark-copies.ts";
 import { countsOf, isMarked, markOf } from "../warnings/marks.ts";
+import { putLot } from "./lot-writer.ts";
 import { movePieces, takePositions } from "./pieces.ts";
 
 export const offerLapsed = event("lot.offerLapsed", 306, { lot: lotId }, readersOf(lots, "lot"));
@@ -45,7 +46,7 @@ export const offerExpires = timer({
 
 function lapseOffer(ctx: Context, id: Id<"lot">, lot: Lot): Lot {
   const open: Lot = { ...lot, offer: undefined, status: "OPEN" };
-  ctx.put(lots, id, open);
+  putLot(ctx, id, open);
   ctx.emit(offerLapsed, { lot: id });
   return open;
 }
@@ -146,7 +147,7 @@ export function addLot(
     const depths = attributes.parents.map((it) => ctx.get(lotDepths, it) ?? 0);
     if (depths.length > 0) ctx.put(lotDepths, lot, Math.max(...depths) + 1);
   }
-  ctx.put(lots, lot, {
+  putLot(ctx, lot, {
     ...attributes,
     registered: quantity,
     left: quantity,
@@ -188,7 +189,7 @@ export function removeFromLot(
   const { taken, left: rest } = takePositions(lot.positions, quantity, positions);
   const left = subtractQuantities(lot.left, quantity);
   const status = left === 0 ? "EXHAUSTED" : lot.status;
-  ctx.put(lots, id, {
+  putLot(ctx, id, {
     ...lot,
     left,
     [as]: addQuantities(lot[as] ?? ZERO, quantity),
@@ -226,7 +227,7 @@ type StockStatus = "OPEN" | "QUARANTINED" | "IN_TRANSIT";
 /** B-2: a lot that was blocked in quarantine or in transit becomes BLOCKED instead of OPEN. */
 export function setLotStatus(ctx: Context, id: Id<"lot">, status: StockStatus): void {
   const lot = ctx.require(lots, id);
-  ctx.put(lots, id, { ...lot, status: status === "OPEN" && lot.isBlocked ? "BLOCKED" : status });
+  putLot(ctx, id, { ...lot, status: status === "OPEN" && lot.isBlocked ? "BLOCKED" : status });
 }
 
 /** The lot must be unreserved, and not the first lot of a batch (BA-1). Emits `markAdded`. */
@@ -234,7 +235,7 @@ export function changeOwner(ctx: Context, id: Id<"lot">, to: Id<"acct">, status:
   const lot = ctx.require(lots, id);
   closeObject(ctx, lot.owner);
   openObject(ctx, to);
-  ctx.put(lots, id, { ...lot, owner: to, transferred: true, offer: undefined });
+  putLot(ctx, id, { ...lot, owner: to, transferred: true, offer: undefined });
   // BA-6: the seller may have split the lot off before the failure, or released it.
   setLotStatus(ctx, id, hasFailed(ctx, lot) ? "QUARANTINED" : status);
   if (equalBytes(lot.owner, to)) return;
@@ -336,7 +337,7 @@ export function reserveLot(
   requireUsable(ctx, id, lot);
   requirePositiveQuantity(quantity);
   requireUnreserved(lot, quantity);
-  ctx.put(lots, id, { ...lot, reserved: addQuantities(lot.reserved, quantity) });
+  putLot(ctx, id, { ...lot, reserved: addQuantities(lot.reserved, quantity) });
   ctx.emit(lotReserved, { lot: id, owner, quantity });
 }
 
@@ -347,7 +348,7 @@ export function releaseLot(ctx: Context, { lot: id, quantity }: LotQuantity): vo
   // QU-2: a failure has released the goods and moved them. It cannot update an unbounded number of jobs.
   if (lot.status === "EXHAUSTED") return;
   if (quantity > lot.reserved) refuse("QUANTITY_EXCEEDED", { reserved: lot.reserved, quantity });
-  ctx.put(lots, id, { ...lot, reserved: subtractQuantities(lot.reserved, quantity) });
+  putLot(ctx, id, { ...lot, reserved: subtractQuantities(lot.reserved, quantity) });
   ctx.emit(lotReleased, { lot: id, owner: lot.owner, quantity });
 }
 

@@ -14,6 +14,7 @@ import {
 import { named } from "../../store/visibility.ts";
 import { restoreLabels, voidLabels } from "../warnings/piece-labels.ts";
 import { restoreToStock } from "./corrections.ts";
+import { putLot } from "./lot-writer.ts";
 import { movePieces, takePositions } from "./pieces.ts";
 import { unitePositions } from "./positions.ts";
 import { addQuantities, removeFromLot, requirePositiveQuantity, stockReason, ZERO } from "./stock.ts";
@@ -65,7 +66,7 @@ export function reverseWriteOff(ctx: Context, lot: Id<"lot">, { quantity, positi
     "lost",
   );
   const restored = ctx.require(lots, id);
-  if (lost.wasQuarantined) ctx.put(lots, id, { ...restored, status: "QUARANTINED" });
+  if (lost.wasQuarantined) putLot(ctx, id, { ...restored, status: "QUARANTINED" });
   if (restored.batch && taken) restoreLabels(ctx, restored.batch, taken);
   return id;
 }

@@ -29,6 +29,7 @@ import {
 import { named } from "../../store/visibility.ts";
 import { openObject, requireVerified } from "../identity/guards.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
+import { putLot } from "../lot-lifecycle/lot-writer.ts";
 import { movePieces, takePositions } from "../lot-lifecycle/pieces.ts";
 import {
   addQuantities,
@@ -166,7 +167,7 @@ export function reduceDelivery(
 
   // The delivered lot holds the goods only for the split, which gives the new lot its history.
   const lot = ctx.require(lots, id);
-  ctx.put(lots, id, {
+  putLot(ctx, id, {
     ...lot,
     left: quantity,
     moved: Quantity.of(lot.moved - quantity),
@@ -176,7 +177,7 @@ export function reduceDelivery(
   });
   openObject(ctx, company);
   const into = splitOff(ctx, id, { quantity });
-  ctx.put(lots, id, lot);
+  putLot(ctx, id, lot);
   showLotOnLabels(ctx, into, company);
 
   const { note, ...delivery } = ctx.require(outsideDeliveries, { company, index });

@@ -18,6 +18,7 @@ import { forwardLinks, linkCounts } from "../../../records/recalls.ts";
 import { units } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
 import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";
+import { changeUnit } from "../../unit-lifecycle/digital-thread.ts";
 
 const partyFields = { version: versionId, owner: acct, maker: acct } as const;
 const PARTIES = named("owner", "maker");
@@ -68,7 +69,7 @@ function flagUnits(ctx: Context, job: Id<"job">): void {
     const link = ctx.get(forwardLinks, { from: { kind: "job", id: job }, index });
     if (link?.kind !== "unit") continue;
     const unit = ctx.require(units, link.id);
-    if (unit.batch === undefined) ctx.put(units, link.id, { ...unit, hasDeviation: true });
+    if (unit.batch === undefined) changeUnit(ctx, link.id, { hasDeviation: true });
   }
 }
 

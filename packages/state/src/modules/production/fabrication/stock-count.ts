@@ -37,6 +37,7 @@ import {
   inheritIncomingFailure,
   lotRestored,
 } from "../../lot-lifecycle/corrections.ts";
+import { putLot } from "../../lot-lifecycle/lot-writer.ts";
 import {
   addLot,
   newProvenance,
@@ -181,7 +182,7 @@ export const countLot = operation({
     const found = Quantity.of(quantity - recorded - restored);
     if (found === 0) return;
     const into = addFoundLot(ctx, lot, found, terms);
-    ctx.put(lots, into, { ...ctx.require(lots, into), findings: lot.findings, wasOutside: lot.wasOutside });
+    putLot(ctx, into, { ...ctx.require(lots, into), findings: lot.findings, wasOutside: lot.wasOutside });
     inheritDeviation(ctx, id, into);
     ctx.put(foundStock, into, { finder: lot.owner, counted: id });
     recordSurplus(ctx, id, into);

@@ -52,6 +52,7 @@ import {
 } from "../../certification/programmes.ts";
 import { closeObject, requireRole } from "../../identity/guards.ts";
 import { isDevaluedBy } from "../../lot-lifecycle/corrections.ts";
+import { putLot } from "../../lot-lifecycle/lot-writer.ts";
 import { movePieces, requireFewRanges } from "../../lot-lifecycle/pieces.ts";
 import { unitePositions } from "../../lot-lifecycle/positions.ts";
 import { recycledBpsOf } from "../../lot-lifecycle/shares.ts";
@@ -208,7 +209,7 @@ export const withdraw = operation({
     check(age <= ctx.parameter("lotWithdrawal"), "DEADLINE_PASSED");
     const { programme, registered: quantity } = lot;
     if (programme !== undefined) returnCapacity(ctx, programme, quantity);
-    ctx.put(lots, id, { ...lot, status: "WITHDRAWN" });
+    putLot(ctx, id, { ...lot, status: "WITHDRAWN" });
     closeObject(ctx, lot.owner);
     ctx.emit(lotWithdrawn, { lot: id, programme, quantity });
   },
@@ -384,7 +385,7 @@ const block = operation({
       ctx.emit(lotRescinded, { lot: id, by: ctx.acting, owner: lot.owner });
     }
     const status = lot.status === "OPEN" || lot.status === "OFFERED" ? "BLOCKED" : lot.status;
-    ctx.put(lots, id, { ...lot, offer: undefined, isBlocked: true, status });
+    putLot(ctx, id, { ...lot, offer: undefined, isBlocked: true, status });
     ctx.emit(lotBlocked, { lot: id, by: ctx.acting, reason });
     ctx.put(lotBlocks, id, openRecall(ctx, { kind: "lot", id }, { ...BLOCK_NOTICE, notice: reason }));
   },
@@ -406,7 +407,7 @@ const unblock = operation({
     const programme = programmeOf(ctx, lot);
     if (requireOverseer(ctx, programme) === "certifier") requireGoodStanding(ctx, programme.standard);
     check(lot.isBlocked, "WRONG_STATUS", { reason: "the lot is not blocked" });
-    ctx.put(lots, id, { ...lot, isBlocked: false, status: lot.status === "BLOCKED" ? "OPEN" : lot.status });
+    putLot(ctx, id, { ...lot, isBlocked: false, status: lot.status === "BLOCKED" ? "OPEN" : lot.status });
     ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });
     endRecall(ctx, ctx.require(lotBlocks, id), ctx.acting);
     ctx.remove(lotBlocks, id);
@@ -453,7 +454,7 @@ const offer = operation({
     check(!isSameId(lot.batch, id), "WRONG_STATUS", { reason: "split the goods off the batch's first lot" });
     checkTransferOffer(ctx, to, price, until);
     ctx.setTimer(offerExpires, until, { lot: id });
-    ctx.put(lots, id, { ...lot, offer: { to, price, until }, status: "OFFERED" });
+    putLot(ctx, id, { ...lot, offer: { to, price, until }, status: "OFFERED" });
     ctx.emit(lotOffered, { lot: id, owner: lot.owner, to, quantity: lot.left, price, until });
   },
 });
@@ -501,7 +502,7 @@ const rescind = operation({
     requireActing(ctx, owner, terms?.to);
     if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
     ctx.cancelTimer(offerExpires, terms.until, { lot: id });
-    ctx.put(lots, id, { ...lot, offer: undefined, status: "OPEN" });
+    putLot(ctx, id, { ...lot, offer: undefined, status: "OPEN" });
     ctx.emit(lotRescinded, { lot: id, by: ctx.acting, owner });
   },
 });
