@@ -96,7 +96,7 @@ export function unitOf({ id }: Account): Unit {
     compromisedSeal: undefined,
     unsealedSlots: [],
     batch: undefined,
-    ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
+    ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, partProblems: [] },
     ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined },
     offer: undefined,
     head: ZERO_DIGEST,

@@ -422,13 +422,11 @@ test("Q-4 a passport shows the certificates of its design version, and a node ca
     ...fixture.certificateOp(fixture.register(1)),
     subject: { kind: "version", id: fixture.unit(unit).version },
   } as const;
-  const issue = (verdict: "PASS" | "FAIL") =>
-    idIn(fixture.mustSend("Cert", { ...op, verdict }), "certificate.issued", "cert", "certificate");
-  const [passed, revoked, failed] = [issue("PASS"), issue("PASS"), issue("FAIL")];
+  const issue = () => idIn(fixture.mustSend("Cert", op), "certificate.issued", "cert", "certificate");
+  const [passed, revoked] = [issue(), issue()];
   fixture.mustSend("Std", { kind: "certificate.revoke", certificate: revoked, reason: REASON });
   const shown = (await productOf(unit)).certificates.filter((it) => it.record.subject.kind === "version");
   expect(shown).toMatchObject([
-    { id: failed },
     { id: passed, status: "VALID" },
     { id: revoked, status: "REVOKED" },
   ]);

@@ -80,7 +80,13 @@ test("OP-5 the passports of a piece and its assembly show an unconfirmed return,
   world.mustSend("Mia", { kind: "lot.release", lot: idIn(back, "delivery.reduced", "lot", "into") });
   const unit = batch.convert(0);
   expect(await reasonsOf(batch, 0)).toEqual(["UNCONFIRMED_RETURN"]);
-  world.mustSend("Mia", { kind: "unit.install", unit, into: batch.convert(2), slot: "core" });
+  world.mustSend("Mia", {
+    kind: "unit.install",
+    unit,
+    into: batch.convert(2),
+    slot: "core",
+    acknowledged: 1,
+  });
   expect(await reasonsOf(batch, 2)).toEqual(["UNCONFIRMED_RETURN"]);
 });
 
@@ -139,10 +145,8 @@ test("PC-9 a label has the recalls of all lots that have held its piece, in any 
 
 test("PC-9 a lot's failed certificate shows on the labels of its pieces only", async () => {
   const batch = new TestBatch(world);
-  const certificate = world.issue(batch.split([1]), "FAIL");
-  const findingsOf = async (position: number) =>
-    (await readPassport(nodeOf(batch), { piece: batch.token(position) })).product?.unit.findings;
-  expect([await findingsOf(1), await findingsOf(2)]).toEqual([[certificate], []]);
+  world.issue(batch.split([1]), "FAIL");
+  expect([await reasonsOf(batch, 1), await reasonsOf(batch, 2)]).toEqual([["BATCH_FAILED"], []]);
 });
 
 test("PC-9 the timer completes the labels of a large lot", async () => {

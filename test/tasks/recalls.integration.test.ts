@@ -145,7 +145,6 @@ taskStories("recalls", {
     story.advance("1m");
     for (const line of ["production lot show PVDF --as mia", 'order show "Hose clamp" --as cy'])
       expect(await story.run(line), line).toContain("Failed inspection");
-    expect(await story.run('order show "Hose clamp" --as cy')).not.toContain("Failed certification");
   },
 
   async "quality staff trace a bought lot, quarantine the stock and recall what was made from it"(story) {
@@ -377,7 +376,7 @@ taskStories("recalls", {
     const issue = (verdict: string) =>
       story.json(`certification certificate create design "Wheel hub" --verdict ${verdict} --as certifier`);
     const issued = [await issue("fail"), await issue("pass")];
-    expect(await story.run("search Wheel")).toContain("Failed certification: DEV-1");
+    expect(await story.run("search Wheel")).toContain("Failed inspection");
     for (const { certificate } of issued)
       await story.run(`certification certificate revoke ${certificate} --reason Mistake --as certifier`);
     expect(await story.json('design show "Wheel hub"')).toMatchObject({

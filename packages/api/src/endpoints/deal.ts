@@ -49,8 +49,9 @@ export function dealOf(
   time: BusinessTime,
 ): Deal {
   const fields: Fields = { ...Object(record).terms, ...Object(record) };
-  // The community fund is only the formal issuer of a notice that the ledger opens.
-  if (kind === "rcll" && fields["as"] === "ledger") return { party: undefined, price: undefined };
+  // The community fund is only the formal issuer of a quality notice.
+  if (kind === "rcll" && fields["cause"] !== "recall" && fields["cause"] !== "block")
+    return { party: undefined, price: undefined };
   const party = PARTY_FIELDS.flatMap((role) => {
     const id = fields[role];
     return id instanceof Uint8Array ? [{ role, id: toId("acct", id) }] : [];

@@ -47,11 +47,12 @@ const warning = tuple({
     "recalled",
     "blocked",
     "unitsRecalled",
-    "certificateFailed",
     "certificateRevoked",
     "recallsPending",
     "inspectionFailed",
     "transportBreach",
+    "unconfirmedReturn",
+    "readingsPending",
     "failureResolved",
   ]),
   /** The id of the recall or the certificate, or else of the record itself. */

@@ -5,7 +5,7 @@
 import { type Id, idFromText, idToText, isRejection, type Nanos } from "@touchmark/core";
 import {
   assemblyFlags,
-  describeDecision,
+  describeReport,
   type Keyspace,
   type PublicSeal,
   type PublicUnit,
@@ -52,6 +52,7 @@ const REASONS = {
   LOT_BLOCKED: ["blocked material", "A certifier blocked a lot that supplied material."],
   BATCH_FAILED: ["quality warning", "The item, a part or a material failed an inspection or a test."],
   TRANSPORT_BREACH: ["quality warning", "The item, a part or a material was outside its transport limits."],
+  READINGS_PENDING: ["quality warning", "The logger of a reversed despatch can still report a breach."],
   NO_SEAL: ["unverified", "The unit has no seal, so nothing links an item to this record."],
   SEAL_NOT_BOUND: ["unverified", "The seal is not bound to a unit."],
   SEAL_NOT_ACTIVATED: ["unverified", "Nobody has confirmed yet that the seal is on this unit."],
@@ -62,7 +63,7 @@ const REASONS = {
   PIECE_LOST: ["unverified", "The piece was written off, so it should not be in use."],
   UNCONFIRMED_RETURN: [
     "unverified",
-    "Goods in its lot left the network, and only their sender states that they came back.",
+    "The item, a part or a material left the network, and only its sender states that it came back.",
   ],
   TEST_UNIT: ["unverified", "The unit was made as a test, so it should not be in use."],
   NOT_FOUND: ["unverified", "The ledger has no such record."],
@@ -74,7 +75,13 @@ const REASONS = {
 } as const satisfies Record<string, readonly [Exclude<AuthenticityResult, "genuine">, string]>;
 export type AuthenticityCode = keyof typeof REASONS;
 
-const CAUSE_CODES = { block: "LOT_BLOCKED", failure: "BATCH_FAILED", breach: "TRANSPORT_BREACH" } as const;
+const CAUSE_CODES = {
+  block: "LOT_BLOCKED",
+  failure: "BATCH_FAILED",
+  breach: "TRANSPORT_BREACH",
+  return: "UNCONFIRMED_RETURN",
+  readings: "READINGS_PENDING",
+} as const;
 
 export interface AuthenticityReason {
   readonly code: AuthenticityCode;
@@ -307,7 +314,7 @@ class AuthenticityCheck {
         return reasonOf(
           CAUSE_CODES[record.cause],
           idToText("rcll", id),
-          decision && describeDecision(record, decision),
+          record.cause === "block" ? undefined : describeReport(record, decision),
         );
       return reasonOf(isInPart ? "PART_RECALLED" : "RECALLED", idToText("rcll", id), record.reason);
     });
@@ -355,9 +362,8 @@ class AuthenticityCheck {
   }
 
   private async checkBatchItem(item: BatchItem | undefined): Promise<void> {
-    const { id, unit, lot, wasOutside } = item ?? this.stop("NOT_FOUND", this.subjectId);
+    const { id, unit, lot } = item ?? this.stop("NOT_FOUND", this.subjectId);
     if (unit.status === "SCRAPPED") this.add("PIECE_LOST", this.subjectId);
-    if (wasOutside) this.add("UNCONFIRMED_RETURN", this.subjectId);
     this.add("NO_SEAL", this.subjectId);
     await this.checkRecalls(id, unit, [
       { kind: "lot", id: lot },
@@ -375,7 +381,6 @@ class AuthenticityCheck {
     this.hasUnsealedParts = unit.partProblems.includes("NO_SEAL");
     for (const code of unit.partProblems)
       if (code !== "NO_SEAL" && code !== "INSPECTION_FAILED") this.add(code, name, "In an installed part");
-    if (unit.wasOutside) this.add("UNCONFIRMED_RETURN", name);
     if (unit.isTest) this.add("TEST_UNIT", name);
     if (compromisedSeal !== undefined) {
       const code = compromisedSeal.status === "SUSPECT" ? "SEAL_RETIRED_SUSPECT" : "SEAL_TAMPERED";

@@ -21,10 +21,6 @@ import { DELIVERY_PREFIX, pageUrl } from "./unit-label.ts";
 /** Far above the limit of one issuer (RC-18), so that a sender cannot hide a recall behind its own notices. */
 const RECALLS_SHOWN_MAX = 256;
 
-/** OP-5: for a lot with `wasOutside`. */
-export const UNCONFIRMED_RETURN =
-  "These goods were delivered outside the network before. Only their sender states that they are the same goods.";
-
 export function deliveryUrl(base: string, token: Digest): string {
   return pageUrl(base, DELIVERY_PREFIX + bytesToHex(token));
 }
@@ -49,7 +45,7 @@ async function readItem(source: PassportSource, item: DeliveryItem) {
     item.version && get(versionCertificates, item.version),
     titleOf(source, item),
   ]);
-  const warnings: string[] = lot?.wasOutside ? [UNCONFIRMED_RETURN] : [];
+  const warnings: string[] = [];
   const onPending = () =>
     void warnings.push("The ledger is still copying warnings to these goods. Check again shortly.");
   const recalls: OpenRecall[] = [];
@@ -60,7 +56,7 @@ async function readItem(source: PassportSource, item: DeliveryItem) {
     }
     recalls.push(recall);
   }
-  const ids = [lot, ofVersion].flatMap((it) => (it ? [...it.findings, ...it.certificates] : []));
+  const ids = [lot, ofVersion].flatMap((it) => it?.certificates ?? []);
   const certificates = await Promise.all(ids.map((id) => readCertificate(source, id)));
   return {
     ...item,

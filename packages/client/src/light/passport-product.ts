@@ -443,12 +443,7 @@ class ProductReader {
     const own = this.details
       ? this.eventsOf("unit.certified").map((it) => it.certificate)
       : ((await this.get(unitCertificates, unit)) ?? []);
-    // Failed certificates come before passed ones, so that the limit does not hide them.
-    const failed = [this.unit, ...records].flatMap((it) => it.findings);
-    const ids = this.limit(
-      "certificates",
-      distinct([...failed, ...own, ...records.flatMap((it) => it.certificates)]),
-    );
+    const ids = this.limit("certificates", distinct([...own, ...records.flatMap((it) => it.certificates)]));
     return [materials, await Promise.all(ids.map((id) => readCertificate(this.source, id)))] as const;
   }
 

@@ -31,8 +31,6 @@ export interface BatchItem {
   readonly batch: Batch;
   /** PC-9: the lot whose warnings the label shows. */
   readonly lot: Id<"lot">;
-  /** OP-5: that lot has an unconfirmed return. */
-  readonly wasOutside: boolean;
   /** The item in the form of a unit, so that one passport shows both. The ledger has no unit with this id. */
   readonly id: Id<"unit">;
   readonly unit: PublicUnit;
@@ -89,10 +87,10 @@ export async function proveBatchItem(
     "piece" in subject
       ? await provePiece(source, subject.piece, batch)
       : { serial: batch.number, lot: subject.batch, isVoid: batch.isReversed === true };
-  const { findings = [], bestBefore, wasOutside = false } = (await source.read(publicLots, lot)).value ?? {};
+  const { bestBefore } = (await source.read(publicLots, lot)).value ?? {};
   const { passport, version, maker, madeOn, verdict } = batch;
   const unit: PublicUnit = {
-    ...{ passport, version, maker, madeOn, serial, findings, bestBefore },
+    ...{ passport, version, maker, madeOn, serial, bestBefore },
     batch: batchOf(subject),
     partName: batch.partName,
     quality: verdict,
@@ -106,7 +104,7 @@ export async function proveBatchItem(
     partProblems: [],
     lastChallenge: undefined,
   };
-  return { subject, batch, lot, wasOutside, id, unit };
+  return { subject, batch, lot, id, unit };
 }
 
 /** Who vouches for the facts of a batch. */

@@ -30,7 +30,7 @@ function entryOf(items: readonly Item[]): UnitDetails {
       compromisedSeal: undefined,
       unsealedSlots: [],
       batch: undefined,
-      ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
+      ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, partProblems: [] },
       ...{
         flagHandle: undefined,
         counterHandle: undefined,

@@ -235,12 +235,12 @@ export const unitCertificates = keyspace(
 );
 
 const certificateIds = list(certificateId, 0, LISTED_CERTIFICATES_MAX);
-/** Q-4: lets a passport prove that it shows all of them. `findings` has those with the verdict FAIL. */
+/** Q-4: lets a passport prove that it shows all passes. A failure is a mark. */
 export const versionCertificates = keyspace(
   "versionCertificates",
   755,
   idSchema("vers"),
-  tuple({ certificates: certificateIds, findings: certificateIds }),
+  tuple({ certificates: certificateIds }),
   "label",
 );
 

@@ -245,8 +245,6 @@ const lot = tuple({
   parents: list(lotId, 0, PARENTS_MAX),
   /** Certificates with the verdict PASS. Sorted by id after a merge. */
   certificates: list(certificateId, 0, CERTIFICATES_MAX),
-  /** Certificates with the verdict FAIL. Merging never drops them. */
-  findings: list(certificateId, 0, CERTIFICATES_MAX),
   producedAt: Nanos.schema,
   bestBefore: optional(Nanos.schema),
   digest: digestSchema,
@@ -265,8 +263,6 @@ const lot = tuple({
   positions: portionFields.positions,
   /** CO-3: goods that never existed. Absent if zero. */
   reversed: trailing(Quantity.schema),
-  /** OP-5: some of the goods have been outside the network, and only their sender states that they came back. */
-  wasOutside: trailing(boolean),
 });
 export type Lot = ValueOf<typeof lot>;
 
@@ -282,12 +278,10 @@ const publicLot = tuple({
   class: className,
   unit: unitName,
   certificates: list(certificateId, 0, CERTIFICATES_MAX),
-  findings: list(certificateId, 0, CERTIFICATES_MAX),
   producedAt: Nanos.schema,
   bestBefore: optional(Nanos.schema),
   isBlocked: boolean,
   recycledBps: recyclingFields.recycledBps,
-  wasOutside: trailing(boolean),
 });
 export type PublicLot = ValueOf<typeof publicLot>;
 export const publicLots = keyspace("publicLots", 41, lotId, publicLot, "label");

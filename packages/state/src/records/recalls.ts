@@ -52,20 +52,21 @@ export type RecallSource = ValueOf<typeof recallSource>;
 
 export const recallReason = text(1, RECALL_REASON_BYTES_MAX);
 
-/** RC-15, RC-19: blocks, failed batches and transport breaches spread like recalls. */
-export const markCause = choice(["recall", "block", "failure", "breach"]);
+/** RC-15, RC-19: every lasting warning spreads like a recall. */
+export const markCause = choice(["recall", "block", "failure", "breach", "return", "readings"]);
 export type MarkCause = ValueOf<typeof markCause>;
 
-/** RC-19: the ledger issues these notices in its own name, and does not list them. */
-export function isQualityCause(cause: MarkCause): cause is "failure" | "breach" {
-  return cause === "failure" || cause === "breach";
+/** RC-19: these notices show only their author's role, and are not listed. */
+export function isQualityCause(cause: MarkCause): boolean {
+  return cause !== "recall" && cause !== "block";
 }
 
 /** RC-16: the notice. It names no lot, job, machine or unit, and no company but the issuer. */
 const recall = tuple({
+  /** RC-19: for a quality notice, the network's account. `qualitySources` has the author. */
   issuer: acct,
-  /** Whether the issuer made the source or certified it. RC-19: the ledger issues quality notices. */
-  as: choice(["producer", "certifier", "ledger"]),
+  /** The author's relation to the goods when it opened the notice. */
+  as: choice(["producer", "certifier", "laboratory", "owner", "sender", "carrier", "receiver"]),
   cause: markCause,
   /** The product, if the source belongs to one version of a listed design. */
   version: optional(versionId),
@@ -79,8 +80,6 @@ const recall = tuple({
   status: choice(["OPEN", "WITHDRAWN"]),
   /** RC-16: the issuer does not speak for the design, so only the pages of its own GTINs show the notice. */
   isByOtherMaker: trailing(boolean),
-  /** QU-5: the owner of the goods cannot resolve this failure. */
-  isByLaboratory: trailing(boolean),
 });
 export type Recall = ValueOf<typeof recall>;
 const noticeSpace = keyspace("recalls", 220, recallId, recall, {
@@ -129,7 +128,7 @@ const qualitySource = tuple({
 });
 export type QualitySource = ValueOf<typeof qualitySource>;
 
-/** RC-19: the goods that a failure or a breach marked first, and the participant that pays for its spreading. */
+/** RC-19: the goods that a quality notice marked first, and its author, which pays for the spreading. */
 export const qualitySources = keyspace("qualitySources", 719, recallId, qualitySource, "operator", "blinded");
 
 /** QU-2: the lot to which the owner's incoming failure moved this lot's goods. */
@@ -179,14 +178,22 @@ const DECISION_TEXTS: Readonly<Record<MarkDecision, string>> = {
   reworked: "reworked, and passed a new inspection",
 };
 
-export function describeDecision({ isByLaboratory }: Recall, decision: MarkDecision): string {
-  const author = isByLaboratory && isResolved(decision) ? "the laboratory or its standards body" : "an owner";
+export function describeDecision({ as }: Recall, decision: MarkDecision): string {
+  const author =
+    as === "laboratory" && isResolved(decision) ? "the laboratory or its standards body" : "an owner";
   return `Decision by ${author}: ${DECISION_TEXTS[decision]}`;
 }
 
-/** QU-6: the reason of a notice, and the decision about one of its marks. */
+/** RC-19, QU-6: the role of a quality notice's author, and the decision about one of its marks. */
+export function describeReport(notice: Recall, decision: MarkDecision | undefined): string {
+  const author = `Reported by ${notice.as === "owner" ? "an" : "a"} ${notice.as}`;
+  return decision === undefined ? author : `${author}. ${describeDecision(notice, decision)}`;
+}
+
 export function describeMark(notice: Recall, decision: MarkDecision | undefined): string {
-  return decision === undefined ? notice.reason : `${notice.reason}. ${describeDecision(notice, decision)}`;
+  return isQualityCause(notice.cause)
+    ? `${notice.reason}. ${describeReport(notice, decision)}`
+    : notice.reason;
 }
 
 const recallMark = tuple({

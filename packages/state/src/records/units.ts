@@ -25,7 +25,7 @@ import { versionId } from "./designs.ts";
 import { choice, countSchema, currencyCode } from "./fields.ts";
 import { acct } from "./identity.ts";
 import { entity, type Manifest } from "./manifest.ts";
-import { CERTIFICATES_MAX, priceSchema, recordedPartName } from "./materials.ts";
+import { priceSchema, recordedPartName } from "./materials.ts";
 import { orders } from "./orders.ts";
 
 export const unitId = idSchema("unit");
@@ -60,7 +60,6 @@ const unitFlag = choice(["none", "stolen", "lost"]);
 export const PART_PROBLEMS = [
   ...["SEAL_SUSPECT", "SEAL_RETIRED_SUSPECT", "SEAL_TAMPERED", "FLAGGED_STOLEN", "FLAGGED_LOST"],
   ...["SEAL_NOT_ACTIVATED", "SEAL_SUSPENDED", "SEAL_REMOVED", "NO_SEAL", "INSPECTION_FAILED"],
-  "UNCONFIRMED_RETURN",
 ] as const;
 export type PartProblem = (typeof PART_PROBLEMS)[number];
 const partProblems = list(choice(PART_PROBLEMS), 0, PART_PROBLEMS.length);
@@ -79,8 +78,6 @@ const publicFields = {
   quality: choice(["NONE", "PASS", "FAIL", "CONCESSION"]),
   /** F-15: whether the latest verdict is the inspector's statement, which the ledger could not check. */
   isVerdictStated: boolean,
-  /** Certificates with the verdict FAIL. `unitCertificates` has the others. */
-  findings: list(idSchema("cert"), 0, CERTIFICATES_MAX),
   bestBefore: optional(Nanos.schema),
   flag: unitFlag,
   /** U-24: the key of its assembly in `assemblyFlags`. */
@@ -98,8 +95,6 @@ const publicFields = {
 
 /** U-4: set from a rework until the unit passes or gets a concession. */
 const reworkField = { isReworked: trailing(boolean) } as const;
-/** OP-5: the unit was a piece of a lot with an unconfirmed return. */
-const outsideField = { wasOutside: trailing(boolean) } as const;
 /** DV-1: the job that made the unit has a deviation. For a former piece, its batch records that. */
 const deviationField = { hasDeviation: trailing(boolean) } as const;
 
@@ -108,7 +103,6 @@ const publicUnit = tuple({
   ...publicFields,
   ...reworkField,
   partName: recordedPartName,
-  ...outsideField,
   ...deviationField,
 });
 export type PublicUnit = ValueOf<typeof publicUnit>;
@@ -180,7 +174,6 @@ const unit = tuple({
   /** A-7: when this part was installed, if it had a warning then. */
   acknowledgedAt: trailing(Nanos.schema),
   partName: recordedPartName,
-  ...outsideField,
   ...deviationField,
 });
 export type Unit = ValueOf<typeof unit>;

@@ -52,12 +52,12 @@ function* balanceFaults(lot: Lot): Iterable<Violation> {
 }
 
 function* statusFaults(lot: Lot): Iterable<Violation> {
-  const { status, left, registered, reserved, offer, parents, transferred, findings } = lot;
+  const { status, left, registered, reserved, offer, parents, transferred } = lot;
   if ((status === "EXHAUSTED") !== (left === 0)) yield `is ${status} with ${left} left`;
   if ((status === "OFFERED") !== (offer !== undefined)) yield `status ${status} does not match its offer`;
   if (reserved > 0 && !["OPEN", "BLOCKED", "QUARANTINED"].includes(status))
     yield `is ${status} but has reservations`;
-  const isUnused = left === registered && parents.length === 0 && !transferred && findings.length === 0;
+  const isUnused = left === registered && parents.length === 0 && !transferred;
   if (status === "WITHDRAWN" && !isUnused) yield "is withdrawn but was already used";
   const keepsStatus = ["EXHAUSTED", "QUARANTINED", "IN_TRANSIT"].includes(status);
   if ((status === "BLOCKED") !== (lot.isBlocked && !keepsStatus))
@@ -72,8 +72,6 @@ function* referenceFaults(reader: Reader, key: Id<"lot">, lot: Lot): Iterable<Vi
   for (const id of lot.parents) if (view.get(lots, id) === undefined) yield "parent does not exist";
   for (const id of lot.certificates)
     if (view.get(certificates, id)?.verdict !== "PASS") yield "lists a certificate whose verdict is not PASS";
-  for (const id of lot.findings)
-    if (view.get(certificates, id)?.verdict !== "FAIL") yield "lists a finding whose verdict is not FAIL";
   if (lot.programme === undefined) return;
   const programme = view.get(programmes, lot.programme);
   if (programme === undefined) yield "programme does not exist";

@@ -161,6 +161,13 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
     ...pieceCases((it, portion) => it.amendOp(it.make(), [portion])),
   },
   "batch.inspect": {
+    RECALL_LIMIT: (it) => {
+      const batch = it.imported();
+      const sampleLot = it.pass(it.split(batch, 1), "Mia", "Otto");
+      const fail = it.sampleOp(batch, 2, { standard: it.standard, sampleLot });
+      it.mustSend("Otto", ...Array.from({ length: 64 }, () => fail));
+      it.sendAtOnce("Otto", fail);
+    },
     NOT_APPOINTED: (it) => {
       const batch = it.imported();
       it.accredit("Moe", "lab");

@@ -1,4 +1,5 @@
 import { DAY, HOUR, type Id, must, SECOND, toId } from "@touchmark/core";
+import { lotProducers, PRODUCERS_MAX } from "../../src/records/materials.ts";
 import { balances, currencies } from "../../src/records/payments.ts";
 import { CertificationWorld, plantRole, quantity, REASON } from "../modules/certification/world.ts";
 import { mergeOp, splitOp } from "../modules/materials/helpers.ts";
@@ -66,9 +67,12 @@ function reserved(world: CertificationWorld): Id<"lot"> {
   return lot;
 }
 
-function lotWithFindings(world: CertificationWorld): Id<"lot"> {
-  const lot = world.register(10);
-  for (let i = 0; i < 9; i++) world.issue(lot, "FAIL");
+function lotOfManyProducers(world: CertificationWorld): Id<"lot"> {
+  const lot = world.register(1);
+  const producers = Array.from({ length: PRODUCERS_MAX }, (_, at) =>
+    toId("acct", new Uint8Array(20).fill(at)),
+  );
+  world.ledger.plant(lotProducers, lot, producers);
   return lot;
 }
 
@@ -119,7 +123,7 @@ const LOTS = casesOf(setup, {
     WRONG_STATUS: (it) => it.code("Sue", mergeOp(it.register(1), offered(it))),
     LOT_RESERVED: (it) => it.code("Sue", mergeOp(it.register(1), reserved(it))),
     LOTS_MISMATCH: (it) => it.code("Sue", mergeOp(it.register(1), it.register(1, { class: "PA11" }))),
-    LIST_FULL: (it) => it.code("Sue", mergeOp(lotWithFindings(it), lotWithFindings(it))),
+    LIST_FULL: (it) => it.code("Sue", mergeOp(lotOfManyProducers(it), it.register(1))),
     OVERFLOW: (it) => it.code("Sue", mergeOp(it.register(QUANTITY_MAX), it.register(1))),
   },
   "lot.lose": {

@@ -152,6 +152,12 @@ export const PURCHASING: readonly Case[] = casesOf((options) => new PurchasingFi
     READING_UNSIGNED: (it) => it.send("Cy", it.breachOp(it.despatched(1, LOGGED), 9_000, "Cy")),
     NOT_A_BREACH: (it) => it.send("Cy", it.breachOp(it.despatched(1, LOGGED), 8_000)),
   },
+  "shipment.readingsEnd": {
+    ok: (it) => {
+      it.send("Mia", { kind: "shipment.takeBack", shipment: it.despatched(1, LOGGED), reason: "Mistake" });
+      it.ledger.wait(4n * DAY);
+    },
+  },
   "shipment.allowReversal": {
     ok: (it) => it.send("Cy", { kind: "shipment.allowReversal", shipment: it.despatched(1) }),
   },

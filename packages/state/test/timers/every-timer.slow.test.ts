@@ -27,7 +27,7 @@ const NEVER_MOVED = [
   ],
   ...["offer.ends", "lot.offerExpires", "unit.offerExpires", "design.offerExpires", "contract.offerExpires"],
   ...["order.acceptanceEnds", "rfq.biddingEnds", "contract.periodEnds"],
-  ...["validator.joiningEnds", "evidence.depositEnds", "recall.spread"],
+  ...["validator.joiningEnds", "evidence.depositEnds", "recall.spread", "shipment.readingsEnd"],
 ];
 
 const GAP = 4n * DAY;

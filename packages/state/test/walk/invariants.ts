@@ -343,6 +343,8 @@ function timerViolations(store: DecodedStore, { timerSpace }: Registry): readonl
     const { kind, ...fields } = timer;
     // Never cancelled. The identity invariants check that each device has one.
     if (kind === "delegation.devicesExpire") continue;
+    // A vote that withdraws the notice leaves its timer.
+    if (kind === "shipment.readingsEnd") continue;
     const ids = Object.values(fields).filter((it) => it instanceof Uint8Array);
     // This timer is not cancelled when a validator finishes joining or is dropped.
     if (kind === JOINING_ENDS) for (const id of ids) joining.add(bytesToHex(id));

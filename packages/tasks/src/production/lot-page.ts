@@ -132,7 +132,7 @@ export const showLot = read({
       ),
       certificates: out
         .list(
-          ({ lot }) => [...lot.certificates, ...lot.findings],
+          ({ lot }) => lot.certificates,
           (item) => item.reference("Certificates", "cert", (it) => it),
         )
         .only("text", "json"),

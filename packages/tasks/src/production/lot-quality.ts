@@ -53,7 +53,9 @@ async function unresolvedFailures(client: Reader, id: Id<"lot">) {
 
 async function reworkedFailures(client: Reader, lot: Id<"lot">): Promise<readonly Id<"rcll">[]> {
   const failures = await unresolvedFailures(client, lot);
-  return failures.filter((it) => it.decision === "rework" && !it.record.isByLaboratory).map((it) => it.id);
+  return failures
+    .filter((it) => it.decision === "rework" && it.record.as !== "laboratory")
+    .map((it) => it.id);
 }
 
 /** The covered lots that have such failures, or all of them if none has. */
@@ -210,7 +212,7 @@ export const decideLot = task({
         message: "Recorded the decision. The goods stay in quarantine until you return them.",
         next: [suggest("shipment.return")],
       };
-    if ((await unresolvedFailures(client, lot)).some((it) => it.record.isByLaboratory))
+    if ((await unresolvedFailures(client, lot)).some((it) => it.record.as === "laboratory"))
       return {
         ...recorded,
         message:
@@ -230,7 +232,7 @@ export const decideLot = task({
 /** The failures whose decisions wait for a laboratory. */
 async function requestsOn(client: Reader, lot: Id<"lot">) {
   return (await unresolvedFailures(client, lot)).flatMap(({ id, record, decision }) =>
-    record.isByLaboratory && (decision === "useAsIs" || decision === "rework") ? [id] : [],
+    record.as === "laboratory" && (decision === "useAsIs" || decision === "rework") ? [id] : [],
   );
 }
 

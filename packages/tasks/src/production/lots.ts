@@ -570,7 +570,6 @@ export const cancelLot = task({
           isMe(it.owner) &&
           it.batch === undefined &&
           isUnused(it) &&
-          it.findings.length === 0 &&
           now - it.registeredAt <= (await client.parameter("lotWithdrawal")) &&
           !(await client.get(recallCounts, { kind: "lot", id }))?.open,
       })

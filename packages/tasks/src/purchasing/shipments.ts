@@ -12,7 +12,6 @@ import {
   tuple,
 } from "@touchmark/core";
 import {
-  acceptsReadings,
   addedAmount,
   isDespatchReversible,
   isGoingBack,
@@ -20,8 +19,8 @@ import {
   loggerReadingFields,
   purchaseOrders,
   type ReceiptDifference,
+  readingSubmitters,
   type Shipment,
-  shipmentParties,
   shipments,
   takeBackTime,
 } from "@touchmark/state";
@@ -51,12 +50,12 @@ import { parseSscc, ssccIn } from "./sscc.ts";
 
 function shipmentField(
   where: (shipment: Shipment, viewer: Viewer) => boolean,
-  isOpen: typeof acceptsReadings = isUnderway,
+  isOpen: typeof isUnderway = isUnderway,
 ) {
   return field
     .record(shipments, {
       hint: "The shipment's reference or id, or the SSCC of one of its pallets",
-      where: (it, viewer) => isOpen(it, viewer.now) && where(it, viewer),
+      where: (it, viewer) => isOpen(it) && where(it, viewer),
       find: (text, { client }, fits) =>
         isSscc(ssccIn(text) ?? "")
           ? findShipmentByScan(client, text)
@@ -142,8 +141,9 @@ export const reportBreach = task({
   examples: ["DN-2 reading.json --as mia"],
   input: {
     shipment: shipmentField(
-      (it, { isMe }) => it.logger !== undefined && it.breach === undefined && shipmentParties(it).some(isMe),
-      acceptsReadings,
+      (it, { isMe, now }) =>
+        it.logger !== undefined && it.breach === undefined && readingSubmitters(it, now).some(isMe),
+      () => true,
     ),
     reading: field.textFile("Reading", "The JSON file from the logger", parseReading).positional(),
   },

@@ -8,7 +8,7 @@ import {
 } from "@touchmark/api";
 import { shortId } from "@touchmark/client/text";
 import { type Id, idToText } from "@touchmark/core";
-import { type Recall, recallFunds, recalls, units } from "@touchmark/state";
+import { describeMark, isQualityCause, type Recall, recallFunds, recalls, units } from "@touchmark/state";
 import { withItemNames } from "../production/lot-items.ts";
 import { entityList, statusesOf } from "../reads/entity-list.ts";
 import type { Badge, Badges } from "../reads/output.ts";
@@ -38,6 +38,8 @@ const TITLES = {
   block: "Blocked material",
   failure: "Failed inspection",
   breach: "Transport breach",
+  return: "Unconfirmed return",
+  readings: "Readings pending",
 } as const;
 
 export const RECALLED_LOT_COLUMNS = tableColumns<TracedLot & { readonly item: string }>((out) => ({
@@ -167,7 +169,7 @@ export const showRecall = read({
     ),
   output: (out) => ({
     ...out.record(recalls, (it) => it),
-    reason: out.text("Reason", (it) => it.record.reason),
+    reason: out.text("Reason", (it) => describeMark(it.record, undefined)),
     status: out.status(
       STATUSES,
       (it) => it.record.status,
@@ -178,7 +180,7 @@ export const showRecall = read({
       .only("text"),
     source: out.text("Recalls", (it) => it.source),
     issuer: out
-      .participant("Issuer", ({ record }) => (record.as === "ledger" ? undefined : record.issuer))
+      .participant("Issuer", ({ record }) => (isQualityCause(record.cause) ? undefined : record.issuer))
       .note((it) => it.record.as),
     openedAt: out.time("Opened", (it) => it.record.openedAt),
     refund: out.moneyIn((it) => it.fund?.currency ?? "")("Refund per unit", (it) => it.fund?.perUnit),
@@ -228,7 +230,7 @@ export const recallList = entityList(recalls, {
   columns: (out) => ({
     reason: out.text("Reason", (it) => it.record.reason),
     issuer: out
-      .participant("Issuer", ({ record }) => (record.as === "ledger" ? undefined : record.issuer))
+      .participant("Issuer", ({ record }) => (isQualityCause(record.cause) ? undefined : record.issuer))
       .wide(),
     opened: out.time("Opened", (it) => it.record.openedAt).wide(),
     status: out.status(

@@ -1,10 +1,9 @@
 /** What every page and command shows beside a design, lot or unit that is recalled or has lost a certificate. */
 import { listWarnings, WARNING_RECORDS_MAX, type Warning } from "@touchmark/api";
 import { type Api, withinRateLimit } from "@touchmark/client";
-import { UNCONFIRMED_RETURN } from "@touchmark/client/light";
 import { shortId } from "@touchmark/client/text";
 import { idFromText, idToText, isRejection } from "@touchmark/core";
-import { type Order, publicLots, publicUnits, recallCounts } from "@touchmark/state";
+import { type Order, recallCounts } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 
 export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
@@ -14,7 +13,8 @@ export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   failureResolved: "Failure resolved",
   transportBreach: "Transport breach",
   unitsRecalled: "Some units recalled",
-  certificateFailed: "Failed certification",
+  unconfirmedReturn: "Unconfirmed return",
+  readingsPending: "Readings pending",
   certificateRevoked: "Certificate revoked",
   recallsPending: "Recalls pending",
 };
@@ -56,6 +56,8 @@ const MARK_KINDS: readonly Warning["kind"][] = [
   "inspectionFailed",
   "failureResolved",
   "transportBreach",
+  "unconfirmedReturn",
+  "readingsPending",
   "recallsPending",
 ];
 
@@ -71,23 +73,10 @@ export async function checkedWarningLines(
     return isRejection(id) ? [] : [{ kind: "lot", id } as const];
   });
   const unreported = subjects.filter((it) => !reported.has(idToText("lot", it.id)));
-  const records = await client.getMany(
-    publicLots,
-    subjects.map((it) => it.id),
-  );
-  const unitIds = ids.flatMap((text) => {
-    const id = idFromText("unit", text);
-    return isRejection(id) ? [] : [id];
-  });
-  const units = await client.getMany(publicUnits, unitIds);
-  const hasReturn =
-    [...records, ...units].some((it) => it?.wasOutside) ||
-    units.some((it) => it?.partProblems.includes("UNCONFIRMED_RETURN"));
   const counts = await client.getMany(recallCounts, unreported);
   const hidden = unreported.filter((_, at) => (counts[at]?.open ?? 0) > 0 || counts[at]?.isPending);
   return [
     ...warningsOf(warnings, ids).map(describeWarning),
-    ...(hasReturn ? [UNCONFIRMED_RETURN] : []),
     ...hidden.map(
       (it) => `The ledger has a warning for ${shortId("lot", it.id)}, but the node reports no reason.`,
     ),

@@ -59,7 +59,7 @@ function headingOf(items: readonly ProvenDeliveryItem[]): string {
     return "This delivery has recalled goods";
   const hasWarning = (it: ProvenDeliveryItem) =>
     it.recalls.length + it.warnings.length + it.returned + it.offered > 0 ||
-    it.certificates.some(({ record, status }) => record.verdict === "FAIL" || status === "REVOKED");
+    it.certificates.some(({ status }) => status === "REVOKED");
   return items.some(hasWarning) ? "This delivery has warnings" : "No recall has reached this delivery";
 }
 

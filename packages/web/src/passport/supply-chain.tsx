@@ -32,7 +32,7 @@ export function SupplyChain({ product }: { readonly product: Product }) {
 }
 
 function Lot({ id, record, suppliers }: PassportMaterial) {
-  const { producedAt, isBlocked, findings, recycledBps } = record;
+  const { producedAt, isBlocked, recycledBps } = record;
   return (
     <li>
       <div class="row">
@@ -41,7 +41,6 @@ function Lot({ id, record, suppliers }: PassportMaterial) {
           Lot <code>{shortId("lot", id)}</code>
         </span>
         {isBlocked && <Badge tone="danger">Blocked</Badge>}
-        {findings.length > 0 && <Badge tone="warning">Has a failed certificate</Badge>}
         {recycledBps !== undefined && <Badge tone="success">{recycledBps / 100}% recycled</Badge>}
       </div>
       <p class="muted">

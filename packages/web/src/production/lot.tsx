@@ -66,7 +66,7 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
     main: (
       <>
         <BoughtFrom page={page} />
-        <Certificates ids={[...lot.certificates, ...lot.findings]} />
+        <Certificates ids={lot.certificates} />
       </>
     ),
   };

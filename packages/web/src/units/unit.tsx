@@ -50,7 +50,7 @@ export const describe: Describe<"unit"> = async (client, id, me) => {
             <HeldUnit {...(await readHeldUnit(client, { unit: { id, record }, me }))} />
           </Card>
         )}
-        <Certificates ids={[...passes, ...unit.findings]} />
+        <Certificates ids={passes} />
       </>
     ),
   };

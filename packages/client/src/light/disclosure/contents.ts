@@ -141,14 +141,13 @@ class ContentsReader {
     const value = await this.require(publicUnits, id);
     const authenticity = await this.checkUnit(id);
     const slots = (await this.get(sealSlots, id)) ?? [];
-    const lists = await this.get(versionCertificates, value.version);
-    const ofVersion = lists === undefined ? [] : [...lists.findings, ...lists.certificates];
+    const ofVersion = (await this.get(versionCertificates, value.version))?.certificates ?? [];
     const shown =
       value.passport === "open"
         ? await this.openPassport(id, ofVersion)
         : {
             certificates: await this.certificates(
-              [...value.findings, ...((await this.get(unitCertificates, id)) ?? []), ...ofVersion],
+              [...((await this.get(unitCertificates, id)) ?? []), ...ofVersion],
               [],
             ),
           };
@@ -249,7 +248,7 @@ class ContentsReader {
   }
 
   private certificates(own: readonly Id<"cert">[], lots: readonly DisclosedLot[]) {
-    const all = [...own, ...lots.flatMap(({ record }) => [...record.findings, ...record.certificates])];
+    const all = [...own, ...lots.flatMap(({ record }) => record.certificates)];
     const ids = new Map(all.map((it) => [bytesToKey(it), it]));
     return Promise.all([...ids.values()].map((it) => this.describeCertificate(it)));
   }

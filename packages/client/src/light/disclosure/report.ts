@@ -93,7 +93,6 @@ function lotRows(lot: PublicLot, supplier: string | undefined): readonly Optiona
     ["Produced", lot.producedAt],
     ["Best before", lot.bestBefore],
     ["Recycled content", lot.recycledBps === undefined ? undefined : `${lot.recycledBps / 100}%`],
-    ["Failed certificates", countOf(lot.findings)],
     ["Blocked", lot.isBlocked ? "Yes" : undefined],
   ];
 }

@@ -34,7 +34,7 @@ function* failureEntries(ctx: InboxContext, { owner }: Lot, id: Id<"lot">): Iter
     .filter((it) => it.cause === "failure" && !isResolved(it.decision));
   const next = failures.find((it) => it.decision === undefined) ?? failures[0];
   if (next === undefined) return;
-  const action = next.decision === "rework" && !next.isByLaboratory ? "lot.inspect" : "lot.decide";
+  const action = next.decision === "rework" && next.as !== "laboratory" ? "lot.inspect" : "lot.decide";
   const decided = next.decision === undefined ? "" : ` ${describeDecision(next, next.decision)}.`;
   yield entry(action, undefined, `The lot stays in quarantine.${decided}`);
 }

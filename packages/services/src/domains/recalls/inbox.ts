@@ -27,7 +27,14 @@ const WARNED = entry(
   undefined,
   "Passports show the warning, and a buyer must acknowledge it.",
 );
-const ENTRIES = { recall: RECALLED, block: BLOCKED, failure: WARNED, breach: WARNED } as const;
+const ENTRIES = {
+  recall: RECALLED,
+  block: BLOCKED,
+  failure: WARNED,
+  breach: WARNED,
+  return: WARNED,
+  readings: WARNED,
+} as const;
 
 /** One entry for each recall. Each costs one row, however many records the recall has marked. */
 export async function recallEntries(

@@ -4,6 +4,7 @@ import { equalBytes, idToText } from "@touchmark/core";
 import {
   type EventOf,
   installedParts,
+  isQualityCause,
   lots,
   participants,
   recallFunds,
@@ -36,9 +37,9 @@ export const locationRows = eventRows(
 );
 
 export const RECALL_ROWS: readonly RowRule[] = [
-  rowRule("rcll", recalls, ({ reason, as }, { state, id }) => ({
+  rowRule("rcll", recalls, ({ reason, cause }, { state, id }) => ({
     name: reason,
-    listing: { isHidden: as === "ledger" },
+    listing: { isHidden: isQualityCause(cause) },
     held: { recallFund: state.get(recallFunds, id)?.hold },
   })),
   rowRule("lot", lots, (lot, { state, id }) => ({ details: lotMarkRows(state, id, lot) })),

@@ -32,6 +32,8 @@ const KINDS = {
   block: "blocked",
   failure: "inspectionFailed",
   breach: "transportBreach",
+  return: "unconfirmedReturn",
+  readings: "readingsPending",
 } as const;
 
 type Finding = Omit<Warning, "record">;
@@ -50,7 +52,7 @@ function recallFindings(state: StateView, subject: RecallSubject, unit?: Id<"uni
   const byIssuer = [
     ...Map.groupBy(
       notices,
-      (it) => `${bytesToHex(it.issuer)} ${it.cause} ${isResolved(it.decision)}`,
+      (it) => `${bytesToHex(it.issuer)} ${it.cause} ${it.as} ${isResolved(it.decision)}`,
     ).values(),
   ];
   // The issuers alternate, because the caller shortens the list.
@@ -79,26 +81,24 @@ function pendingFindings(state: StateView, subject: RecallSubject, source: strin
   ];
 }
 
-/** A failure counts until it is revoked, and a revoked pass until a later pass under the same standard. */
+/** A revoked pass counts until a later pass under the same standard. */
 function certificateFindings(state: StateView, ids: readonly Id<"cert">[]): readonly Finding[] {
   const all = ids.map((id) => ({ id, ...must(state.get(certificates, id), "a listed certificate") }));
-  const passes = all.filter((it) => it.verdict === "PASS" && it.revokedBy === undefined);
+  const passes = all.filter((it) => it.revokedBy === undefined);
   const isReplaced = ({ standard, issuedAt }: Certificate) =>
     passes.some((it) => equalBytes(it.standard, standard) && it.issuedAt >= issuedAt);
   return all
-    .filter((it) =>
-      it.revokedBy === undefined ? it.verdict === "FAIL" : it.verdict === "PASS" && !isReplaced(it),
-    )
-    .map(({ id, verdict, standard }) => ({
-      kind: verdict === "FAIL" ? "certificateFailed" : "certificateRevoked",
+    .filter((it) => it.revokedBy !== undefined && !isReplaced(it))
+    .map(({ id, standard }) => ({
+      kind: "certificateRevoked",
       source: idToText("cert", id),
       detail: must(state.get(standards, standard), "a certificate's standard").code,
     }));
 }
 
 function versionFindings(state: StateView, version: Id<"vers">): readonly Finding[] {
-  const { findings = [], certificates: passes = [] } = state.get(versionCertificates, version) ?? {};
-  return certificateFindings(state, [...findings, ...passes]);
+  const { certificates: passes = [] } = state.get(versionCertificates, version) ?? {};
+  return certificateFindings(state, passes);
 }
 
 function inspectionFindings(state: StateView, unit: PublicUnit, source: string): readonly Finding[] {
@@ -121,11 +121,11 @@ function findingsOf(state: StateView, text: string): readonly Finding[] {
       ...recallFindings(state, { kind: "product", id: version }),
     ];
   if (!isRejection(lot)) {
-    const { findings = [], certificates: passes = [] } = state.get(publicLots, lot) ?? {};
+    const { certificates: passes = [] } = state.get(publicLots, lot) ?? {};
     return [
       ...pendingFindings(state, { kind: "lot", id: lot }, text),
       ...recallFindings(state, { kind: "lot", id: lot }),
-      ...certificateFindings(state, [...findings, ...passes]),
+      ...certificateFindings(state, passes),
     ];
   }
   if (isRejection(unit)) return [];
@@ -135,7 +135,7 @@ function findingsOf(state: StateView, text: string): readonly Finding[] {
     ...pendingFindings(state, { kind: "unit", id: unit }, text),
     ...subjectsOfUnit(unit, record).flatMap((it) => recallFindings(state, it, unit)),
     ...inspectionFindings(state, record, text),
-    ...certificateFindings(state, [...record.findings, ...(state.get(unitCertificates, unit) ?? [])]),
+    ...certificateFindings(state, state.get(unitCertificates, unit) ?? []),
     ...versionFindings(state, record.version),
   ];
 }

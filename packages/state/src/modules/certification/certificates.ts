@@ -32,7 +32,7 @@ import { readersOf } from "../../store/visibility.ts";
 import { recordCertification } from "../bills/strict-output.ts";
 import { isImpartial, requireAccredited, requireIndependent } from "../identity/guards.ts";
 import { putLot } from "../lot-lifecycle/lot-writer.ts";
-import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { certified } from "../unit-lifecycle/events.ts";
 import { requireServiceable, SERVICEABLE_CODES } from "../unit-lifecycle/usage.ts";
 import { MARK_EVENTS, markAdded, recallWithdrawn } from "../warnings/events.ts";
@@ -77,7 +77,7 @@ export const issue = operation({
   who: "An accredited certifier or laboratory that the subject's owner or producer has appointed",
   rights: { staff: ["quality"], session: "scoped", essential: false },
   description:
-    "Certify that a part, design, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn. The failure of a lot or unit marks everything that came from it. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
+    "Certify that a part, design, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn. The failure of a part, design, lot or unit marks everything that came from it. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
   codes: [
     "NOT_ACCREDITED",
     "NOT_APPOINTED",
@@ -95,6 +95,10 @@ export const issue = operation({
     for (const party of partiesOf(ctx, subject)) requireIndependent(ctx, issuer, party);
     if (subject.kind === "unit") requireNotBuyer(ctx, subject.id);
     requireConsent(ctx, subject, result);
+    if (subject.kind === "lot")
+      check(ctx.require(lots, subject.id).status !== "WITHDRAWN", "WRONG_STATUS", {
+        reason: "the lot is withdrawn",
+      });
     requireDistinct(values.map((it) => it.code));
     check(until === undefined || until > ctx.now, "DEADLINE_PASSED");
     if (encryptionKey !== undefined)
@@ -114,7 +118,9 @@ export const issue = operation({
       revokedBy: undefined,
       failure,
     });
-    attachCertificate(ctx, statement, certificate);
+    if (result === "PASS") attachPass(ctx, subject, certificate);
+    if (subject.kind === "unit")
+      emitUnitEvent(ctx, certified, { unit: subject.id, certificate, verdict: result });
     ctx.emit(certificateIssued, { certificate, subject, standard, issuer, verdict: result, digest, until });
   },
 });
@@ -148,9 +154,9 @@ function markFailure(
   subject: CertificateSubject,
   standard: Id<"stnd">,
 ): Id<"rcll"> | undefined {
-  if (subject.kind !== "lot" && subject.kind !== "unit") return undefined;
+  if (subject.kind === "kit" || subject.kind === "machine") return undefined;
   countOpening(ctx, ctx.acting);
-  return openQualityNotice(ctx, "failure", ctx.acting, [subject], { standard });
+  return openQualityNotice(ctx, "failure", "laboratory", [subject], { standard });
 }
 
 /** The buyer gains the bond if the unit cannot ship. It must not exclude a laboratory by naming it as an affiliate. */
@@ -207,31 +213,18 @@ function partiesOf(ctx: Context, subject: CertificateSubject): readonly Id<"acct
   }
 }
 
-/** Lists the certificate on its version, lot (inherited by splits and merges) or unit (checked before shipping). */
-function attachCertificate(
-  ctx: Context,
-  { subject, verdict: result }: Pick<Certificate, "subject" | "verdict">,
-  id: Id<"cert">,
-): void {
-  if (subject.kind === "unit") {
-    if (result === "PASS") requireServiceable(ctx, subject.id);
-    emitUnitEvent(ctx, certified, { unit: subject.id, certificate: id, verdict: result });
-    const existing = ctx.get(unitCertificates, subject.id) ?? [];
-    if (result === "PASS") ctx.put(unitCertificates, subject.id, withCertificate(ctx, existing, id));
-    else
-      changeUnit(ctx, subject.id, {
-        findings: withCertificate(ctx, ctx.require(units, subject.id).findings, id),
-      });
+/** Lists a pass on its version, lot (inherited by splits and merges) or unit (checked before shipping). */
+function attachPass(ctx: Context, { kind, id }: CertificateSubject, pass: Id<"cert">): void {
+  if (kind === "unit") {
+    requireServiceable(ctx, id);
+    ctx.put(unitCertificates, id, withCertificate(ctx, ctx.get(unitCertificates, id) ?? [], pass));
+  } else if (kind === "version") {
+    const earlier = ctx.get(versionCertificates, id)?.certificates ?? [];
+    ctx.put(versionCertificates, id, { certificates: withCertificate(ctx, earlier, pass) });
+  } else if (kind === "lot") {
+    const lot = ctx.require(lots, id);
+    putLot(ctx, id, { ...lot, certificates: withCertificate(ctx, lot.certificates, pass) });
   }
-  const list = result === "PASS" ? "certificates" : "findings";
-  if (subject.kind === "version") {
-    const lists = ctx.get(versionCertificates, subject.id) ?? { certificates: [], findings: [] };
-    ctx.put(versionCertificates, subject.id, { ...lists, [list]: withCertificate(ctx, lists[list], id) });
-  }
-  if (subject.kind !== "lot") return;
-  const lot = ctx.require(lots, subject.id);
-  check(lot.status !== "WITHDRAWN", "WRONG_STATUS", { reason: "the lot is withdrawn" });
-  putLot(ctx, subject.id, { ...lot, [list]: withCertificate(ctx, lot[list], id) });
 }
 
 /** Appends `id`. A full list first drops revoked certificates, so that they cannot block new ones. */

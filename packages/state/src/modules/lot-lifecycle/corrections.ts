@@ -143,8 +143,6 @@ export function isDevaluedBy(ctx: Context, source: Id<"lot">, merged: Id<"lot">)
   const resolvedOn = (id: Id<"lot">) => countsOf(ctx, { kind: "lot", id }).resolved ?? 0;
   return (
     after.certificates.length < before.certificates.length ||
-    after.findings.length > before.findings.length ||
-    after.wasOutside !== before.wasOutside ||
     // The merged lot has the earliest date. Repeated merges would defeat any tolerance.
     (after.bestBefore !== before.bestBefore && !isExpired(ctx, before)) ||
     (after.recycledBps ?? 0) < (before.recycledBps ?? 0) ||

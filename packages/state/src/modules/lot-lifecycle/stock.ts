@@ -109,7 +109,7 @@ function subtractQuantities(a: Quantity, b: Quantity): Quantity {
 export function newProvenance(ctx: Context) {
   const producers = [ctx.acting];
   const suppliers = ctx.get(namingConsents, ctx.acting) === true ? producers : [];
-  return { owner: ctx.acting, producers, suppliers, parents: [], certificates: [], findings: [] };
+  return { owner: ctx.acting, producers, suppliers, parents: [], certificates: [] };
 }
 
 export const ZERO = Quantity.of(0);

@@ -44,7 +44,7 @@ import {
   ZERO,
 } from "../lot-lifecycle/stock.ts";
 import { countsOf } from "../warnings/marks.ts";
-import { showLotOnLabels } from "../warnings/piece-labels.ts";
+import { openQualityNotice } from "../warnings/notices.ts";
 
 const noteFields = { sender: acct, reference: deliveryReference } as const;
 const goodsFields = { lot: lotId, ...portionFields } as const;
@@ -172,13 +172,12 @@ export function reduceDelivery(
     left: quantity,
     moved: Quantity.of(lot.moved - quantity),
     positions,
-    wasOutside: true,
     status: "QUARANTINED",
   });
   openObject(ctx, company);
   const into = splitOff(ctx, id, { quantity });
   putLot(ctx, id, lot);
-  showLotOnLabels(ctx, into, company);
+  openQualityNotice(ctx, "return", "owner", [{ kind: "lot", id: into }]);
 
   const { note, ...delivery } = ctx.require(outsideDeliveries, { company, index });
   const items = note.items.map((it) =>

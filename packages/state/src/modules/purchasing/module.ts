@@ -1,6 +1,7 @@
 import type { Module } from "../../engine/module.ts";
 import { issueCredit } from "./credits.ts";
 import { replaceDeliveryLink, sendDelivery, takeBackDelivery } from "./deliveries.ts";
+import { readingsEnd } from "./late-readings.ts";
 import { agree, cancel, close, confirm, create, propose } from "./orders.ts";
 import { recordPartners } from "./partners.ts";
 import { lowerOutsideReceipt, receive, receiveOutside } from "./receipts.ts";
@@ -31,6 +32,6 @@ export const purchasingModule = {
     "shipment.takeBack": takeBack,
     "shipment.receive": receive,
   },
-  timers: [],
+  timers: [readingsEnd],
   onReversal: lowerOutsideReceipt,
 } as const satisfies Module;

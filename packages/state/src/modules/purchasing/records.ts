@@ -29,6 +29,7 @@ import { gtinCheckDigit } from "../../records/gtins.ts";
 import { acct, publicKey } from "../../records/identity.ts";
 import { entity, type Manifest } from "../../records/manifest.ts";
 import { CORRECTION_REASON_BYTES_MAX, lotId, partnerReference } from "../../records/materials.ts";
+import { recallId } from "../../records/recalls.ts";
 import { unitId } from "../../records/units.ts";
 import { keyspace } from "../../store/keyspace.ts";
 import { canRead, isAmong, keyParties, recordParties } from "../../store/visibility.ts";
@@ -304,6 +305,8 @@ const shipment = tuple({
   /** CO-17: the receiver has allowed a reversal, or the sender has made one. */
   reversal: trailing(choice(["ALLOWED", "DONE"])),
   adjusts: trailing(adjustment),
+  /** CO-17: the notice that shows that the logger can still report a breach. */
+  pendingReadings: trailing(recallId),
 });
 export type Shipment = ValueOf<typeof shipment>;
 
@@ -329,9 +332,16 @@ export function isDespatchReversible({ handovers, reversal, until }: Shipment, n
   return handovers.length === 0 || reversal === "ALLOWED" || now > until;
 }
 
-/** CO-17: a reversal must not shorten the time in which the logger can be read. */
-export function acceptsReadings(record: Shipment, now: Nanos): boolean {
-  return record.endedAt === undefined || (record.reversal === "DONE" && now <= takeBackTime(record));
+/** SH-5: how long after a receipt or a reversal a reading can be submitted. */
+export const LATE_READING_PERIOD = Duration.of(3n * DAY);
+
+/** SH-5: who can submit a reading. Any party may hold the logger's key, and must not surprise a later buyer with it. */
+export function readingSubmitters(record: Shipment, now: Nanos): readonly Id<"acct">[] {
+  const { endedAt, status, receiver, pendingReadings } = record;
+  if (endedAt === undefined) return shipmentParties(record);
+  if (now >= endedAt + LATE_READING_PERIOD) return [];
+  if (status === "RECEIVED") return [receiver];
+  return pendingReadings === undefined ? [] : shipmentParties(record);
 }
 
 export function shipmentParties({ sender, receiver, handovers }: Shipment): readonly Id<"acct">[] {

@@ -17,7 +17,7 @@ import {
   type ValueOf,
   variant,
 } from "@touchmark/core";
-import { isSameId, requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
+import { includesId, isSameId, requireActing, requireDistinct, requireWithin } from "../../engine/checks.ts";
 import { type ChainHasher, type Context, chainDigest, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { acct, keys } from "../../records/identity.ts";
@@ -43,12 +43,11 @@ import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import { offerLapsed } from "../unit-lifecycle/events.ts";
 import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
 import { markAdded } from "../warnings/events.ts";
-import { openQualityNotice } from "../warnings/notices.ts";
 import { deliveryReduced, reduceDelivery } from "./deliveries.ts";
+import { markBreach, markPendingReadings } from "./late-readings.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
 import {
   type Adjustment,
-  acceptsReadings,
   isDespatchReversible,
   isSuspectShipment,
   itemIndex,
@@ -58,6 +57,7 @@ import {
   packingKeySchema,
   purchaseOrderId,
   purchaseOrders,
+  readingSubmitters,
   SHIPMENT_CARRIERS_MAX,
   SHIPMENT_ITEMS_MAX,
   type Shipment,
@@ -351,14 +351,14 @@ export const reportBreach = operation({
   name: "shipment.reportBreach",
   number: 3222,
   fields: { ...readingFields, signature: binary(SIGNATURE_BYTES) },
-  who: "The sender, the receiver or a carrier",
+  who: "The sender, the receiver or a carrier. After a receipt, only the receiver",
   rights: {
     staff: ["buyer", "production", "warehouse", "quality", "integration"],
     session: "daily",
     essential: true,
   },
   description:
-    "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The goods get a permanent warning, and the receiver decides whether to accept them.",
+    "Submit a reading that the shipment's logger signed in transit, and that is outside a limit. The goods get a permanent warning, and the receiver decides whether to accept them. This is possible until 3 days after a reversal, or after a receipt whose goods are still unused.",
   codes: ["READING_UNSIGNED", "NOT_A_BREACH"],
   events: [breached, markAdded],
   alwaysAllowed: true,
@@ -368,8 +368,7 @@ export const reportBreach = operation({
     const shipment = ctx.require(shipments, id);
     const { status, endedAt } = shipment;
     requireActing(ctx, ...shipmentParties(shipment));
-    // The parties can hold the logger's key. After the end, they could mark goods that they have sold.
-    check(acceptsReadings(shipment, ctx.now), "WRONG_STATUS", { status });
+    check(includesId(readingSubmitters(shipment, ctx.now), ctx.acting), "WRONG_STATUS", { status });
     check(shipment.breach === undefined, "WRONG_STATUS", { reason: "a breach is already on record" });
     const { key, limits } =
       shipment.logger ?? refuse("NOT_A_BREACH", { reason: "the shipment has no logger" });
@@ -384,20 +383,19 @@ export const reportBreach = operation({
     const breach = { measure, value, at };
     ctx.put(shipments, id, { ...shipment, breach, status: endedAt === undefined ? "QUARANTINED" : status });
     ctx.emit(breached, { ...eventOf(id, shipment), ...breach });
-    openQualityNotice(
-      ctx,
-      "breach",
-      shipment.sender,
-      shipment.items.map((it) => it.goods),
-    );
+    markBreach(ctx, shipment);
   },
 });
 
 /** OP-6: a refused offer of an outside delivery must not become usable stock. */
+function isOfferedDelivery(ctx: Context, id: Id<"lot">): boolean {
+  const { owner: company, parents } = ctx.require(lots, id);
+  return parents.some((lot) => ctx.get(deliveredLots, { company, lot }) !== undefined);
+}
+
 export function unlockGoods(ctx: Context, goods: ShipmentItem["goods"], isSuspect: boolean): void {
   if (goods.kind === "unit") changeUnit(ctx, goods.id, { isInTransit: undefined });
-  else
-    setLotStatus(ctx, goods.id, isSuspect || ctx.require(lots, goods.id).wasOutside ? "QUARANTINED" : "OPEN");
+  else setLotStatus(ctx, goods.id, isSuspect || isOfferedDelivery(ctx, goods.id) ? "QUARANTINED" : "OPEN");
 }
 
 export const takeBack = operation({
@@ -407,8 +405,8 @@ export const takeBack = operation({
   who: "The sender",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: true },
   description:
-    "End a shipment that was not received by its deadline, or 14 days later if its logger has reported no breach. The goods can be used again. After a breach, its lots are in quarantine. With `reason`, reverse a wrong despatch at once. After a handover, that needs the receiver's consent or the deadline.",
-  events: [takenBack],
+    "End a shipment that was not received by its deadline, or 14 days later if its logger has reported no breach. The goods can be used again. After a breach, its lots are in quarantine. With `reason`, reverse a wrong despatch at once. After a handover, that needs the receiver's consent or the deadline. If it has a logger, the goods then show for 3 days that readings are pending.",
+  events: [takenBack, markAdded],
   alwaysAllowed: true,
   objects,
   run(ctx, { shipment: id, reason }) {
@@ -435,6 +433,7 @@ export const takeBack = operation({
       endedAt: ctx.now,
       status: "TAKEN_BACK",
       reversal: reason ? "DONE" : undefined,
+      pendingReadings: markPendingReadings(ctx, shipment),
     });
     ctx.emit(takenBack, { ...eventOf(id, shipment), by: reason ? authorOf(ctx) : undefined, reason });
   },

@@ -1,17 +1,15 @@
 /** Opening and withdrawing recalls. See docs/spec/modules/recalls.md and ADR 137. */
 
 import { bytesToKey, digestSchema, type Id, list, optional } from "@touchmark/core";
-import { isSameId, requireActing, requireDistinct } from "../../engine/checks.ts";
+import { requireActing, requireDistinct } from "../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { certificateId } from "../../records/certification.ts";
 import { designVersions, isListed } from "../../records/designs.ts";
 import { jobs } from "../../records/fabrication.ts";
-import { batches } from "../../records/materials.ts";
 import {
   isQualityCause,
   issuedRecalls,
-  qualitySources,
   RECALL_UNITS_MAX,
   recallBacklog,
   recallFunds,
@@ -25,6 +23,7 @@ import {
   subjectsOfSource,
 } from "../../records/recalls.ts";
 import { SINGLETON_KEY } from "../../store/keyspace.ts";
+import { endBlock } from "../lot-lifecycle/blocks.ts";
 import { fundAccount } from "../payments/money.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
 import { unitRecalled } from "../unit-lifecycle/recall-events.ts";
@@ -84,14 +83,17 @@ const open = operation({
 
 export const WITHDRAWAL_EVENTS = [recallWithdrawn, ...MARK_EVENTS, fundReturned] as const;
 
+/** RC-7: withdraws an open notice of any cause. */
 export function withdrawRecall(ctx: Context, id: Id<"rcll">, by: Id<"acct"> | undefined): void {
   const { status, cause } = ctx.require(recalls, id);
-  if (status === "OPEN" && isQualityCause(cause)) return endRecall(ctx, id, by);
-  requireOpenRecall(ctx, id);
+  check(status === "OPEN", "WRONG_STATUS", { reason: "the recall is withdrawn" });
+  if (isQualityCause(cause)) return endRecall(ctx, id, by);
+  const source = ctx.require(recallSources, id);
+  if (cause === "block" && source.kind === "lot") return endBlock(ctx, source.id, by);
   returnFund(ctx, id);
   endRecall(ctx, id, by);
   // If the subjects have one product, the first names it. The timer clears any others (RC-30).
-  const product = productOf(ctx, subjectsOfSource(ctx.require(recallSources, id)).slice(0, 1));
+  const product = productOf(ctx, subjectsOfSource(source).slice(0, 1));
   if (product !== undefined) applyRecall(ctx, id, { kind: "product", id: product });
 }
 
@@ -108,6 +110,7 @@ const withdraw = operation({
   objects: (fields) => [fields.recall],
   run(ctx, { recall }) {
     requireActing(ctx, ctx.require(recalls, recall).issuer);
+    requireOpenRecall(ctx, recall);
     // Otherwise the issuer could take back refunds that it has promised.
     const until = ctx.get(recallFunds, recall)?.until;
     if (until !== undefined && ctx.now <= until) refuse("RECALL_FUNDED", { until });
@@ -125,12 +128,8 @@ export function withdrawAllRecalls(ctx: Context, issuer: Id<"acct">): void {
 
 /** RC-7: an issuer must not lose the warnings on its own goods by provoking a vote against itself. */
 function isWithdrawnInBulk(ctx: Context, id: Id<"rcll">): boolean {
-  const { status, cause } = ctx.require(recalls, id);
-  if (status !== "OPEN") return false;
-  if (cause !== "failure") return cause === "recall";
-  const { originator, subjects, inspected } = ctx.require(qualitySources, id);
-  if (inspected !== undefined) return false;
-  return !subjects.some((it) => it.kind === "lot" && isSameId(ctx.get(batches, it.id)?.maker, originator));
+  const { status, cause, as } = ctx.require(recalls, id);
+  return status === "OPEN" && !(isQualityCause(cause) && (as === "owner" || as === "producer"));
 }
 
 /** Takes one turn, and returns the steps left. */

@@ -70,7 +70,6 @@ export function problemsOf(ctx: Context, id: Id<"unit">, unit: Unit): readonly P
   ];
   if (flag !== "none") found.push(flag === "stolen" ? "FLAGGED_STOLEN" : "FLAGGED_LOST");
   if (unit.quality === "FAIL" || unit.isReworked) found.push("INSPECTION_FAILED");
-  if (unit.wasOutside) found.push("UNCONFIRMED_RETURN");
   if (compromisedSeal !== undefined)
     found.push(compromisedSeal.status === "SUSPECT" ? "SEAL_RETIRED_SUSPECT" : "SEAL_TAMPERED");
   if (unsealedSlots.length > 0) found.push("SEAL_REMOVED");

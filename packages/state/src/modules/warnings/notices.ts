@@ -146,27 +146,31 @@ function isOutsideInspection(
 const QUALITY_REASONS = {
   failure: "These goods, or their material, failed an inspection or a test",
   breach: "These goods, or their material, were outside their transport limits",
+  return:
+    "These goods, or their material, left the network, and only their sender states that they came back",
+  readings:
+    "A despatch of these goods, or of their material, was reversed, and its logger can still report a breach",
 } as const;
 
 /**
- * RC-19: emits `markAdded`. No limit refuses it, because a party could then prevent the warning by reaching that limit.
- * The notice names the network's account, because a customer must not learn who ships to its supplier.
+ * RC-19: the acting participant is the author. The notice shows only its role, because a customer must not learn who
+ * ships to its supplier. Emits `markAdded`. No limit refuses it, or a party could prevent the warning by reaching one.
  */
 export function openQualityNotice(
   ctx: Context,
   cause: keyof typeof QUALITY_REASONS,
-  originator: Id<"acct">,
+  as: Recall["as"],
   subjects: readonly RecallSubject[],
   finding: Pick<QualitySource, "standard" | "inspected"> = {},
 ): Id<"rcll"> {
+  const originator = ctx.acting;
   const recall = addNotice(ctx, originator, {
     issuer: fundAccount(ctx),
-    as: "ledger",
+    as,
     cause,
     version: undefined,
     reason: QUALITY_REASONS[cause],
     notice: undefined,
-    isByLaboratory: finding.standard && true,
   });
   ctx.put(qualitySources, recall, { originator, subjects, ...finding });
   spreadFrom(ctx, recall, subjects);

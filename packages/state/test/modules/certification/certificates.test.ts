@@ -19,7 +19,6 @@ test("Q-4 a certificate from a certifier or laboratory is stored with its lot", 
   const failed = world.issue(lot, "FAIL", "Cert2");
   const record = must(world.view.get(lots, lot), "a lot");
   expect(record.certificates).toEqual([byLab, byCertifier]);
-  expect(record.findings).toEqual([failed]);
   expect([byLab, byCertifier, failed].map((id) => statusOf(world, id))).toEqual(["VALID", "VALID", "VALID"]);
   world.expectInvariants();
 });
@@ -147,7 +146,7 @@ test("Q-4 the issuer or the standard's body can revoke a certificate once, even 
   expect([first, second].map((id) => statusOf(world, id))).toEqual(["REVOKED", "REVOKED"]);
 });
 
-test("Q-4 duplicate values are refused, and a lot holds at most 16 passes and 16 failures", () => {
+test("Q-4 duplicate values are refused, and a lot holds at most 16 passes", () => {
   const world = new CertificationWorld();
   const lot = world.register(100);
   const op = world.certificateOp(lot);
@@ -156,19 +155,6 @@ test("Q-4 duplicate values are refused, and a lot holds at most 16 passes and 16
   for (let i = 0; i < 8; i++) world.issue(lot, "PASS");
   expect(world.code("Otto", op)).toBe("LIST_FULL");
   expect(world.code("Otto", world.certificateOp(lot, "FAIL"))).toBe("ok");
-});
-
-test("Q-4 a full certificate list evicts revoked certificates", () => {
-  const world = new CertificationWorld();
-  const lot = world.register(100);
-  const colluding = Array.from({ length: 16 }, () => world.issue(lot, "FAIL"));
-  expect(world.code("Cert", world.certificateOp(lot, "FAIL"))).toBe("LIST_FULL");
-  const [first] = colluding;
-  const revoke = { kind: "certificate.revoke", certificate: must(first, "one"), reason: REASON } as const;
-  expect(world.code("Otto", revoke)).toBe("ok");
-  const honest = world.issue(lot, "FAIL", "Cert");
-  expect(world.view.get(lots, lot)?.findings).toEqual([...colluding.slice(1), honest]);
-  world.expectInvariants();
 });
 
 test("Q-4 a withdrawn lot cannot be certified, but an exhausted one can", () => {

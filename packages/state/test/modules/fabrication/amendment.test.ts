@@ -308,9 +308,9 @@ test("CO-12 attack: production staff cannot mark inputs by failing their batch",
   expect(mia.code("Cy", it.sampleOp(batch, 2))).toBe("ok");
 });
 
-test("CO-13 attack: staff cannot merge away shelf life or recycled content, or merge in an unconfirmed return", () => {
+test("CO-13 attack: staff cannot merge away shelf life or recycled content", () => {
   const [plain, mia] = [it.lot(wrong), hire()];
-  for (const changes of [{ bestBefore: it.after(DAY) }, { recycledBps: 5_000 }, { wasOutside: true }]) {
+  for (const changes of [{ bestBefore: it.after(DAY) }, { recycledBps: 5_000 }]) {
     it.ledger.plant(lots, wrong, { ...plain, ...changes });
     expect(mia.code("Max", it.mergeOp(wrong, right))).toBe("APPROVAL_NEEDED");
   }

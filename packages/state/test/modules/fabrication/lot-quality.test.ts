@@ -166,10 +166,7 @@ test("QU-5 a maker cannot exclude its laboratory by failing the batch first", ()
   it.mustSend("Otto", byLaboratory);
   it.spread();
   it.mustSend("Mia", it.decideOp(lot));
-  expect([it.trySend("Mia", use(lot)), it.trySend("Otto", byLaboratory)]).toEqual([
-    "WRONG_STATUS",
-    "WRONG_STATUS",
-  ]);
+  expect(it.trySend("Mia", use(lot))).toBe("WRONG_STATUS");
 });
 
 test("QU-2 goods that are restored from the original lot get all its later failures", () => {

@@ -1,9 +1,9 @@
 import { addNanos, DAY, Duration, HOUR, type Id, must } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
+import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { lotProducers } from "../../../src/records/materials.ts";
 import { codeOf } from "../../support/ledger.ts";
 import { CertificationWorld, idIn, nanos, plantRole, quantity } from "../certification/world.ts";
-
 import { lotOf, mergeLots, mergeOp, SECOND, splitLot, splitOp, transferLot } from "./helpers.ts";
 
 describe("registering", () => {
@@ -64,11 +64,11 @@ describe("splitting and merging", () => {
     const world = new CertificationWorld();
     const programme = world.programme();
     const lot = world.register(100, { programme, bestBefore: world.after(DAY) });
-    const [passed, failed] = [world.issue(lot), world.issue(lot, "FAIL")];
+    const passed = world.issue(lot);
     const [part] = splitLot(world, lot, 30, 20);
     const record = lotOf(world, must(part, "a part"));
     expect(record).toMatchObject({ registered: 30, left: 30, programme, parents: [lot] });
-    expect([record.certificates, record.findings]).toEqual([[passed], [failed]]);
+    expect(record.certificates).toEqual([passed]);
     expect(lotOf(world, lot)).toMatchObject({ left: 50, moved: 50, status: "OPEN" });
     splitLot(world, lot, 50);
     expect(lotOf(world, lot)).toMatchObject({ left: 0, moved: 100, status: "EXHAUSTED" });
@@ -90,16 +90,17 @@ describe("splitting and merging", () => {
     world.expectInvariants();
   });
 
-  test("B-2 a merged lot drops certificates that some sources lack and keeps every finding", () => {
+  test("B-2 a merged lot drops certificates that some sources lack and keeps every failure", () => {
     const world = new CertificationWorld();
     const [a, b] = [world.register(40, { bestBefore: world.after(DAY) }), world.register(60)];
     const parts = splitLot(world, a, 10, 10);
     const [first, second] = [must(parts[0], "a part"), must(parts[1], "a part")];
     const onlyFirst = world.issue(first);
-    const bad = world.issue(second, "FAIL");
+    world.issue(second, "FAIL");
     const whole = mergeLots(world, [first, second, b]);
     const record = lotOf(world, whole);
-    expect([record.certificates, record.findings]).toEqual([[], [bad]]);
+    expect(record.certificates).toEqual([]);
+    expect(marksOf(world.view, { kind: "lot", id: whole })).toHaveLength(1);
     expect(record).toMatchObject({ registered: 80, left: 80, bestBefore: lotOf(world, a).bestBefore });
     expect(record.producedAt).toBe(lotOf(world, a).producedAt);
     expect(lotOf(world, first)).toMatchObject({ status: "EXHAUSTED", certificates: [onlyFirst], moved: 10 });
@@ -188,13 +189,6 @@ describe("splitting and merging", () => {
     transferLot(world, whole, "Cy", "Mia");
     expect(world.code("Otto", world.certificateOp(whole))).toBe("NOT_INDEPENDENT");
     world.expectInvariants();
-  });
-
-  test("B-2 a merge that would exceed 16 findings is refused", () => {
-    const world = new CertificationWorld();
-    const [a, b] = [world.register(1), world.register(1)];
-    for (let i = 0; i < 9; i++) for (const lot of [a, b]) world.issue(lot, "FAIL");
-    expect(world.code("Sue", mergeOp(a, b))).toBe("LIST_FULL");
   });
 });
 

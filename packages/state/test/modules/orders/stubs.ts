@@ -108,7 +108,7 @@ const UNIT: Omit<Unit, "job" | "order" | "version" | "maker" | "owner" | "custod
   compromisedSeal: undefined,
   unsealedSlots: [],
   batch: undefined,
-  ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
+  ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, partProblems: [] },
   ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined },
   offer: undefined,
   head: ZERO_DIGEST,

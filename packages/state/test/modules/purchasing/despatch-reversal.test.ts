@@ -41,7 +41,8 @@ test("CO-17 attack: a reversal does not hide a breach from the goods' next recei
   const { id } = it.lotsOf(it.despatched(it.portion(5, it.lotsOf(shipment).id)));
   expect(it.trySend("Cy", it.breachOp(shipment))).toBe("NOT_A_BREACH");
   it.mustSend("Cy", reading);
-  it.ledger.wait(16n * DAY);
+  it.ledger.wait(3n * DAY);
+  it.ledger.wait(DAY);
   expect(it.ledger.view.get(recallCounts, { kind: "lot", id })?.open).toBe(1);
   expect(it.trySend("Cy", lateReading)).toBe("WRONG_STATUS");
 });

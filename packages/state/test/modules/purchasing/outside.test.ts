@@ -2,7 +2,7 @@ import { type Id, must } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
 import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { participants } from "../../../src/records/identity.ts";
-import { pieceLabels, publicLots } from "../../../src/records/materials.ts";
+import { pieceLabels } from "../../../src/records/materials.ts";
 import {
   deliveryLinks,
   outsideDeliveries,
@@ -62,7 +62,8 @@ test("OP-5 attack: a count neither brings delivered goods back nor hides an unco
   const lot = it.delivered(10);
   expect(it.trySend("Mia", count(lot))).toBe("WRONG_STATUS");
   const back = idIn(it.send("Mia", it.backOp(lot, 1)), "delivery.reduced", "lot", "into");
-  expect(it.lotRecord(idIn(it.send("Mia", count(back)), "lot.found", "lot", "into")).wasOutside).toBe(true);
+  const id = idIn(it.send("Mia", count(back)), "lot.found", "lot", "into");
+  expect(countsOf(it.ledger.view, { kind: "lot", id }).open).toBe(1);
 });
 
 test("OP-5 only the labels of returned pieces show the lot with the unconfirmed return", () => {
@@ -110,7 +111,7 @@ test("OP-5 OP-6 only the sender takes goods back or offers them, and each piece 
   const shipment = it.despatched(it.portion(6, lot));
   expect(it.trySend("Mia", it.backOp(lot, 1))).toBe("QUANTITY_EXCEEDED");
   expect(it.note()?.items).toMatchObject([{ quantity: 10, returned: 4, offered: 6 }]);
-  it.mustSend("Cy", it.receiveOp(shipment, difference({ rejected: 2 })));
+  it.mustSend("Cy", it.receiveOp(shipment, { ...difference({ rejected: 2 }), acknowledged: 1 }));
   expect(it.lotsOf(shipment)).toMatchObject({
     shipped: { left: 2, status: "QUARANTINED" },
     received: { left: 4, status: "OPEN" },
@@ -128,7 +129,7 @@ test("OP-5 a fictitious return shows on the first link and to the next customer,
     "lot",
   );
   const resold = it.delivered(10, { reference: "D2", lot });
-  expect(it.ledger.view.get(publicLots, resold)?.wasOutside).toBe(true);
+  expect(countsOf(it.ledger.view, { kind: "lot", id: resold }).open).toBe(1);
   expect(it.note()?.items).toMatchObject([{ returned: 10 }]);
 });
 

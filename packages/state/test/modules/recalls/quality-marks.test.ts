@@ -92,11 +92,11 @@ test("RC-6 a unit that fails its inspection while it is on offer needs an acknow
   expect([accept(), accept(1)]).toEqual(["WARNING_UNACKNOWLEDGED", "ok"]);
 });
 
-test("SH-5 the parties to a shipment that has ended cannot mark its goods", () => {
+test("SH-5 after a receipt, only the receiver can submit a reading", () => {
   const shipment = it.despatched(10, LOGGED);
   const report = it.breachOp(shipment);
   it.mustSend("Cy", it.receiveOp(shipment));
-  expect(["Mia", "Cy"].map((by) => it.trySend(by, report))).toEqual(["WRONG_STATUS", "WRONG_STATUS"]);
+  expect(["Mia", "Cy"].map((by) => it.trySend(by, report))).toEqual(["WRONG_STATUS", "ok"]);
 });
 
 test("U-4 neither a rework nor an assembly hides a failure, until the unit passes", () => {

@@ -39,7 +39,7 @@ function unitOf(holder: Id<"acct">): Unit {
     compromisedSeal: undefined,
     unsealedSlots: [],
     batch: undefined,
-    ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, findings: [], partProblems: [] },
+    ...{ passport: "open", madeOn: Nanos.of(0n), isTest: false, partProblems: [] },
     ...{ flagHandle: undefined, counterHandle: undefined, lastChallenge: undefined, matchesBill: undefined },
     offer: undefined,
     ...EMPTY_THREAD,

@@ -9,7 +9,7 @@ first | Sue    | lot.register class=PA12 unit=mg quantity=10 programme=powder pr
                  ... digest=digest(report) until=@11 d -> cert dry | ok; certificate.issued verdict=PASS issuer=Otto
 +1 s  | Otto   | certificate.issue subject={lot id=drum} standard=iso verdict=FAIL values=[{code=water value=9 unit=ppm}]
                  ... digest=digest(report) -> cert wet | ok; certificate.issued verdict=FAIL
-      | expect | lot drum certificates=[dry] findings=[wet]                       |
+      | expect | lot drum certificates=[dry]                       |
       | expect | certificate dry effectiveStatus=VALID                            |
 +1 s  | Sue    | certificate.accept certificate=dry                               | ok; certificate.accepted certifier=Otto
 +1 d  | Std    | accreditation.suspend accreditation=ofOtto reason=digest(scales) | ok; accreditation.suspended

@@ -12,12 +12,12 @@ first | Sue    | lot.register class=PA12 unit=mg quantity=100 programme=powder p
 +1 s  | Sue    | lot.split lot=barrel quantities=[30, 45] -> lot small, lot large         | ok; lot.split part=small quantity=30;
                  ... lot.split part=large quantity=45
       | expect | lot barrel registered=100 left=25 moved=75 status=OPEN                   |
-      | expect | lot small registered=30 parents=[barrel] findings=[wet] programme=powder |
+      | expect | lot small registered=30 parents=[barrel] programme=powder |
 +1 s  | Sue    | lot.lose lot=barrel quantity=25                                          | ok; lot.lost quantity=25
       | expect | lot barrel left=0 lost=25 status=EXHAUSTED                               |
 +1 s  | Sue    | lot.merge lots=[small, barrel] digest=digest(m)                          | WRONG_STATUS
 +1 s  | Sue    | lot.merge lots=[small, large] digest=digest(m) -> lot whole              | ok; lot.merged lot=whole quantity=75
-      | expect | lot whole left=75 findings=[wet]                                         |
+      | expect | lot whole left=75                                         |
       | expect | lot small left=0 moved=30 status=EXHAUSTED                               |
 # Losses do not restore the programme's capacity.
       | expect | programme powder used=100                                                |

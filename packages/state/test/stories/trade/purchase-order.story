@@ -27,3 +27,7 @@ when  | who    | action | result
 @11 d | Cy     | purchase.close purchase=large | ok
 +1 s  | Sue    | shipment.takeBack shipment=second | ok
       | expect | balance Cy EUR free=950 |
++1 s  | Sue    | shipment.despatch reference=DN-3 receiver=Cy ssccs=[] until=@12 d items=[{lot lot=reel quantity=1}]
+                 ... logger={key=key(logger) limits=[{measure=temperature min=2000 max=8000}]} -> ship third | ok
++1 s  | Sue    | shipment.takeBack shipment=third reason=Mistake | ok; recall.marked cause=readings
+@15 d | clock  | waits | runs shipment.readingsEnd; recall.cleared

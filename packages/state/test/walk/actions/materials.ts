@@ -189,8 +189,8 @@ export const materialActions: ActionTable<keyof (typeof materialsModule)["operat
   "lot.withdraw": [
     2,
     (world) => {
-      // Often try to withdraw a lot that was transferred or has findings, which must be refused.
-      const isTouched = (it: Lot) => it.transferred || it.findings.length > 0;
+      // Often try to withdraw a lot that was transferred, which must be refused.
+      const isTouched = (it: Lot) => it.transferred;
       const isOriginal = (it: Lot) => it.parents.length === 0 && isFresh(world, it);
       const isWanted = (it: Lot) => it.status === "OPEN" && isOriginal(it) && isTouched(it);
       const touched = world.chance(0.5) ? world.pickMatching(lots, isWanted) : undefined;

@@ -18,7 +18,7 @@ function failedLot(
   const found = world.all(recallMarks).flatMap(([{ subject }, { recall: failure, decision }]) => {
     if (subject.kind !== "lot") return [];
     const [record, notice] = [world.find(lots, subject.id), world.find(recalls, failure)];
-    if (!record?.left || notice?.cause !== "failure" || !matches(decision, notice.isByLaboratory === true))
+    if (!record?.left || notice?.cause !== "failure" || !matches(decision, notice.as === "laboratory"))
       return [];
     return [{ lot: subject.id, owner: record.owner, failure, decision }];
   });

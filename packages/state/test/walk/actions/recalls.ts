@@ -13,6 +13,7 @@ import { jobs } from "../../../src/records/fabrication.ts";
 import { lotProducers, lots } from "../../../src/records/materials.ts";
 import { balances } from "../../../src/records/payments.ts";
 import {
+  isQualityCause,
   type RecallSource,
   type Remedy,
   recallFunds,
@@ -112,8 +113,8 @@ function passOnAffected(world: World): WalkAction | undefined {
 
 /** Usually an open one. Nobody has the key of a quality notice's issuer. */
 export function pickRecall(world: World) {
-  const found = world.pickLikely(recalls, (it) => it.status === "OPEN" && it.as !== "ledger");
-  return found?.[1].as === "ledger" ? undefined : found;
+  const found = world.pickLikely(recalls, (it) => it.status === "OPEN" && !isQualityCause(it.cause));
+  return found && isQualityCause(found[1].cause) ? undefined : found;
 }
 
 function fund(world: World): WalkAction | undefined {

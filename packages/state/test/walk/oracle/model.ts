@@ -79,13 +79,11 @@ export interface ModelLot {
   readonly programme: string | undefined;
   readonly parents: readonly string[];
   readonly certificates: readonly string[];
-  readonly findings: readonly string[];
   readonly producedAt: bigint;
   readonly bestBefore: bigint | undefined;
   readonly digest: string;
   readonly registeredAt: bigint;
   readonly transferred: boolean;
-  readonly wasOutside?: boolean | undefined;
   readonly offer:
     | { readonly to: string; readonly price: Price | undefined; readonly until: bigint }
     | undefined;
@@ -156,6 +154,8 @@ export interface ModelJob extends UnitCharges {
 }
 
 export interface ModelRecall {
+  /** Set while the notice blocks this lot. */
+  readonly blockedLot?: string | undefined;
   readonly issuer: string;
   readonly openedAt: bigint;
   readonly isWithdrawn: boolean;

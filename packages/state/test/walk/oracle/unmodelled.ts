@@ -130,7 +130,8 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "shipment.adjust": [...SHIPMENT, ...PURCHASE, "NOT_YOURS", "WRONG_STATUS"],
   "credit.issue": ["NOT_FOUND", "CLOSED", "WRONG_STATUS"],
   "shipment.handOver": ["NOT_FOUND", "CLOSED"],
-  "shipment.reportBreach": ["READING_UNSIGNED"],
+  // The model does not know when a shipment ended.
+  "shipment.reportBreach": ["READING_UNSIGNED", "WRONG_STATUS", "NOT_A_BREACH"],
   // WRONG_STATUS: a block has spread to a shipped lot.
   "shipment.receive": [...SHIPMENT, "WRONG_STATUS"],
   "job.close": ["WRONG_STATUS"],

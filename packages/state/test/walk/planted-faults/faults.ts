@@ -318,7 +318,7 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
       ),
     ),
   ],
-  // B-2: a lot that was sold, split or has findings can be withdrawn.
+  // B-2: a lot that was sold or split can be withdrawn.
   [
     "materials-withdraw",
     withOperation(withdraw, (ctx, fields) =>
@@ -327,7 +327,6 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
           ...it,
           transferred: false,
           isBlocked: false,
-          findings: [],
           parents: [],
           registered: it.left,
         })),

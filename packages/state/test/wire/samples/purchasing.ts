@@ -104,7 +104,7 @@ export const purchasingSamples: Samples = {
       differences: [{ item: 1, ...shortfall, positions, acknowledged: 4 }],
     },
   ],
-  timers: [],
+  timers: [{ kind: "shipment.readingsEnd", notice: sampleId("rcll", 1) }],
   events: [
     { kind: "partner.recorded", company: supplier },
     { kind: "delivery.sent", ...deliveryNote, partner, ...delivered },

@@ -247,10 +247,9 @@ function noticesOf(ctx: Context, trueLots: LotQuantities): readonly Id<"rcll">[]
 /** CO-12: an exchange with such a lot could spoil good stock or products for ever, or end a quarantine. */
 function isImpaired(ctx: Context, id: Id<"lot">): boolean {
   const lot = ctx.require(lots, id);
-  const hasWarning = hasMarks(ctx, id) || lot.wasOutside === true;
   // L-95: a returned input may have been sold, and its new owner's quarantine is confidential.
   const isQuarantined = lot.status === "QUARANTINED" && isSameId(lot.owner, ctx.acting);
-  return hasWarning || isQuarantined || lot.findings.length > 0 || isExpired(ctx, lot);
+  return hasMarks(ctx, id) || isQuarantined || isExpired(ctx, lot);
 }
 
 function requireValidChanges(changes: readonly LotQuantity[]): void {

@@ -50,7 +50,7 @@ export const convertPiece = operation({
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, position, serial, siblings }) {
     const lot = requireOpenLot(ctx, id);
-    const { batch, owner, bestBefore, findings, wasOutside } = lot;
+    const { batch, owner, bestBefore } = lot;
     check(batch !== undefined && lot.positions !== undefined, "PIECES_MISMATCH", {
       reason: "the lot has no serial numbers",
     });
@@ -71,10 +71,11 @@ export const convertPiece = operation({
     const job = must(ctx.require(batchDetails, batch).job, "the job of a serialised batch");
     const unit = unitOfPiece(hasher, { batch, position, secret });
     const fields = {
-      ...{ serial, batch, passport, madeOn, bestBefore, findings, wasOutside, owner },
+      ...{ serial, batch, passport, madeOn, bestBefore, owner },
       custodian: owner,
-      quality: verdict,
-      isVerdictStated: verdict !== "NONE",
+      // A failure arrives as a mark, which a vote can withdraw.
+      quality: verdict === "PASS" ? verdict : ("NONE" as const),
+      isVerdictStated: verdict === "PASS",
       fingerprints: [],
     };
     createUnit(ctx, job, ctx.require(jobs, job), fields, unit);

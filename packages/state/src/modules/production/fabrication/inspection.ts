@@ -23,7 +23,6 @@ import { choice, countSchema, measureSchema } from "../../../records/fields.ts";
 import { acct, machines } from "../../../records/identity.ts";
 import { batches, lotId, lots } from "../../../records/materials.ts";
 import { orders } from "../../../records/orders.ts";
-import { recalls } from "../../../records/recalls.ts";
 import { staffOf } from "../../../records/staff.ts";
 import { defectText, type Unit, unitId, units } from "../../../records/units.ts";
 import { staffAccess } from "../../../store/rights.ts";
@@ -39,7 +38,7 @@ import { changeUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.t
 import { inspected } from "../../unit-lifecycle/events.ts";
 import { requireNotInTransit } from "../../unit-lifecycle/transitions.ts";
 import { markAdded } from "../../warnings/events.ts";
-import { openQualityNotice } from "../../warnings/notices.ts";
+import { countOpening, openQualityNotice } from "../../warnings/notices.ts";
 import { inspectLot } from "./lot-quality.ts";
 import { consumedBy } from "./reversal.ts";
 
@@ -195,7 +194,7 @@ export const inspectBatch = operation({
   rights: { staff: ["production", "quality", "integration"], session: "scoped", essential: "basic" },
   description:
     "Give a batch a verdict from a sample. Its maker can pass it only while its first lot is in stock. A version with tolerances needs a calibrated instrument. The verdict FAIL is final, and each lot then needs `lot.decide`. It puts the first lot in quarantine, and marks everything that came from the batch.",
-  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "SAMPLE_INVALID"],
+  codes: ["NOT_ACCREDITED", "NOT_CALIBRATED", "NOT_APPOINTED", "SAMPLE_INVALID", "RECALL_LIMIT"],
   events: [batchInspected, markAdded, lotQuarantined],
   objects: (fields) => [fields.batch],
   run(ctx, { batch: id, result, instrument, standard, digest, sampleLot }) {
@@ -207,23 +206,26 @@ export const inspectBatch = operation({
     if (instrument !== undefined) requireCalibrated(ctx, instrument);
     else check(ctx.require(designVersions, batch.version).characteristics.length === 0, "NOT_CALIBRATED");
     const verdict = result.kind === "stated" ? result.verdict : verdictOfSample(result.sample);
-    // BA-6: the maker could otherwise draw samples until one passes. QU-5: its own failure excludes no laboratory's.
+    // BA-6: the maker could otherwise draw samples until one passes. QU-5: no failure excludes a laboratory's.
     if (batch.failure !== undefined)
-      check(
-        role === "lab" && verdict === "FAIL" && !ctx.require(recalls, batch.failure).isByLaboratory,
-        "WRONG_STATUS",
-        { reason: "the batch has already failed" },
-      );
+      check(role === "lab" && verdict === "FAIL", "WRONG_STATUS", { reason: "the batch has already failed" });
     if (role === "lab") requireAppointed(ctx, [maker], verdict, batch.madeOn);
     // BA-6: the maker could otherwise prevent a failure by emptying the first lot.
     // A laboratory has its own sample, and must not learn whether the maker has stock.
     if (role === "party" && verdict === "PASS")
       check(status !== "EXHAUSTED", "WRONG_STATUS", { reason: "the batch's first lot is used up" });
     else if (role === "party") requireRightToFailInputs(ctx, id);
+    if (role === "lab" && verdict === "FAIL") countOpening(ctx, ctx.acting);
     const finding = role === "lab" ? { standard } : {};
     const failure =
       verdict === "FAIL"
-        ? openQualityNotice(ctx, "failure", ctx.acting, [{ kind: "lot", id }], finding)
+        ? openQualityNotice(
+            ctx,
+            "failure",
+            role === "lab" ? "laboratory" : "producer",
+            [{ kind: "lot", id }],
+            finding,
+          )
         : undefined;
     ctx.put(batches, id, { ...batch, verdict, failure });
     const counted = result.kind === "counted" ? result.sample : undefined;

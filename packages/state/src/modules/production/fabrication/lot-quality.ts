@@ -115,7 +115,7 @@ function failLot(
   if (isShared) ctx.put(failedSplits, key, lot);
   return {
     lot,
-    failure: openQualityNotice(ctx, "failure", ctx.acting, [{ kind: "lot", id: lot }], { inspected }),
+    failure: openQualityNotice(ctx, "failure", "owner", [{ kind: "lot", id: lot }], { inspected }),
   };
 }
 
@@ -126,7 +126,7 @@ function passRework(ctx: Context, id: Id<"lot">, failures: readonly Id<"rcll">[]
     check(requireUnresolved(ctx, id, failure) === "rework", "WRONG_STATUS", {
       reason: "the decision about this failure is not rework",
     });
-    check(!ctx.require(recalls, failure).isByLaboratory, "NOT_YOURS", {
+    check(ctx.require(recalls, failure).as !== "laboratory", "NOT_YOURS", {
       reason: "only the laboratory or its standards body can resolve this",
     });
     setDecision(ctx, failure, { kind: "lot", id }, "reworked");
@@ -189,7 +189,7 @@ export const decide = operation({
     requireOwnLabels(lot);
     for (const failure of failures) {
       requireUnresolved(ctx, id, failure);
-      const isAccepted = decision === "useAsIs" && !ctx.require(recalls, failure).isByLaboratory;
+      const isAccepted = decision === "useAsIs" && ctx.require(recalls, failure).as !== "laboratory";
       setDecision(ctx, failure, { kind: "lot", id }, isAccepted ? "accepted" : decision);
     }
     showLotOnLabels(ctx, id, ctx.acting);

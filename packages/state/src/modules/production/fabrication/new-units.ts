@@ -59,7 +59,6 @@ export function createUnit(
     height: 0,
     market: order === undefined ? "" : ctx.require(orders, order).terms.market,
     flag: "none",
-    findings: [],
     partProblems: [],
     flagHandle: undefined,
     counterHandle: undefined,

@@ -37,7 +37,6 @@ import {
   inheritIncomingFailure,
   lotRestored,
 } from "../../lot-lifecycle/corrections.ts";
-import { putLot } from "../../lot-lifecycle/lot-writer.ts";
 import {
   addLot,
   newProvenance,
@@ -182,7 +181,6 @@ export const countLot = operation({
     const found = Quantity.of(quantity - recorded - restored);
     if (found === 0) return;
     const into = addFoundLot(ctx, lot, found, terms);
-    putLot(ctx, into, { ...ctx.require(lots, into), findings: lot.findings, wasOutside: lot.wasOutside });
     inheritDeviation(ctx, id, into);
     ctx.put(foundStock, into, { finder: lot.owner, counted: id });
     recordSurplus(ctx, id, into);

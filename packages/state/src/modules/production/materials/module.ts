@@ -51,6 +51,7 @@ import {
   returnCapacity,
 } from "../../certification/programmes.ts";
 import { closeObject, requireRole } from "../../identity/guards.ts";
+import { endBlock } from "../../lot-lifecycle/blocks.ts";
 import { isDevaluedBy } from "../../lot-lifecycle/corrections.ts";
 import { putLot } from "../../lot-lifecycle/lot-writer.ts";
 import { movePieces, requireFewRanges } from "../../lot-lifecycle/pieces.ts";
@@ -90,7 +91,7 @@ import { transferred } from "../../payments/transfers.ts";
 import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../warnings/events.ts";
 import { linkGoods, linkInput } from "../../warnings/links.ts";
 import { countsOf } from "../../warnings/marks.ts";
-import { endRecall, openRecall } from "../../warnings/notices.ts";
+import { openRecall } from "../../warnings/notices.ts";
 
 /** `by` is the owner, the recipient, or the certifier that blocked the lot. */
 const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct, owner: acct }, named("by", "owner"));
@@ -202,7 +203,7 @@ export const withdraw = operation({
     const lot = requireOpenLot(ctx, id);
     check(lot.reserved === 0, "LOT_RESERVED");
     // A lot that is recalled or failed a test cannot be withdrawn, or the owner could register it again with a clean record.
-    const isOriginal = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
+    const isOriginal = lot.parents.length === 0 && !lot.transferred;
     check(countsOf(ctx, { kind: "lot", id }).open === 0, "LOT_ALREADY_USED");
     check(isOriginal && lot.batch === undefined && lot.left === lot.registered, "LOT_ALREADY_USED");
     const age = durationBetween(lot.registeredAt, ctx.now);
@@ -216,7 +217,7 @@ export const withdraw = operation({
 });
 
 // B-2: splitting and merging conserve mass and never improve certification. A merged lot keeps the passed
-// certificates that all sources share, and every failed one (`findings`). All sources must have the same
+// certificates that all sources share, and every mark. All sources must have the same
 // programme, so its certifier can still block the result.
 
 /** Emitted for the new lot, followed by one `lot.movedInto` per source lot. */
@@ -244,7 +245,7 @@ const split = operation({
     essential: false,
   },
   description:
-    "Split new lots off an OPEN or QUARANTINED lot. They inherit its status, its programme, its recalls and its passed and failed certificates. The quantities must be positive and fit within the unreserved quantity. `positions` names the pieces of the first new lot.",
+    "Split new lots off an OPEN or QUARANTINED lot. They inherit its status, its programme, its warnings and its certificates. The quantities must be positive and fit within the unreserved quantity. `positions` names the pieces of the first new lot.",
   codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
   events: [...SPLIT_EVENTS, offerLapsed],
   objects: (fields) => [fields.lot],
@@ -266,7 +267,7 @@ const merge = operation({
   who: "The owner of all the lots",
   rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
   description:
-    "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every failed certificate and recall, and the earliest production and best-before dates. It is a write-off if any goods lose a certificate or recycled content, gain a warning or expire earlier.",
+    "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every warning, and the earliest production and best-before dates. It is a write-off if any goods lose a certificate or recycled content, gain a warning or expire earlier.",
   codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
   events: [lotMerged, lotMovedInto, markAdded, offerLapsed],
   objects: (fields) => fields.lots,
@@ -298,7 +299,6 @@ function mergeAttributes(
   const commonCertificates = first.certificates.filter((id) =>
     others.every((it) => includesId(it.certificates, id)),
   );
-  const findings = parts.flatMap((it) => it.findings);
   const bestBeforeDates = parts.flatMap((it) => (it.bestBefore === undefined ? [] : [it.bestBefore]));
   return {
     owner,
@@ -306,7 +306,6 @@ function mergeAttributes(
     batch: first.batch,
     transferred: parts.some((it) => it.transferred),
     positions: first.positions && requireFewRanges(unitePositions(...parts.map((it) => it.positions ?? []))),
-    wasOutside: parts.some((it) => it.wasOutside) || undefined,
     class: first.class,
     unit: first.unit,
     programme: first.programme,
@@ -318,7 +317,6 @@ function mergeAttributes(
       PRODUCERS_MAX,
     ),
     certificates: union(commonCertificates, CERTIFICATES_MAX),
-    findings: union(findings, CERTIFICATES_MAX),
     producedAt: parts.map((it) => it.producedAt).reduce(earlier),
     bestBefore: bestBeforeDates.length === 0 ? undefined : bestBeforeDates.reduce(earlier),
     recycledBps: recycledBpsOf(parts.map(({ left, recycledBps }) => ({ quantity: left, recycledBps }))),
@@ -407,10 +405,8 @@ const unblock = operation({
     const programme = programmeOf(ctx, lot);
     if (requireOverseer(ctx, programme) === "certifier") requireGoodStanding(ctx, programme.standard);
     check(lot.isBlocked, "WRONG_STATUS", { reason: "the lot is not blocked" });
-    putLot(ctx, id, { ...lot, isBlocked: false, status: lot.status === "BLOCKED" ? "OPEN" : lot.status });
     ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });
-    endRecall(ctx, ctx.require(lotBlocks, id), ctx.acting);
-    ctx.remove(lotBlocks, id);
+    endBlock(ctx, id, ctx.acting);
   },
 });
 

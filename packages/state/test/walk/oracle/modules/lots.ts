@@ -146,8 +146,7 @@ export function addLot(
 }
 
 export function provenanceOf(lot: ModelLot): Omit<Provenance, "owner" | "parents"> {
-  const { producers, suppliers, unit, programme, certificates, findings, producedAt, bestBefore, digest } =
-    lot;
+  const { producers, suppliers, unit, programme, certificates, producedAt, bestBefore, digest } = lot;
   return {
     producers,
     suppliers,
@@ -155,14 +154,12 @@ export function provenanceOf(lot: ModelLot): Omit<Provenance, "owner" | "parents
     unit,
     programme,
     certificates,
-    findings,
     producedAt,
     bestBefore,
     digest,
     recycledBps: lot.recycledBps,
     version: lot.version,
     batch: lot.batch,
-    wasOutside: lot.wasOutside,
   };
 }
 
@@ -186,7 +183,6 @@ function register(ctx: OracleContext, op: OpOf<"lot.register">): Effect {
       suppliers: ctx.model.namingConsents.get(owner) ? [owner] : [],
       parents: [],
       certificates: [],
-      findings: [],
     };
     const lot = addLot(ctx, quantity, provenance);
     ctx.emit("lot.registered", { lot, owner, quantity, ...fields });
@@ -232,7 +228,6 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
   const sum = lots.reduce((total, it) => total + it.left, 0n);
   const kind = (it: ModelLot) => `${it.programme} ${it.unit} ${it.class} ${it.batch}`;
   const producers = union([[owner], ...lots.map((it) => it.producers)]);
-  const findings = union(lots.map((it) => it.findings));
   const common = first.certificates.filter((id) => others.every((it) => it.certificates.includes(id)));
   ctx.check(
     others.every((it) => kind(it) === kind(first)),
@@ -242,7 +237,7 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
     lots.every((it) => it.reserved === 0n),
     "LOT_RESERVED",
   );
-  ctx.check(producers.length <= LIST_MAX && findings.length <= LIST_MAX, "LIST_FULL");
+  ctx.check(producers.length <= LIST_MAX, "LIST_FULL");
   ctx.check(sum <= SAFE_MAX, "OVERFLOW");
   return () => {
     for (const it of view) dropExpiredOffer(ctx, it);
@@ -252,10 +247,8 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
       owner,
       producers,
       suppliers: union(lots.map((it) => it.suppliers)),
-      findings,
       certificates: union([common]),
       parents: ids,
-      wasOutside: lots.find((it) => it.wasOutside)?.wasOutside,
       positions: first.positions && joinPieces(lots.flatMap((it) => it.positions ?? [])),
       recycledBps: mixedBps(lots.map((it) => [it.left, it.recycledBps])),
       producedAt: earliest(lots.map((it) => it.producedAt)) ?? 0n,
@@ -375,7 +368,7 @@ function withdraw(ctx: OracleContext, op: OpOf<"lot.withdraw">): Effect {
   const view = readOpenLot(ctx, show(op.lot));
   if (view === undefined) return undefined;
   const { id, lot } = view;
-  const isOriginal = lot.parents.length === 0 && !lot.transferred && lot.findings.length === 0;
+  const isOriginal = lot.parents.length === 0 && !lot.transferred;
   ctx.check(lot.reserved === 0n, "LOT_RESERVED");
   ctx.check(isOriginal && lot.batch === undefined && lot.left === lot.registered, "LOT_ALREADY_USED");
   ctx.check(ctx.now - lot.registeredAt <= ctx.parameter("lotWithdrawal"), "DEADLINE_PASSED");
@@ -413,7 +406,7 @@ function block(ctx: OracleContext, op: OpOf<"lot.block" | "lot.unblock">, bodies
 }
 
 /**
- * Q-4: a lot holds up to 16 passed and 16 failed certificates. Revoked ones are dropped when the list is
+ * Q-4: a lot holds up to 16 passed certificates. Revoked ones are dropped when the list is
  * full.
  */
 function certify(ctx: OracleContext, op: OpOf<"certificate.issue">): Effect {
@@ -425,15 +418,15 @@ function certify(ctx: OracleContext, op: OpOf<"certificate.issue">): Effect {
   ctx.check(lot !== undefined, "NOT_FOUND");
   if (lot === undefined) return undefined;
   ctx.check(lot.status !== "WITHDRAWN", "WRONG_STATUS");
-  const list = op.verdict === "PASS" ? lot.certificates : lot.findings;
+  if (op.verdict === "FAIL") return () => void [ctx.newId("cert"), ctx.newId("rcll")];
+  const list = lot.certificates;
   const retained = list.length < LIST_MAX ? list : list.filter((it) => !model.revokedCertificates.has(it));
   ctx.check(retained.length < LIST_MAX, "LIST_FULL");
   return () => {
     const ids = [...retained, ctx.newId("cert")];
-    if (op.verdict === "FAIL") ctx.newId("rcll");
     model.lots.set(id, {
       ...lot,
-      ...(op.verdict === "PASS" ? { certificates: ids } : { findings: ids }),
+      certificates: ids,
     });
   };
 }

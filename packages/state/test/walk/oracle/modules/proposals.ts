@@ -56,6 +56,7 @@ export function proposalEffect(ctx: OracleContext, action: Action, state: StateE
     case "redemption.release":
       return refundRedemption(ctx, show(action.hold));
     case "recall.withdraw":
+      if (ctx.model.recalls.get(show(action.recall))?.blockedLot !== undefined) return "other";
       return withdrawRecall(ctx, show(action.recall));
     case "member.remove":
       return withdrawAll(ctx, show(action.participant), state);

@@ -66,6 +66,17 @@ export function followRecall(ctx: OracleContext, event: Named): void {
       issuer: show(event["issuer"]),
       openedAt: now,
     });
+  } else if (event["cause"] === "block" && recall.blockedLot === undefined) {
+    change(model, id, { blockedLot: show((event["subject"] as Named)["id"]) });
+  } else if (event.kind === "recall.withdrawn" && recall.blockedLot !== undefined) {
+    const lot = model.lots.get(recall.blockedLot);
+    if (lot !== undefined && event["by"] === undefined)
+      model.lots.set(recall.blockedLot, {
+        ...lot,
+        isBlocked: false,
+        status: lot.status === "BLOCKED" ? "OPEN" : lot.status,
+      });
+    change(model, id, { blockedLot: undefined });
   } else if (event.kind === "recall.withdrawn" && recall.failedBatch !== undefined) {
     const batch = model.series.batches.get(recall.failedBatch);
     if (batch !== undefined) model.series.batches.set(recall.failedBatch, { ...batch, verdict: "NONE" });

@@ -66,7 +66,6 @@ function recycle(ctx: OracleContext, op: OpOf<"unit.recycle">): Effect {
         suppliers: ctx.model.namingConsents.get(owner) ? [owner] : [],
         parents: [],
         certificates: [],
-        findings: [],
       };
       const lot = addLot(ctx, BigInt(quantity), {
         ...fields,

@@ -90,7 +90,6 @@ export function addBatch(
     suppliers: model.namingConsents.get(owner) ? [owner] : [],
     parents: [],
     certificates: [],
-    findings: [],
     digest: NO_DIGEST,
     batch: id,
     positions: pieces && [{ first: 0, last: quantity - 1 }],
@@ -225,7 +224,8 @@ export function inspect(ctx: OracleContext, op: OpOf<"batch.inspect">): void {
   ctx.check(batch !== undefined, "NOT_FOUND");
   if (batch === undefined || lot === undefined) return;
   const hasSample = lot.left > 0n || lot.owner !== ctx.acting;
-  ctx.check((hasSample || verdict === "FAIL") && batch.verdict !== "FAIL", "WRONG_STATUS");
+  const isFinal = batch.verdict === "FAIL" && (verdict === "PASS" || lot.owner === ctx.acting);
+  ctx.check((hasSample || verdict === "FAIL") && !isFinal, "WRONG_STATUS");
   series.batches.set(id, { ...batch, verdict });
   if (verdict === "FAIL") ctx.newId("rcll");
   if (verdict === "FAIL" && lot.left > 0n && lot.status !== "QUARANTINED") putInQuarantine(ctx, id);

@@ -76,7 +76,6 @@ function addFound(ctx: OracleContext, op: OpOf<"lot.count">, counted: ModelLot, 
       suppliers: [],
       parents: [],
       certificates: [],
-      findings: [],
     });
     ctx.emit("lot.registered", { lot, quantity, ...fields });
     return lot;
@@ -115,7 +114,6 @@ export function countLot(ctx: OracleContext, op: OpOf<"lot.count">): void {
   if (surplus > 0n && lost > 0n) restore(ctx, id, surplus < lost ? surplus : lost);
   if (surplus <= lost) return;
   const into = addFound(ctx, op, lot, surplus - lost);
-  model.lots.set(into, { ...lotOf(model, into), findings: lot.findings, wasOutside: lot.wasOutside });
   countSurplus(ctx, id);
   ctx.emit("lot.found", { lot: id, owner: lot.owner, into, quantity: surplus - lost });
   const hasMoved = model.series.failedSplits.has(`${lot.owner} ${id}`);

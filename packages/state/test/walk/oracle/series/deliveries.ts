@@ -47,8 +47,8 @@ export function bringBack(ctx: OracleContext, item: LotQuantity): string | undef
     owner: lot.owner,
     parents: [id],
     positions,
-    wasOutside: true,
   });
+  ctx.newId("rcll");
   setStatus(model, part, "QUARANTINED");
   ctx.emit("lot.split", { lot: id, owner: lot.owner, part, quantity, positions });
   return part;

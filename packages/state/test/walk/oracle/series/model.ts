@@ -75,8 +75,6 @@ export interface ModelShipment extends Pick<Shipment, "until" | "logger" | "stat
   readonly order: string | undefined;
   readonly despatchedAt: bigint;
   readonly isReversalAllowed?: boolean;
-  /** Set while a reversed shipment has no breach. */
-  readonly reversedAt?: bigint | undefined;
   readonly items: readonly ModelItem[];
 }
 

@@ -74,9 +74,7 @@ function readShipment(ctx: OracleContext, id: Uint8Array, isReading = false): Mo
   ctx.check(shipment !== undefined, "NOT_FOUND");
   if (shipment === undefined) return undefined;
   const { sender, receiver, carriers, status } = shipment;
-  const isLate =
-    isReading && shipment.reversedAt !== undefined && ctx.now <= shipment.until + readingPeriod(shipment);
-  const isUnderWay = isLate || status === "IN_TRANSIT" || status === "QUARANTINED";
+  const isUnderWay = isReading || status === "IN_TRANSIT" || status === "QUARANTINED";
   ctx.check([sender, receiver, ...carriers].includes(ctx.acting ?? ""), "NOT_YOURS");
   ctx.check(isUnderWay, "WRONG_STATUS");
   return isUnderWay ? shipment : undefined;
@@ -100,16 +98,22 @@ export function reportBreach(ctx: OracleContext, op: OpOf<"shipment.reportBreach
   if (shipment === undefined) return;
   const limit = shipment.logger?.limits.find((it) => it.measure === op.measure);
   ctx.check(shipment.status !== "QUARANTINED", "WRONG_STATUS");
-  ctx.check(op.at <= (shipment.reversedAt ?? op.at), "NOT_A_BREACH");
   ctx.check(limit !== undefined && (op.value < limit.min || op.value > limit.max), "NOT_A_BREACH");
   ctx.check(op.at >= shipment.despatchedAt, "NOT_A_BREACH");
   ctx.check(op.at <= ctx.now + ctx.parameter("skew"), "DEADLINE_OUT_OF_BOUNDS");
   ctx.newId("rcll");
+  const receipt = ctx.model.series.receipts.get(show(op.shipment));
+  if (receipt !== undefined)
+    ctx.model.series.receipts.set(show(op.shipment), { ...receipt, hadBreach: true });
   ctx.model.series.shipments.set(show(op.shipment), {
     ...shipment,
-    status: shipment.reversedAt === undefined ? "QUARANTINED" : "TAKEN_BACK",
-    reversedAt: undefined,
+    status: shipment.status === "IN_TRANSIT" ? "QUARANTINED" : shipment.status,
   });
+}
+
+function isOffered({ model }: OracleContext, id: string): boolean {
+  const { owner, parents } = lotOf(model, id);
+  return model.series.outside.has(`${owner} ${parents[0]}`);
 }
 
 function statusOnArrival({ status, adjusts }: ModelShipment) {
@@ -123,18 +127,13 @@ export function takeBack(ctx: OracleContext, op: OpOf<"shipment.takeBack">): voi
   const delay = !op.reason && shipment.status === "IN_TRANSIT" ? readingPeriod(shipment) : 0n;
   const isEarly =
     op.reason !== undefined && (shipment.carriers.length === 0 || shipment.isReversalAllowed === true);
-  const reversedAt = op.reason && shipment.status === "IN_TRANSIT" ? ctx.now : undefined;
   ctx.check(isEarly || ctx.now > shipment.until + delay, "WRONG_STATUS");
   for (const item of shipment.items) {
     if (item.lot !== undefined)
-      setStatus(
-        ctx.model,
-        item.lot,
-        lotOf(ctx.model, item.lot).wasOutside ? "QUARANTINED" : statusOnArrival(shipment),
-      );
+      setStatus(ctx.model, item.lot, isOffered(ctx, item.lot) ? "QUARANTINED" : statusOnArrival(shipment));
     if (shipment.order !== undefined) deliver(ctx, shipment.order, item, { inTransit: -item.quantity });
   }
-  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "TAKEN_BACK", reversedAt });
+  ctx.model.series.shipments.set(show(op.shipment), { ...shipment, status: "TAKEN_BACK" });
 }
 
 export function allowReversal(ctx: OracleContext, op: OpOf<"shipment.allowReversal">): void {
@@ -159,7 +158,7 @@ function receiveItem(
   ctx.check(accepted >= 0n, "QUANTITY_EXCEEDED");
   if (lot === undefined) return [accepted];
   const status = statusOnArrival(shipment);
-  setStatus(model, lot, missing > 0 || damaged > 0 || lotOf(model, lot).wasOutside ? "QUARANTINED" : status);
+  setStatus(model, lot, missing > 0 || damaged > 0 || isOffered(ctx, lot) ? "QUARANTINED" : status);
   if (accepted <= 0n) return [0n];
   const shipped = lotOf(model, lot);
   const { adjusts } = shipment;
