@@ -19,6 +19,7 @@ const TEMPORARY_CODES: ReadonlySet<string> = new Set([
   "NOT_YET_VALID",
   "QUOTA",
   "BLOCK_FULL",
+  "QUEUE_FULL",
   "DAILY_BUDGET",
   "STATE_QUOTA",
   "RESUMING",

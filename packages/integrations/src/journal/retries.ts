@@ -13,7 +13,15 @@ const RETRY_SHARE = 0.1;
 /** A request that has had no effect for this long fails, so that it does not surprise its sender days later. */
 const START_WITHIN_MS = 3_600_000;
 const FAILURES_MAX = 10;
-const TEMPORARY_REFUSALS = ["EXPIRED", "NOT_YET_VALID", "QUOTA", "BLOCK_FULL", "RESUMING", "DAILY_BUDGET"];
+const TEMPORARY_REFUSALS = [
+  "EXPIRED",
+  "NOT_YET_VALID",
+  "QUOTA",
+  "BLOCK_FULL",
+  "QUEUE_FULL",
+  "RESUMING",
+  "DAILY_BUDGET",
+];
 const INVALID_INPUT: readonly ClientError["code"][] = [
   "OPERATION_INVALID",
   "MEASUREMENT_INVALID",

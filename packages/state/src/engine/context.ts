@@ -39,6 +39,7 @@ import { encodePooled } from "../store/pooled-encoding.ts";
 import type { StaffRole } from "../store/staff-roles.ts";
 import type { Actor } from "./actor.ts";
 import { FatalError, type HandlerFault, isFatal } from "./fault.ts";
+import { chargeAcceptedWork } from "./limits/queued-work.ts";
 import { meteredChain, WorkMeter } from "./limits/work-meter.ts";
 import {
   type Chain,
@@ -81,6 +82,8 @@ export class RunContext implements Context {
   /** The later of the block's time and its last transaction's. Zero in a preview. */
   blockClock: Nanos = Nanos.of(0n);
   opIndex = 0;
+  /** L-102: the charge for the work that the current operation has queued. */
+  queuedBytes = 0;
   events: Named[] = [];
   timerChanges: TimerChange[] = [];
   readonly work = new WorkMeter();
@@ -150,6 +153,7 @@ export class RunContext implements Context {
     this.opIndex = opIndex;
     this.declaredEvents = declaredEvents;
     this.idCount = 0;
+    this.queuedBytes = 0;
   }
 
   get timersSet(): number {
@@ -345,6 +349,11 @@ export class RunContext implements Context {
     this.work.charge(Math.floor(steps / this.work.prices.searchSteps));
   }
 
+  chargeLaterWork(company: Id<"acct">, bytes: number): void {
+    if (this.actor === undefined) chargeAcceptedWork(this, company, bytes, this.now);
+    else this.queuedBytes += bytes;
+  }
+
   parameter<Name extends ParameterName>(name: Name): ParameterValue<Name> {
     return this.parameters.get(name);
   }
@@ -390,7 +399,7 @@ export class RunContext implements Context {
   }
 
   attempt(run: () => void, mode: "apply" | "dryRun"): Refusal | undefined {
-    const { overlay, idCount, isDryRun } = this;
+    const { overlay, idCount, isDryRun, queuedBytes } = this;
     const [mark, events, timers] = [overlay.mark(), this.events.length, this.timerChanges.length];
     const staffEffects = this.staffEffects.length;
     this.isDryRun ||= mode === "dryRun";
@@ -408,6 +417,7 @@ export class RunContext implements Context {
         this.timerChanges.length = timers;
         this.staffEffects.length = staffEffects;
         this.idCount = idCount;
+        this.queuedBytes = queuedBytes;
       }
     }
   }

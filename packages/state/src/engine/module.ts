@@ -135,6 +135,11 @@ export interface Context {
 
   /** L-9: charges for the steps of a search in memory, which no read or write accounts for. */
   chargeSteps(steps: number): void;
+  /**
+   * L-102: charges for work that runs later. In an operation, the acting company pays, and the engine refuses the
+   * operation if that company's queue is full. In a timer, `company` pays, and nothing is refused.
+   */
+  chargeLaterWork(company: Id<"acct">, bytes: number): void;
   /** W-10: returns a new deterministic id. */
   newId<Kind extends IdKind>(kind: Kind): Id<Kind>;
   /** The event must be listed in the `events` of the running operation or timer. */

@@ -32,6 +32,7 @@ import { type Reader, viewOf } from "../store/store.ts";
 import { resolveActor } from "./actor.ts";
 import { RunContext } from "./context.ts";
 import { ledgerHead } from "./ledger-header.ts";
+import { budgetUsage } from "./limits/budgets.ts";
 import { type Chain, chainDigest } from "./module.ts";
 import { type RefusalRecord, toRefusalRecord } from "./receipt.ts";
 import { Refusal } from "./refusal.ts";
@@ -99,12 +100,13 @@ function predict(reader: EntryReader, request: PreviewRequest): Preview {
 function runInBlock(reader: EntryReader, request: PreviewRequest, height: number, time: Nanos): Preview {
   const { registry, chain, sender, ops } = request;
   const newIds: string[] = [];
-  // Their absence causes no refusal. Timer keys need the ledger secret, and only operators may read the others.
+  // Their absence causes no refusal. Timer keys need the ledger secret, and most senders may not read the others.
   const unread = [
     registry.timerSpace,
     unitEvents,
     lotDepths,
     linkCounts,
+    budgetUsage,
     spreadQueues,
     spreadTurns,
     issuerMarks,

@@ -20,6 +20,7 @@ import { RunContext } from "./context.ts";
 import { BlockWork, COMPANY_COST_MAX, companyOf, registrarOf } from "./limits/block-work.ts";
 import { withRaise } from "./limits/budgets.ts";
 import { isSingleEssential } from "./limits/essential-operations.ts";
+import { admitQueuedWork } from "./limits/queued-work.ts";
 import {
   type Charged,
   customerQuota,
@@ -350,6 +351,7 @@ function runOperation(
   const refusal = context.runHandler(operation, () => {
     denial = checkOperation(deps, operation, op, actor);
     if (denial === undefined) operation.run(context, op);
+    if (context.queuedBytes > 0) denial = admitQueuedWork(context, operation, context.queuedBytes);
   });
   return denial ?? refusal;
 }

@@ -76,6 +76,11 @@ export const engineManifest = {
       "Sender's daily storage budget is used up",
       "The budget refills continuously, so wait and sign a new transaction. The validators can raise it with a proposal.",
     ],
+    QUEUE_FULL: [
+      4010,
+      "Sender's company has queued too much work, such as copying warnings or updating labels",
+      "Wait and sign a new transaction. The validators can raise the daily budget with a proposal.",
+    ],
     STATE_QUOTA: [
       19,
       "Participant's quota of ledger state is full",

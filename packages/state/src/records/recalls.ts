@@ -305,8 +305,8 @@ const spreadQueue = tuple({
   /** How many of the participant's recalls are spreading, and when it last opened one. */
   spreading: countSchema,
   openedAt: optional(Nanos.schema),
-  /** RC-13: the steps of copying that the participant has been charged for. */
-  copySteps: countSchema,
+  /** CO-11: the steps of other issuers' notices that the participant has been charged for. */
+  amendedSteps: countSchema,
   /** The number of the participant's entries in `issuedRecalls`. */
   issued: countSchema,
 });
@@ -318,12 +318,15 @@ const spreadTask = variant({
   follow: [1, { recall: recallId, from: recallSubject, left: countSchema, payer: trailing(acct) }],
   /** Recomputes the first `left` marks of an assembly. */
   recheck: [2, { unit: unitId, left: countSchema }],
-  /** Copies the first `left` marks. `left` is absent until the copy starts. */
-  copy: [3, { from: recallSubject, to: recallSubject, left: optional(countSchema) }],
+  /** Copies the first `left` marks. `left` is absent until the copy starts. `paid` marks were charged for. */
+  copy: [
+    3,
+    { from: recallSubject, to: recallSubject, left: optional(countSchema), paid: trailing(countSchema) },
+  ],
   /** RC-7: withdraws the issuer's first `left` recalls. */
   withdraw: [4, { issuer: acct, left: countSchema }],
   /** PC-9: shows the lot on the labels of its first `left` pages. */
-  labels: [5, { lot: lotId, payer: acct, left: countSchema }],
+  labels: [5, { lot: lotId, notice: optional(recallId), left: countSchema }],
   /** RC-30: applies the recall to the first `left` jobs of its source. */
   jobs: [39, { recall: recallId, left: countSchema }],
 });
@@ -369,8 +372,8 @@ export const amendedMarks = keyspace(
   "blinded",
 );
 
-/** The waiting tasks and the finished steps of a recall that is spreading. */
-const progress = tuple({ tasks: countSchema, steps: countSchema });
+/** A spreading recall's waiting tasks, those of them that its issuer pays for, and the steps charged to the issuer. */
+const progress = tuple({ tasks: countSchema, ownTasks: countSchema, steps: countSchema });
 export const spreadProgress = keyspace("spreadProgress", 708, recallId, progress, "operator", "blinded");
 
 const JOB_READERS: Parties<Entry<Id<"job">, unknown>> = {

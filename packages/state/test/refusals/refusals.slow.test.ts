@@ -72,8 +72,13 @@ test("L-6 a declared code without a case and a refusing timer are both reported"
 
 test("L-6 every refusal code is used", () => {
   // G-1: NOT_ENOUGH_VOTES appears only in the `proposal.failed` event, never in a receipt.
-  // The tests of L-54 and L-50 cover the other two, which need an outage or a bug.
-  expect(unseenCodes(totalCoverage(CASES))).toEqual(["RESUMING", "HANDLER_FAULT", "NOT_ENOUGH_VOTES"]);
+  // The tests of L-102, L-54 and L-50 cover the others, which need a full queue, an outage or a bug.
+  expect(unseenCodes(totalCoverage(CASES)).toSorted((a, b) => a.localeCompare(b))).toEqual([
+    "HANDLER_FAULT",
+    "NOT_ENOUGH_VOTES",
+    "QUEUE_FULL",
+    "RESUMING",
+  ]);
 });
 
 test("L-18 suspension and withdrawal block every operation except the always-allowed ones", () => {

@@ -88,7 +88,7 @@ function waitSecondsAfter(error: unknown): number | undefined {
   if (!(error instanceof TransactionError)) return undefined;
   if (error.code === "BLOCK_FULL") return BLOCK_WAIT_SECONDS;
   if (error.code === "QUOTA") return QUOTA_WAIT_SECONDS;
-  return error.code === "DAILY_BUDGET"
+  return error.code === "DAILY_BUDGET" || error.code === "QUEUE_FULL"
     ? Number(error.details?.["waitSeconds"] ?? 0) + BUDGET_WAIT_SECONDS
     : undefined;
 }

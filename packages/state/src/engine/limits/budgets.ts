@@ -325,23 +325,16 @@ export function budgetLevel(state: StateView, { id, bytesPerDay }: Budget, now: 
   return levelAt(state.get(budgetUsage, id), bytesPerDay, now);
 }
 
-function raiseLevel(state: StateWriter, { id, bytesPerDay }: Budget, charge: bigint, now: Nanos): void {
-  state.put(budgetUsage, id, withCharge(state.get(budgetUsage, id), bytesPerDay, charge, now));
-}
-
 export function chargeBudget(state: StateWriter, budget: Budget, bytes: number, now: Nanos): void {
-  raiseLevel(state, budget, levelOfBytes(budget, bytes), now);
+  const { id, bytesPerDay } = budget;
+  state.put(
+    budgetUsage,
+    id,
+    withCharge(state.get(budgetUsage, id), bytesPerDay, levelOfBytes(budget, bytes), now),
+  );
 }
 
-/** A transaction pays for only one run of a timer. Each further run is charged to a participant's key. */
-export function chargeRepeatedTimer(state: StateWriter, account: Id<"acct">, now: Nanos): void {
-  chargeTimerBytes(state, account, blockOverhead(state) + TIMER_OUTPUT_BYTES, now);
-}
-
-/** Never refuses, so the participant can go into debt. */
-export function chargeTimerBytes(state: StateWriter, account: Id<"acct">, bytes: number, now: Nanos): void {
-  // The small budget of a suspension would turn these charges into a debt that lasts long after it.
-  const bytesPerDay = storageLimitOf(state, account, "dailyBudgetMiB");
-  const charge = levelOfBytes({ bytesPerDay }, bytes);
-  raiseLevel(state, budgetOf(state, { account, by: "key" }), charge, now);
+/** The charge for one run of a repeating timer. */
+export function repeatedTimerBytes(state: StateView): number {
+  return blockOverhead(state) + TIMER_OUTPUT_BYTES;
 }

@@ -7,7 +7,10 @@ import { type HashSecret, KeyBytes, KeyCache, NO_KEYSPACE } from "../../store/ke
 import { UndoLog } from "../../store/undo-log.ts";
 import { ChargeQueue } from "./charge-queue.ts";
 
-/** Two are not keys: a registrar's "customers" share limits (I-26), and "renewals" have their own budgets (L-55). */
+/**
+ * Four are not keys. A registrar's "customers" share limits (I-26). The others are budgets: "renewals" (L-55),
+ * "queue" (L-102) and "notices" (RC-12).
+ */
 const KEY_KINDS = [
   "key",
   "recovery",
@@ -19,6 +22,8 @@ const KEY_KINDS = [
   "staff",
   "appointee",
   "renewals",
+  "queue",
+  "notices",
 ] as const;
 
 /**

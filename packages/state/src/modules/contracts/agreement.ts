@@ -1,6 +1,7 @@
 /** SC-1: offering, cancelling and accepting a service contract. */
 import { Amount, Duration, durationToText, equalBytes, type Id, Nanos, optional } from "@touchmark/core";
 import { includesId, isSameId, requireActing, requireWithin } from "../../engine/checks.ts";
+import { repeatedTimerBytes } from "../../engine/limits/budgets.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { countSchema } from "../../records/fields.ts";
@@ -123,6 +124,7 @@ export const offer = operation({
     checkParties(ctx, terms);
     requireWithin(ctx, until, "deadlineMax");
     openObject(ctx, terms.provider);
+    ctx.chargeLaterWork(terms.provider, repeatedTimerBytes(ctx));
     const id = ctx.newId("ctrt");
     const bond = holdFor(ctx, id, terms.currency, terms.arbiterFee);
     const unset = { escrow: undefined, account: undefined, dispute: undefined, outcome: undefined };

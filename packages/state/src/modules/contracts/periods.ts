@@ -2,7 +2,8 @@
 
 import { Amount, Duration, durationBetween, equalBytes, type Id, must, type Nanos } from "@touchmark/core";
 import { fromNow, isSameId, requireActing } from "../../engine/checks.ts";
-import { chargeRepeatedTimer } from "../../engine/limits/budgets.ts";
+import { chargeBudget, repeatedTimerBytes } from "../../engine/limits/budgets.ts";
+import { companyBudgetOf } from "../../engine/limits/queued-work.ts";
 import { type Context, operation, timer } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { meterStateOf, NO_UNIT_USAGE, unitUsage } from "../../records/meters.ts";
@@ -166,8 +167,8 @@ export const periodEnds = timer({
     const { terms } = ctx.require(contracts, id);
     const account = { ...writeStatement(ctx, id), downtime: NO_DOWNTIME, terminationBy: undefined };
     if (account.settled < account.periods) {
-      // L-55: the provider pays, because `openObjectsMax` limits the number of its contracts.
-      chargeRepeatedTimer(ctx, terms.provider, ctx.now);
+      // L-102: the provider pays, and its debt stops its further offers.
+      chargeBudget(ctx, companyBudgetOf(ctx, terms.provider, "queue"), repeatedTimerBytes(ctx), ctx.now);
       const status = updateRightOfUse(ctx, id, terms, account);
       changeContract(ctx, id, { account, status, until: periodEnd(terms, account, account.settled + 1) });
       return;

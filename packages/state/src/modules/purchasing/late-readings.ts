@@ -59,5 +59,5 @@ export function markBreach(ctx: Context, shipment: Shipment): void {
     check(ctx.require(recalls, pendingReadings).status === "OPEN", "WRONG_STATUS", {
       reason: "a vote has ended the period for readings",
     });
-  openQualityNotice(ctx, "breach", roleIn(shipment, ctx.acting), goods);
+  openQualityNotice(ctx, "breach", roleIn(shipment, ctx.acting), goods, { labelPayer: shipment.sender });
 }

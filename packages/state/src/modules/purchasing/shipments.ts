@@ -43,6 +43,7 @@ import { changeUnit } from "../unit-lifecycle/digital-thread.ts";
 import { offerLapsed } from "../unit-lifecycle/events.ts";
 import { requireOwnUnit, requireSellable, SELLABLE_CODES } from "../unit-lifecycle/transitions.ts";
 import { markAdded } from "../warnings/events.ts";
+import { STEP_BYTES } from "../warnings/spread-queue.ts";
 import { deliveryReduced, reduceDelivery } from "./deliveries.ts";
 import { markBreach, markPendingReadings } from "./late-readings.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
@@ -211,6 +212,8 @@ function checkLogger(ctx: Context, { key, limits }: NonNullable<Shipment["logger
   check(ctx.get(keys, key) === undefined, "KEY_USED");
   check(ctx.chain.isRegistrableKey("ed25519", key), "KEY_INVALID");
   requireDistinct(limits.map((it) => it.measure));
+  // L-102: nothing refuses a breach, so a full queue must refuse the logger.
+  ctx.chargeLaterWork(ctx.acting, STEP_BYTES);
 }
 
 /** SH-6: a sender uses each SSCC once. */

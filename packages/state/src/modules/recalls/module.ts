@@ -30,7 +30,7 @@ import { unitRecalled } from "../unit-lifecycle/recall-events.ts";
 import { MARK_EVENTS, markAdded, recallOpened, recallWithdrawn } from "../warnings/events.ts";
 import { applyRecall } from "../warnings/marks.ts";
 import { advanceMarks, endRecall, openRecall } from "../warnings/notices.ts";
-import { addTask, queueOf, RECALL_SPREAD, scheduleSpread, takeTurn } from "../warnings/spread-queue.ts";
+import { queueOf, queueWork, RECALL_SPREAD, scheduleSpread, takeTurn } from "../warnings/spread-queue.ts";
 import { acceptCertificate, productOf, requireRecallAuthority, speaksForProduct } from "./authority.ts";
 import { assignMarket, registerCode, useCode } from "./codes.ts";
 import { fund, fundEnds, fundReturned, requireOpenRecall, returnFund } from "./fund.ts";
@@ -49,7 +49,7 @@ const open = operation({
   who: "The designer, maker or supplier of the source, or an accredited certifier whose certificate that producer has accepted",
   rights: { staff: ["quality", "integration"], session: "scoped", essential: true },
   description:
-    "Recall a part or design, up to 1,024 production runs, a lot, a machine's output over a past period, or up to 64 units. The ledger then marks everything that was made from it, and charges your storage budget for each step. Your name and the reason are public.",
+    "Recall a part or design, up to 1,024 production runs, a lot, a machine's output over a past period, or up to 64 units. The ledger then marks everything that was made from it, and charges each step to your budget for notices. Your name and the reason are public.",
   codes: ["NOT_ACCREDITED", "RECALL_LIMIT"],
   events: [recallOpened, markAdded, unitRecalled],
   objects: ({ source }) => subjectsOfSource(source).map((it) => it.id),
@@ -123,7 +123,7 @@ export function withdrawAllRecalls(ctx: Context, issuer: Id<"acct">): void {
   const { issued } = queueOf(ctx, issuer);
   if (issued === 0) return;
   // In the issuer's own queue, this task would wait for the recalls that it must stop.
-  addTask(ctx, fundAccount(ctx), { kind: "withdraw", issuer, left: issued });
+  queueWork(ctx, fundAccount(ctx), { kind: "withdraw", issuer, left: issued });
 }
 
 /** RC-7: an issuer must not lose the warnings on its own goods by provoking a vote against itself. */

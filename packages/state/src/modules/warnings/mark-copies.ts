@@ -20,7 +20,7 @@ import {
 import { installedParts, units } from "../../records/units.ts";
 import { markAdded } from "./events.ts";
 import { applyRecall, countsOf, markOf, marksOf, reopenMark, updateUnitMark } from "./marks.ts";
-import { addTask, chargeCopySteps, followLater, originatorOf, TURN_STEPS_MAX } from "./spread-queue.ts";
+import { followLater, queueWork, resumeWork, STEP_BYTES, TURN_STEPS_MAX } from "./spread-queue.ts";
 
 /** After this many quota units, a transaction copies only one mark of each input. */
 const COPY_COST_MAX = 500;
@@ -42,7 +42,7 @@ function resumeCopy(ctx: Context, from: RecallSubject): void {
   ctx.remove(waitingCopies, key);
   if (count > 1) ctx.put(waitingCopyCounts, from, count - 1);
   else ctx.remove(waitingCopyCounts, from);
-  addTask(ctx, sender, task);
+  resumeWork(ctx, sender, task);
 }
 
 /** Recomputes `isPending` of the subject and of the assemblies above it. */
@@ -127,7 +127,7 @@ export function copyMarks(ctx: Context, from: RecallSubject, to: RecallSubject):
   for (const mark of marks) copyMark(ctx, copy, mark);
   if (open > max || mustWait(ctx, copy)) {
     changePendingCopies(ctx, to, 1);
-    addTask(ctx, ctx.acting, copy);
+    queueWork(ctx, ctx.acting, copy);
   } else if (isPending) updatePending(ctx, to);
   return marks;
 }
@@ -147,15 +147,12 @@ export function isAfterReturn(
   return ctx.require(recalls, recall).openedAt > ctx.require(lots, to.id).registeredAt;
 }
 
-function copyStep(ctx: Context, copy: Copy, index: number, sender: Id<"acct">): void {
+function copyStep(ctx: Context, copy: Copy, index: number): void {
   const mark = ctx.get(recallMarks, { subject: copy.from, index });
   if (mark === undefined) return;
   const { status } = ctx.require(recalls, mark.recall);
   // Removing a mark here would stop its withdrawal from following the record's links.
   if (status === "OPEN" && !isAfterReturn(ctx, mark.recall, copy.from, copy.to)) copyMark(ctx, copy, mark);
-  // If the sender paid for every step, junk recalls could exhaust its budget.
-  const payer = index < INHERITED_MARKS_MAX ? sender : originatorOf(ctx, mark.recall);
-  chargeCopySteps(ctx, payer, 1);
 }
 
 /** Takes one turn. An unfinished copy moves to the end of the queue, so that the sender's own recalls can pass it. */
@@ -163,9 +160,12 @@ export function advanceCopy(ctx: Context, copy: Copy, sender: Id<"acct">): void 
   if (mustWait(ctx, copy)) return waitForInput(ctx, copy, sender);
   resumeCopy(ctx, copy.from);
   const end = copy.left ?? countsOf(ctx, copy.from).open;
+  // The input can have gained marks since the copy was queued.
+  const unpaid = copy.left === undefined ? end - (copy.paid ?? 0) : 0;
+  if (unpaid > 0) ctx.chargeLaterWork(sender, unpaid * STEP_BYTES);
   const left = Math.max(0, end - TURN_STEPS_MAX);
-  for (let index = end - 1; index >= left; index--) copyStep(ctx, copy, index, sender);
-  if (left > 0) addTask(ctx, sender, { ...copy, left });
+  for (let index = end - 1; index >= left; index--) copyStep(ctx, copy, index);
+  if (left > 0) resumeWork(ctx, sender, { ...copy, left });
   else changePendingCopies(ctx, copy.to, -1);
 }
 

@@ -2,7 +2,8 @@
 
 import { assert, DAY, equalBytes, HOUR, type Id } from "@touchmark/core";
 import { isSameId, withoutId } from "../../engine/checks.ts";
-import { budgetLevel, budgetOf } from "../../engine/limits/budgets.ts";
+import { budgetLevel } from "../../engine/limits/budgets.ts";
+import { companyBudgetOf } from "../../engine/limits/queued-work.ts";
 import type { Context } from "../../engine/module.ts";
 import { check } from "../../engine/refusal.ts";
 import { designs, designVersions } from "../../records/designs.ts";
@@ -24,7 +25,6 @@ import {
   recallSources,
   recalls,
   type SpreadTask,
-  spreadProgress,
   subjectsOfSource,
 } from "../../records/recalls.ts";
 import { fundAccount } from "../payments/money.ts";
@@ -35,13 +35,10 @@ import { applyRecall, countsOf, isRepaired, updateUnitMark } from "./marks.ts";
 import { advanceLabels, showLotOnLabels } from "./piece-labels.ts";
 import {
   changeQueue,
-  chargeCopySteps,
-  chargeSteps,
+  countRecallTask,
   followLater,
   originatorOf,
   queueOf,
-  type RecallTask,
-  setSpreading,
   spreadLater,
   TURN_STEPS_MAX,
 } from "./spread-queue.ts";
@@ -74,7 +71,12 @@ function firstDeliveries(
   });
 }
 
-function spreadFrom(ctx: Context, recall: Id<"rcll">, subjects: readonly RecallSubject[]): void {
+function spreadFrom(
+  ctx: Context,
+  recall: Id<"rcll">,
+  subjects: readonly RecallSubject[],
+  labelPayer?: Id<"acct">,
+): void {
   for (const subject of [...subjects, ...firstDeliveries(ctx, recall, subjects)]) {
     if (subject.kind !== "machine") applyRecall(ctx, recall, subject);
     // A machine has no marks, but its recalls have the same limit.
@@ -83,7 +85,7 @@ function spreadFrom(ctx: Context, recall: Id<"rcll">, subjects: readonly RecallS
     followLater(ctx, recall, subject);
     if (subject.kind !== "lot" || ctx.require(recalls, recall).status !== "OPEN") continue;
     recordWarnedLot(ctx, subject.id);
-    showLotOnLabels(ctx, subject.id, originatorOf(ctx, recall));
+    showLotOnLabels(ctx, subject.id, labelPayer ?? originatorOf(ctx, recall), recall);
   }
 }
 
@@ -93,17 +95,17 @@ function spreadFromSource(ctx: Context, recall: Id<"rcll">, source: RecallSource
   else spreadFrom(ctx, recall, subjectsOfSource(source));
 }
 
-/** RC-12: refuses a new notice of an issuer that is at a limit. */
+/** RC-12: slows an issuer that is at a limit. Rivals add to its work, so it can always open one notice per hour. */
 export function countOpening(ctx: Context, issuer: Id<"acct">): void {
   const { spreading, openedAt } = queueOf(ctx, issuer);
+  changeQueue(ctx, issuer, { openedAt: ctx.now });
+  if (openedAt === undefined || ctx.now - openedAt >= DEBT_LIMIT.interval) return;
   check(spreading < SPREADING_RECALLS_MAX, "RECALL_LIMIT", {
     reason: `${SPREADING_RECALLS_MAX} of your recalls are still spreading`,
   });
-  changeQueue(ctx, issuer, { openedAt: ctx.now });
-  if (openedAt === undefined || ctx.now - openedAt >= DEBT_LIMIT.interval) return;
-  const level = budgetLevel(ctx, budgetOf(ctx, { account: issuer, by: "key" }), ctx.now);
+  const level = budgetLevel(ctx, companyBudgetOf(ctx, issuer, "notices"), ctx.now);
   check(level <= DEBT_LIMIT.level, "RECALL_LIMIT", {
-    reason: "your storage debt allows one recall per hour",
+    reason: "your debt for spreading notices allows one per hour",
   });
 }
 
@@ -161,7 +163,10 @@ export function openQualityNotice(
   cause: keyof typeof QUALITY_REASONS,
   as: Recall["as"],
   subjects: readonly RecallSubject[],
-  finding: Pick<QualitySource, "standard" | "inspected"> = {},
+  {
+    labelPayer,
+    ...finding
+  }: Pick<QualitySource, "standard" | "inspected"> & { readonly labelPayer?: Id<"acct"> } = {},
 ): Id<"rcll"> {
   const originator = ctx.acting;
   const recall = addNotice(ctx, originator, {
@@ -173,7 +178,7 @@ export function openQualityNotice(
     notice: undefined,
   });
   ctx.put(qualitySources, recall, { originator, subjects, ...finding });
-  spreadFrom(ctx, recall, subjects);
+  spreadFrom(ctx, recall, subjects, labelPayer);
   followInspectedLot(ctx, recall, { subjects, ...finding });
   return recall;
 }
@@ -248,17 +253,6 @@ function followLink(ctx: Context, { recall, from, payer }: Follow, index: number
   if (isNew || (to.kind === "unit" && !isWaiting(ctx, recall, to))) followLater(ctx, recall, to, payer);
 }
 
-function recordSteps(ctx: Context, task: RecallTask, count: number, isTaskDone: boolean): void {
-  const [{ recall }, payer] = [task, task.kind === "follow" ? task.payer : undefined];
-  const before = ctx.require(spreadProgress, recall);
-  const [tasks, steps] = [before.tasks - Number(isTaskDone), before.steps + (payer ? 0 : count)];
-  if (payer !== undefined) chargeCopySteps(ctx, payer, count);
-  chargeSteps(ctx, originatorOf(ctx, recall), before.steps, steps);
-  if (tasks > 0) return ctx.put(spreadProgress, recall, { tasks, steps });
-  ctx.remove(spreadProgress, recall);
-  setSpreading(ctx, recall, false);
-}
-
 /** RC-30: the jobs can have several products, and the issuer may write only on the pages of its own. */
 function markOwnProduct(ctx: Context, recall: Id<"rcll">, job: Id<"job">): void {
   const [{ issuer, status }, { version, made }] = [ctx.require(recalls, recall), ctx.require(jobs, job)];
@@ -276,7 +270,7 @@ function advanceJobs(ctx: Context, task: Extract<SpreadTask, { kind: "jobs" }>):
     if (applyRecall(ctx, recall, job)) followLater(ctx, recall, job);
     markOwnProduct(ctx, recall, id);
   }
-  recordSteps(ctx, task, task.left - left, left === 0);
+  if (left === 0) countRecallTask(ctx, task, -1);
   return left;
 }
 
@@ -292,7 +286,7 @@ export function advanceMarks(
   account: Id<"acct">,
 ): number {
   if (task.kind === "jobs") return advanceJobs(ctx, task);
-  if (task.kind === "labels") return advanceLabels(ctx, task.lot, task.left, task.payer);
+  if (task.kind === "labels") return advanceLabels(ctx, task.lot, task.left);
   if (task.kind === "copy") {
     advanceCopy(ctx, task, account);
     return 0;
@@ -302,7 +296,7 @@ export function advanceMarks(
     if (task.kind === "follow") followLink(ctx, task, index);
     else recheckMark(ctx, task.unit, index);
   }
-  if (task.kind === "follow") recordSteps(ctx, task, task.left - left, left === 0);
-  else updatePending(ctx, { kind: "unit", id: task.unit });
+  if (task.kind === "recheck") updatePending(ctx, { kind: "unit", id: task.unit });
+  else if (left === 0) countRecallTask(ctx, task, -1);
   return left;
 }

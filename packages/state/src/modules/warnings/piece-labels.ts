@@ -13,7 +13,7 @@ import {
   pieceSeeds,
 } from "../../records/materials.ts";
 import { expandRuns, pageRoot, pageStart, piecePageKey } from "./piece-pages.ts";
-import { addTask, chargeSteps, TURN_STEPS_MAX } from "./spread-queue.ts";
+import { queueWork } from "./spread-queue.ts";
 
 /** After this many quota units, a transaction leaves the other pages to the timer. */
 const LABEL_COST_MAX = 500;
@@ -75,19 +75,18 @@ function showLotOnPage(ctx: Context, lot: Id<"lot">, index: number): void {
 
 /**
  * Call this when a warning starts at the lot. It covers every piece that was ever in the lot, because the pieces that
- * are left would show the owner's stock. It needs an acting participant, so a timer cannot call it.
+ * are left would show the owner's stock. The cause of a new `notice` decides which budget pays.
  */
-export function showLotOnLabels(ctx: Context, lot: Id<"lot">, payer: Id<"acct">): void {
+export function showLotOnLabels(ctx: Context, lot: Id<"lot">, payer: Id<"acct">, notice?: Id<"rcll">): void {
   // Only serialised lots have a depth, and labels show the first lot from the start.
   if (ctx.get(lotDepths, lot) === undefined) return;
   let left = pagesOf(ctx.require(initialPositions, lot)).length;
   while (left > 0 && ctx.cost < LABEL_COST_MAX) showLotOnPage(ctx, lot, --left);
-  if (left > 0) addTask(ctx, ctx.acting, { kind: "labels", lot, payer, left });
+  if (left > 0) queueWork(ctx, payer, { kind: "labels", lot, notice, left });
 }
 
 /** One page takes a whole turn (RC-12). Returns the number of pages left. */
-export function advanceLabels(ctx: Context, lot: Id<"lot">, left: number, account: Id<"acct">): number {
+export function advanceLabels(ctx: Context, lot: Id<"lot">, left: number): number {
   showLotOnPage(ctx, lot, left - 1);
-  chargeSteps(ctx, account, (left - 1) * TURN_STEPS_MAX, left * TURN_STEPS_MAX);
   return left - 1;
 }

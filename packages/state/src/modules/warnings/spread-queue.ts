@@ -1,6 +1,7 @@
 /** RC-12, CN-3: the work that waits for the spreading timer. Each participant has a queue, and the queues take turns. */
 import { addNanos, Duration, type Id, MILLISECOND } from "@touchmark/core";
-import { chargeTimerBytes } from "../../engine/limits/budgets.ts";
+import { chargeBudget } from "../../engine/limits/budgets.ts";
+import { chargeAcceptedWork, companyBudgetOf } from "../../engine/limits/queued-work.ts";
 import type { Context, TimerName } from "../../engine/module.ts";
 import {
   isQualityCause,
@@ -27,14 +28,21 @@ const SPREAD_INTERVAL = Duration.of(100n * MILLISECOND);
 
 export const TURN_STEPS_MAX = 16;
 
-const STEP_BYTES = 1_024;
+export const STEP_BYTES = 1_024;
 /** Steps are paid for in advance and in bulk, so that the charge is not an exact count of other companies' records. */
 const STEPS_PER_CHARGE = 64;
 
-/** Charges for a count of steps that has risen by at most one turn. */
-export function chargeSteps(ctx: Context, account: Id<"acct">, before: number, after: number): void {
-  if (Math.ceil(after / STEPS_PER_CHARGE) > Math.ceil(before / STEPS_PER_CHARGE))
-    chargeTimerBytes(ctx, account, STEPS_PER_CHARGE * STEP_BYTES, ctx.now);
+/** Charges for `steps` that follow `before` earlier ones. */
+function chargeInBulk(
+  ctx: Context,
+  account: Id<"acct">,
+  by: "queue" | "notices",
+  before: number,
+  steps: number,
+): void {
+  const charges = Math.ceil((before + steps) / STEPS_PER_CHARGE) - Math.ceil(before / STEPS_PER_CHARGE);
+  if (charges > 0)
+    chargeBudget(ctx, companyBudgetOf(ctx, account, by), charges * STEPS_PER_CHARGE * STEP_BYTES, ctx.now);
 }
 
 const EMPTY_QUEUE: SpreadQueue = {
@@ -43,7 +51,7 @@ const EMPTY_QUEUE: SpreadQueue = {
   next: undefined,
   spreading: 0,
   openedAt: undefined,
-  copySteps: 0,
+  amendedSteps: 0,
   issued: 0,
 };
 
@@ -62,13 +70,6 @@ export function changeQueue(ctx: Context, account: Id<"acct">, change: Partial<S
   ctx.put(spreadQueues, account, { ...queueOf(ctx, account), ...change });
 }
 
-/** Charges for steps that belong to no notice of the payer's. */
-export function chargeCopySteps(ctx: Context, payer: Id<"acct">, count: number): void {
-  const { copySteps } = queueOf(ctx, payer);
-  changeQueue(ctx, payer, { copySteps: copySteps + count });
-  chargeSteps(ctx, payer, copySteps, copySteps + count);
-}
-
 /** The timer is due after the end of this block, so it runs at most once per block. */
 export function scheduleSpread(ctx: Context): void {
   ctx.setTimer(RECALL_SPREAD, addNanos(ctx.blockEnd, SPREAD_INTERVAL), {});
@@ -80,7 +81,8 @@ function addTurn(ctx: Context, account: Id<"acct">): void {
   ctx.put(spreadTurns, SINGLETON_KEY, { first: turns?.first ?? account, last: account });
 }
 
-export function addTask(ctx: Context, account: Id<"acct">, task: SpreadTask): void {
+/** Queues a task that `queueWork` has already charged for. */
+export function resumeWork(ctx: Context, account: Id<"acct">, task: SpreadTask): void {
   const { first, end } = queueOf(ctx, account);
   ctx.put(spreadTasks, { account, index: end }, task);
   changeQueue(ctx, account, { end: end + 1 });
@@ -109,25 +111,94 @@ export function takeTurn(ctx: Context, advance: (task: SpreadTask, account: Id<"
 /** RC-5: has the timer remove the marks of the parts that have left an assembly. */
 export function recheckAssemblyLater(ctx: Context, unit: Id<"unit">, owner: Id<"acct">): void {
   const { open: left = 0, isPending = false } = ctx.get(recallCounts, { kind: "unit", id: unit }) ?? {};
-  if (left > 0 || isPending) addTask(ctx, owner, { kind: "recheck", unit, left });
+  if (left > 0 || isPending) queueWork(ctx, owner, { kind: "recheck", unit, left });
 }
 
-export function setSpreading(ctx: Context, id: Id<"rcll">, isSpreading: boolean): void {
-  ctx.put(recalls, id, { ...ctx.require(recalls, id), isSpreading });
-  const originator = originatorOf(ctx, id);
-  const { spreading } = queueOf(ctx, originator);
-  changeQueue(ctx, originator, { spreading: spreading + (isSpreading ? 1 : -1) });
+type RecallTask = Extract<SpreadTask, { kind: "follow" | "jobs" }>;
+
+function payerOfTask(task: RecallTask): Id<"acct"> | undefined {
+  return task.kind === "follow" ? task.payer : undefined;
 }
 
-export type RecallTask = Extract<SpreadTask, { kind: "follow" | "jobs" }>;
+/** Counts a task that starts or ends. Another company's amendment must not use up the issuer's limit of recalls. */
+export function countRecallTask(ctx: Context, task: RecallTask, by: 1 | -1): void {
+  const { recall } = task;
+  const before = ctx.get(spreadProgress, recall) ?? { tasks: 0, ownTasks: 0, steps: 0 };
+  const ownChange = payerOfTask(task) === undefined ? by : 0;
+  const [tasks, ownTasks] = [before.tasks + by, before.ownTasks + ownChange];
+  const steps = before.steps + (ownChange > 0 ? task.left : 0);
+  if (tasks > 0) ctx.put(spreadProgress, recall, { tasks, ownTasks, steps });
+  else ctx.remove(spreadProgress, recall);
+  if (before.tasks === 0 || tasks === 0)
+    ctx.put(recalls, recall, { ...ctx.require(recalls, recall), isSpreading: tasks > 0 });
+  if (ownChange === 0 || (before.ownTasks > 0 && ownTasks > 0)) return;
+  const originator = originatorOf(ctx, recall);
+  changeQueue(ctx, originator, { spreading: queueOf(ctx, originator).spreading + by });
+}
+
+function chargeRecallTask(ctx: Context, issuer: Id<"acct">, task: RecallTask): void {
+  const payer = payerOfTask(task);
+  if (payer === undefined)
+    return chargeInBulk(ctx, issuer, "notices", ctx.get(spreadProgress, task.recall)?.steps ?? 0, task.left);
+  if (ctx.via !== "timer")
+    return ctx.chargeLaterWork(payer, Math.max(task.left, TURN_STEPS_MAX) * STEP_BYTES);
+  // Later holders decide the number of these steps, so they must not use up the payer's reserve.
+  const { amendedSteps } = queueOf(ctx, payer);
+  changeQueue(ctx, payer, { amendedSteps: amendedSteps + task.left });
+  chargeInBulk(ctx, payer, "queue", amendedSteps, task.left);
+}
+
+function chargeLabels(
+  ctx: Context,
+  account: Id<"acct">,
+  pages: number,
+  notice: Id<"rcll"> | undefined,
+): void {
+  const steps = pages * TURN_STEPS_MAX;
+  const cause = notice && ctx.require(recalls, notice).cause;
+  if (cause === "recall" || cause === "block" || cause === "failure")
+    chargeInBulk(ctx, account, "notices", 0, steps);
+  // No debt refuses a logger's notices, so the sender pays from the budget that limits its further loggers.
+  else if (cause === "breach" || cause === "readings")
+    chargeAcceptedWork(ctx, account, steps * STEP_BYTES, ctx.now);
+  else ctx.chargeLaterWork(account, steps * STEP_BYTES);
+}
+
+/** Charges for the task's size, and returns the task to store. */
+function chargeTask(ctx: Context, account: Id<"acct">, task: SpreadTask): SpreadTask {
+  switch (task.kind) {
+    case "follow":
+    case "jobs":
+      chargeRecallTask(ctx, account, task);
+      countRecallTask(ctx, task, 1);
+      return task;
+    case "labels":
+      chargeLabels(ctx, account, task.left, task.notice);
+      return task;
+    case "copy": {
+      const { open = 0, isPending = true } = ctx.get(recallCounts, task.from) ?? {};
+      // The final size of a pending input is not known yet.
+      const paid = Math.max(open, isPending ? TURN_STEPS_MAX : 1);
+      ctx.chargeLaterWork(account, paid * STEP_BYTES);
+      return { ...task, paid };
+    }
+    case "recheck":
+      ctx.chargeLaterWork(account, Math.max(task.left, 1) * STEP_BYTES);
+      return task;
+    // A vote queues it. The issuer pays for spreading each withdrawal.
+    case "withdraw":
+      return task;
+  }
+}
+
+/** L-102: the only way to queue new work. The work is paid for here, and no debt delays it afterwards. */
+export function queueWork(ctx: Context, account: Id<"acct">, task: SpreadTask): void {
+  resumeWork(ctx, account, chargeTask(ctx, account, task));
+}
 
 /** The recall is spreading until the task ends. */
 export function spreadLater(ctx: Context, task: RecallTask): void {
-  const { recall } = task;
-  const { tasks = 0, steps = 0 } = ctx.get(spreadProgress, recall) ?? {};
-  ctx.put(spreadProgress, recall, { tasks: tasks + 1, steps });
-  if (tasks === 0) setSpreading(ctx, recall, true);
-  addTask(ctx, originatorOf(ctx, recall), task);
+  queueWork(ctx, originatorOf(ctx, task.recall), task);
 }
 
 /** Later links need no step, because their targets inherit (RC-13). */

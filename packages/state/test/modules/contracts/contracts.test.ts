@@ -1,6 +1,7 @@
 import { DAY, HOUR, Nanos, SECOND } from "@touchmark/core";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { budgetLevel, budgetOf } from "../../../src/engine/limits/budgets.ts";
+import { budgetLevel } from "../../../src/engine/limits/budgets.ts";
+import { companyBudgetOf } from "../../../src/engine/limits/queued-work.ts";
 import { holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import { change } from "../../refusals/cases.ts";
@@ -39,10 +40,10 @@ describe("billing", () => {
     expect(gains()).toEqual([400, -400, 0]);
   });
 
-  test("L-55 each further period is charged to the provider's storage budget", () => {
+  test("L-102 each further period is charged to the provider", () => {
     it.passDeadline(it.started());
     const { view, now } = it.ledger;
-    const budget = budgetOf(view, { account: it.ledger.id("Mia"), by: "key" });
+    const budget = companyBudgetOf(view, it.ledger.id("Mia"), "queue");
     expect(budgetLevel(view, budget, now)).toBeGreaterThan(0n);
   });
 

@@ -4,7 +4,6 @@ import type { Named } from "../../../src/engine/registry.ts";
 import { accept, register, rotate } from "../../../src/modules/identity/equipment.ts";
 import { partLine } from "../../../src/records/bills.ts";
 import { lots } from "../../../src/records/materials.ts";
-import { spreadQueues } from "../../../src/records/recalls.ts";
 import { digestOf } from "../../support/parties.ts";
 import { idIn } from "../certification/world.ts";
 import { Company } from "../identity/staff-world.ts";
@@ -60,7 +59,6 @@ test.each([false, true])(
     it.spread();
     expect([it.marksAdded(batch), it.isMarked(recall, subject(restored))]).toEqual([2, false]);
     expect([it.lot(restored).left, it.lot(right).consumed]).toEqual([10, isEmpty ? 0 : 10]);
-    expect(it.view.get(spreadQueues, it.ledger.id("Mia"))?.copySteps).toBe(1);
     for (const again of [op, it.reverseOp(batch, 2, of(wrong))])
       expect(it.trySend("Mia", again)).toBe("QUANTITY_EXCEEDED");
   },

@@ -1,7 +1,8 @@
-import { DAY, Duration, HOUR, type Id, must, Nanos, Prng, SECOND } from "@touchmark/core";
+import { DAY, Duration, HOUR, type Id, must, Nanos, Prng } from "@touchmark/core";
 import { describe, expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
-import { budgetLevel, budgetOf, budgetUsage, levelOfBytes } from "../../../src/engine/limits/budgets.ts";
+import { budgetLevel, budgetUsage, levelOfBytes } from "../../../src/engine/limits/budgets.ts";
+import { companyBudgetOf } from "../../../src/engine/limits/queued-work.ts";
 import { acknowledgementOfUnit } from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
 import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { jobs } from "../../../src/records/fabrication.ts";
@@ -182,7 +183,7 @@ describe("attacks", () => {
 });
 
 describe("charges", () => {
-  const budgetOfSue = (it: RecallFixture) => budgetOf(it.view, { account: it.ledger.id("Sue"), by: "key" });
+  const budgetOfSue = (it: RecallFixture) => companyBudgetOf(it.view, it.ledger.id("Sue"), "notices");
 
   test.each([
     [16, 64],
@@ -194,23 +195,20 @@ describe("charges", () => {
     it.fanOut("Mia", lot, steps);
     it.recall("Sue", ofLot(lot));
     const budget = budgetOfSue(it);
-    const before = budgetLevel(it.view, budget, it.after(SECOND));
-    it.ledger.wait(SECOND);
-    expect(budgetLevel(it.view, budget, it.ledger.now) - before).toBe(levelOfBytes(budget, kib * 1_024));
+    it.spread();
+    expect(it.view.get(budgetUsage, budget.id)?.level).toBe(levelOfBytes(budget, kib * 1_024));
   });
 
-  test("RC-13 the sender pays for the first 16 steps of a copy, and the issuers for the rest", () => {
+  test("RC-13 the sender pays for every mark of a copy, also of a pending input, and their issuers pay nothing", () => {
     const it = new RecallFixture();
     const lot = it.floodedLot();
-    it.split(lot, 1);
-    const payers = Object.entries({ Mia: 64, Sue: 64 }).map(([name, kib]) => {
-      const budget = budgetOf(it.view, { account: it.ledger.id(name), by: "key" });
-      const before = budgetLevel(it.view, budget, it.after(SECOND));
-      return { budget, expected: before + levelOfBytes(budget, kib * 1_024) };
-    });
-    it.ledger.wait(SECOND);
-    for (const { budget, expected } of payers)
-      expect(budgetLevel(it.view, budget, it.ledger.now)).toBe(expected);
+    it.ledger.wait(DAY);
+    const [pending, start] = [it.split(lot, 2), it.ledger.now];
+    it.sendAtOnce("Mia", it.splitOp(pending, 1));
+    it.spread();
+    const [budget, { now }] = [companyBudgetOf(it.view, it.ledger.id("Mia"), "queue"), it.ledger];
+    expect(budgetLevel(it.view, budget, now) + now - start).toBe(levelOfBytes(budget, 64 * 1_024));
+    expect(budgetLevel(it.view, budgetOfSue(it), now)).toBe(0n);
   });
 
   test("RC-12 an issuer's debt does not delay its recall, but limits it to one new recall per hour", () => {

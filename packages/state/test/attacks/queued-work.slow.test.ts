@@ -1,0 +1,109 @@
+/** Attacks that queue unpaid work, or that use up something which another company needs. */
+import { DAY, type Id } from "@touchmark/core";
+import { beforeEach, describe, expect, test } from "vitest";
+import type { Named } from "../../src/engine/registry.ts";
+import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
+import { idIn } from "../modules/certification/world.ts";
+import { QualityFixture } from "../modules/fabrication/quality-fixture.ts";
+import { Company } from "../modules/identity/staff-world.ts";
+import { codeOf } from "../support/ledger.ts";
+import { digestOf } from "../support/parties.ts";
+
+let it: QualityFixture;
+beforeEach(() => {
+  it = new QualityFixture();
+});
+
+const ofLot = (id: Id<"lot">) => ({ kind: "lot", id }) as const;
+
+/** Two hours of the smallest daily budget pay for about 1,400 steps. */
+function shrinkBudgets(): void {
+  it.ledger.wait(DAY);
+  it.ledger.plant(parameters, PARAMETERS.dailyBudgetMiB.number, { kind: "number", value: 16 });
+}
+
+function despatchOp(lot: Id<"lot">, quantity = 1): Named {
+  const terms = { reference: it.serial(), receiver: it.ledger.id("Cy"), ssccs: [], until: it.after(DAY) };
+  return { kind: "shipment.despatch", ...terms, items: [{ kind: "lot", lot, quantity }] };
+}
+
+const PIECES = 32_768;
+
+/** A lot of Mia's whose labels take 2,048 steps to update. */
+function largeLot(): Id<"lot"> {
+  const serials = { kind: "pattern", prefix: "S", start: 0, digits: 1, suffix: "" };
+  const pieces = { seed: digestOf("seed"), root: digestOf("root"), serials };
+  return it.split(it.imported({ quantity: PIECES, pieces }), PIECES);
+}
+
+describe("a rival's records", () => {
+  test.each([0, 6])(
+    "RC-12 after %i imports by a rival, a recall does not stop its issuer's despatch",
+    (count) => {
+      const [batch, other, version] = [it.imported(), it.imported(), it.part("Max")];
+      const piece = it.pass(it.split(batch, 1), "Mia", "Max");
+      const mappings = [{ version, source: { kind: "version", version: it.lot(batch).version } }];
+      it.mustSend("Max", { kind: "part.map", mappings }, { ...it.countOp(piece, 2), number: "X" });
+      const rows = Array.from({ length: 256 }, () => ({
+        version,
+        quantity: 1,
+        number: "X",
+        isQuarantined: false,
+      }));
+      for (let i = 0; i < count; i++) it.mustSend("Max", { kind: "lot.import", rows });
+      shrinkBudgets();
+      it.recall("Mia", ofLot(batch));
+      it.spread();
+      expect(it.trySend("Mia", despatchOp(other))).toBe("ok");
+    },
+  );
+
+  test("RC-12 amendments that restart 64 of an issuer's recalls do not refuse its next recall", () => {
+    const [other, inputs] = [it.register(10), [1, 2, 3, 4].map(() => it.giveLot("Mia", 100))];
+    const amendments = inputs.map((lot) =>
+      it.amendOp(it.make(it.declareBatchOp({ version: it.part() })), [{ lot, quantity: 1 }]),
+    );
+    it.floodQueue("Sue", inputs);
+    it.spread();
+    for (const op of amendments) expect(codeOf(it.sendAtOnce("Mia", op))).toBe("ok");
+    expect(codeOf(it.sendAtOnce("Sue", it.recallOp(ofLot(other))))).toBe("ok");
+  });
+});
+
+describe("a full queue", () => {
+  test("L-102 CN-3 a company's keys share one limit, which stops neither a despatch, a recall nor queued warnings", () => {
+    const [flooded, clean, failed] = [
+      it.floodedLot(),
+      it.imported(),
+      it.split(it.failed(largeLot()), PIECES),
+    ];
+    const company = new Company(it.ledger, "Mia").hire("Max", "warehouse", 1_000);
+    shrinkBudgets();
+    expect(company.code("Max", it.splitOp(flooded, 1))).toBe("ok");
+    it.mustSend("Mia", it.decideOp(failed));
+    expect(company.code("Max", it.splitOp(flooded, 1))).toBe("QUEUE_FULL");
+    expect(it.trySend("Mia", it.splitOp(flooded, 1))).toBe("QUEUE_FULL");
+
+    const child = it.split(clean, 1);
+    const shipped = idIn(it.mustSend("Mia", despatchOp(flooded)), "lot.split", "lot", "part");
+    const recall = it.recall("Mia", ofLot(clean));
+    it.spread();
+    expect(it.isMarked(recall, ofLot(child))).toBe(true);
+    expect(it.marksAdded(shipped)).toBe(it.marksAdded(flooded));
+    it.ledger.wait(DAY);
+    expect(company.code("Max", it.splitOp(flooded, 1))).toBe("ok");
+  });
+
+  test("L-102 an amendment counts every record that it marks", () => {
+    const [first, second] = [it.giveLot("Mia", 100), it.giveLot("Mia", 100)];
+    const batch = it.make(it.declareBatchOp({ version: it.part(), quantity: 100 }));
+    it.fanOut("Mia", batch, 96);
+    it.flood("Sue", ofLot(first), 15);
+    it.recall("Sue", ofLot(second));
+    shrinkBudgets();
+    const amend = (lot: Id<"lot">) => it.trySend("Mia", it.amendOp(batch, [{ lot, quantity: 1 }]));
+    expect(amend(first)).toBe("ok");
+    it.spread();
+    expect(amend(second)).toBe("QUEUE_FULL");
+  });
+});
