@@ -92,7 +92,10 @@ taskStories("purchasing", {
         items: [{ recalls: [{ record: { reason: "Cracks under load" } }] }],
       });
     expect(await seenWith("DN-74")).toMatchObject({ items: [{ recalls: [] }] });
-    expect(await open(replaced)).toEqual({ status: "replaced" });
+    expect(await open(replaced)).toMatchObject({
+      status: "replaced",
+      items: [{ recalls: [{ record: { reason: "Cracks under load" } }] }],
+    });
 
     await story.example(purchasing.takeBackDelivery);
     await run("shipment delivery take-back DN-72 --quantity 12 --reason Plated");

@@ -182,6 +182,7 @@ export { consentDigest, TRADING_ROLES } from "./modules/identity/participants.ts
 export { initialStateOf } from "./modules/initial-state.ts";
 export { amountDue } from "./modules/invoices/interest.ts";
 export * from "./modules/lot-lifecycle/piece-tokens.ts";
+export { isSerialFree } from "./modules/lot-lifecycle/pieces.ts";
 export * from "./modules/lot-lifecycle/positions.ts";
 export * from "./modules/optional-domains.ts";
 export { proveEntry, verifyEntryProof } from "./modules/payments/balance-proofs.ts";

@@ -3,6 +3,7 @@ import { bytesToHex, type Digest, hexToBytes, isRejection, toDigest } from "@tou
 import {
   attachments,
   batches,
+  type DeliveredGoods,
   type DeliveryItem,
   deliveryLinks,
   designVersions,
@@ -25,7 +26,7 @@ export function deliveryUrl(base: string, token: Digest): string {
   return pageUrl(base, DELIVERY_PREFIX + bytesToHex(token));
 }
 
-async function titleOf(source: PassportSource, { version: id }: DeliveryItem): Promise<string | undefined> {
+async function titleOf(source: PassportSource, { version: id }: DeliveredGoods): Promise<string | undefined> {
   if (id === undefined) return undefined;
   const part = (await source.read(designVersions, id)).value?.part;
   if (part !== undefined) return `${part.number} ${part.revision}`.trim();
@@ -37,7 +38,7 @@ async function titleOf(source: PassportSource, { version: id }: DeliveryItem): P
   return isRejection(metadata) ? undefined : metadata?.title;
 }
 
-async function readItem(source: PassportSource, item: DeliveryItem) {
+async function readGoods(source: PassportSource, item: DeliveredGoods) {
   const get = async <K, V>(space: Keyspace<K, V>, key: K) => (await source.read(space, key)).value;
   const [lot, batch, ofVersion, title] = await Promise.all([
     get(publicLots, item.lot),
@@ -59,7 +60,6 @@ async function readItem(source: PassportSource, item: DeliveryItem) {
   const ids = [lot, ofVersion].flatMap((it) => it?.certificates ?? []);
   const certificates = await Promise.all(ids.map((id) => readCertificate(source, id)));
   return {
-    ...item,
     title: title ?? lot?.class ?? "",
     number: batch?.number ?? "",
     recalls,
@@ -67,7 +67,8 @@ async function readItem(source: PassportSource, item: DeliveryItem) {
     certificates,
   };
 }
-export type ProvenDeliveryItem = Awaited<ReturnType<typeof readItem>>;
+export type ProvenDeliveredGoods = Awaited<ReturnType<typeof readGoods>>;
+export type ProvenDeliveryItem = DeliveryItem & ProvenDeliveredGoods;
 
 /** `link` is the address on the delivery note, or its last part. Throws if the node cannot prove a record. */
 export async function readDelivery(source: PassportSource, link: string) {
@@ -75,17 +76,21 @@ export async function readDelivery(source: PassportSource, link: string) {
   const token = hex === undefined ? undefined : hexToBytes(hex);
   const proven = token && (await source.read(deliveryLinks, toDigest(token)));
   if (proven?.value === undefined) return { status: "unknown" } as const;
-  const { note } = proven.value;
-  if (note === undefined) return { status: "replaced" } as const;
+  const { note, goods = [] } = proven.value;
   // Without a backlog here, the later reads miss no recall that is open now.
-  const backlog = await source.read(recallBacklog, SINGLETON_KEY);
+  const hasBacklog = (await source.read(recallBacklog, SINGLETON_KEY)).value !== undefined;
+  if (note === undefined) {
+    const proofs: ProvenDeliveredGoods[] = [];
+    for (const it of goods) proofs.push(await readGoods(source, it));
+    return { status: "replaced", items: proofs, hasBacklog } as const;
+  }
   const items: ProvenDeliveryItem[] = [];
-  for (const item of note.items) items.push(await readItem(source, item));
+  for (const item of note.items) items.push({ ...item, ...(await readGoods(source, item)) });
   return {
     status: "found",
     note,
     items,
-    hasBacklog: backlog.value !== undefined,
+    hasBacklog,
     sender: await readParty(source, note.sender),
     time: proven.time,
   } as const;

@@ -29,11 +29,13 @@ import {
   openJobCounts,
   partMappings,
   raisedLimits,
+  releasedSerials,
   routeOf,
   type StateView,
   stateUsage,
   storageUsage,
   unitSerials,
+  usedSerials,
 } from "@touchmark/state";
 
 export interface MachineReader {
@@ -103,6 +105,8 @@ const ENTRY_RULES: ReadonlyMap<number, Rule<unknown, unknown>> = new Map([
   rule(bills, (it, version, bill) => bill === undefined || mayNeedBill(it, version)),
   rule(partMappings, (it, { owner }) => isSame(owner, it.owner) && hasOpenJob(it)),
   rule(unitSerials, ({ owner }, key) => isSame(key.maker, owner)),
+  rule(usedSerials, ({ owner }, key) => isSame(key.maker, owner)),
+  rule(releasedSerials, ({ owner }, key) => isSame(key.maker, owner)),
   rule(licences, (it, _, licence) => isOwn(it, licence?.machine ?? it.id, licence?.grantee)),
   rule(files, (it, _, file) => file?.attachedTo !== undefined || isOwnFile(it, file)),
   rule(fileCustody, (it, file) => canReadExisting(it, files, file)),

@@ -125,7 +125,7 @@ const participantSchema = tuple({
   restrictedAt: trailing(Nanos.schema),
   /** L-9: set while the participant has an entry in `raisedLimits`, so that other senders need not look for one. */
   hasRaisedLimits: trailing(boolean),
-  /** L-101: when the import allowance starts, if the participant has a registrar. It is set only once. */
+  /** L-101: when the import allowance starts, if the participant has a registrar. It never moves to a later time. */
   importsFrom: trailing(Nanos.schema),
 });
 export type Participant = ValueOf<typeof participantSchema>;

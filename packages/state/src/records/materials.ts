@@ -87,7 +87,7 @@ const serialPage = tuple({
   suffix: text(0, PATTERN_MAX.suffix),
   page: countSchema,
 });
-/** PC-7: the numbers that a maker's patterns have used for a version, counted from the start of the page. */
+/** PC-7: the numbers that a maker's patterns and units have used for a version, counted from the start of the page. */
 export const usedSerials = keyspace(
   "usedSerials",
   845,

@@ -125,7 +125,7 @@ export const engineParameters = {
   importMiB: count(10, 512, [0, STORAGE_LIMIT_MIB_MAX]),
   /** L-100: the lots and orders that a business can import once, in addition to `openObjectsMax`. */
   importObjects: count(11, 40_000, [0, COUNT_LIMIT_MAX]),
-  /** L-101: how many import allowances start per day for the businesses of one registrar. */
+  /** L-101: how many import allowances the grants of one registrar start per day. */
   importsPerDay: count(12, 20, [1, 100_000]),
   /** L-54: a longer gap between two blocks is an outage. An idle chain makes a block every minute. */
   outageGap: duration(19, 5n * MINUTE, [3n * MINUTE, 36_500n * DAY], "genesis"),

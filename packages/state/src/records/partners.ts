@@ -8,6 +8,7 @@ import {
   optional,
   Quantity,
   text,
+  trailing,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
@@ -63,11 +64,17 @@ export const partnerKeys = keyspace("partnerKeys", 3403, bySigningKey, releasedK
 
 export const deliveryReference = text(1, DELIVERY_REFERENCE_BYTES_MAX);
 
-const deliveryItem = tuple({
+const goodsFields = {
   /** The lot that the delivery split off. */
   lot: lotId,
   version: optional(versionId),
   batch: optional(lotId),
+} as const;
+const deliveredGoods = tuple(goodsFields);
+export type DeliveredGoods = ValueOf<typeof deliveredGoods>;
+
+const deliveryItem = tuple({
+  ...goodsFields,
   unit: unitName,
   quantity: Quantity.schema,
   /** OP-5, OP-6: returned + offered ≤ quantity. */
@@ -117,12 +124,12 @@ const deliveredLot = tuple({ index: countSchema, ...portionFields });
 /** A lot's delivery, and the goods that the customer still has. */
 export const deliveredLots = keyspace("deliveredLots", 3407, byLot, deliveredLot, COMPANY, "blinded");
 
-/** OP-4: by token. A replaced token keeps an empty entry, so that it can never show other goods. */
+/** OP-4: by token. A replaced token has `goods` instead of the note, so that the sender cannot hide their warnings. */
 export const deliveryLinks = keyspace(
   "deliveryLinks",
   3408,
   digestSchema,
-  tuple({ note: optional(deliveryNote) }),
+  tuple({ note: optional(deliveryNote), goods: trailing(list(deliveredGoods, 1, DELIVERY_ITEMS_MAX)) }),
   "label",
 );
 

@@ -313,7 +313,7 @@ function holdsUnit(member: Member, it: Unit | undefined): boolean {
   );
 }
 
-/** A maker can never reuse a serial. */
+/** The maker's first unit with this serial number. Only a converted piece can repeat it (PC-4). */
 export const unitSerials = keyspace(
   "unitSerials",
   122,

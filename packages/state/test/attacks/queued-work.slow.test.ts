@@ -1,11 +1,14 @@
 /** Attacks that queue unpaid work, or that use up something which another company needs. */
 import { DAY, type Id } from "@touchmark/core";
 import { beforeEach, describe, expect, test } from "vitest";
+import { budgetUsage } from "../../src/engine/limits/budgets.ts";
+import { companyBudgetOf } from "../../src/engine/limits/queued-work.ts";
 import type { Named } from "../../src/engine/registry.ts";
 import { PARAMETERS, parameters } from "../../src/records/parameters.ts";
 import { idIn } from "../modules/certification/world.ts";
 import { QualityFixture } from "../modules/fabrication/quality-fixture.ts";
 import { Company } from "../modules/identity/staff-world.ts";
+import { LOGGED, PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
 import { codeOf } from "../support/ledger.ts";
 import { digestOf } from "../support/parties.ts";
 
@@ -28,12 +31,15 @@ function despatchOp(lot: Id<"lot">, quantity = 1): Named {
 }
 
 const PIECES = 32_768;
+const SERIALISED = {
+  seed: digestOf("seed"),
+  root: digestOf("root"),
+  serials: { kind: "pattern", prefix: "Q", start: 0, digits: 1, suffix: "" },
+};
 
 /** A lot of Mia's whose labels take 2,048 steps to update. */
 function largeLot(): Id<"lot"> {
-  const serials = { kind: "pattern", prefix: "S", start: 0, digits: 1, suffix: "" };
-  const pieces = { seed: digestOf("seed"), root: digestOf("root"), serials };
-  return it.split(it.imported({ quantity: PIECES, pieces }), PIECES);
+  return it.split(it.imported({ quantity: PIECES, pieces: SERIALISED }), PIECES);
 }
 
 describe("a rival's records", () => {
@@ -92,6 +98,30 @@ describe("a full queue", () => {
     expect(it.marksAdded(shipped)).toBe(it.marksAdded(flooded));
     it.ledger.wait(DAY);
     expect(company.code("Max", it.splitOp(flooded, 1))).toBe("ok");
+  });
+
+  test("L-102 breaches that an accomplice reports are never refused, but stop the sender's further loggers", () => {
+    const world = new PurchasingFixture();
+    const rows = [
+      { version: world.part, quantity: 5_000, number: "", isQuarantined: false, pieces: SERIALISED },
+    ];
+    const lot = idIn(world.mustSend("Mia", { kind: "lot.import", rows }), "batch.made", "lot", "lot");
+    const shipment = world.despatched(world.portion(5_000, lot), LOGGED);
+    for (const isReserve of [false, true]) {
+      const { id, bytesPerDay: rate } = companyBudgetOf(
+        world.view,
+        world.ledger.id("Mia"),
+        "queue",
+        isReserve,
+      );
+      world.ledger.plant(budgetUsage, id, { level: DAY, at: world.ledger.now, rate });
+    }
+    world.despatched(1, LOGGED);
+    world.mustSend("Cy", world.breachOp(shipment));
+    expect([LOGGED, {}].map((terms) => world.trySend("Mia", world.despatchOp(1, terms)))).toEqual([
+      "QUEUE_FULL",
+      "ok",
+    ]);
   });
 
   test("L-102 an amendment counts every record that it marks", () => {

@@ -142,11 +142,23 @@ test("L-101 a registrar that creates many businesses starts only its daily numbe
   for (const name of names) addBusiness(ledger, name);
   expect(names.map((it) => isPaid(ledger, it))).toEqual([true, true, false, false, false]);
   sendOk(ledger, "Reg2", registration(ledger, "Nova", "Reg2"));
-  grant(ledger, "Nova", "Reg");
+  for (const registrar of ["Reg", "Reg2"]) grant(ledger, "Nova", registrar);
   expect(isPaid(ledger, "Nova")).toBe(true);
   ledger.wait(12n * HOUR);
   expect(names.map((it) => isPaid(ledger, it))).toEqual([false, false, true, false, false]);
 });
+
+test.each([0, 6])(
+  "L-101 %i grants by a rival to a registrar's members do not delay its next business",
+  (count) => {
+    const ledger = smallLedger();
+    const names = [..."abcdef"];
+    for (const name of names) sendOk(ledger, "Reg", registration(ledger, name, "Reg"));
+    for (const name of names.slice(0, count)) grant(ledger, name, "Reg2");
+    addBusiness(ledger, "Nova");
+    expect(isPaid(ledger, "Nova")).toBe(true);
+  },
+);
 
 test("L-101 a business's imports change nothing that its registrar or a rival can use or read", () => {
   const ledger = smallLedger();

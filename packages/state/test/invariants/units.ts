@@ -21,7 +21,7 @@ export function unitViolations(reader: Reader): readonly string[] {
   for (const [id, unit] of readAll(reader, units)) {
     const faults = [...statusFaults(view, unit), ...assemblyFaults(view, id, unit)];
     const { maker, serial } = unit;
-    if (!isSameId(view.get(unitSerials, { maker, serial }), id))
+    if (unit.batch === undefined && !isSameId(view.get(unitSerials, { maker, serial }), id))
       faults.push("the serial index points to another unit");
     violations.push(...faults.map((it) => `unit ${bytesToHex(id)}: ${it}`));
   }

@@ -53,8 +53,14 @@ async function confirmRoles(
     await participantName(client, participant),
   ];
   const isGrant = verb === "grant";
+  // L-101: the participant's own registrar can replace another registrar's grant.
+  const me = await client.me();
+  const isMine = (id: Id<"acct"> | undefined) => id !== undefined && equalBytes(id, me);
+  const kept = record.roles.filter((it) => isMine(it.by) || !isMine(record.registrar));
   const wrong = roles.find((role) =>
-    isGrant ? hasRole(record, role, client.now()) : !record.roles.some((it) => it.role === role),
+    isGrant
+      ? hasRole({ ...record, roles: kept }, role, client.now())
+      : !record.roles.some((it) => it.role === role),
   );
   if (wrong !== undefined)
     throw new InputError(

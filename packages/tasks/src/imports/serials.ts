@@ -1,9 +1,9 @@
 /** Imports rows with serial numbers. The new pieces of a part that are otherwise alike become one batch. */
 import { parseMeasurement, quantityIn } from "@touchmark/client/text";
 import { DIGEST_BYTES, must, Quantity, toDigest } from "@touchmark/core";
-import { PIECES_MAX, pieceSeeds } from "@touchmark/state";
+import { PIECES_MAX, patternOf, pieceSeeds } from "@touchmark/state";
 import { findUsedSerial, piecesFromSeed, serialsOfBatch } from "../production/pieces.ts";
-import { checkSerials, patternOf } from "../production/serials.ts";
+import { checkSerials } from "../production/serials.ts";
 import { batchesOf } from "../runtime/batches.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { storageName } from "../runtime/run.ts";

@@ -3,16 +3,7 @@
 import { InputError, op, type Suggestion } from "@touchmark/client";
 import { formatMeasurement } from "@touchmark/client/text";
 import { type Id, idToText, Nanos } from "@touchmark/core";
-import {
-  designVersions,
-  JOB_UNITS_MAX,
-  type Job,
-  jobs,
-  lots,
-  type Op,
-  orders,
-  unitSerials,
-} from "@touchmark/state";
+import { designVersions, JOB_UNITS_MAX, type Job, jobs, lots, type Op, orders } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { measurementsField } from "../fields/production.ts";
 import { ROWS } from "../fields/rows.ts";
@@ -30,7 +21,7 @@ import { digestField } from "./digest-field.ts";
 import { jobField, requireJob } from "./job-fields.ts";
 import { lotsToConsume } from "./job-lots.ts";
 import { actingMachine, machineOfJob, machineSigner } from "./machines.ts";
-import { nextSerials, serialPrefixOf } from "./serials.ts";
+import { nextSerials, serialPrefixOf, usedSerialCheck } from "./serials.ts";
 import { confirmRemoval } from "./stock-changes.ts";
 
 const STEP_FIELDS = {
@@ -139,7 +130,7 @@ async function serialsFor(client: TaskClient, input: Output, { maker, version, q
         }),
       },
     );
-  const isUsed = async (serial: string) => (await client.get(unitSerials, { maker, serial })) !== undefined;
+  const isUsed = usedSerialCheck(client, maker, version);
   if (input.serials === undefined)
     return await nextSerials(
       input.prefix ?? serialPrefixOf(await versionTitle(client, version)),

@@ -28,6 +28,7 @@ import {
   type PieceToken,
   PieceTree,
   type Positions,
+  patternOf,
   patternSerial,
   type SerialisedBatch,
   serialRanges,
@@ -40,7 +41,7 @@ import { field } from "../fields/field.ts";
 import { storeFile } from "../files/store-file.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Run } from "../runtime/run.ts";
-import { checkSerials, expandSerials, patternOf } from "./serials.ts";
+import { checkSerials, expandSerials } from "./serials.ts";
 
 /** Pass its value to `expandSerials` or `positionsOf`. */
 export function serialsField(hint = "A serial number, or a range such as SN-001..SN-500") {

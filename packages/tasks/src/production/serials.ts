@@ -1,13 +1,9 @@
 /** The default serial numbers of units, and the serial numbers of a batch's pieces. */
 import { InputError } from "@touchmark/client";
-import { utf8Length } from "@touchmark/core";
-import {
-  PATTERN_MAX,
-  PIECES_MAX,
-  patternSerial,
-  SERIAL_BYTES_MAX,
-  type SerialPattern,
-} from "@touchmark/state";
+import { type Id, utf8Length } from "@touchmark/core";
+import { isSerialFree, PIECES_MAX, patternFrom, patternSerial, SERIAL_BYTES_MAX } from "@touchmark/state";
+import type { TaskClient } from "../runtime/client.ts";
+import { withProvenState } from "../runtime/proven-state.ts";
 
 /** Leaves room for a hyphen and a number in a serial number of 64 bytes. */
 const PREFIX_CHARACTERS_MAX = 40;
@@ -44,23 +40,15 @@ export async function nextSerials(
   return serials;
 }
 
-/** The last number in a serial number, with the text before and after it. */
-const NUMBERED = /^(.*?)(\d{1,15})(\D*)$/s;
-
-function patternFrom(serial: string): SerialPattern | undefined {
-  const [, prefix = "", number, suffix = ""] =
-    (serial.length <= SERIAL_BYTES_MAX && NUMBERED.exec(serial)) || [];
-  if (number === undefined) return undefined;
-  return { kind: "pattern", prefix, start: Number(number), digits: number.length, suffix };
-}
-
-/** The pattern that gives exactly these serial numbers, if the ledger can store one. */
-export function patternOf(serials: readonly string[]): SerialPattern | undefined {
-  const pattern = patternFrom(serials[0] ?? "");
-  if (pattern === undefined) return undefined;
-  const fits =
-    utf8Length(pattern.prefix) <= PATTERN_MAX.prefix && utf8Length(pattern.suffix) <= PATTERN_MAX.suffix;
-  return fits && serials.every((it, at) => it === patternSerial(pattern, at)) ? pattern : undefined;
+/** PC-7: returns a test of whether the ledger would refuse a new unit's serial number. It proves each entry once. */
+export function usedSerialCheck(
+  client: TaskClient,
+  maker: Id<"acct">,
+  version: Id<"vers">,
+): (serial: string) => Promise<boolean> {
+  const entries = new Map<string, Uint8Array | undefined>();
+  return (serial) =>
+    withProvenState(client, (state) => !isSerialFree(state, maker, version, serial), { entries });
 }
 
 /** Replaces each range, such as `SN-001..SN-500`, with its serial numbers. */

@@ -124,7 +124,7 @@ export const replaceDeliveryLink = task({
   operations: ["delivery.replaceLink"],
   audience: ["designer", "maker", "supplier"],
   title: "Replace a delivery's link",
-  summary: "Give an outside delivery a new link, and disable the old one",
+  summary: "Give an outside delivery a new link, and limit the old one to warnings",
   examples: ["DN-71 --as mia"],
   input: { delivery: DELIVERY },
   async execute(client, { delivery: reference }, run) {
@@ -134,7 +134,7 @@ export const replaceDeliveryLink = task({
     });
     return await linkOf(client, reference);
   },
-  report: "Replaced the link. The customer needs the new one to see recalls.",
+  report: "Replaced the link. The old one still shows recalls, but not the delivery note.",
   output: (out) => ({ link: out.text("Link", (it) => it.result.link) }),
 });
 

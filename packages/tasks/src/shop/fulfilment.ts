@@ -13,7 +13,6 @@ import {
   type Order,
   orders,
   type Terms,
-  unitSerials,
 } from "@touchmark/state";
 import { field } from "../fields/field.ts";
 import { ensureMessageKey, managedAccountOf, refuseManagedAccount } from "../messages/keys.ts";
@@ -21,7 +20,7 @@ import { type AddressReading, readAddress, sendTracking, trackingBody } from "..
 import { requireFunds } from "../payments/payments.ts";
 import { JOB_OPTIONS } from "../production/job-plans.ts";
 import { acknowledgeLots } from "../production/lot-recalls.ts";
-import { nextSerials, serialPrefixOf } from "../production/serials.ts";
+import { nextSerials, serialPrefixOf, usedSerialCheck } from "../production/serials.ts";
 import { task } from "../reads/task.ts";
 import { versionFiles, versionTitle } from "../records/design-metadata.ts";
 import type { TaskClient } from "../runtime/client.ts";
@@ -289,8 +288,7 @@ export const markPurchaseMade = task({
           fix: suggest("production.job.finish", idToText("ordr", id)),
         });
       const { maker, version } = order.terms;
-      const isUsed = async (serial: string) =>
-        (await client.get(unitSerials, { maker, serial })) !== undefined;
+      const isUsed = usedSerialCheck(client, maker, version);
       const serials = await nextSerials(serialPrefixOf(await versionTitle(client, version)), count, isUsed);
       const { consumed, text } = await declaredMaterial(client, { id, record }, material, count);
       const acknowledged = await acknowledgeLots(client, consumed, material.acknowledgeWarnings);

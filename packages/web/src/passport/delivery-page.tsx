@@ -3,6 +3,7 @@ import { LightApi } from "@touchmark/client";
 import {
   LightClient,
   NodePassportSource,
+  type ProvenDeliveredGoods,
   type ProvenDeliveryItem,
   readDelivery,
 } from "@touchmark/client/light";
@@ -17,29 +18,34 @@ import { Party } from "./party.tsx";
 import { Checking, UnreadableResult } from "./result.tsx";
 import { useResolved } from "./use-resolved.ts";
 
-const MISSING = {
-  unknown: "No delivery has this link",
-  replaced: "The sender has replaced this link",
-} as const;
+const BACKLOG = "A recall is still spreading through the network. Check again shortly.";
+
+function Warnings({ recalls, warnings }: ProvenDeliveredGoods) {
+  return (
+    <>
+      {recalls.map(({ record, decision }) => (
+        <Notice tone="danger" title={record.cause === "recall" ? "Recalled" : "Quality warning"}>
+          <bdi>{describeMark(record, decision)}</bdi> (<Time value={record.openedAt} />)
+          {record.cause === "recall" && <p>Stop using these goods, and contact the sender.</p>}
+        </Notice>
+      ))}
+      {warnings.map((it) => (
+        <Notice tone="warning" title="Warning">
+          {it}
+        </Notice>
+      ))}
+    </>
+  );
+}
 
 function Item({ item }: { readonly item: ProvenDeliveryItem }) {
-  const { title, number, quantity, returned, offered, recalls, warnings, certificates } = item;
+  const { title, number, quantity, returned, offered, certificates } = item;
   const amount = (value: number) => quantityText(value, item.unit);
   const left = quantityOutside(item);
   return (
     <Card title={`${amount(quantity)} of ${title}${number && `, batch ${number}`}`}>
       <div class="stack">
-        {recalls.map(({ record, decision }) => (
-          <Notice tone="danger" title={record.cause === "recall" ? "Recalled" : "Quality warning"}>
-            <bdi>{describeMark(record, decision)}</bdi> (<Time value={record.openedAt} />)
-            {record.cause === "recall" && <p>Stop using these goods, and contact the sender.</p>}
-          </Notice>
-        ))}
-        {warnings.map((it) => (
-          <Notice tone="warning" title="Warning">
-            {it}
-          </Notice>
-        ))}
+        <Warnings {...item} />
         {left < quantity && (
           <Notice tone="warning" title={`This page now covers ${amount(left)} of the ${amount(quantity)}`}>
             {returned > 0 && `The sender states that ${amount(returned)} came back. `}
@@ -72,10 +78,30 @@ export function DeliveryPage({ link }: { readonly link: string }) {
   if (state === undefined) return <Checking />;
   if (state.status === "failed") return <UnreadableResult error={state.error} />;
   const delivery = state.value;
-  if (delivery.status !== "found")
+  if (delivery.status === "replaced")
+    return (
+      <div class="stack passport-page">
+        <h1>The sender has replaced this link</h1>
+        <p>
+          Any recalls and warnings of your goods still appear here. For the delivery note, ask the sender for
+          the current link.
+        </p>
+        {delivery.hasBacklog && <p>{BACKLOG}</p>}
+        {delivery.items
+          .filter((it) => it.recalls.length + it.warnings.length > 0)
+          .map((it) => (
+            <Card title={`${it.title}${it.number && `, batch ${it.number}`}`}>
+              <div class="stack">
+                <Warnings {...it} />
+              </div>
+            </Card>
+          ))}
+      </div>
+    );
+  if (delivery.status === "unknown")
     return (
       <Card>
-        <h1>{MISSING[delivery.status]}</h1>
+        <h1>No delivery has this link</h1>
         <p>This page cannot show recalls of your goods. Ask the sender for the current link.</p>
       </Card>
     );
@@ -91,7 +117,7 @@ export function DeliveryPage({ link }: { readonly link: string }) {
           </>
         )}
       </p>
-      {hasBacklog && <p>A recall is still spreading through the network. Check again shortly.</p>}
+      {hasBacklog && <p>{BACKLOG}</p>}
       {items.map((item) => (
         <Item item={item} />
       ))}

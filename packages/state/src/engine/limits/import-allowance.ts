@@ -59,12 +59,19 @@ function parameterValue(state: StateView, name: "importMiB" | "importObjects" | 
   return Number(state.get(parameters, number)?.value ?? defaultValue);
 }
 
-/** L-101: counts one more allowance against the registrar's rate, and returns the time at which it starts. */
-export function scheduleImportAllowance(state: StateWriter, registrar: Id<"acct">, now: Nanos): Nanos {
+/** L-101: returns when an allowance starts. Counts it against the registrar's rate, unless it would gain no time. */
+export function scheduleImportAllowance(
+  state: StateWriter,
+  registrar: Id<"acct">,
+  scheduled: Nanos | undefined,
+  now: Nanos,
+): Nanos {
   const rate = parameterValue(state, "importsPerDay");
   const usage = withCharge(state.get(importGrants, registrar), rate, DAY / BigInt(rate), now);
+  const start = usage.level > DAY ? addNanos(now, Duration.of(usage.level - DAY)) : now;
+  if (scheduled !== undefined && scheduled <= start) return scheduled;
   state.put(importGrants, registrar, usage);
-  return usage.level > DAY ? addNanos(now, Duration.of(usage.level - DAY)) : now;
+  return start;
 }
 
 interface ImportAllowance {

@@ -20,7 +20,7 @@ import {
   u64ToBytes,
   type ValueOf,
 } from "@touchmark/core";
-import { includesId, requireActing, withoutId } from "../../engine/checks.ts";
+import { includesId, isSameId, requireActing, withoutId } from "../../engine/checks.ts";
 import { scheduleImportAllowance } from "../../engine/limits/import-allowance.ts";
 import { type ChainHasher, type Context, chainDigest, event, operation, timer } from "../../engine/module.ts";
 import { indexName } from "../../engine/participant-names.ts";
@@ -179,15 +179,18 @@ function addRole(
   by: Id<"acct"> | undefined,
 ): void {
   const participant = by === undefined ? requireCandidate(ctx, id) : requireVerified(ctx, id);
-  check(!hasRole(participant, role, ctx.now), "DUPLICATE");
+  const { registrar, importsFrom, roles } = participant;
+  // L-101: another registrar could otherwise grant the role first, and so choose when the import allowance starts.
+  const isTakeover =
+    by !== undefined &&
+    isSameId(by, registrar) &&
+    roles.some((it) => it.role === role && !isSameId(it.by, by));
+  check(isTakeover || !hasRole(participant, role, ctx.now), "DUPLICATE");
   if (until !== undefined) check(until > ctx.now, "DEADLINE_PASSED");
-  // Replaces an expired grant of the same role.
-  const others = participant.roles.filter((it) => it.role !== role);
+  const others = roles.filter((it) => it.role !== role);
   updateParticipant(ctx, id, { roles: [...others, { role, by, until }] });
-  // L-101: the participant's own registrar counts, so that another cannot put it at the end of a long queue.
-  const { registrar, importsFrom } = participant;
-  if (registrar !== undefined && importsFrom === undefined && PART_OWNER_ROLES.includes(role))
-    updateParticipant(ctx, id, { importsFrom: scheduleImportAllowance(ctx, registrar, ctx.now) });
+  if (registrar !== undefined && by !== undefined && PART_OWNER_ROLES.includes(role))
+    updateParticipant(ctx, id, { importsFrom: scheduleImportAllowance(ctx, by, importsFrom, ctx.now) });
   ctx.emit(roleGranted, { participant: id, role, until, by });
 }
 
@@ -222,7 +225,7 @@ export const grantRole = operation({
   who: "A registrar",
   rights: { staff: [], session: "never", essential: false },
   description:
-    "Grant the role designer, maker, supplier, carrier, financier or auditor, optionally until a given time. The participant must be verified and independent of you.",
+    "Grant the role designer, maker, supplier, carrier, financier or auditor, optionally until a given time. The participant must be verified and independent of you. Its own registrar can replace another registrar's grant.",
   codes: ["ROLE_NOT_GRANTABLE"],
   events: [roleGranted],
   by: ["key"],

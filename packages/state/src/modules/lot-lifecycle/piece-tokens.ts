@@ -13,15 +13,18 @@ import {
   toDigest,
   toId,
   u32ToBytes,
+  utf8Length,
   utf8ToBytes,
 } from "@touchmark/core";
 import { digestAt, sliceRoot } from "../../merkle/list-tree.ts";
 import {
+  PATTERN_MAX,
   PIECE_SECRET_BYTES,
   PIECE_TREE_DEPTH,
   PIECES_MAX,
   type SerialPattern,
 } from "../../records/materials.ts";
+import { SERIAL_BYTES_MAX } from "../../records/units.ts";
 import { derive, deriveSeries, PAIR_BYTES } from "../warnings/piece-pages.ts";
 
 /** What a piece's label carries. */
@@ -65,6 +68,26 @@ export function serialListKey(hasher: Hasher, seed: Digest): Digest {
 
 export function patternSerial({ prefix, start, digits, suffix }: SerialPattern, position: number): string {
   return prefix + `${start + position}`.padStart(digits, "0") + suffix;
+}
+
+/** The last number in a serial number, with the text before and after it. */
+const NUMBERED = /^(.*?)(\d{1,15})(\D*)$/s;
+
+/** The pattern that starts at this serial number. */
+export function patternFrom(serial: string): SerialPattern | undefined {
+  const [, prefix = "", number, suffix = ""] =
+    (serial.length <= SERIAL_BYTES_MAX && NUMBERED.exec(serial)) || [];
+  if (number === undefined) return undefined;
+  return { kind: "pattern", prefix, start: Number(number), digits: number.length, suffix };
+}
+
+/** The pattern that gives exactly these serial numbers, if the ledger can store one. */
+export function patternOf(serials: readonly string[]): SerialPattern | undefined {
+  const pattern = patternFrom(serials[0] ?? "");
+  if (pattern === undefined) return undefined;
+  const fits =
+    utf8Length(pattern.prefix) <= PATTERN_MAX.prefix && utf8Length(pattern.suffix) <= PATTERN_MAX.suffix;
+  return fits && serials.every((it, at) => it === patternSerial(pattern, at)) ? pattern : undefined;
 }
 
 function deriveSecrets(hasher: Hasher, seed: Digest, first: number, count: number): Uint8Array {

@@ -23,9 +23,10 @@ import {
   serialRanges,
   usedSerials,
 } from "../../records/materials.ts";
-import { SERIAL_BYTES_MAX } from "../../records/units.ts";
+import { SERIAL_BYTES_MAX, unitSerials } from "../../records/units.ts";
+import type { StateView } from "../../store/keyspace.ts";
 import { pageStart, piecePageKey } from "../warnings/piece-pages.ts";
-import { patternSerial } from "./piece-tokens.ts";
+import { patternOf, patternSerial } from "./piece-tokens.ts";
 import { countPositions, lowestPositions, subtractPositions, unitePositions } from "./positions.ts";
 
 /** The ranges of a lot in a shipment. The rest of POSITION_RANGES_MAX is left for the receiver's differences. */
@@ -94,12 +95,12 @@ function requireCounterLast({ prefix, start, digits, suffix }: SerialPattern, co
   });
 }
 
-/** The pages of the acting maker that a pattern touches, each with the pattern's range in it. */
-function* serialPages(ctx: Context, version: Id<"vers">, pattern: SerialPattern, count: number) {
+/** The pages of the maker that a pattern touches, each with the pattern's range in it. */
+function* serialPages(maker: Id<"acct">, version: Id<"vers">, pattern: SerialPattern, count: number) {
   const { prefix, suffix, start } = pattern;
   const end = start + count;
   for (let base = start - (start % PAGE_SERIALS); base < end; base += PAGE_SERIALS) {
-    const key = { maker: ctx.acting, version, prefix, suffix, page: base / PAGE_SERIALS };
+    const key = { maker, version, prefix, suffix, page: base / PAGE_SERIALS };
     const range = { first: Math.max(0, start - base), last: Math.min(PAGE_SERIALS, end - base) - 1 };
     yield { base, key, range };
   }
@@ -112,7 +113,7 @@ function overlaps(a: Positions[number], b: Positions[number]): boolean {
 /** PC-7: a maker could otherwise give recalled pieces new, clean passports. */
 function claimSerials(ctx: Context, version: Id<"vers">, pattern: SerialPattern, count: number): void {
   requireCounterLast(pattern, count);
-  for (const { base, key, range } of serialPages(ctx, version, pattern, count)) {
+  for (const { base, key, range } of serialPages(ctx.acting, version, pattern, count)) {
     const used = ctx.get(usedSerials, key) ?? [];
     const overlap = used.find((it) => overlaps(it, range));
     if (overlap !== undefined)
@@ -123,11 +124,42 @@ function claimSerials(ctx: Context, version: Id<"vers">, pattern: SerialPattern,
   }
 }
 
+/** Undefined if no pattern can give this serial number. */
+function pageOfSerial(maker: Id<"acct">, version: Id<"vers">, serial: string) {
+  const pattern = patternOf([serial]);
+  return pattern && [...serialPages(maker, version, pattern, 1)][0];
+}
+
+/** PC-7: whether a new unit can have this serial number. Only a batch can reuse a reversed one, and inherit its marks. */
+export function isSerialFree(
+  state: StateView,
+  maker: Id<"acct">,
+  version: Id<"vers">,
+  serial: string,
+): boolean {
+  if (state.get(unitSerials, { maker, serial }) !== undefined) return false;
+  const page = pageOfSerial(maker, version, serial);
+  if (page === undefined) return true;
+  const taken = [
+    ...(state.get(usedSerials, page.key) ?? []),
+    ...(state.get(releasedSerials, page.key) ?? []),
+  ];
+  return !taken.some((it) => overlaps(it, page.range));
+}
+
+/** PC-7: units and patterns share one register. */
+export function claimUnitSerial(ctx: Context, maker: Id<"acct">, version: Id<"vers">, serial: string): void {
+  check(isSerialFree(ctx, maker, version, serial), "DUPLICATE", { serial });
+  const page = pageOfSerial(maker, version, serial);
+  if (page !== undefined)
+    ctx.put(usedSerials, page.key, unitePositions(ctx.get(usedSerials, page.key) ?? [], [page.range]));
+}
+
 /** CO-6: frees the batch's pattern. If a page is full the numbers stay used, so that no limit prevents a reversal. */
 export function releaseSerials(ctx: Context, batch: Id<"lot">, version: Id<"vers">, lot: Id<"lot">): void {
   const { serials, count = 0 } = ctx.get(pieceSeeds, batch) ?? {};
   if (serials?.kind !== "pattern") return;
-  const pages = [...serialPages(ctx, version, serials, count)];
+  const pages = [...serialPages(ctx.acting, version, serials, count)];
   if (pages.some((it) => ctx.get(releasedSerials, it.key)?.length === PAGE_RELEASES_MAX)) return;
   for (const { key, range } of pages) {
     ctx.put(releasedSerials, key, [...(ctx.get(releasedSerials, key) ?? []), { ...range, lot }]);
@@ -151,7 +183,7 @@ export function formerLotsOf(
   count: number,
 ): readonly Id<"lot">[] {
   if (serials.kind !== "pattern") return [];
-  return [...serialPages(ctx, version, serials, count)].flatMap(({ key, range }) =>
+  return [...serialPages(ctx.acting, version, serials, count)].flatMap(({ key, range }) =>
     (ctx.get(releasedSerials, key) ?? []).filter((it) => overlaps(it, range)).map((it) => it.lot),
   );
 }

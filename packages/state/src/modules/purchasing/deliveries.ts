@@ -224,16 +224,18 @@ export const replaceDeliveryLink = operation({
   fields: { reference: deliveryReference, token: digestSchema },
   who: "The sender",
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
-  description: "Give a delivery a new random token. The old link then says only that it was replaced.",
+  description:
+    "Give a delivery a new random token. The old link then shows only the goods and their warnings.",
   events: [linkReplaced],
   run(ctx, { reference, token }) {
     const company = ctx.acting;
     const index = ctx.require(deliveryIndexes, { company, reference });
     const delivery = ctx.require(outsideDeliveries, { company, index });
     requireNewToken(ctx, token);
-    ctx.put(deliveryLinks, delivery.token, { note: undefined });
+    const goods = delivery.note.items.map(({ lot, version, batch }) => ({ lot, version, batch }));
+    ctx.put(deliveryLinks, delivery.token, { note: undefined, goods });
     putDelivery(ctx, index, { ...delivery, token });
-    // It needs the same approval as the delivery, because the customer's link no longer shows recalls.
+    // It needs the same approval as the delivery, because the customer's link no longer shows the note.
     ctx.countTrade();
     ctx.emit(linkReplaced, { sender: company, reference });
   },

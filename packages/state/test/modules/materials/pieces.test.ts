@@ -214,10 +214,8 @@ test("PC-4 attack: a holder cannot give its piece another serial number, or conv
   expect(world.trySend("Mia", { ...batch.convertOp(2), lot })).toBe("PIECES_MISMATCH");
 });
 
-test("PC-7 a serial number that two batches share becomes a unit only once", () => {
-  const { world, batch } = start();
+test("PC-7 a pattern's range is recorded for the checks of clients", () => {
+  const { world } = start();
   const key = { maker: world.ledger.id("Mia"), prefix: "PIN-", suffix: "" };
   expect(world.view.get(serialRanges, key)).toEqual([{ first: 0, last: 9 }]);
-  batch.convert(1);
-  expect(world.trySend("Mia", new TestBatch(world).convertOp(1))).toBe("DUPLICATE");
 });

@@ -1,4 +1,4 @@
-import { type Id, must } from "@touchmark/core";
+import { type Id, must, SECOND } from "@touchmark/core";
 import { beforeEach, expect, test } from "vitest";
 import { countsOf } from "../../../src/modules/warnings/marks.ts";
 import { participants } from "../../../src/records/identity.ts";
@@ -100,6 +100,30 @@ test("OP-4 a token opens one delivery, and never another after its replacement",
     it.trySend("Mia", { kind: "delivery.replaceLink", reference, token: digestOf(token) });
   expect([replace("D1", "new"), replace("D2", "D1")]).toEqual(["ok", "DUPLICATE"]);
   expect([it.note(), it.note("new")?.reference]).toEqual([undefined, "D1"]);
+});
+
+test("OP-4 a recall reaches the customer's link after a false return, an offer and a replacement", () => {
+  const lot = it.delivered(10);
+  it.despatched(it.portion(6, lot));
+  it.mustSend("Mia", it.backOp(lot, 4), {
+    kind: "delivery.replaceLink",
+    reference: "D1",
+    token: digestOf("new"),
+  });
+  const { view } = it.ledger;
+  const marks = () =>
+    view
+      .get(deliveryLinks, digestOf("D1"))
+      ?.goods?.map(({ lot: id }) => countsOf(view, { kind: "lot", id }).open);
+  expect(marks()).toEqual([0]);
+  it.mustSend("Mia", {
+    kind: "recall.open",
+    source: { kind: "lot", id: it.pieces },
+    reason: "Cracks",
+    certificates: [],
+  });
+  it.ledger.wait(SECOND);
+  expect(marks()).toEqual([1]);
 });
 
 test("OP-5 OP-6 only the sender takes goods back or offers them, and each piece only once", () => {

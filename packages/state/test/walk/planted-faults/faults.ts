@@ -55,7 +55,7 @@ import { contentDigests, designVersions } from "../../../src/records/designs.ts"
 import { advances, receivables } from "../../../src/records/finance.ts";
 import { memberVotes, openProposals, proposals } from "../../../src/records/governance.ts";
 import { accountUsage, keys, NO_USAGE, participants } from "../../../src/records/identity.ts";
-import { lots, piecePlaces } from "../../../src/records/materials.ts";
+import { lots, piecePlaces, usedSerials } from "../../../src/records/materials.ts";
 import { type UnitUsage, unitUsage } from "../../../src/records/meters.ts";
 import { orders } from "../../../src/records/orders.ts";
 import { balances, currencies, holds } from "../../../src/records/payments.ts";
@@ -401,7 +401,11 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
     "fabrication-serial",
     withOperation(produce, (ctx, fields) =>
       produce.run(
-        withAlteredReads(ctx, unitSerials, () => undefined),
+        withAlteredReads(
+          withAlteredReads(ctx, usedSerials, () => undefined),
+          unitSerials,
+          () => undefined,
+        ),
         fields,
       ),
     ),

@@ -41,10 +41,11 @@ export const convertPiece = operation({
   rights: {
     staff: ["production", "warehouse", "quality", "integration"],
     session: "daily",
-    essential: false,
+    // A claim for a refund or under a warranty starts with the conversion.
+    essential: true,
   },
   description:
-    "Turn a piece of an OPEN lot into a unit. No job may have reserved any of the lot. `siblings` proves the serial number against the batch's root. The maker must have no unit with that serial number. The maker's staff can need an approval if the batch consumed certified or licensed goods.",
+    "Turn a piece of an OPEN lot into a unit. No job may have reserved any of the lot. `siblings` proves the serial number against the batch's root. The maker's staff can need an approval if the batch consumed certified or licensed goods.",
   codes: [...PIECE_CODES, "LOT_RESERVED"],
   events: [converted, unitMade, markAdded, offerLapsed, warrantyStarted],
   objects: (fields) => [fields.lot],

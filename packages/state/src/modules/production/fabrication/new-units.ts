@@ -1,12 +1,12 @@
 import { DAY, digestSchema, type Id, list, Nanos, optional, tuple, type ValueOf } from "@touchmark/core";
 import { EMPTY_THREAD } from "../../../engine/digital-thread.ts";
 import type { Context } from "../../../engine/module.ts";
-import { check } from "../../../engine/refusal.ts";
 import { designVersions, nameToRecord } from "../../../records/designs.ts";
 import { type Job, passportOf } from "../../../records/fabrication.ts";
 import { batches } from "../../../records/materials.ts";
 import { orders } from "../../../records/orders.ts";
 import { FINGERPRINTS_MAX, serialText, type Unit, unitSerials } from "../../../records/units.ts";
+import { claimUnitSerial } from "../../lot-lifecycle/pieces.ts";
 import { addUnit, emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
 import { made as unitMade } from "../../unit-lifecycle/events.ts";
 import { linkNewUnit } from "../../warnings/links.ts";
@@ -32,8 +32,11 @@ export function createUnit(
   unit = ctx.newId("unit"),
 ): Id<"unit"> {
   const { maker, order, version, kit } = job;
-  check(ctx.get(unitSerials, { maker, serial }) === undefined, "DUPLICATE", { serial });
-  ctx.put(unitSerials, { maker, serial }, unit);
+  // PC-4: a piece is identified by its batch and position, so no other item can prevent its conversion.
+  const isPiece = submitted.batch !== undefined;
+  if (!isPiece) claimUnitSerial(ctx, maker, version, serial);
+  if (!isPiece || ctx.get(unitSerials, { maker, serial }) === undefined)
+    ctx.put(unitSerials, { maker, serial }, unit);
   const design = ctx.require(designVersions, version);
   addUnit(ctx, unit, {
     passport: passportOf(ctx, job),

@@ -242,7 +242,6 @@ export function convert(ctx: OracleContext, { lot, position, serial }: OpOf<"pie
   const { job, seed } = model.series.batches.get(batch) ?? {};
   if (job === undefined || seed === undefined) return;
   const [unit, name] = [unitIdOf(batch, seed, position), `${model.jobs.get(job)?.maker} ${serial}`];
-  ctx.check(!model.serials.has(name), "DUPLICATE");
   model.serials.add(name);
   model.unitJobs.set(unit, job);
   model.paidUnits.add(unit);
