@@ -1,10 +1,11 @@
 /** The client's authenticity result, on records that the real ledger rules produced. */
 import { ApiError, ClientError } from "@touchmark/client";
 import { type AuthenticitySubject, type ProvenReader, verifyAuthenticity } from "@touchmark/client/light";
-import { DAY, type Id, must, toId } from "@touchmark/core";
+import { type Id, must, toId } from "@touchmark/core";
 import { type Keyspace, publicUnits, UNIT_SEALS_MAX, units } from "@touchmark/state";
 import { expect, test } from "vitest";
 import { idIn, quantity, REASON } from "../../packages/state/test/modules/certification/world.ts";
+import { shipLot } from "../../packages/state/test/support/shipments.ts";
 import { finishSpreading, PassportFixture } from "../support/passport-fixture.ts";
 
 const fixture = new PassportFixture();
@@ -106,15 +107,8 @@ test("N-161 blocking an exhausted ancestor of a part's lot affects the assembly"
   const barrel = fixture.register(100, { programme: fixture.programme() });
   const split = fixture.send("Sue", { kind: "lot.split", lot: barrel, quantities: [quantity(100)] });
   const lot = idIn(split, "lot.split", "lot", "part");
-  const terms = { lot, price: undefined };
-  fixture.mustSend("Sue", {
-    kind: "lot.offer",
-    ...terms,
-    to: fixture.ledger.id("Mia"),
-    until: fixture.after(DAY),
-  });
-  fixture.mustSend("Mia", { kind: "lot.accept", ...terms, quantity: quantity(100) });
-  const part = must(fixture.produce(fixture.running(fixture.stock(), { lot }), 1)[0], "a unit");
+  const bought = shipLot(fixture.ledger, lot, "Sue", "Mia");
+  const part = must(fixture.produce(fixture.running(fixture.stock(), { lot: bought }), 1)[0], "a unit");
   const assembly = fixture.sealed();
   fixture.install(part, assembly.unit);
   expect(await checkUnit(assembly)).toBe("genuine");

@@ -144,7 +144,7 @@ const CASES: readonly Case[] = [
   ["rental", "contract.return", ["Cy contract.return lease @10 d"]],
   ["rental", "contract.acceptReturn", ["Mia contract.close lease"]],
   ["rental-damaged", "AWARD_TOO_HIGH", ["Arb contract.rule lease"]],
-  ["lot-offer-deadline", "lot.split", ["Mia lot.accept barrel due"]],
+  ["lot-sold", "lot.split", ["Mia shipment.receive sale"]],
   ["machine-maintenance", "machine.rescind", ["Otto machine.accept sls"]],
   ["certified-supplier", "AUDIT_FAILED", ["Aud programme.audit powder"]],
   ["certified-supplier", "audit=good", ["Cert programme.certify powder"]],

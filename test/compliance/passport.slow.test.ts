@@ -37,6 +37,7 @@ import {
   quantity,
   REASON,
 } from "../../packages/state/test/modules/certification/world.ts";
+import { shipLot } from "../../packages/state/test/support/shipments.ts";
 import { eventsOfUnit } from "../../packages/state/test/support/threads.ts";
 import { PassportFixture } from "../support/passport-fixture.ts";
 
@@ -183,13 +184,9 @@ test("U-25 a passport names a supplier that has consented, and shows failed and 
   const barrel = fixture.register(100);
   const failed = fixture.issue(barrel, "FAIL", "Cert");
   const split = fixture.send("Sue", { kind: "lot.split", lot: barrel, quantities: [quantity(50)] });
-  const lot = idIn(split, "lot.split", "lot", "part");
+  const lot = shipLot(fixture.ledger, idIn(split, "lot.split", "lot", "part"), "Sue", "Mia");
   const revoked = fixture.issue(lot);
   fixture.mustSend("Std", { kind: "certificate.revoke", certificate: revoked, reason: REASON });
-  const terms = { lot, price: undefined };
-  const to = fixture.ledger.id("Mia");
-  fixture.mustSend("Sue", { kind: "lot.offer", ...terms, to, until: fixture.after(DAY) });
-  fixture.mustSend("Mia", { kind: "lot.accept", ...terms, quantity: quantity(50), acknowledged: 1 });
   const job = fixture.running(fixture.stock(), { lot, acknowledged: 1 });
   const unit = must(fixture.produce(job, 1)[0], "a unit");
   const own = fixture.mustSend("Cert", {

@@ -108,7 +108,7 @@ test("the daily scope covers no step that needs the participant's key, and nothi
     "purchase.create",
     "shipment.despatch",
     "shipment.receive",
-    "batch.declare",
+    "job.declare",
     "batch.inspect",
   ])
     expect(sessionOperations("daily", SUPPORTED_VERSION)).not.toContain(name);

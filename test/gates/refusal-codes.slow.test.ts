@@ -23,14 +23,10 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
   ],
   [
     "AMOUNT_ZERO",
-    "offer.publish order.propose seal.report unit.regularise receivable.accept invoice.matures",
+    "offer.publish order.propose seal.report unit.regularise receivable.accept invoice.matures shipment.receive",
     "It skips zero.",
   ],
-  [
-    "AMOUNT_ZERO",
-    "unit.accept lot.accept design.accept",
-    "The offer refuses a price or core charge of zero.",
-  ],
+  ["AMOUNT_ZERO", "unit.accept design.accept", "The offer refuses a price or core charge of zero."],
   ["AMOUNT_ZERO", "warranty.dispute file.request", "A fee of zero cannot be set."],
   ["AMOUNT_ZERO", "rfq.bid rfq.commit", "`rfq.publish` refuses a bond of zero."],
   [
@@ -46,7 +42,7 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "It has a counter and no signature.",
   ],
   ["QUANTITY_ZERO QUANTITY_EXCEEDED PIECES_MISMATCH", "lot.merge", "It takes all of each open lot."],
-  ["KIT_MISMATCH AMOUNT_ZERO", "batch.declare lot.import", "It has no kit, and skips zero."],
+  ["KIT_MISMATCH AMOUNT_ZERO", "job.declare lot.import", "It has no kit, and skips zero."],
   ["QUANTITY_ZERO QUANTITY_EXCEEDED", "piece.convert", "It takes one piece from an open, unreserved lot."],
   ["KIT_MISMATCH AMOUNT_ZERO QUANTITY_ZERO", "lot.count", "It has no kit, and skips zero."],
   [
@@ -59,14 +55,10 @@ const IMPOSSIBLE: readonly (readonly [codes: string, handlers: string, reason: s
     "lot.inspect",
     "It splits off all of an unreserved lot.",
   ],
-  ["STEPS_MISSING", "batch.declare", "It refuses a version that requires steps."],
+  ["STEPS_MISSING", "job.declare", "It refuses a version that requires steps."],
   ["PROGRAMME_MISMATCH NOT_IN_PERIOD CAPACITY_EXCEEDED", "lot.import", "It has no programme."],
   ["LOT_RECALLED LOT_BLOCKED RECALLS_PENDING LIST_FULL", "lot.import", "It has no inputs."],
-  [
-    "RECALLS_PENDING",
-    "job.produce job.produceBatch",
-    "Only a new lot is pending, and `job.open` refuses it.",
-  ],
+  ["RECALLS_PENDING", "job.produce", "Only a new lot is pending, and `job.open` refuses it."],
   ["ADMINISTRATOR_LIMIT", "delegation.invite", "No administrator can send it."],
   ["KIT_MISMATCH", "rfq.publish", "It has no kit."],
   ["KIT_MISMATCH BOND_TOO_LOW TERMS_INCOMPLETE", "offer.take", "`offer.publish` checked these fixed terms."],

@@ -2,8 +2,8 @@ import { appendFileSync, copyFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { listHistory } from "@touchmark/api";
 import { exportPassport, PassportProof, readPassport } from "@touchmark/client/light";
-import { must } from "@touchmark/core";
-import { jobs, lots as lotRecords, parseToken } from "@touchmark/state";
+import { must, toId } from "@touchmark/core";
+import { jobs, lots as lotRecords, parseToken, shipments } from "@touchmark/state";
 import { resolve } from "@touchmark/tasks";
 import { resolveVersion } from "@touchmark/tasks/internal";
 import * as production from "@touchmark/tasks/internal/production";
@@ -48,13 +48,15 @@ taskStories("production", {
     await story.example(production.mergeLots);
     await story.example(production.writeOffLot);
     const changes = await story.watchBalances("sue", "max");
-    await story.example(production.transferLot);
-    await story.example(production.acceptLot);
+    await story.interrupted("shipment despatch DN-1 --to max --lot ABS=6kg --price 10.80 --as sue");
+    expect(await story.run("shipment show DN-1 --as max")).toMatch(/Price.*10\.80/);
+    await story.interrupted("shipment receive DN-1 --rejected ABS=1kg --as max");
     expect(await changes()).toEqual({ sue: 900, max: -900 });
-    for (const end of [production.cancelLotTransfer, production.rejectLot]) {
-      await story.interrupted("production lot transfer ABS --to max --as sue");
-      await story.example(end);
-    }
+    await story.run("production lot create ASA 1kg --as sue");
+    await story.run("production lot create TPU 1kg --as sue");
+    expect(
+      await story.failure("shipment despatch DN-2 --to max --lot ASA --lot TPU --price 5 --as sue"),
+    ).toContain("only one part or material");
 
     const { lot = "" } = await story.json("production lot create PLA 1kg --as sue");
     await story.example(production.blockLot, { lot1k3v9x2mq: lot });
@@ -210,7 +212,7 @@ taskStories("production", {
     });
     await story.example(production.releaseLot);
     await story.run("production lot write-off LOT-2031 2 --serial SP-0007..SP-0008 --as mia");
-    await story.run("production lot transfer LOT-2031 --to max --as mia");
+    await story.run("shipment despatch SALE-1 --lot LOT-2031 --to max --as mia");
 
     await story.run("part create RACK --as mia");
     await story.run("part bill set RACK SPACER-8=4 --as mia");
@@ -243,14 +245,14 @@ taskStories("production", {
     await story.interrupted(
       "production lot decide BRG-77 --decision scrap --quantity 5 --reason Cracked --as mia",
     );
-    const { lot } = await story.example(production.decideLot);
+    await story.example(production.decideLot);
     expect(await story.run("inbox --as mia")).toContain("Inspect a reworked lot");
     await story.run("production lot inspect BRG-77 --verdict pass --as mia");
     await story.run("production lot release BRG-77 --as mia");
     expect(await story.run("production stock --part BRG --as mia")).toMatch(/45pcs.*Failure resolved/s);
-    await story.run("production lot transfer BRG-77 --to max --as mia");
-    expect(await story.run(`production lot show ${lot} --as max`)).toContain("reworked");
-    await story.run(`production lot accept ${lot} --acknowledge-warnings --as max`);
+    await story.run("shipment despatch SALE-2 --lot BRG-77 --to max --as mia");
+    expect(await story.run("shipment show SALE-2 --as max")).toContain("reworked");
+    await story.run("shipment receive SALE-2 --acknowledge-warnings --as max");
   },
 
   async "a certifier agrees to the use of a lot that it failed"(story) {
@@ -354,12 +356,13 @@ taskStories("production", {
     await story.run(`unit flag ${token} stolen --as mia`);
     expect(await story.failure(`unit verify ${url}`)).toMatch(/stolen/i);
 
-    await story.run("production lot transfer RUN-100 --quantity 1 --to max --as mia");
+    await story.run("shipment despatch SALE-3 --lot RUN-100=1 --to max --as mia");
     const max = await story.as("max");
-    const offered = await resolve(max, lotRecords, "RUN-100");
-    await expect(production.piecesOfLot(max, offered.id)).rejects.toMatchObject({ code: "RECORD_NOT_FOUND" });
-    await production.acceptLot(max, { lot: offered.id });
-    expect(await production.piecesOfLot(max, offered.id)).toMatchObject([{ serial: "PIN-100" }]);
+    const { record } = await resolve(max, shipments, "SALE-3");
+    const sent = toId("lot", must(record.items[0], "an item").goods.id);
+    await expect(production.piecesOfLot(max, sent)).rejects.toMatchObject({ code: "RECORD_NOT_FOUND" });
+    await story.run("shipment receive SALE-3 --as max");
+    expect(await production.piecesOfLot(max, sent)).toMatchObject([{ serial: "PIN-100" }]);
   },
 
   async "PC-10 a company's own numbers find its goods and its direct customers, and nothing of others"(
@@ -421,9 +424,8 @@ taskStories("production", {
     const continued = await max(`unit list --role owner ${/--after \S+/.exec(listed)?.[0]}`);
     expect(`${listed}${continued}`.match(/KSN-0\d\d/g)).toHaveLength(10);
     expect(await max("production lot convert K-1 --serial KSN-021 --serial KSN-030")).toContain("2 pieces");
-    expect(await story.failure("production lot transfer K-1 --to sue --as max")).toContain("in 3 lots");
-    await story.interrupted("production lot transfer K-1 --serial KSN-024 --to sue --as max");
-    expect(await where("KSN-024", "max")).toContain("OFFERED");
+    await story.interrupted("shipment despatch SALE-4 --lot K-1 --to sue --serial KSN-024 --as max");
+    expect(await where("KSN-024", "max")).toContain("IN_TRANSIT");
   },
 
   async "a QIF file is recorded once for each unit that it names"(story) {

@@ -50,8 +50,8 @@ taskStories("recalls", {
     const { lot } = await story.json("production lot create PVDF 1kg --as sue");
     for (const line of [
       'design create clamp.stl --title "Hose clamp" --price 0 --policy open --material PVDF=8g..12g --as ada',
-      "production lot transfer PVDF --to mia --as sue",
-      "production lot accept PVDF --as mia",
+      "shipment despatch SALE-1 --lot PVDF --to mia --as sue",
+      "shipment receive SALE-1 --as mia",
       'production job start "Hose clamp" --stock --quantity 3 --machine mia-printer --as mia',
       'production job finish "Hose clamp" --as mia',
       "unit transfer HOSE-CLAMP-1 --to cy --as mia",
@@ -103,17 +103,17 @@ taskStories("recalls", {
     const { lot } = await story.json("production lot create PVDF 1kg --as sue");
     for (const line of [
       'design create clamp.stl --title "Hose clamp" --price 0 --policy open --material PVDF=8g..12g --as ada',
-      "production lot transfer PVDF --to max --as sue",
-      "production lot accept PVDF --as max",
-      "production lot transfer PVDF --quantity 100g --to mia --as max",
-      "production lot accept PVDF --as mia",
+      "shipment despatch SALE-2 --lot PVDF --to max --as sue",
+      "shipment receive SALE-2 --as max",
+      "shipment despatch SALE-3 --lot PVDF=100g --to mia --as max",
+      "shipment receive SALE-3 --as mia",
       "shop card set --town Munich --country DE --material PVDF=0.1:black --as mia",
       'shop buy "Hose clamp" --material PVDF --name Cy --street Torstr --town Berlin --country DE --as cy',
       ...["accept", "made", "ship"].map((it) => `shop ${it} "Hose clamp" --as mia`),
       'shop receive "Hose clamp" --as cy',
       `service recall create --lot ${lot} --reason Brittle --as sue`,
-      "production lot transfer PVDF --quantity 100g --to otto --as max",
-      "production lot accept PVDF --acknowledge-warnings --as otto",
+      "shipment despatch SALE-4 --lot PVDF=100g --to otto --as max",
+      "shipment receive SALE-4 --acknowledge-warnings --as otto",
     ])
       await story.run(line);
     for (const holder of ["max", "mia", "cy", "otto"])
@@ -162,8 +162,8 @@ taskStories("recalls", {
       "shipment despatch OUT-1 --to cy --lot S1=100 --lot S2=40 --as mia",
       "shipment receive OUT-1 --as cy",
       "shipment despatch OUT-2 --to ben --lot S3=10 --as mia",
-      "production lot transfer HEAT-88 --quantity 30 --to otto --as mia",
-      "production lot accept HEAT-88 --as otto",
+      "shipment despatch SALE-5 --lot HEAT-88=30 --to otto --as mia",
+      "shipment receive SALE-5 --as otto",
       "participant staff appoint quinn --role quality --as mia",
     ])
       await story.run(line);
@@ -253,10 +253,10 @@ taskStories("recalls", {
       recalls.quarantineAffected(new TaskClient({ ...options, confirm }), input).catch(onError);
     });
     for (const name of ["S4", "S5"]) await release(name);
-    await story.run("production lot transfer S5 --to otto --as mia");
+    await story.run("shipment despatch SALE-6 --lot S5 --to otto --as mia");
     expect(await recalls.quarantineAffected(new TaskClient(options), input)).toEqual({
       count: 2,
-      notes: [expect.stringContaining("Set aside 1 more item")],
+      notes: [],
     });
 
     expect(await findRelatedLots(mia, chain)).toEqual([]);

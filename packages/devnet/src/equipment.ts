@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { DEFAULT_CHIP_TYPE, type SealChip } from "@touchmark/client";
 import { ChipFile, createDirectory } from "@touchmark/client/native";
 import { parseMeasurement } from "@touchmark/client/text";
-import { DAY, Duration, type Id } from "@touchmark/core";
+import { bytesToHex, DAY, Duration, type Id, must } from "@touchmark/core";
 import type { Input, TaskClient } from "@touchmark/tasks";
 import {
   appointAssessor,
@@ -15,13 +15,8 @@ import {
   createProgramme,
   createStandard,
 } from "@touchmark/tasks/certification";
-import {
-  acceptLot,
-  calibrateMachine,
-  createLot,
-  createMachine,
-  transferLot,
-} from "@touchmark/tasks/production";
+import { calibrateMachine, createLot, createMachine } from "@touchmark/tasks/production";
+import { despatchShipment, receiveShipment } from "@touchmark/tasks/purchasing";
 import { setNamingConsent } from "@touchmark/tasks/units";
 import type { Actors } from "./actors.ts";
 
@@ -89,12 +84,13 @@ export async function setUpProgramme(actors: Actors, standard: Id<"stnd">): Prom
   return programme;
 }
 
-type Price = Input<typeof transferLot.input>["price"];
+type Price = Input<typeof despatchShipment.input>["price"];
 
+/** Returns the receiver's lot. */
 export async function handOverLot(from: TaskClient, to: TaskClient, lot: Id<"lot">, price?: Price) {
-  await transferLot(from, { lot, to: await to.me(), price, expires: YEAR });
-  await acceptLot(to, { lot });
-  return lot;
+  const goods = { reference: `DN-${bytesToHex(lot).slice(0, 8).toUpperCase()}`, lots: [{ id: lot }] };
+  const { id: shipment } = await despatchShipment(from, { ...goods, to: await to.me(), price });
+  return must((await receiveShipment(to, { shipment })).lots[0], "the received lot");
 }
 
 export async function supplyMaterial(

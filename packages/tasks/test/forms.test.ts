@@ -49,7 +49,7 @@ test.each([
 });
 
 test("an error about a quantity belongs to the field that has it, and a refusal belongs to none", () => {
-  const [{ input }, entries] = [taskNamed("production.lot.transfer"), { quantity: "5", price: "5" }];
+  const [{ input }, entries] = [taskNamed("production.lot.write-off"), { quantity: "5", reason: "5" }];
   const error = new ClientError("MEASUREMENT_INVALID", "5", "expected the unit kg");
   expect(fieldErrorOf(input, entries, error)?.field).toBe("quantity");
   expect(fieldErrorOf(input, entries, new InputError("the lot is blocked", ""))).toBeUndefined();

@@ -39,10 +39,10 @@ const FAILED_TWICE = `+1 s | Mia | job.open purpose={order order=three} machine=
 +1 d | Ivo | job.inspect unit=b1 instrument=cmm values=[{code=D1 value=9100}] digest=digest(r) | ok`;
 
 const FAILED_SAMPLE = "result={counted sample={size=20 defective=3 acceptanceNumber=1}} digest=digest(r)";
-const FACTORY = `+1 s | Sue | batch.declare version=part quantity=70 scrap=30 number=B0 consumed=[] -> job j0, lot mistake | ok
+const FACTORY = `+1 s | Sue | job.declare output={batch version=part quantity=70 scrap=30 number=B0} consumed=[] -> job j0, lot mistake | ok
 +1 s | Sue | batch.reverse lot=mistake reason=Mistake quantity=70 returned=[] | ok
-+1 s | Sue | batch.declare version=part quantity=900 scrap=100 number=B1 consumed=[] -> job j1, lot good | ok
-+1 s | Sue | batch.declare version=part quantity=200 scrap=0 number=B2 consumed=[] -> job j2, lot bad | ok
++1 s | Sue | job.declare output={batch version=part quantity=900 scrap=100 number=B1} consumed=[] -> job j1, lot good | ok
++1 s | Sue | job.declare output={batch version=part quantity=200 scrap=0 number=B2} consumed=[] -> job j2, lot bad | ok
 +1 s | Sue | lot.import rows=[{version=part quantity=7 number=I1 isQuarantined=no pieces={seed=digest(s) root=digest(r) serials={pattern prefix=R start=1 digits=4 suffix=""}}}] -> job j3, lot bought | ok; job.produced
 +1 s | Sue | batch.inspect batch=bought ${FAILED_SAMPLE} | ok
 +1 s | Sue | batch.inspect batch=bad ${FAILED_SAMPLE} | ok

@@ -19,15 +19,15 @@ type Found = {
 
 /** Sue sells all of `sold` and ships a part of `kept` to Mia. Otto is a rival, and Cy works for Mia. */
 const TRADE = [
-  "@2 d | Sue | lot.register class=PA12 unit=mg quantity=400 programme=powder producedAt=@2 d digest=digest(a) -> lot sold | ok",
+  "@2 d | Sue | lot.register class=PA12 unit=mg quantity=400 programme=powder producedAt=@2 d digest=digest(a) -> lot picked | ok",
   "+1 s | Sue | lot.register class=Titanium unit=mg quantity=300 producedAt=@2 d digest=digest(b) -> lot kept | ok",
   "+1 s | Sue | part.register currency=EUR parts=[{number=BRK-100 revision=A name=Bracket unit=pcs}] -> vers bracket | ok",
   "+1 s | Sue | lot.import rows=[{version=bracket quantity=30 number=LOT-A0042 isQuarantined=no}] -> lot batch | ok",
   "+1 s | Cert | certificate.issue subject={lot id=sold} standard=iso verdict=PASS values=[] digest=digest(r) -> cert valid | ok",
   "+1 s | Cert | certificate.issue subject={lot id=batch} standard=iso verdict=PASS values=[] digest=digest(r) -> cert wrong | ok",
   "+1 s | Cert | certificate.revoke certificate=wrong reason=digest(mistake) | ok",
-  "+1 s | Sue | lot.offer lot=sold to=Mia until=+9 d | ok",
-  "+1 s | Mia | lot.accept lot=sold quantity=400 | ok",
+  "+1 s | Sue | shipment.despatch reference=P-4 receiver=Mia ssccs=[] until=+9 d items=[{lot lot=picked quantity=400}] -> ship soldShipment, lot sold | ok",
+  "+1 s | Mia | shipment.receive shipment=soldShipment differences=[] | ok",
   "+1 s | Sue | shipment.despatch reference=DN-1 receiver=Mia ssccs=[] until=+9 d items=[{lot lot=batch quantity=10}] -> ship note | ok",
   "+1 s | Mia | shipment.receive shipment=note differences=[] | ok",
   "+1 s | Mia | delegation.invite to=Cy roles=[finance] limit={currency=EUR amount=1} period=1 d until=+9 d -> dlgt clerk | ok",

@@ -36,12 +36,12 @@ when | who     | action | result
                  ... jurisdiction=DE market=EU} -> offr offer
 
 # Suppliers. Mia holds Sue's faulty lot only in the first world.
-+1 s | <Sue~Moe> | lot.register class=PA12 unit=mg quantity=<1000~2000> producedAt=@0 s digest=digest(sheet) -> lot powder
-=    | Sue     | lot.register class=PA12 unit=mg quantity=500 producedAt=@0 s digest=digest(sheet) -> lot faulty
-+1 s | <Sue~Moe> | lot.offer lot=powder to=Mia price={currency=EUR amount=<310~320>} until=@9 d
-=    | Sue     | lot.offer lot=faulty to=<Mia~Moe> until=@9 d
-=    | Mia     | lot.accept lot=powder quantity=<1000~2000> price={currency=EUR amount=<310~320>}
-=    | <Mia~Moe> | lot.accept lot=faulty quantity=500
++1 s | <Sue~Moe> | lot.register class=PA12 unit=mg quantity=<1000~2000> producedAt=@0 s digest=digest(sheet) -> lot powderStock
+=    | Sue     | lot.register class=PA12 unit=mg quantity=500 producedAt=@0 s digest=digest(sheet) -> lot faultyStock
++1 s | <Sue~Moe> | shipment.despatch reference=P-1 receiver=Mia ssccs=[] until=@9 d items=[{lot lot=powderStock quantity=<1000~2000>}] price={currency=EUR amounts=[<310~320>]} -> ship powderShipment, lot powder
+=    | Sue     | shipment.despatch reference=P-2 receiver=<Mia~Moe> ssccs=[] until=@9 d items=[{lot lot=faultyStock quantity=500}] -> ship faultyShipment, lot faulty
+=    | Mia     | shipment.receive shipment=powderShipment differences=[] price={currency=EUR amount=<310~320>}
+=    | <Mia~Moe> | shipment.receive shipment=faultyShipment differences=[]
 # RC-16: anyone sees whether a recall spreads at all, so this lot is used in both worlds.
      | and     | lot.split lot=faulty quantities=[1]
 =    | Mia     | lot.split lot=powder quantities=[<100~150>] -> lot spare
@@ -116,8 +116,8 @@ when | who     | action | result
      | and     | shipment.despatch reference=S-1 receiver=Mia order=supply ssccs=[] until=@9 d
                  ... items=[{lot lot=reel line=0 quantity=<100~900>}] -> ship inbound, lot chips
 +1 s | Mia     | shipment.receive shipment=inbound differences=[]
-     | and     | batch.declare version=board quantity=<40~300> number=B-2 scrap=<1~0> consumed=[{lot=chips quantity=<82~900>}]
-                 ... pieces={seed=digest(<one~two>) root=digest(root) serials={pattern prefix=S- start=1 digits=3 suffix=EUR}} -> lot boards
+     | and     | job.declare output={batch version=board quantity=<40~300> number=B-2 scrap=<1~0>
+                 ... pieces={seed=digest(<one~two>) root=digest(root) serials={pattern prefix=S- start=1 digits=3 suffix=EUR}}} consumed=[{lot=chips quantity=<82~900>}] -> lot boards
 +1 s | Mia     | purchase.confirm purchase=sale
      | and     | shipment.despatch reference=<B-2~B-3> receiver=<Cy~Ben> order=sale ssccs=[] until=@9 d
                  ... items=[{lot lot=boards line=0 quantity=<20~150>}] -> ship outbound
@@ -147,7 +147,7 @@ when | who     | action | result
                  ... items=[{item=0 quantity=<1~2>}] -> ship raised
 =    | Mia     | batch.reverse lot=incoming reason=<Timer~Driver> quantity=<5~9> returned=[]
      | and     | lot.inspect lot=incoming verdict=FAIL reworked=[] digest=digest(<one~two>) -> lot burred, rcll burrs
-     | and     | batch.declare version=board quantity=<10~30> number=B-3 scrap=0 consumed=[{lot=timers quantity=<20~90>}] -> job mistaken, lot mistake
+     | and     | job.declare output={batch version=board quantity=<10~30> number=B-3 scrap=0} consumed=[{lot=timers quantity=<20~90>}] -> job mistaken, lot mistake
 +1 s | <Cy~Ben> | shipment.receive shipment=raised differences=[]
 =    | Otto    | certificate.issue subject={lot id=burred} standard=iso verdict=FAIL values=[] digest=digest(<one~two>) -> rcll cracks
 =    | Mia     | job.amend job=mistaken batch=mistake reason=<Timer~Driver> added=[{lot=spares quantity=<2~7>}] returned=[]
@@ -163,7 +163,7 @@ when | who     | action | result
      | and     | part.share versions=[board] with=<Sue~Moe> mayMake=yes
      | and     | part.approveDeviation version=board maker=<Sue~Moe> quantity=<5~500> until=@9 d reason=<Timer~Driver>
      | and     | batch.reverse lot=mistake reason=<Timer~Driver> quantity=<10~5> returned=[{lot=timers quantity=<20~15>}]
-     | and     | batch.declare version=board quantity=<3~4> number=<B-3~S-2> scrap=0 consumed=[] deviation=<Timer~Driver>
+     | and     | job.declare output={batch version=board quantity=<3~4> number=<B-3~S-2> scrap=0 deviation=<Timer~Driver>} consumed=[]
 =    | <Otto~Std> | lot.resolve lot=burred failure=cracks decision=<useAsIs~rework> digest=digest(<one~two>)
 
 # The notices are the same, but the recalls reach different companies and quantities.
@@ -177,7 +177,7 @@ when | who     | action | result
 # The rival probes with transactions, and reads their results later. It also previews each of them.
 +1 s | Max     | gtin.assignUnits gtin="09521234000013" units=[{unit=open serial=B-2}] | REFUSED
 =    | Max     | unit.accept unit=restricted what=both | REFUSED
-=    | Max     | lot.accept lot=powder quantity=1000 | REFUSED
+=    | Max     | shipment.receive shipment=powderShipment differences=[] | REFUSED
 =    | Max     | job.close job=openJob | REFUSED
 =    | Max     | shipment.adjust shipment=outbound purpose=return reference=S-2 reason=Timer reopens=no until=@9 d items=[{item=0 quantity=50}] | REFUSED
 =    | Max     | credit.issue shipment=inbound reference=S-2 reason=Timer basis={price amount=100} | REFUSED

@@ -18,8 +18,9 @@ import {
   readOrderParts,
   receiveOrder,
 } from "@touchmark/tasks/internal/trade";
-import { acceptLot, createLot, transferLot } from "@touchmark/tasks/production";
+import { createLot } from "@touchmark/tasks/production";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { handOverLot } from "../../../packages/devnet/src/equipment.ts";
 import { inProcessDevnet, type TestDevnet } from "../../support/devnet.ts";
 import { hasOutsideData, outsideData } from "../../support/outside-data.ts";
 import { provenBalance, statusesSince, waitFor, waitForStatus } from "./support/agent.ts";
@@ -78,9 +79,8 @@ async function publishDrive(ada: TaskClient) {
 async function equip(actors: Actors, maker: Maker) {
   const sue = await actors.once("sue", `servos for ${maker}`);
   const { lot } = await createLot(sue, { material: "LX-16A", quantity: parseMeasurement("10pcs") });
-  await transferLot(sue, { lot, to: actors.account(maker), expires: DAY });
-  await Promise.all([acceptLot(await actors.as(maker), { lot }), equipMaker(actors, maker)]);
-  return lot;
+  await equipMaker(actors, maker);
+  return await handOverLot(sue, await actors.as(maker), lot);
 }
 
 describe.skipIf(isAbsent)("the Sawppy rover", () => {

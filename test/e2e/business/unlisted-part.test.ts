@@ -63,7 +63,9 @@ test("D-12 A-15 A-18 only the accepting maker gets a buyer's file, and is paid s
   expect(readFileSync(out)).toEqual(content);
 
   const serials = [`PART-${randomBytes(4).toString("hex")}`];
-  const unit = (await send(mia, op("job.declare", { order, serials }))).event("unit.made").unit;
+  const unit = (
+    await send(mia, op("job.declare", { output: { kind: "units", order, serials }, consumed: [] }))
+  ).event("unit.made").unit;
   await send(mia, op("order.ship", { order }));
   await send(cy, op("unit.accept", { unit, what: "custody", price: undefined }));
   await send(cy, op("order.confirm", { order }));

@@ -100,7 +100,7 @@ test("the guide's example captures a document, and finds whole histories by GTIN
     /^\S+ Transformation.* unit.made\n[\s\S]*unit.gtinAssigned/,
   );
   expect(await history("https://id.gs1.org/01/09525678000011/10/PLA-1")).toMatch(
-    /lot.accepted[\s\S]*receiving +captured/,
+    /shipment.received[\s\S]*receiving +captured/,
   );
 });
 

@@ -139,16 +139,14 @@ test("attack: a proposal that replaces the one that the caller saw is not accept
   expect(Number((await max.get(`/v1/records/purchases/${purchase}`)).body.record.lines[0].price)).toBe(65);
 });
 
-test("attack: with --yes, a lot is not bought at a price that has changed since the dry run", async () => {
+test("attack: with --yes, a lot is not bought at another price than that of the dry run", async () => {
   const { lot } = await devnet.json("production lot create ABS 25kg --as sue");
-  const accept = `production lot accept ${lot} --yes --as mia`;
   const offer = async (price: number) => {
-    await devnet.run(`production lot transfer ${lot} --to mia --price ${price} --as sue`);
-    return (await devnet.json(`${accept} --dry-run`))["terms"];
+    await devnet.run(`shipment despatch ABS-${price} --lot ${lot}=1kg --to mia --price ${price} --as sue`);
+    return (await devnet.json(`shipment receive ABS-${price} --yes --dry-run --as mia`))["terms"];
   };
-  const seen = await offer(1);
-  await devnet.run(`production lot cancel-transfer ${lot} --as sue`);
-  const current = await offer(90);
+  const [seen, current] = [await offer(1), await offer(90)];
+  const accept = "shipment receive ABS-90 --yes --as mia";
   expect(await devnet.failure(accept)).toContain("TERMS_REQUIRED");
   expect(await devnet.failure(`${accept} --accept-terms ${seen}`)).toContain("TERMS_CHANGED");
   await devnet.run(`${accept} --accept-terms ${current}`);

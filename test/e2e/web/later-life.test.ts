@@ -1,10 +1,12 @@
 import { parseMeasurement } from "@touchmark/client/text";
 import { DAY, Duration, idToText, must } from "@touchmark/core";
 import { equipMaker, makeStock, publishProduct } from "@touchmark/devnet";
-import { acceptLot, createLot, quarantineLot, splitLot, transferLot } from "@touchmark/tasks/production";
+import { createLot, quarantineLot, splitLot } from "@touchmark/tasks/production";
+import { despatchShipment, receiveShipment } from "@touchmark/tasks/purchasing";
 import { createRecall } from "@touchmark/tasks/recalls";
 import { acceptUnit, transferUnit } from "@touchmark/tasks/units";
 import { expect, onTestFinished, test } from "vitest";
+import { handOverLot } from "../../../packages/devnet/src/equipment.ts";
 import { checkLayout } from "./support/accessibility.ts";
 import { alterResponses, goTo, openTab, visit } from "./support/browser.ts";
 import { button, card, fill, press, savedText, submitForm } from "./support/controls.ts";
@@ -65,8 +67,7 @@ test("a designer recalls a design, and the passport of its unit shows the warnin
 test("a maker's recalled lot is not shown as in stock, and its inbox leads to the lot's supplier", async () => {
   const [sue, material] = [await clientOf("sue"), uniqueName("Resin")];
   const { lot } = await createLot(sue, { material, quantity: parseMeasurement("1kg") });
-  await transferLot(sue, { lot, to: actors.account("max"), expires: DAY });
-  await acceptLot(await clientOf("max"), { lot });
+  await handOverLot(sue, await clientOf("max"), lot);
   const page = await visit("/workshop/materials", "max");
   const row = page.getByRole("row", { name: material });
   await row.getByText("In stock").waitFor();
@@ -81,8 +82,12 @@ test("a maker's recalled lot is not shown as in stock, and its inbox leads to th
 test("the supply chain of a lot leads to its customer, a quarantine and a recall, and admits a pruned node", async () => {
   const [sue, material] = [await clientOf("sue"), uniqueName("Wax")];
   const { lot } = await createLot(sue, { material, quantity: parseMeasurement("5kg") });
-  const sale = { lot, to: actors.account("max"), quantity: parseMeasurement("2kg"), expires: DAY };
-  await acceptLot(await clientOf("max"), { lot: (await transferLot(sue, sale)).lot });
+  const sale = {
+    reference: material,
+    to: actors.account("max"),
+    lots: [{ id: lot, quantity: parseMeasurement("2kg") }],
+  };
+  await receiveShipment(await clientOf("max"), { shipment: (await despatchShipment(sue, sale)).id });
   const page = await visit(`/trace/${idToText("lot", lot)}`, "sue");
   expect(await card(page, "1 customer").innerText()).toMatch(/max\s+2\skg/);
   await press(page, "Quarantine 1 lot");

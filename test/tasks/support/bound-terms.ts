@@ -23,7 +23,7 @@ const ACCEPTANCES: readonly string[] = [
 const PRICE_FIELDS: Readonly<Record<string, string>> = {
   "design.accept": "price",
   "file.request": "fee",
-  "lot.accept": "price",
+  "shipment.receive": "price",
   "unit.accept": "price",
 } satisfies Partial<Record<Op["kind"], string>>;
 

@@ -186,7 +186,7 @@ export const getTrace = get("/v1/trace", {
   problems: INDEX_PROBLEMS,
 });
 
-export const STOCK_STATUSES = ["ANY", "OPEN", "OFFERED", "IN_TRANSIT", "QUARANTINED", "BLOCKED"] as const;
+export const STOCK_STATUSES = ["ANY", "OPEN", "IN_TRANSIT", "QUARANTINED", "BLOCKED"] as const;
 
 const stockLot = tuple({ id: idSchema("lot"), record: lots.value, number: optional(batchNumber) });
 

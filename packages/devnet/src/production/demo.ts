@@ -2,11 +2,16 @@
 import { op } from "@touchmark/client";
 import { newKey } from "@touchmark/client/keys";
 import { nativeSignerOf } from "@touchmark/client/native";
-import { parseMeasurement } from "@touchmark/client/text";
+import { parseMeasurement, shortId } from "@touchmark/client/text";
 import { type Id, idToText, must, toId } from "@touchmark/core";
 import { LOGGER_DECIMALS, loggerReadingDigest, purchaseOrders, shipments } from "@touchmark/state";
-import { releaseLot, transferLot } from "@touchmark/tasks/production";
-import { handOverShipment, receiveShipment, reportBreach } from "@touchmark/tasks/purchasing";
+import { releaseLot } from "@touchmark/tasks/production";
+import {
+  despatchShipment,
+  handOverShipment,
+  receiveShipment,
+  reportBreach,
+} from "@touchmark/tasks/purchasing";
 import { type Demo, expectEqual, expectRefusal, sendUnchecked } from "../demos/demo.ts";
 import { CURRENCY } from "../devnet-home.ts";
 import { PREFIXES } from "../gtins.ts";
@@ -40,12 +45,19 @@ async function breakColdChain(demo: Demo, adhesive: Supply, batch: Id<"lot">): P
   await reportBreach(carl, { shipment, reading: { ...reading, signature } });
   out.note("Max makes the adhesive, which must stay at 2 to 8 °C. In Carl's lorry, the logger signs 14 °C.");
   await receiveShipment(mia, { shipment, rejected: ["1=all"] });
-  const { goods, quantity } = must((await max.require(shipments, shipment)).items[0], "the shipped item");
+  const { goods } = must((await max.require(shipments, shipment)).items[0], "the shipped item");
   const lot = toId("lot", goods.id);
   await releaseLot(max, { lot });
-  await transferLot(max, { lot, to: actors.account("cy") });
-  out.note("Mia rejects it. Max releases it from quarantine, and offers it to Cy.");
-  const attempt = sendUnchecked(await actors.as("cy"), op("lot.accept", { lot, quantity, price: undefined }));
+  const resale = await despatchShipment(max, {
+    reference: `Resale of ${shortId("lot", lot)}`,
+    lots: [{ id: lot }],
+    to: actors.account("cy"),
+  });
+  out.note("Mia rejects it. Max releases it from quarantine, and sends it to Cy.");
+  const attempt = sendUnchecked(
+    await actors.as("cy"),
+    op("shipment.receive", { shipment: resale.id, differences: [] }),
+  );
   await expectRefusal(
     demo,
     "WARNING_UNACKNOWLEDGED",

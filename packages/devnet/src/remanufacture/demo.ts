@@ -185,8 +185,8 @@ async function recycle(demo: Demo, design: PublishedDesign, unit: Id<"unit">): P
     unit,
     yields: [{ name: MATERIAL, measurement: parseMeasurement("19g") }],
   });
-  const { lot } = await mergeLots(sue, { lots: [...recycled.lots, virgin] });
-  await handOverLot(sue, mia, lot);
+  const blend = await mergeLots(sue, { lots: [...recycled.lots, virgin] });
+  const lot = await handOverLot(sue, mia, blend.lot);
   const { left, unit: measure } = await mia.require(lots, lot);
   const made = itemOf((await makeStock(actors, design, { lots: [lot] })).units);
   const content = (await laterLifeOf(mia, made)).recycledContent.map(recycledShareText).join();

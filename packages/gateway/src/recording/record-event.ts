@@ -101,15 +101,18 @@ async function batchOp(recording: Recording, body: BodyOf<"batch">): Promise<Op>
       "Choose another job with `touchmark production gateway retry EVENT --job JOB`.",
       "QUANTITY_EXCEEDED",
     );
-  return op("job.produceBatch", {
+  return op("job.produce", {
     job: job.id,
-    number: body.number,
-    quantity: Quantity.of(body.pieces),
-    scrap: Quantity.of(0),
+    units: [],
+    scrap: 0,
     consumed: await consumptionOfBatch(client, job, body.pieces),
-    bestBefore: undefined,
-    pieces: undefined,
-    programme: undefined,
+    batch: {
+      number: body.number,
+      quantity: Quantity.of(body.pieces),
+      bestBefore: undefined,
+      pieces: undefined,
+      programme: undefined,
+    },
   });
 }
 

@@ -131,7 +131,7 @@ export class StoredFacts implements LedgerFacts {
     if (isEvent(event, "unit.accepted")) {
       const it = await unitGtin(client, event.unit);
       if (it) insert(recordUri("unit", event.unit), gtinIdentifier(it.gtin, "21", it.serial), it);
-    } else if (isEvent(event, "lot.accepted", "shipment.itemReceived") && event.lot !== undefined) {
+    } else if (isEvent(event, "shipment.itemReceived") && event.lot !== undefined) {
       const lot = await client.get(lots, event.lot).catch(ignoreDenial);
       const own = await lotGtin(client, event.lot).catch(ignoreDenial);
       const it = own ?? (lot?.batch && (await lotGtin(client, lot.batch)));

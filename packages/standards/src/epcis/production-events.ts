@@ -69,8 +69,6 @@ export const LOT_MAPPINGS: Mappings = {
     }),
   "lot.split": (it, facts) => repackaging(facts, it.lot, it.part, it.quantity),
   "lot.movedInto": (it, facts) => repackaging(facts, it.lot, it.into, it.quantity),
-  "lot.accepted": (it, facts) =>
-    measuredLotEvent(facts, it, { ...step("accepting"), ...transfer("ownership", it.from, it.to) }),
   "lot.lost": (it, facts) => measuredLotEvent(facts, it, { action: "DELETE", ...step("decommissioning") }),
   "lot.restored": (it, facts) =>
     measuredLotEvent(

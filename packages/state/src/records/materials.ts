@@ -203,10 +203,9 @@ export const labelProof = tuple({
 });
 export type LabelProof = ValueOf<typeof labelProof>;
 
-export const priceSchema = optional(tuple({ currency: currencyCode, amount: Amount.schema }));
+export const moneySchema = tuple({ currency: currencyCode, amount: Amount.schema });
+export const priceSchema = optional(moneySchema);
 export type Price = ValueOf<typeof priceSchema>;
-
-const offer = tuple({ to: acct, price: priceSchema, until: Nanos.schema });
 
 const recyclingFields = {
   /** RM-9: the recycled fraction of the material, in basis points. Absent if zero. */
@@ -251,10 +250,9 @@ const lot = tuple({
   registeredAt: Nanos.schema,
   /** Whether the lot has ever changed owner. A maker's lots of its own batch inherit this (CO-3). */
   transferred: boolean,
-  offer: optional(offer),
   /** B-2: also applies to an EXHAUSTED lot, whose material may be in units or in other lots. */
   isBlocked: boolean,
-  status: choice(["OPEN", "OFFERED", "BLOCKED", "EXHAUSTED", "WITHDRAWN", "QUARANTINED", "IN_TRANSIT"]),
+  status: choice(["OPEN", "BLOCKED", "EXHAUSTED", "WITHDRAWN", "QUARANTINED", "IN_TRANSIT"]),
   ...recyclingFields,
   /** BA-1: both are present for a lot of a part or design, and absent for raw material. */
   version: trailing(idSchema("vers")),
@@ -291,9 +289,7 @@ const lotSpace = keyspace(
   40,
   lotId,
   lot,
-  recordParties("The owner, and the recipient of a pending offer", (member, it) =>
-    isAmong(member, [it.owner, it.offer?.to]),
-  ),
+  recordParties("The owner", (member, it) => isAmong(member, [it.owner])),
   "blinded",
 );
 export const lots = entity(

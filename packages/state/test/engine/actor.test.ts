@@ -128,7 +128,6 @@ test("L-7 an active machine's key can sign only the machine operations", () => {
     "meter.submit",
     "machine.reportCondition",
     "file.registerTelemetry",
-    "job.produceBatch",
   ]);
 });
 

@@ -52,9 +52,8 @@ function* balanceFaults(lot: Lot): Iterable<Violation> {
 }
 
 function* statusFaults(lot: Lot): Iterable<Violation> {
-  const { status, left, registered, reserved, offer, parents, transferred } = lot;
+  const { status, left, registered, reserved, parents, transferred } = lot;
   if ((status === "EXHAUSTED") !== (left === 0)) yield `is ${status} with ${left} left`;
-  if ((status === "OFFERED") !== (offer !== undefined)) yield `status ${status} does not match its offer`;
   if (reserved > 0 && !["OPEN", "BLOCKED", "QUARANTINED"].includes(status))
     yield `is ${status} but has reservations`;
   const isUnused = left === registered && parents.length === 0 && !transferred;

@@ -97,7 +97,7 @@ export class Records {
     };
     const acknowledged = consumed.reduce((sum, it) => sum + this.chain.marksAdded(it.lot), 0) || undefined;
     return this.chain.make(
-      { kind: "batch.declare", ...output, number, consumed, pieces, acknowledged },
+      { kind: "job.declare", output: { kind: "batch", ...output, number, pieces }, consumed, acknowledged },
       product.holder,
     );
   }

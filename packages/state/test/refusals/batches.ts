@@ -82,7 +82,7 @@ function addInput(quantity: number, material: { class?: string } = {}) {
 }
 
 export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(options), {
-  "job.produceBatch": {
+  "job.produce": {
     ...outputCases(produce),
     ...programmeCases((it, version, programme) =>
       it.produceBatchOp(it.running({ ...it.stock(), version }), { programme }),
@@ -98,9 +98,9 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
         it.produceBatchOp(it.running(it.stock(licenceFor(it, 2))), { quantity: 1, scrap: 1 }),
       ),
   },
-  "batch.declare": {
+  "job.declare": {
     ...outputCases(declare),
-    ...termsCases(declare, 3143),
+    ...termsCases(declare, 2400),
     ...programmeCases((it, version, programme) => declare(it, { version, programme })),
     ...markedLotCases((it: BatchFixture, lot) => it.declareBatchOp({}, lot)),
     ...pieceCases((it, used) => declare(it, { consumed: [used] })),
@@ -171,7 +171,7 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
     NOT_APPOINTED: (it) => {
       const batch = it.imported();
       it.accredit("Moe", "lab");
-      const sampleLot = it.pass(it.split(batch, 1), "Mia", "Moe");
+      const sampleLot = it.giveSample(batch, 1, "Moe");
       it.trySend("Moe", it.sampleOp(batch, 2, { standard: it.standard, sampleLot }));
     },
     ok: (it) => it.trySend("Mia", it.sampleOp(it.make(), 0, { instrument: it.calliper })),
@@ -193,14 +193,9 @@ export const BATCHES: readonly Case[] = casesOf((options) => new BatchFixture(op
     ...portion,
     quantities: [portion.quantity],
   })),
-  "job.produce": {
-    ...pieceCases((it, used) => ({ ...it.produceOp(it.running(it.stock(), used), 2), consumed: [used] })),
-    DEVIATION_REFUSED: (it) => it.trySend("Mia", { ...it.produceOp(it.running(), 1), deviation: "Spill" }),
-  },
   "part.approveDeviation": {
     ok: (it) => it.trySend("Max", it.approveDeviationOp()),
     NOT_YOURS: (it) => it.trySend("Mia", it.approveDeviationOp()),
     SAME_PARTY: (it) => it.trySend("Max", { ...it.approveDeviationOp(), maker: it.ledger.id("Max") }),
   },
-  "job.declare": pieceCases((it, used) => ({ ...it.declareOp(it.plantPurchase()), consumed: [used] })),
 });

@@ -1,4 +1,4 @@
-import { DAY, HOUR, type Id, must, SECOND, toId } from "@touchmark/core";
+import { DAY, HOUR, type Id, must, toId } from "@touchmark/core";
 import { lotProducers, PRODUCERS_MAX } from "../../src/records/materials.ts";
 import { balances, currencies } from "../../src/records/payments.ts";
 import { CertificationWorld, plantRole, quantity, REASON } from "../modules/certification/world.ts";
@@ -7,30 +7,19 @@ import { workshopRegistry } from "../modules/materials/workshop.ts";
 import type { LedgerOptions } from "../support/ledger.ts";
 import { amount } from "../support/money.ts";
 import { digestOf } from "../support/parties.ts";
-import { type Case, casesOf, close, dropRoles, exhaustOpenObjects, session, unverify } from "./cases.ts";
+import { despatchLot, lotReceiptOp } from "../support/shipments.ts";
+import { type Case, casesOf, dropRoles, exhaustOpenObjects, session, unverify } from "./cases.ts";
 
 const QUANTITY_MAX = Number.MAX_SAFE_INTEGER;
 const NO_LOT = toId("lot", new Uint8Array(20));
 
-function offer(world: CertificationWorld, lot: Id<"lot">, price?: number, until = world.after(DAY)) {
-  const terms = price === undefined ? undefined : { currency: "EUR", amount: amount(price) };
-  return { kind: "lot.offer", lot, to: world.ledger.id("Mia"), price: terms, until } as const;
+function inTransit(world: CertificationWorld): Id<"lot"> {
+  return despatchLot(world.ledger, world.register(10), "Sue", "Mia").lot;
 }
 
-function accept(lot: Id<"lot">, price?: number) {
-  const terms = price === undefined ? undefined : { currency: "EUR", amount: amount(price) };
-  return { kind: "lot.accept", lot, quantity: quantity(10), price: terms } as const;
-}
-
-/** A lot that Sue offers to Mia. */
-function offered(world: CertificationWorld, price?: number): Id<"lot"> {
-  const lot = world.register(10);
-  world.code("Sue", offer(world, lot, price));
-  return lot;
-}
-
-function rescind(lot: Id<"lot">) {
-  return { kind: "lot.rescind", lot } as const;
+/** Sue sends Mia a lot for this price. Returns the operation that receives it. */
+function purchase(world: CertificationWorld, cents: number) {
+  return lotReceiptOp(despatchLot(world.ledger, world.register(10), "Sue", "Mia", cents).shipment, { cents });
 }
 
 function lose(lot: Id<"lot">, count: number) {
@@ -102,7 +91,7 @@ const LOTS = casesOf(setup, {
     ok: (it) => it.code("Sue", splitOp(it.register(10), 1)),
     NOT_FOUND: (it) => it.code("Sue", splitOp(NO_LOT, 1)),
     NOT_YOURS: (it) => it.code("Mia", splitOp(it.register(10), 1)),
-    WRONG_STATUS: (it) => it.code("Sue", splitOp(offered(it), 1)),
+    WRONG_STATUS: (it) => it.code("Sue", splitOp(inTransit(it), 1)),
     QUANTITY_ZERO: (it) => it.code("Sue", splitOp(it.register(10), 0)),
     QUANTITY_EXCEEDED: (it) => it.code("Sue", splitOp(reserved(it), 10)),
     OVERFLOW: (it) => it.code("Sue", splitOp(it.register(10), QUANTITY_MAX, 1)),
@@ -120,7 +109,7 @@ const LOTS = casesOf(setup, {
       const lot = it.register(1);
       it.code("Sue", mergeOp(lot, lot));
     },
-    WRONG_STATUS: (it) => it.code("Sue", mergeOp(it.register(1), offered(it))),
+    WRONG_STATUS: (it) => it.code("Sue", mergeOp(it.register(1), inTransit(it))),
     LOT_RESERVED: (it) => it.code("Sue", mergeOp(it.register(1), reserved(it))),
     LOTS_MISMATCH: (it) => it.code("Sue", mergeOp(it.register(1), it.register(1, { class: "PA11" }))),
     LIST_FULL: (it) => it.code("Sue", mergeOp(lotOfManyProducers(it), it.register(1))),
@@ -130,7 +119,7 @@ const LOTS = casesOf(setup, {
     ok: (it) => it.code("Sue", lose(it.register(10), 1)),
     NOT_FOUND: (it) => it.code("Sue", lose(NO_LOT, 1)),
     NOT_YOURS: (it) => it.code("Mia", lose(it.register(10), 1)),
-    WRONG_STATUS: (it) => it.code("Sue", lose(offered(it), 1)),
+    WRONG_STATUS: (it) => it.code("Sue", lose(inTransit(it), 1)),
     QUANTITY_ZERO: (it) => it.code("Sue", lose(it.register(10), 0)),
     QUANTITY_EXCEEDED: (it) => it.code("Sue", lose(reserved(it), 10)),
   },
@@ -138,7 +127,7 @@ const LOTS = casesOf(setup, {
     ok: (it) => it.code("Sue", withdraw(it.register(10))),
     NOT_FOUND: (it) => it.code("Sue", withdraw(NO_LOT)),
     NOT_YOURS: (it) => it.code("Mia", withdraw(it.register(10))),
-    WRONG_STATUS: (it) => it.code("Sue", withdraw(offered(it))),
+    WRONG_STATUS: (it) => it.code("Sue", withdraw(inTransit(it))),
     LOT_RESERVED: (it) => it.code("Sue", withdraw(reserved(it))),
     LOT_ALREADY_USED: (it) => {
       const lot = it.register(10);
@@ -152,54 +141,31 @@ const LOTS = casesOf(setup, {
   },
 });
 
-const OFFERS = casesOf(setup, {
-  "lot.offer": {
-    ok: (it) => it.code("Sue", offer(it, it.register(10))),
-    NOT_FOUND: (it) => it.code("Sue", offer(it, NO_LOT)),
-    NOT_YOURS: (it) => it.code("Cy", offer(it, it.register(10))),
-    WRONG_STATUS: (it) => it.code("Sue", offer(it, offered(it))),
-    LOT_RESERVED: (it) => it.code("Sue", offer(it, reserved(it))),
-    SAME_PARTY: (it) => it.code("Sue", { ...offer(it, it.register(10)), to: it.ledger.id("Sue") }),
-    CLOSED: (it) => [close(it.ledger, "Mia"), it.code("Sue", offer(it, it.register(10)))],
-    AMOUNT_ZERO: (it) => it.code("Sue", offer(it, it.register(10), 0)),
-    DEADLINE_PASSED: (it) => it.code("Sue", offer(it, it.register(10), undefined, it.after(SECOND))),
-    DEADLINE_OUT_OF_BOUNDS: (it) => it.code("Sue", offer(it, it.register(10), 5, it.after(731n * DAY))),
-  },
-  "lot.accept": {
-    ok: (it) => it.code("Mia", accept(offered(it, 5), 5)),
-    NOT_FOUND: (it) => it.code("Mia", accept(NO_LOT)),
-    WRONG_STATUS: (it) => it.code("Sue", accept(it.register(10))),
-    NOT_YOURS: (it) => it.code("Cy", accept(offered(it))),
-    TERMS_CHANGED: (it) => it.code("Mia", accept(offered(it, 5), 4)),
-    INSUFFICIENT_FUNDS: (it) => it.code("Mia", accept(offered(it, 10_001), 10_001)),
+const SALES = casesOf(setup, {
+  "shipment.receive": {
+    TERMS_CHANGED: (it) => it.code("Mia", { ...purchase(it, 5), price: undefined }),
+    INSUFFICIENT_FUNDS: (it) => it.code("Mia", purchase(it, 10_001)),
     FROZEN: (it) => {
       const order = { account: it.ledger.id("Mia"), order: digestOf("order") };
       it.code("Iss", { kind: "pay.freeze", currency: "EUR", ...order });
-      it.code("Mia", accept(offered(it, 5), 5));
+      it.code("Mia", purchase(it, 5));
     },
     CURRENCY_PAUSED: (it) => {
       const euro = must(it.view.get(currencies, "EUR"), "EUR");
       it.ledger.plant(currencies, "EUR", { ...euro, paused: true });
-      it.code("Mia", accept(offered(it, 5), 5));
+      it.code("Mia", purchase(it, 5));
     },
     OVERFLOW: (it) => {
       const balance = { free: amount(QUANTITY_MAX), held: amount(0), frozen: undefined };
       it.ledger.plant(balances, { account: it.ledger.id("Sue"), currency: "EUR" }, balance);
-      it.code("Mia", accept(offered(it, 5), 5));
+      it.code("Mia", purchase(it, 5));
     },
-    SPENDING_LIMIT: (it) => it.code(session(it.ledger, "Mia", 304), accept(offered(it, 5), 5)),
-    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Mia"), it.code("Mia", accept(offered(it)))],
-  },
-  "lot.rescind": {
-    ok: (it) => it.code("Sue", rescind(offered(it))),
-    NOT_FOUND: (it) => it.code("Sue", rescind(NO_LOT)),
-    WRONG_STATUS: (it) => it.code("Sue", rescind(it.register(10))),
-    NOT_YOURS: (it) => it.code("Cy", rescind(offered(it))),
+    SPENDING_LIMIT: (it) => it.code(session(it.ledger, "Mia", 3224), purchase(it, 5)),
+    TOO_MANY_OPEN: (it) => [exhaustOpenObjects(it.ledger, "Mia"), it.code("Mia", purchase(it, 5))],
   },
 });
 
 const BLOCKS = casesOf(setup, {
-  "lot.offerExpires": { ok: (it) => [offered(it), it.ledger.wait(2n * DAY)] },
   "lot.block": {
     NOT_ACCREDITED: (it) => {
       const lot = certified(it);
@@ -236,4 +202,4 @@ const BLOCKS = casesOf(setup, {
   },
 });
 
-export const MATERIALS: readonly Case[] = [...LOTS, ...OFFERS, ...BLOCKS];
+export const MATERIALS: readonly Case[] = [...LOTS, ...SALES, ...BLOCKS];

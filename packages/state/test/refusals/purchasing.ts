@@ -4,7 +4,7 @@ import { SHIPMENT_CARRIERS_MAX } from "../../src/modules/purchasing/records.ts";
 import { designVersions } from "../../src/records/designs.ts";
 import { POSITION_RANGES_MAX } from "../../src/records/materials.ts";
 import { type Unit, units } from "../../src/records/units.ts";
-import { idIn, quantity } from "../modules/certification/world.ts";
+import { quantity } from "../modules/certification/world.ts";
 import {
   type Changes,
   difference,
@@ -53,18 +53,6 @@ function oddPositions(length: number) {
 
 function receive(it: World, ...args: Parameters<typeof difference>) {
   return it.send("Cy", it.receiveOp(it.despatched(1_000), difference(...args)));
-}
-
-/** Offers Cy ten pieces, and returns the operation that accepts them. */
-function offeredPieces(it: PurchasingFixture) {
-  const lot = idIn(
-    it.send("Mia", { kind: "lot.split", lot: it.pieces, quantities: [10] }),
-    "lot.split",
-    "lot",
-    "part",
-  );
-  it.mustSend("Mia", { kind: "lot.offer", lot, to: it.ledger.id("Cy"), until: it.after(DAY) });
-  return { kind: "lot.accept", lot, quantity: 10 };
 }
 
 export const PURCHASING: readonly Case[] = casesOf((options) => new PurchasingFixture(options), {
@@ -166,13 +154,6 @@ export const PURCHASING: readonly Case[] = casesOf((options) => new PurchasingFi
       const shipment = it.despatched(1);
       it.ledger.wait(DAY);
       it.send("Mia", { kind: "shipment.takeBack", shipment });
-    },
-  },
-  "lot.accept": {
-    RECALLS_PENDING: (it) => it.sendDuringFailure(offeredPieces(it)),
-    WARNING_UNACKNOWLEDGED: (it) => {
-      it.mustSend("Mia", it.failOp(), { kind: "lot.release", lot: it.pieces });
-      it.send("Cy", offeredPieces(it));
     },
   },
   "shipment.receive": {

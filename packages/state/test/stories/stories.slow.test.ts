@@ -30,7 +30,7 @@ function differentOutcome(outcome: Outcome): Outcome {
   if (outcome.is === "ok") return { is: "refused", name: "WRONG_CHAIN", fields };
   if (outcome.is === "refused") return { is: "ok" };
   const [one, another] =
-    outcome.is === "event" ? ["lot.unblocked", "arbiter.removed"] : [TIMER, "lot.offerExpires"];
+    outcome.is === "event" ? ["lot.unblocked", "arbiter.removed"] : [TIMER, "unit.offerExpires"];
   return { is: outcome.is, name: outcome.name === one ? another : one, fields };
 }
 

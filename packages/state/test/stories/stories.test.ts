@@ -41,7 +41,7 @@ describe("a failure names the row and the actual result", () => {
   test.each([
     ["mass-balance.story", "left=25 moved=75", "left=26 moved=75", "left is 25"],
     ["all-or-nothing.story", "INSUFFICIENT_FUNDS free=60", "INSUFFICIENT_FUNDS free=61", "free is 60"],
-    ["lot-offer-deadline.story", "| TERMS_CHANGED", "| ok", "transaction: TERMS_CHANGED"],
+    ["lot-sold.story", "| TERMS_CHANGED", "| ok", "transaction: TERMS_CHANGED"],
     ["redemption.story", "| HOLD_OWNED", "| NOT_YOURS", "expected NOT_YOURS, got transaction: HOLD_OWNED"],
     [
       "role-voted.story",

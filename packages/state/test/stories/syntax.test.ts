@@ -215,9 +215,12 @@ describe("a syntax error is reported with its file and line", () => {
     ["+1 s | Mia | lot.split lot=Cy quantities=[1, x] | ok", 'invalid value "x" for "quantities[1]"'],
     ["+1 s | Mia | lot.split lot=Cy quantities=[1 | ok", "unclosed ["],
     ["+1 s | Mia | lot.split lot=Cy quantities=1] | ok", 'unmatched "]"'],
-    ["+1 s | Mia | lot.accept lot=Cy quantity=1 price={EUR 5} | ok", 'invalid variant name "EUR 5"'],
     [
-      "+1 s | Mia | lot.accept lot=Cy quantity=1 price={currency=EUR amount=1 tip=2} | ok",
+      "+1 s | Mia | shipment.receive shipment=Cy differences=[] price={EUR 5} | ok",
+      'invalid variant name "EUR 5"',
+    ],
+    [
+      "+1 s | Mia | shipment.receive shipment=Cy differences=[] price={currency=EUR amount=1 tip=2} | ok",
       'unknown field "price.tip"',
     ],
     ["+1 s | Mia | audit.record programme=Cy verdict=GOOD digest=digest(a) | ok", "not an allowed value"],

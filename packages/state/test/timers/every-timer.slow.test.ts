@@ -25,7 +25,7 @@ const NEVER_MOVED = [
     "seal.attestationEnds",
     "file.requestEnds OPEN",
   ],
-  ...["offer.ends", "lot.offerExpires", "unit.offerExpires", "design.offerExpires", "contract.offerExpires"],
+  ...["offer.ends", "unit.offerExpires", "design.offerExpires", "contract.offerExpires"],
   ...["order.acceptanceEnds", "rfq.biddingEnds", "contract.periodEnds"],
   ...["validator.joiningEnds", "evidence.depositEnds", "recall.spread", "shipment.readingsEnd"],
 ];

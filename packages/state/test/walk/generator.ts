@@ -185,14 +185,16 @@ const FOCUSED: Readonly<Record<Focus, ActionPicker>> = {
   ),
   quality: new ActionPicker(
     ...Array.from({ length: 8 }, () => qualityActions),
-    actionsMatching(/^(?:lot\.(?:register|import|split|merge|release|offer|accept)|batch\.|part\.register)/),
+    actionsMatching(
+      /^(?:lot\.(?:register|import|split|merge|release)|shipment\.(?:despatch|receive)|job\.declare|batch\.|part\.register)/,
+    ),
     actionsMatching(/^(?:standard\.publish|accreditation\.grant|assessor\.appoint)$/),
   ),
   deviations: new ActionPicker(
-    actionsMatching(/^(?:part\.(?:register|setBill|approveDeviation)|lot\.import|batch\.declare)/),
+    actionsMatching(/^(?:part\.(?:register|setBill|approveDeviation)|lot\.import|job\.declare)/),
   ),
   corrections: new ActionPicker(
-    actionsMatching(/^(?:part\.register|lot\.(?:import|split)|batch\.|job\.amend)/),
+    actionsMatching(/^(?:part\.register|lot\.(?:import|split)|batch\.|job\.(?:declare|amend))/),
   ),
 };
 

@@ -280,8 +280,6 @@ function* expectedTimers(store: DecodedStore): Iterable<string> {
     if (status === "APPLIED") yield timerName("programme.lapses", lapsesAt, id);
     if (status === "ACTIVE" || status === "SUSPENDED") yield timerName("programme.ends", to, id);
   }
-  for (const [id, { offer }] of store.all(lots))
-    if (offer !== undefined) yield timerName("lot.offerExpires", offer.until, id);
   for (const [{ by, claim }, { until }] of store.all(claims))
     yield timerName("design.claimLapses", until, by, claim);
   for (const [id, { until }] of store.all(designOffers)) yield timerName("design.offerExpires", until, id);

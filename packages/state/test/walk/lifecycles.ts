@@ -228,10 +228,9 @@ const LIFECYCLES: readonly Lifecycle[] = [
   lifecycle(lots, {
     statusOf: (it) => it.status,
     transitions: {
-      OPEN: ["OFFERED", "BLOCKED", "EXHAUSTED", "WITHDRAWN", "QUARANTINED"],
+      OPEN: ["BLOCKED", "EXHAUSTED", "WITHDRAWN", "QUARANTINED"],
       QUARANTINED: ["OPEN", "BLOCKED", "EXHAUSTED"],
       IN_TRANSIT: ["OPEN", "BLOCKED", "QUARANTINED"],
-      OFFERED: ["OPEN", "BLOCKED"],
       BLOCKED: ["OPEN", "EXHAUSTED"],
       EXHAUSTED: [],
       WITHDRAWN: [],

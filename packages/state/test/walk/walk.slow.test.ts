@@ -101,7 +101,7 @@ test("DV-1 DV-2 invariants hold in a short walk with deviations and their approv
   const result = walk(1, { ops: 250, focus: "deviations" });
   summary.add(result);
   expect(lines(result)).toEqual([]);
-  for (const kind of ["batch.declare", "part.approveDeviation"])
+  for (const kind of ["job.declare", "part.approveDeviation"])
     expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(1);
 });
 
@@ -109,7 +109,7 @@ test("CO-2 CO-3 CO-8 invariants hold in a short walk that declares, reverses and
   const result = walk(1, { ops: 200, focus: "corrections" });
   summary.add(result);
   expect(lines(result)).toEqual([]);
-  for (const kind of ["batch.declare", "batch.reverse", "job.amend"])
+  for (const kind of ["job.declare", "batch.reverse", "job.amend"])
     expect(timesOf(result.coverage, kind, "ok"), kind).toBeGreaterThan(1);
 });
 

@@ -1,4 +1,4 @@
-/** The terms of an offer to transfer a lot or a unit. */
+/** The terms of an offer to transfer a unit. */
 import type { Price } from "@touchmark/state";
 import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";

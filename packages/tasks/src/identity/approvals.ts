@@ -75,8 +75,6 @@ async function describeOperation(client: TaskClient, it: Op): Promise<string> {
       return `Accept the quote of ${await name((await client.require(bids, it.bid)).bidder)}`;
     case "unit.offer":
       return `Offer the unit ${shortId("unit", it.unit)} to ${await name(it.to)} for ${await price(it.price)}`;
-    case "lot.offer":
-      return `Offer the lot ${shortId("lot", it.lot)} to ${await name(it.to)} for ${await price(it.price)}`;
     case "receivable.offer": {
       const { invoice } = await client.require(receivables, it.receivable);
       const { currency } = await client.require(invoices, invoice);

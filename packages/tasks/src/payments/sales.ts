@@ -1,4 +1,4 @@
-/** Summaries of the payments for lots and units outside an order. */
+/** Summaries of the payments for units outside an order. */
 
 import { durationInWords } from "@touchmark/client/text";
 import type { Id } from "@touchmark/core";
@@ -13,10 +13,9 @@ export async function confirmPurchase(
   client: TaskClient,
   goods: string,
   seller: Id<"acct">,
-  acceptance: Extract<Op, { kind: "lot.accept" | "unit.accept" }>,
+  acceptance: Extract<Op, { kind: "unit.accept" }>,
 ): Promise<Op> {
-  const { price, acknowledged } = acceptance;
-  const charge = acceptance.kind === "unit.accept" ? acceptance.coreCharge : undefined;
+  const { price, acknowledged, coreCharge: charge } = acceptance;
   const isFree = price === undefined && charge === undefined;
   if (isFree && acknowledged === undefined) return acceptance;
   const name = await participantName(client, seller);

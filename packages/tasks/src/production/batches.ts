@@ -141,7 +141,10 @@ const BATCH_FIELDS = {
   passport: JOB_OPTIONS.passport,
 };
 type BatchInput = Values<typeof BATCH_FIELDS>;
-type BatchOutput = Omit<FieldsOf<"job.produceBatch">, "job" | "consumed">;
+type BatchOutput = NonNullable<FieldsOf<"job.produce">["batch"]> & {
+  readonly scrap: Quantity;
+  readonly deviation?: string | undefined;
+};
 
 function scrapIn(scrap: Measurement | undefined, unit: string): Quantity {
   return scrap === undefined || measurementIn(scrap, unit) === 0 ? Quantity.of(0) : quantityIn(scrap, unit);
@@ -177,8 +180,9 @@ async function produceOps(
   await confirmRemoval(client, `Consume stock for batch ${input.batchNumber}`, consumed);
   await recordMissingSteps(client, run, id);
   const closes = job.made + output.quantity === job.quantity && !(await actingMachine(client));
+  const { scrap, deviation, ...batch } = output;
   return [
-    op("job.produceBatch", { job: id, ...output, consumed }),
+    op("job.produce", { job: id, units: [], batch, scrap, consumed, deviation }),
     ...(closes ? [op("job.close", { job: id })] : []),
   ];
 }
@@ -196,12 +200,17 @@ async function declareOp(client: TaskClient, run: Run, input: BatchInput, output
   const acknowledged = await acknowledgeLots(client, consumed, input.acknowledgeWarnings);
   await confirmRemoval(client, `Consume stock for batch ${input.batchNumber}`, consumed);
   const terms = await agreeTerms(client, run, version, output.quantity);
-  return op("batch.declare", { ...terms, ...output, consumed, passport, acknowledged });
+  return op("job.declare", {
+    output: { kind: "batch", ...terms, ...output },
+    consumed,
+    passport,
+    acknowledged,
+  });
 }
 
 export const createBatch = task({
   name: "production.batch.create",
-  operations: ["batch.declare", "job.produceBatch", "job.close", "licence.take", "job.step"],
+  operations: ["job.declare", "job.produce", "job.close", "licence.take", "job.step"],
   audience: ["designer", "maker", "supplier"],
   title: "Record a batch",
   summary: "Record a batch of a part or design that you made",

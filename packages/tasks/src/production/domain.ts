@@ -47,7 +47,6 @@ export const productionDomain: Domain = {
     "lot.quarantined": "Put in quarantine",
     "lot.quarantineEnded": "Released from quarantine",
     "lot.released": "Reservation ended",
-    "lot.rescinded": "Transfer cancelled",
     "lot.reserved": "Reserved for production",
     "job.amended": "Inputs corrected",
     "lot.restored": "Returned to stock",
@@ -58,7 +57,6 @@ export const productionDomain: Domain = {
   inbox: {
     "job.start": { summary: "Start a job" },
     "job.finish": { summary: "Finish a job" },
-    "lot.accept": { summary: "Accept a lot", departments: ["warehouse"] },
     "lot.decide": { summary: "Use, rework, return or scrap a failed lot", departments: ["quality"] },
     "lot.inspect": { summary: "Inspect a reworked lot", departments: ["quality"] },
     "lot.resolve": {

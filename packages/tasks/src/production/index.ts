@@ -7,18 +7,14 @@ export type { JobTarget } from "./job-plans.ts";
 export * from "./jobs.ts";
 export * from "./lot-quality.ts";
 export {
-  acceptLot,
   blockLot,
   cancelLot,
-  cancelLotTransfer,
   convertPieces,
   createLot,
   mergeLots,
   quarantineLot,
-  rejectLot,
   releaseLot,
   splitLot,
-  transferLot,
   unblockLot,
   writeOffLot,
 } from "./lots.ts";

@@ -66,7 +66,6 @@ export const machineList = entityList(machines, {
 
 export const LOT_STATUSES: Badges<Lot["status"] | "REVERSED"> = {
   OPEN: ["In stock", "success"],
-  OFFERED: ["Offered", "info"],
   IN_TRANSIT: ["In transit", "info"],
   QUARANTINED: ["In quarantine", "warning"],
   BLOCKED: ["Blocked", "danger"],
@@ -93,11 +92,10 @@ export function lotCaution(
 export const lotList = entityList(lots, {
   title: "Lots",
   description: "Your lots of material and batches of parts.",
-  roles: { "owner,offer": "All", owner: "Owned by you", offer: "Offered to you", maker: "Made by you" },
+  roles: { owner: "Owned by you", maker: "Made by you" },
   statuses: {
-    "OPEN,OFFERED,IN_TRANSIT,QUARANTINED,BLOCKED": "Current",
+    "OPEN,IN_TRANSIT,QUARANTINED,BLOCKED": "Current",
     OPEN: "Available",
-    OFFERED: "Offered",
     IN_TRANSIT: "In transit",
     QUARANTINED: "In quarantine",
     BLOCKED: "Blocked",

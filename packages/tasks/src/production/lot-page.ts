@@ -27,7 +27,7 @@ async function readReceipts(client: TaskClient, lot: Id<"lot">, owner: Id<"acct"
   return { rows, isComplete, isLocked: partners?.isLocked === true };
 }
 
-/** Anyone with the label reads the public part. Only the owner and the recipient of an offer read the stock. */
+/** Anyone with the label reads the public part. Only the owner reads the stock. */
 async function readLot(client: TaskClient, id: Id<"lot">) {
   const stock = await getIfReadable(client, lots, id);
   const [lot, batch, label, warnings, receipts] = await Promise.all([
@@ -111,8 +111,6 @@ export const showLot = read({
       lost: ifAny("Written off", (it) => it.lost),
       reversed: ifAny("Reversed", (it) => it.reversed),
       owner: out.participant("Owner", (it) => it.stock?.owner),
-      offeredTo: out.participant("Offered to", (it) => it.stock?.offer?.to),
-      price: out.price("Price", (it) => it.stock?.offer?.price).only("text", "web"),
       programme: out.reference("Programme", "prog", (it) => it.stock?.programme),
       maker: out.participant("Maker", ({ batch }) =>
         batch?.origin === "imported" ? undefined : batch?.maker,

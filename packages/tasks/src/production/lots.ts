@@ -17,13 +17,10 @@ import {
   idToText,
   must,
   type Nanos,
-  Quantity,
   toId,
   utf8ToBytes,
 } from "@touchmark/core";
 import {
-  batches,
-  countPositions,
   type Lot,
   lots,
   type PublicLot,
@@ -37,11 +34,8 @@ import {
 import { field } from "../fields/field.ts";
 import { correctionReasonField, measurementField } from "../fields/production.ts";
 import type { RecordOptions } from "../fields/records.ts";
-import { TRANSFER_FIELDS, transferTerms } from "../fields/transfer.ts";
-import { acknowledgeWarningsField } from "../fields/warnings.ts";
 import { submitWithDocument, textDocument } from "../files/documents.ts";
 import { fileOutput } from "../files/notes.ts";
-import { confirmPurchase } from "../payments/sales.ts";
 import { task } from "../reads/task.ts";
 import { viewerHasRole } from "../records/checks.ts";
 import { versionTitle } from "../records/design-metadata.ts";
@@ -55,7 +49,7 @@ import type { SummaryLine, TaskClient } from "../runtime/client.ts";
 import { type Entry, Field, type FieldContext, type Values, type Viewer } from "../runtime/field.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { suggest } from "../runtime/task.ts";
-import { acknowledgeReceivedLots, isLotMarked } from "./lot-recalls.ts";
+import { isLotMarked } from "./lot-recalls.ts";
 import { findPieces, positionsOf, serialsField } from "./pieces.ts";
 import {
   batchNumberOf,
@@ -172,7 +166,7 @@ export const createLot = task({
   },
   report: async ({ client, result: { lot, programme } }) => ({
     message: `Registered ${await describeLot(client, lot)}${programme === undefined ? ", uncertified" : ""}.`,
-    next: [suggest("production.lot.transfer", idToText("lot", lot))],
+    next: [suggest("production.lot.show", idToText("lot", lot))],
   }),
   output: (out) => ({
     lot: out.id("Lot", "lot", (it) => it.result.lot),
@@ -194,10 +188,6 @@ export function ownLotField(statuses: readonly Lot["status"][], options: RecordO
 
 function canSplit({ status, isBlocked, left, reserved }: Lot): boolean {
   return (status === "OPEN" || status === "QUARANTINED") && !isBlocked && left > reserved;
-}
-
-function canTransfer(lot: Lot): boolean {
-  return isOpenLot(lot) && canSplit(lot);
 }
 
 /**
@@ -247,9 +237,6 @@ const CHOICE_OF_LOT =
   "A batch number means your lot that holds the serial numbers, or else your oldest usable lot that is large enough.";
 
 const openLotField = ownLotField(["OPEN"]).positional();
-const offeredLotField = field
-  .record(lots, { hint, where: (it, { isMe }) => isMe(it.offer?.to) })
-  .positional();
 
 export const piecesField = serialsField(
   "The pieces, such as SN-001..SN-005. Leave it out for the first ones",
@@ -366,107 +353,6 @@ export const writeOffLot = task({
     return `Wrote off the goods. That leaves ${await describeLot(client, ...ids)}.`;
   },
   fixes,
-});
-
-/** Returns the offered lot, which is a new one if only a part is offered. */
-export const transferLot = task({
-  name: "production.lot.transfer",
-  operations: ["lot.offer", "lot.split"],
-  title: "Transfer",
-  summary: "Offer a lot, or a part of it, to another participant",
-  details: CHOICE_OF_LOT,
-  examples: ["ABS --quantity 5kg --to max --price 9.00 --as sue"],
-  input: {
-    lot: lotOrBatchField(canTransfer).positional(),
-    ...TRANSFER_FIELDS,
-    quantity: measurementField(
-      "Quantity",
-      "The part to split off and offer, such as 5kg. Leave it out to offer all",
-    ).optional(),
-    serials: piecesField,
-  },
-  async execute(client, input, run) {
-    const { quantity, serials } = input;
-    const choose = async () => {
-      const stock = await coveredLots(client, input.lot, canTransfer);
-      return (await chooseLot(client, stock, quantity && [quantity], serials)).id;
-    };
-    // After the split, a resumed run could choose another lot.
-    const source = "id" in input.lot ? toId("lot", await run.remember("source", choose)) : input.lot;
-    const check = async () => {
-      const record = await client.require(lots, source);
-      const positions = serials && (await positionsOf(client, source, serials));
-      const all = positions ? Quantity.of(countPositions(positions)) : record.left;
-      const offered = quantity === undefined ? all : quantityIn(quantity, record.unit);
-      requireFree([record], offered);
-      if (equalBytes(input.to, record.owner))
-        throw new InputError("the lot is already yours", "Choose another recipient.");
-      return { quantities: [offered], positions };
-    };
-    // BA-1: the first lot of a batch stays with its maker.
-    const isSplit = (quantity ?? serials ?? (await client.get(batches, source))) !== undefined;
-    const splitOp = async () => op("lot.split", { lot: source, ...(await check()) });
-    const split = isSplit ? await run.submit("split", splitOp) : undefined;
-    const lot = split?.event("lot.split").part ?? source;
-    await run.submit("offer", async () => {
-      if (split === undefined) await check();
-      return op("lot.offer", { lot, ...transferTerms(client, input) });
-    });
-    return { lot };
-  },
-  report: async ({ client, shown, result: { lot } }) => ({
-    message: `Offered ${await describeLot(client, lot)} to ${shown.to}.`,
-    next: [{ ...suggest("production.lot.accept", idToText("lot", lot)), by: shown.to }],
-  }),
-  output: (out) => ({ lot: out.id("Lot", "lot", (it) => it.result.lot) }),
-  fixes,
-});
-
-export const acceptLot = task({
-  name: "production.lot.accept",
-  operations: ["lot.accept"],
-  title: "Accept the lot",
-  summary: "Accept a lot that is offered to you, and pay its price",
-  examples: ["ABS --as max"],
-  input: { lot: offeredLotField, acknowledgeWarnings: acknowledgeWarningsField },
-  inbox: ["lot.accept"],
-  execute: (client, { lot, acknowledgeWarnings }, run) =>
-    run.submitOnly(async () => {
-      const { offer, owner, left } = await client.require(lots, lot);
-      const [acknowledged] = await acknowledgeReceivedLots(
-        client,
-        [lot],
-        acknowledgeWarnings,
-        suggest("production.lot.accept", idToText("lot", lot)),
-      );
-      for (const it of await checkedWarningLines(client, [idToText("lot", lot)])) client.warn(it);
-      const acceptance = op("lot.accept", { lot, quantity: left, price: offer?.price, acknowledged });
-      return await confirmPurchase(client, await describeLot(client, lot), owner, acceptance);
-    }),
-  report: async ({ client, input }) => `You now own ${await describeLot(client, input.lot)}.`,
-});
-
-export const rejectLot = task({
-  name: "production.lot.reject",
-  operations: ["lot.rescind"],
-  title: "Reject the lot",
-  summary: "Reject a lot that is offered to you",
-  examples: ["ABS --as max"],
-  input: { lot: offeredLotField },
-  inbox: ["lot.accept"],
-  execute: (_, input, run) => run.submitOnly(() => op("lot.rescind", input)),
-  report: "Rejected the offer.",
-});
-
-export const cancelLotTransfer = task({
-  name: "production.lot.cancel-transfer",
-  operations: ["lot.rescind"],
-  title: "Cancel the transfer",
-  summary: "Cancel your offer of a lot",
-  examples: ["ABS --as sue"],
-  input: { lot: ownLotField(["OFFERED"]).positional() },
-  execute: (_, input, run) => run.submitOnly(() => op("lot.rescind", input)),
-  report: "Cancelled the offer.",
 });
 
 export const quarantineLot = task({

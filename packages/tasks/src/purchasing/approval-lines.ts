@@ -1,8 +1,17 @@
 import { formatMeasurement } from "@touchmark/client/text";
-import { type DespatchItem, lots, type Op, purchaseOrders, shipments, units } from "@touchmark/state";
+import {
+  type AskingPrice,
+  type DespatchItem,
+  lots,
+  type Op,
+  purchaseOrders,
+  shipments,
+  units,
+} from "@touchmark/state";
 import { versionTitle } from "../records/design-metadata.ts";
 import { participantName } from "../records/names.ts";
 import type { SummaryLine, TaskClient } from "../runtime/client.ts";
+import { priceOfReceipt } from "./asking-price.ts";
 import { adjustmentSummary, creditSummary } from "./credit-page.ts";
 import { readableLines, summaryOfLines, supplierName } from "./purchase-page.ts";
 
@@ -13,12 +22,19 @@ async function itemLine(client: TaskClient, item: DespatchItem): Promise<Summary
   return { label, value: formatMeasurement(item.quantity, lot.unit) };
 }
 
+/** A total would hide an item that is priced too low. */
+async function amountsLine(client: TaskClient, { currency, amounts }: AskingPrice): Promise<SummaryLine> {
+  const shown = await Promise.all(amounts.map((it) => client.money(it, currency)));
+  return { label: "Price of each item", value: shown.join(", ") };
+}
+
 /** What an approver must see of a purchase order, a despatch, a return or a credit. Otherwise empty. */
 export async function purchasingLines(client: TaskClient, it: Op): Promise<readonly SummaryLine[]> {
   if (it.kind === "shipment.despatch")
     return [
       { label: "Receiver", value: await participantName(client, it.receiver) },
       ...(await Promise.all(it.items.map((item) => itemLine(client, item)))),
+      ...(it.price ? [await amountsLine(client, it.price)] : []),
     ];
   if (it.kind === "shipment.adjust")
     return await adjustmentSummary(
@@ -29,12 +45,17 @@ export async function purchasingLines(client: TaskClient, it: Op): Promise<reado
   if (it.kind === "credit.issue" && it.basis.kind === "goods")
     return await creditSummary(client, it.shipment, it.basis.items);
   if (it.kind === "shipment.receive") {
-    const { adjusts, items } = await client.require(shipments, it.shipment);
+    const shipment = await client.require(shipments, it.shipment);
+    const { adjusts, items } = shipment;
     const accepted = items.map(({ quantity }, at) => {
       const found = it.differences.find(({ item }) => item === at);
       return found ? Math.max(0, quantity - found.missing - found.damaged - found.rejected) : quantity;
     });
-    return adjusts ? await adjustmentSummary(client, adjusts, accepted) : [];
+    const sale = await priceOfReceipt(client, it.shipment, shipment, accepted);
+    return [
+      ...(adjusts ? await adjustmentSummary(client, adjusts, accepted) : []),
+      ...(sale ? [sale.line] : []),
+    ];
   }
   if (it.kind === "purchase.create")
     return [

@@ -12,11 +12,13 @@ import {
   isRejection,
   list,
   must,
+  optional,
   toDigest,
   tuple,
   type ValueOf,
 } from "@touchmark/core";
 import {
+  askingPrice,
   despatchItem,
   LOGGER_DECIMALS,
   type PurchaseOrder,
@@ -28,6 +30,7 @@ import {
 import { field } from "../fields/field.ts";
 import { measurementField, wantedField } from "../fields/production.ts";
 import { LOT_QUANTITY, NAMED_VALUE, PART_QUANTITY } from "../fields/structures.ts";
+import { priceField } from "../fields/transfer.ts";
 import { unitField } from "../fields/units.ts";
 import { partField } from "../fields/version.ts";
 import { storeDocument } from "../files/documents.ts";
@@ -40,6 +43,7 @@ import type { TaskClient } from "../runtime/client.ts";
 import type { Values } from "../runtime/field.ts";
 import type { Run } from "../runtime/run.ts";
 import { suggest } from "../runtime/task.ts";
+import { dividePrice } from "./asking-price.ts";
 import { describeContent, type Goods, packByRows, packBySize, parsePackingFile } from "./packing.ts";
 import {
   checkPackingList,
@@ -92,6 +96,10 @@ const FIELDS = {
     .under("Specific goods"),
   serials: serialsField("Items of one batch, such as SN-001..SN-500").optional().under("Specific goods"),
   units: unitField({ label: "Units" }).list().optional().flag("unit").under("Specific goods"),
+  price: priceField("Price", "What the receiver pays for all the goods, if there is no purchase order")
+    .hiddenBy("purchase")
+    .under("Sale"),
+  currency: field.currency().optional().hiddenBy("purchase").under("Sale"),
   until: field.deadline("Deadline", "If nobody has received it by then, you can take it back").default("30d"),
   perPallet: measurementField("Quantity per pallet", "For example 1000 or 500kg").optional().under("Packing"),
   perCase: measurementField("Quantity per case", "For example 50").optional().under("Packing"),
@@ -178,6 +186,7 @@ const planSchema = tuple({
   key: digestSchema,
   items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX),
   encoded: binary(1, PACKING_BYTES_MAX),
+  price: optional(askingPrice),
 });
 
 async function planDespatch(
@@ -187,6 +196,10 @@ async function planDespatch(
   receiver: Id<"acct">,
 ): Promise<ValueOf<typeof planSchema>> {
   const { items, goods } = await pickGoods(client, input, order);
+  const price = input.price?.amount ? dividePrice(input.price, goods) : undefined;
+  const payment = input.price?.amount
+    ? `The receiver pays ${await client.money(input.price.amount, input.price.currency)} if it accepts everything.`
+    : "Without a purchase order or a price, the receiver owes nothing on the ledger.";
   const pallets = await withCodes(client, pack(goods, input), input);
   const packing = { items: goods, pallets };
   checkPackingList(packing, { items: goods, ssccs: pallets.map((it) => it.sscc) });
@@ -197,7 +210,7 @@ async function planDespatch(
       value: describeContent(goods, it),
     })),
     notes: [
-      ...(order === undefined ? ["Without a purchase order, the receiver owes nothing on the ledger."] : []),
+      ...(order === undefined ? [payment] : []),
       ...(await warningLines(
         client.api,
         items.map((it) => (it.kind === "lot" ? idToText("lot", it.lot) : idToText("unit", it.unit))),
@@ -208,6 +221,7 @@ async function planDespatch(
     key: toDigest(crypto.getRandomValues(new Uint8Array(DIGEST_BYTES))),
     items,
     encoded: encodePackingList(packing),
+    price,
   };
 }
 
@@ -226,7 +240,7 @@ async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run)
   );
   const plan = decode(planSchema, saved);
   assert(!isRejection(plan), "a saved plan is valid");
-  const { key, items, encoded } = plan;
+  const { key, items, encoded, price } = plan;
   const packing = decodePackingList(encoded);
   const despatch = (packingList?: Id<"file">) =>
     op("shipment.despatch", {
@@ -234,6 +248,7 @@ async function buildDespatch(client: TaskClient, input: DespatchInput, run: Run)
       receiver,
       order: purchase,
       items,
+      price,
       packingList,
       packingKey: packingList && key,
       ssccs: packing.pallets.map((it) => it.sscc),
@@ -253,12 +268,13 @@ export const despatchShipment = task({
   name: "shipment.despatch",
   operations: ["shipment.despatch"],
   title: "Despatch goods",
-  summary: "Send parts, lots or units to another company",
+  summary: "Send or sell parts, lots or units to another participant",
   details:
     "Parts come from the lots that expire first, and then from the oldest. The goods stay yours until they are received, but cannot be used.",
   examples: [
     "DN-1 --purchase PO1001 --per-pallet 400 --per-case 100 --prefix 9529999 --as max",
     "DN-2 --to mia --lot B200=50 --as max",
+    "DN-3 --to max --lot ABS=5kg --price 9.00 --as sue",
   ],
   input: FIELDS,
   inbox: ["purchase.despatch"],

@@ -188,6 +188,7 @@ export const showShipment = read({
     sender: out.participant("Sender", (it) => it.shipment.sender),
     receiver: out.participant("Receiver", (it) => it.shipment.receiver),
     purchase: out.reference("Purchase order", "pord", (it) => it.shipment.order),
+    price: out.price("Price", (it) => it.price).only("text", "web"),
     adjusts: out.reference("Original shipment", "ship", (it) => it.shipment.adjusts?.shipment),
     purpose: out.text(
       "Purpose",

@@ -12,6 +12,7 @@ import {
   type Shipment,
   type ShipmentItem,
   shipments,
+  totalPrice,
 } from "@touchmark/state";
 import { findVersionTitle } from "../records/design-metadata.ts";
 import { type Found, participantName, resolvePreferred } from "../records/names.ts";
@@ -20,6 +21,7 @@ import { checkedWarningLines } from "../records/warnings.ts";
 import type { TaskClient } from "../runtime/client.ts";
 import { getIfReadable } from "../runtime/ledger-reads.ts";
 import { formatDeadline } from "../runtime/summary.ts";
+import { readAskingPrice } from "./asking-price.ts";
 import { type Packing, SHORTFALLS, type Shortfall } from "./differences.ts";
 import type { Goods } from "./packing.ts";
 import { type PackedItem, readPackingList } from "./packing-list.ts";
@@ -166,12 +168,14 @@ async function describeAdjustments(
 export async function readShipmentPage(client: TaskClient, id: Id<"ship">) {
   const shipment = await client.require(shipments, id);
   const { logger } = shipment;
+  const asked = await readAskingPrice(client, id, shipment);
   const isReceived = shipment.status === "RECEIVED";
   return {
     id,
     shipment,
     sender: await participantName(client, shipment.sender),
     receiver: await participantName(client, shipment.receiver),
+    price: asked && totalPrice(asked),
     isCharged: isReceived && (await getIfReadable(client, receiptCharges, id)) !== undefined,
     adjusted: isReceived ? await describeAdjustments(client, id, shipment) : [],
     limits:

@@ -36,6 +36,7 @@ import type { Values, Viewer } from "../runtime/field.ts";
 import { moneyLine } from "../runtime/summary.ts";
 import { suggest } from "../runtime/task.ts";
 import { termsDigest } from "../runtime/terms.ts";
+import { priceOfReceipt } from "./asking-price.ts";
 import { adjustmentSummary } from "./credit-page.ts";
 import { differencesOf } from "./differences.ts";
 import { describeContent } from "./packing.ts";
@@ -266,6 +267,8 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
   if (adjusts !== undefined) lines.push(...(await adjustmentSummary(client, adjusts, accepted)));
   if (shipment.order !== undefined)
     lines.push(...(await paymentLines(client, shipment.order, shipment, accepted)));
+  const sale = await priceOfReceipt(client, input.shipment, shipment, accepted);
+  if (sale !== undefined) lines.push(sale.line);
   await client.confirm({
     title: `Receive ${shipment.reference} from ${await participantName(client, shipment.sender)}`,
     lines,
@@ -277,12 +280,12 @@ async function buildReceipt(client: TaskClient, input: Values<typeof RECEIPT_FIE
       "A shipment is received only once.",
     ],
     // An acknowledgement must not cover a warning that arrived after the caller looked.
-    // The id fixes the terms of an adjustment, whose credit can only decrease.
-    ...((adjusts !== undefined || marks.some((it) => it !== undefined)) && {
+    // The id fixes a price, and the terms of an adjustment, whose credit can only decrease.
+    ...((sale !== undefined || adjusts !== undefined || marks.some((it) => it !== undefined)) && {
       terms: termsDigest(input.shipment, marks.join()),
     }),
   });
-  return op("shipment.receive", { shipment: input.shipment, differences });
+  return op("shipment.receive", { shipment: input.shipment, differences, price: sale?.price });
 }
 
 /** Returns the receiver's new lots. */

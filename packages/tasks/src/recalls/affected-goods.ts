@@ -157,10 +157,10 @@ export async function describeStock(client: TaskClient, id: Id<"lot">): Promise<
 
 function planQuarantine({ stock }: Impact): Plan | InputError {
   const ids = stock.filter((it) => it.record?.status === "OPEN").map((it) => it.key);
-  const advice = "Units, and lots that are offered or in transit, cannot be put in quarantine.";
+  const advice = "Units, and lots that are in transit, cannot be put in quarantine.";
   if (ids.length === 0)
     return new InputError("none of your usable lots contains these goods", advice, "NOT_FOUND");
-  const others = stock.filter((it) => it.kind === "unit" || it.record?.status === "OFFERED").length;
+  const others = stock.filter((it) => it.kind === "unit").length;
   return { ids, notes: others > 0 ? [`Set aside ${counted(others, "more item")} yourself. ${advice}`] : [] };
 }
 

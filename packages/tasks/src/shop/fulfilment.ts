@@ -297,7 +297,12 @@ export const markPurchaseMade = task({
         lines: [{ label: "Material", value: text }],
         notes: ["Each one gets a serial number and a passport, which says that you declared it as made."],
       });
-      return op("job.declare", { order: id, serials, consumed, acknowledged, passport });
+      return op("job.declare", {
+        output: { kind: "units", order: id, serials },
+        consumed,
+        acknowledged,
+        passport,
+      });
     });
     return { units: receipt.eventsOf("unit.made").map(({ unit, serial }) => ({ unit, serial })) };
   },

@@ -77,7 +77,7 @@ const OFFERED_UNIT = unitFields({
 
 export const acceptUnit = task({
   name: "unit.accept",
-  operations: ["unit.accept", "lot.accept"],
+  operations: ["unit.accept"],
   title: "Accept",
   summary: "Accept a unit that is offered to you, and pay its price",
   examples: ["WHEEL-HUB-1 --as ben"],

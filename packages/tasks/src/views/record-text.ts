@@ -86,7 +86,7 @@ async function eventTitle(client: TaskClient, event: Named, of: string): Promise
   );
 }
 
-/** For example "Lot offered" and "to mia (5kg)". Undefined if the history of `of` has another event that says the same. */
+/** For example "Unit offered" and "to mia". Undefined if the history of `of` has another event that says the same. */
 export async function describeEvent(client: TaskClient, event: Named, of: string) {
   const title = await eventTitle(client, event, of);
   if (title === false) return undefined;

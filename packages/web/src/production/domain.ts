@@ -68,7 +68,6 @@ export const productionDomain: Domain = {
   inboxLinks: {
     "job.start": () => "/workshop/jobs",
     "job.finish": () => "/workshop/jobs",
-    "lot.accept": () => "/workshop/materials",
     "machine.accept": () => "/workshop",
   },
   inboxIcons: { job: Factory, machine: Factory, lot: Package },

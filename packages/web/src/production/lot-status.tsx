@@ -8,12 +8,12 @@ import { dateOf } from "../ui/time.tsx";
 
 const LotBadge = statusBadge(LOT_STATUSES);
 
-/** A recalled lot must not look usable, so a warning replaces "In stock" and "Offered". */
+/** A recalled lot must not look usable, so a warning replaces "In stock". */
 export function LotStatus({ id, record }: Found<"lot", Lot>) {
   const [{ bestBefore }, status] = [record, shownLotStatus(record)];
   const isExpired = status === "OPEN" && bestBefore !== undefined && dateOf(bestBefore) <= new Date();
   const badge = isExpired ? <Badge tone="warning">Expired</Badge> : <LotBadge status={status} />;
-  const isUsable = status === "OPEN" || status === "OFFERED";
+  const isUsable = status === "OPEN";
   return (
     <>
       {!isUsable && badge}

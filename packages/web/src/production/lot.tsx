@@ -47,14 +47,8 @@ export const describe: Describe<"lot"> = async (client, id, me) => {
         {batch && <ButtonLink href={`/p/${idToText("lot", firstLot)}`}>Passport</ButtonLink>}
       </>
     ),
-    primaryTasks: [tasks.acceptLot, tasks.decideLot],
-    frequentTasks: [
-      tasks.releaseLot,
-      tasks.rejectLot,
-      tasks.transferLot,
-      tasks.cancelLotTransfer,
-      tasks.quarantineLot,
-    ],
+    primaryTasks: [tasks.decideLot],
+    frequentTasks: [tasks.releaseLot, tasks.quarantineLot],
     hasOwnNumber: Boolean(batch?.number),
     hasFactsFirst: true,
     facts: [

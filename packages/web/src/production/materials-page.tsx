@@ -3,8 +3,6 @@ import { idToText } from "@touchmark/core";
 import { batches, type Lot, lots } from "@touchmark/state";
 import type { Found, TaskClient } from "@touchmark/tasks";
 import {
-  acceptLot,
-  cancelLotTransfer,
   createBatch,
   createLot,
   decideLot,
@@ -12,26 +10,21 @@ import {
   lotList,
   mergeLots,
   quarantineLot,
-  rejectLot,
   releaseLot,
-  transferLot,
 } from "@touchmark/tasks/internal/production";
 import { Layers, Plus } from "lucide-preact";
-import { useMe } from "../account/account.ts";
 import { declaredList } from "../lists/declared-list.ts";
 import { ANY, type List } from "../lists/list.ts";
 import { listPage } from "../lists/record-list.tsx";
 import { RowLink } from "../lists/row-link.tsx";
-import { DesignTitle, ParticipantLink } from "../records/links.tsx";
-import { isMe } from "../records/own-records.tsx";
+import { DesignTitle } from "../records/links.tsx";
 import { RecordTasks, TaskButton } from "../tasks/task-controls.tsx";
 import { actionsColumn, TwoLines } from "../ui/tables/table.tsx";
-import { OfferPrice } from "../units/labels.tsx";
 import { PrintLabels } from "../units/print-labels.tsx";
 import { LotStatus } from "./lot-status.tsx";
 import { WORKSHOP_TABS } from "./workshop.ts";
 
-const ROW_TASKS = [acceptLot, rejectLot, transferLot, cancelLotTransfer, decideLot, releaseLot];
+const ROW_TASKS = [decideLot, releaseLot];
 
 async function batchNumbers(client: TaskClient, records: readonly Lot[]) {
   const ids = records.flatMap((it) => (it.batch ? [it.batch] : []));
@@ -39,15 +32,8 @@ async function batchNumbers(client: TaskClient, records: readonly Lot[]) {
   return records.map((it) => it.batch && found[ids.indexOf(it.batch)]?.number);
 }
 
-function Commitment({ offer, owner, reserved, unit }: Lot) {
-  const isMine = isMe(useMe(), owner);
-  if (offer === undefined) return <>{reserved > 0 && `${quantityText(reserved, unit)} reserved`}</>;
-  return (
-    <>
-      {isMine ? "To" : "From"} <ParticipantLink id={isMine ? offer.to : owner} />:{" "}
-      <OfferPrice price={offer.price} />
-    </>
-  );
+function Reservation({ reserved, unit }: Lot) {
+  return <>{reserved > 0 && `${quantityText(reserved, unit)} reserved`}</>;
 }
 
 function canMerge(selected: readonly Lot[]): boolean {
@@ -68,7 +54,7 @@ const STOCK: List<"lot", Lot> = {
         </RowLink>
       ),
       quantity: ({ record }) => quantityText(record.left, record.unit),
-      status: (row) => <TwoLines first={<LotStatus {...row} />} second={<Commitment {...row.record} />} />,
+      status: (row) => <TwoLines first={<LotStatus {...row} />} second={<Reservation {...row.record} />} />,
     },
     appended: [{ ...ACTIONS, wideOnly: true }],
   }),
@@ -85,7 +71,7 @@ const STOCK: List<"lot", Lot> = {
   labelRoles: ["seller", "certifier"],
   isProven: true,
   proveNames: batchNumbers,
-  bulkTasks: [quarantineLot, releaseLot, acceptLot, rejectLot],
+  bulkTasks: [quarantineLot, releaseLot],
   selectionActions: (ids, records) => (
     <>
       <PrintLabels selected={ids} />
@@ -97,7 +83,7 @@ const STOCK: List<"lot", Lot> = {
     title: "No stock yet",
     text: (
       <>
-        The lots that you make, receive or are offered appear here.{" "}
+        The lots that you make or receive appear here.{" "}
         <a href="/import?kind=stock">Import your stock from a file</a>.
       </>
     ),

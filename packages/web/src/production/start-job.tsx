@@ -80,7 +80,7 @@ function StartJobIfEquipped(props: StartJobProps & Resources) {
   if (lacking !== undefined)
     return (
       <Notice tone="warning" title={`You have no ${lacking.class} in stock`}>
-        Ask a supplier to offer you a lot, and <a href="/workshop/materials">accept it in your workshop</a>.
+        Ask a supplier to send you a lot, and <a href="/shipments">receive the shipment</a>.
       </Notice>
     );
   return <StartJobForm {...props} first={first} />;

@@ -101,7 +101,6 @@ export const MORE_STATES = [
   "production lot import SHIM 9 --number LOST",
   "production lot write-off LOST 9",
   "production batch create SHIM 9 --number MADE",
-  "production lot transfer MADE --quantity 2 --to sue",
   "shipment despatch DN-72 --to sue --lot MADE=2",
   "purchase create PO-2 --from sue --line SHIM=5",
   "part retire WASHER",

@@ -91,11 +91,9 @@ export function delivery(
 
 export const PRODUCTION_ACTIVITY: EventRules<Activity> = {
   "job.produced": (it, state) => output(state, it.job, it.units, it.scrap),
-  "job.declared": (it, state) => output(state, it.job, it.units, 0),
   "job.inspected": unitVerdict,
   "batch.inspected": batchVerdict,
   "batch.reversed": reversal,
-  "lot.accepted": (it, state) => [delivery(state, it.lot, it.quantity, it.from, it.to)],
 };
 
 /** Undefined for a stated verdict, which has nothing to plot. */

@@ -1,5 +1,3 @@
-import { lots } from "@touchmark/state";
-import { directSale } from "../../indexer/statements/payment-rule.ts";
 import type { Domain } from "../domain.ts";
 import { inspectionRows, PRODUCTION_ACTIVITY } from "./activity.ts";
 import { flowRows } from "./flows.ts";
@@ -95,10 +93,6 @@ export const productionDomain: Domain = {
   rows: [...PRODUCTION_ROWS, ...SERIAL_ROWS, RESOLUTION_ROWS],
   inbox: PRODUCTION_INBOX,
   payments: PRODUCTION_PAYMENTS,
-  sales: {
-    "lot.accepted": ({ from, lot, price }, state) =>
-      price ? [directSale(from, state.get(lots, lot)?.version, price)] : [],
-  },
   activity: PRODUCTION_ACTIVITY,
   routes: async () => (await import("./routes.ts")).PRODUCTION_ROUTES,
 };

@@ -43,7 +43,6 @@ function tradeFlows(event: Named, { shipped }: Relations): readonly Flow[] {
         : { ...goods, kind: event.isOffered ? "offeredToMember" : "returnedFromOutside", target: lot },
     ];
   }
-  if (isEvent(event, "lot.accepted")) return sale(lotText(event.lot), event.quantity, event.from, event.to);
   if (isEvent(event, "unit.accepted") && event.what !== "custody" && !shipped.has(unitText(event.unit)))
     return sale(unitText(event.unit), 1, event.from, event.to);
   if (!isEvent(event, "shipment.itemDespatched", "shipment.itemReceived")) return [];

@@ -14,16 +14,12 @@ import {
   recalls,
 } from "@touchmark/state";
 import type { InboxStages } from "../../indexer/inbox-collector.ts";
-import { entry, type InboxContext, type InboxEntry, isMe, OFFER_EXPIRES } from "../../indexer/inbox-rule.ts";
+import { entry, type InboxContext, type InboxEntry, isMe } from "../../indexer/inbox-rule.ts";
 import { collectResolutions } from "./resolutions.ts";
 
 function* jobEntries(ctx: InboxContext, { maker, status, dueBy }: Job): Iterable<InboxEntry> {
   if (isMe(ctx, maker) && (status === "OPEN" || status === "RUNNING"))
     yield entry(status === "OPEN" ? "job.start" : "job.finish", dueBy, "The job ends unfinished.");
-}
-
-function* lotEntries(ctx: InboxContext, { offer }: Lot): Iterable<InboxEntry> {
-  if (isMe(ctx, offer?.to)) yield entry("lot.accept", offer?.until, OFFER_EXPIRES);
 }
 
 /** QU-3: the next step for a lot in quarantine that has an unresolved failure. */
@@ -47,7 +43,6 @@ export const PRODUCTION_INBOX: InboxStages = {
   async own(inbox) {
     const party = inbox.ctx.acting;
     await inbox.apply("job", jobs, { party, roles: ["maker"], statuses: ["OPEN", "RUNNING"] }, jobEntries);
-    await inbox.apply("lot", lots, { party, roles: ["offer"] }, lotEntries);
     await inbox.apply("mach", machines, { party, roles: ["offer"] }, machineEntries);
     await inbox.apply(
       "lot",

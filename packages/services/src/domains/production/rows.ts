@@ -91,14 +91,13 @@ function transferOf(event: Named) {
       seller: accountText(event.sender),
       buyer: accountText(event.receiver),
     };
-  if (!isEvent(event, "lot.accepted", "unit.accepted")) return undefined;
+  if (!isEvent(event, "unit.accepted")) return undefined;
   const parties = { seller: accountText(event.from), buyer: accountText(event.to) };
-  if (event.kind === "lot.accepted") return { record: idToText("lot", event.lot), ...parties };
   return event.what === "custody" ? undefined : { record: idToText("unit", event.unit), ...parties };
 }
 
 export const transferRows = eventRows(
-  ["shipment.itemReceived", "lot.accepted", "unit.accepted"],
+  ["shipment.itemReceived", "unit.accepted"],
   (event, { height, position }) => {
     const transfer = transferOf(event);
     return transfer === undefined ? [] : [{ height, position, ...transfer }];

@@ -90,7 +90,7 @@ export const SERIAL_ROWS: readonly RowRule[] = [
 ];
 
 const exitRows = eventRows(
-  ["shipment.itemReceived", "lot.accepted", "unit.accepted", "unit.installed"],
+  ["shipment.itemReceived", "unit.accepted", "unit.installed"],
   (event, { state, ...when }) => {
     const exit = (goods: Goods, company: Id<"acct">, customer?: Id<"acct">, target?: string) => {
       const range = rangeOf(state, goods);
@@ -106,7 +106,6 @@ const exitRows = eventRows(
           ]
         : [];
     };
-    if (event.kind === "lot.accepted") return exit({ kind: "lot", id: event.lot }, event.from, event.to);
     if (event.kind === "shipment.itemReceived") {
       const goods: Goods = event.lot ? { kind: "lot", id: event.lot } : event.goods;
       return event.accepted === 0

@@ -55,7 +55,8 @@ function* shipmentEntries(ctx: InboxContext, shipment: Shipment): Iterable<Inbox
   if (endedAt !== undefined) return;
   if (isMe(ctx, receiver) && shipment.adjusts !== undefined)
     yield entry("shipment.acceptAdjustment", undefined, "The receipt and its charge stay as they are.");
-  else if (isMe(ctx, receiver))
+  // A receiver that ordered nothing need not sign anything to be rid of the entry.
+  else if (isMe(ctx, receiver) && (shipment.order !== undefined || ctx.now <= takeBackTime(shipment)))
     yield entry(
       "shipment.receive",
       undefined,
@@ -69,7 +70,7 @@ export const PURCHASING_INBOX: InboxStages = {
   async incoming(inbox) {
     const party = inbox.ctx.acting;
     const statuses = ["IN_TRANSIT", "QUARANTINED"];
-    // Any business can send unconfirmed orders and shipments, so those come last.
+    // Anyone can send unconfirmed orders and shipments, so those come last.
     await inbox.apply("pord", purchaseOrders, { party, statuses: ["CONFIRMED"] }, purchaseEntries);
     await inbox.apply("ship", shipments, { party, roles: ["sender"], statuses }, shipmentEntries);
     await inbox.apply("ship", shipments, { party, roles: ["receiver"], statuses }, shipmentEntries);

@@ -90,9 +90,7 @@ export const PIECE_ROUTES: readonly Route[] = [
   route(getLotPieces, async (service, { path: { id }, query: { from }, viewer }) => {
     const { view } = service.chain;
     const lot = view.get(lots, id);
-    // The recipient of an offer could otherwise decline it and still copy the labels.
-    if (lot === undefined || !viewer.canSeeEntry(lots, id, { ...lot, offer: undefined }))
-      throw viewer.notFound();
+    if (lot === undefined || !viewer.canSeeEntry(lots, id, lot)) throw viewer.notFound();
     const batch = lot.batch && view.get(pieceSeeds, lot.batch);
     const range = lot.positions?.find((it) => it.last >= from);
     if (lot.batch === undefined || batch === undefined || range === undefined)

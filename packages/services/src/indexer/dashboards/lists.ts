@@ -175,7 +175,7 @@ const LISTS: Readonly<Record<DashboardListName, (list: ListReader) => Promise<re
   failures: (list) => list.latest("failed"),
   deliveries: (list) => list.latest("delivered"),
   quarantine: (list) => lotsWith(list, ["QUARANTINED", "BLOCKED"]),
-  stock: (list) => lotsWith(list, ["OPEN", "OFFERED", "IN_TRANSIT", "QUARANTINED", "BLOCKED"]),
+  stock: (list) => lotsWith(list, ["OPEN", "IN_TRANSIT", "QUARANTINED", "BLOCKED"]),
   async arriving(list) {
     const sent = await list.own("ship", shipments, "receiver", ["IN_TRANSIT", "QUARANTINED"]);
     const ordered = await list.own("pord", purchaseOrders, "buyer", ["CONFIRMED"]);

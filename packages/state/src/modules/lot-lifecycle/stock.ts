@@ -2,7 +2,7 @@
 
 import { equalBytes, type Id, idSchema, Quantity, text, trailing } from "@touchmark/core";
 import { requireActing } from "../../engine/checks.ts";
-import { type Context, event, timer } from "../../engine/module.ts";
+import { type Context, event } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import type { RefusalCode } from "../../records/all.ts";
 import { acct } from "../../records/identity.ts";
@@ -22,7 +22,7 @@ import {
 } from "../../records/materials.ts";
 import { acknowledgementOfLot, isResolved, recalls } from "../../records/recalls.ts";
 import { namingConsents } from "../../records/units.ts";
-import { named, readersOf } from "../../store/visibility.ts";
+import { named } from "../../store/visibility.ts";
 import { closeObject, openObject } from "../identity/guards.ts";
 import { markAdded } from "../warnings/events.ts";
 import { linkGoods } from "../warnings/links.ts";
@@ -31,39 +31,8 @@ import { countsOf, isMarked, markOf } from "../warnings/marks.ts";
 import { putLot } from "./lot-writer.ts";
 import { movePieces, takePositions } from "./pieces.ts";
 
-export const offerLapsed = event("lot.offerLapsed", 306, { lot: lotId }, readersOf(lots, "lot"));
-
-export const offerExpires = timer({
-  name: "lot.offerExpires",
-  number: 300,
-  fields: { lot: lotId },
-  description: "Cancel an offer that was not accepted in time. The lot stays with its owner.",
-  events: [offerLapsed],
-  run(ctx, { lot: id }) {
-    lapseOffer(ctx, id, ctx.require(lots, id));
-  },
-});
-
-function lapseOffer(ctx: Context, id: Id<"lot">, lot: Lot): Lot {
-  const open: Lot = { ...lot, offer: undefined, status: "OPEN" };
-  putLot(ctx, id, open);
-  ctx.emit(offerLapsed, { lot: id });
-  return open;
-}
-
-/**
- * Returns the lot, first cancelling its offer if that has expired and the timer is running late (L-11).
- * Callers must list `offerLapsed` in their events.
- */
-export function requireLot(ctx: Context, id: Id<"lot">): Lot {
-  const lot = ctx.require(lots, id);
-  if (lot.offer === undefined || ctx.now <= lot.offer.until) return lot;
-  ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
-  return lapseOffer(ctx, id, lot);
-}
-
 export function requireOwnLot(ctx: Context, id: Id<"lot">): Lot {
-  const lot = requireLot(ctx, id);
+  const lot = ctx.require(lots, id);
   requireActing(ctx, lot.owner);
   return lot;
 }
@@ -118,7 +87,7 @@ type Quantities = "registered" | "left" | "reserved" | "consumed" | "moved" | "l
 /** The fields that a new lot takes from its registration or its parents. */
 export type LotAttributes = Omit<
   Lot,
-  Quantities | "registeredAt" | "transferred" | "offer" | "isBlocked" | "status"
+  Quantities | "registeredAt" | "transferred" | "isBlocked" | "status"
 > & {
   readonly status?: Lot["status"];
   readonly transferred?: boolean;
@@ -158,7 +127,6 @@ export function addLot(
     reversed: undefined,
     registeredAt: ctx.now,
     transferred: isBackWithMaker(ctx, attributes),
-    offer: undefined,
     isBlocked: false,
     status: attributes.status ?? "OPEN",
   });
@@ -235,7 +203,7 @@ export function changeOwner(ctx: Context, id: Id<"lot">, to: Id<"acct">, status:
   const lot = ctx.require(lots, id);
   closeObject(ctx, lot.owner);
   openObject(ctx, to);
-  putLot(ctx, id, { ...lot, owner: to, transferred: true, offer: undefined });
+  putLot(ctx, id, { ...lot, owner: to, transferred: true });
   // BA-6: the seller may have split the lot off before the failure, or released it.
   setLotStatus(ctx, id, hasFailed(ctx, lot) ? "QUARANTINED" : status);
   if (equalBytes(lot.owner, to)) return;
@@ -268,7 +236,7 @@ function isFailurePending(ctx: Context, id: Id<"lot">, { batch }: Lot): boolean 
 
 export const ACCEPTANCE_CODES = ["WARNING_UNACKNOWLEDGED", "RECALLS_PENDING"] as const;
 
-/** B-3, SH-3, RC-6: a blocked lot cannot be passed on. Any other mark needs the recipient's acknowledgement. */
+/** SH-3, RC-6: a blocked lot cannot be passed on. Any other mark needs the recipient's acknowledgement. */
 export function requireAcceptable(
   ctx: Context,
   id: Id<"lot">,
@@ -332,7 +300,7 @@ export function reserveLot(
   ctx: Context,
   { lot: id, quantity, owner }: LotQuantity & { readonly owner: Id<"acct"> },
 ): void {
-  const lot = requireLot(ctx, id);
+  const lot = ctx.require(lots, id);
   check(equalBytes(lot.owner, owner), "NOT_YOURS");
   requireUsable(ctx, id, lot);
   requirePositiveQuantity(quantity);

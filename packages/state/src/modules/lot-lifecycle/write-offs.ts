@@ -28,7 +28,7 @@ export const lotLost = event(
 
 export function writeOff(ctx: Context, id: Id<"lot">, portion: Portion, reason?: string): void {
   const lot = ctx.require(lots, id);
-  // Blocked material may have to be destroyed, so BLOCKED is allowed. An OFFERED lot must not change.
+  // Blocked material may have to be destroyed, so BLOCKED is allowed.
   check(["OPEN", "BLOCKED", "QUARANTINED"].includes(lot.status), "WRONG_STATUS", {
     expected: "OPEN, BLOCKED or QUARANTINED",
   });

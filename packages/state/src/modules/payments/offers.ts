@@ -1,4 +1,4 @@
-/** The price of an offer to transfer a lot, a design or a unit. */
+/** The price of an offer to transfer a design or a unit. */
 import { equalBytes, type Id, type Nanos } from "@touchmark/core";
 import { requireWithin } from "../../engine/checks.ts";
 import type { Context } from "../../engine/module.ts";
@@ -9,7 +9,7 @@ import { requireNotClosed } from "../identity/guards.ts";
 import { transfer } from "./money.ts";
 import { transferred } from "./transfers.ts";
 
-/** The checks shared by offers of lots, designs and units. */
+/** The checks shared by offers of designs and units. */
 export function checkTransferOffer(ctx: Context, to: Id<"acct">, price: Price, until: Nanos): void {
   check(!equalBytes(to, ctx.acting), "SAME_PARTY");
   requireNotClosed(ctx, to);

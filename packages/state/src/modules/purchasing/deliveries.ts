@@ -33,7 +33,6 @@ import { putLot } from "../lot-lifecycle/lot-writer.ts";
 import { movePieces, takePositions } from "../lot-lifecycle/pieces.ts";
 import {
   addQuantities,
-  offerLapsed,
   PIECE_CODES,
   removeFromLot,
   requireOpenLot,
@@ -114,7 +113,7 @@ export const sendDelivery = operation({
   description:
     "Deliver quantities of OPEN lots to one of your outside partners. They leave your stock, and recalls still reach them. Anyone who knows the random `token` can read the delivery note.",
   codes: ["REFERENCE_USED", "LOT_BLOCKED", "RECALLS_PENDING", ...PIECE_CODES, ...STOCK_CODES],
-  events: [sent, ...SPLIT_EVENTS, offerLapsed],
+  events: [sent, ...SPLIT_EVENTS],
   objects: ({ items }) => items.map((it) => it.lot),
   run(ctx, { reference, partner, customerOrder, token, items: goods }) {
     const company = ctx.acting;

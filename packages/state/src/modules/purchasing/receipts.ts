@@ -5,7 +5,7 @@ import { type Context, event, operation } from "../../engine/module.ts";
 import { check, refuse } from "../../engine/refusal.ts";
 import { mayMakePart } from "../../records/designs.ts";
 import { acct } from "../../records/identity.ts";
-import { batchNumber, lotId, lots, positionsSchema } from "../../records/materials.ts";
+import { batchNumber, lotId, lots, moneySchema, positionsSchema } from "../../records/materials.ts";
 import { recallAcknowledgement } from "../../records/recalls.ts";
 import { units } from "../../records/units.ts";
 import { named } from "../../store/visibility.ts";
@@ -20,6 +20,7 @@ import {
   SPLIT_EVENTS,
   splitOff,
 } from "../lot-lifecycle/stock.ts";
+import { HOLDING_CODES } from "../payments/money.ts";
 import { transferred } from "../payments/transfers.ts";
 import { IMPORT_EVENTS, importLot } from "../production/fabrication/batches.ts";
 import { changeUnit, emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
@@ -30,6 +31,7 @@ import { requireAcknowledged } from "../unit-lifecycle/unit-warnings.ts";
 import { startWarrantyOnSale } from "../unit-lifecycle/warranties.ts";
 import { chargeReceipt } from "./credits.ts";
 import { purchaseEnded, putLoweredPurchase, putPurchase, requirePurchase, withDelivery } from "./orders.ts";
+import { payAskingPrice } from "./prices.ts";
 import {
   isGoingBack,
   isSuspectShipment,
@@ -150,13 +152,21 @@ export const receive = operation({
   fields: {
     shipment: shipmentId,
     differences: list(difference, 0, SHIPMENT_ITEMS_MAX),
+    price: trailing(moneySchema),
   },
   who: "The receiver",
-  // Daily work, because it pays only what the buyer has already committed to.
+  // An order's cost counted when the buyer committed to it. Any other price counts against the signer's limit.
   rights: { staff: ["buyer", "production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
-    "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine. Accepting a return or a lower receipt issues a credit note.",
-  codes: ["QUANTITY_EXCEEDED", ...PIECE_CODES, ...ACCEPTANCE_CODES, "UNIT_FLAGGED"],
+    "Accept everything in a shipment except the missing, damaged and rejected quantities in `differences`, which stay the sender's. With a purchase order, pay for the accepted goods as it says. If the shipment has a price, repeat its total, and pay for the accepted share. An item with a recall or a quality warning needs `acknowledged` in its difference. After a breach, lots arrive in quarantine. Accepting a return or a lower receipt issues a credit note.",
+  codes: [
+    "QUANTITY_EXCEEDED",
+    ...PIECE_CODES,
+    ...ACCEPTANCE_CODES,
+    "UNIT_FLAGGED",
+    "TERMS_CHANGED",
+    ...HOLDING_CODES,
+  ],
   events: [
     received,
     itemReceived,
@@ -169,7 +179,7 @@ export const receive = operation({
     purchaseEnded,
   ],
   objects: (fields) => [fields.shipment],
-  run(ctx, { shipment: id, differences }) {
+  run(ctx, { shipment: id, differences, price }) {
     const shipment = requireShipment(ctx, id);
     const { sender, receiver, order } = shipment;
     requireActing(ctx, receiver);
@@ -185,6 +195,7 @@ export const receive = operation({
     for (const [item, { receipt, ...sent }] of items.entries())
       ctx.emit(itemReceived, { ...eventOf(id, shipment), item, ...sent, ...receipt });
     ctx.emit(received, { ...eventOf(id, shipment), purchase: order });
+    payAskingPrice(ctx, id, { ...shipment, items }, price);
     if (shipment.adjusts !== undefined) acceptAdjustment(ctx, id, shipment.adjusts);
     if (order === undefined) return;
     chargeReceipt(ctx, id, order, items);

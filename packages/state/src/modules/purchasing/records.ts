@@ -10,6 +10,7 @@ import {
   idSchema,
   integer,
   list,
+  must,
   Nanos,
   optional,
   Quantity,
@@ -366,6 +367,36 @@ export const shipments = entity(
   },
 );
 
+/** B-3: one amount for each item, for its whole quantity. */
+const askingPriceFields = {
+  currency: currencyCode,
+  amounts: list(Amount.schema, 1, SHIPMENT_ITEMS_MAX),
+} as const;
+export const askingPrice = tuple(askingPriceFields);
+export type AskingPrice = ValueOf<typeof askingPrice>;
+
+/** B-3: the price that the receiver repeats. */
+export function totalPrice({ currency, amounts }: AskingPrice) {
+  return { currency, amount: Amount.of(amounts.reduce((sum: number, it) => sum + it, 0)) };
+}
+
+export function priceOfItem({ amounts }: AskingPrice, { items }: Shipment, item: number): UnitPrice {
+  return { amount: must(amounts[item], "the item's price"), per: must(items[item], "the item").quantity };
+}
+
+const shipmentPrice = tuple({ sender: acct, receiver: acct, ...askingPriceFields });
+/** B-3: separate from the shipment, which its carriers read. */
+export const shipmentPrices = keyspace(
+  "shipmentPrices",
+  3820,
+  shipmentId,
+  shipmentPrice,
+  recordParties<Id<"ship">, ValueOf<typeof shipmentPrice>>("The sender and the receiver", (member, it) =>
+    isAmong(member, [it.sender, it.receiver]),
+  ),
+  "blinded",
+);
+
 export const shipmentReferences = keyspace(
   "shipmentReferences",
   853,
@@ -380,7 +411,15 @@ export const shipmentReferences = keyspace(
 
 export const purchasingManifest = {
   name: "purchasing",
-  keyspaces: [purchaseOrders, purchaseReferences, shipments, shipmentReferences, usedSsccs, outsideReceipts],
+  keyspaces: [
+    purchaseOrders,
+    purchaseReferences,
+    shipments,
+    shipmentPrices,
+    shipmentReferences,
+    usedSsccs,
+    outsideReceipts,
+  ],
   commands: {
     purchase: "Order parts from a supplier, without escrow",
     shipment: "Despatch and receive lots and units",
@@ -411,7 +450,14 @@ export const purchasingManifest = {
   },
   staffAreas: {
     orders: {
-      reads: ["purchaseOrders", "purchaseReferences", "shipments", "shipmentReferences", "usedSsccs"],
+      reads: [
+        "purchaseOrders",
+        "purchaseReferences",
+        "shipments",
+        "shipmentPrices",
+        "shipmentReferences",
+        "usedSsccs",
+      ],
       events: ["purchase", "shipment"],
     },
   },

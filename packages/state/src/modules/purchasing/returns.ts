@@ -35,6 +35,7 @@ import {
 import { CREDIT_EVENTS, issueCreditNote } from "./credits.ts";
 import { putLoweredPurchase } from "./orders.ts";
 import { commitBuyer } from "./payment.ts";
+import { priceOfRaise } from "./prices.ts";
 import {
   type Adjustment,
   adjustmentPurpose,
@@ -229,7 +230,9 @@ export const adjust = operation({
     const goods = items.map((it) => toDespatchItem(ctx, original, isRaise, it));
     totalsWith(ctx, adjusts, items);
     if (!isRaise) countReturn(ctx, adjusts, items);
-    const route = isRaise ? { receiver, order } : { receiver: sender, order: undefined };
+    const route = isRaise
+      ? { receiver, order, price: priceOfRaise(ctx, shipment, items) }
+      : { receiver: sender, order: undefined };
     const packing = { packingList: undefined, ssccs: [], logger: undefined };
     sendShipment(ctx, { ...route, ...packing, reference, until, items: goods }, adjusts);
   },

@@ -26,11 +26,16 @@ import { deliveredLots } from "../../records/partners.ts";
 import { unitId } from "../../records/units.ts";
 import { named, readersOf } from "../../store/visibility.ts";
 import { requireOwnFile } from "../files/permissions.ts";
-import { closeObject, openObject, requireRole, requireVerified } from "../identity/guards.ts";
+import {
+  closeObject,
+  openObject,
+  requireNotClosed,
+  requireRole,
+  requireVerified,
+} from "../identity/guards.ts";
 import { authorOf, correctionFields } from "../lot-lifecycle/corrections.ts";
 import { requireFewRanges, SHIPPED_RANGES_MAX } from "../lot-lifecycle/pieces.ts";
 import {
-  offerLapsed as lotOfferLapsed,
   PIECE_CODES,
   requireOpenLot,
   requireOwnLot,
@@ -47,8 +52,10 @@ import { STEP_BYTES } from "../warnings/spread-queue.ts";
 import { deliveryReduced, reduceDelivery } from "./deliveries.ts";
 import { markBreach, markPendingReadings } from "./late-readings.ts";
 import { requirePurchase, withDelivery } from "./orders.ts";
+import { recordPrice } from "./prices.ts";
 import {
   type Adjustment,
+  askingPrice,
   isDespatchReversible,
   isSuspectShipment,
   itemIndex,
@@ -135,7 +142,7 @@ export const despatchItem = variant({
 });
 export type DespatchItem = ValueOf<typeof despatchItem>;
 
-/** OP-6: offers an earlier outside delivery. It fills no order line, so it is never paid twice. */
+/** OP-6: offers an earlier outside delivery. It fills no order line, so no order pays for it again. */
 function lockDelivered(
   ctx: Context,
   item: Extract<DespatchItem, { kind: "lot" }>,
@@ -208,6 +215,8 @@ function bookDespatch(ctx: Context, { order: id, receiver, items, adjusts }: Shi
 }
 
 function checkLogger(ctx: Context, { key, limits }: NonNullable<Shipment["logger"]>): void {
+  // A breach marks the goods, and every warning needs an accountable author.
+  requireVerified(ctx, ctx.acting);
   // A participant, session or machine key would let a person sign readings.
   check(ctx.get(keys, key) === undefined, "KEY_USED");
   check(ctx.chain.isRegistrableKey("ed25519", key), "KEY_INVALID");
@@ -234,6 +243,7 @@ const despatchFields = {
   items: list(despatchItem, 1, SHIPMENT_ITEMS_MAX),
   packingKey: packingKeySchema,
   caseCodes: trailing(ssccBlocksSchema),
+  price: trailing(askingPrice),
 } as const;
 export const DESPATCH_CODES = [
   "REFERENCE_USED",
@@ -242,22 +252,16 @@ export const DESPATCH_CODES = [
   ...STOCK_CODES,
   ...SELLABLE_CODES,
 ] as const;
-export const DESPATCH_EVENTS = [
-  despatched,
-  itemDespatched,
-  ...SPLIT_EVENTS,
-  lotOfferLapsed,
-  offerLapsed,
-] as const;
+export const DESPATCH_EVENTS = [despatched, itemDespatched, ...SPLIT_EVENTS, offerLapsed] as const;
 
 export const despatch = operation({
   name: "shipment.despatch",
   number: 3220,
   fields: despatchFields,
-  who: "The verified owner of the goods. For a purchase order, its supplier",
+  who: "The owner of the goods. For a purchase order, its supplier",
   rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
   description:
-    "Send quantities of OPEN lots, and units that you hold and could sell, to a verified participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line.",
+    "Send quantities of OPEN lots, and units that you hold and could sell, to any participant. They stay yours, but cannot be used until the shipment ends. With a confirmed purchase order, each item names its line. Without one, `price` can state an amount for each item.",
   codes: [...DESPATCH_CODES, "SSCC_USED", "SAME_PARTY", "LINE_MISMATCH"],
   events: [...DESPATCH_EVENTS, deliveryReduced],
   objects: ({ order, items }) => [
@@ -286,7 +290,8 @@ export function sendShipment(
   } = fields;
   const sender = ctx.acting;
   check(!equalBytes(sender, receiver), "SAME_PARTY");
-  for (const party of [sender, receiver]) requireVerified(ctx, party);
+  if (order === undefined) requireNotClosed(ctx, receiver);
+  else for (const party of [sender, receiver]) requireVerified(ctx, party);
   check(ctx.get(shipmentReferences, { sender, reference }) === undefined, "REFERENCE_USED", { reference });
   check(until > ctx.now, "DEADLINE_PASSED");
   requireWithin(ctx, until, "deadlineMax");
@@ -310,6 +315,7 @@ export function sendShipment(
     status: "IN_TRANSIT",
   };
   bookDespatch(ctx, shipment);
+  if (fields.price !== undefined) recordPrice(ctx, id, shipment, fields.price);
   // This also keeps the sender's account open for its payment.
   openObject(ctx, sender);
   ctx.put(shipments, id, shipment);

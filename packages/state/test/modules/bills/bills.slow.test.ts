@@ -87,7 +87,7 @@ describe("bills of parts", () => {
     const [board, own, theirs] = [it.numberedPart(), it.numberedPart(), it.numberedPart("Max")];
     it.send("Max", { kind: "part.share", versions: [theirs], with: it.ledger.id("Mia"), mayMake: true });
     const batch = {
-      kind: "batch.declare",
+      kind: "batch",
       number: "B1",
       scrap: quantity(0),
       licence: undefined,
@@ -95,10 +95,13 @@ describe("bills of parts", () => {
       bestBefore: undefined,
       pieces: undefined,
       programme: undefined,
-      passport: undefined,
     } as const;
     const lot = idIn(
-      it.ledger.send("Mia", { ...batch, version: theirs, quantity: quantity(99), consumed: [] }),
+      it.ledger.send("Mia", {
+        kind: "job.declare",
+        output: { ...batch, version: theirs, quantity: quantity(99) },
+        consumed: [],
+      }),
       "batch.made",
       "lot",
       "lot",
@@ -107,10 +110,8 @@ describe("bills of parts", () => {
     const make = (used: number) =>
       codeOf(
         it.ledger.send("Mia", {
-          ...batch,
-          number: "B2",
-          version: board,
-          quantity: quantity(10),
+          kind: "job.declare",
+          output: { ...batch, number: "B2", version: board, quantity: quantity(10) },
           consumed: [{ lot, quantity: quantity(used) }],
         }),
       );

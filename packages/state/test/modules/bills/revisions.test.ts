@@ -31,9 +31,25 @@ function pin(revision: string, owner = "Mia"): Id<"vers"> {
 
 function inputOf(version: Id<"vers">, deviation?: string) {
   const receipt = it.send("Mia", {
-    ...{ kind: "batch.declare", version, deviation, quantity: ONE, scrap: Quantity.of(0), consumed: [] },
-    ...{ number: `${it.ledger.now}`, licence: undefined, maxPerUnit: undefined, bestBefore: undefined },
-    ...{ pieces: undefined, programme: undefined, passport: undefined },
+    kind: "job.declare",
+    consumed: [],
+    output: {
+      ...{
+        kind: "batch",
+        version,
+        deviation,
+        quantity: ONE,
+        scrap: Quantity.of(0),
+        number: `${it.ledger.now}`,
+      },
+      ...{
+        licence: undefined,
+        maxPerUnit: undefined,
+        bestBefore: undefined,
+        pieces: undefined,
+        programme: undefined,
+      },
+    },
   });
   return [{ lot: idIn(receipt, "batch.made", "lot", "lot"), quantity: ONE }];
 }

@@ -3,6 +3,7 @@ import { DAY, type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import type { CertificateSubject } from "../../../src/records/certification.ts";
+import { despatchLot, lotReceiptOp } from "../../support/shipments.ts";
 import { enact } from "../governance/support.ts";
 import { RecallFixture } from "../recalls/recall-fixture.ts";
 import { idIn, REASON } from "./world.ts";
@@ -70,8 +71,11 @@ test("Q-5 the buyer of a lot's remainder can have only its own goods failed", ()
   const lot = it.register(10);
   const [part] = [it.split(lot, 4, "Sue"), it.split(lot, 4, "Sue")];
   it.mustSend("Cy", it.assessorOp("appoint", "Moe"));
-  const bought = [lot, part].map((id) => ofLot(it.pass(id, "Sue", "Cy")));
-  expect(bought.map((subject) => issue("Moe", subject, "FAIL"))).toEqual(["NOT_APPOINTED", "ok"]);
+  const bought = it.pass(lot, "Sue", "Cy");
+  expect([part, bought].map(ofLot).map((subject) => issue("Moe", subject, "FAIL"))).toEqual([
+    "NOT_APPOINTED",
+    "ok",
+  ]);
 });
 
 test("RC-19 a failed certificate marks a lot that was split off earlier, until it is revoked", () => {
@@ -79,8 +83,8 @@ test("RC-19 a failed certificate marks a lot that was split off earlier, until i
   const lot = it.split(parent, 4, "Sue");
   const certificate = it.issue(parent, "FAIL");
   it.spread();
-  it.mustSend("Sue", { kind: "lot.offer", lot, to: it.ledger.id("Max"), until: it.after(DAY) });
-  const accept = () => it.trySend("Max", { kind: "lot.accept", lot, quantity: 4 });
+  const { shipment } = despatchLot(it.ledger, lot, "Sue", "Max");
+  const accept = () => it.trySend("Max", lotReceiptOp(shipment));
   expect([accept(), revoke(certificate)]).toEqual(["WARNING_UNACKNOWLEDGED", "ok"]);
   it.spread();
   expect(accept()).toBe("ok");

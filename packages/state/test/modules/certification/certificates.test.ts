@@ -5,6 +5,7 @@ import { certificates } from "../../../src/records/certificates.ts";
 import { machines } from "../../../src/records/identity.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { keyOf } from "../../support/parties.ts";
+import { shipLot } from "../../support/shipments.ts";
 import { Company } from "../identity/staff-world.ts";
 import { CertificationWorld, idIn, nanos, plantParticipant, plantSameLegalEntity, REASON } from "./world.ts";
 
@@ -48,18 +49,7 @@ test("Q-4 issuing requires a certifier or laboratory accreditation and a standar
 
 test("Q-4 the issuer must be independent of the lot's owner and, even after a sale, its producers", () => {
   const world = new CertificationWorld();
-  const lot = world.register(100);
-  const until = world.after(DAY);
-  expect(
-    world.code("Sue", { kind: "lot.offer", lot, to: world.ledger.id("Mia"), price: undefined, until }),
-  ).toBe("ok");
-  const accept = {
-    kind: "lot.accept",
-    lot,
-    quantity: world.registerOp(100).quantity,
-    price: undefined,
-  } as const;
-  expect(world.code("Mia", accept)).toBe("ok");
+  const lot = shipLot(world.ledger, world.register(100), "Sue", "Mia");
   const otto = world.ledger.id("Otto");
   plantParticipant(world.ledger, "Mia", () => ({ affiliates: [otto] }));
   expect(world.code("Otto", world.certificateOp(lot))).toBe("NOT_INDEPENDENT");

@@ -12,6 +12,7 @@ import {
 } from "@touchmark/core";
 import { expect } from "vitest";
 import type { Receipt } from "../../../src/engine/receipt.ts";
+import { shipments } from "../../../src/modules/purchasing/records.ts";
 import {
   accreditations,
   assessors,
@@ -281,8 +282,9 @@ export class CertificationWorld {
       if (["APPLIED", "ACTIVE", "SUSPENDED"].includes(it.status)) add(it.producer);
     }
     for (const [, it] of readAll(store, lots)) {
-      if (["OPEN", "OFFERED", "BLOCKED"].includes(it.status)) add(it.owner);
+      if (["OPEN", "IN_TRANSIT", "BLOCKED"].includes(it.status)) add(it.owner);
     }
+    for (const [, it] of readAll(store, shipments)) if (it.endedAt === undefined) add(it.sender);
     const open = [...readAll(store, accountUsage)].filter(([, it]) => it.openObjects > 0);
     expect(new Map(open.map(([id, it]) => [bytesToHex(id), it.openObjects]))).toEqual(counts);
   }

@@ -180,10 +180,7 @@ test("CO-12 attack: staff cannot exchange good stock for expired stock, or end a
 
 test("CO-12 L-95 attack: an amendment does not show that the buyer of an input has quarantined it", () => {
   const [batch, mia] = [batchFrom(wrong), hire()];
-  const sale = { lot: wrong, price: undefined };
-  it.mustSend("Mia", { kind: "lot.offer", ...sale, to: it.ledger.id("Moe"), until: it.after(DAY) });
-  it.mustSend("Moe", { kind: "lot.accept", ...sale, quantity: it.lot(wrong).left });
-  expect(it.trySend("Moe", { kind: "lot.quarantine", lot: wrong })).toBe("ok");
+  expect(it.trySend("Moe", { kind: "lot.quarantine", lot: it.pass(wrong, "Mia", "Moe") })).toBe("ok");
   expect(mia.code("Max", it.amendOp(batch, of(right), of(wrong)))).toBe("ok");
 });
 

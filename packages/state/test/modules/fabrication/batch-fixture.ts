@@ -34,13 +34,16 @@ export class BatchFixture extends RecallFixture {
 
   /** Two pieces of the design, from 10 mg of PA12. */
   declareBatchOp(changes: Changes = {}, lot = this.giveLot("Mia", 100)): Named {
-    const output = { quantity: 2, scrap: 0, number: this.serial(), consumed: [{ lot, quantity: 10 }] };
-    return { kind: "batch.declare", version: this.version, ...output, ...changes };
+    const { consumed = [{ lot, quantity: 10 }], passport, acknowledged } = changes;
+    const batch = { kind: "batch", version: this.version, quantity: 2, scrap: 0, number: this.serial() };
+    return { kind: "job.declare", output: { ...batch, ...changes }, consumed, passport, acknowledged };
   }
 
   produceBatchOp(job = this.running(), changes: Changes = {}): Named {
     const { lot } = must(this.job(job).lots[0], "a lot");
-    return { ...this.declareBatchOp(changes, lot), kind: "job.produceBatch", job };
+    const { consumed = [{ lot, quantity: 10 }], scrap = 0, deviation } = changes;
+    const batch = { quantity: 2, number: this.serial(), ...changes };
+    return { kind: "job.produce", job, units: [], scrap, consumed, deviation, batch };
   }
 
   importOp(changes: Changes = {}): Named {

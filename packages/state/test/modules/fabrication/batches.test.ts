@@ -1,4 +1,4 @@
-import { DAY, type Id, Nanos } from "@touchmark/core";
+import { type Id, Nanos } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { usedCapacity } from "../../../src/records/certification.ts";
 import { JOB_LOTS_MAX, JOB_UNITS_MAX, STOCK_PIECES_MAX } from "../../../src/records/fabrication.ts";
@@ -7,6 +7,7 @@ import { batchDetails, IMPORT_ROWS_MAX, lots } from "../../../src/records/materi
 import { allows } from "../../../src/store/visibility.ts";
 import { readAll } from "../../invariants/reader.ts";
 import { digestOf } from "../../support/parties.ts";
+import { lotDespatchOp } from "../../support/shipments.ts";
 import { REASON } from "../certification/world.ts";
 import { BatchFixture } from "./batch-fixture.ts";
 
@@ -15,10 +16,6 @@ beforeEach(() => {
   it = new BatchFixture();
 });
 afterEach(() => it.expectInvariants());
-
-function offer(lot: Id<"lot">): string {
-  return it.trySend("Mia", { kind: "lot.offer", lot, to: it.ledger.id("Max"), until: it.after(DAY) });
-}
 
 function productOf(lot: Id<"lot">, by = "Mia") {
   return it.declareBatchOp({ version: it.part(by), consumed: [{ lot, quantity: 1 }] }, lot);
@@ -108,10 +105,16 @@ test("BA-1 a number is unique, lots merge only within a batch, and the first lot
   expect(it.trySend("Mia", it.declareBatchOp({ number: "B-1" }))).toBe("DUPLICATE");
   expect(it.trySend("Mia", it.mergeOp(lot, other))).toBe("LOTS_MISMATCH");
   expect(it.trySend("Mia", { kind: "lot.withdraw", lot })).toBe("LOT_ALREADY_USED");
-  expect(offer(lot)).toBe("WRONG_STATUS");
   const merged = it.merge(it.split(lot, 1), lot);
   expect(it.lot(merged)).toMatchObject({ version: it.version, batch: lot, left: 2 });
-  expect(offer(merged)).toBe("ok");
+  it.pass(other, "Mia", "Max");
+  expect(it.lot(other).owner).toEqual(it.ledger.id("Mia"));
+});
+
+test("BA-2 one output cannot be both units and a batch", () => {
+  const job = it.running();
+  const units = it.produceOp(job, 1)["units"];
+  expect(it.trySend("Mia", { ...it.produceBatchOp(job), units })).toBe("WRONG_STATUS");
 });
 
 test("BA-4 a repeated import changes nothing, and a reference cannot name other goods", () => {
@@ -191,7 +194,7 @@ test("BA-7 quarantine stops a running job and a sale, and a split does not escap
   const job = it.running(it.stock(), { lot });
   it.mustSend("Mia", { kind: "lot.quarantine", lot });
   expect(it.trySend("printer", it.produceBatchOp(job))).toBe("WRONG_STATUS");
-  expect(offer(it.split(lot, 1))).toBe("WRONG_STATUS");
+  expect(it.trySend("Mia", lotDespatchOp(it.ledger, it.split(lot, 1), "Max"))).toBe("WRONG_STATUS");
   it.mustSend("Mia", { kind: "lot.release", lot });
   expect(it.trySend("printer", it.produceBatchOp(job))).toBe("ok");
 });

@@ -47,7 +47,9 @@ describe("declared units", () => {
     const order = it.plantPurchase({}, { quantity: 3 });
     it.open({ kind: "order", order }, { quantity: 1 });
     expect(it.trySend("Mia", it.declareOp(order, 3))).toBe("QUANTITY_EXCEEDED");
-    expect(it.trySend("Mia", { ...it.declareOp(order), serials: ["A", "A"] })).toBe("DUPLICATE");
+    expect(
+      it.trySend("Mia", { ...it.declareOp(order), output: { kind: "units", order, serials: ["A", "A"] } }),
+    ).toBe("DUPLICATE");
     declare(it, order);
     expect(it.order(order).status).toBe("MAKING");
     it.expectInvariants();

@@ -19,6 +19,7 @@ import { unitViolations } from "../../invariants/units.ts";
 import { codeOf, type LedgerOptions } from "../../support/ledger.ts";
 import { expectMoneyConserved } from "../../support/money.ts";
 import { digestOf } from "../../support/parties.ts";
+import { shipLot } from "../../support/shipments.ts";
 import { CertificationWorld, idIn, quantity } from "../certification/world.ts";
 import { machineRegistration } from "../identity/world.ts";
 
@@ -128,13 +129,9 @@ export class FabricationFixture extends CertificationWorld {
     return machine;
   }
 
-  /** Sue registers a lot of PA12 and transfers it to `to`. */
+  /** Sue registers a lot of PA12 and ships it to `to`. */
   giveLot(to: string, count: number, changes: { class?: string } = {}): Id<"lot"> {
-    const lot = this.register(count, changes);
-    const terms = { to: this.ledger.id(to), price: undefined, until: this.after(DAY) };
-    this.mustSend("Sue", { kind: "lot.offer", lot, ...terms });
-    this.mustSend(to, { kind: "lot.accept", lot, quantity: quantity(count), price: undefined });
-    return lot;
+    return shipLot(this.ledger, this.register(count, changes), "Sue", to);
   }
 
   send(by: string, ...ops: readonly Named[]): Receipt {
@@ -332,7 +329,8 @@ export class FabricationFixture extends CertificationWorld {
   }
 
   declareOp(order: Id<"ordr">, count = 2): Named {
-    return { kind: "job.declare", order, serials: Array.from({ length: count }, () => this.serial()) };
+    const serials = Array.from({ length: count }, () => this.serial());
+    return { kind: "job.declare", output: { kind: "units", order, serials }, consumed: [] };
   }
 
   private terms(): Terms {

@@ -1,7 +1,8 @@
-import { DAY, type Id, must } from "@touchmark/core";
+import { type Id, must } from "@touchmark/core";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { stateUsage } from "../../../src/engine/limits/budgets.ts";
 import { pieceLabels } from "../../../src/records/materials.ts";
+import { despatchLot, lotReceiptOp } from "../../support/shipments.ts";
 import { idIn } from "../certification/world.ts";
 import { enact } from "../governance/support.ts";
 import { TestBatch } from "../materials/piece-fixture.ts";
@@ -133,12 +134,12 @@ test("QU-6 amending undecided goods into a job removes the decision from its pro
 });
 
 test("QU-6 after an accomplice's pass and decision, a receiver must still acknowledge the failure", () => {
-  const lot = it.failed();
-  it.mustSend("Mia", release(lot));
-  it.pass(lot, "Mia", "Max");
-  const offer = { kind: "lot.offer", lot, to: it.ledger.id("Cy"), until: it.after(DAY) };
-  it.mustSend("Max", it.passOp(lot, []), it.decideOp(lot), offer);
-  expect(it.trySend("Cy", { kind: "lot.accept", lot, quantity: 100 })).toBe("WARNING_UNACKNOWLEDGED");
+  const failed = it.failed();
+  it.mustSend("Mia", release(failed));
+  const lot = it.pass(failed, "Mia", "Max");
+  it.mustSend("Max", it.passOp(lot, []), it.decideOp(lot));
+  const { shipment } = despatchLot(it.ledger, lot, "Max", "Cy");
+  expect(it.trySend("Cy", lotReceiptOp(shipment))).toBe("WARNING_UNACKNOWLEDGED");
 });
 
 test("QU-3 no decision resolves a recall", () => {
@@ -160,7 +161,7 @@ test("QU-5 only the same laboratory or its standards body resolves a laboratory'
 
 test("QU-5 a maker cannot exclude its laboratory by failing the batch first", () => {
   const batch = it.imported();
-  const [sampleLot, lot] = [it.pass(it.split(batch, 1), "Mia", "Otto"), it.split(batch, 100)];
+  const [sampleLot, lot] = [it.giveSample(batch, 1, "Otto"), it.split(batch, 100)];
   const byLaboratory = it.sampleOp(batch, 5, { standard: it.standard, sampleLot });
   it.mustSend("Mia", it.sampleOp(batch, 5));
   it.mustSend("Otto", byLaboratory);
@@ -179,7 +180,7 @@ test("QU-2 goods that are restored from the original lot get all its later failu
 test("BA-6 attack: the number of a failure's events does not show a laboratory that the first lot is used up", () => {
   const [withStock, withoutStock] = [1, 0].map((kept) => {
     const batch = it.imported();
-    const sampleLot = it.pass(it.split(batch, 1), "Mia", "Otto");
+    const sampleLot = it.giveSample(batch, 1, "Otto");
     it.split(batch, it.lot(batch).left - kept);
     const sample = it.sampleOp(batch, 0, { standard: it.standard, sampleLot });
     return it.mustSend("Otto", { ...sample, result: { kind: "stated", verdict: "FAIL" } }).events.length;
@@ -189,7 +190,7 @@ test("BA-6 attack: the number of a failure's events does not show a laboratory t
 
 test("BA-6 attack: a pass does not show a laboratory that the first lot is used up", () => {
   const batch = it.imported();
-  const sampleLot = it.pass(it.split(batch, 1), "Mia", "Otto");
+  const sampleLot = it.giveSample(batch, 1, "Otto");
   it.split(batch, it.lot(batch).left);
   expect(it.trySend("Otto", it.sampleOp(batch, 0, { standard: it.standard, sampleLot }))).toBe("ok");
   expect(it.trySend("Mia", it.sampleOp(batch))).toBe("WRONG_STATUS");

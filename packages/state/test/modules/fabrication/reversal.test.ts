@@ -123,8 +123,8 @@ test("CO-3 royalties and licence quota do not return", () => {
 test("CO-3 attack: sold goods cannot be reversed, even after a return, a split or a merge", () => {
   const sold = it.pass(it.split(stock, 10), "Mia", "Max");
   expect(it.trySend("Max", it.reverseOp(sold, 1))).toBe("NOT_YOURS");
-  it.pass(sold, "Max", "Mia");
-  for (const lot of [sold, it.split(sold, 1), it.merge(it.split(sold, 1), stock)])
+  const returned = it.pass(sold, "Max", "Mia");
+  for (const lot of [returned, it.split(returned, 1), it.merge(it.split(returned, 1), stock)])
     expect(tryReverse(lot, 1)).toBe("WRONG_STATUS");
 });
 

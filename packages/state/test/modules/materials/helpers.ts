@@ -1,5 +1,5 @@
 /** Helpers for splitting, merging and transferring lots in tests. */
-import { DAY, type Id, must } from "@touchmark/core";
+import { type Id, must } from "@touchmark/core";
 import { expect } from "vitest";
 import { lots } from "../../../src/records/materials.ts";
 import { codeOf } from "../../support/ledger.ts";
@@ -34,12 +34,4 @@ export function splitLot(
 
 export function mergeLots(world: CertificationWorld, ids: readonly Id<"lot">[], by = "Sue"): Id<"lot"> {
   return idIn(world.ledger.send(by, mergeOp(...ids)), "lot.merged", "lot", "lot");
-}
-
-/** Transfers a lot free of charge. */
-export function transferLot(world: CertificationWorld, lot: Id<"lot">, to: string, from = "Sue"): void {
-  const terms = { to: world.ledger.id(to), price: undefined, until: world.after(DAY) };
-  expect(world.code(from, { kind: "lot.offer", lot, ...terms })).toBe("ok");
-  const { left } = lotOf(world, lot);
-  expect(world.code(to, { kind: "lot.accept", lot, quantity: left, price: undefined })).toBe("ok");
 }

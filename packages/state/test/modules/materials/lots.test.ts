@@ -3,8 +3,9 @@ import { describe, expect, test } from "vitest";
 import { marksOf } from "../../../src/modules/warnings/marks.ts";
 import { lotProducers } from "../../../src/records/materials.ts";
 import { codeOf } from "../../support/ledger.ts";
+import { shipLot } from "../../support/shipments.ts";
 import { CertificationWorld, idIn, nanos, plantRole, quantity } from "../certification/world.ts";
-import { lotOf, mergeLots, mergeOp, SECOND, splitLot, splitOp, transferLot } from "./helpers.ts";
+import { lotOf, mergeLots, mergeOp, SECOND, splitLot, splitOp } from "./helpers.ts";
 
 describe("registering", () => {
   test("B-1 a supplier can register a lot with a positive quantity", () => {
@@ -129,8 +130,7 @@ describe("splitting and merging", () => {
     const grams = { ...world.registerOp(5), unit: "g" } as const;
     const inGrams = idIn(world.ledger.send("Sue", grams), "lot.registered", "lot", "lot");
     expect(world.code("Sue", mergeOp(lot, inGrams))).toBe("LOTS_MISMATCH");
-    const sold = world.register(5);
-    transferLot(world, sold, "Mia");
+    const sold = shipLot(world.ledger, world.register(5), "Sue", "Mia");
     expect(world.code("Sue", mergeOp(lot, sold))).toBe("NOT_YOURS");
     expect(world.code("Sue", mergeOp(lot, world.register(5)))).toBe("ok");
     expect(world.code("Sue", mergeOp(lot, world.register(5)))).toBe("WRONG_STATUS");
@@ -179,15 +179,14 @@ describe("splitting and merging", () => {
     const sources = names.map((name) => {
       plantRole(world.ledger, name, "supplier");
       const lot = world.register(1, {}, name);
-      transferLot(world, lot, "Mia", name);
-      return lot;
+      return shipLot(world.ledger, lot, name, "Mia");
     });
     expect(world.code("Mia", mergeOp(...sources))).toBe("LIST_FULL");
     const whole = mergeLots(world, sources.slice(0, 15), "Mia");
     expect(world.ledger.view.get(lotProducers, whole)).toHaveLength(16);
     // Otto is one of the producers, so it cannot certify the merged lot even after a sale.
-    transferLot(world, whole, "Cy", "Mia");
-    expect(world.code("Otto", world.certificateOp(whole))).toBe("NOT_INDEPENDENT");
+    const sold = shipLot(world.ledger, whole, "Mia", "Cy");
+    expect(world.code("Otto", world.certificateOp(sold))).toBe("NOT_INDEPENDENT");
     world.expectInvariants();
   });
 });
@@ -232,12 +231,11 @@ describe("losing and withdrawing", () => {
     const world = new CertificationWorld();
     const programme = world.programme();
     const [sold, splitSource, a, b] = [10, 10, 10, 10].map((count) => world.register(count, { programme }));
-    const lot = must(sold, "a lot");
-    transferLot(world, lot, "Mia");
+    const lot = shipLot(world.ledger, must(sold, "a lot"), "Sue", "Mia");
     expect(world.code("Sue", withdraw(lot))).toBe("NOT_YOURS");
     expect(world.code("Mia", withdraw(lot))).toBe("LOT_ALREADY_USED");
-    transferLot(world, lot, "Sue", "Mia");
-    expect(world.code("Sue", withdraw(lot))).toBe("LOT_ALREADY_USED");
+    const returned = shipLot(world.ledger, lot, "Mia", "Sue");
+    expect(world.code("Sue", withdraw(returned))).toBe("LOT_ALREADY_USED");
     const [part] = splitLot(world, must(splitSource, "a lot"), 4);
     expect(world.code("Sue", withdraw(must(splitSource, "a lot")))).toBe("LOT_ALREADY_USED");
     expect(world.code("Sue", withdraw(must(part, "a part")))).toBe("LOT_ALREADY_USED");

@@ -38,11 +38,14 @@ export class TestBatch {
     world.plantVersion({ price, table: [{ version: world.version, amount: price }] });
     this.material = world.giveLot("Mia", count * 6);
     const receipt = world.mustSend("Mia", {
-      kind: "job.produceBatch",
+      kind: "job.produce",
       job: world.running(world.stock(), { quantity: count, lot: this.material, passport }),
-      quantity: count,
-      number: world.serial(),
-      pieces: { seed: SEED, root: this.tree.root, serials: serials ?? this.unusedPattern() },
+      units: [],
+      batch: {
+        quantity: count,
+        number: world.serial(),
+        pieces: { seed: SEED, root: this.tree.root, serials: serials ?? this.unusedPattern() },
+      },
       scrap: 0,
       consumed: [{ lot: this.material, quantity: count * 5 }],
     });

@@ -22,6 +22,7 @@ import {
   verifyPieces,
 } from "../../../src/index.ts";
 import { digestOf } from "../../support/parties.ts";
+import { shipLot } from "../../support/shipments.ts";
 import { idIn, REASON } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
 import { TestBatch } from "./piece-fixture.ts";
@@ -155,9 +156,7 @@ test("PC-4 a buyer's unit inherits the batch's date, verdict and paid royalty, a
     instrument: world.calliper,
     digest: REASON,
   });
-  const [lot, owner] = [batch.split([3]), world.ledger.id("Max")];
-  world.mustSend("Mia", { kind: "lot.offer", lot, to: owner, until: world.after(DAY) });
-  world.mustSend("Max", { kind: "lot.accept", lot, quantity: 1 });
+  const [lot, owner] = [shipLot(world.ledger, batch.split([3]), "Mia", "Max"), world.ledger.id("Max")];
   batch.recall("Mia", lot);
   world.ledger.wait(2n * DAY);
   expect(world.trySend("Mia", batch.convertOp(3))).toBe("NOT_YOURS");
@@ -186,9 +185,7 @@ test("PC-4 RM-10 a sold piece gets the rest of its warranty, however late it is 
     warranty: Duration.of(30n * DAY),
     declaredAt: Nanos.of(0n),
   });
-  const lot = batch.split([3, 4]);
-  world.mustSend("Mia", { kind: "lot.offer", lot, to: world.ledger.id("Max"), until: world.after(DAY) });
-  world.mustSend("Max", { kind: "lot.accept", lot, quantity: 2 });
+  shipLot(world.ledger, batch.split([3, 4]), "Mia", "Max");
   const endOfWarranty = (position: number, by: string) =>
     world.view.get(unitWarranties, batch.convert(position, by))?.warranties[0]?.until;
   expect(endOfWarranty(1, "Mia")).toBeUndefined();

@@ -2,6 +2,7 @@ import { DAY, type Id, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import { lots } from "../../../src/records/materials.ts";
 import { codeOf } from "../../support/ledger.ts";
+import { despatchLot, lotDespatchOp } from "../../support/shipments.ts";
 import { CertificationWorld, nanos, participantOf, quantity, REASON } from "../certification/world.ts";
 import { workshopRegistry } from "./workshop.ts";
 
@@ -53,24 +54,20 @@ test("B-4 a reservation needs the lot's owner, a positive quantity and an open l
   expect(sendStockOp(world, "reserve", lot, 1, "Mia")).toBe("NOT_YOURS");
   expect(sendStockOp(world, "reserve", lot, 0)).toBe("QUANTITY_ZERO");
   expect(sendStockOp(world, "consume", lot, 0)).toBe("QUANTITY_ZERO");
-  const terms = { to: world.ledger.id("Mia"), price: undefined, until: world.after(DAY) };
-  expect(world.code("Sue", { kind: "lot.offer", lot, ...terms })).toBe("ok");
-  expect(sendStockOp(world, "reserve", lot, 1)).toBe("WRONG_STATUS");
-  // The lot is open again once the offer expires.
-  world.ledger.wait(2n * DAY);
-  expect(sendStockOp(world, "reserve", lot, 1)).toBe("ok");
+  expect(sendStockOp(world, "reserve", despatchLot(world.ledger, lot, "Sue", "Mia").lot, 1)).toBe(
+    "WRONG_STATUS",
+  );
 });
 
-test("B-4 reserved material cannot be lost, split off, merged, offered or withdrawn", () => {
+test("B-4 reserved material cannot be lost, split off, merged, shipped or withdrawn", () => {
   const world = new CertificationWorld({ registry: workshopRegistry });
   const [lot, other] = [world.register(100), world.register(5)];
   expect(sendStockOp(world, "reserve", lot, 60)).toBe("ok");
-  const terms = { to: world.ledger.id("Mia"), price: undefined, until: world.after(DAY) };
   expect(world.code("Sue", { kind: "lot.lose", lot, quantity: quantity(41) })).toBe("QUANTITY_EXCEEDED");
   expect(world.code("Sue", { kind: "lot.split", lot, quantities: [quantity(41)] })).toBe("QUANTITY_EXCEEDED");
   const merge = { kind: "lot.merge", lots: [other, lot], digest: REASON } as const;
   expect(world.code("Sue", merge)).toBe("LOT_RESERVED");
-  expect(world.code("Sue", { kind: "lot.offer", lot, ...terms })).toBe("LOT_RESERVED");
+  expect(world.code("Sue", lotDespatchOp(world.ledger, lot, "Mia"))).toBe("QUANTITY_EXCEEDED");
   expect(world.code("Sue", { kind: "lot.withdraw", lot })).toBe("LOT_RESERVED");
   expect(world.code("Sue", { kind: "lot.split", lot, quantities: [quantity(40)] })).toBe("ok");
   expect(sendStockOp(world, "consume", lot, 60)).toBe("ok");

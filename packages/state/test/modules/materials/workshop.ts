@@ -7,7 +7,6 @@ import {
   lotConsumed,
   lotReleased,
   lotReserved,
-  offerLapsed,
   releaseLot,
   reserveLot,
   STOCK_CODES,
@@ -15,7 +14,7 @@ import {
 import { lotId } from "../../../src/records/materials.ts";
 import { TEST_RIGHTS } from "../../support/rights.ts";
 
-const STOCK_EVENTS = [lotReserved, lotReleased, lotConsumed, offerLapsed];
+const STOCK_EVENTS = [lotReserved, lotReleased, lotConsumed];
 
 /**
  * A test module that exposes the stock functions as operations, without the fabrication module's rules. Its

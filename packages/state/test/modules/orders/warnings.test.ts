@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { PAY_IN_FULL } from "../../../src/modules/trade/orders/settlement.ts";
 import { orderOutcomes } from "../../../src/records/orders.ts";
 import type { RecallSource } from "../../../src/records/recalls.ts";
+import { shipLot } from "../../support/shipments.ts";
 import { BillFixture } from "../bills/bill-fixture.ts";
 import { idIn } from "../certification/world.ts";
 import { OrderFixture } from "./order-fixture.ts";
@@ -143,20 +144,13 @@ test.each([
     const quantity = Quantity.of(2);
     const goods = { class: "PA12", unit: "mg", quantity, programme: undefined, digest: ZERO_DIGEST };
     const dates = { producedAt: it.ledger.now, bestBefore: undefined };
-    const lot = idIn(
+    const source = idIn(
       it.send("Sue", { kind: "lot.register", ...goods, ...dates }),
       "lot.registered",
       "lot",
       "lot",
     );
-    it.send("Sue", {
-      kind: "lot.offer",
-      lot,
-      to: it.ledger.id("Mia"),
-      price: undefined,
-      until: it.after(DAY),
-    });
-    it.send("Mia", { kind: "lot.accept", lot, quantity, price: undefined });
+    const lot = shipLot(it.ledger, source, "Sue", "Mia");
     const { order, job, produce } = startOrder(it, [{ lot, quantity }]);
     const consumed = [{ lot, quantity: Quantity.of(1) }];
     produce("1", consumed);

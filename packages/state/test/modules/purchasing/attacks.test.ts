@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { purchaseTotal } from "../../../src/modules/purchasing/records.ts";
 import { invoices } from "../../../src/records/finance.ts";
 import { change } from "../../refusals/cases.ts";
+import { despatchLot, lotReceiptOp } from "../../support/shipments.ts";
 import { BillFixture } from "../bills/bill-fixture.ts";
 import { idIn, plantRole, REASON } from "../certification/world.ts";
 import { BatchFixture } from "../fabrication/batch-fixture.ts";
@@ -93,14 +94,14 @@ test("SH-3 goods cannot be accepted after a block of the lot that they came from
   it.mustSend("Cy", it.receiveOp(shipment, difference({ rejected: 10 })));
 });
 
-test("B-3 an offer cannot be accepted after a block of the lot that it came from", () => {
+test("B-3 a lot cannot be received after a block of the lot that it came from", () => {
   const it = new BatchFixture();
   const parent = it.register(10, { programme: it.programme() });
   const lot = it.split(parent, 4, "Sue");
   it.mustSend("Cert", { kind: "lot.block", lot: parent, reason: REASON });
   it.ledger.wait(DAY);
-  it.mustSend("Sue", { kind: "lot.offer", lot, to: it.ledger.id("Max"), until: it.after(DAY) });
-  expect(it.trySend("Max", { kind: "lot.accept", lot, quantity: 4 })).toBe("WRONG_STATUS");
+  const { shipment } = despatchLot(it.ledger, lot, "Sue", "Max");
+  expect(it.trySend("Max", lotReceiptOp(shipment))).toBe("WRONG_STATUS");
 });
 
 test("I-21 the highest possible late interest counts against a buyer's limit", () => {
@@ -131,9 +132,9 @@ test("BA-6 a laboratory can fail a batch only with its own lot that the maker sp
     it.trySend("Otto", it.sampleOp(batch, 2, { standard: it.standard, sampleLot }));
   const sold = it.pass(it.split(batch, 100), "Mia", "Max");
   const resold = it.pass(it.split(sold, 20, "Max"), "Max", "Otto");
-  const unrelated = it.pass(it.split(it.imported(), 20), "Mia", "Otto");
+  const unrelated = it.giveSample(it.imported(), 20, "Otto");
   for (const lot of [undefined, sold, resold, unrelated]) expect(fail(lot)).toBe("NOT_YOURS");
-  expect(fail(it.pass(it.split(batch, 20), "Mia", "Otto"))).toBe("ok");
+  expect(fail(it.giveSample(batch, 20, "Otto"))).toBe("ok");
 });
 
 test("BA-6 a lot that was split off before its batch failed reaches its buyer in quarantine", () => {

@@ -15,7 +15,6 @@ import { digestOf } from "../../support/parties.ts";
 import { idIn, quantity, REASON } from "../certification/world.ts";
 import { NET_60 } from "../finance/finance-fixture.ts";
 import { Company } from "../identity/staff-world.ts";
-import { later } from "../identity/world.ts";
 import { difference, LOGGED, OUTSIDE, PurchasingFixture } from "./purchasing-fixture.ts";
 
 const INVOICED = { payment: { kind: "invoice", terms: NET_60 } } as const;
@@ -107,13 +106,6 @@ test("I-21 attack: under a cap, an integration can neither give goods away nor a
   expectOnlyWithoutCap({ kind: "purchase.confirm", purchase });
   expectOnlyWithoutCap(it.proposeOp(purchase));
   expectOnlyWithoutCap(it.proposed("Mia", purchase));
-  expectOnlyWithoutCap({
-    kind: "lot.offer",
-    lot,
-    to: receiver,
-    price: undefined,
-    until: later(it.ledger, DAY),
-  });
 });
 
 test("PO-2 a raise counts against the approver's limit, from either party and even if the total stays", () => {
@@ -230,12 +222,11 @@ test.each(["COMPLETED", "CLOSED", "CANCELLED"] as const)(
   },
 );
 
-test("SH-1 a lot in transit cannot be shipped again, sold, changed or released", () => {
+test("SH-1 a lot in transit cannot be shipped again, changed or released", () => {
   const { id: lot } = it.lotsOf(it.despatched(1_000));
   const attempts = [
     it.despatchOp(1),
     it.despatchOp(it.portion(1, lot)),
-    { kind: "lot.offer", lot, to: it.ledger.id("Max"), until: it.after(DAY) },
     { kind: "lot.lose", lot, quantity: 1 },
     { kind: "lot.quarantine", lot },
     { kind: "lot.release", lot },

@@ -33,10 +33,6 @@ test("RC-19 goods that were rejected after a breach cannot be resold without an 
   it.mustSend("Mia", { kind: "lot.release", lot });
   const resale = it.despatched(it.portion(4, lot));
   expect([receive(resale), receive(resale, 1)]).toEqual(["WARNING_UNACKNOWLEDGED", "ok"]);
-  it.mustSend("Mia", { kind: "lot.offer", lot, to: it.ledger.id("Max"), until: it.after(DAY) });
-  const accept = (acknowledged?: number) =>
-    it.trySend("Max", { kind: "lot.accept", lot, quantity: 6, acknowledged });
-  expect([accept(), accept(1)]).toEqual(["WARNING_UNACKNOWLEDGED", "ok"]);
   expect([it.lotsOf(resale).id, it.pieces].map(ofLot).map(causesOn)).toEqual([["breach"], []]);
 });
 

@@ -7,7 +7,7 @@ import { codeUseDigest } from "../../../src/modules/recalls/codes.ts";
 import { isAffected } from "../../../src/modules/unit-lifecycle/unit-warnings.ts";
 import { countsOf, isMarked } from "../../../src/modules/warnings/marks.ts";
 import type { CertificateSubject } from "../../../src/records/certification.ts";
-import { lots, PARTS_MAX } from "../../../src/records/materials.ts";
+import { PARTS_MAX } from "../../../src/records/materials.ts";
 import { PARAMETERS } from "../../../src/records/parameters.ts";
 import {
   ISSUER_MARKS_MAX,
@@ -15,12 +15,12 @@ import {
   type RecallSubject,
   type Remedy,
   recallBacklog,
-  recallCounts,
 } from "../../../src/records/recalls.ts";
 import { recallViolations } from "../../invariants/recalls.ts";
 import type { LedgerOptions } from "../../support/ledger.ts";
 import { amount } from "../../support/money.ts";
 import { digestOf, keyOf, signerOf } from "../../support/parties.ts";
+import { lotDespatchOp, lotReceiptOp, shipLot } from "../../support/shipments.ts";
 import { idIn, plantRole, quantity } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
 
@@ -139,18 +139,21 @@ export class RecallFixture extends FabricationFixture {
     return idIn(this.mustSend("Mia", this.mergeOp(...ids)), "lot.merged", "lot", "lot");
   }
 
-  pass(lot: Id<"lot">, from: string, to: string): Id<"lot"> {
-    const { left } = must(this.view.get(lots, lot), "a lot");
-    this.mustSend(from, {
-      kind: "lot.offer",
-      lot,
-      to: this.ledger.id(to),
-      price: undefined,
-      until: this.after(DAY),
+  /** BA-6: Mia ships a sample straight from the batch's first lot. */
+  giveSample(batch: Id<"lot">, count: number, to: string): Id<"lot"> {
+    const items = [{ kind: "lot", lot: batch, quantity: count }];
+    const sent = this.send("Mia", {
+      ...lotDespatchOp(this.ledger, batch, to),
+      reference: this.serial(),
+      items,
     });
-    const acknowledged = this.view.get(recallCounts, { kind: "lot", id: lot })?.added;
-    this.mustSend(to, { kind: "lot.accept", lot, quantity: left, price: undefined, acknowledged });
-    return lot;
+    this.mustSend(to, lotReceiptOp(idIn(sent, "shipment.despatched", "ship", "shipment")));
+    return idIn(sent, "lot.split", "lot", "part");
+  }
+
+  /** Returns the receiver's new lot. */
+  pass(lot: Id<"lot">, from: string, to: string): Id<"lot"> {
+    return shipLot(this.ledger, lot, from, to);
   }
 
   /** Mia's `lot` comes from Sue's `root`, which Cert can block. */

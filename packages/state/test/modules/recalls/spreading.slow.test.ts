@@ -31,11 +31,12 @@ test("RC-2 the buyer of a recalled lot gets an event for its mark", () => {
   const it = new RecallFixture();
   const lot = it.register(100);
   const recall = it.recall("Sue", ofLot(lot));
-  it.pass(lot, "Sue", "Mia");
+  const bought = it.pass(lot, "Sue", "Mia");
   const events = it.ledger.blocks.flatMap((block) => block.receipts).flatMap((receipt) => receipt.events);
   expect(events.filter(({ kind }) => kind === "recall.marked")).toMatchObject([
     { recall, subject: ofLot(lot), owner: it.ledger.id("Sue") },
-    { recall, subject: ofLot(lot), owner: it.ledger.id("Mia") },
+    { recall, subject: ofLot(bought), owner: it.ledger.id("Sue") },
+    { recall, subject: ofLot(bought), owner: it.ledger.id("Mia") },
   ]);
 });
 

@@ -1,5 +1,5 @@
 /** What a sale shows to the buyer and to the seller. */
-import { DAY, encode, must, Nanos } from "@touchmark/core";
+import { encode, must } from "@touchmark/core";
 import { expect, test } from "vitest";
 import {
   isPassportEvent,
@@ -13,8 +13,10 @@ import {
   unitDetails,
   units,
 } from "../../../src/index.ts";
+import { shipmentPrices } from "../../../src/modules/purchasing/records.ts";
 import { allows } from "../../../src/store/visibility.ts";
-import { idIn, REASON } from "../certification/world.ts";
+import { despatchLot, lotReceiptOp, shipLot } from "../../support/shipments.ts";
+import { idIn, plantRole, REASON } from "../certification/world.ts";
 import { FabricationFixture } from "../fabrication/fabrication-fixture.ts";
 
 class Sale extends FabricationFixture {
@@ -91,24 +93,18 @@ test("U-23 attack: the maker of a restricted unit does not read its service afte
   expect(it.entryReaders(services, idIn(receipt, "service.recorded", "srvc", "service"))).toEqual(["Cy"]);
 });
 
-test("B-3 attack: an offer of a lot shows neither its producer nor who declined it", () => {
+test("B-3 attack: a sale shows its buyer neither the lot's producer nor who declined it, and its carrier no price", () => {
   const it = new Sale();
   const { ledger } = it;
-  const lot = it.register(5);
-  const offer = (from: string, to: string) =>
-    it.mustSend(from, {
-      kind: "lot.offer",
-      lot,
-      to: ledger.id(to),
-      price: undefined,
-      until: Nanos.of(ledger.now + DAY),
-    });
-  offer("Sue", "Mia");
-  it.mustSend("Mia", { kind: "lot.accept", lot, quantity: 5, price: undefined });
-  offer("Mia", "Max");
-  const declined = it.mustSend("Max", { kind: "lot.rescind", lot });
-  offer("Mia", "Cy");
-  expect(it.eventReaders(declined, "lot.rescinded")).toEqual(["Mia", "Max"]);
+  const declined = despatchLot(ledger, shipLot(ledger, it.register(5), "Sue", "Mia"), "Mia", "Max", 9);
+  plantRole(ledger, "Cy", "carrier");
+  const receipt = it.mustSend("Max", lotReceiptOp(declined.shipment, { rejected: 5 }));
+  const lot = shipLot(ledger, declined.lot, "Mia", "Cy");
+  expect(it.eventReaders(receipt, "shipment.received")).toEqual(["Mia", "Max"]);
+  expect(it.entryReaders(lots, declined.lot)).toEqual(["Mia"]);
+  const { shipment } = despatchLot(ledger, it.giveLot("Mia", 5), "Mia", "Max", 9);
+  it.mustSend("Mia", { kind: "shipment.handOver", shipment, carrier: ledger.id("Cy") });
+  expect(it.entryReaders(shipmentPrices, shipment)).toEqual(["Mia", "Max"]);
   const record = Buffer.from(encode(lots.value, must(ledger.view.get(lots, lot), "the lot")));
   expect(record.includes(Buffer.from(ledger.id("Sue")))).toBe(false);
   expect(it.entryReaders(lotProducers, lot)).toEqual([]);

@@ -8,5 +8,5 @@ when | who | action | result
 +1 s | Mia | part.setBill version=board
              ... lines=[{item={version version=resistor substitutes=[]} min=4 max=4 per=1 isOptional=yes isInstalled=no}]
              ... | ok; part.billSet owner=Mia
-+1 s | Mia | batch.declare version=board quantity=10 number=B1 scrap=0 consumed=[] | ok
++1 s | Mia | job.declare output={batch version=board quantity=10 number=B1 scrap=0} consumed=[] | ok
 +1 s | Mia | part.setBill version=board lines=[] | BILL_FIXED

@@ -19,12 +19,12 @@ when | who                   | action                                           
                                ... proof=possession(machine, rule, Otto) -> mach rule | ok
 +1 s | Aud                   | machine.calibrate machine=cmm standard=gauging until=@365 d digest=digest(gauge) | ok
 =    | Aud                   | machine.calibrate machine=rule standard=gauging until=@365 d digest=digest(gauge) | ok
-=    | Sue                   | lot.register class=PA12 unit=mg quantity=5000000 producedAt=@0 s digest=digest(sheet) -> lot white | ok
-=    | Sue                   | lot.register class=PA12 unit=mg quantity=500000 producedAt=@0 s digest=digest(sheet) -> lot grey | ok
-=    | Sue                   | lot.offer lot=white to=Mia until=@9 d                                       | ok
-=    | Sue                   | lot.offer lot=grey to=Otto until=@9 d                                       | ok
-+1 s | Mia                   | lot.accept lot=white quantity=5000000                                       | ok
-=    | Otto                  | lot.accept lot=grey quantity=500000                                         | ok
+=    | Sue                   | lot.register class=PA12 unit=mg quantity=5000000 producedAt=@0 s digest=digest(sheet) -> lot whiteStock | ok
+=    | Sue                   | lot.register class=PA12 unit=mg quantity=500000 producedAt=@0 s digest=digest(sheet) -> lot greyStock | ok
+=    | Sue                   | shipment.despatch reference=P-1 receiver=Mia ssccs=[] until=@9 d items=[{lot lot=whiteStock quantity=5000000}] -> ship whiteShipment, lot white | ok
+=    | Sue                   | shipment.despatch reference=P-2 receiver=Otto ssccs=[] until=@9 d items=[{lot lot=greyStock quantity=500000}] -> ship greyShipment, lot grey | ok
++1 s | Mia                   | shipment.receive shipment=whiteShipment differences=[]                                       | ok
+=    | Otto                  | shipment.receive shipment=greyShipment differences=[]                                         | ok
 
 # 349 x 3,333 / 10,000 = 116.3217, so Ada receives 116 for each of Ben's brackets.
 +1 s | Ada                   | design.claim claim=claim(Ada, bracket, first)                               | ok

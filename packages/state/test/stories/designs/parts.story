@@ -8,7 +8,7 @@ when | who | action | result
 +1 s | Mia | part.map mappings=[{version=own source={version version=supplied}}] | ok; part.mapped owner=Mia
 +1 s | Mia | part.unmap version=own source={version version=supplied} | ok; part.unmapped owner=Mia
 +1 s | Mia | part.share versions=[own] with=Max mayMake=yes | ok; part.shared with=Max
-+1 s | Max | batch.declare version=own quantity=10 number=B1 scrap=0 consumed=[] | ok
++1 s | Max | job.declare output={batch version=own quantity=10 number=B1 scrap=0} consumed=[] | ok
 +1 s | Mia | part.share versions=[own] with=Max mayMake=no | ok
-+1 s | Max | batch.declare version=own quantity=10 number=B2 scrap=0 consumed=[] | LICENCE_MISMATCH
++1 s | Max | job.declare output={batch version=own quantity=10 number=B2 scrap=0} consumed=[] | LICENCE_MISMATCH
 +1 s | Mia | part.correct version=own reason=Typo name=Bolt unit=pcs | ok; part.corrected name=Bolt

@@ -12,7 +12,6 @@ when | who    | action                                           | result
      | expect | lot barrel left=100 moved=0                      |
 # An operation can use an entity created earlier in the same transaction.
 +1 s | Mia    | lot.split lot=barrel quantities=[30] -> lot part | lot.split part=part
-     | and    | lot.offer lot=part to=Cy until=@2 d              | lot.offered lot=part to=Cy
+     | and    | lot.quarantine lot=part                          | lot.quarantined lot=part
      | and    | pay.transfer to=Cy currency=EUR amount=100       | pay.transferred amount=100
-     | expect | lot part status=OFFERED left=30                  |
-+1 s | Cy     | lot.accept lot=part quantity=30                  | ok
+     | expect | lot part status=QUARANTINED left=30              |

@@ -8,8 +8,8 @@ when  | who          | action                                                   
 +1 s  | Reg          | participant.grant participant=Cy role=carrier               | ok
 +1 s  | Mia          | lot.register class=PA12 unit=mg quantity=100 producedAt=@1 s digest=digest(analysis) -> lot barrel | ok
 +1 s  | Mia          | lot.register class=PA12 unit=mg quantity=100 producedAt=@1 s digest=digest(analysis) -> lot other | ok
-+1 s  | Cy for Mia   | lot.offer lot=barrel to=Otto until=+1 d                     | NOT_DELEGATED
-+1 s  | Mia          | delegation.offer to=Cy ops=[lot.offer, lot.rescind, lot.lose] objects=[barrel] limits=[] until=end -> dlgt paper
++1 s  | Cy for Mia   | lot.quarantine lot=barrel                                   | NOT_DELEGATED
++1 s  | Mia          | delegation.offer to=Cy ops=[lot.quarantine, lot.release, lot.lose] objects=[barrel] limits=[] until=end -> dlgt paper
                        ... | ok; delegation.offered from=Mia to=Cy
 +1 s  | Cy for Mia   | lot.lose lot=barrel quantity=1                              | NOT_DELEGATED
 +1 s  | Cy           | delegation.accept from=Mia delegation=paper                 | ok; delegation.accepted delegation=paper

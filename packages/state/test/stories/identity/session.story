@@ -9,7 +9,7 @@ when  | who                   | action                                          
                                 ... proof=possession(session, till, Mia) -> sess till | ok; session.granted session=till until=end
 +1 s  | Mia with session till | pay.transfer to=Cy currency=EUR amount=60               | ok; pay.transferred from=Mia to=Cy
 +1 s  | Mia with session till | pay.transfer to=Cy currency=EUR amount=41               | SPENDING_LIMIT
-+1 s  | Mia with session till | lot.rescind lot=Cy                                      | OUT_OF_SCOPE
++1 s  | Mia with session till | lot.release lot=Cy                                      | OUT_OF_SCOPE
       | expect                | session till limits=[{currency=EUR left=40}] revoked=no |
 end   | Mia with session till | pay.transfer to=Cy currency=EUR amount=40               | ok; runs session.expires session=till;
                                 ... session.expired grantor=Mia

@@ -15,13 +15,13 @@ when | who                    | action | result
 +1 s | Mia                    | job.open purpose={stock version=pin} machine=press lots=[{lot=coil quantity=5000}] quantity=1000
                                 ... settingsDigest=digest(settings) dueBy=due -> job pressing | ok
 +1 s | Mia with machine press | job.start job=pressing content=digest(program) | ok
-+1 s | Mia with machine press | job.produceBatch job=pressing quantity=1000 number=P-1 scrap=4 consumed=[{lot=coil quantity=5000}] -> lot pins | ok; batch.made origin=machine
++1 s | Mia with machine press | job.produce job=pressing units=[] batch={quantity=1000 number=P-1} scrap=4 consumed=[{lot=coil quantity=5000}] -> lot pins | ok; batch.made origin=machine
 +1 s | Mia                    | job.close job=pressing | ok; job.completed made=1000 scrapped=4
 +1 s | Mia                    | lot.quarantine lot=pins reason=Rust | ok; lot.quarantined reason=Rust
-+1 s | Mia                    | batch.declare version=hinge quantity=300 number=H-1 scrap=0 consumed=[{lot=pins quantity=600}] | WRONG_STATUS
++1 s | Mia                    | job.declare output={batch version=hinge quantity=300 number=H-1 scrap=0} consumed=[{lot=pins quantity=600}] | WRONG_STATUS
 +1 s | Mia                    | batch.inspect batch=pins result={counted sample={size=80 defective=1 acceptanceNumber=2}} digest=digest(report) | ok; batch.inspected verdict=PASS
 +1 s | Mia                    | lot.release lot=pins | ok; lot.quarantineEnded
-+1 s | Mia                    | batch.declare version=hinge quantity=300 number=H-1 scrap=0 consumed=[{lot=pins quantity=600}] -> job declared, lot hinges | ok; batch.made origin=declared
++1 s | Mia                    | job.declare output={batch version=hinge quantity=300 number=H-1 scrap=0} consumed=[{lot=pins quantity=600}] -> job declared, lot hinges | ok; batch.made origin=declared
      | expect                 | lot pins left=400 consumed=600 |
 +1 s | Mia | batch.reverse lot=hinges reason=Miscounted quantity=100 returned=[{lot=pins quantity=200}] | ok; lot.restored quantity=200
      | expect | lot pins left=400 consumed=400 moved=200 |
@@ -30,6 +30,6 @@ when | who                    | action | result
 +1 s | Mia | lot.restore lot=pins reason=Mistake quantity=10 | ok; lot.restored quantity=10
 +1 s | Mia | lot.count lot=pins reason=Annual recorded=370 quantity=395 surpluses=1 | ok; lot.found quantity=5
 +1 s | Mia | part.share versions=[hinge] with=Max mayMake=yes | ok
-+1 s | Max | batch.declare version=hinge quantity=5 number=H-9 scrap=0 consumed=[] deviation=Unpinned | DEVIATION_REFUSED
++1 s | Max | job.declare output={batch version=hinge quantity=5 number=H-9 scrap=0 deviation=Unpinned} consumed=[] | DEVIATION_REFUSED
 +1 s | Mia | part.approveDeviation version=hinge maker=Max quantity=5 until=due reason=Unpinned | ok; part.deviationApproved
-+1 s | Max | batch.declare version=hinge quantity=5 number=H-9 scrap=0 consumed=[] deviation=Unpinned | ok; part.deviated
++1 s | Max | job.declare output={batch version=hinge quantity=5 number=H-9 scrap=0 deviation=Unpinned} consumed=[] | ok; part.deviated

@@ -11,9 +11,9 @@ when | who                      | action                                        
                                   ... parents=[] remix=none remixBps=0 remixFloor=0 currency=EUR price=100
                                   ... bill=[{item={class class=PA12 unit=mg} min=4 max=6 per=1 isOptional=no isInstalled=no}] characteristics=[{code=D1 nominal=100 lower=95 upper=105 unit=um}]
                                   ... -> dsgn brackets, vers bracket | ok
-+1 s | Sue                      | lot.register class=PA12 unit=mg quantity=100 producedAt=@0 s digest=digest(a) -> lot powder | ok
-=    | Sue                      | lot.offer lot=powder to=Mia until=due                    | ok
-+1 s | Mia                      | lot.accept lot=powder quantity=100                       | ok
++1 s | Sue                      | lot.register class=PA12 unit=mg quantity=100 producedAt=@0 s digest=digest(a) -> lot powderStock | ok
+=    | Sue                      | shipment.despatch reference=P-1 receiver=Mia ssccs=[] until=due items=[{lot lot=powderStock quantity=100}] -> ship powderShipment, lot powder | ok
++1 s | Mia                      | shipment.receive shipment=powderShipment differences=[]                       | ok
 =    | Mia                      | machine.register type=fabricator model=P400 serial=A1 site="" region="" tags=[] key=key(printer)
                                   ... proof=possession(machine, printer, Mia) -> mach printer | ok
 +1 s | Mia                      | machine.register type=instrument model="CMM 7" serial=A2 site="" region="" tags=[] key=key(gauge)

@@ -19,9 +19,9 @@ when  | who                   | action                                          
 
 # Otto publishes the settings on which Mia based both prices.
 +1 s  | Ben                   | licence.grant subject={version id=d2} grantee=Otto quota=0 scrap=0 tests=1 until=@300 d -> licn again | ok
-=     | Sue                   | lot.register class=PA12 unit=mg quantity=500000 producedAt=@0 s digest=digest(sheet) -> lot black | ok
-=     | Sue                   | lot.offer lot=black to=Otto until=@9 d                                   | ok
-=     | Otto                  | lot.accept lot=black quantity=500000                                     | ok
+=     | Sue                   | lot.register class=PA12 unit=mg quantity=500000 producedAt=@0 s digest=digest(sheet) -> lot blackStock | ok
+=     | Sue                   | shipment.despatch reference=P-3 receiver=Otto ssccs=[] until=@9 d items=[{lot lot=blackStock quantity=500000}] -> ship blackShipment, lot black | ok
+=     | Otto                  | shipment.receive shipment=blackShipment differences=[]                                     | ok
 +1 s  | Otto                  | job.open purpose={test version=d2 licence=again} machine=jet lots=[{lot=black quantity=500000}] quantity=1
                                 ... settingsDigest=digest(finer) dueBy=due -> job second | ok
 +1 s  | Otto with machine jet | job.start job=second content=digest(stronger bracket)                    | ok

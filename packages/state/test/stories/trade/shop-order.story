@@ -13,7 +13,7 @@ when  | who    | action                                                         
 +1 s  | Cy     | order.buy card=prices revision=1 version=d1 quantity=2 material=PLA colour=red country=NZ unitPrice=1500 shipping=500
                  ... tax=665 addressDigest=digest(address) maxDuesPerUnit=199 -> ordr two | ok; order.placed escrow=4165
 +1 s  | Mia    | order.accept order=two licence=five                                              | ok
-+1 s  | Mia    | job.declare order=two serials=[B-1, B-2] -> job batch, unit b1, unit b2          | ok; job.declared units=2
++1 s  | Mia    | job.declare output={units order=two serials=[B-1, B-2]} consumed=[] -> job batch, unit b1, unit b2          | ok; job.declared units=2
       | expect | licence five reserved=0 used=2                                                   |
 +1 s  | Mia    | order.ship order=two                                                             | ok
 # The buyer has the lead time of 5 days, the 3 days in transit and 14 more.

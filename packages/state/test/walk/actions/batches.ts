@@ -19,7 +19,13 @@ import {
   surplusKeyOf,
 } from "../../../src/records/materials.ts";
 import { type ActionTable, isSame, type WalkAction, type World } from "../world.ts";
-import { type BatchOperation, ownMachine, registerMachine } from "./fabrication.ts";
+import {
+  type BatchOperation,
+  declareUnits,
+  ownMachine,
+  produceUnits,
+  registerMachine,
+} from "./fabrication.ts";
 import { lotWith, somePieces } from "./materials.ts";
 import { newName, pickPart } from "./parts.ts";
 import { recallsOfLots } from "./recalls.ts";
@@ -123,12 +129,12 @@ function declare(world: World): WalkAction | undefined {
   const { maker, ...terms } = work;
   const quantity = world.prng.between(1, OUTPUT_MAX);
   const inputs = inputsFor(world, work, quantity);
+  const { consumed, ...batch } = production(world, work, quantity, inputs);
+  const maxPerUnit = world.chance(0.2) ? world.amountUpTo(20) : undefined;
   return world.by(maker, {
-    kind: "batch.declare",
-    ...terms,
-    ...production(world, work, quantity, inputs),
-    maxPerUnit: world.chance(0.2) ? world.amountUpTo(20) : undefined,
-    passport: undefined,
+    kind: "job.declare",
+    output: { kind: "batch", ...terms, ...batch, maxPerUnit },
+    consumed,
     acknowledged: recallsOfLots(world, inputs),
   });
 }
@@ -162,8 +168,13 @@ function produce(world: World): WalkAction | undefined {
   if (found === undefined || world.chance(0.2)) return openJob(world);
   const [id, job] = found;
   const inputs = job.lots.map(({ lot, reserved }) => ({ lot, quantity: reserved }));
-  const fields = production(world, job, Math.min(job.quantity, OUTPUT_MAX), inputs);
-  return world.by(job.maker, { kind: "job.produceBatch", job: id, ...fields });
+  const { scrap, consumed, deviation, ...batch } = production(
+    world,
+    job,
+    Math.min(job.quantity, OUTPUT_MAX),
+    inputs,
+  );
+  return world.by(job.maker, { kind: "job.produce", job: id, units: [], scrap, consumed, deviation, batch });
 }
 
 /** Usually a batch that has an input to return. */
@@ -282,8 +293,8 @@ export const batchActions: ActionTable<BatchOperation> = {
   "lot.import": [2, importStock],
   "lot.restore": [1, restore],
   "lot.count": [1, countStock],
-  "batch.declare": [2, declare],
-  "job.produceBatch": [3, produce],
+  "job.declare": [3, (world) => declareUnits(world) ?? declare(world)],
+  "job.produce": [21, (world) => (world.chance(0.15) ? produce(world) : produceUnits(world))],
   "batch.reverse": [2, reverse],
   "job.amend": [2, amend],
   "part.approveDeviation": [0.7, approveDeviation],

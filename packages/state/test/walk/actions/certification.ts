@@ -212,7 +212,7 @@ function certificate(world: World): WalkAction | undefined {
     status !== "WITHDRAWN" && accreditedHolder(world, id, "lab", "certifier") !== undefined;
   const found = world.pickLikely(standards, isReady);
   if (found === undefined) return undefined;
-  const lot = lotWith(world, world.pick(["OPEN", "OPEN", "OFFERED"]));
+  const lot = lotWith(world, world.pick(["OPEN", "OPEN", "IN_TRANSIT"]));
   const machine = world.pickLikely(machines, (it) => it.status === "ACTIVE");
   const subjects = [
     ...(lot === undefined ? [] : [{ kind: "lot", id: lot[0] } as const]),

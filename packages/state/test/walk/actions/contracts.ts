@@ -200,5 +200,5 @@ export function kindsForContracts(world: World): readonly Op["kind"][] {
   return world.pickMatching(designVersions, (it) => it.status === "LIVE" && it.policy === "open") ===
     undefined
     ? ["design.claim", "design.register"]
-    : ["job.open", "job.open", "job.open", "lot.register", "lot.accept", "currency.mint"];
+    : ["job.open", "job.open", "job.open", "lot.register", "shipment.receive", "currency.mint"];
 }

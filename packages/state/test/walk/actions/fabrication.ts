@@ -1,6 +1,7 @@
 import { DAY, type Digest, type Id, must, Quantity, toDigest } from "@touchmark/core";
 import { materialsOf } from "../../../src/modules/bills/matching.ts";
 import type { fabricationModule } from "../../../src/modules/production/fabrication/module.ts";
+import { type Shipment, shipments } from "../../../src/modules/purchasing/records.ts";
 import { bills } from "../../../src/records/bills.ts";
 import { standards } from "../../../src/records/certification.ts";
 import { CHARACTERISTICS_MAX, designVersions, type Version } from "../../../src/records/designs.ts";
@@ -56,14 +57,31 @@ function stockLots(
   return world.all(lots).filter(([, it]) => isFree(it) && isRequired(it));
 }
 
-/** Offers the maker a free lot of a material that the version needs. */
-function offerMaterial(world: World, to: Id<"acct">, { materials }: Version): WalkAction | undefined {
+const MATERIAL_PREFIX = "Material ";
+
+function receiveMaterial(world: World, maker: Id<"acct">): WalkAction | undefined {
+  const isDue = (it: Shipment) =>
+    it.endedAt === undefined && isSame(it.receiver, maker) && it.reference.startsWith(MATERIAL_PREFIX);
+  const [shipment] = world.pickMatching(shipments, isDue) ?? [];
+  return shipment && world.by(maker, { kind: "shipment.receive", shipment, differences: [] });
+}
+
+/** Sends the maker a free lot of a material that the version needs. */
+function supplyMaterial(world: World, to: Id<"acct">, { materials }: Version): WalkAction | undefined {
+  const receipt = receiveMaterial(world, to);
+  if (receipt !== undefined) return receipt;
   const wanted = new Set(materials.map((it) => it.class));
   const isSpare = (it: Lot) => it.status === "OPEN" && it.reserved === 0 && !isSame(it.owner, to);
   const found = world.pickMatching(lots, (it) => isSpare(it) && wanted.has(it.class));
   if (found === undefined) return undefined;
   const until = world.after(5n * DAY);
-  return world.by(found[1].owner, { kind: "lot.offer", lot: found[0], to, price: undefined, until });
+  return world.by(found[1].owner, {
+    kind: "shipment.despatch",
+    reference: `${MATERIAL_PREFIX}${world.now}`,
+    receiver: to,
+    ...{ order: undefined, packingList: undefined, ssccs: [], logger: undefined, until },
+    items: [{ kind: "lot", lot: found[0], quantity: found[1].left, line: undefined }],
+  });
 }
 
 function reservations(
@@ -187,17 +205,6 @@ export function openStockJob(
       quantity: STOCK_JOB_UNITS,
       settings: world.digest(),
     });
-  const offered = world.pickMatching(
-    lots,
-    (it) => isSame(it.offer?.to, maker) && it.offer?.price === undefined,
-  );
-  if (offered !== undefined)
-    return world.by(maker, {
-      kind: "lot.accept",
-      lot: offered[0],
-      quantity: offered[1].left,
-      price: undefined,
-    });
   const lot = {
     class: material.class,
     unit: material.unit,
@@ -206,7 +213,7 @@ export function openStockJob(
   };
   const dates = { producedAt: world.after(-DAY), bestBefore: undefined };
   const register = { kind: "lot.register", ...lot, ...dates, digest: world.digest() } as const;
-  return offerMaterial(world, maker, version) ?? world.by(world.withRole("supplier"), register);
+  return supplyMaterial(world, maker, version) ?? world.by(world.withRole("supplier"), register);
 }
 
 function openPlanned(world: World, plan: Plan): WalkAction | undefined {
@@ -214,7 +221,7 @@ function openPlanned(world: World, plan: Plan): WalkAction | undefined {
   const machine = ownMachine(world, maker, "fabricator");
   if (machine === undefined) return registerMachine(world, maker, "fabricator");
   const reserved = reservations(world, maker, version, quantity);
-  if (reserved === undefined) return offerMaterial(world, maker, version);
+  if (reserved === undefined) return supplyMaterial(world, maker, version);
   const op = {
     kind: "job.open",
     purpose,
@@ -268,7 +275,7 @@ function consumption(world: World, job: Job, unitCount: number): JobOpen["lots"]
   });
 }
 
-function produce(world: World): WalkAction | undefined {
+export function produceUnits(world: World): WalkAction | undefined {
   const found = jobWith(world, (it) => isReady(world, it));
   if (found === undefined) return undefined;
   const [id, job] = found;
@@ -331,9 +338,27 @@ function inspect(world: World): WalkAction | undefined {
   });
 }
 
+export function declareUnits(world: World): WalkAction | undefined {
+  const isUnmade = (it: Order) => it.purchase !== undefined && ["ACCEPTED", "MAKING"].includes(it.status);
+  const found = world.pickMatching(orders, isUnmade);
+  if (found === undefined) return undefined;
+  const [order, { terms, units: made }] = found;
+  const serials = Array.from(
+    { length: terms.quantity - made.length },
+    () => `D-${world.prng.below(1_000_000)}`,
+  );
+  const version = world.find(designVersions, terms.version);
+  const consumed = version && reservations(world, terms.maker, version, serials.length);
+  return world.by(terms.maker, {
+    kind: "job.declare",
+    output: { kind: "units", order, serials },
+    consumed: consumed ?? [],
+  });
+}
+
 export type BatchOperation =
-  | "job.produceBatch"
-  | "batch.declare"
+  | "job.produce"
+  | "job.declare"
   | "batch.reverse"
   | "job.amend"
   | "part.approveDeviation"
@@ -372,23 +397,6 @@ export const fabricationActions: ActionTable<JobOperation> = {
         const [from, to] = [world.after(-1_000n), world.after(world.chance(0.95) ? 0n : 60_000_000_000n)];
         return { kind: "job.step", job, step: next ?? "polish", ...digests, from, to };
       });
-    },
-  ],
-  "job.produce": [18, produce],
-  "job.declare": [
-    6,
-    (world) => {
-      const isUnmade = (it: Order) => it.purchase !== undefined && ["ACCEPTED", "MAKING"].includes(it.status);
-      const found = world.pickMatching(orders, isUnmade);
-      if (found === undefined) return undefined;
-      const [order, { terms, units: made }] = found;
-      const serials = Array.from(
-        { length: terms.quantity - made.length },
-        () => `D-${world.prng.below(1_000_000)}`,
-      );
-      const version = world.find(designVersions, terms.version);
-      const consumed = version && reservations(world, terms.maker, version, serials.length);
-      return world.by(terms.maker, { kind: "job.declare", order, serials, consumed });
     },
   ],
   "job.inspect": [10, inspect],

@@ -1,10 +1,8 @@
-import { DAY, type Id, type Nanos, Quantity } from "@touchmark/core";
+import { DAY, type Id, Quantity } from "@touchmark/core";
 import { listPositions, toPositions } from "../../../src/modules/lot-lifecycle/positions.ts";
 import type { materialsModule } from "../../../src/modules/production/materials/module.ts";
 import { programmes, standards, usedCapacity } from "../../../src/records/certification.ts";
-import { type Lot, lots, type Positions, type Price } from "../../../src/records/materials.ts";
-import { balances } from "../../../src/records/payments.ts";
-import { recallCounts } from "../../../src/records/recalls.ts";
+import { type Lot, lots, type Positions } from "../../../src/records/materials.ts";
 import { type ActionTable, type Entry, isSame, type WalkAction, type World } from "../world.ts";
 
 type LotEntry = Entry<Id<"lot">, Lot>;
@@ -100,19 +98,6 @@ function merge(world: World): WalkAction | undefined {
   return world.by(first.owner, { kind: "lot.merge", lots: ids, digest: world.digest() });
 }
 
-function price(world: World): Price {
-  if (world.chance(0.4)) return undefined;
-  return { currency: world.currency(), amount: world.amountUpTo(world.chance(0.8) ? 40 : 100_000) };
-}
-
-/** Whether the lot has a current offer that the recipient can afford. */
-function isPayable(world: World, { offer }: Lot, now: Nanos): boolean {
-  if (offer === undefined || now > offer.until) return false;
-  if (offer.price === undefined) return true;
-  const balance = world.find(balances, { account: offer.to, currency: offer.price.currency });
-  return balance !== undefined && balance.free >= offer.price.amount;
-}
-
 function certifierOf(world: World, { programme }: Lot): Id<"acct"> | undefined {
   const record = programme === undefined ? undefined : world.find(programmes, programme);
   if (record === undefined) return undefined;
@@ -143,39 +128,6 @@ export const materialActions: ActionTable<keyof (typeof materialsModule)["operat
       ),
   ],
   "lot.merge": [3, merge],
-  "lot.offer": [
-    4,
-    (world) =>
-      byOwner(world, lotWith(world, "OPEN"), ([lot, { owner }]) => ({
-        kind: "lot.offer",
-        lot,
-        to: world.otherThan(owner),
-        price: price(world),
-        until: world.deadline(world.parameter("deadlineMax")),
-      })),
-  ],
-  "lot.accept": [
-    4,
-    (world) => {
-      const found = lotWith(world, "OFFERED", (it) => isPayable(world, it, world.now));
-      if (found?.[1].offer === undefined) return undefined;
-      const [lot, { left, offer }] = found;
-      const quantity = world.chance(0.9) ? left : world.quantityNear(left);
-      // B-3: sometimes a participant other than the recipient tries to accept.
-      const to = world.chance(0.8) ? offer.to : world.anyParticipant();
-      const acknowledged = world.find(recallCounts, { kind: "lot", id: lot })?.added;
-      return world.by(to, { kind: "lot.accept", lot, quantity, price: offer.price, acknowledged });
-    },
-  ],
-  "lot.rescind": [
-    1,
-    (world) => {
-      const found = lotWith(world, "OFFERED");
-      if (found === undefined) return undefined;
-      const [lot, { owner, offer }] = found;
-      return world.by(world.pick([owner, offer?.to ?? owner]), { kind: "lot.rescind", lot });
-    },
-  ],
   "lot.lose": [
     2,
     (world) => {
@@ -211,7 +163,7 @@ export const materialActions: ActionTable<keyof (typeof materialsModule)["operat
   "lot.block": [
     5,
     (world) => {
-      const status = world.pick(["OPEN", "OFFERED", "QUARANTINED", "IN_TRANSIT"] as const);
+      const status = world.pick(["OPEN", "QUARANTINED", "IN_TRANSIT"] as const);
       const found = lotWith(world, status, (it) => it.programme !== undefined);
       const certifier = found && certifierOf(world, found[1]);
       if (found === undefined || certifier === undefined) return undefined;

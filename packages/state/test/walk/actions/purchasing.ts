@@ -10,7 +10,9 @@ import {
   purchaseOrders,
   type Shipment,
   type ShipmentItem,
+  shipmentPrices,
   shipments,
+  totalPrice,
 } from "../../../src/modules/purchasing/records.ts";
 import { type DespatchItem, loggerReadingDigest } from "../../../src/modules/purchasing/shipments.ts";
 import { lots } from "../../../src/records/materials.ts";
@@ -149,8 +151,7 @@ function pickItem(
 
 function despatch(world: World): WalkAction | undefined {
   const isDue = (it: PurchaseOrder) => it.status === "CONFIRMED" && it.supplier !== undefined;
-  const [id, order] = world.pickLikely(purchaseOrders, isDue) ?? [];
-  if (order === undefined && world.chance(0.7)) return undefined;
+  const [id, order] = (world.chance(0.8) ? world.pickLikely(purchaseOrders, isDue) : undefined) ?? [];
   const sender = order?.supplier ?? lotWith(world, "OPEN")?.[1].owner;
   if (sender === undefined) return undefined;
   const lines = order === undefined ? [undefined] : [...order.lines.keys()];
@@ -166,6 +167,10 @@ function despatch(world: World): WalkAction | undefined {
     logger: world.chance(0.7) ? { key: LOGGER.publicKey, limits: [LIMIT] } : undefined,
     until: world.deadline(DAY),
     items,
+    price:
+      order === undefined && world.chance(0.5)
+        ? { currency: world.currency(), amounts: items.map(() => world.amountUpTo(40)) }
+        : undefined,
   });
 }
 
@@ -252,7 +257,9 @@ function receive(world: World, shipment: Id<"ship">, { receiver, items }: Shipme
       ? [{ ...difference(world, it, at), acknowledged: world.find(recallCounts, it.goods)?.added }]
       : [],
   );
-  return world.by(receiver, { kind: "shipment.receive", shipment, differences });
+  const asked = world.find(shipmentPrices, shipment);
+  const price = asked && world.chance(0.9) ? totalPrice(asked) : undefined;
+  return world.by(receiver, { kind: "shipment.receive", shipment, differences, price });
 }
 
 export const purchasingActions: ActionTable<keyof (typeof purchasingModule)["operations"]> = {
@@ -271,5 +278,5 @@ export const purchasingActions: ActionTable<keyof (typeof purchasingModule)["ope
   "shipment.reportBreach": [1.5, onShipment(reportBreach)],
   "shipment.allowReversal": [0.7, onShipment(allowReversal)],
   "shipment.takeBack": [1.2, onShipment(takeBack)],
-  "shipment.receive": [3, onShipment(receive)],
+  "shipment.receive": [5, onShipment(receive)],
 };

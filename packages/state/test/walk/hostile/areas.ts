@@ -68,14 +68,19 @@ const AMENDMENT_OF_UNITS: Target = {
 };
 
 const AREAS = {
-  stock: { operations: /^(?:part\.register|lot\.(?:import|split|merge|offer|accept)|piece\.|recall\.)/ },
+  stock: {
+    operations:
+      /^(?:part\.register|lot\.(?:import|split|merge)|shipment\.(?:despatch|receive)|piece\.|recall\.)/,
+  },
   production: { operations: /^job\.|^part\.(?:register|share)|^lot\.import/, targets: [AMENDMENT_OF_UNITS] },
-  batches: { operations: /^(?:part|batch)\.|^lot\.(?:import|split)|^recall\.(?:open|withdraw)/ },
+  batches: {
+    operations: /^(?:part|batch)\.|^job\.declare|^lot\.(?:import|split)|^recall\.(?:open|withdraw)/,
+  },
   certification: {
     operations: /^(?:lot|assessor|certificate|recall)\.|^(?:part|machine)\.register/,
     targets: anyUse("lot.inspect", "lot.decide", "lot.resolve", "lot.count", "lot.restore"),
   },
-  shipping: { operations: /^(?:shipment|purchase|assessor|batch|lot|piece)\.|^part\.register/ },
+  shipping: { operations: /^(?:shipment|purchase|assessor|batch|lot|piece)\.|^job\.declare|^part\.register/ },
   service: {
     operations: /^(?:core|warranty|piece)\.|^part\.register|^lot\.import|^participant\.(?:suspend|reinstate)/,
   },
@@ -92,10 +97,10 @@ const AREAS = {
   },
   corrections: {
     operations:
-      /^(?:batch\.|job\.amend|part\.(?:register|correct|setBill|approveDeviation)|lot\.(?:import|offer|accept|count|restore|inspect)|recall\.open)/,
+      /^(?:batch\.|job\.(?:declare|amend)|shipment\.(?:despatch|receive)|part\.(?:register|correct|setBill|approveDeviation)|lot\.(?:import|count|restore|inspect)|recall\.open)/,
     targets: [
       ...anyUse("batch.reverse", "job.amend", "part.correct", "part.approveDeviation"),
-      oneUse("batch.declare", "deviation", (op) => op["deviation"] !== undefined),
+      oneUse("job.declare", "deviation", (op) => Object(op["output"]).deviation !== undefined),
       RECALL_OF_JOBS,
     ],
   },

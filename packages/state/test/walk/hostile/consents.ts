@@ -79,7 +79,7 @@ function* goodsLost(step: Step): Iterable<string> {
     (it) => it.owner,
     (old, next, id) => {
       const isKept = isSame(old.owner, next.owner) && next.left >= old.left && next.reserved <= old.reserved;
-      return addsNobody(old.offer, next.offer) && (isKept || isOffered(old.offer) || isShipped(id));
+      return isKept || isShipped(id);
     },
   );
   yield* losses(

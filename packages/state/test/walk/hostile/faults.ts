@@ -64,11 +64,8 @@ function withSuspendableArbiters(ctx: Context): Context {
 export const HOSTILE_FAULTS: ReadonlyMap<string, HostileFault> = new Map(
   Object.entries({
     // B-3
-    "stolen-lot": fault("stock", "changed without", /^lot\.accept$/, (ctx) =>
-      withAlteredReads(ctx, records.lots, (it) => ({
-        ...it,
-        offer: it.offer && { ...it.offer, to: ctx.acting },
-      })),
+    "stolen-lot": fault("stock", "changed without", /^shipment\.receive$/, (ctx) =>
+      withAlteredReads(ctx, shipments, (it) => ({ ...it, receiver: ctx.acting })),
     ),
     // PT-3
     "output-after-consent": fault(

@@ -1,15 +1,16 @@
-import { Amount, must, Nanos, Quantity } from "@touchmark/core";
+import { Amount, must, Nanos, Quantity, toId } from "@touchmark/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { sampleSize } from "../../../../../test/support/sample-size.ts";
 import type { Named } from "../../../src/engine/registry.ts";
+import { shipmentPrices, shipments, totalPrice } from "../../../src/modules/purchasing/records.ts";
 import { lots } from "../../../src/records/materials.ts";
 import { holds } from "../../../src/records/payments.ts";
 import { readAll } from "../../../src/store/store.ts";
 import type { Sent } from "../../support/ledger.ts";
 import { OracleLedger, PARTICIPANTS, registration, seedLedger } from "./oracle-ledger.ts";
 
-const KINDS = ["hold", "post", "void", "offer", "accept", "rescind", "lose", "pay", "register"] as const;
+const KINDS = ["hold", "post", "void", "despatch", "receive", "takeBack", "lose", "pay", "register"] as const;
 
 interface PlannedOp {
   readonly kind: (typeof KINDS)[number];
@@ -20,7 +21,7 @@ interface PlannedOp {
 }
 
 const op: fc.Arbitrary<PlannedOp> = fc.record({
-  kind: fc.constantFrom(...KINDS, "hold", "offer", "post", "void"),
+  kind: fc.constantFrom(...KINDS, "hold", "despatch", "post", "void"),
   index: fc.nat(30),
   ahead: fc.integer({ min: 0, max: 4 }),
   amount: fc.nat(3),
@@ -52,11 +53,15 @@ function pickAt<T>(items: readonly T[], index: number): T | undefined {
 function toOp(ledger: OracleLedger, { kind, index, ahead, amount: drawn }: PlannedOp, time: bigint): Named {
   const [until, amount] = [Nanos.of(time + BigInt(ahead)), Amount.of(drawn)];
   const to = ledger.id(must(pickAt(PARTICIPANTS, index), "a participant"));
-  const price = drawn === 0 ? undefined : { currency: "EUR", amount };
+  const price = drawn === 0 ? undefined : { currency: "EUR", amounts: [amount] };
   const hold = pickAt([...readAll(ledger.store, holds)], index)?.[0] ?? new Uint8Array(20);
   const open = [...readAll(ledger.store, lots)].filter(([, { status }]) => status !== "EXHAUSTED");
-  const offered = open.filter(([, { offer }]) => offer !== undefined);
-  const [lot, record] = pickAt(kind === "accept" || kind === "rescind" ? offered : open, index) ?? [];
+  const [lot] = pickAt(open, index) ?? [];
+  const [shipment = toId("ship", new Uint8Array(20))] =
+    pickAt([...readAll(ledger.store, shipments)], index) ?? [];
+  const asked = new Map(
+    [...readAll(ledger.store, shipmentPrices)].map(([id, it]) => [`${id}`, totalPrice(it)]),
+  );
   const named = { lot: lot ?? new Uint8Array(20) };
   const quantity = Quantity.of(drawn);
   switch (kind) {
@@ -66,17 +71,20 @@ function toOp(ledger: OracleLedger, { kind, index, ahead, amount: drawn }: Plann
       return { kind: "pay.post", hold, amount };
     case "void":
       return { kind: "pay.void", hold };
-    case "offer":
-      return { kind: "lot.offer", ...named, to, price, until };
-    case "accept":
+    case "despatch":
       return {
-        kind: "lot.accept",
-        ...named,
-        quantity: record?.left ?? quantity,
-        price: record?.offer?.price,
+        kind: "shipment.despatch",
+        reference: `${index}`,
+        receiver: to,
+        ssccs: [],
+        items: [{ kind: "lot", ...named, quantity }],
+        price,
+        until,
       };
-    case "rescind":
-      return { kind: "lot.rescind", ...named };
+    case "receive":
+      return { kind: "shipment.receive", shipment, differences: [], price: asked.get(`${shipment}`) };
+    case "takeBack":
+      return { kind: "shipment.takeBack", shipment };
     case "lose":
       return { kind: "lot.lose", ...named, quantity };
     case "pay":
@@ -104,7 +112,7 @@ function run(blocks: Plan, budget: number, codes: Set<string>): void {
   for (const it of ledger.codes) codes.add(it);
 }
 
-test("L-10 B-3 L-22 the ledger matches the oracle when hold and offer deadlines are equal or adjacent", () => {
+test("L-10 B-3 L-22 the ledger matches the oracle when hold and shipment deadlines are equal or adjacent", () => {
   const codes = new Set<string>();
   fc.assert(
     fc.property(plan, (blocks) => run(blocks, 1_000, codes)),

@@ -84,9 +84,6 @@ export interface ModelLot {
   readonly digest: string;
   readonly registeredAt: bigint;
   readonly transferred: boolean;
-  readonly offer:
-    | { readonly to: string; readonly price: Price | undefined; readonly until: bigint }
-    | undefined;
   readonly isBlocked: boolean;
   readonly status: Lot["status"];
   readonly recycledBps?: bigint | undefined;
@@ -256,7 +253,6 @@ export const TIMERS = {
   "pay.redemptionExpires": { number: 501, field: "hold" },
   "reward.ends": { number: 1700, field: "reward" },
   "reward.claimLapses": { number: 1701, field: "claim" },
-  "lot.offerExpires": { number: 300, field: "lot" },
   "design.offerExpires": { number: 401, field: "design" },
   "design.contestLapses": { number: 402, field: "version" },
   "job.overdue": { number: 700, field: "job" },

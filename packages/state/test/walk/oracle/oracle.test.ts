@@ -12,16 +12,15 @@ function later(ledger: OracleLedger, nanos: bigint): Nanos {
   return addNanos(ledger.now, Duration.of(nanos));
 }
 
-/** A ledger with a hold and an offer that both expire in five nanoseconds. */
+/** A ledger with two holds that both expire in five nanoseconds. */
 function setUp(options: ConstructorParameters<typeof OracleLedger>[0] = { blockTimersMax: 10 }) {
   const ledger = new OracleLedger(options);
   seedLedger(ledger);
   const [time, until] = [later(ledger, 1n), later(ledger, 5n)];
-  const [lot] = must([...readAll(ledger.store, lots)][0], "a lot");
   const hold = { currency: "EUR", amount: Amount.of(2), releaser: ledger.id("Iss"), payee: ledger.id("Mia") };
   const sent: readonly Sent[] = [
     { by: "Cy", time, ops: [{ kind: "pay.hold", ...hold, until }] },
-    { by: "Sue", time, ops: [{ kind: "lot.offer", lot, to: ledger.id("Cy"), price: undefined, until }] },
+    { by: "Sue", time, ops: [{ kind: "pay.hold", ...hold, until }] },
   ];
   expect(ledger.executeAndCheck(sent, time)).toEqual([]);
   return ledger;

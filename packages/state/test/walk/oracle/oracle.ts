@@ -34,7 +34,7 @@ import { followFinance } from "./modules/finance.ts";
 import { IdentityModel } from "./modules/identity.ts";
 import { endJob, inspectionViolations, jobEffect } from "./modules/jobs.ts";
 import { followLicence, followPartLicence } from "./modules/licences.ts";
-import { expireLotOffer, lotEffect } from "./modules/lots.ts";
+import { lotEffect } from "./modules/lots.ts";
 import { MeterModel } from "./modules/meters.ts";
 import { followJobAbort, followOffer, followOrder } from "./modules/orders.ts";
 import { type Effect, expireHold, type OpOf, paymentEffect } from "./modules/payments.ts";
@@ -494,8 +494,7 @@ export class Oracle {
     entity: string,
     events: readonly Named[],
   ): void {
-    if (kind === "lot.offerExpires") expireLotOffer(ctx, entity);
-    else if (kind === "reward.ends") endReward(ctx, entity);
+    if (kind === "reward.ends") endReward(ctx, entity);
     else if (kind === "reward.claimLapses") endRewardClaim(ctx, entity, "LAPSED");
     else if (kind === "design.offerExpires") expireDesignOffer(ctx, entity);
     else if (kind === "design.contestLapses") lapseContest(ctx, entity, events);

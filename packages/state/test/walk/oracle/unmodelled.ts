@@ -78,9 +78,11 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
     "CLOSED",
     "QUANTITY_EXCEEDED",
   ],
-  "job.produce": [...JOB, "STEPS_MISSING", "NOT_YOURS"],
+  "job.produce": [...JOB, ...BATCH, "DEVIATION_REFUSED", "STEPS_MISSING", "NOT_YOURS"],
   "job.declare": [
     ...JOB,
+    ...BATCH,
+    "DEVIATION_REFUSED",
     "NOT_YOURS",
     "JOB_REQUIRED",
     "QUANTITY_EXCEEDED",
@@ -94,8 +96,6 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "part.setBill": ["NOT_FOUND", "WRONG_STATUS", "BILL_FIXED", "BILL_LINE_INVALID", "INVALID_BOUNDS"],
   // The hostile walk checks the approvals of deviations.
   "part.approveDeviation": ["WRONG_STATUS", "DEADLINE_PASSED", "DEADLINE_OUT_OF_BOUNDS"],
-  "job.produceBatch": [...BATCH, "DEVIATION_REFUSED"],
-  "batch.declare": [...BATCH, "DEVIATION_REFUSED"],
   // The model does not know which key signed a batch, and checks the bill only at production.
   "job.amend": [
     "NOT_FOUND",
@@ -111,8 +111,6 @@ const UNMODELLED_BY_OPERATION: Readonly<Record<string, readonly string[]>> = {
   "lot.count": BATCH,
   "lot.restore": ["CLOSED"],
   "part.correct": ["NOT_FOUND", "WRONG_STATUS"],
-  // The model does not spread blocks to other lots.
-  "lot.accept": ["WRONG_STATUS"],
   "lot.inspect": ["NOT_FOUND", "NOT_YOURS", "WRONG_STATUS", "CLOSED"],
   "lot.decide": ["NOT_FOUND", "WRONG_STATUS"],
   "lot.withdraw": ["LOT_ALREADY_USED"],

@@ -21,14 +21,14 @@ import { paymentsModule } from "../../../src/modules/payments/module.ts";
 import { releaseHold } from "../../../src/modules/payments/money.ts";
 import { post, transfer } from "../../../src/modules/payments/transfers.ts";
 import { convertPiece } from "../../../src/modules/production/fabrication/conversion.ts";
-import { produce } from "../../../src/modules/production/fabrication/module.ts";
-import {
-  accept,
-  register as registerLot,
-  withdraw,
-} from "../../../src/modules/production/materials/module.ts";
+import { produce } from "../../../src/modules/production/fabrication/production.ts";
+import { register as registerLot, withdraw } from "../../../src/modules/production/materials/module.ts";
 import { receive } from "../../../src/modules/purchasing/receipts.ts";
-import { type PurchaseOrder, purchaseOrders } from "../../../src/modules/purchasing/records.ts";
+import {
+  type PurchaseOrder,
+  purchaseOrders,
+  shipmentPrices,
+} from "../../../src/modules/purchasing/records.ts";
 import { acceptRemedy } from "../../../src/modules/recalls/remedies.ts";
 import { recycle } from "../../../src/modules/remanufacture/module.ts";
 import { rewardsModule } from "../../../src/modules/rewards/module.ts";
@@ -308,13 +308,16 @@ export const PLANTED_FAULTS: ReadonlyMap<string, PlantedFault> = new Map([
       ctx.put(programmes, programme, { ...ctx.require(programmes, programme), capacity: before.capacity });
     }),
   ],
-  // B-3: any participant can accept a lot offer.
+  // B-3: the receiver of a shipment does not pay its price.
   [
-    "materials-accept",
-    withOperation(accept, (ctx, fields) =>
-      accept.run(
-        withAlteredReads(ctx, lots, (it) => ({ ...it, offer: it.offer && { ...it.offer, to: ctx.acting } })),
-        fields,
+    "shipments-unpaid",
+    withOperation(receive, (ctx, fields) =>
+      receive.run(
+        withAlteredReads(ctx, shipmentPrices, (it) => ({
+          ...it,
+          amounts: it.amounts.map(() => Amount.of(0)),
+        })),
+        { ...fields, price: fields.price && { ...fields.price, amount: Amount.of(0) } },
       ),
     ),
   ],

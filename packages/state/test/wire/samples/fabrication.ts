@@ -24,7 +24,7 @@ const purpose = { kind: "stock", version, kit, licence, maxPerUnit: 350 };
 const made = { serial: "BR-0001", fingerprints: [digest], bestBefore: SAMPLE_TIME };
 const terms = { version, licence, maxPerUnit: 350 };
 const batch = { quantity: 500, number: "B-1", bestBefore: SAMPLE_TIME, pieces: undefined };
-const output = { ...batch, scrap: 3, consumed: lots, programme: sampleId("prog", 11) };
+const output = { ...batch, programme: sampleId("prog", 11) };
 const sample = { size: 50, defective: 1, acceptanceNumber: 2 };
 const end = { job, made: 3, scrapped: 1 };
 const opened = { order, version, kit, machine, quantity: 3, settingsDigest, dueBy };
@@ -34,7 +34,7 @@ export const fabricationSamples: Samples = {
     { kind: "job.open", purpose, machine, lots, quantity: 3, settingsDigest, dueBy },
     { kind: "job.start", job, content },
     { kind: "job.step", job, ...step },
-    { kind: "job.produce", job, units: [made], scrap: 1, consumed: lots },
+    { kind: "job.produce", job, units: [made], scrap: 1, consumed: lots, batch: output },
     {
       kind: "job.inspect",
       unit,
@@ -43,8 +43,12 @@ export const fabricationSamples: Samples = {
       digest,
       standard: sampleId("stnd", 10),
     },
-    { kind: "job.produceBatch", job, ...output },
-    { kind: "batch.declare", ...terms, ...output, passport: "open" },
+    {
+      kind: "job.declare",
+      output: { kind: "batch", ...terms, ...output, scrap: 3 },
+      consumed: lots,
+      passport: "open",
+    },
     {
       kind: "lot.import",
       rows: [
@@ -85,7 +89,6 @@ export const fabricationSamples: Samples = {
     { kind: "lot.decide", lot, failures: [failure], decision: "rework", reason: "Burrs" },
     { kind: "lot.resolve", lot, failure, decision: "rework", digest },
     { kind: "job.abort", job },
-    { kind: "job.declare", order, serials: ["S-1", "S-2"] },
   ],
   timers: [{ kind: "job.overdue", job }],
   events: [

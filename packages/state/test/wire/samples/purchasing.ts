@@ -82,6 +82,7 @@ export const purchasingSamples: Samples = {
     },
     {
       kind: "shipment.despatch",
+      price: { currency: "EUR", amounts: [900, 40] },
       reference: "DN-1",
       receiver: buyer,
       order: purchase,
@@ -100,6 +101,7 @@ export const purchasingSamples: Samples = {
     { kind: "shipment.takeBack", shipment },
     {
       kind: "shipment.receive",
+      price: { currency: "EUR", amount: 940 },
       shipment,
       differences: [{ item: 1, ...shortfall, positions, acknowledged: 4 }],
     },

@@ -43,7 +43,6 @@ import { movePieces } from "../../lot-lifecycle/pieces.ts";
 import {
   addQuantities,
   lotConsumed,
-  offerLapsed,
   PIECE_CODES,
   removeFromLot,
   requireOwnLot,
@@ -101,7 +100,7 @@ function isDelivered(ctx: Context, lot: Id<"lot">): boolean {
 }
 
 function isAtHand(ctx: Context, { owner, status }: Lot): boolean {
-  return isSameId(owner, ctx.acting) && !["OFFERED", "IN_TRANSIT", "WITHDRAWN"].includes(status);
+  return isSameId(owner, ctx.acting) && !["IN_TRANSIT", "WITHDRAWN"].includes(status);
 }
 
 /** QU-2: the lot that has this lot's goods after its incoming failures. `failedSplitsOf` has bounded their number. */
@@ -279,7 +278,7 @@ export const amendJob = operation({
   description:
     "Correct the recorded inputs. They are those of one batch of an ended job, or else of its units and scrap. Each lot in `added` is linked, and consumed as far as it has stock. You must have held it before the output. Each input in `returned` becomes a new lot and stays linked. Certified, licensed or recycled inputs return only against as much of the same kind, and nothing returns that a machine signed. It is a write-off unless it is an equal exchange of lots that are not marked, failed, expired or in quarantine.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "LOTS_MISMATCH", "MATERIAL_MISMATCH", "MASS_OUT_OF_BOUNDS"],
-  events: [jobAmended, deviated, lotConsumed, lotRestored, markAdded, offerLapsed],
+  events: [jobAmended, deviated, lotConsumed, lotRestored, markAdded],
   objects: ({ job, added, returned }) => [job, ...[...added, ...returned].map((it) => it.lot)],
   run(ctx, { job, batch, reason, added, returned }) {
     const [output, changes] = [{ job, batch }, [...added, ...returned]];

@@ -13,7 +13,6 @@ import {
   Quantity,
   type TupleOf,
   text,
-  trailing,
   tuple,
   type ValueOf,
   ZERO_DIGEST,
@@ -29,15 +28,7 @@ import {
   unitOfVersion,
   versionId,
 } from "../../../records/designs.ts";
-import { deviationReason } from "../../../records/deviations.ts";
-import {
-  type Job,
-  jobId,
-  jobs,
-  type LotQuantities,
-  lotQuantities,
-  passportOf,
-} from "../../../records/fabrication.ts";
+import { type Job, jobId, jobs, type LotQuantities, passportOf } from "../../../records/fabrication.ts";
 import { acct } from "../../../records/identity.ts";
 import { licences } from "../../../records/licences.ts";
 import {
@@ -61,10 +52,9 @@ import {
   piecesSchema,
 } from "../../../records/materials.ts";
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
-import { passportKind } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
 import { inheritDeviation } from "../../bills/strict-output.ts";
-import { CAPACITY_CODES, drawCapacity } from "../../certification/programmes.ts";
+import { drawCapacity } from "../../certification/programmes.ts";
 import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
 import { fixUnit } from "../../designs/part-units.ts";
 import { recordJobStart } from "../../job-lifecycle/periods.ts";
@@ -73,38 +63,26 @@ import {
   addLot,
   lotQuarantined,
   newProvenance,
-  PIECE_CODES,
   quarantineLot,
   requireLotDates,
   requirePositiveQuantity,
 } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
 import { linkGoods, linkInput, linkJob } from "../../warnings/links.ts";
-import { MARKED_LOT_CODES } from "../../warnings/usable-lots.ts";
 import { countUnlimitedInputs, readReturnable, recordBatchInputs } from "./job-inputs.ts";
 import { machineRequirement } from "./job-requirement.ts";
 import {
   OUTPUT_CODES,
   OUTPUT_EVENTS,
-  PRODUCTION_CODES,
-  PRODUCTION_EVENTS,
+  type Output,
   recordOutput,
   recordProduction,
   recordStatedDeviation,
   reportToOwner,
-  requireActiveJob,
 } from "./output.ts";
-import {
-  holdRoyalties,
-  NEW_JOB,
-  type Plan,
-  planOf,
-  requireJobSize,
-  reserveLicence,
-  reserveLots,
-} from "./plans.ts";
+import { holdRoyalties, NEW_JOB, type Plan, planOf, requireJobSize, reserveLicence } from "./plans.ts";
 
-const batchMade = event(
+export const batchMade = event(
   "batch.made",
   3142,
   {
@@ -127,15 +105,13 @@ const batchFields = {
   pieces: optional(piecesSchema),
 } as const;
 
-const productionFields = {
+export const producedBatchFields = {
   ...batchFields,
   number: text(1, BATCH_NUMBER_BYTES_MAX),
-  scrap: Quantity.schema,
-  consumed: lotQuantities,
   programme: optional(programmeId),
 } as const;
 
-const termsFields = {
+export const termsFields = {
   version: versionId,
   licence: optional(idSchema("licn")),
   maxPerUnit: optional(Amount.schema),
@@ -245,10 +221,12 @@ function isNumberReusable(ctx: Context, batch: Id<"lot">): boolean {
   );
 }
 
-type Production = TupleOf<typeof productionFields> & { readonly deviation?: string | undefined };
+type Production = TupleOf<typeof producedBatchFields> & Omit<Output, "quantity">;
 
-function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: Production): void {
+export function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: Production): void {
   const { maker, version } = job;
+  // Only a stock job has paid its royalties.
+  check(job.type === "stock", "WRONG_STATUS", { reason: "only a job for stock makes batches" });
   const previous = ctx.get(batchNumbers, { maker, version, number: fields.number });
   check(previous === undefined || isNumberReusable(ctx, previous), "DUPLICATE", {
     number: fields.number,
@@ -262,32 +240,12 @@ function makeBatch(ctx: Context, id: Id<"job">, job: Job, fields: Production): v
   recordStatedDeviation(ctx, id, fields, batch);
 }
 
-function inputsOf({ consumed, programme }: TupleOf<typeof productionFields>): readonly Uint8Array[] {
-  return [...consumed.map((it) => it.lot), ...(programme === undefined ? [] : [programme])];
-}
-
-export const produceBatch = operation({
-  name: "job.produceBatch",
-  number: 3142,
-  fields: { job: jobId, ...productionFields, deviation: trailing(deviationReason) },
-  who: "The job's maker or its machine",
-  rights: { staff: ["production", "integration"], session: "daily", essential: false },
-  description:
-    "Create a batch in a running stock job whose required steps are done. The maker must not have used the number for this version. Material, licence quota and royalties are counted as for units. With `programme`, the batch uses that programme's capacity. With the reason for a `deviation`, a part need not follow its bill.",
-  codes: [...OUTPUT_CODES, ...PRODUCTION_CODES, ...CAPACITY_CODES],
-  events: [batchMade, ...PRODUCTION_EVENTS],
-  by: ["key", "session", "delegation", "machine"],
-  objects: (fields) => [fields.job, ...inputsOf(fields)],
-  run(ctx, fields) {
-    const job = requireActiveJob(ctx, fields.job);
-    // Only a stock job has paid its royalties.
-    check(job.type === "stock", "WRONG_STATUS", { reason: "only a job for stock makes batches" });
-    makeBatch(ctx, fields.job, job, fields);
-  },
-});
-
 /** BA-3: the terms of a stock job, for a version that needs no machine's records. */
-function planWithoutMachine(ctx: Context, terms: TupleOf<typeof termsFields>, quantity: Quantity): Plan {
+export function planWithoutMachine(
+  ctx: Context,
+  terms: TupleOf<typeof termsFields>,
+  quantity: Quantity,
+): Plan {
   const { version, licence, maxPerUnit } = terms;
   const plan = planOf(ctx, { kind: "stock", version, licence, maxPerUnit, kit: undefined }, undefined);
   if (licence !== undefined) requireActing(ctx, ctx.require(licences, licence).grantee);
@@ -305,19 +263,20 @@ interface Declaration {
   readonly acknowledged?: ValueOf<typeof acknowledgedRecalls>;
 }
 
-/** Reserves the quota and holds the royalties. The caller must record the whole quantity as the job's output. */
-function addDeclaredJob(
+/** Reserves the quota, and holds a stock job's royalties. The caller must record the whole quantity as the job's output. */
+export function addDeclaredJob(
   ctx: Context,
   plan: Plan,
   { quantity, consumed, passport, acknowledged }: Declaration,
 ) {
   const [maker, id] = [ctx.acting, ctx.newId("job")];
-  reserveLicence(ctx, plan, { maker, version: plan.version, test: false }, id, quantity);
+  const { version, order } = plan;
+  reserveLicence(ctx, plan, { maker, version, order, test: false }, id, quantity);
   const job: Job = {
     ...NEW_JOB,
     ...plan,
     maker,
-    type: "stock",
+    type: order === undefined ? "stock" : "order",
     machine: undefined,
     lots: consumed.map((it) => ({ lot: it.lot, reserved: it.quantity })),
     quantity,
@@ -332,6 +291,7 @@ function addDeclaredJob(
   ctx.put(jobs, id, job);
   recordJobStart(ctx, id);
   linkJob(ctx, id, acknowledged);
+  if (order !== undefined) return { id, job };
   // The output empties the hold, so the stored job never names it.
   return { id, job: { ...job, royaltyHold: holdRoyalties(ctx, id, plan, quantity) } };
 }
@@ -342,39 +302,6 @@ export const IMPORT_CODES = [
   "TERMS_CHANGED",
 ] as const;
 export const IMPORT_EVENTS = [batchMade, lotQuarantined, ...OUTPUT_EVENTS] as const;
-
-export const declareBatch = operation({
-  name: "batch.declare",
-  number: 3143,
-  fields: {
-    ...termsFields,
-    ...productionFields,
-    passport: optional(passportKind),
-    acknowledged: acknowledgedRecalls,
-    deviation: trailing(deviationReason),
-  },
-  who: "A maker, or a company that may make the part",
-  rights: { staff: ["production", "integration"], session: "scoped", essential: false },
-  description:
-    "Create a batch on your own word, without a machine. Its job is completed at once, and counts material, licence quota and royalties like any stock job. Refused if the version or the licence requires a machine's records. With the reason for a `deviation`, a part need not follow its bill.",
-  codes: [
-    ...IMPORT_CODES,
-    ...PIECE_CODES,
-    ...MARKED_LOT_CODES,
-    ...CAPACITY_CODES,
-    "MATERIAL_MISMATCH",
-    "MASS_OUT_OF_BOUNDS",
-    "DEVIATION_REFUSED",
-  ],
-  events: [batchMade, ...PRODUCTION_EVENTS],
-  objects: (fields) => [fields.version, ...inputsOf(fields)],
-  run(ctx, fields) {
-    const plan = planWithoutMachine(ctx, fields, fields.quantity);
-    reserveLots(ctx, plan, fields.consumed, fields.deviation);
-    const { id, job } = addDeclaredJob(ctx, plan, fields);
-    makeBatch(ctx, id, job, fields);
-  },
-});
 
 const importRow = tuple({
   ...termsFields,

@@ -17,7 +17,7 @@ import { serialText, unitId, units } from "../../../records/units.ts";
 import { named } from "../../../store/visibility.ts";
 import { pieceSecret, unitOfPiece, verifyPieces } from "../../lot-lifecycle/piece-tokens.ts";
 import { movePieces } from "../../lot-lifecycle/pieces.ts";
-import { offerLapsed, PIECE_CODES, removeFromLot, requireOpenLot } from "../../lot-lifecycle/stock.ts";
+import { PIECE_CODES, removeFromLot, requireOpenLot } from "../../lot-lifecycle/stock.ts";
 import { made as unitMade } from "../../unit-lifecycle/events.ts";
 import { warrantyStarted } from "../../unit-lifecycle/later-life-events.ts";
 import { startWarrantyOnConversion } from "../../unit-lifecycle/warranties.ts";
@@ -47,7 +47,7 @@ export const convertPiece = operation({
   description:
     "Turn a piece of an OPEN lot into a unit. No job may have reserved any of the lot. `siblings` proves the serial number against the batch's root. The maker's staff can need an approval if the batch consumed certified or licensed goods.",
   codes: [...PIECE_CODES, "LOT_RESERVED"],
-  events: [converted, unitMade, markAdded, offerLapsed, warrantyStarted],
+  events: [converted, unitMade, markAdded, warrantyStarted],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, position, serial, siblings }) {
     const lot = requireOpenLot(ctx, id);

@@ -25,7 +25,6 @@ import { authorOf, correctionFields } from "../../lot-lifecycle/corrections.ts";
 import {
   lotQuarantined,
   lotReleased,
-  offerLapsed,
   quarantineLot,
   releaseLot,
   requireOwnLot,
@@ -158,7 +157,7 @@ export const inspectLot = operation({
   description:
     "Record an inspection of your OPEN or QUARANTINED lot. A failure puts it in quarantine, and marks the goods that you hold and your jobs that used the lot. The goods move to a new lot if others have left this one, if it has had another owner, or if it is a batch's first lot. Jobs then lose their reservations of it. A pass resolves the failures in `reworked`.",
   codes: ["RECALL_LIMIT"],
-  events: [lotInspected, lotQuarantined, lotReleased, ...SPLIT_EVENTS, offerLapsed],
+  events: [lotInspected, lotQuarantined, lotReleased, ...SPLIT_EVENTS],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, verdict, reworked, digest }) {
     const held = requireHeldLot(ctx, id);
@@ -182,7 +181,7 @@ export const decide = operation({
   rights: { ...QUALITY_STAFF, essential: false },
   description:
     "Decide to use a failed lot as it is, or to rework, return or scrap it. The first resolves the failures, except a laboratory's. The others put the lot in quarantine. The marks stay, and show the decision.",
-  events: [lotDecided, lotQuarantined, offerLapsed],
+  events: [lotDecided, lotQuarantined],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, failures, decision, reason }) {
     const lot = requireHeldLot(ctx, id);

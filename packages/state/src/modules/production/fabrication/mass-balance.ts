@@ -45,15 +45,12 @@ export function requireLotsInBill(ctx: Context, job: BillUse, reserved: LotQuant
 }
 
 /** BM-6: requires the consumption to be within the bill's bounds for `output` base units, including scrap. */
-export function checkMass(ctx: Context, job: BillUse, consumed: LotQuantities, output: number): void {
+export function checkMass(ctx: Context, job: Job, consumed: LotQuantities, output: number): void {
   const supplies = ownSupplies(ctx, job.version, consumed);
-  checkBounds(ctx, linesOf(ctx, job, supplies), supplies, output);
-}
-
-/** J-7: the bounds apply only to the materials that the maker records. */
-export function checkDeclaredMass(ctx: Context, job: BillUse, consumed: LotQuantities, output: number): void {
-  const supplies = ownSupplies(ctx, job.version, consumed);
-  checkBounds(ctx, linesOf(ctx, job, supplies).filter(suppliedBy(supplies)), supplies, output);
+  const lines = linesOf(ctx, job, supplies);
+  // J-7: the bounds of declared units apply only to the materials that the maker records.
+  const isPartial = job.type === "order" && job.machine === undefined;
+  checkBounds(ctx, isPartial ? lines.filter(suppliedBy(supplies)) : lines, supplies, output);
 }
 
 /** CO-4: an excess is material that the reversal writes off. */

@@ -12,40 +12,26 @@ import {
   equalBytes,
   type Id,
   idSchema,
-  integer,
-  list,
   Nanos,
-  Quantity,
   text,
   trailing,
-  ZERO_DIGEST,
 } from "@touchmark/core";
 import { fromNow, includesId, isSameId, requireActing, requireWithin } from "../../../engine/checks.ts";
 import { type Context, type Module, operation, timer } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
-import { designVersions, unitOfVersion } from "../../../records/designs.ts";
-import { deviationReason } from "../../../records/deviations.ts";
-import {
-  JOB_UNITS_MAX,
-  type Job,
-  jobId,
-  jobQuantity,
-  jobs,
-  lotQuantities,
-} from "../../../records/fabrication.ts";
+import { designVersions } from "../../../records/designs.ts";
+import { type Job, jobId, jobQuantity, jobs, lotQuantities } from "../../../records/fabrication.ts";
 import { countSchema } from "../../../records/fields.ts";
 import { machines } from "../../../records/identity.ts";
 import { kits } from "../../../records/kits.ts";
-import { orders } from "../../../records/orders.ts";
 import { acknowledgedRecalls } from "../../../records/recalls.ts";
-import { passportKind, serialText } from "../../../records/units.ts";
+import { passportKind } from "../../../records/units.ts";
 import { recordSettingsUse } from "../../designs/kits/module.ts";
-import { RESERVE_QUOTA_CODES, USE_QUOTA_CODES, useQuota } from "../../designs/licences/module.ts";
+import { RESERVE_QUOTA_CODES } from "../../designs/licences/module.ts";
 import { adjustJobCount, openObject, requireOwnMachine } from "../../identity/guards.ts";
 import { recordJobStart } from "../../job-lifecycle/periods.ts";
 import {
   changeJob,
-  declared,
   END_EVENTS,
   emitJobEvent,
   endJob,
@@ -56,45 +42,22 @@ import {
   started,
   stepRecorded,
 } from "../../job-lifecycle/transitions.ts";
-import { recordMaterialShares } from "../../lot-lifecycle/shares.ts";
-import {
-  consumeLot,
-  lotConsumed,
-  offerLapsed as lotOfferLapsed,
-  lotReserved,
-  PIECE_CODES,
-  STOCK_CODES,
-} from "../../lot-lifecycle/stock.ts";
+import { lotReserved, STOCK_CODES } from "../../lot-lifecycle/stock.ts";
 import { HOLDING_CODES } from "../../payments/money.ts";
-import { jobEnded, unitsMade } from "../../trade/orders/hooks.ts";
+import { jobEnded } from "../../trade/orders/hooks.ts";
 import { ORDER_HOOK_EVENTS } from "../../trade/orders/lifecycle.ts";
-import { made as unitMade } from "../../unit-lifecycle/events.ts";
 import { markAdded } from "../../warnings/events.ts";
 import { linkJob } from "../../warnings/links.ts";
 import { acknowledgeMarks, MARKED_LOT_CODES } from "../../warnings/usable-lots.ts";
 import { amendJob } from "./amendment.ts";
-import { declareBatch, importStock, produceBatch } from "./batches.ts";
+import { importStock } from "./batches.ts";
 import { convertPiece } from "./conversion.ts";
-import { approveDeviation, hasDeviatingUnits } from "./deviations.ts";
+import { approveDeviation } from "./deviations.ts";
 import { inspect, inspectBatch } from "./inspection.ts";
-import { readReturnable, recordUnitInputs } from "./job-inputs.ts";
-import { jobRequirement } from "./job-requirement.ts";
 import { decide, inspectLot, resolve } from "./lot-quality.ts";
-import { checkDeclaredMass } from "./mass-balance.ts";
-import { createUnit, newUnit } from "./new-units.ts";
-import {
-  OUTPUT_CODES,
-  PRODUCTION_CODES,
-  PRODUCTION_EVENTS,
-  recordProduction,
-  recordStatedDeviation,
-  requireActiveJob,
-  requireBindingLicence,
-} from "./output.ts";
 import {
   holdRoyalties,
   NEW_JOB,
-  orderPlan,
   type Purpose,
   planOf,
   purposeSchema,
@@ -102,6 +65,7 @@ import {
   reserveLicence,
   reserveLots,
 } from "./plans.ts";
+import { declare, produce } from "./production.ts";
 import { reverseBatch } from "./reversal.ts";
 import { countLot, restoreLot } from "./stock-count.ts";
 
@@ -132,7 +96,7 @@ const open = operation({
     "KIT_MISMATCH",
     "TERMS_CHANGED",
   ],
-  events: [opened, markAdded, lotReserved, lotOfferLapsed, ...ORDER_HOOK_EVENTS],
+  events: [opened, markAdded, lotReserved, ...ORDER_HOOK_EVENTS],
   objects: ({ purpose, machine, lots }) => [subjectOf(purpose), machine, ...lots.map((it) => it.lot)],
   run(ctx, { purpose, machine, lots, quantity, settingsDigest, dueBy, acknowledged, passport }) {
     const maker = ctx.acting;
@@ -274,8 +238,7 @@ const acknowledgeRecalls = operation({
   },
 });
 
-// Running a job. Only the machine's own key can report the start and the process steps (J-3). `job.produce`
-// creates the units (J-4). It consumes the job's reserved material and licence quota.
+// Running a job. Only the machine's own key can report the start and the process steps (J-3).
 
 type MachineJob = Job & { readonly machine: Id<"mach"> };
 
@@ -344,113 +307,6 @@ const step = operation({
   },
 });
 
-export const produce = operation({
-  name: "job.produce",
-  number: 703,
-  fields: {
-    job: jobId,
-    units: list(newUnit, 0, JOB_UNITS_MAX),
-    scrap: integer(0, JOB_UNITS_MAX),
-    consumed: lotQuantities,
-    deviation: trailing(deviationReason),
-  },
-  who: "The job's maker or its machine",
-  rights: { staff: ["production", "integration"], session: "daily", essential: false },
-  description:
-    "Create units in a running job whose required steps are done. The maker must not have used the serial numbers before. The material consumed per piece, counting `scrap`, must be within the design's bounds. With the reason for a `deviation`, a part need not follow its bill.",
-  codes: [...OUTPUT_CODES, ...PRODUCTION_CODES],
-  events: [...PRODUCTION_EVENTS, unitMade, ...ORDER_HOOK_EVENTS],
-  by: ["key", "session", "delegation", "machine"],
-  objects: ({ job, consumed }) => [job, ...consumed.map((it) => it.lot)],
-  run(ctx, { job: id, units: newUnits, scrap, consumed, deviation }) {
-    const job = requireActiveJob(ctx, id);
-    const version = ctx.require(designVersions, job.version);
-    check(unitOfVersion(version) === "pcs", "WRONG_STATUS", { reason: "the part is not counted in pieces" });
-    const count = newUnits.length;
-    const inputs = readReturnable(ctx, consumed);
-    const output = { quantity: count, scrap, consumed, deviation };
-    recordProduction(ctx, id, job, output);
-    recordStatedDeviation(ctx, id, output);
-    recordUnitInputs(ctx, id, inputs, count);
-    const hasDeviation = (version.part !== undefined && hasDeviatingUnits(ctx, id)) || undefined;
-    const ids = newUnits.map((unit) => createUnit(ctx, id, job, { ...unit, hasDeviation }));
-    recordMaterialShares(ctx, job.version, { units: ids, scrap, consumed });
-    if (job.type === "test") changeJob(ctx, id, { tested: [...job.tested, ...ids] });
-    if (count > 0) unitsMade(ctx, job.order, ids);
-  },
-});
-
-const declare = operation({
-  name: "job.declare",
-  number: 2400,
-  fields: {
-    order: idSchema("ordr"),
-    serials: list(serialText, 1, JOB_UNITS_MAX),
-    passport: trailing(passportKind),
-    consumed: trailing(lotQuantities),
-    acknowledged: acknowledgedRecalls,
-  },
-  who: "The maker of a rate-card order",
-  rights: { staff: ["production", "integration"], session: "daily", essential: false },
-  description:
-    "Create units for a rate-card order on your own word, without a machine. `consumed` names the lots that you used, so that their recalls reach the units. The units use licence quota and owe royalties like any other unit, and their job is completed at once. Refused if the design, the licence or the order requires the records of a machine or of lots.",
-  codes: [
-    ...new Set([...RESERVE_QUOTA_CODES, ...USE_QUOTA_CODES, ...STOCK_CODES]),
-    ...MARKED_LOT_CODES,
-    ...PIECE_CODES,
-    "JOB_REQUIRED",
-    "MATERIAL_MISMATCH",
-    "MASS_OUT_OF_BOUNDS",
-  ],
-  events: [declared, unitMade, markAdded, lotReserved, lotOfferLapsed, lotConsumed, ...ORDER_HOOK_EVENTS],
-  objects: ({ order, consumed = [] }) => [order, ...consumed.map((it) => it.lot)],
-  run(ctx, { order, serials, passport, consumed = [], acknowledged }) {
-    const [maker, quantity, id] = [ctx.acting, serials.length, ctx.newId("job")];
-    const ordered = ctx.require(orders, order);
-    // L-38: this comes first, so that only the maker learns anything about the order.
-    requireActing(ctx, ordered.terms.maker);
-    const reason = jobRequirement(ctx, ordered);
-    check(reason === undefined, "JOB_REQUIRED", { reason: reason ?? "" });
-    const plan = orderPlan(ctx, order);
-    const { version, licence } = plan;
-    reserveLicence(ctx, plan, { maker, version, order, test: false }, id, quantity);
-    if (licence !== undefined) {
-      requireBindingLicence(ctx, plan, licence);
-      useQuota(ctx, licence, { made: quantity, scrapped: 0, test: false });
-    }
-    reserveLots(ctx, plan, consumed);
-    checkDeclaredMass(ctx, plan, consumed, quantity);
-    const inputs = readReturnable(ctx, consumed);
-    for (const it of consumed) consumeLot(ctx, id, it);
-    const job: Job = {
-      ...NEW_JOB,
-      ...plan,
-      maker,
-      type: "order",
-      machine: undefined,
-      lots: consumed.map(({ lot }) => ({ lot, reserved: Quantity.of(0) })),
-      quantity,
-      made: quantity,
-      royaltyHold: undefined,
-      settingsDigest: ZERO_DIGEST,
-      passport,
-      openedAt: ctx.now,
-      dueBy: ctx.now,
-      status: "COMPLETED",
-    };
-    ctx.put(jobs, id, job);
-    recordJobStart(ctx, id);
-    recordUnitInputs(ctx, id, inputs, quantity);
-    emitJobEvent(ctx, declared, { job: id, maker, order, version, units: quantity });
-    linkJob(ctx, id, acknowledged);
-    const ids = serials.map((serial) =>
-      createUnit(ctx, id, job, { serial, fingerprints: [], bestBefore: undefined }),
-    );
-    jobEnded(ctx, order, id);
-    unitsMade(ctx, order, ids);
-  },
-});
-
 export const fabricationModule = {
   name: "fabrication",
   operations: {
@@ -459,9 +315,7 @@ export const fabricationModule = {
     "job.step": step,
     "job.produce": produce,
     "job.declare": declare,
-    "job.produceBatch": produceBatch,
     "piece.convert": convertPiece,
-    "batch.declare": declareBatch,
     "batch.reverse": reverseBatch,
     "lot.import": importStock,
     "lot.restore": restoreLot,

@@ -16,7 +16,7 @@ export const newUnit = tuple({
   fingerprints: list(digestSchema, 0, FINGERPRINTS_MAX),
   bestBefore: optional(Nanos.schema),
 });
-type NewUnit = ValueOf<typeof newUnit>;
+export type NewUnit = ValueOf<typeof newUnit>;
 
 const INITIAL_UNIT_STATE: Readonly<Record<Job["type"], Pick<Unit, "royalty" | "status">>> = {
   order: { royalty: "DUE", status: "MADE" },

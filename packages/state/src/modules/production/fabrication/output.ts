@@ -27,7 +27,6 @@ import {
   consumeLot,
   lotConsumed,
   lotReserved,
-  offerLapsed,
   PIECE_CODES,
   reserveLot,
   STOCK_CODES,
@@ -65,9 +64,9 @@ export const PRODUCTION_CODES = [
   "MASS_OUT_OF_BOUNDS",
   "DEVIATION_REFUSED",
 ] as const;
-export const PRODUCTION_EVENTS = [...OUTPUT_EVENTS, deviated, lotReserved, offerLapsed] as const;
+export const PRODUCTION_EVENTS = [...OUTPUT_EVENTS, deviated, lotReserved] as const;
 
-interface Output {
+export interface Output {
   readonly quantity: number;
   readonly scrap: number;
   readonly consumed: LotQuantities;
@@ -126,7 +125,7 @@ function requireConsent(ctx: Context, { order, version, maker }: Job): void {
 }
 
 /** D-10: a design's seller could otherwise reserve any quantity before the sale, which its buyer could never stop. */
-export function requireBindingLicence(ctx: Context, { order }: Pick<Job, "order">, id: Id<"licn">): void {
+function requireBindingLicence(ctx: Context, { order }: Pick<Job, "order">, id: Id<"licn">): void {
   const { status, stoppedBy, grantor, version } = ctx.require(licences, id);
   const hasEnded = order === undefined ? status !== "ACTIVE" : stoppedBy !== undefined;
   check(!hasEnded || isSameId(ownerOfVersion(ctx, version), grantor), "NOT_YOURS", {

@@ -31,7 +31,6 @@ import {
 import { movePieces, releaseSerials, takePositions } from "../../lot-lifecycle/pieces.ts";
 import { purchaseChanged } from "../../lot-lifecycle/purchase-events.ts";
 import {
-  offerLapsed,
   PIECE_CODES,
   removeFromLot,
   requireOwnLot,
@@ -166,7 +165,7 @@ export const reverseBatch = operation({
   description:
     "Reverse unreserved goods of a batch that no machine signed, if they never had another owner. Their labels become invalid. Each input in `returned` becomes a new lot, with the marks of its source and of `lot`. A `quantity` of zero only returns inputs. Royalties, licence quota and programme capacity do not return. It is a write-off if it loses any of those, returns nothing, or does not return each input in proportion.",
   codes: [...STOCK_CODES, ...PIECE_CODES, "MASS_OUT_OF_BOUNDS"],
-  events: [batchReversed, deviated, lotRestored, markAdded, offerLapsed, purchaseChanged],
+  events: [batchReversed, deviated, lotRestored, markAdded, purchaseChanged],
   objects: ({ lot, returned }) => [lot, ...returned.map((it) => it.lot)],
   run(ctx, { lot: id, reason, returned, ...portion }) {
     const [maker, lot, { quantity }] = [ctx.acting, requireOwnLot(ctx, id), portion];

@@ -40,7 +40,6 @@ import {
 import {
   addLot,
   newProvenance,
-  offerLapsed,
   PIECE_CODES,
   quarantineLot,
   requireOwnLot,
@@ -92,7 +91,7 @@ export const restoreLot = operation({
   description:
     "Reverse your own write-offs of a lot, up to what has not returned yet. The same pieces return as a new lot, with the lot's marks, and their labels are valid again.",
   codes: [...STOCK_CODES, ...PIECE_CODES],
-  events: [writeOffReversed, lotRestored, markAdded, offerLapsed],
+  events: [writeOffReversed, lotRestored, markAdded],
   objects: (fields) => [fields.lot],
   run(ctx, { lot, reason, ...portion }) {
     const { owner } = requireOwnLot(ctx, lot);
@@ -156,7 +155,7 @@ export const countLot = operation({
   description:
     "Record that a lot has `quantity` on the shelf. `recorded` must be what it has left on the ledger. Less is a write-off. For more, `surpluses` must be the count in `stockSurpluses`, if any. More first reverses your write-offs. The rest is a new lot of found stock, with the lot's marks but no certificate, pass, programme or serial numbers. Found stock of a part or design is an import with the batch number `number`.",
   codes: IMPORT_CODES.filter((it) => it !== "QUANTITY_ZERO"),
-  events: [lotCounted, lotLost, lotRestored, lotFound, lotRegistered, offerLapsed, ...IMPORT_EVENTS],
+  events: [lotCounted, lotLost, lotRestored, lotFound, lotRegistered, ...IMPORT_EVENTS],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, reason, recorded, quantity, surpluses = 0, ...terms }) {
     const lot = requireOwnLot(ctx, id);

@@ -1,7 +1,4 @@
-/**
- * Lots of material (B-1, B-2): registration, loss, withdrawal, splitting, merging, blocking, quarantine
- * and transfers.
- */
+/** Lots of material (B-1, B-2): registration, loss, withdrawal, splitting, merging, blocking and quarantine. */
 
 import {
   bytesToKey,
@@ -38,9 +35,8 @@ import {
   PARTS_MAX,
   PRODUCERS_MAX,
   portionFields,
-  priceSchema,
 } from "../../../records/materials.ts";
-import { lotBlocks, recallAcknowledgement } from "../../../records/recalls.ts";
+import { lotBlocks } from "../../../records/recalls.ts";
 import type { MaterialQuantity } from "../../../records/remanufacture.ts";
 import { either, named, readersOf } from "../../../store/visibility.ts";
 import { requireOverseer } from "../../certification/guards.ts";
@@ -58,21 +54,15 @@ import { movePieces, requireFewRanges } from "../../lot-lifecycle/pieces.ts";
 import { unitePositions } from "../../lot-lifecycle/positions.ts";
 import { recycledBpsOf } from "../../lot-lifecycle/shares.ts";
 import {
-  ACCEPTANCE_CODES,
   addLot,
   addQuantities,
-  changeOwner,
   type LotAttributes,
   lotQuarantined,
   newProvenance,
-  offerExpires,
-  offerLapsed,
   PIECE_CODES,
   quarantineEnded,
   quarantineLot,
   removeFromLot,
-  requireAcceptable,
-  requireLot,
   requireLotDates,
   requireOpenLot,
   requireOwnLot,
@@ -85,16 +75,11 @@ import {
   ZERO,
 } from "../../lot-lifecycle/stock.ts";
 import { lotLost, writeOff } from "../../lot-lifecycle/write-offs.ts";
-import { HOLDING_CODES } from "../../payments/money.ts";
-import { checkTransferOffer, isSamePrice, payPrice } from "../../payments/offers.ts";
-import { transferred } from "../../payments/transfers.ts";
 import { markAdded, markCleared, recallOpened, recallWithdrawn } from "../../warnings/events.ts";
 import { linkGoods, linkInput } from "../../warnings/links.ts";
 import { countsOf } from "../../warnings/marks.ts";
 import { openRecall } from "../../warnings/notices.ts";
 
-/** `by` is the owner, the recipient, or the certifier that blocked the lot. */
-const lotRescinded = event("lot.rescinded", 305, { lot: lotId, by: acct, owner: acct }, named("by", "owner"));
 const registrationFields = {
   class: className,
   unit: unitName,
@@ -179,7 +164,7 @@ const lose = operation({
   description:
     "Write off some of the unreserved quantity of a lot whose status is OPEN, BLOCKED or QUARANTINED. The programme's capacity is not restored. The labels of the pieces show the write-off only if `positions` names them.",
   codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
-  events: [lotLost, offerLapsed],
+  events: [lotLost],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, reason, ...portion }) {
     requireOwnLot(ctx, id);
@@ -197,13 +182,13 @@ export const withdraw = operation({
   description:
     "Withdraw a lot registered by mistake, and restore its programme's capacity. The lot must be OPEN, unreserved, never transferred or changed, and have no recall or failed certificate. A batch cannot be withdrawn. Allowed for a limited time after registration (the `lotWithdrawal` parameter).",
   codes: ["LOT_RESERVED", "LOT_ALREADY_USED"],
-  events: [lotWithdrawn, offerLapsed],
+  events: [lotWithdrawn],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id }) {
     const lot = requireOpenLot(ctx, id);
     check(lot.reserved === 0, "LOT_RESERVED");
     // A lot that is recalled or failed a test cannot be withdrawn, or the owner could register it again with a clean record.
-    const isOriginal = lot.parents.length === 0 && !lot.transferred;
+    const isOriginal = lot.parents.length === 0;
     check(countsOf(ctx, { kind: "lot", id }).open === 0, "LOT_ALREADY_USED");
     check(isOriginal && lot.batch === undefined && lot.left === lot.registered, "LOT_ALREADY_USED");
     const age = durationBetween(lot.registeredAt, ctx.now);
@@ -247,7 +232,7 @@ const split = operation({
   description:
     "Split new lots off an OPEN or QUARANTINED lot. They inherit its status, its programme, its warnings and its certificates. The quantities must be positive and fit within the unreserved quantity. `positions` names the pieces of the first new lot.",
   codes: [...PIECE_CODES, "QUANTITY_ZERO", "QUANTITY_EXCEEDED"],
-  events: [...SPLIT_EVENTS, offerLapsed],
+  events: [...SPLIT_EVENTS],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, quantities, positions }) {
     const lot = requireOwnLot(ctx, id);
@@ -269,7 +254,7 @@ const merge = operation({
   description:
     "Merge OPEN, unreserved lots of the same class, unit, programme and batch. The new lot keeps the passed certificates that all share, every warning, and the earliest production and best-before dates. It is a write-off if any goods lose a certificate or recycled content, gain a warning or expire earlier.",
   codes: ["LOTS_MISMATCH", "LOT_RESERVED", "LIST_FULL"],
-  events: [lotMerged, lotMovedInto, markAdded, offerLapsed],
+  events: [lotMerged, lotMovedInto, markAdded],
   objects: (fields) => fields.lots,
   run(ctx, { lots: ids, digest }) {
     requireDistinct(ids.map(bytesToKey));
@@ -364,12 +349,12 @@ const block = operation({
   who: "The certifier of the lot's programme",
   rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: true },
   description:
-    "Block a lot, even an EXHAUSTED one, and cancel any offer. A blocked lot cannot be consumed, transferred, split or merged. The block spreads like a recall: no job can use a lot that it reaches, and no unit that it reaches is reported as genuine.",
+    "Block a lot, even an EXHAUSTED one. A blocked lot cannot be consumed, transferred, split or merged. The block spreads like a recall: no job can use a lot that it reaches, and no unit that it reaches is reported as genuine.",
   codes: ["RECALL_LIMIT", "NOT_ACCREDITED"],
-  events: [lotBlocked, recallOpened, markAdded, lotRescinded, offerLapsed],
+  events: [lotBlocked, recallOpened, markAdded],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id, reason }) {
-    const lot = requireLot(ctx, id);
+    const lot = ctx.require(lots, id);
     const { certifier, standard } = programmeOf(ctx, lot);
     requireActing(ctx, certifier);
     requireRole(ctx, ctx.acting, "certifier");
@@ -377,13 +362,8 @@ const block = operation({
     check(!lot.isBlocked && lot.status !== "WITHDRAWN", "WRONG_STATUS", {
       reason: "the lot is already blocked or withdrawn",
     });
-    // Cancel any offer, so that the recipient cannot accept a blocked lot unknowingly.
-    if (lot.offer !== undefined) {
-      ctx.cancelTimer(offerExpires, lot.offer.until, { lot: id });
-      ctx.emit(lotRescinded, { lot: id, by: ctx.acting, owner: lot.owner });
-    }
-    const status = lot.status === "OPEN" || lot.status === "OFFERED" ? "BLOCKED" : lot.status;
-    putLot(ctx, id, { ...lot, offer: undefined, isBlocked: true, status });
+    const status = lot.status === "OPEN" ? "BLOCKED" : lot.status;
+    putLot(ctx, id, { ...lot, isBlocked: true, status });
     ctx.emit(lotBlocked, { lot: id, by: ctx.acting, reason });
     ctx.put(lotBlocks, id, openRecall(ctx, { kind: "lot", id }, { ...BLOCK_NOTICE, notice: reason }));
   },
@@ -398,108 +378,15 @@ const unblock = operation({
   rights: { staff: [], withApproval: ["quality"], session: "scoped", essential: false },
   description: "Unblock a blocked lot, and remove this block from everything that was made from it.",
   codes: ["NOT_ACCREDITED"],
-  events: [lotUnblocked, recallWithdrawn, markAdded, markCleared, offerLapsed],
+  events: [lotUnblocked, recallWithdrawn, markAdded, markCleared],
   objects: (fields) => [fields.lot],
   run(ctx, { lot: id }) {
-    const lot = requireLot(ctx, id);
+    const lot = ctx.require(lots, id);
     const programme = programmeOf(ctx, lot);
     if (requireOverseer(ctx, programme) === "certifier") requireGoodStanding(ctx, programme.standard);
     check(lot.isBlocked, "WRONG_STATUS", { reason: "the lot is not blocked" });
     ctx.emit(lotUnblocked, { lot: id, by: ctx.acting });
     endBlock(ctx, id, ctx.acting);
-  },
-});
-
-// B-3: transferring a lot to another owner, with or without payment. Money and goods change hands atomically.
-// The recipient repeats the quantity and price when accepting, so the terms cannot change unnoticed.
-
-const lotOffered = event(
-  "lot.offered",
-  303,
-  { lot: lotId, owner: acct, to: acct, quantity: Quantity.schema, price: priceSchema, until: Nanos.schema },
-  named("owner", "to"),
-);
-const lotAccepted = event(
-  "lot.accepted",
-  304,
-  { lot: lotId, from: acct, to: acct, quantity: Quantity.schema, price: priceSchema },
-  named("from", "to"),
-);
-
-const offer = operation({
-  name: "lot.offer",
-  number: 303,
-  fields: { lot: lotId, to: acct, price: priceSchema, until: Nanos.schema },
-  who: "The owner",
-  rights: {
-    staff: ["integration"],
-    withApproval: ["production", "warehouse", "quality"],
-    session: "scoped",
-    essential: false,
-  },
-  isDisposal: true,
-  description:
-    "Offer an OPEN lot to another participant, optionally for a price. No job may have reserved any of it. The offer expires at `until`. The `deadlineMax` parameter limits how far ahead that can be.",
-  codes: ["LOT_RESERVED", "SAME_PARTY", "AMOUNT_ZERO"],
-  events: [lotOffered, offerLapsed],
-  objects: (fields) => [fields.lot],
-  run(ctx, { lot: id, to, price, until }) {
-    const lot = requireOpenLot(ctx, id);
-    check(lot.reserved === 0, "LOT_RESERVED");
-    // BA-1: the buyer's open passports would show this id, which leads to the name of the batch's maker.
-    check(!isSameId(lot.batch, id), "WRONG_STATUS", { reason: "split the goods off the batch's first lot" });
-    checkTransferOffer(ctx, to, price, until);
-    ctx.setTimer(offerExpires, until, { lot: id });
-    putLot(ctx, id, { ...lot, offer: { to, price, until }, status: "OFFERED" });
-    ctx.emit(lotOffered, { lot: id, owner: lot.owner, to, quantity: lot.left, price, until });
-  },
-});
-
-export const accept = operation({
-  name: "lot.accept",
-  number: 304,
-  fields: { lot: lotId, quantity: Quantity.schema, price: priceSchema, acknowledged: recallAcknowledgement },
-  who: "The recipient of the offer",
-  rights: { staff: ["production", "warehouse", "integration"], session: "daily", essential: false },
-  description:
-    "Accept a lot offered to you, paying its price in the same step. The quantity and price must match the offer. A lot with a recall or a quality warning needs `acknowledged`.",
-  // AMOUNT_ZERO cannot occur, because `lot.offer` refuses a zero price.
-  codes: ["TERMS_CHANGED", ...ACCEPTANCE_CODES, ...HOLDING_CODES],
-  events: [lotAccepted, markAdded, transferred, offerLapsed],
-  objects: (fields) => [fields.lot],
-  run(ctx, { lot: id, quantity, price, acknowledged }) {
-    const lot = requireLot(ctx, id);
-    const { offer: terms, owner: from } = lot;
-    requireActing(ctx, from, terms?.to);
-    if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
-    const to = ctx.acting;
-    requireActing(ctx, terms.to);
-    check(quantity === lot.left && isSamePrice(price, terms.price), "TERMS_CHANGED");
-    requireAcceptable(ctx, id, lot, acknowledged);
-    payPrice(ctx, from, price);
-    ctx.cancelTimer(offerExpires, terms.until, { lot: id });
-    changeOwner(ctx, id, to);
-    ctx.emit(lotAccepted, { lot: id, from, to, quantity, price });
-  },
-});
-
-const rescind = operation({
-  name: "lot.rescind",
-  number: 305,
-  fields: { lot: lotId },
-  who: "The owner or the recipient of the offer",
-  rights: { staff: ["production", "warehouse", "integration"], session: "scoped", essential: false },
-  description: "Cancel or decline an offer. The lot stays with its owner.",
-  events: [lotRescinded, offerLapsed],
-  objects: (fields) => [fields.lot],
-  run(ctx, { lot: id }) {
-    const lot = requireLot(ctx, id);
-    const { offer: terms, owner } = lot;
-    requireActing(ctx, owner, terms?.to);
-    if (terms === undefined) return refuse("WRONG_STATUS", { reason: "there is no pending offer" });
-    ctx.cancelTimer(offerExpires, terms.until, { lot: id });
-    putLot(ctx, id, { ...lot, offer: undefined, status: "OPEN" });
-    ctx.emit(lotRescinded, { lot: id, by: ctx.acting, owner });
   },
 });
 
@@ -517,7 +404,7 @@ const quarantine = operation({
   },
   description:
     "Put an OPEN lot in quarantine. It can be split or written off, but not merged, transferred or consumed, even by a job that has reserved it.",
-  events: [lotQuarantined, offerLapsed],
+  events: [lotQuarantined],
   objects: (fields) => [fields.lot],
   run(ctx, { lot, reason }) {
     requireOpenLot(ctx, lot);
@@ -549,9 +436,6 @@ export const materialsModule = {
     "lot.register": register,
     "lot.split": split,
     "lot.merge": merge,
-    "lot.offer": offer,
-    "lot.accept": accept,
-    "lot.rescind": rescind,
     "lot.lose": lose,
     "lot.withdraw": withdraw,
     "lot.block": block,
@@ -559,5 +443,5 @@ export const materialsModule = {
     "lot.quarantine": quarantine,
     "lot.release": release,
   },
-  timers: [offerExpires],
+  timers: [],
 } as const satisfies Module;

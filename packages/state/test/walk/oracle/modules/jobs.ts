@@ -8,15 +8,7 @@ import type { Op } from "../../../../src/modules/all.ts";
 import { designVersions } from "../../../../src/records/designs.ts";
 import { units as unitSpace } from "../../../../src/records/units.ts";
 import { show } from "../encoding.ts";
-import type {
-  LotQuantity,
-  Model,
-  ModelJob,
-  ModelLot,
-  OracleContext,
-  StateEntries,
-  UnitCharges,
-} from "../model.ts";
+import type { LotQuantity, Model, ModelJob, OracleContext, StateEntries, UnitCharges } from "../model.ts";
 import { checkMass, checkMaterials } from "../series/mass-balance.ts";
 import { noteShares } from "../shares.ts";
 import { findById } from "../stakes.ts";
@@ -51,21 +43,10 @@ export function lotQuantities(lots: OpOf<"job.open">["lots"]): readonly LotQuant
   }));
 }
 
-/** L-11: reads a lot, ignoring an expired offer. */
-function openLot(ctx: OracleContext, id: string): ModelLot | undefined {
-  const lot = ctx.model.lots.get(id);
-  const isExpired = lot?.offer !== undefined && ctx.now > lot.offer.until;
-  return lot !== undefined && isExpired ? { ...lot, offer: undefined, status: "OPEN" } : lot;
-}
-
 export function reserve(ctx: OracleContext, { lot: id, quantity }: LotQuantity): void {
   const { model, acting: owner } = ctx;
-  const lot = openLot(ctx, id);
+  const lot = ctx.model.lots.get(id);
   if (lot === undefined) return;
-  if (model.lots.get(id)?.offer !== undefined) {
-    model.cancelTimer("lot.offerExpires", id);
-    ctx.emit("lot.offerLapsed", { lot: id });
-  }
   model.lots.set(id, { ...lot, reserved: lot.reserved + quantity });
   ctx.emit("lot.reserved", { lot: id, owner, quantity });
 }
@@ -73,7 +54,7 @@ export function reserve(ctx: OracleContext, { lot: id, quantity }: LotQuantity):
 export function checkReservations(ctx: OracleContext, lots: readonly LotQuantity[]): void {
   ctx.check(new Set(lots.map((it) => it.lot)).size === lots.length, "DUPLICATE");
   for (const { lot: id, quantity } of lots) {
-    const lot = openLot(ctx, id);
+    const lot = ctx.model.lots.get(id);
     ctx.check(quantity > 0n, "QUANTITY_ZERO");
     if (lot === undefined) continue;
     ctx.check(quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
@@ -281,16 +262,17 @@ function produce(ctx: OracleContext, op: OpOf<"job.produce">): Effect {
 }
 
 /** J-7: a declared job is complete at once, and consumes its material without holding it. */
-function declare(ctx: OracleContext, op: OpOf<"job.declare">): Effect {
+function declare(ctx: OracleContext, op: OpOf<"job.declare">): Effect | "other" {
+  if (op.output.kind === "batch") return "other";
   const { model, acting: maker = "" } = ctx;
-  const serials = op.serials.map((it) => `${maker} ${it}`);
+  const serials = op.output.serials.map((it) => `${maker} ${it}`);
   ctx.check(
     new Set(serials).size === serials.length && !serials.some((it) => model.serials.has(it)),
     "DUPLICATE",
   );
-  const charges = model.orderCharges.get(show(op.order));
+  const charges = model.orderCharges.get(show(op.output.order));
   if (charges === undefined) return undefined;
-  const consumed = lotQuantities(op.consumed ?? []);
+  const consumed = lotQuantities(op.consumed);
   checkMaterials(ctx, charges.version, consumed);
   return () => {
     const [id, quantity] = [ctx.newId("job"), BigInt(serials.length)];
@@ -386,7 +368,7 @@ export function jobEffect(ctx: OracleContext, op: Op): Effect | "other" {
     case "job.open":
       return open(ctx, op);
     case "job.produce":
-      return produce(ctx, op);
+      return op.batch === undefined ? produce(ctx, op) : "other";
     case "job.declare":
       return declare(ctx, op);
     case "job.close":

@@ -6,42 +6,20 @@ import { show } from "../encoding.ts";
 import { type Model, type ModelLot, type OracleContext, SAFE_MAX } from "../model.ts";
 import { dividePieces, joinPieces } from "../series/pieces.ts";
 import { mixedBps } from "../shares.ts";
-import {
-  addFree,
-  checkCredit,
-  checkDebit,
-  checkNotClosed,
-  type Effect,
-  type OpOf,
-  spend,
-} from "./payments.ts";
+import { checkNotClosed, type Effect, type OpOf } from "./payments.ts";
 import { checkCapacity } from "./programmes.ts";
 
 const LIST_MAX = 16;
 
-/**
- * B-3: a lot with any expired offer ignored. If `lapses` is set, a successful operation also removes that
- * offer.
- */
 interface LotView {
   readonly id: string;
   readonly lot: ModelLot;
-  readonly lapses: boolean;
 }
 
 function readLot(ctx: OracleContext, id: string): LotView | undefined {
   const lot = ctx.model.lots.get(id);
   ctx.check(lot !== undefined, "NOT_FOUND");
-  if (lot === undefined) return undefined;
-  const lapses = lot.offer !== undefined && ctx.now > lot.offer.until;
-  return { id, lapses, lot: lapses ? { ...lot, offer: undefined, status: "OPEN" } : lot };
-}
-
-export function dropExpiredOffer(ctx: OracleContext, { id, lot, lapses }: LotView): void {
-  if (!lapses) return;
-  ctx.model.cancelTimer("lot.offerExpires", id);
-  ctx.model.lots.set(id, lot);
-  ctx.emit("lot.offerLapsed", { lot: id });
+  return lot && { id, lot };
 }
 
 export function readOwnLot(ctx: OracleContext, id: string): LotView | undefined {
@@ -115,7 +93,6 @@ type Provenance = Omit<
   | "lost"
   | "registeredAt"
   | "transferred"
-  | "offer"
   | "isBlocked"
   | "status"
 >;
@@ -139,7 +116,6 @@ export function addLot(
     registeredAt: ctx.now,
     transferred: isMaker && provenance.parents.some((it) => lotOf(ctx.model, it).transferred),
     isBlocked: false,
-    offer: undefined,
     status: "OPEN",
   });
   return id;
@@ -202,7 +178,6 @@ function split(ctx: OracleContext, op: OpOf<"lot.split">): Effect {
   ctx.check(["OPEN", "QUARANTINED"].includes(lot.status) && !lot.isBlocked, "WRONG_STATUS");
   dividePieces(ctx, lot.positions, parts[0] ?? 0n, op.positions);
   return () => {
-    dropExpiredOffer(ctx, view);
     for (const [at, quantity] of parts.entries())
       splitOff(ctx, id, quantity, at === 0 ? op.positions : undefined);
   };
@@ -240,7 +215,6 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
   ctx.check(producers.length <= LIST_MAX, "LIST_FULL");
   ctx.check(sum <= SAFE_MAX, "OVERFLOW");
   return () => {
-    for (const it of view) dropExpiredOffer(ctx, it);
     for (const { id, lot } of view) removeFromLot(ctx, id, "moved", lot.left);
     const lot = addLot(ctx, sum, {
       ...provenanceOf(first),
@@ -257,75 +231,6 @@ function merge(ctx: OracleContext, op: OpOf<"lot.merge">): Effect {
     });
     ctx.emit("lot.merged", { lot, owner, quantity: sum, digest: op.digest });
     for (const it of view) ctx.emit("lot.movedInto", { lot: it.id, into: lot, quantity: it.lot.left });
-  };
-}
-
-function offer(ctx: OracleContext, op: OpOf<"lot.offer">): Effect {
-  const { model, now } = ctx;
-  const [to, until] = [show(op.to), op.until];
-  const price = op.price && { currency: op.price.currency, amount: BigInt(op.price.amount) };
-  const view = readOpenLot(ctx, show(op.lot));
-  ctx.check(to !== ctx.acting, "SAME_PARTY");
-  ctx.check(model.participants.has(to), "NOT_FOUND");
-  ctx.check(!model.closed.has(to), "CLOSED");
-  ctx.check(price === undefined || price.amount > 0n, "AMOUNT_ZERO");
-  ctx.check(price === undefined || model.currencies.has(price.currency), "NOT_FOUND");
-  ctx.check(until > now, "DEADLINE_PASSED");
-  ctx.check(until <= now + ctx.parameter("deadlineMax"), "DEADLINE_OUT_OF_BOUNDS");
-  if (view === undefined) return undefined;
-  const { id, lot } = view;
-  ctx.check(lot.reserved === 0n, "LOT_RESERVED");
-  ctx.check(lot.batch !== id, "WRONG_STATUS");
-  return () => {
-    dropExpiredOffer(ctx, view);
-    model.lots.set(id, { ...lot, offer: { to, price, until }, status: "OFFERED" });
-    model.setTimer("lot.offerExpires", until, id);
-    ctx.emit("lot.offered", { lot: id, owner: lot.owner, to, quantity: lot.left, price, until });
-  };
-}
-
-function endOffer(ctx: OracleContext, id: string, lot: ModelLot, changes: Partial<ModelLot>): void {
-  ctx.model.cancelTimer("lot.offerExpires", id);
-  ctx.model.lots.set(id, { ...lot, offer: undefined, status: "OPEN", ...changes });
-}
-
-function accept(ctx: OracleContext, op: OpOf<"lot.accept">): Effect {
-  const { model, acting: to = "" } = ctx;
-  const view = readLot(ctx, show(op.lot));
-  checkNotClosed(ctx);
-  ctx.check(view?.lot.offer !== undefined, view?.lot.owner === ctx.acting ? "WRONG_STATUS" : "NOT_YOURS");
-  if (view?.lot.offer === undefined) return undefined;
-  const { id, lot } = view;
-  const { offer: terms, owner: from } = view.lot;
-  const { price } = terms;
-  ctx.check(terms.to === to, "NOT_YOURS");
-  const termsMatch = lot.left === BigInt(op.quantity) && show(op.price) === show(price);
-  ctx.check(termsMatch, "TERMS_CHANGED");
-  if (price !== undefined) {
-    checkDebit(ctx, to, price.currency, price.amount);
-    checkCredit(ctx, from, price.currency, price.amount);
-  }
-  return () => {
-    if (price !== undefined) {
-      spend(ctx, price.currency, price.amount);
-      addFree(model, from, price.currency, price.amount);
-      ctx.emit("pay.transferred", { ...price, from: to, to: from });
-    }
-    endOffer(ctx, id, lot, { owner: to, transferred: true });
-    quarantineIfFailed(model, id);
-    ctx.emit("lot.accepted", { lot: id, from, to, quantity: lot.left, price });
-  };
-}
-
-function rescind(ctx: OracleContext, op: OpOf<"lot.rescind">): Effect {
-  const view = readLot(ctx, show(op.lot));
-  ctx.check(view?.lot.offer !== undefined, view?.lot.owner === ctx.acting ? "WRONG_STATUS" : "NOT_YOURS");
-  if (view?.lot.offer === undefined) return undefined;
-  const { id, lot } = view;
-  ctx.check(lot.owner === ctx.acting || view.lot.offer.to === ctx.acting, "NOT_YOURS");
-  return () => {
-    endOffer(ctx, id, lot, {});
-    ctx.emit("lot.rescinded", { lot: id, by: ctx.acting, owner: lot.owner });
   };
 }
 
@@ -358,7 +263,6 @@ function lose(ctx: OracleContext, op: OpOf<"lot.lose">): Effect {
   const { taken: positions } = dividePieces(ctx, lot.positions, quantity, op.positions);
   ctx.check(quantity <= lot.left - lot.reserved, "QUANTITY_EXCEEDED");
   return () => {
-    dropExpiredOffer(ctx, view);
     writeOff(ctx, id, quantity, positions, op.reason);
   };
 }
@@ -373,7 +277,6 @@ function withdraw(ctx: OracleContext, op: OpOf<"lot.withdraw">): Effect {
   ctx.check(isOriginal && lot.batch === undefined && lot.left === lot.registered, "LOT_ALREADY_USED");
   ctx.check(ctx.now - lot.registeredAt <= ctx.parameter("lotWithdrawal"), "DEADLINE_PASSED");
   return () => {
-    dropExpiredOffer(ctx, view);
     model.lots.set(id, { ...lot, status: "WITHDRAWN" });
     const programme = lot.programme === undefined ? undefined : model.programmes.get(lot.programme);
     if (lot.programme !== undefined && programme !== undefined)
@@ -395,11 +298,9 @@ function block(ctx: OracleContext, op: OpOf<"lot.block" | "lot.unblock">, bodies
   const isAllowed = lot.isBlocked !== isBlock && lot.status !== "WITHDRAWN";
   ctx.check(isAllowed, "WRONG_STATUS");
   return () => {
-    dropExpiredOffer(ctx, view);
-    if (lot.offer !== undefined) ctx.emit("lot.rescinded", { lot: id, by, owner: lot.owner });
     const keepsStatus = ["EXHAUSTED", "QUARANTINED", "IN_TRANSIT"].includes(lot.status);
     const status = isBlock ? "BLOCKED" : "OPEN";
-    endOffer(ctx, id, lot, { isBlocked: isBlock, status: keepsStatus ? lot.status : status });
+    model.lots.set(id, { ...lot, isBlocked: isBlock, status: keepsStatus ? lot.status : status });
     if (op.kind === "lot.block") ctx.emit("lot.blocked", { lot: id, by, reason: op.reason });
     else ctx.emit("lot.unblocked", { lot: id, by });
   };
@@ -444,12 +345,6 @@ export function lotEffect(ctx: OracleContext, op: Op, bodies: StandardsBodies): 
       return split(ctx, op);
     case "lot.merge":
       return merge(ctx, op);
-    case "lot.offer":
-      return offer(ctx, op);
-    case "lot.accept":
-      return accept(ctx, op);
-    case "lot.rescind":
-      return rescind(ctx, op);
     case "lot.lose":
       return lose(ctx, op);
     case "lot.withdraw":
@@ -464,12 +359,4 @@ export function lotEffect(ctx: OracleContext, op: Op, bodies: StandardsBodies): 
     default:
       return "other";
   }
-}
-
-export function expireLotOffer(ctx: OracleContext, id: string): void {
-  const lot = ctx.model.lots.get(id);
-  ctx.check(lot?.offer !== undefined, "NOT_FOUND");
-  if (lot === undefined) return;
-  endOffer(ctx, id, lot, {});
-  ctx.emit("lot.offerLapsed", { lot: id });
 }

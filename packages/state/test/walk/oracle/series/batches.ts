@@ -11,14 +11,7 @@ import {
   reserve,
   sumOf,
 } from "../modules/jobs.ts";
-import {
-  addLot,
-  dropExpiredOffer,
-  readOpenLot,
-  readOwnLot,
-  removeFromLot,
-  setStatus,
-} from "../modules/lots.ts";
+import { addLot, readOpenLot, readOwnLot, removeFromLot, setStatus } from "../modules/lots.ts";
 import { checkDebit, createHold, type OpOf } from "../modules/payments.ts";
 import { checkCapacity } from "../modules/programmes.ts";
 import { checkMaterials } from "./mass-balance.ts";
@@ -105,10 +98,16 @@ export function addBatch(
   return addLot(ctx, BigInt(quantity), provenance, id);
 }
 
-export function produce(
+type DeclaredBatch = Extract<OpOf<"job.declare">["output"], { kind: "batch" }>;
+
+export function produce(ctx: OracleContext, { batch, ...op }: OpOf<"job.produce">): void {
+  if (batch !== undefined) makeBatch(ctx, show(op.job), { ...op, ...batch });
+}
+
+function makeBatch(
   ctx: OracleContext,
   id: string,
-  op: OpOf<"job.produceBatch" | "batch.declare">,
+  op: NewBatch & Pick<OpOf<"job.produce">, "scrap" | "consumed" | "deviation">,
 ): void {
   const job = ctx.model.jobs.get(id);
   ctx.check(job !== undefined, "NOT_FOUND");
@@ -133,7 +132,7 @@ export function produce(
   }
 }
 
-type Terms = Pick<OpOf<"batch.declare">, "version" | "licence" | "maxPerUnit" | "quantity" | "deviation">;
+type Terms = Pick<DeclaredBatch, "version" | "licence" | "maxPerUnit" | "quantity" | "deviation">;
 
 /** BA-3: opens a stock job without a machine, and holds its royalties. */
 function openJob(ctx: OracleContext, terms: Terms, lots: readonly LotQuantity[]) {
@@ -166,9 +165,10 @@ function openJob(ctx: OracleContext, terms: Terms, lots: readonly LotQuantity[])
   return { id, job };
 }
 
-export function declare(ctx: OracleContext, op: OpOf<"batch.declare">): void {
-  const opened = openJob(ctx, op, lotQuantities(op.consumed));
-  if (opened !== undefined) produce(ctx, opened.id, op);
+export function declare(ctx: OracleContext, { output, consumed }: OpOf<"job.declare">): void {
+  if (output.kind === "units") return;
+  const opened = openJob(ctx, output, lotQuantities(consumed));
+  if (opened !== undefined) makeBatch(ctx, opened.id, { ...output, consumed });
 }
 
 export function importRows(ctx: OracleContext, { rows }: OpOf<"lot.import">): void {
@@ -198,7 +198,6 @@ export function putInQuarantine(ctx: OracleContext, lot: string, reason?: string
 export function quarantine(ctx: OracleContext, op: OpOf<"lot.quarantine">): void {
   const view = readOpenLot(ctx, show(op.lot));
   if (view === undefined) return;
-  dropExpiredOffer(ctx, view);
   putInQuarantine(ctx, view.id, op.reason);
 }
 
@@ -237,7 +236,6 @@ export function convert(ctx: OracleContext, { lot, position, serial }: OpOf<"pie
   if (view === undefined) return;
   const { batch = "", reserved } = view.lot;
   ctx.check(reserved === 0n, "LOT_RESERVED");
-  dropExpiredOffer(ctx, view);
   removeFromLot(ctx, view.id, "consumed", 1n, [{ first: position, last: position }]);
   const { job, seed } = model.series.batches.get(batch) ?? {};
   if (job === undefined || seed === undefined) return;

@@ -3,16 +3,7 @@ import { must, Nanos, Quantity, toId, ZERO_DIGEST } from "@touchmark/core";
 import type { Positions } from "../../../../src/records/materials.ts";
 import { show } from "../encoding.ts";
 import type { ModelLot, OracleContext } from "../model.ts";
-import {
-  addLot,
-  dropExpiredOffer,
-  hasFailed,
-  lotOf,
-  provenanceOf,
-  readOwnLot,
-  setStatus,
-  writeOff,
-} from "../modules/lots.ts";
+import { addLot, hasFailed, lotOf, provenanceOf, readOwnLot, setStatus, writeOff } from "../modules/lots.ts";
 import type { OpOf } from "../modules/payments.ts";
 import { importRows, putInQuarantine } from "./batches.ts";
 import { dividePieces } from "./pieces.ts";
@@ -54,7 +45,6 @@ function restore(ctx: OracleContext, id: string, quantity: bigint, named?: Posit
 export function restoreLot(ctx: OracleContext, op: OpOf<"lot.restore">): void {
   const view = readOwnLot(ctx, show(op.lot));
   if (view === undefined) return;
-  dropExpiredOffer(ctx, view);
   restore(ctx, view.id, BigInt(op.quantity), op.positions);
 }
 
@@ -99,7 +89,6 @@ function addFound(ctx: OracleContext, op: OpOf<"lot.count">, counted: ModelLot, 
 export function countLot(ctx: OracleContext, op: OpOf<"lot.count">): void {
   const [{ model }, view] = [ctx, readOwnLot(ctx, show(op.lot))];
   if (view === undefined) return;
-  dropExpiredOffer(ctx, view);
   const { id, lot } = view;
   ctx.check(["OPEN", "BLOCKED", "QUARANTINED", "EXHAUSTED"].includes(lot.status), "WRONG_STATUS");
   ctx.check(!model.series.outside.has(`${lot.owner} ${id}`), "WRONG_STATUS");

@@ -4,7 +4,6 @@ import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
 import {
   addLot,
-  dropExpiredOffer,
   lotOf,
   provenanceOf,
   readOpenLot,
@@ -24,7 +23,6 @@ export function sendOutside(ctx: OracleContext, op: OpOf<"delivery.send">): void
     if (view === undefined) return;
     ctx.check(quantity > 0n, "QUANTITY_ZERO");
     ctx.check(quantity <= view.lot.left - view.lot.reserved, "QUANTITY_EXCEEDED");
-    dropExpiredOffer(ctx, view);
     const lot = splitOff(ctx, view.id, quantity, item.positions);
     const positions = removeFromLot(ctx, lot, "moved", quantity);
     model.lots.set(lot, { ...lotOf(model, lot), transferred: true });

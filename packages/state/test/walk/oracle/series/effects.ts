@@ -1,5 +1,4 @@
 import type { Op } from "../../../../src/modules/all.ts";
-import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
 import type { Effect, OpOf } from "../modules/payments.ts";
 import * as batches from "./batches.ts";
@@ -22,8 +21,9 @@ const HANDLERS: { readonly [Kind in Op["kind"]]?: Handler<OpOf<Kind>> } = {
   "part.map": parts.map,
   "part.unmap": parts.unmap,
   "part.setBill": parts.setBill,
-  "job.produceBatch": (ctx, op) => batches.produce(ctx, show(op.job), op),
-  "batch.declare": batches.declare,
+  // `jobEffect` handles an output of units.
+  "job.produce": batches.produce,
+  "job.declare": batches.declare,
   "batch.reverse": reverse,
   "job.amend": amend,
   "batch.inspect": batches.inspect,

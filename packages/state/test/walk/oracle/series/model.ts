@@ -71,6 +71,7 @@ export interface ModelShipment extends Pick<Shipment, "until" | "logger" | "stat
   readonly sender: string;
   readonly receiver: string;
   readonly adjusts?: Extract<Op, { kind: "shipment.adjust" }>;
+  readonly price: { readonly currency: string; readonly amounts: readonly bigint[] } | undefined;
   readonly carriers: readonly string[];
   readonly order: string | undefined;
   readonly despatchedAt: bigint;

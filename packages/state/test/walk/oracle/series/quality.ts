@@ -1,7 +1,7 @@
 /** QU-1 to QU-3: what inspections and decisions do to stock. The invariants check their marks. */
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
-import { dropExpiredOffer, lotOf, readOwnLot, splitOff } from "../modules/lots.ts";
+import { lotOf, readOwnLot, splitOff } from "../modules/lots.ts";
 import type { OpOf } from "../modules/payments.ts";
 import { putInQuarantine } from "./batches.ts";
 
@@ -10,7 +10,6 @@ function readHeldLot(ctx: OracleContext, id: string, needsQuarantine: boolean) {
   if (view === undefined) return undefined;
   const { status, isBlocked } = view.lot;
   ctx.check(["OPEN", "QUARANTINED"].includes(status) && !isBlocked, "WRONG_STATUS");
-  dropExpiredOffer(ctx, view);
   if (needsQuarantine && status === "OPEN") putInQuarantine(ctx, id);
   return view.lot;
 }

@@ -2,10 +2,11 @@
 import { must, Quantity } from "@touchmark/core";
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
-import { dropExpiredOffer, lotOf, readOwnLot, setStatus, splitOff } from "../modules/lots.ts";
+import { lotOf, readOwnLot, setStatus, splitOff } from "../modules/lots.ts";
 import type { OpOf } from "../modules/payments.ts";
 import type { ModelItem, ModelReceipt, ModelShipment } from "./model.ts";
 import { useName } from "./parts.ts";
+import { costOf } from "./prices.ts";
 import { amountReceived, deliver, putOrder, readOrder } from "./purchases.ts";
 
 type Adjust = OpOf<"shipment.adjust">;
@@ -46,7 +47,6 @@ function lockItem(
   );
   ctx.check(quantity > 0n, "QUANTITY_ZERO");
   ctx.check(quantity <= view.lot.left - view.lot.reserved, "QUANTITY_EXCEEDED");
-  dropExpiredOffer(ctx, view);
   const lot = splitOff(ctx, view.id, quantity, goods.positions);
   setStatus(ctx.model, lot, "IN_TRANSIT");
   return { ...item, lot };
@@ -79,7 +79,9 @@ export function adjust(ctx: OracleContext, op: Adjust): void {
     readOrder(ctx, order, ["CONFIRMED", "COMPLETED", "CLOSED"]);
     for (const item of items) deliver(ctx, order, item, { inTransit: item.quantity });
   }
-  const terms = { sender, receiver, order, until: op.until, logger: undefined, items, adjusts: op };
+  const amounts = op.items.map((it) => costOf(original, it.item, BigInt(it.quantity)));
+  const price = isRaise ? original.price && { ...original.price, amounts } : undefined;
+  const terms = { sender, receiver, order, price, until: op.until, logger: undefined, items, adjusts: op };
   shipments.set(id, { ...terms, carriers: [], despatchedAt: ctx.now, status: "IN_TRANSIT" });
 }
 

@@ -4,15 +4,7 @@ import { unitePositions } from "../../../../src/modules/lot-lifecycle/positions.
 import type { LotQuantity } from "../../../../src/records/materials.ts";
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
-import {
-  addLot,
-  dropExpiredOffer,
-  lotOf,
-  provenanceOf,
-  readOwnLot,
-  removeFromLot,
-  setStatus,
-} from "../modules/lots.ts";
+import { addLot, lotOf, provenanceOf, readOwnLot, removeFromLot, setStatus } from "../modules/lots.ts";
 import type { OpOf } from "../modules/payments.ts";
 import { releaseName } from "./parts.ts";
 import { dividePieces } from "./pieces.ts";
@@ -65,7 +57,6 @@ export function reverse(ctx: OracleContext, op: OpOf<"batch.reverse">): void {
   const [batch, first] = [must(model.series.batches.get(id), "a batch"), lotOf(model, id)];
   ctx.check(first.owner === ctx.acting, "NOT_YOURS");
   ctx.check(new Set(op.returned.map((it) => show(it.lot))).size === op.returned.length, "DUPLICATE");
-  dropExpiredOffer(ctx, view);
   if (quantity > 0n || op.returned.length === 0) {
     ctx.check(["OPEN", "BLOCKED", "QUARANTINED"].includes(status), "WRONG_STATUS");
     ctx.check(quantity > 0n, "QUANTITY_ZERO");
@@ -88,7 +79,7 @@ function afterFailures({ model, acting }: OracleContext, named: string): string 
   // The map has the failures in their order.
   for (const [key, failed] of model.series.failedSplits) {
     const { owner, status } = lotOf(model, failed);
-    if (key === `${acting} ${id}` && owner === acting && status !== "OFFERED") id = failed;
+    if (key === `${acting} ${id}` && owner === acting) id = failed;
   }
   return id;
 }
@@ -102,7 +93,6 @@ export function amend(ctx: OracleContext, op: OpOf<"job.amend">): void {
   for (const it of op.added) {
     const view = readOwnLot(ctx, show(it.lot));
     if (view === undefined) return;
-    dropExpiredOffer(ctx, view);
     const [{ registered, owner }, id] = [view.lot, afterFailures(ctx, view.id)];
     const { left, reserved } = lotOf(ctx.model, id);
     ctx.check(!seen.has(id), "DUPLICATE");

@@ -2,19 +2,13 @@
 import { DAY } from "@touchmark/core";
 import { show } from "../encoding.ts";
 import type { OracleContext } from "../model.ts";
-import {
-  dropExpiredOffer,
-  lotOf,
-  quarantineIfFailed,
-  readOpenLot,
-  setStatus,
-  splitOff,
-} from "../modules/lots.ts";
+import { lotOf, quarantineIfFailed, readOpenLot, setStatus, splitOff } from "../modules/lots.ts";
 import type { OpOf } from "../modules/payments.ts";
 import { bringBack } from "./deliveries.ts";
 import type { ModelItem, ModelShipment } from "./model.ts";
 import { useName } from "./parts.ts";
 import { dividePieces } from "./pieces.ts";
+import { payPrice } from "./prices.ts";
 import { deliver, pay, readOrder } from "./purchases.ts";
 import { acceptAdjustment } from "./returns.ts";
 
@@ -39,7 +33,6 @@ function despatchItem(
   if (view === undefined) return undefined;
   ctx.check(quantity > 0n, "QUANTITY_ZERO");
   ctx.check(quantity <= view.lot.left - view.lot.reserved, "QUANTITY_EXCEEDED");
-  dropExpiredOffer(ctx, view);
   const lot = splitOff(ctx, view.id, quantity, item.positions);
   setStatus(model, lot, "IN_TRANSIT");
   return { lot, version: view.lot.version, quantity, line };
@@ -61,7 +54,9 @@ export function despatch(ctx: OracleContext, op: OpOf<"shipment.despatch">): voi
     ctx.check(buyer === receiver, "LINE_MISMATCH");
     for (const item of items) deliver(ctx, order, item, { inTransit: item.quantity });
   }
-  const terms = { sender, receiver, order, until, logger, items };
+  const price = op.price && { ...op.price, amounts: op.price.amounts.map(BigInt) };
+  ctx.check(!price || (order === undefined && price.amounts.length === op.items.length), "LINE_MISMATCH");
+  const terms = { sender, receiver, order, until, logger, items, price };
   ctx.model.series.shipments.set(id, { ...terms, carriers: [], despatchedAt: now, status: "IN_TRANSIT" });
 }
 
@@ -193,6 +188,12 @@ export function receive(ctx: OracleContext, op: OpOf<"shipment.receive">): void 
       unaccepted: item.quantity - received,
     };
   });
+  amount += payPrice(
+    ctx,
+    shipment,
+    results.map((it) => it.kept),
+    op.price,
+  );
   const invoice = order && pay(ctx, order, amount);
   ctx.model.series.receipts.set(show(op.shipment), {
     items: results,

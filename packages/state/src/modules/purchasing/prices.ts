@@ -1,0 +1,63 @@
+/** B-3: the price of a shipment without an order. Its receiver has committed to nothing before the receipt. */
+import { Amount, type Id, must } from "@touchmark/core";
+import type { Context } from "../../engine/module.ts";
+import { check } from "../../engine/refusal.ts";
+import type { Price } from "../../records/materials.ts";
+import { currencies } from "../../records/payments.ts";
+import { ZERO } from "../lot-lifecycle/stock.ts";
+import { isSamePrice, payPrice } from "../payments/offers.ts";
+import { type ItemQuantity } from "./credit-records.ts";
+import {
+  type AskingPrice,
+  lineAmount,
+  priceOfItem,
+  type Shipment,
+  shipmentPrices,
+  shipments,
+  totalPrice,
+} from "./records.ts";
+
+export function recordPrice(
+  ctx: Context,
+  id: Id<"ship">,
+  { sender, receiver, order, items }: Shipment,
+  price: AskingPrice,
+): void {
+  check(order === undefined, "LINE_MISMATCH", { reason: "the order sets the prices" });
+  check(price.amounts.length === items.length, "LINE_MISMATCH", { reason: "each item needs one amount" });
+  check(Amount.is(price.amounts.reduce((sum: number, it) => sum + it, 0)), "OVERFLOW");
+  ctx.require(currencies, price.currency);
+  ctx.put(shipmentPrices, id, { sender, receiver, ...price });
+}
+
+/** RT-4: the goods of a raised receipt cost as much as in the original shipment. */
+export function priceOfRaise(
+  ctx: Context,
+  original: Id<"ship">,
+  items: readonly ItemQuantity[],
+): AskingPrice | undefined {
+  const price = ctx.get(shipmentPrices, original);
+  if (price === undefined) return undefined;
+  const shipment = ctx.require(shipments, original);
+  const amounts = items.map((it) =>
+    Amount.of(lineAmount(priceOfItem(price, shipment, it.item), it.quantity)),
+  );
+  return { currency: price.currency, amounts };
+}
+
+/** Pays for the accepted goods of a received shipment. A receiver that accepts nothing need not repeat the price. */
+export function payAskingPrice(ctx: Context, id: Id<"ship">, shipment: Shipment, repeated: Price): void {
+  if (shipment.items.every((it) => it.receipt?.accepted === 0)) return;
+  const price = shipment.order === undefined ? ctx.get(shipmentPrices, id) : undefined;
+  check(isSamePrice(repeated, price && totalPrice(price)), "TERMS_CHANGED");
+  if (price === undefined) return;
+  const lines = shipment.items.map(({ version, receipt }, item) => ({
+    line: undefined,
+    version,
+    quantity: must(receipt, "the item's receipt").accepted,
+    price: priceOfItem(price, shipment, item),
+    offset: ZERO,
+  }));
+  const amount = Amount.of(lines.reduce((sum, it) => sum + lineAmount(it.price, it.quantity), 0));
+  if (amount > 0) payPrice(ctx, shipment.sender, { currency: price.currency, amount });
+}
