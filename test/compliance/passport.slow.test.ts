@@ -178,11 +178,11 @@ test("a passport proves the label, the warranty and the recycled content, or sho
     expect((await readPassport(failingOn(space), { unit })).product).toBeUndefined();
 });
 
-test("U-25 a passport names a supplier that has consented, and shows failed and revoked certificates", async () => {
+test("U-25 a passport names a supplier that has consented, and shows revoked certificates but not who failed its material", async () => {
   expect((await productOf(fixture.liveUnit())).materials).toMatchObject([{ suppliers: [] }]);
   fixture.mustSend("Sue", { kind: "passport.consent", isGiven: true });
   const barrel = fixture.register(100);
-  const failed = fixture.issue(barrel, "FAIL", "Cert");
+  fixture.issue(barrel, "FAIL", "Cert");
   const split = fixture.send("Sue", { kind: "lot.split", lot: barrel, quantities: [quantity(50)] });
   const lot = shipLot(fixture.ledger, idIn(split, "lot.split", "lot", "part"), "Sue", "Mia");
   const revoked = fixture.issue(lot);
@@ -196,7 +196,6 @@ test("U-25 a passport names a supplier that has consented, and shows failed and 
   expect(await productOf(unit)).toMatchObject({
     materials: [{ id: lot, suppliers: [{ name: "Sue" }] }],
     certificates: [
-      { id: failed, record: { verdict: "FAIL" } },
       { id: idIn(own, "certificate.issued", "cert", "certificate"), status: "VALID" },
       { id: revoked, status: "REVOKED" },
     ],
@@ -324,7 +323,7 @@ test("U-23 a restricted passport shows the verdict and the certificates, and not
   const { product, reveals } = await observe(unit);
   expect(product).toMatchObject({
     ...{ isRestricted: true, maker: { name: "Mia" }, unit: { quality: "FAIL" }, inspections: [] },
-    certificates: [{ record: { verdict: "FAIL" } }, { status: "REVOKED" }],
+    certificates: [{ status: "REVOKED" }],
   });
   const txids = eventsOfUnit(fixture.ledger.blocks, unit).map((it) => it.cause);
   expect([job, lot, fixture.printer, ...txids, fixture.version].filter(reveals)).toEqual([fixture.version]);

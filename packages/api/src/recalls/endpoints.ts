@@ -53,6 +53,7 @@ const warning = tuple({
     "transportBreach",
     "unconfirmedReturn",
     "readingsPending",
+    "sealCompromised",
     "failureResolved",
   ]),
   /** The id of the recall or the certificate, or else of the record itself. */

@@ -53,6 +53,7 @@ const REASONS = {
   BATCH_FAILED: ["quality warning", "The item, a part or a material failed an inspection or a test."],
   TRANSPORT_BREACH: ["quality warning", "The item, a part or a material was outside its transport limits."],
   READINGS_PENDING: ["quality warning", "The logger of a reversed despatch can still report a breach."],
+  SEAL_COMPROMISED: ["quality warning", "A seal of the item, a part or a material was opened or cloned."],
   NO_SEAL: ["unverified", "The unit has no seal, so nothing links an item to this record."],
   SEAL_NOT_BOUND: ["unverified", "The seal is not bound to a unit."],
   SEAL_NOT_ACTIVATED: ["unverified", "Nobody has confirmed yet that the seal is on this unit."],
@@ -81,6 +82,7 @@ const CAUSE_CODES = {
   breach: "TRANSPORT_BREACH",
   return: "UNCONFIRMED_RETURN",
   readings: "READINGS_PENDING",
+  seal: "SEAL_COMPROMISED",
 } as const;
 
 export interface AuthenticityReason {
@@ -287,7 +289,12 @@ class AuthenticityCheck {
 
   report(): Authenticity {
     const { unit, unitRecord, sealRecord, oldest, challenge } = this;
-    const found = [...this.reasons, ...this.recallReasons()];
+    // The seal's own reason is more exact than its mark.
+    const hasSealReason = this.reasons.some(
+      (it) => it.result === "suspected clone" || it.result === "tampered",
+    );
+    const marks = this.recallReasons().filter((it) => !hasSealReason || it.code !== "SEAL_COMPROMISED");
+    const found = [...this.reasons, ...marks];
     const reasons = FAILING_RESULTS.flatMap((name) => found.filter((it) => it.result === name));
     const result = reasons[0]?.result ?? "genuine";
     const isPresent = result === "genuine" && challenge?.kind === "executed";

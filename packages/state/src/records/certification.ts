@@ -95,7 +95,7 @@ export const assessors = keyspace(
   "assessors",
   38,
   tuple({ company: acct, assessor: acct }),
-  tuple({ dismissedAt: optional(Nanos.schema) }),
+  tuple({ appointedAt: Nanos.schema, dismissedAt: optional(Nanos.schema) }),
   keyParties("The company and the assessor", (key) => [key.company, key.assessor]),
   "blinded",
 );

@@ -319,9 +319,12 @@ export function faultsOf(
   return UNIT_FAULTS.filter((it) => faults.has(it));
 }
 
+/** MT-3: the unit's owner when its device was bound. */
+export const deviceOwners = keyspace("deviceOwners", 3840, unitId, acct, "operator", "blinded");
+
 export const metersManifest = {
   name: "meters",
-  keyspaces: [servicePlans, unitUsage, serviceAuthorisations, services, assemblyCounters],
+  keyspaces: [servicePlans, unitUsage, serviceAuthorisations, services, assemblyCounters, deviceOwners],
   commands: {
     meter: "Bind meter devices to units and submit their signed readings",
     service: "Plan, authorise and record the servicing of units",

@@ -53,7 +53,7 @@ export type RecallSource = ValueOf<typeof recallSource>;
 export const recallReason = text(1, RECALL_REASON_BYTES_MAX);
 
 /** RC-15, RC-19: every lasting warning spreads like a recall. */
-export const markCause = choice(["recall", "block", "failure", "breach", "return", "readings"]);
+export const markCause = choice(["recall", "block", "failure", "breach", "return", "readings", "seal"]);
 export type MarkCause = ValueOf<typeof markCause>;
 
 /** RC-19: these notices show only their author's role, and are not listed. */
@@ -66,7 +66,7 @@ const recall = tuple({
   /** RC-19: for a quality notice, the network's account. `qualitySources` has the author. */
   issuer: acct,
   /** The author's relation to the goods when it opened the notice. */
-  as: choice(["producer", "certifier", "laboratory", "owner", "sender", "carrier", "receiver"]),
+  as: choice(["producer", "certifier", "laboratory", "owner", "sender", "carrier", "receiver", "verifier"]),
   cause: markCause,
   /** The product, if the source belongs to one version of a listed design. */
   version: optional(versionId),
@@ -123,8 +123,10 @@ const qualitySource = tuple({
   subjects: list(recallSubject, 1, QUALITY_SUBJECTS_MAX),
   /** QU-5: the standard under which a laboratory or a certifier found the failure. */
   standard: trailing(idSchema("stnd")),
-  /** QU-2: the lot of an incoming inspection, and how many links it had before. */
-  inspected: trailing(tuple({ lot: lotId, links: countSchema })),
+  /** QU-2: the lot that its holder had tested, and how many links it had before. Q-5: `since` is for a laboratory. */
+  inspected: trailing(tuple({ lot: lotId, links: countSchema, since: trailing(Nanos.schema) })),
+  /** SE-6: the seal that was opened or cloned. */
+  seal: trailing(idSchema("seal")),
 });
 export type QualitySource = ValueOf<typeof qualitySource>;
 
@@ -170,7 +172,7 @@ export function isResolved(decision: MarkDecision | undefined): boolean {
 }
 
 const DECISION_TEXTS: Readonly<Record<MarkDecision, string>> = {
-  useAsIs: "use as is, if the laboratory agrees",
+  useAsIs: "use as is, which the laboratory has not confirmed",
   rework: "rework, which has not passed an inspection yet",
   return: "return to the supplier",
   scrap: "scrap",

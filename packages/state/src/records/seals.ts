@@ -13,6 +13,7 @@ import {
   Nanos,
   optional,
   SIGNATURE_BYTES,
+  trailing,
   tuple,
   type ValueOf,
   variant,
@@ -95,6 +96,8 @@ const seal = tuple({
   /** Who suspended the seal. This determines who may lift the suspension. */
   suspendedBy: optional(acct),
   status: choice(SEAL_STATUSES),
+  /** SE-6: the open notice that the seal was opened or cloned. */
+  notice: trailing(idSchema("rcll")),
 });
 export type Seal = ValueOf<typeof seal>;
 

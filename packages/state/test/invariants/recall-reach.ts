@@ -28,7 +28,7 @@ import {
   VERSION_MARKS_MAX,
   waitingIndexes,
 } from "../../src/records/recalls.ts";
-import { units } from "../../src/records/units.ts";
+import { unitEvents, units } from "../../src/records/units.ts";
 import { convertedPieces } from "./pieces.ts";
 import { type Reader, readAll, viewOf } from "./reader.ts";
 
@@ -97,11 +97,16 @@ function withInspection(reader: Reader, edges: Edges, recall: Id<"rcll">): Edges
   const earlier = Array.from({ length: source.inspected.links }, (_, index) =>
     must(view.get(forwardLinks, { from, index }), "a link"),
   );
-  const ownJobs = earlier.filter(
-    (it) => it.kind === "job" && hex(must(view.get(jobs, it.id), "a job").maker) === hex(source.originator),
-  );
+  const { since } = source.inspected;
+  const holder = since === undefined ? source.originator : must(view.get(lots, from.id), "a lot").owner;
+  const reached = earlier.filter(({ kind, id }) => {
+    if (kind === "job") return hex(must(view.get(jobs, id), "a job").maker) === hex(holder);
+    const converted = kind === "unit" ? view.get(unitEvents, { unit: id, seq: 0 })?.time : undefined;
+    const leftAt = kind === "lot" ? view.get(lots, id)?.registeredAt : converted;
+    return since !== undefined && must(leftAt, "a time") >= since;
+  });
   const later = (edges.get(failed) ?? []).filter(({ to }) => !earlier.some((it) => hex(it.id) === to));
-  return new Map(edges).set(failed, [...later, ...ownJobs.map((it) => ({ to: hex(it.id) }))]);
+  return new Map(edges).set(failed, [...later, ...reached.map((it) => ({ to: hex(it.id) }))]);
 }
 
 function search(edges: Edges, starts: Iterable<string>, excluded: readonly string[]): ReadonlySet<string> {

@@ -74,6 +74,11 @@ const DEVICES = casesOf(setUp, {
   "meter.submit": {
     ok: (it) => it.run(it.engine(), 1),
     WRONG_STATUS: (it) => it.trySend("Cy", it.readingOp(changed(it, { status: "RETIRED" }), hours(0))),
+    SERVICE_NOT_AUTHORISED: (it) => {
+      const unit = it.engine();
+      it.sell(unit, "Mia", "Cy");
+      it.trySend("Mia", it.readingOp(unit, hours(0)));
+    },
     METER_NOT_BOUND: (it) => it.trySend("Cy", it.readingOp(it.make(), hours(0))),
     READING_UNSIGNED: (it) => it.trySend("Cy", it.readingOp(it.engine(), hours(0), undefined, "other")),
     METER_MISMATCH: (it) => it.trySend("Cy", it.readingOp(it.engine(), [...hours(0), ...hours(1)])),

@@ -228,7 +228,7 @@ export const proposeRecoveryStop = proposalTask({
 export const proposeRecallCancellation = proposalTask({
   verb: "cancel-recall",
   title: "Cancel a recall",
-  summary: "Cancel a recall, and return its fund to the issuer",
+  summary: "Cancel a recall, a block or a quality warning, and return any fund to its issuer",
   example: "rcll1…",
   input: {
     recall: field
@@ -243,7 +243,7 @@ export const proposeRecallCancellation = proposalTask({
 export const proposeIssuerRecallsCancellation = proposalTask({
   verb: "cancel-all-recalls",
   title: "Cancel all recalls of an issuer",
-  summary: "Cancel every recall that a participant has opened, and return their funds",
+  summary: "Cancel a participant's recalls, blocks and warnings about other companies' goods",
   example: "ada",
   input: { participant: participantField },
   action: ({ participant }) => ({ kind: "recall.withdrawAll", participant }),

@@ -40,6 +40,7 @@ const TITLES = {
   breach: "Transport breach",
   return: "Unconfirmed return",
   readings: "Readings pending",
+  seal: "Compromised seal",
 } as const;
 
 export const RECALLED_LOT_COLUMNS = tableColumns<TracedLot & { readonly item: string }>((out) => ({

@@ -15,6 +15,7 @@ export const WARNING_LABELS: Readonly<Record<Warning["kind"], string>> = {
   unitsRecalled: "Some units recalled",
   unconfirmedReturn: "Unconfirmed return",
   readingsPending: "Readings pending",
+  sealCompromised: "Compromised seal",
   certificateRevoked: "Certificate revoked",
   recallsPending: "Recalls pending",
 };
@@ -58,6 +59,7 @@ const MARK_KINDS: readonly Warning["kind"][] = [
   "transportBreach",
   "unconfirmedReturn",
   "readingsPending",
+  "sealCompromised",
   "recallsPending",
 ];
 

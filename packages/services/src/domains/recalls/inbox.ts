@@ -34,6 +34,7 @@ const ENTRIES = {
   breach: WARNED,
   return: WARNED,
   readings: WARNED,
+  seal: WARNED,
 } as const;
 
 /** One entry for each recall. Each costs one row, however many records the recall has marked. */

@@ -34,6 +34,7 @@ const KINDS = {
   breach: "transportBreach",
   return: "unconfirmedReturn",
   readings: "readingsPending",
+  seal: "sealCompromised",
 } as const;
 
 type Finding = Omit<Warning, "record">;

@@ -1,16 +1,20 @@
 /** Q-5: an accreditation shows competence, and an appointment shows the consent of the assessed company (ADR 161). */
 
-import { DAY, equalBytes, type Id, type Nanos } from "@touchmark/core";
+import { DAY, equalBytes, type Id, Nanos } from "@touchmark/core";
 import { type Context, event, operation } from "../../engine/module.ts";
-import { check } from "../../engine/refusal.ts";
+import { check, refuse } from "../../engine/refusal.ts";
 import { assessors } from "../../records/certification.ts";
 import { acct } from "../../records/identity.ts";
+import { lotAcquisitions, lots } from "../../records/materials.ts";
 import type { StateView } from "../../store/keyspace.ts";
 import { named } from "../../store/visibility.ts";
 import { requireVerified } from "../identity/guards.ts";
+import { makersOfLot } from "../warnings/lot-makers.ts";
 
-/** How long a dismissed assessor can still report a failure. */
+/** How long an assessor can still report a failure after its dismissal, or after goods have left its client's lot. */
 const REPORTING_TERM = 90n * DAY;
+/** Beyond this many earlier lots, a dismissed assessor must name the lot that it sampled. */
+const ANCESTORS_MAX = 64;
 
 const pairFields = { company: acct, assessor: acct } as const;
 const appointed = event("assessor.appointed", 233, pairFields, named("company", "assessor"));
@@ -30,7 +34,9 @@ export const appoint = operation({
     const key = { company: ctx.acting, assessor };
     check(!equalBytes(ctx.acting, assessor), "SAME_PARTY");
     requireVerified(ctx, assessor);
-    ctx.put(assessors, key, { dismissedAt: undefined });
+    // A new start would let the company exclude the goods that it has just sold.
+    const appointedAt = reportingAppointment(ctx, ctx.acting, assessor)?.appointedAt ?? ctx.now;
+    ctx.put(assessors, key, { appointedAt, dismissedAt: undefined });
     ctx.emit(appointed, key);
   },
 });
@@ -50,7 +56,7 @@ export const dismiss = operation({
     check(isAppointed(ctx, ctx.acting, assessor), "WRONG_STATUS", {
       reason: "the assessor is not appointed",
     });
-    ctx.put(assessors, key, { dismissedAt: ctx.now });
+    ctx.put(assessors, key, { ...ctx.require(assessors, key), dismissedAt: ctx.now });
     ctx.emit(dismissed, key);
   },
 });
@@ -58,6 +64,12 @@ export const dismiss = operation({
 export function isAppointed(state: StateView, company: Id<"acct">, assessor: Id<"acct">): boolean {
   const record = state.get(assessors, { company, assessor });
   return record !== undefined && record.dismissedAt === undefined;
+}
+
+/** It outlasts a dismissal, or a company could prevent a failure by dismissing the assessor that has found it. */
+function reportingAppointment(ctx: Context, company: Id<"acct">, assessor: Id<"acct">) {
+  const record = ctx.get(assessors, { company, assessor });
+  return ctx.now <= (record?.dismissedAt ?? ctx.now) + REPORTING_TERM ? record : undefined;
 }
 
 /** Refuses unless one of the companies has appointed the acting participant. Only goods have `madeAt`. */
@@ -68,14 +80,46 @@ export function requireAppointed(
   madeAt?: Nanos,
 ): void {
   const hasConsent = companies.some((company) => {
-    const record = ctx.get(assessors, { company, assessor: ctx.acting });
+    const record = reportingAppointment(ctx, company, ctx.acting);
     if (record === undefined) return false;
     const { dismissedAt } = record;
     if (dismissedAt === undefined) return true;
-    // A company could otherwise prevent a failure by dismissing the assessor that has found it.
-    return (
-      verdict === "FAIL" && (madeAt ?? dismissedAt) <= dismissedAt && ctx.now <= dismissedAt + REPORTING_TERM
-    );
+    return verdict === "FAIL" && (madeAt ?? dismissedAt) <= dismissedAt;
   });
   check(hasConsent, "NOT_APPOINTED");
+}
+
+function arrivalOf(ctx: Context, id: Id<"lot">): Nanos {
+  return ctx.get(lotAcquisitions, id) ?? ctx.require(lots, id).registeredAt;
+}
+
+/** Whether the lot, or one that it was split or merged from, passes the test. */
+function hasSource(ctx: Context, id: Id<"lot">, passes: (source: Id<"lot">) => boolean): boolean {
+  const sources = [id];
+  for (const source of sources) {
+    if (passes(source)) return true;
+    sources.push(...ctx.require(lots, source).parents.slice(0, ANCESTORS_MAX - sources.length));
+  }
+  return false;
+}
+
+/**
+ * Refuses unless the acting participant may fail the lot. A maker's assessor fails all that came from it. For a mere
+ * holder's assessor, returns the time from which goods that have left the lot are included. Without that limit, a
+ * reseller could have everything marked that it has ever sold.
+ */
+export function requireRightToFail(ctx: Context, id: Id<"lot">): Nanos | undefined {
+  const appointmentBy = (company: Id<"acct">, hadBy: (source: Id<"lot">, time: Nanos) => boolean) => {
+    const record = reportingAppointment(ctx, company, ctx.acting);
+    const end = record?.dismissedAt;
+    return end === undefined || hasSource(ctx, id, (it) => hadBy(it, end)) ? record : undefined;
+  };
+  const existedBy = (source: Id<"lot">, time: Nanos) => ctx.require(lots, source).registeredAt <= time;
+  if (makersOfLot(ctx, id).some((it) => appointmentBy(it, existedBy) !== undefined)) return undefined;
+  const { owner } = ctx.require(lots, id);
+  const wasHeldBy = (source: Id<"lot">, time: Nanos) =>
+    equalBytes(ctx.require(lots, source).owner, owner) && arrivalOf(ctx, source) <= time;
+  const { appointedAt } = appointmentBy(owner, wasHeldBy) ?? refuse("NOT_APPOINTED");
+  const limits = [appointedAt, arrivalOf(ctx, id), ctx.now - REPORTING_TERM];
+  return Nanos.of(limits.reduce((a, b) => (a > b ? a : b)));
 }

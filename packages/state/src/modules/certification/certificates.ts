@@ -38,7 +38,7 @@ import { requireServiceable, SERVICEABLE_CODES } from "../unit-lifecycle/usage.t
 import { MARK_EVENTS, markAdded, recallWithdrawn } from "../warnings/events.ts";
 import { makersOfLot } from "../warnings/lot-makers.ts";
 import { countOpening, endRecall, openQualityNotice } from "../warnings/notices.ts";
-import { requireAppointed } from "./assessors.ts";
+import { requireAppointed, requireRightToFail } from "./assessors.ts";
 import { requireStandardsBody } from "./guards.ts";
 
 const certificateIssued = event(
@@ -77,7 +77,7 @@ export const issue = operation({
   who: "An accredited certifier or laboratory that the subject's owner or producer has appointed",
   rights: { staff: ["quality"], session: "scoped", essential: false },
   description:
-    "Certify that a part, design, kit, lot, unit or machine passed or failed a standard. You must be independent of its owner, makers and authors. The standard must not be withdrawn. The failure of a part, design, lot or unit marks everything that came from it. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
+    "Certify that a part, design, kit, lot, unit or machine passed or failed a standard. For a pass, you must be independent of its owner, makers and authors. The standard must not be withdrawn. The failure of a part, design, lot or unit marks everything that came from it. For a machine, `encryptionKey` names an X25519 key that only the machine holds.",
   codes: [
     "NOT_ACCREDITED",
     "NOT_APPOINTED",
@@ -92,9 +92,13 @@ export const issue = operation({
     check(ctx.require(standards, standard).status !== "WITHDRAWN", "STANDARD_NOT_CURRENT");
     const accreditation = requireAccredited(ctx, standard, "certifier", "lab");
     const issuer = ctx.acting;
-    for (const party of partiesOf(ctx, subject)) requireIndependent(ctx, issuer, party);
+    // Registrars can record a false affiliation, and an affiliate gains nothing from a failure.
+    if (result === "PASS")
+      for (const party of partiesOf(ctx, subject)) requireIndependent(ctx, issuer, party);
     if (subject.kind === "unit") requireNotBuyer(ctx, subject.id);
-    requireConsent(ctx, subject, result);
+    let since: Nanos | undefined;
+    if (subject.kind === "lot" && result === "FAIL") since = requireRightToFail(ctx, subject.id);
+    else requireConsent(ctx, subject, result);
     if (subject.kind === "lot")
       check(ctx.require(lots, subject.id).status !== "WITHDRAWN", "WRONG_STATUS", {
         reason: "the lot is withdrawn",
@@ -110,7 +114,7 @@ export const issue = operation({
     const certificate = ctx.newId("cert");
     const statement = { subject, standard, issuer, verdict: result, values, digest, until, encryptionKey };
     const issuedAt = ctx.now;
-    const failure = result === "FAIL" ? markFailure(ctx, subject, standard) : undefined;
+    const failure = result === "FAIL" ? markFailure(ctx, subject, standard, since) : undefined;
     ctx.put(certificates, certificate, {
       ...statement,
       accreditation,
@@ -153,10 +157,15 @@ function markFailure(
   ctx: Context,
   subject: CertificateSubject,
   standard: Id<"stnd">,
+  since: Nanos | undefined,
 ): Id<"rcll"> | undefined {
   if (subject.kind === "kit" || subject.kind === "machine") return undefined;
   countOpening(ctx, ctx.acting);
-  return openQualityNotice(ctx, "failure", "laboratory", [subject], { standard });
+  const inspected =
+    subject.kind === "lot" && since !== undefined
+      ? { lot: subject.id, links: ctx.get(linkCounts, subject) ?? 0, since }
+      : undefined;
+  return openQualityNotice(ctx, "failure", "laboratory", [subject], { standard, inspected });
 }
 
 /** The buyer gains the bond if the unit cannot ship. It must not exclude a laboratory by naming it as an affiliate. */
@@ -175,11 +184,7 @@ function requireConsent(ctx: Context, subject: CertificateSubject, result: Certi
     const unit = ctx.require(units, subject.id);
     requireAppointed(ctx, [unit.maker, holdersOf(ctx, unit).owner], result, unit.madeOn);
   } else if (subject.kind === "lot") {
-    const { owner, transferred, registeredAt } = ctx.require(lots, subject.id);
-    const producers = makersOfLot(ctx, subject.id);
-    // The buyer of a lot's remainder could otherwise mark all that the seller took from the lot before.
-    const reachesOthers = result === "FAIL" && transferred && ctx.get(linkCounts, subject) !== undefined;
-    requireAppointed(ctx, reachesOthers ? producers : [owner, ...producers], result, registeredAt);
+    requireAppointed(ctx, [ctx.require(lots, subject.id).owner, ...makersOfLot(ctx, subject.id)]);
   } else requireAppointed(ctx, [ownerOf(ctx, subject)], result);
 }
 

@@ -220,8 +220,13 @@ function requireUsable(ctx: Context, id: Id<"lot">, lot: Lot): void {
   check(lot.status === "OPEN", "WRONG_STATUS", { expected: "OPEN" });
   const failure = lot.batch && ctx.require(batches, lot.batch).failure;
   if (failure === undefined) return;
-  const { decision } = markOf(ctx, failure, { kind: "lot", id }) ?? {};
-  check(isResolved(decision), "WRONG_STATUS", { lot: id, reason: "the lot's batch failed its inspection" });
+  const mark = markOf(ctx, failure, { kind: "lot", id });
+  // QU-5: if use needed the laboratory's consent, a maker's laboratory could stop the maker's customers.
+  const isDecided = isResolved(mark?.decision) || mark?.decision === "useAsIs";
+  check(mark === undefined ? !isFailurePending(ctx, id, lot) : isDecided, "WRONG_STATUS", {
+    lot: id,
+    reason: "the lot's batch failed its inspection",
+  });
 }
 
 /** RC-19: whether the failure of the lot's batch has yet to mark the lot. */

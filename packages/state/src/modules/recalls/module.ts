@@ -10,6 +10,7 @@ import { jobs } from "../../records/fabrication.ts";
 import {
   isQualityCause,
   issuedRecalls,
+  qualitySources,
   RECALL_UNITS_MAX,
   recallBacklog,
   recallFunds,
@@ -26,7 +27,9 @@ import { SINGLETON_KEY } from "../../store/keyspace.ts";
 import { endBlock } from "../lot-lifecycle/blocks.ts";
 import { fundAccount } from "../payments/money.ts";
 import { emitUnitEvent } from "../unit-lifecycle/digital-thread.ts";
+import { sealRetired } from "../unit-lifecycle/events.ts";
 import { unitRecalled } from "../unit-lifecycle/recall-events.ts";
+import { withdrawSealWarning } from "../unit-lifecycle/seal-warnings.ts";
 import { MARK_EVENTS, markAdded, recallOpened, recallWithdrawn } from "../warnings/events.ts";
 import { applyRecall } from "../warnings/marks.ts";
 import { advanceMarks, endRecall, openRecall } from "../warnings/notices.ts";
@@ -81,12 +84,15 @@ const open = operation({
   },
 });
 
-export const WITHDRAWAL_EVENTS = [recallWithdrawn, ...MARK_EVENTS, fundReturned] as const;
+const ISSUER_EVENTS = [recallWithdrawn, ...MARK_EVENTS, fundReturned] as const;
+export const WITHDRAWAL_EVENTS = [...ISSUER_EVENTS, sealRetired] as const;
 
 /** RC-7: withdraws an open notice of any cause. */
 export function withdrawRecall(ctx: Context, id: Id<"rcll">, by: Id<"acct"> | undefined): void {
   const { status, cause } = ctx.require(recalls, id);
   check(status === "OPEN", "WRONG_STATUS", { reason: "the recall is withdrawn" });
+  const seal = cause === "seal" ? ctx.get(qualitySources, id)?.seal : undefined;
+  if (seal !== undefined) withdrawSealWarning(ctx, seal);
   if (isQualityCause(cause)) return endRecall(ctx, id, by);
   const source = ctx.require(recallSources, id);
   if (cause === "block" && source.kind === "lot") return endBlock(ctx, source.id, by);
@@ -106,7 +112,7 @@ const withdraw = operation({
   description:
     "Withdraw a recall permanently, and remove its marks. Not allowed while its refund fund is open.",
   codes: ["RECALL_FUNDED"],
-  events: WITHDRAWAL_EVENTS,
+  events: ISSUER_EVENTS,
   objects: (fields) => [fields.recall],
   run(ctx, { recall }) {
     requireActing(ctx, ctx.require(recalls, recall).issuer);

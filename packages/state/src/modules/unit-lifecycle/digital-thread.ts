@@ -76,7 +76,7 @@ export function changeUnit(ctx: Context, id: Id<"unit">, change: Change): void {
   if ("quality" in change && after.parent !== undefined) compareWithBill(ctx, after.parent);
   if (hasOtherParts || (after.children.length > 0 && ("flag" in change || "parent" in change)))
     publishAssembly(ctx, id);
-  if ("flag" in change || "children" in change || "quality" in change) reportProblems(ctx, id);
+  if (["flag", "children", "quality", "compromisedSeal"].some((it) => it in change)) reportProblems(ctx, id);
 }
 
 /** Replaces the unit's parts. U-25: its record gets only the ids of those that are shown. */

@@ -1,6 +1,6 @@
 /** RC-3, RC-12: starts a recall or its withdrawal, and follows the forward links in bounded steps. */
 
-import { assert, DAY, equalBytes, HOUR, type Id } from "@touchmark/core";
+import { assert, DAY, equalBytes, HOUR, type Id, type Nanos } from "@touchmark/core";
 import { isSameId, withoutId } from "../../engine/checks.ts";
 import { budgetLevel } from "../../engine/limits/budgets.ts";
 import { companyBudgetOf } from "../../engine/limits/queued-work.ts";
@@ -27,6 +27,7 @@ import {
   type SpreadTask,
   subjectsOfSource,
 } from "../../records/recalls.ts";
+import { unitEvents } from "../../records/units.ts";
 import { fundAccount } from "../payments/money.ts";
 import { recallOpened, recallWithdrawn } from "./events.ts";
 import { advanceCopy, isAfterReturn, passRecall, updatePending } from "./mark-copies.ts";
@@ -132,7 +133,16 @@ function followInspectedLot(
     followLater(ctx, recall, { kind: "lot", id: inspected.lot });
 }
 
-/** QU-2: of all that came from a lot before its incoming inspection, the failure reaches only the inspector's jobs. */
+/** When a split, a merge or a conversion made this record. Only a unit's first event has its exact time. */
+function creationOf(ctx: Context, { kind, id }: RecallSubject): Nanos | undefined {
+  if (kind === "unit") return ctx.require(unitEvents, { unit: id, seq: 0 }).time;
+  return kind === "lot" ? ctx.require(lots, id).registeredAt : undefined;
+}
+
+/**
+ * QU-2, Q-5: of all that came from a lot before its holder had it tested, the failure reaches the holder's jobs. A
+ * laboratory's also reaches the goods that have left since `inspected.since`.
+ */
 function isOutsideInspection(
   ctx: Context,
   { recall, from }: Pick<Follow, "recall" | "from">,
@@ -142,12 +152,20 @@ function isOutsideInspection(
   if (inspected === undefined || !equalBytes(inspected.lot, from.id)) return false;
   if (index >= inspected.links) return !subjects.some((it) => equalBytes(it.id, from.id));
   const to = ctx.require(forwardLinks, { from, index });
-  return to.kind !== "job" || !equalBytes(ctx.require(jobs, to.id).maker, originator);
+  const { lot, since } = inspected;
+  const holder = since === undefined ? originator : ctx.require(lots, lot).owner;
+  if (to.kind === "job") return !equalBytes(ctx.require(jobs, to.id).maker, holder);
+  if (since === undefined) return true;
+  const isEarlier = (creationOf(ctx, to) ?? since) < since;
+  // PC-9: the labels of these pieces would otherwise show the failed lot.
+  if (isEarlier && to.kind === "lot") showLotOnLabels(ctx, to.id, originator, recall);
+  return isEarlier;
 }
 
 const QUALITY_REASONS = {
   failure: "These goods, or their material, failed an inspection or a test",
   breach: "These goods, or their material, were outside their transport limits",
+  seal: "A seal of these goods, or of their material, was opened or cloned",
   return:
     "These goods, or their material, left the network, and only their sender states that they came back",
   readings:
@@ -166,7 +184,7 @@ export function openQualityNotice(
   {
     labelPayer,
     ...finding
-  }: Pick<QualitySource, "standard" | "inspected"> & { readonly labelPayer?: Id<"acct"> } = {},
+  }: Pick<QualitySource, "standard" | "inspected" | "seal"> & { readonly labelPayer?: Id<"acct"> } = {},
 ): Id<"rcll"> {
   const originator = ctx.acting;
   const recall = addNotice(ctx, originator, {

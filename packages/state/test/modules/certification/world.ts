@@ -86,7 +86,7 @@ function plantAssessors(ledger: Ledger, companies: readonly string[], names: rea
   const pairs = companies.flatMap((company) =>
     names.map((name) => ({ company: ledger.id(company), assessor: ledger.id(name) })),
   );
-  ledger.plantAll(assessors, pairs, { dismissedAt: undefined });
+  ledger.plantAll(assessors, pairs, { appointedAt: Nanos.of(0n), dismissedAt: undefined });
 }
 
 export const REASON = digestOf("reason");

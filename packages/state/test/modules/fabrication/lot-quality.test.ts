@@ -167,7 +167,7 @@ test("QU-5 a maker cannot exclude its laboratory by failing the batch first", ()
   it.mustSend("Otto", byLaboratory);
   it.spread();
   it.mustSend("Mia", it.decideOp(lot));
-  expect(it.trySend("Mia", use(lot))).toBe("WRONG_STATUS");
+  expect(it.trySend("Mia", use(lot))).toBe("LOT_RECALLED");
 });
 
 test("QU-2 goods that are restored from the original lot get all its later failures", () => {

@@ -81,7 +81,7 @@ export const inspect = operation({
     const { verdict: byTolerances, measured } = compareMeasurements(stated ? [] : characteristics, values);
     check(stated === undefined || defect === undefined, "MEASUREMENTS_MISMATCH");
     const verdict = stated?.verdict ?? (defect === undefined ? byTolerances : "FAIL");
-    if (role === "lab") requireAppointed(ctx, [unit.maker], verdict, unit.madeOn);
+    if (role === "lab") requireLaboratory(ctx, unit, verdict);
     changeUnit(ctx, id, { quality: verdict, isVerdictStated: stated !== undefined });
     const job = ctx.require(jobs, unit.job);
     changeJob(ctx, unit.job, verdict === "PASS" ? { passed: job.passed + 1 } : { failed: job.failed + 1 });
@@ -125,8 +125,17 @@ function requireInspector(
   // L-95: only the maker and laboratories learn whether the order names an inspector.
   if (!equalBytes(maker, ctx.acting)) requireAccredited(ctx, standard ?? refuse("NOT_ACCREDITED"), "lab");
   check(appointed === undefined, "NOT_YOURS");
-  requireIndependent(ctx, maker, ctx.acting);
   return "lab";
+}
+
+/** only a pass needs independence, so that a false affiliation prevents no failure. */
+function requireLaboratory(
+  ctx: Context,
+  { maker, madeOn }: Pick<Unit, "maker" | "madeOn">,
+  verdict: "PASS" | "FAIL",
+): void {
+  if (verdict === "PASS") requireIndependent(ctx, maker, ctx.acting);
+  requireAppointed(ctx, [maker], verdict, madeOn);
 }
 
 export function requireCalibrated(ctx: Context, id: Id<"mach">): void {
@@ -209,7 +218,7 @@ export const inspectBatch = operation({
     // BA-6: the maker could otherwise draw samples until one passes. QU-5: no failure excludes a laboratory's.
     if (batch.failure !== undefined)
       check(role === "lab" && verdict === "FAIL", "WRONG_STATUS", { reason: "the batch has already failed" });
-    if (role === "lab") requireAppointed(ctx, [maker], verdict, batch.madeOn);
+    if (role === "lab") requireLaboratory(ctx, batch, verdict);
     // BA-6: the maker could otherwise prevent a failure by emptying the first lot.
     // A laboratory has its own sample, and must not learn whether the maker has stock.
     if (role === "party" && verdict === "PASS")

@@ -1,10 +1,11 @@
 /** Meter devices: binding (MT-2), signed readings (MT-3) and certified totals (MT-4). */
 import { Duration, digestSchema, durationBetween, type Id, must } from "@touchmark/core";
-import { requireDistinct, requireWithin } from "../../../engine/checks.ts";
+import { includesId, isSameId, requireDistinct, requireWithin } from "../../../engine/checks.ts";
 import { type Context, operation } from "../../../engine/module.ts";
 import { check, refuse } from "../../../engine/refusal.ts";
 import { keys, publicKey } from "../../../records/identity.ts";
 import {
+  deviceOwners,
   faultsOf,
   hasOwnMeter,
   type Meter,
@@ -16,7 +17,7 @@ import {
   totalsOf,
   usageChainOf,
 } from "../../../records/meters.ts";
-import { holdersOf, installedParts, unitId } from "../../../records/units.ts";
+import { holdersOf, installedParts, type Unit, unitId, units } from "../../../records/units.ts";
 import { requireAppointed } from "../../certification/assessors.ts";
 import { requireIndependent, requireRole } from "../../identity/guards.ts";
 import { emitUnitEvent } from "../../unit-lifecycle/digital-thread.ts";
@@ -104,6 +105,7 @@ export const bind = operation({
     // A replacement must not move the device time back, or old readings of the same key would be valid again.
     const at = before.device !== undefined && before.device.at > ctx.now ? before.device.at : ctx.now;
     const certifier = ctx.acting;
+    ctx.put(deviceOwners, unit, holdersOf(ctx, ctx.require(units, unit)).owner);
     putUsage(ctx, unit, { ...record, device: { key, certifier, at, meters } });
     updateAncestors(ctx, unit);
     emitUnitEvent(ctx, meterBound, { unit, certifier, key, totals: totalsOf(usageChainOf(ctx, unit)) });
@@ -127,15 +129,29 @@ function advance(last: DeviceMeter, value: number, elapsed: Duration, { amount, 
   return { meter, value, signed: last.signed + rise, allowance: Duration.of(left < per ? left : per) };
 }
 
+/** MT-3: a former owner may have kept the device's key, and could use up the unit's life with it. */
+function requireSubmitter(ctx: Context, id: Id<"unit">, unit: Unit): void {
+  const { owner, custodian } = holdersOf(ctx, unit);
+  if (includesId([owner, custodian], ctx.acting) || isSameId(ctx.leaseOf(unit)?.customer, ctx.acting)) return;
+  if (!isSameId(ctx.get(deviceOwners, id), owner)) requireAuthorised(ctx, id);
+}
+
 export const submit = operation({
   name: "meter.submit",
   number: 1202,
   fields: signedReadingFields,
-  who: "Anyone who has the device's signature, including a machine",
+  who: "Anyone who has the device's signature, including a machine. After a sale, only the unit's holders, its contract's customer and authorised organisations",
   rights: { staff: ["integration"], session: "daily", essential: false },
   description:
     "Submit a reading that the unit's device signed. The device time must be later than the previous one and not in the future, allowing for clock skew. No value may fall, or rise faster than its maximum rate.",
-  codes: ["METER_NOT_BOUND", "READING_UNSIGNED", "METER_MISMATCH", "METER_ROLLBACK", "METER_TOO_FAST"],
+  codes: [
+    "METER_NOT_BOUND",
+    "READING_UNSIGNED",
+    "METER_MISMATCH",
+    "METER_ROLLBACK",
+    "METER_TOO_FAST",
+    "SERVICE_NOT_AUTHORISED",
+  ],
   events: [meterRead],
   by: ["key", "session", "delegation", "machine"],
   // The device's signature is the authority, and a suspended customer must still be able to report its usage.
@@ -143,12 +159,13 @@ export const submit = operation({
   verifiesChip: true,
   objects: (fields) => [fields.unit],
   run(ctx, { unit, at, values, signature }) {
-    requireInService(ctx, unit);
+    const metered = requireInService(ctx, unit);
     const [before] = usageChainOf(ctx, unit);
     const device = before.device ?? refuse("METER_NOT_BOUND");
     const message = meterReadingDigest(ctx.chain, { unit, at, values });
     const item = { algorithm: "ed25519", publicKey: device.key, message, signature } as const;
     check(ctx.chain.verifier.verify(item), "READING_UNSIGNED");
+    requireSubmitter(ctx, unit, metered);
     check(at > device.at, "METER_ROLLBACK", { at, previous: device.at });
     requireWithin(ctx, at, "skew");
     const meters = matchPlan(ctx, unit, values).map(({ meter, value, maxRate }) => {

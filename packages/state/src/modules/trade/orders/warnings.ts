@@ -12,12 +12,17 @@ import {
 } from "../../../records/recalls.ts";
 import { installedParts, unitEvents, units } from "../../../records/units.ts";
 import { isImpartial } from "../../identity/guards.ts";
-import { acknowledgementOfUnit, requireAcknowledged } from "../../unit-lifecycle/unit-warnings.ts";
+import { hasFailedInspection, isAffected, requireAcknowledged } from "../../unit-lifecycle/unit-warnings.ts";
 import { isMarked, isRepaired, marksOf } from "../../warnings/marks.ts";
 import { originatorOf } from "../../warnings/spread-queue.ts";
 
+/** SE-4: seals open their own disputes. A buyer must not withhold a payment by opening the goods. */
 export function hasWarnings(ctx: Context, order: Order): boolean {
-  return order.units.some((unit) => acknowledgementOfUnit(ctx, unit) !== undefined);
+  const counts = (recall: Id<"rcll">) => ctx.require(recalls, recall).cause !== "seal";
+  return order.units.some((id) => {
+    const unit = ctx.get(units, id);
+    return hasFailedInspection(ctx, unit) || isAffected(ctx, id, unit, counts);
+  });
 }
 
 /** Refuses unless the list has the current number of each of these units that has a warning. */

@@ -44,6 +44,7 @@ import {
   sealRetired,
   suspended,
 } from "../../unit-lifecycle/events.ts";
+import { requireRightToDiscredit } from "../../unit-lifecycle/seal-warnings.ts";
 import { retireSeal } from "../../unit-lifecycle/transitions.ts";
 import { chipResponseSchema, type VerifiedResponse, verifyChipResponse } from "./chip.ts";
 import { attest, attestationEnds, caseEnds, clear, prove, report, reportClone } from "./proofs.ts";
@@ -217,6 +218,7 @@ const suspend = operation({
     const { seal, unit } = requireOwnSeal(ctx, id);
     check(seal.status === "ACTIVE", "WRONG_STATUS", { expected: "ACTIVE" });
     const by = ctx.acting;
+    requireRightToDiscredit(ctx, seal, by);
     ctx.put(seals, id, { ...seal, suspendedBy: by, status: "SUSPENDED" });
     emitUnitEvent(ctx, suspended, { seal: id, unit, by });
   },
@@ -252,7 +254,7 @@ const retire = operation({
   who: "The unit's owner or the seal's issuer",
   rights: { staff: [], session: "scoped", essential: true },
   description:
-    "Retire a seal and free its slot. A SUSPECT or TAMPERED seal marks its unit permanently. Not allowed while a `seal.report` is undecided or the unit is in delivery. An issuer cannot retire the seal of a unit with an open order.",
+    "Retire a seal and free its slot. A SUSPECT or TAMPERED seal keeps its warning on the unit. Not allowed while a `seal.report` is undecided or the unit is in delivery. An issuer cannot retire the seal of a unit with an open order.",
   codes: ["UNIT_IN_DELIVERY"],
   events: [sealRetired, discarded],
   objects: (fields) => [fields.seal],
@@ -263,6 +265,7 @@ const retire = operation({
       ctx.emit(discarded, { seal: id, by: ctx.acting });
     } else {
       const { owner, order } = requireOwnSeal(ctx, id);
+      requireRightToDiscredit(ctx, seal, ctx.acting);
       // Otherwise an issuer colluding with the buyer could block shipping, and the maker would lose its bond.
       check(equalBytes(owner, ctx.acting) || !isOrderOpen(ctx, order), "UNIT_IN_DELIVERY");
     }

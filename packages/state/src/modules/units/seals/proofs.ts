@@ -71,7 +71,10 @@ import {
   suspected,
   tampered,
 } from "../../unit-lifecycle/events.ts";
+import { markCompromised, requireRightToDiscredit } from "../../unit-lifecycle/seal-warnings.ts";
 import { activateSeal, retireSeal } from "../../unit-lifecycle/transitions.ts";
+import { MARK_EVENTS, markAdded, recallWithdrawn } from "../../warnings/events.ts";
+import { endRecall } from "../../warnings/notices.ts";
 import {
   type ChipResponse,
   chipResponseSchema,
@@ -119,7 +122,7 @@ function freshChallenge(
 }
 
 const PROOF_CODES: readonly RefusalCode[] = ["CHALLENGE_EXPIRED", "COUNTER_STALE", "NOT_RECEIVED"];
-const PROOF_EVENTS = [proven, activated, tampered, suspected, ...ORDER_HOOK_EVENTS] as const;
+const PROOF_EVENTS = [proven, activated, tampered, suspected, markAdded, ...ORDER_HOOK_EVENTS] as const;
 
 /** A BOUND or ACTIVE seal, which is the only kind that accepts proofs. */
 type LiveSeal = Seal & { readonly unit: Id<"unit"> };
@@ -187,8 +190,10 @@ function applyProof(
     lastProof: { at: ctx.now, by },
   };
   if (reading?.tampered === true) {
+    requireRightToDiscredit(ctx, seal, by);
     ctx.put(seals, id, { ...updated, status: "TAMPERED" });
     emitUnitEvent(ctx, tampered, { seal: id, unit, by });
+    markCompromised(ctx, id);
     sealSuspected(ctx, ctx.require(units, unit).order, unit, "TAMPERED");
     return;
   }
@@ -201,8 +206,10 @@ function markSuspect(ctx: Context, id: Id<"seal">, by: Id<"acct">, isCloned: boo
   const seal = ctx.require(seals, id);
   const { unit } = seal;
   if (unit === undefined) return refuse("WRONG_STATUS", { reason: "the seal is not attached to a unit" });
+  requireRightToDiscredit(ctx, seal, by);
   ctx.put(seals, id, { ...seal, suspendedBy: undefined, status: "SUSPECT" });
   emitUnitEvent(ctx, suspected, { seal: id, unit, by, isCloned });
+  if (isCloned) markCompromised(ctx, id);
   sealSuspected(ctx, ctx.require(units, unit).order, unit, isCloned ? "CLONED" : "REPORTED");
 }
 
@@ -464,7 +471,7 @@ export const reportClone = operation({
   description:
     "Prove that a bound chip was cloned by submitting two different signed messages with the same counter. The seal becomes suspect. The counter must exceed that of any earlier clone report.",
   codes: ["PROFILE_MISMATCH", "PROOF_INVALID", "EVIDENCE_INVALID"],
-  events: [suspected, caseEnded, ...ORDER_HOOK_EVENTS],
+  events: [suspected, caseEnded, markAdded, ...ORDER_HOOK_EVENTS],
   alwaysAllowed: true,
   objects: (fields) => [fields.seal],
   verifiesChip: true,
@@ -532,7 +539,7 @@ export const clear = operation({
   rights: { staff: [], session: "scoped", essential: true },
   description:
     "Decide whether a suspect seal is genuine. A genuine seal becomes active and the reporter loses the bond. Otherwise the seal is retired. The arbiter must be independent of the reporter, the unit's owner and maker, and those who issued and attached the seal.",
-  events: [cleared, sealRetired, caseEnded],
+  events: [cleared, sealRetired, caseEnded, recallWithdrawn, ...MARK_EVENTS],
   alwaysAllowed: true,
   objects: (fields) => [fields.seal],
   run(ctx, { seal: id, isGenuine }) {
@@ -555,8 +562,13 @@ export const clear = operation({
       },
     );
     endCase(ctx, id, isGenuine ? "genuine" : "counterfeit");
-    if (isGenuine) restore(ctx, id, seal, ctx.acting);
-    else retireSeal(ctx, id);
+    if (isGenuine) {
+      restore(ctx, id, { ...seal, notice: undefined }, ctx.acting);
+      if (seal.notice !== undefined) endRecall(ctx, seal.notice, undefined);
+    } else {
+      retireSeal(ctx, id);
+      markCompromised(ctx, id);
+    }
   },
 });
 

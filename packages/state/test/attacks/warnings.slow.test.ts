@@ -1,0 +1,319 @@
+/** Attempts to harm goods after selling them, to hide a warning, and to prevent a failure report. */
+import { DAY, HOUR, type Id, must } from "@touchmark/core";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { marksOf } from "../../src/modules/warnings/marks.ts";
+import { pieceLabels } from "../../src/records/materials.ts";
+import { qualitySources, type RecallSubject, recalls } from "../../src/records/recalls.ts";
+import { sealViolations } from "../invariants/seals.ts";
+import { idIn, plantRole, REASON } from "../modules/certification/world.ts";
+import { BatchFixture } from "../modules/fabrication/batch-fixture.ts";
+import { enact } from "../modules/governance/support.ts";
+import { TestBatch } from "../modules/materials/piece-fixture.ts";
+import { hours, MeterFixture } from "../modules/meters/meter-fixture.ts";
+import { ADD_PARTNER } from "../modules/purchasing/outside-fixture.ts";
+import { difference, LOGGED, PurchasingFixture } from "../modules/purchasing/purchasing-fixture.ts";
+import { TestChip } from "../modules/seals/chips.ts";
+import { reportCloneOp, reportOp, SealFixture } from "../modules/seals/seal-fixture.ts";
+import { codeOf } from "../support/ledger.ts";
+import { digestOf } from "../support/parties.ts";
+
+let it: BatchFixture;
+
+function noticesOn(subject: RecallSubject) {
+  it.spread();
+  return marksOf(it.view, subject, 64).map(({ recall }) => ({
+    recall,
+    ...must(it.view.get(recalls, recall), "a notice"),
+  }));
+}
+
+const causesOn = (id: Id<"lot">) => noticesOn({ kind: "lot", id }).map(({ cause }) => cause);
+const fail = (lot: Id<"lot">, by = "Moe") => it.trySend(by, it.certificateOp(lot, "FAIL"));
+
+function despatch(lot: Id<"lot">, quantity: number, from: string, to: string, terms: object = {}) {
+  const receipt = it.mustSend(from, {
+    kind: "shipment.despatch",
+    reference: it.serial(),
+    receiver: it.ledger.id(to),
+    ssccs: [],
+    until: it.after(729n * DAY),
+    items: [{ kind: "lot", lot, quantity }],
+    ...terms,
+  });
+  const shipment = idIn(receipt, "shipment.despatched", "ship", "shipment");
+  return {
+    shipment,
+    lot: idIn(receipt, "lot.split", "lot", "part"),
+    reading: PurchasingFixture.prototype.breachOp.call(it, shipment),
+    receive: (acknowledged?: number) =>
+      it.trySend(to, {
+        kind: "shipment.receive",
+        shipment,
+        differences: [{ ...difference({}), acknowledged }],
+      }),
+  };
+}
+
+function sell(...args: Parameters<typeof despatch>) {
+  const sent = despatch(...args);
+  expect(sent.receive()).toBe("ok");
+  return sent;
+}
+
+const useOp = (by: string, lot: Id<"lot">, acknowledged?: number) =>
+  it.declareBatchOp({ version: it.part(by), acknowledged }, lot);
+
+function withdrawAll(name: string): void {
+  expect(enact(it.ledger, { kind: "recall.withdrawAll", participant: it.ledger.id(name) })).toBe("EXECUTED");
+}
+
+function withdrawFirst(subject: RecallSubject): void {
+  const { recall } = must(noticesOn(subject)[0], "a notice");
+  expect(enact(it.ledger, { kind: "recall.withdraw", recall })).toBe("EXECUTED");
+}
+
+describe("lots", () => {
+  /** Cy is a reseller, and has bought 500 of Mia's pieces. Moe is a laboratory that nobody has appointed. */
+  let batch: Id<"lot">;
+  let bought: Id<"lot">;
+  beforeEach(() => {
+    it = new BatchFixture();
+    it.accredit("Moe", "lab");
+    batch = it.imported();
+    bought = sell(batch, 500, "Mia", "Cy").lot;
+  });
+  afterEach(() => it.expectInvariants());
+
+  const appoint = () => it.mustSend("Cy", it.assessorOp("appoint", "Moe"));
+
+  function reversed() {
+    const sent = despatch(bought, 500, "Cy", "Ben", LOGGED);
+    it.mustSend("Cy", { kind: "shipment.takeBack", shipment: sent.shipment, reason: "Wrong customer" });
+    return sent;
+  }
+
+  function batchFailure(by: string) {
+    return it.sampleOp(batch, 20, { standard: it.standard, sampleLot: sell(batch, 20, "Mia", by).lot });
+  }
+
+  test("CO-17 the logger of a reversed despatch cannot mark goods that were sold without a warning", () => {
+    const { lot, reading } = reversed();
+    const sale = despatch(lot, 500, "Cy", "Max");
+    expect(sale.receive()).toBe("WARNING_UNACKNOWLEDGED");
+    it.ledger.wait(3n * DAY);
+    it.spread();
+    expect(sale.receive()).toBe("ok");
+    const products = it.make(useOp("Max", sale.lot), "Max");
+    expect(it.trySend("Cy", reading)).toBe("WRONG_STATUS");
+    it.ledger.wait(700n * DAY);
+    expect(it.trySend("Ben", reading)).toBe("WRONG_STATUS");
+    expect(causesOn(products)).toEqual([]);
+  });
+
+  test.each([
+    ["Cy", "sender"],
+    ["Ben", "receiver"],
+  ])("RC-7 a vote against %s withdraws the breach that it reported as the %s", (by, as) => {
+    const { lot: id, reading } = reversed();
+    it.mustSend(by, reading);
+    it.ledger.wait(3n * DAY);
+    const notice = must(noticesOn({ kind: "lot", id })[0], "a notice");
+    expect(notice).toMatchObject({ cause: "breach", as });
+    expect(notice.issuer).not.toEqual(it.ledger.id(by));
+    expect(it.view.get(qualitySources, notice.recall)?.originator).toEqual(it.ledger.id(by));
+    withdrawAll(by);
+    expect(causesOn(id)).toEqual([]);
+  });
+
+  test("CO-17 a vote that withdraws the warning of pending readings also ends them", () => {
+    const { lot: id, reading } = reversed();
+    withdrawFirst({ kind: "lot", id });
+    expect(it.trySend("Cy", reading)).toBe("WRONG_STATUS");
+  });
+
+  test("SH-5 a receiver can report a breach only of goods that it has not passed on", () => {
+    const [kept, resold] = [sell(bought, 9, "Cy", "Max", LOGGED), sell(bought, 9, "Cy", "Max", LOGGED)];
+    sell(resold.lot, 1, "Max", "Ben");
+    expect(it.trySend("Cy", kept.reading)).toBe("WRONG_STATUS");
+    expect([kept, resold].map(({ reading }) => it.trySend("Max", reading))).toEqual(["ok", "WRONG_STATUS"]);
+    expect(causesOn(kept.lot)).toEqual(["breach"]);
+  });
+
+  test("Q-4 a false affiliation by two registrars prevents a pass, but no failure", () => {
+    const [goods, inspection] = [it.split(batch, 100), batchFailure("Otto")];
+    const link = {
+      kind: "participant.affiliate",
+      participant: it.ledger.id("Mia"),
+      other: it.ledger.id("Otto"),
+    };
+    for (const by of ["Reg", "Reg2"]) it.mustSend(by, link);
+    expect(it.trySend("Otto", it.certificateOp(goods))).toBe("NOT_INDEPENDENT");
+    expect([it.trySend("Otto", inspection), fail(goods, "Otto")]).toEqual(["ok", "ok"]);
+  });
+
+  test("Q-4 BA-6 the failures of a friendly laboratory keep no other failure out", () => {
+    it.mustSend("Mia", it.assessorOp("appoint", "Moe"));
+    const [friendly, honest] = [batchFailure("Moe"), batchFailure("Otto")];
+    for (let count = 0; count < 16; count++) it.issue(bought, "FAIL", "Moe");
+    it.mustSend("Moe", friendly);
+    expect([it.trySend("Otto", honest), fail(bought, "Otto")]).toEqual(["ok", "ok"]);
+  });
+
+  test("Q-5 a dismissal, a split, a merge and a sale prevent no failure for 90 days", () => {
+    appoint();
+    it.dismiss("Cy", "Moe");
+    const later = sell(batch, 10, "Mia", "Cy").lot;
+    const parts = [it.split(bought, 250, "Cy"), it.split(bought, 250, "Cy")];
+    const merged = idIn(it.mustSend("Cy", it.mergeOp(...parts)), "lot.merged", "lot", "lot");
+    const sold = sell(merged, 500, "Cy", "Max").lot;
+    it.ledger.wait(89n * DAY);
+    expect([fail(bought), fail(merged), fail(later)]).toEqual(["ok", "ok", "NOT_APPOINTED"]);
+    expect(causesOn(sold)).toEqual(["failure", "failure"]);
+    it.ledger.wait(DAY);
+    expect(fail(bought)).toBe("NOT_APPOINTED");
+    withdrawAll("Moe");
+    expect(causesOn(sold)).toEqual([]);
+  });
+
+  test("Q-5 appointing a laboratory again does not exclude the goods that were just sold", () => {
+    appoint();
+    const { lot } = sell(bought, 500, "Cy", "Max");
+    it.dismiss("Cy", "Moe");
+    appoint();
+    expect([fail(bought), causesOn(lot)]).toEqual(["ok", ["failure"]]);
+  });
+
+  test.each(["before its appointment", "over 90 days ago"])(
+    "Q-5 a reseller's laboratory cannot mark goods or labels that were sold %s",
+    (when) => {
+      const pieces = new TestBatch(it).id;
+      const held = it.split(sell(pieces, 2, "Mia", "Cy").lot, 2, "Cy");
+      if (when === "over 90 days ago") appoint();
+      const { lot } = sell(held, 1, "Cy", "Max");
+      if (when === "over 90 days ago") it.ledger.wait(90n * DAY);
+      else appoint();
+      expect([fail(held), fail(lot)]).toEqual(["ok", "NOT_APPOINTED"]);
+      expect([causesOn(held), causesOn(lot)]).toEqual([["failure"], []]);
+      const labels = it.view.get(pieceLabels, { batch: pieces, first: 0 });
+      expect(labels?.slice(0, 2).map((label) => causesOn(label.lot))).toEqual([[], ["failure"]]);
+    },
+  );
+
+  test("QU-5 a maker's laboratory cannot stop a buyer that decides to use its goods", () => {
+    const { lot } = sell(bought, 100, "Cy", "Max");
+    it.mustSend("Otto", batchFailure("Otto"));
+    const failures = noticesOn({ kind: "lot", id: lot }).map(({ recall }) => recall);
+    it.mustSend("Max", { kind: "lot.decide", lot, failures, decision: "useAsIs", reason: "Harmless" });
+    expect(it.trySend("Max", useOp("Max", lot))).toBe("LOT_RECALLED");
+    expect(causesOn(it.make(useOp("Max", lot, 1), "Max"))).toEqual(["failure"]);
+  });
+
+  test("OP-5 neither a sale nor a job drops an unconfirmed return", () => {
+    const delivery = {
+      reference: "D1",
+      partner: ADD_PARTNER.partners[0].reference,
+      token: digestOf("token"),
+    };
+    const sent = it.mustSend("Mia", ADD_PARTNER, {
+      kind: "delivery.send",
+      ...delivery,
+      items: [{ lot: batch, quantity: 20 }],
+    });
+    const items = [{ lot: idIn(sent, "delivery.sent", "lot", "lot"), quantity: 20 }];
+    const back = it.mustSend("Mia", { kind: "delivery.takeBack", items, reason: "Unused" });
+    const lot = idIn(back, "delivery.reduced", "lot", "into");
+    it.mustSend("Mia", { kind: "lot.release", lot });
+    expect(despatch(lot, 10, "Mia", "Cy").receive()).toBe("WARNING_UNACKNOWLEDGED");
+    expect(causesOn(it.make(useOp("Mia", lot, 1)))).toEqual(["return"]);
+  });
+
+  test("RC-19 the failed certificate of a part marks its goods until a vote withdraws it", () => {
+    const subject = { kind: "version", id: it.batch(batch).version } as const;
+    it.mustSend("Otto", { ...it.certificateOp(batch, "FAIL"), subject });
+    expect(causesOn(bought)).toEqual(["failure"]);
+    withdrawFirst(subject);
+    expect(causesOn(bought)).toEqual([]);
+  });
+
+  test("RC-7 a vote against a certifier withdraws its block", () => {
+    const { root, lot } = it.certifiedLot();
+    it.mustSend("Cert", { kind: "lot.block", lot: root, reason: REASON });
+    expect(causesOn(lot)).toEqual(["block"]);
+    withdrawAll("Cert");
+    expect(causesOn(lot)).toEqual([]);
+    expect(it.lot(root)).toMatchObject({ status: "OPEN", isBlocked: false });
+  });
+});
+
+describe("keys that a former owner has kept", () => {
+  /** Cy has bought a unit with its maker's seal. */
+  function sealedUnit() {
+    const world = new SealFixture();
+    const { order, unit, chip, seal } = world.shippedSealedOrder();
+    world.mustSend("Cy", { kind: "stub.take", order, unit });
+    world.prove(chip, seal, { purpose: { kind: "receive", order } });
+    const sellToMax = () => {
+      const terms = { unit, what: "both" };
+      world.ledger.sendAny({
+        by: "Cy",
+        ops: [{ kind: "unit.offer", ...terms, to: world.ledger.id("Max"), until: world.after(DAY) }],
+      });
+      return codeOf(world.ledger.sendAny({ by: "Max", ops: [{ kind: "unit.accept", ...terms }] }));
+    };
+    return { world, unit, chip, seal, sellToMax };
+  }
+
+  test("SE-7 only the present holders can discredit a seal that a reseller attached", () => {
+    const { world, unit, sellToMax } = sealedUnit();
+    const chip = new TestChip("kept");
+    plantRole(world.ledger, "Cy", "sealIssuer");
+    const seal = world.sealIn(world.mustSend("Cy", world.provisionOp(chip, "Cy")));
+    world.mustSend("Cy", world.bindOp(chip, seal, unit, "side"));
+    world.prove(chip, seal, { by: "Cert", purpose: { kind: "activate" } });
+    expect(sellToMax()).toBe("ok");
+    const attempts = [
+      reportCloneOp(world, seal, chip),
+      reportOp(seal),
+      { kind: "seal.suspend", seal },
+      { kind: "seal.retire", seal },
+    ] as const;
+    for (const op of attempts) expect(world.code("Cy", op), op.kind).toBe("NOT_YOURS");
+    chip.tampered = true;
+    expect(["Cy", "Ben", "Max"].map((by) => world.prove(chip, seal, { by }))).toEqual([
+      "NOT_YOURS",
+      "NOT_YOURS",
+      "ok",
+    ]);
+  });
+
+  test.each(["opened", "cloned"])(
+    "SE-6 a buyer must acknowledge a seal that was %s, until a vote withdraws that",
+    (how) => {
+      const { world, unit, chip, seal, sellToMax } = sealedUnit();
+      chip.tampered = how === "opened";
+      world.mustSend(
+        "Mia",
+        chip.tampered ? world.proveOp(chip, seal, { by: "Mia" }) : reportCloneOp(world, seal, chip),
+      );
+      expect(sellToMax()).toBe("WARNING_UNACKNOWLEDGED");
+      enact(world.ledger, { kind: "recall.withdrawAll", participant: world.ledger.id("Mia") });
+      world.ledger.wait(HOUR);
+      expect(sellToMax()).toBe("ok");
+      expect(world.unit(unit).compromisedSeal).toBeUndefined();
+      expect(sealViolations(world.ledger.store)).toEqual([]);
+    },
+  );
+
+  test("MT-3 a meter's key cannot use up the life of a unit that was sold", () => {
+    const world = new MeterFixture();
+    const unit = world.engine();
+    world.sell(unit, "Mia", "Cy");
+    world.ledger.wait(100n * HOUR);
+    const submit = (by: string) => world.trySend(by, world.readingOp(unit, hours(100)));
+    expect(["Mia", "Ben", "Cy"].map(submit)).toEqual([
+      "SERVICE_NOT_AUTHORISED",
+      "SERVICE_NOT_AUTHORISED",
+      "ok",
+    ]);
+  });
+});
